@@ -53,7 +53,7 @@ export default {
       entry: ['images/sbom.ts', 'restart/main.ts', '**/*.test.ts'],
       ignoreBinaries: ['kubectl'],
     },
-    'platform/cli': { entry: ['index.ts', '**/*.test.ts'] },
+    'platform/cli': { entry: ['index.ts', 'commands/test-preload.ts', '**/*.test.ts'] },
     operator: { entry: ['main.ts', 'explain/main.ts', '**/*.test.ts'] },
     'platform/library': { entry: ['index.ts', 'testing.ts', 'jest/*.js', '**/*.test.ts'], ignore: ['generated/**'] },
     'platform/starter': { entry: ['**/*.test.ts', 'template/*.ts'], ignoreDependencies: ['tradewind'] },

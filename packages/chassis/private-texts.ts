@@ -1,3 +1,7 @@
+import { errorMessage, isErrorLike } from './error-message.ts';
+
+export { isErrorLike };
+
 /** The placeholder for redacted text in logs and traces. */
 export const HIDDEN = '[hidden]';
 
@@ -42,11 +46,10 @@ export function hideTexts(text: string, given: unknown): string {
 
 /**
  * Returns a redacted copy of an error for logs and traces, since it may quote what a client or another service sent.
- * Type, code and stack stay.
+ * Type, code and stack stay. A value that is no error becomes a text.
  */
 export function withoutTexts(error: unknown, given: unknown, causes = MAX_CAUSES): unknown {
-  if (typeof error === 'string') return hideTexts(error, given);
-  if (!isErrorLike(error)) return error;
+  if (!isErrorLike(error)) return hideTexts(errorMessage(error), given);
   const { message, stack, cause } = error;
   const hidden = hideTexts(message, given);
   const hide = (each: unknown) => (causes > 0 ? withoutTexts(each, given, causes - 1) : HIDDEN);
@@ -58,11 +61,6 @@ export function withoutTexts(error: unknown, given: unknown, causes = MAX_CAUSES
     ...('errors' in error &&
       Array.isArray(error.errors) && { errors: { value: error.errors.map(hide), configurable: true } }),
   }) as Error;
-}
-
-/** Whether a value is an error, including one from another JavaScript realm. */
-export function isErrorLike(error: unknown): error is Error {
-  return typeof error === 'object' && error !== null && 'message' in error && typeof error.message === 'string';
 }
 
 /** Collects all strings in a value, also in their JSON-escaped form, since a message may quote the whole value. */

@@ -1,3 +1,4 @@
+import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { hideCredentials } from '@tradewind/chassis/private-texts.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 
@@ -17,8 +18,8 @@ const PERMANENT_ERRORS = [
 ];
 
 /** Ends this process with one line on standard error: exit code 2 if a restart would not help, otherwise 1. */
-export function exitWithError(name: string, error: unknown): never {
-  const message = error instanceof Error ? error.message : String(error);
+export function exitWithError(name: string, error: unknown, place?: string): never {
+  const message = `${place ? `${place}: ` : ''}${errorMessage(error)}`;
   process.stderr.write(`${name}: ${hideCredentials(message).replaceAll('\n', '; ')}\n`);
   process.exit(error instanceof CodedError && PERMANENT_ERRORS.includes(error.code) ? 2 : 1);
 }

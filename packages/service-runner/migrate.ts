@@ -12,6 +12,7 @@ import { exitWithError } from './exit-with-error.ts';
 import { retryUntilOpen, createRetryWindow } from './startup-retry.ts';
 import { admit } from './postgres/admission.ts';
 import { checkDatabase } from './postgres/check-database.ts';
+import type { RunOptions } from './run.ts';
 
 const { LOG_LEVEL, START_WITHIN_MS } = processConfig;
 const settingsSchema = z.object({ LOG_LEVEL, START_WITHIN_MS });
@@ -22,7 +23,11 @@ const settingsSchema = z.object({ LOG_LEVEL, START_WITHIN_MS });
  * answer: SIGTERM ends that wait, but never a migration in flight. On failure, one line on standard error says why:
  * exit code 2 if another attempt would not help, otherwise 1.
  */
-export async function runMigration(declared: DeclaredService, env: Record<string, string | undefined>): Promise<void> {
+export async function runMigration(
+  declared: DeclaredService,
+  env: Record<string, string | undefined>,
+  { locate }: Pick<RunOptions, 'locate'> = {},
+): Promise<void> {
   const { name } = declared;
   try {
     const databases = readConfig(z.object(databasesConfigOf(declared)), env);
@@ -39,7 +44,7 @@ export async function runMigration(declared: DeclaredService, env: Record<string
     });
     logger.info('migrated');
   } catch (error) {
-    exitWithError(`${name}, migrating`, error);
+    exitWithError(`${name}, migrating`, error, locate?.(error));
   }
 }
 

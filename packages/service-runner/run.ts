@@ -52,7 +52,10 @@ export interface ServiceDefinition<Config extends Schema, M extends RunnableServ
 }
 
 /** Options that the program which starts a service can pass, apart from environment variables. */
-export type RunOptions = Pick<TracerOptions, 'collect'>;
+export interface RunOptions extends Pick<TracerOptions, 'collect'> {
+  /** Finds the user's file and line of the error that a start fails with. */
+  locate?: (error: unknown) => string | undefined;
+}
 
 /**
  * Runs one service as this process, until SIGTERM or SIGINT, or until the parent process closes its channel. If the start
@@ -61,7 +64,7 @@ export type RunOptions = Pick<TracerOptions, 'collect'>;
 export async function runService<Config extends Schema, M extends RunnableService>(
   definition: ServiceDefinition<Config, M>,
   env: Record<string, string | undefined>,
-  options: RunOptions = {},
+  { locate, ...options }: RunOptions = {},
 ): Promise<void> {
   try {
     const config = readConfig(definition.config, env);
@@ -93,7 +96,7 @@ export async function runService<Config extends Schema, M extends RunnableServic
     await runUntilSignal(components, { logger: runtime.logger, graceMs: settings.DRAIN_MS + settings.STOP_WITHIN_MS });
     await closeTracer();
   } catch (error) {
-    exitWithError(definition.name, error);
+    exitWithError(definition.name, error, locate?.(error));
   }
   process.exit(0); // The exit is explicit, since a library may still hold a timer or a socket.
 }

@@ -1,4 +1,5 @@
 import type { Random } from '@tradewind/chassis/random.ts';
+import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import type { RetryPolicy, DeliveryOutcome } from './port.ts';
 import { retryDelay } from './routing.ts';
 
@@ -50,7 +51,7 @@ export function decideSettlement(
 
 /** Returns the outcome of a handler that rejected. */
 export function retryAfterError(error: unknown): DeliveryOutcome {
-  return { type: 'retry', reason: error instanceof Error ? error.message : String(error) };
+  return { type: 'retry', reason: errorMessage(error) };
 }
 
 /**

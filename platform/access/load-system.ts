@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { manifestOf } from '@tradewind/declaration/manifest.ts';
 import { loadSystem, type LoadedSystem } from '@tradewind/declaration/system/load.ts';
-import { describeFault } from './describe-fault.ts';
+import { DescribedFault } from './faults/describe-fault.ts';
 import { noteImport } from './user-modules.ts';
 
 /**
@@ -16,6 +16,6 @@ export async function loadSystemFile(file: string): Promise<LoadedSystem> {
     manifestOf(system);
     return system;
   } catch (cause) {
-    throw new Error(describeFault(cause), { cause });
+    throw new DescribedFault(cause);
   }
 }

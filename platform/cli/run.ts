@@ -1,3 +1,4 @@
+import { exitOnUncaught } from '@tradewind/access/faults/uncaught.ts';
 import { acceptUserModules } from '@tradewind/access/user-modules.ts';
 import { waitForSignal } from '@tradewind/host/signals.ts';
 import { waitForClosedOutput } from '@tradewind/host/closed-output.ts';
@@ -17,6 +18,7 @@ const LINGER_MS = 1_000;
 /** Runs the command line as this process. */
 export async function runCommandLine(edition: Edition): Promise<void> {
   acceptUserModules();
+  exitOnUncaught('tradewind');
   let interruption: AbortController | undefined;
   let unread = false;
   let unwritten: Error | undefined;

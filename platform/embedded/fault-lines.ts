@@ -1,12 +1,15 @@
-import { describeAt, findInStack } from '@tradewind/access/describe-fault.ts';
+import { describeAt } from '@tradewind/access/faults/describe-fault.ts';
+import { findPlace } from '@tradewind/access/faults/find-place.ts';
 import { escapeControls } from '@tradewind/access/escape-controls.ts';
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { hideCredentials } from '@tradewind/chassis/private-texts.ts';
 import type { LogEntry } from '@tradewind/chassis/system/logger.ts';
+import { UNCAUGHT } from '@tradewind/chassis/system/log-uncaught.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 
 const HOLD_BACK_MS = 30_000;
 const MAX_LENGTH = 500;
+const TOLD_BY_COMMAND = ['did not start', UNCAUGHT];
 
 interface Fault {
   /** The fault's identity. Faults of one service with the same key count as repeats. */
@@ -60,9 +63,10 @@ function toFault(entry: LogEntry): Fault | undefined {
 
 function toErrorFault(entry: LogEntry): Fault | undefined {
   const { err } = entry.fields;
-  // An outage is not a bug in the code, and the command itself reports a failed start.
-  if (err === undefined || (err instanceof CodedError && err.canRetry) || entry.message === 'did not start') return;
-  const place = findInStack(err);
+  // An outage is not a bug in the code, and the command itself reports what ends it.
+  if (err === undefined || (err instanceof CodedError && err.canRetry) || TOLD_BY_COMMAND.includes(entry.message))
+    return;
+  const place = findPlace(err);
   const handling = describeHandling(entry);
   if (!place && !handling) return undefined;
   const what = handling ?? entry.message;

@@ -22,6 +22,7 @@ import { startAll, type LifecycleComponent } from '@tradewind/chassis/lifecycle.
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
+import { logUncaught } from '@tradewind/chassis/system/log-uncaught.ts';
 import { systemLogger, type LoggerOptions } from '@tradewind/chassis/system/logger.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
@@ -98,12 +99,9 @@ async function start(
   const admission = readConfig(z.object(admissionConfig), env);
   const personalKeys = localKeysUrl(folder, env);
   const url = (name: string) => requireDatabaseUrl(withKeyStore({ databases, personalKeys }), name);
-  const logger = systemLogger({
-    level: logLevel,
-    file: path.join(folder, 'platform.log'),
-    maxFileBytes: MAX_LOG_BYTES,
-    observe,
-  });
+  const file = path.join(folder, 'platform.log');
+  const logger = systemLogger({ level: logLevel, file, maxFileBytes: MAX_LOG_BYTES, observe });
+  closing.push(logUncaught(logger));
   const levels = createLogLevels(logger);
   const traces = new TraceStore();
   const registries = new Map([...system.services, { name: 'gateway' }].map(({ name }) => [name, new Registry()]));

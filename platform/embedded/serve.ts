@@ -1,4 +1,4 @@
-import { describeFault } from '@tradewind/access/describe-fault.ts';
+import { DescribedFault } from '@tradewind/access/faults/describe-fault.ts';
 import { loadSystemFile } from '@tradewind/access/load-system.ts';
 import { readLocalConfig, type Environment } from '@tradewind/access/local-config.ts';
 import { manifestOf } from '@tradewind/declaration/manifest.ts';
@@ -26,7 +26,7 @@ export async function servePlatform(
   const config = readLocalConfig(system, env);
   const sayFault = saysFaults ? say : undefined;
   const platform = await startEmbedded({ ...config, system, say, sayFault }).catch((cause: unknown) => {
-    throw new Error(describeFault(cause), { cause });
+    throw new DescribedFault(cause);
   });
   const { origin, folder, consoleSecret } = platform;
   const serving = { origin, folder, consoleSecret, manifest: manifestOf(system), inOneProcess: !config.replicas };

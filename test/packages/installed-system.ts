@@ -15,6 +15,8 @@ export class InstalledSystem {
   #process: ChildProcess | undefined;
   #gateway = '';
   #token = '';
+  /** What the command has written to standard error since its start. */
+  said = '';
 
   constructor(project: InstallFolder, file: string) {
     this.#project = project;
@@ -27,18 +29,23 @@ export class InstalledSystem {
     return this.#process !== undefined;
   }
 
-  async start(): Promise<void> {
-    const args = ['start', this.#file, '--port', '0', '--data', this.#data, '--json'];
+  get exitCode(): number | null | undefined {
+    return this.#process?.exitCode;
+  }
+
+  async start(...flags: string[]): Promise<void> {
+    const args = ['start', this.#file, '--port', '0', '--data', this.#data, '--json', ...flags];
     const child = spawn(this.#command, args, { cwd: this.#project.folder, env: this.#project.env });
     this.#process = child;
-    const said = { out: '', err: '' };
-    child.stdout.setEncoding('utf8').on('data', (text: string) => (said.out += text));
-    child.stderr.setEncoding('utf8').on('data', (text: string) => (said.err += text));
+    this.said = '';
+    let out = '';
+    child.stdout.setEncoding('utf8').on('data', (text: string) => (out += text));
+    child.stderr.setEncoding('utf8').on('data', (text: string) => (this.said += text));
     await waitUntil(`${this.#file} is ready`, () => {
-      if (child.exitCode !== null) throw new Error(`tradewind start ended with ${child.exitCode}: ${said.err}`);
-      return said.out.endsWith('}\n');
+      if (child.exitCode !== null) throw new Error(`tradewind start ended with ${child.exitCode}: ${this.said}`);
+      return out.endsWith('}\n');
     });
-    this.#gateway = (JSON.parse(said.out) as { gateway: string }).gateway;
+    this.#gateway = (JSON.parse(out) as { gateway: string }).gateway;
     this.#token ||= this.tradewind('token', '--role', 'operator').trim();
   }
 

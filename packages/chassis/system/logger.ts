@@ -1,7 +1,8 @@
 import { renameSync, statSync } from 'node:fs';
 import { destination, pino, stdSerializers, stdTimeFunctions, type DestinationStream, type LogFn } from 'pino';
+import { errorMessage, isErrorLike } from '../error-message.ts';
 import type { Logger } from '../logger.ts';
-import { hideCredentials, isErrorLike } from '../private-texts.ts';
+import { hideCredentials } from '../private-texts.ts';
 
 export interface LoggerOptions {
   /** The lowest level that is logged. Default `info`. */
@@ -94,8 +95,8 @@ function showingTo(observe: (entry: LogEntry) => void) {
 }
 
 function describeError(error: unknown): unknown {
-  if (typeof error === 'string') return hideCredentials(error);
-  if (!isErrorLike(error)) return error;
+  if (!isErrorLike(error) || typeof error.stack !== 'string')
+    return error === undefined ? error : hideCredentials(errorMessage(error));
   const { type, message, stack, ...others } = stdSerializers.err(error);
   return {
     type,

@@ -1,6 +1,7 @@
 import { startAll, type LifecycleComponent } from '../lifecycle.ts';
 import type { Logger } from '../logger.ts';
 import { systemClock } from './clock.ts';
+import { logUncaught } from './log-uncaught.ts';
 
 const SIGNALS = ['SIGTERM', 'SIGINT'] as const;
 
@@ -17,12 +18,14 @@ export async function runUntilSignal(
     logger.error({ graceMs }, 'did not stop in time');
     process.exit(1);
   }, graceMs);
+  const stopLogging = logUncaught(logger);
   try {
     const running = await startAll(parts, logger);
     logger.info({ signal: await told }, 'stopping');
     await running.stop();
   } finally {
     cancel();
+    stopLogging();
   }
 }
 

@@ -1,4 +1,5 @@
 import { withHealth } from '@tradewind/chassis/http/health.ts';
+import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { GATEWAY } from '../plan/targets.ts';
 import { composeProcess } from './compose-process.ts';
 import { SimulatedProcess } from './process.ts';
@@ -39,7 +40,7 @@ export class Supervisor {
             trace.note(process, 'has started');
           },
           (error: unknown) => {
-            trace.note(process, 'cannot start', () => String(error));
+            trace.note(process, 'cannot start', () => errorMessage(error));
             this.crash(replica, { silent: false, downMs: RESTART_DELAY_MS });
           },
         ),

@@ -1,5 +1,6 @@
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
+import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { pino } from 'pino';
 import type { Trace } from './trace.ts';
 
@@ -17,7 +18,7 @@ export function createTraceLogger(trace: Trace, service?: string): Logger {
     const isCoded = error instanceof CodedError;
     if (service !== undefined && !(isCoded && error.canRetry))
       trace.tell(() => ({ kind: 'error', who: service, error }));
-    return isCoded ? `${error.code}: ${error.message}` : String(error);
+    return isCoded ? `${error.code}: ${error.message}` : errorMessage(error);
   };
   return pino(
     { level: 'warn', base: null, timestamp: false, serializers: { err } },

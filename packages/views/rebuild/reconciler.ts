@@ -2,6 +2,7 @@ import type { Stoppable } from '@tradewind/chassis/service.ts';
 import { isOutage } from '@tradewind/log/parking/redelivery.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
+import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { startConsumer } from '../consumer/consumer.ts';
 import { groupOf } from '../declared-view.ts';
 import type { RunningView } from '../running-view.ts';
@@ -194,7 +195,7 @@ function existing({ candidate, retired }: Generations) {
 function withFailure(is: Generations, error: unknown, now: number): Generations {
   const failure = {
     code: error instanceof CodedError ? error.code : 'internal',
-    detail: error instanceof Error ? error.message : String(error),
+    detail: errorMessage(error),
     canRetry: is.live === undefined || isOutage(error),
   };
   return { ...is, rebuild: recordFailure(is.rebuild, failure, now) };

@@ -13,6 +13,7 @@ interface Options {
 }
 
 const HOOKS = path.resolve(import.meta.dirname, '../../node/hooks.js');
+const PRELOAD = new URL('test-preload.ts', import.meta.url).href;
 const TEST_FILES = '**/*.test.{ts,mts,js,mjs}';
 
 /** `tradewind test`: runs `node --test` on a Node.js that can run the project, whichever the machine has. */
@@ -28,7 +29,15 @@ export function runTests(program: Command, context: CommandContext): void {
     .action(async (paths: string[], { name, watch, json }: Options) => {
       const files = (paths.length > 0 ? paths : ['.']).flatMap(findTests);
       const args = [
-        ...['--disable-warning=ExperimentalWarning', '--require', HOOKS, '--test', '--test-reporter=spec'],
+        ...[
+          '--disable-warning=ExperimentalWarning',
+          '--require',
+          HOOKS,
+          '--import',
+          PRELOAD,
+          '--test',
+          '--test-reporter=spec',
+        ],
         ...(name === undefined ? [] : [`--test-name-pattern=${name}`]),
         ...(watch ? ['--watch'] : []),
       ];

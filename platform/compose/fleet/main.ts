@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { describeFault } from '@tradewind/access/describe-fault.ts';
-import { acceptUserModules } from '@tradewind/access/user-modules.ts';
+import { locate } from '@tradewind/access/faults/describe-fault.ts';
+import { loadOrExit } from '@tradewind/access/faults/load-or-exit.ts';
 import type { Manifest } from '@tradewind/declaration/manifest.ts';
 import { loadNamedService } from '@tradewind/declaration/system/load.ts';
 import { readTracingSettings } from '@tradewind/tracing/settings.ts';
@@ -18,10 +18,6 @@ if (kind === 'manifest') {
   await runGateway(JSON.parse(readFileSync(file, 'utf8')) as Manifest, process.env, options);
 } else {
   const { runDeclared } = await import('@tradewind/service-runner/run-declared.ts');
-  acceptUserModules();
-  const declared = await loadNamedService(file, name).catch((error: unknown) => {
-    process.stderr.write(`${name}: ${describeFault(error)}\n`);
-    process.exit(2);
-  });
-  await runDeclared(declared, process.env, options);
+  const declared = await loadOrExit(name, () => loadNamedService(file, name));
+  await runDeclared(declared, process.env, { ...options, locate });
 }

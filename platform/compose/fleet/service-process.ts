@@ -1,6 +1,6 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, fstatSync, openSync, readSync, renameSync, statSync } from 'node:fs';
+import { closeSync, existsSync, fstatSync, openSync, readSync, renameSync, statSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { backoffMs, deathsInARow } from './backoff.ts';
 import { readHolder } from '@tradewind/service-runner/active-passive/holder.ts';
@@ -179,6 +179,7 @@ export class ServiceProcess {
   #spawn(): void {
     const file = openLogFile(this.log);
     const begun = Date.now();
+    const { size: loggedBefore } = fstatSync(file);
     const { env, program } = this.#options;
     // The IPC channel closes when this process dies, and then the child stops.
     const child = spawn(process.execPath, [...process.execArgv, '--max-semi-space-size=6', ...program], {
@@ -191,7 +192,11 @@ export class ServiceProcess {
     this.#process = child;
     child.once('error', () => undefined);
     child.on('message', (message) => this.#options.onMessage?.(message));
-    child.once('exit', (code, signal) => void this.#died(code, signal, Date.now() - begun));
+    child.once('exit', (code, signal) => {
+      const reason = this.#wanted && code === 1 ? readLastMessage(this.log, loggedBefore) : '';
+      if (reason) this.#options.say(reason);
+      void this.#died(code, signal, Date.now() - begun);
+    });
   }
 
   async #died(code: number | null, signal: NodeJS.Signals | null, livedMs: number): Promise<void> {
@@ -231,11 +236,12 @@ function openLogFile(log: string): number {
   return openSync(log, 'a', 0o600);
 }
 
-/** Returns the log's last plain-text line, skipping the JSON lines. */
-function readLastMessage(log: string): string {
+/** Returns the log's last plain-text line after the byte `from`, skipping the JSON lines and the frames of a stack. */
+function readLastMessage(log: string, from = 0): string {
+  if (!existsSync(log)) return '';
   const file = openSync(log, 'r');
   const { size } = fstatSync(file);
-  const tail = Buffer.alloc(Math.min(size, 8_192));
+  const tail = Buffer.alloc(Math.max(0, Math.min(size - from, 8_192)));
   readSync(file, tail, 0, tail.length, size - tail.length);
   closeSync(file);
   return (
@@ -243,6 +249,6 @@ function readLastMessage(log: string): string {
       .toString()
       .trim()
       .split('\n')
-      .findLast((line) => line !== '' && !line.startsWith('{')) ?? ''
+      .findLast((line) => /^[^\s{]/.test(line)) ?? ''
   );
 }

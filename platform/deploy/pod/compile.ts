@@ -1,3 +1,4 @@
+import { loadOrExit } from '@tradewind/access/faults/load-or-exit.ts';
 import '@tradewind/chassis/http/express/pages.ts';
 import { loadSystem } from '@tradewind/declaration/system/load.ts';
 import '@tradewind/gateway/run.ts';
@@ -5,7 +6,6 @@ import '@tradewind/kubernetes/console/run.ts';
 import '@tradewind/log/kafka/kafkajs/broker-connection.ts';
 import '@tradewind/service-runner/migrate.ts';
 import '@tradewind/service-runner/run-declared.ts';
-import { loadOrExit } from './load.ts';
 
 // A step of an image's build: `compile.ts SYSTEM`. It loads what pods load, so that Node.js keeps the compiled code, and so
 // that a package which is missing in the image fails the build.

@@ -1,7 +1,11 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
+import { locate } from '@tradewind/access/faults/describe-fault.ts';
+import { loadOrExit } from '@tradewind/access/faults/load-or-exit.ts';
 import type { Manifest } from '@tradewind/declaration/manifest.ts';
-import { PROJECT_FOLDER, loadOrExit } from './load.ts';
+
+/** The project's root inside an image, where Tradewind is installed in a subfolder. */
+const PROJECT_FOLDER = path.resolve(import.meta.dirname, '../../../..');
 
 // The entry point of a system's image: `main.ts gateway MANIFEST`, or `main.ts service|migrate FILE NAME`. It loads
 // only what it runs.
@@ -19,5 +23,5 @@ if (verb === 'gateway') {
     verb === 'migrate'
       ? (await import('@tradewind/service-runner/migrate.ts')).runMigration
       : (await import('@tradewind/service-runner/run-declared.ts')).runDeclared;
-  await run(declared, process.env);
+  await run(declared, process.env, { locate });
 }

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { embeddedDatabasesOf } from '@tradewind/access/databases.ts';
-import { describeFault } from '@tradewind/access/describe-fault.ts';
+import { describeFault } from '@tradewind/access/faults/describe-fault.ts';
+import { onUncaught } from '@tradewind/access/faults/uncaught.ts';
 import { loadSystemFile } from '@tradewind/access/load-system.ts';
 import { readLocalConfig } from '@tradewind/access/local-config.ts';
 import type { RunningServices } from '@tradewind/access/platform.ts';
@@ -19,8 +20,7 @@ const say = (line: string) => void process.stderr.write(`${line}\n`);
 const files = () => [...importedFiles];
 const tell = (message: ChildMessage, then?: () => void) =>
   process.send?.(message, undefined, undefined, then ?? (() => undefined));
-const fail = (error: unknown) =>
-  tell({ type: 'failed', line: describeFault(error), files: files() }, () => process.exit(2));
+const fail = (line: string) => tell({ type: 'failed', line, files: files() }, () => process.exit(2));
 let running: RunningServices | undefined;
 
 function end(): void {
@@ -28,7 +28,8 @@ function end(): void {
   void Promise.resolve(running?.stop()).finally(() => process.exit());
 }
 
-process.on('uncaughtException', fail).once('disconnect', end);
+onUncaught(fail);
+process.once('disconnect', end);
 if (!process.connected) end();
 acceptUserModules();
 try {
@@ -49,5 +50,5 @@ try {
   running = await startServices({ ...config, ...place, system, say, sayFault: saysFaults ? say : undefined });
   tell({ type: 'up', announcement: toAnnouncement(system, running, place.databases), files: files() });
 } catch (error) {
-  fail(error);
+  fail(describeFault(error));
 }

@@ -1,5 +1,4 @@
-import path from 'node:path';
-import { findInStack } from '@tradewind/access/describe-fault.ts';
+import { locate } from '@tradewind/access/faults/describe-fault.ts';
 import type { Breach } from '@tradewind/simulation/checks/breach.ts';
 import type { SeedOutcome, SeedPlan } from '@tradewind/simulation/scenario.ts';
 import { shrink } from '@tradewind/simulation/shrink/shrink.ts';
@@ -60,11 +59,6 @@ async function shrinkBreach(
 
 function storyOf({ system }: LoadedScenario, { moments = [] }: SeedOutcome, withReads: boolean): StoryLine[] {
   return system ? tellStory(system, moments, { withReads, locate }) : [];
-}
-
-function locate(error: unknown): string | undefined {
-  const place = findInStack(error);
-  return place && path.relative('.', place);
 }
 
 /**

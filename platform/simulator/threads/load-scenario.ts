@@ -1,4 +1,4 @@
-import { describeFault } from '@tradewind/access/describe-fault.ts';
+import { DescribedFault } from '@tradewind/access/faults/describe-fault.ts';
 import type { Scenario, ScenarioName } from '@tradewind/simulation/scenario.ts';
 import type { SimulatedSystem } from '@tradewind/simulation/simulated-system.ts';
 
@@ -19,7 +19,7 @@ export async function loadScenario(name: ScenarioName, file: string): Promise<Lo
   const { withWorkload } = await import('@tradewind/simulation/system/load.ts');
   const { platformScenario, restoresScenario } = await import('@tradewind/simulation/run-simulation.ts');
   const system = await withWorkload(await loadSystemFile(file)).catch((cause: unknown) => {
-    throw new Error(describeFault(cause), { cause });
+    throw new DescribedFault(cause);
   });
   return { name, system, scenario: name === 'restores' ? restoresScenario(system) : platformScenario(system) };
 }

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';
-import { describeFault } from '@tradewind/access/describe-fault.ts';
+import { describeFault } from '@tradewind/access/faults/describe-fault.ts';
 import { acceptUserModules } from '@tradewind/access/user-modules.ts';
 import type { SeedOutcome, SeedPlan } from '@tradewind/simulation/scenario.ts';
 import type { LoadedScenario } from './load-scenario.ts';

@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { describeFault } from '@tradewind/access/describe-fault.ts';
+import { describeFault } from '@tradewind/access/faults/describe-fault.ts';
 import { noteImport } from '@tradewind/access/user-modules.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { loadServices } from '@tradewind/declaration/system/load.ts';

@@ -1,0 +1,16 @@
+import { acceptUserModules } from '../user-modules.ts';
+import { describeFault } from './describe-fault.ts';
+import { exitOnUncaught } from './uncaught.ts';
+
+/**
+ * Loads the user's code into the process of a service. If that fails, the process ends with one line and exit code 2.
+ * An uncaught error ends it with one line too.
+ */
+export function loadOrExit<Loaded>(name: string, load: () => Promise<Loaded>): Promise<Loaded> {
+  acceptUserModules();
+  exitOnUncaught(name);
+  return load().catch((error: unknown) => {
+    process.stderr.write(`${name}: ${describeFault(error)}\n`);
+    process.exit(2);
+  });
+}
