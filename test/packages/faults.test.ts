@@ -148,9 +148,10 @@ test('a port that cannot be opened is one line with its place', () => {
 });
 
 test.each([
-  ['work-object', 'throws at mistakes.ts:2: {"code":"declined"'],
-  ['work-await', 'mistakes.ts:8: the bank is down'],
-])('the simulation names the place of %s', (job, text) => {
+  ['work-timer', 2, 'too late; a real timer is set at mistakes.ts:6'],
+  ['work-object', 1, 'throws at mistakes.ts:2: {"code":"declined"'],
+  ['work-await', 1, 'mistakes.ts:8: the bank is down'],
+])('the simulation names the place of %s', (job, code, text) => {
   project.env['JOB'] = job;
-  expect(tradewind('simulate', '--seeds', '1')).toEqual({ code: 1, said: expect.stringContaining(text) });
+  expect(tradewind('simulate', '--seeds', '1')).toEqual({ code, said: expect.stringContaining(text) });
 });

@@ -1,3 +1,4 @@
+import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { types } from 'node:util';
 import { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
 import { Aggregates, type VersionedState } from '@tradewind/event-store/aggregates.ts';
@@ -125,6 +126,6 @@ export function checkFoldable<State>(fold: () => State): State {
   try {
     return fold();
   } catch (cause) {
-    throw new Error(`evolve must return a new state, and never throw: ${String(cause)}`, { cause });
+    throw new Error(`evolve must return a new state, and never throw: ${errorMessage(cause)}`, { cause });
   }
 }

@@ -19,6 +19,12 @@ const world = new RealWorld();
 const { loadScenario } = await import('./load-scenario.ts');
 const loaded: LoadedScenario[] = [];
 
+// What this listener throws becomes the thread's error. Most runs record no stacks, so the real timers are named too.
+process.on('uncaughtException', (error) => {
+  const timers = world.escapes.flatMap(({ kind, place }) => (kind === 'timer' && place) || []);
+  throw new Error(`${describeFault(error)}${timers.length > 0 ? `; a real timer is set at ${timers.join(', ')}` : ''}`);
+});
+
 const jobs: Jobs = {
   async play(seed) {
     const results = [];
