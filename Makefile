@@ -16,7 +16,7 @@ PROMETHEUS_STACK := 78.5.0
 CHART ?= charts/platform
 export CLUSTER CONTEXT NAMESPACE
 export DOCKER_BUILDKIT := 1
-export LOAD READS E2E_KEEP E2E_SHORT E2E_LOGS KAFKA_PORT RABBITMQ_PORT RABBITMQ_MANAGEMENT_PORT POSTGRES_PORT
+export SYSTEM LOAD READS E2E_KEEP E2E_SHORT E2E_LOGS KAFKA_PORT RABBITMQ_PORT RABBITMQ_MANAGEMENT_PORT POSTGRES_PORT
 
 .PHONY: help demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak e2e-failover e2e-restore e2e-own-system e2e-rate simulate packages test test-scenarios release-check test-brokers test-packages test-insights compat compat-surface compat-planted compat-add compat-behaviour compat-rolling lint docs schemas bench figures clean
 
@@ -151,7 +151,7 @@ compat-rolling: ## under load, roll from the newest release to the current code 
 	@./scripts/install complete
 	@$(NODE) compat/behaviour/main.ts --runInBand compat/behaviour/rolling/
 
-e2e: ## make each server and service fail under load, then check the ledger: docs/e2e.md (needs Docker, or TOPOLOGY=kind and `make up VALUES=charts/platform/values-failures.yaml`; ONLY=kafka-killed LOAD=n E2E_SHORT=1 E2E_KEEP=1)
+e2e: ## make each server and service fail under load, then check the ledger: docs/e2e.md (needs Docker, or TOPOLOGY=kind and `make up VALUES=charts/platform/values-failures.yaml`; ONLY=kafka-killed SYSTEM=hotel LOAD=n E2E_SHORT=1 E2E_KEEP=1)
 	@./scripts/install complete
 	@npm run --silent test:$(if $(filter kind,$(TOPOLOGY)),kind,e2e)
 

@@ -3,17 +3,18 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import { formatCheckResult } from '@tradewind/ledger/format.ts';
 import { e2eConfig } from './harness/config.ts';
-import { combineTargets, faultTargetsOf, type FaultTarget } from './harness/faults.ts';
+import { combineTargets, type FaultTarget } from './harness/faults.ts';
 import { planFaults, type PlannedFault } from './harness/fault-plan.ts';
-import { openComposeTestBed, type ComposeTestBed } from './harness/compose-test-bed.ts';
+import { openTestBed } from './harness/open-test-bed.ts';
+import type { LocalTestBed } from './harness/test-bed.ts';
 import { FaultExperiment, findProblems } from './harness/experiment.ts';
 
 const { load, faults, seed } = e2eConfig(process.env);
 const USUAL_WITHIN_MS = 300_000;
 const say = (line: string) => void process.stdout.write(`${line}\n`);
-let testBed: ComposeTestBed | undefined;
+let testBed: LocalTestBed | undefined;
 beforeAll(async () => {
-  testBed = await openComposeTestBed('random', seed);
+  testBed = await openTestBed('random', seed);
 });
 afterAll(async () => {
   await testBed?.close();
@@ -24,7 +25,7 @@ test(
   async () => {
     if (!testBed) throw new Error('the platform did not start');
     testBed.failed = true; // The flag is reset at the end, if the test passes.
-    const victims = faultTargetsOf(testBed.platform);
+    const victims = testBed.targets;
     const plan = planFaults(
       seededRandom(seed),
       victims.map(({ name }) => name),

@@ -1,21 +1,23 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { injectAndMeasure, findTarget } from './harness/recovery.ts';
-import { e2eConfig } from './harness/config.ts';
+import { e2eConfig, resultName } from './harness/config.ts';
 import { saveResult } from './harness/results.ts';
 import type { FaultRow } from './harness/row.ts';
-import { openComposeTestBed, type ComposeTestBed } from './harness/compose-test-bed.ts';
+import { openTestBed } from './harness/open-test-bed.ts';
+import type { LocalTestBed } from './harness/test-bed.ts';
 
-const VICTIMS = ['kafka', 'rabbitmq', 'orders'];
 /** This is the short form that runs for every change: three faults on one platform. */
-const { load, keep: kept } = e2eConfig(process.env);
+const config = e2eConfig(process.env);
+const { load, keep: kept } = config;
+const VICTIMS = ['kafka', 'rabbitmq', { shop: 'orders', hotel: 'bookings' }[config.system]];
 const rows: FaultRow[] = [];
-let testBed: ComposeTestBed | undefined;
+let testBed: LocalTestBed | undefined;
 beforeAll(async () => {
-  testBed = await openComposeTestBed('three-faults');
+  testBed = await openTestBed('three-faults');
 });
 afterAll(async () => {
   await testBed?.close();
-  if (kept && rows.length === VICTIMS.length) saveResult('three-faults', load, rows);
+  if (kept && rows.length === VICTIMS.length) saveResult(resultName(config, 'three-faults'), load, rows);
 });
 
 test.each(VICTIMS)('%s killed: no order is lost, none is done twice', async (name) => {

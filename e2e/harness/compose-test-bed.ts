@@ -11,24 +11,21 @@ import { findOrders } from '@tradewind/shop/load/find-orders.ts';
 import { createLongWorkload } from '@tradewind/shop/load/long-workload.ts';
 import { createLocalLoad } from '@tradewind/shop/load/load-run.ts';
 import { shop } from '@tradewind/shop/loaded.ts';
-import type { TestBed } from './test-bed.ts';
+import { faultTargetsOf } from './faults.ts';
+import type { LocalTestBed } from './test-bed.ts';
 
-const RETRY_WINDOW_MS = 180_000;
+export const RETRY_WINDOW_MS = 180_000;
 /** Prefix of all names of containers, by which `containers.js` removes them. */
 const PROJECTS = 'tradewind-e2e-';
 /** The root of the data folders. It is not /tmp, which may be in memory. */
 const DATA_ROOT = '/var/tmp';
 
 /** A running platform with customers and products, for tests to inject faults into. */
-export interface ComposeTestBed extends TestBed {
+export interface ComposeTestBed extends LocalTestBed {
   platform: ComposePlatform;
   /** A token of an operator. */
   token(): Promise<string>;
   plan: Workload;
-  /** Set when a test fails, to keep the logs of the services. */
-  failed: boolean;
-  /** Removes servers and data. */
-  close(): Promise<void>;
 }
 
 /**
@@ -61,6 +58,7 @@ export async function openComposeTestBed(name: string, seed = 1): Promise<Compos
   const token = cacheToken(() => platform.token({ operator: 'e2e' }));
   const testBed: ComposeTestBed = {
     platform,
+    targets: faultTargetsOf(platform),
     plan,
     token,
     acknowledged: [],

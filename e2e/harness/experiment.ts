@@ -92,7 +92,7 @@ export class FaultExperiment {
     { perSecond, warmMs }: { perSecond: number; warmMs: number },
   ): Promise<FaultExperiment> {
     const experiment = new FaultExperiment(testBed, run, perSecond);
-    experiment.#before = countersOf(testBed.lastCheck ?? (await testBed.checkLedger()));
+    experiment.#before = await readCounters(testBed, testBed.lastCheck ?? (await testBed.checkLedger()));
     try {
       await experiment.#load.start();
       await experiment.#warmUp(warmMs);
@@ -171,7 +171,7 @@ export class FaultExperiment {
       waitMs: SETTLE_TIMEOUT_MS,
     });
     this.#testBed.lastCheck = ledger;
-    const { delivered, givenUp } = countersOf(ledger);
+    const { delivered, givenUp } = await readCounters(this.#testBed, ledger);
     return {
       ledger,
       counts: countAttempts(this.#load.attempts, await this.#testBed.findOrders(this.#run)),
@@ -193,12 +193,9 @@ export class FaultExperiment {
 }
 
 /** Reads the counters that accumulate from the platform's start. */
-function countersOf(result: CheckResult): Pick<ExperimentResult, 'delivered' | 'givenUp'> {
-  const {
-    duplicatesDelivered,
-    orders: { cancelledBecause },
-  } = asShopResult(result);
-  return { delivered: duplicatesDelivered, givenUp: cancelledBecause['step-timed-out'] ?? 0 };
+async function readCounters(testBed: TestBed, result: CheckResult) {
+  const timedOut = await (testBed.countTimedOut?.() ?? asShopResult(result).orders.cancelledBecause['step-timed-out']);
+  return { delivered: result.duplicatesDelivered, givenUp: timedOut ?? 0 };
 }
 
 /** Lists what is wrong in an experiment's result; empty if nothing is. */

@@ -1,5 +1,4 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ComposePlatform } from '@tradewind/compose/platform.ts';
 import type { ServiceProcess } from '@tradewind/compose/fleet/service-process.ts';
 import type { ComposeContainer } from '@tradewind/compose/servers/containers.ts';
 import { docker } from '@tradewind/compose/servers/docker.ts';
@@ -22,11 +21,20 @@ export interface FaultTarget {
   deaths(): number;
 }
 
+/** The process of a service, which is started again when it ends. */
+export type SupervisedProcess = Pick<
+  ServiceProcess,
+  'name' | 'pid' | 'restarts' | 'kill' | 'restart' | 'waitUntilReady'
+>;
+
 /** Returns every server and every service, by name. */
 export function faultTargetsOf({
   services,
   containers,
-}: Pick<ComposePlatform, 'services' | 'containers'>): FaultTarget[] {
+}: {
+  services: SupervisedProcess[];
+  containers: ComposeContainer[];
+}): FaultTarget[] {
   return [...containers.map(containerTarget), ...services.map(processTarget)];
 }
 
@@ -62,7 +70,7 @@ function containerTarget(container: ComposeContainer): FaultTarget {
 }
 
 /** Makes a service's process a fault target. If it is killed, its supervisor restarts it. */
-function processTarget(child: ServiceProcess): FaultTarget {
+function processTarget(child: SupervisedProcess): FaultTarget {
   const strikes: Record<FaultMode, (ms: number) => Promise<void>> = {
     async killed() {
       const { pid } = child;

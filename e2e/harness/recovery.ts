@@ -1,9 +1,10 @@
 import { afterAll, beforeAll, test } from '@jest/globals';
-import { e2eConfig } from './config.ts';
-import { faultModes, combineTargets, faultTargetsOf, type FaultMode, type FaultTarget } from './faults.ts';
+import { e2eConfig, resultName } from './config.ts';
+import { faultModes, combineTargets, type FaultMode, type FaultTarget } from './faults.ts';
 import { saveResult } from './results.ts';
 import type { FaultRow } from './row.ts';
-import { openComposeTestBed, type ComposeTestBed } from './compose-test-bed.ts';
+import { openTestBed } from './open-test-bed.ts';
+import type { LocalTestBed } from './test-bed.ts';
 import { injectUnderLoad } from './inject-under-load.ts';
 
 const WARM_UP_MS = 5_000;
@@ -25,13 +26,14 @@ const modeDescriptions: Record<FaultMode, string> = {
  */
 export function testRecovery(name: string): void {
   const config = e2eConfig(process.env);
-  let testBed: ComposeTestBed | undefined;
+  let testBed: LocalTestBed | undefined;
   const rows: FaultRow[] = [];
   beforeAll(async () => {
-    testBed = await openComposeTestBed(name);
+    testBed = await openTestBed(name);
   }, TEST_WITHIN_MS);
   afterAll(async () => {
-    if (config.keep && rows.length === faultModes.length) saveResult(`${name}-down`, config.load, rows);
+    if (config.keep && rows.length === faultModes.length)
+      saveResult(resultName(config, `${name}-down`), config.load, rows);
     await testBed?.close();
   }, TEST_WITHIN_MS);
 
@@ -55,10 +57,7 @@ interface TargetedFault {
 }
 
 /** Injects one fault under load, with the assertions of `injectUnderLoad`. */
-export async function injectAndMeasure(
-  testBed: ComposeTestBed,
-  { victim, how, load }: TargetedFault,
-): Promise<FaultRow> {
+export async function injectAndMeasure(testBed: LocalTestBed, { victim, how, load }: TargetedFault): Promise<FaultRow> {
   try {
     return await injectUnderLoad(testBed, {
       victim: victim.name,
@@ -77,8 +76,7 @@ export async function injectAndMeasure(
   }
 }
 
-export function findTarget({ platform }: ComposeTestBed, name: string): FaultTarget {
-  const victims = faultTargetsOf(platform);
+export function findTarget({ targets: victims }: LocalTestBed, name: string): FaultTarget {
   const victim = name === 'all' ? combineTargets(victims) : victims.find((each) => each.name === name);
   if (!victim) throw new Error(`there is no server or service ${name}`);
   return victim;

@@ -34,6 +34,11 @@ const SECTIONS = {
   compose: `## compose
 
 Kafka, RabbitMQ and PostgreSQL run in a container each, and each service is a process.`,
+  hotel: `## The hotel on compose
+
+\`make e2e SYSTEM=hotel\` installs [the hotel](../examples/hotel/README.md) from the tarball outside of the checkout, and runs it by
+\`tradewind deploy --topology compose\`. It has only declared parts: an aggregate, a saga, two workers and a view. An order is a
+booking here, and every fourth asks for the room of the one before. The installed command checks the ledger.`,
   kind: `## kind
 
 A cluster with two pods a service, three brokers of Kafka, three nodes of RabbitMQ and one PostgreSQL.
@@ -66,7 +71,10 @@ That was seen where goals are missed, but no machine with more cores was measure
 
 /** Renders docs/e2e.md from the saved results. */
 export function renderResultsPage(results: FaultResults[]): string {
-  const byTopology = Map.groupBy(results, ({ name }) => (name === 'kind' ? 'kind' : 'compose'));
+  const byTopology = Map.groupBy(
+    results,
+    ({ name }) => (['kind', 'hotel'] as const).find((each) => name.startsWith(each)) ?? 'compose',
+  );
   const sections = [...byTopology].map(([topology, all]) => `${SECTIONS[topology]}\n\n${tables(all)}`);
   return [INTRODUCTION, ...sections, ...singleTries(results.flatMap(({ rows }) => rows))].join('\n');
 }

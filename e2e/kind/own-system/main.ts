@@ -1,17 +1,16 @@
 import assert from 'node:assert/strict';
-import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { kubectl } from '@tradewind/kubernetes/kubectl.ts';
 import { resolveCluster } from '@tradewind/kubernetes/kubectl/cluster.ts';
 import { openPortForward } from '@tradewind/kubernetes/kubectl/port-forward.ts';
+import { packTradewind, UsersProject } from '../../harness/users-project.ts';
 import { callerOf } from './guests.ts';
-import { UsersProject } from './project.ts';
 import { scenes, untilAnswered } from './scenes.ts';
 
 // The script of `make e2e-own-system`: it installs the hotel from the tarball outside of the checkout, and deploys it
 // to the kind cluster CLUSTER.
-const ROOT = path.resolve(import.meta.dirname, '../../..');
 const chosen = Object.entries(scenes).filter(
   ([name]) => !process.env.ONLY || process.env.ONLY.split(',').includes(name),
 );
@@ -22,15 +21,15 @@ const scratch = mkdtempSync(path.join(tmpdir(), 'tradewind-own-system-'));
 const report = (name: string, seen: string) => console.log(`ok ${name}, at ${Math.round(process.uptime())} s: ${seen}`);
 
 try {
-  const packed = await new UsersProject(scratch, cluster).run('npm', 'pack', '--silent', '--ignore-scripts', ROOT);
+  const packed = await packTradewind(scratch);
+  const env = { TOPOLOGY: 'kind', CONTEXT: cluster.context, NAMESPACE: cluster.namespace };
   const newProject = async (name: string) => {
-    const project = new UsersProject(path.join(scratch, name), cluster);
-    await project.install(path.join(scratch, packed));
+    const project = new UsersProject(path.join(scratch, name), env);
+    await project.install(packed);
     return project;
   };
   const hotel = await newProject('hotel');
-  for (const file of globSync(path.join(ROOT, 'examples/hotel/*.ts')))
-    hotel.write(path.basename(file), readFileSync(file, 'utf8'));
+  hotel.copyHotel();
   hotel.write('deploy/values.yaml', 'kafka: { partitions: 12 }\nrabbitmq: { schedulers: 1 }\n');
 
   await hotel.deploy();

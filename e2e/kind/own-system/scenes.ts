@@ -5,7 +5,7 @@ import { kubectl, kubectlJson, type Cluster } from '@tradewind/kubernetes/kubect
 import { openPortForward } from '@tradewind/kubernetes/kubectl/port-forward.ts';
 import { PodProcess, podsOf, readyPodOf, untilReady, untilRestarted, type Pod } from '../harness/pods.ts';
 import { underLoad, type Call, type LoadResult } from './guests.ts';
-import type { UsersProject } from './project.ts';
+import type { UsersProject } from '../../harness/users-project.ts';
 
 export interface Stage {
   cluster: Cluster;

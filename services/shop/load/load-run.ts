@@ -1,6 +1,7 @@
 import type { Workload } from '../demo/workload.ts';
 import type { Attempt } from './attempts.ts';
 import { OpenLoopLoad, type LoadOptions } from './open-loop-load.ts';
+import { shopApi } from './order-api.ts';
 import { ReadLoad, type ReadCounts } from './read-load.ts';
 import { SettlementWatcher } from './settlement-watcher.ts';
 
@@ -30,7 +31,9 @@ export function createLocalLoad({
   ...options
 }: LoadOptions & { readsPerSecond?: number }): LoadRun {
   const load = new OpenLoopLoad(options);
-  const watch = new SettlementWatcher(options);
+  const watch = new SettlementWatcher(options, (client) =>
+    (options.api ?? shopApi).countSettled(client, load.attempts),
+  );
   const reads = new ReadLoad({ ...options, paths: readPaths(options.plan), perSecond: readsPerSecond });
   return {
     attempts: load.attempts,

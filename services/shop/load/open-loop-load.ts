@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { RetryingClient, type ClientReply, type ClientRequest, type Transport } from '@tradewind/client/client.ts';
-import { receiveStock } from '../demo/register.ts';
 import type { OrderToPlace, WorkloadStep, Workload } from '../demo/workload.ts';
 import type { Attempt } from './attempts.ts';
+import { shopApi, type OrderApi } from './order-api.ts';
 
 /** Every tenth client gives up at the first failure, and does not learn the outcome of its order. */
 const IMPATIENT_EVERY = 10;
@@ -11,6 +11,8 @@ export interface LoadOptions {
   origin(): string;
   token(): Promise<string>;
   plan: Workload;
+  /** Default: the shop's. */
+  api?: OrderApi;
   /** Prefix of the order ids. */
   run: string;
   perSecond: number;
@@ -26,6 +28,7 @@ export class OpenLoopLoad {
   /** Errors that must never happen. The clients continued after them. */
   readonly anomalies: string[] = [];
   readonly #options: LoadOptions;
+  readonly #api: OrderApi;
   readonly #patient: RetryingClient[];
   readonly #impatient: RetryingClient;
   readonly #underWay = new Set<Promise<void>>();
@@ -34,6 +37,7 @@ export class OpenLoopLoad {
 
   constructor(options: LoadOptions) {
     this.#options = options;
+    this.#api = options.api ?? shopApi;
     const { origin, token, persist, transports = [{}] } = options;
     this.#patient = transports.map(
       (transport) => new RetryingClient({ origin, token, retryWindowMs: persist, transport }),
@@ -114,17 +118,17 @@ export class OpenLoopLoad {
     return client;
   }
 
-  #request({ number, customerId, paymentMethod, lines }: OrderToPlace): { request: ClientRequest; attempt: Attempt } {
-    const orderId = `${this.#options.run}-${number}`;
+  #request(order: OrderToPlace): { request: ClientRequest; attempt: Attempt } {
+    const orderId = `${this.#options.run}-${order.number}`;
     const attempt: Attempt = { orderId, at: Date.now(), outcome: 'waiting' };
     this.attempts.push(attempt);
     return {
       attempt,
       request: {
         method: 'POST',
-        path: '/orders',
+        path: this.#api.path,
         key: `place-${orderId}`,
-        body: { orderId, customerId, paymentMethod, lines },
+        body: this.#api.toBody(orderId, order),
       },
     };
   }
@@ -133,7 +137,7 @@ export class OpenLoopLoad {
     await sleep(afterMs);
     const reply = await this.#of(0).send({
       method: 'POST',
-      path: `/orders/${orderId}/cancel`,
+      path: `${this.#api.path}/${orderId}/cancel`,
       key: `cancel-${orderId}`,
       body: {},
     });
@@ -141,7 +145,7 @@ export class OpenLoopLoad {
   }
 
   #restock({ productId, quantity, delivery }: Extract<WorkloadStep, { type: 'restock' }>): Promise<void> {
-    return receiveStock(this.#of(0), productId, quantity, `${this.#options.run}-${delivery}`);
+    return this.#api.restock(this.#of(0), productId, quantity, `${this.#options.run}-${delivery}`);
   }
 }
 

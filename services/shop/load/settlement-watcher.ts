@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { RetryingClient } from '@tradewind/client/client.ts';
-import { countSettledOrders } from '../demo/count-settled-orders.ts';
 
 const POLL_INTERVAL_MS = 200;
 const MAX_CONCURRENT = 20;
@@ -12,18 +11,23 @@ export class SettlementWatcher {
   /** Times at which that number grew. */
   readonly settledAt: number[] = [];
   readonly #client: RetryingClient;
+  readonly #count: () => Promise<number>;
   #before: number | undefined;
   #asking = 0;
   #over = false;
   #running: Promise<void> | undefined;
 
-  constructor(options: { origin(): string; token(): Promise<string> }) {
+  constructor(
+    options: { origin(): string; token(): Promise<string> },
+    count: (client: RetryingClient) => Promise<number>,
+  ) {
+    this.#count = () => count(this.#client);
     this.#client = new RetryingClient({ ...options, retryWindowMs: 0 });
   }
 
   /** Resolves when the initial count is known. */
   async start(): Promise<void> {
-    this.#before = await countSettledOrders(this.#client);
+    this.#before = await this.#count();
     this.#running = this.#run();
   }
 
@@ -39,7 +43,7 @@ export class SettlementWatcher {
 
   async #look(): Promise<void> {
     this.#asking += 1;
-    const count = await countSettledOrders(this.#client).catch(() => undefined);
+    const count = await this.#count().catch(() => undefined);
     this.#asking -= 1;
     const settled = (count ?? 0) - (this.#before ?? 0);
     if (count === undefined || settled <= this.settled) return;

@@ -1,0 +1,80 @@
+import { spawn, type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { text } from 'node:stream/consumers';
+
+const ROOT = path.resolve(import.meta.dirname, '../..');
+const COMMAND = 'node_modules/.bin/tradewind';
+
+/** Packs the working copy into a folder. @returns the tarball's path */
+export async function packTradewind(folder: string): Promise<string> {
+  return path.join(folder, await new UsersProject(folder).run('npm', 'pack', '--silent', '--ignore-scripts', ROOT));
+}
+
+/** A user's project outside of the checkout. */
+export class UsersProject {
+  readonly #folder: string;
+  readonly #env: NodeJS.ProcessEnv;
+
+  /** @param env the variables that say where the project is deployed */
+  constructor(folder: string, env: Record<string, string | undefined> = {}) {
+    mkdirSync(folder, { recursive: true });
+    this.#folder = folder;
+    this.#env = { ...process.env, NODE_OPTIONS: '', ...env, SCARF_ANALYTICS: 'false' };
+  }
+
+  read(file: string): string {
+    return readFileSync(path.join(this.#folder, file), 'utf8');
+  }
+
+  write(file: string, content: string): void {
+    mkdirSync(path.dirname(path.join(this.#folder, file)), { recursive: true });
+    writeFileSync(path.join(this.#folder, file), content);
+  }
+
+  async install(tarball: string): Promise<void> {
+    this.write('package.json', '{}');
+    await this.run('npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', '--loglevel=error', tarball);
+  }
+
+  copyHotel(): void {
+    for (const file of globSync(path.join(ROOT, 'examples/hotel/*.ts')))
+      this.write(path.basename(file), readFileSync(file, 'utf8'));
+  }
+
+  /** Starts a command of `tradewind` that goes on running. What it says comes on its `stderr`. */
+  start(...args: string[]): ChildProcess {
+    return spawn(COMMAND, args, { cwd: this.#folder, env: this.#env, stdio: ['ignore', 'ignore', 'pipe'] });
+  }
+
+  /** Runs a command of `tradewind` whose exit codes 1 and 3 are verdicts, and no failures. */
+  judge(...args: string[]): Promise<string> {
+    return this.#run(COMMAND, args, [0, 1, 3]);
+  }
+
+  tradewind(...args: string[]): Promise<string> {
+    process.stdout.write(`$ npx tradewind ${args.join(' ')}\n`);
+    return this.run(COMMAND, ...args);
+  }
+
+  async deploy(): Promise<{ images: string[]; rolled: string[] }> {
+    return JSON.parse(await this.tradewind('deploy', '--json')) as { images: string[]; rolled: string[] };
+  }
+
+  /**
+   * Runs a program in the project.
+   * @returns its output.
+   * @throws Error with that output if the exit code is not 0
+   */
+  run(program: string, ...args: string[]): Promise<string> {
+    return this.#run(program, args, [0]);
+  }
+
+  async #run(program: string, args: string[], goodCodes: number[]): Promise<string> {
+    const child = spawn(program, args, { cwd: this.#folder, env: this.#env, stdio: ['ignore', 'pipe', 'inherit'] });
+    const [printed, [code]] = await Promise.all([text(child.stdout), once(child, 'close') as Promise<[number]>]);
+    if (!goodCodes.includes(code)) throw new Error(`${program} ${args.join(' ')} ended with ${code}:\n${printed}`);
+    return printed.trim();
+  }
+}

@@ -1,0 +1,77 @@
+import { execFileSync, type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { waitUntil } from '../../test/wait-until.ts';
+import type { SupervisedProcess } from '../harness/faults.ts';
+import type { UsersProject } from '../harness/users-project.ts';
+
+const UP_WITHIN_MS = 600_000;
+/** Matches the line that the command prints for each process: its name and its origin. */
+const PROCESS_LINE = /^ {2}(\S+) +(http:\S+) +metrics /gm;
+
+/** A running `tradewind deploy --topology compose` of a project, seen from outside as by its user. */
+export class Deployment {
+  readonly #command: ChildProcess;
+  #said = '';
+
+  constructor(project: UsersProject) {
+    this.#command = project.start('deploy', '--topology', 'compose');
+    this.#command.stderr?.setEncoding('utf8').on('data', (text: string) => (this.#said += text));
+  }
+
+  /** What the command has printed. */
+  get said(): string {
+    return this.#said;
+  }
+
+  /** Waits until the system serves. @returns the process of each service and of the gateway */
+  async waitUntilUp(): Promise<SupervisedProcess[]> {
+    const isDecided = () => this.#said.includes('passwords.json') || this.#command.exitCode !== null;
+    await waitUntil('the deployment is up', isDecided, { withinMs: UP_WITHIN_MS });
+    if (this.#command.exitCode !== null) throw new Error(`tradewind deploy has ended: ${this.#said}`);
+    return [...this.#said.matchAll(PROCESS_LINE)].map(([, name = '', origin = '']) => this.#processOf(name, origin));
+  }
+
+  async stop(): Promise<void> {
+    if (this.#command.kill('SIGTERM')) await once(this.#command, 'exit');
+  }
+
+  #processOf(name: string, origin: string): SupervisedProcess {
+    const findPid = () => this.#findChild(name);
+    const countRestarts = () => this.#said.split(`\n${name} ended (`).length - 1;
+    const kill = (signal: NodeJS.Signals = 'SIGKILL') => {
+      const pid = findPid();
+      return pid !== undefined && process.kill(pid, signal);
+    };
+    const isReady = async () => {
+      const answer = await fetch(`${origin}/health/ready`, { signal: AbortSignal.timeout(2_000) }).catch(
+        () => undefined,
+      );
+      await answer?.body?.cancel();
+      return answer?.ok === true;
+    };
+    return {
+      name,
+      get pid() {
+        return findPid();
+      },
+      get restarts() {
+        return countRestarts();
+      },
+      kill,
+      async restart() {
+        const before = findPid();
+        kill('SIGTERM');
+        while (before !== undefined && findPid() === before) await sleep(50);
+      },
+      waitUntilReady: (withinMs) => waitUntil(`${name} is ready`, isReady, { withinMs }),
+    };
+  }
+
+  /** Finds the command's child process that runs a service. Its pid changes with each restart. */
+  #findChild(service: string): number | undefined {
+    const child = new RegExp(`^ *(\\d+) +${this.#command.pid} .*/main\\.ts ${service} `, 'm');
+    const [, pid] = child.exec(execFileSync('ps', ['-Awwo', 'pid=,ppid=,args='], { encoding: 'utf8' })) ?? [];
+    return pid === undefined ? undefined : Number(pid);
+  }
+}

@@ -1,0 +1,3 @@
+import { testRecovery } from '../harness/recovery.ts';
+
+testRecovery('rooms');
