@@ -3,6 +3,7 @@ import { loadSystemFile } from '@tradewind/access/load-system.ts';
 import { readLocalConfig, type Environment } from '@tradewind/access/local-config.ts';
 import { manifestOf } from '@tradewind/declaration/manifest.ts';
 import type { ServingTerminal } from '@tradewind/host/serve-until-signal.ts';
+import { ensureEnding } from './ensure-ending.ts';
 import { startEmbedded } from './start.ts';
 import { formatUp, type Serving } from './welcome.ts';
 
@@ -24,6 +25,8 @@ export async function servePlatform(
 ): Promise<void> {
   const system = await loadSystemFile(file);
   const config = readLocalConfig(system, env);
+  // Replicas are processes of their own, and their supervisor limits their stop.
+  if (saysFaults && !config.replicas) ensureEnding({ say, stopRequested });
   const sayFault = saysFaults ? say : undefined;
   const platform = await startEmbedded({ ...config, system, say, sayFault }).catch((cause: unknown) => {
     throw new DescribedFault(cause);

@@ -36,6 +36,19 @@ function lineOf(name: string, text: string): number {
   return 1 + lines.findIndex((line) => line.includes(text));
 }
 
+test('a state that no snapshot could keep is named, and is no breach', async () => {
+  const patches = [
+    inRooms("id: 'roomId',", "id: 'roomId', snapshots: 'one',"),
+    inRooms('exists: true })', 'exists: true, key: new (class Key {})() })'),
+  ];
+  expect(await simulateHotel(patches, 1)).toMatchObject({
+    holds: true,
+    lines: expect.arrayContaining([
+      expect.stringMatching(/^warning: rooms: .* class Key at state\.key, which cannot be stored/),
+    ]),
+  });
+}, 120_000);
+
 describe('an ordinary mistake in the hotel is found within 200 seeds, and told in 25 lines', () => {
   const mistakes = [
     {

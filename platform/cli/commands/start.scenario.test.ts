@@ -52,7 +52,8 @@ afterEach(async () => {
   const alive = children.splice(0).filter((each) => each.exitCode === null && each.signalCode === null);
   for (const each of alive) each.kill();
   await Promise.all(alive.map((each) => once(each, 'exit')));
-  rmSync(project, { recursive: true });
+  // After a process that was ended at once, its PostgreSQL may still be stopping.
+  rmSync(project, { recursive: true, maxRetries: 10 });
 });
 
 /** Runs `tradewind start` in the project, as a user would. */
@@ -136,6 +137,56 @@ test('the system of the current folder runs with its settings, and after kill -9
   });
   second.child.kill('SIGINT');
   expect(await second.ended).toMatchObject({ code: 0 });
+});
+
+const PRINTS = `import { contract, get, id, port, post, saga, service, system, worker, z } from 'tradewind';
+const job = z.object({ jobId: id });
+const prints = contract('prints', { commands: { Render: job }, events: { Rendered: job } });
+const press = port('press', { open: () => ({ close: () => process.env.STUCK && new Promise(() => setInterval(() => 0, 99)) }), simulate: () => ({ close() {} }) });
+const render = worker(prints.Render, { uses: [press], async run({ jobId }) {
+  while (jobId === 'loop');
+  return new Promise(() => setInterval(() => 0, 99));
+} });
+const printing = saga(prints, 'printing', { input: job, id: 'jobId' }).step(prints.Render, { done: prints.Rendered, timeout: '1s' });
+const routes = [post('/jobs', printing), get('/jobs/{id}', printing, { roles: ['customer'] })];
+export default system('printshop', { services: [service(prints, [render, ...routes])] });
+`;
+const print = (jobId: string) => runTradewind(inProject('.tradewind'), ['call', 'POST', '/jobs', `jobId=${jobId}`]);
+
+test('a worker that hangs is named by the terminal, `status` and the console, and does not keep the process', async () => {
+  save('system.ts', PRINTS);
+  const { child, ended, says } = start();
+  const welcome = await says(/platform\.log\n/);
+  expect(welcome).toContain('prints: GET /jobs/{id} lets every customer reach every printing');
+  await print('j1');
+  await says(/the worker prints\.render has not returned for j1/);
+  expect((await runTradewind(inProject('.tradewind'), ['status'])).out).toContain('The worker prints.render hangs');
+  const headers = consoleHeaders({ consoleSecret: secretIn(welcome) });
+  const status = async () => (await fetch(`${origin()}/console/api/status`, { headers })).text();
+  await waitUntil('the console names the worker', async () => (await status()).includes('"worker":"prints.render"'), {
+    withinMs: 60_000,
+  });
+  child.kill('SIGINT');
+  expect(await ended).toMatchObject({ code: 0 });
+});
+
+test('a loop that blocks the process is named, and Ctrl-C ends it', async () => {
+  save('system.ts', PRINTS);
+  const { child, ended, says } = start();
+  await says(/platform\.log\n/);
+  await print('loop');
+  await says(/system\.ts:6: this code has blocked the process/);
+  child.kill('SIGINT');
+  await ended;
+  expect(child.signalCode).toBe('SIGINT');
+});
+
+test('a port whose `close` never returns does not keep the process', async () => {
+  save('system.ts', PRINTS);
+  const { child, ended, says } = start([], { STUCK: '1' });
+  await says(/platform\.log\n/);
+  child.kill('SIGTERM');
+  expect(await ended).toMatchObject({ code: 1, said: expect.stringContaining('not stopped within 20 s') });
 });
 
 test('CONSOLE_ACCESS=open gives a token without the secret, and another value is refused', async () => {

@@ -32,6 +32,11 @@ describe('the planted bugs', () => {
     expect(said).toHaveLength(3);
   }, 90_000);
 
+  test('in the runtime of a declaration is found with its own system, which passes unpatched', async () => {
+    const hunt = await runMutants({ file, among: mutants, seeds: 3, only: 'state-shared', say: () => undefined });
+    expect(allFound(hunt)).toBe(true);
+  }, 90_000);
+
   test('that never comes to an end is neither found nor survived', async () => {
     const hanging = {
       name: 'hanging',
