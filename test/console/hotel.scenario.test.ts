@@ -37,7 +37,7 @@ async function post(target: string, body?: object): Promise<void> {
 }
 
 function onConsole(address: string, use: (page: Page) => Promise<void>, viewport = DESKTOP): Promise<void> {
-  return visitConsole(browser, consoleLink(platform) + address.replace('#', ''), use, viewport);
+  return visitConsole(browser, consoleLink(platform) + address.replace('#', '&'), use, viewport);
 }
 
 const panel = (page: Page, name: string) => page.getByRole('region', { name, exact: true });

@@ -6,9 +6,7 @@ export function Locked() {
   const open = (event: SubmitEvent) => {
     event.preventDefault();
     const { value } = (event.target as HTMLFormElement).elements[0] as HTMLInputElement;
-    location.replace(
-      `#secret=${value.trim().replace(/^.*#secret=/, '')}${location.hash.slice(1).replace(/^trace=/, '/traces/')}`,
-    );
+    location.replace(`#secret=${value.trim().replace(/^.*#secret=/, '')}&${location.hash.slice(1)}`);
   };
   return (
     <main class="locked">

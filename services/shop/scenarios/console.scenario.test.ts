@@ -75,7 +75,7 @@ const plan = createWorkload(3, { products: 60, customers: 20, orders });
 
 /** Returns the printed link, followed by a page's address. */
 function linkTo(address: string, origin = running.platform.origin): string {
-  return consoleLink({ ...running.platform, origin }) + address.replace('#', '');
+  return consoleLink({ ...running.platform, origin }) + address.replace('#', '&');
 }
 
 function onConsole(address: string, use: (page: Page) => Promise<void>, viewport = DESKTOP): Promise<void> {
