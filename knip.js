@@ -13,7 +13,7 @@ export default {
         'scripts/docs-generator/generate.ts',
         'jest.compat.config.js',
         'compat/behaviour/**/*.compat.ts',
-        'compat/behaviour/{main,clients/*.*.*,harness/publish-program}.ts',
+        'compat/behaviour/{main,clients/*.*.*,ferry/*,harness/publish-program}.ts',
         'e2e/rate.ts',
         'e2e/{postgres-failover,restore}/main.ts',
         'e2e/kind/rate.ts',

@@ -33,8 +33,8 @@ const PATIENCE_MS = 180_000;
 const WORK_SIDE_BY_SIDE = 20;
 /** This many orders must settle on one version alone. */
 const ORDERS_ALONE = 100;
-/** The settings that the changelog asks for while processes of a release still run. */
-const UPGRADE_SETTINGS: Record<string, Record<string, string>> = { '0.2.0': { ORDER_LOCATION: 'versioned' } };
+/** The settings that the changelog asks for while processes of a release still run, by its version. */
+const UPGRADE_SETTINGS: Record<string, Record<string, string>> = {};
 
 const perSecond = readWholeNumber(process.env, 'LOAD', { fallback: 20, low: 1, high: 10_000 });
 const release = await versionOf(releases.at(-1)!);
