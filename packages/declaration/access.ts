@@ -3,6 +3,7 @@ import { PARTITIONS, topicOf, type Exchange } from '@tradewind/messages/names.ts
 import type { Topology } from '@tradewind/tasks/port.ts';
 import type { Port } from './part.ts';
 import { hasOwnQueue, type DeclaredService, type ServiceNeeds } from './service.ts';
+import { storedNameOf } from './stored-names.ts';
 
 /**
  * The databases, topics, queues and services that a service may access. Its credentials, permissions and process
@@ -41,7 +42,7 @@ function databasesOf({ name, needs, ports }: DeclaredService): Record<string, st
   const ofPorts = ports.filter(({ database }) => database === 'own');
   return {
     ...(hasOwn && { DATABASE_URL: databaseName(name) }),
-    ...Object.fromEntries(ofPorts.map((port) => [databaseVariable(port), databaseName(port.name)])),
+    ...Object.fromEntries(ofPorts.map((port) => [databaseVariable(port), databaseName(storedNameOf(port))])),
   };
 }
 
@@ -51,8 +52,8 @@ export function databaseName(name: string): string {
 }
 
 /** Returns the environment variable with the URL of a port's database. */
-export function databaseVariable({ name, database }: Port): string {
-  return database === 'own' ? `${databaseName(name).toUpperCase()}_DATABASE_URL` : 'DATABASE_URL';
+export function databaseVariable(port: Port): string {
+  return port.database === 'own' ? `${databaseName(storedNameOf(port)).toUpperCase()}_DATABASE_URL` : 'DATABASE_URL';
 }
 
 export function hasParkingLot({ needs }: Pick<DeclaredService, 'needs'>): boolean {

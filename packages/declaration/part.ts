@@ -14,6 +14,7 @@ import type { Tasks } from '@tradewind/tasks/port.ts';
 import type { z } from 'zod';
 import type { PartOutline } from './outline-types.ts';
 import type { PartRecovery } from './recovery.ts';
+import type { Renamable } from './stored-names.ts';
 
 /**
  * The platform resources that a part needs, as data. Topics, queues, databases and permissions are derived from them,
@@ -65,6 +66,8 @@ export interface Part<Value = unknown, Emits extends string = string> {
   readonly kind: string;
   /** The part's name, unique among the service's parts of the same kind. */
   readonly name?: string;
+  /** The name in the part's streams, rows or database, if that is not `name`. The option `formerly` sets it. */
+  readonly storedAs?: string;
   /**
    * Other parts that this part gets from `context.use`. They belong to the service without being listed, and start
    * first.
@@ -155,7 +158,7 @@ export interface Port<Adapter = unknown> extends Omit<Part<Adapter, never>, 'use
   readonly name: string;
 }
 
-export interface PortDefinition<Adapter> {
+export interface PortDefinition<Adapter> extends Renamable {
   /** The settings and other ports that this port's adapters get from `use`. */
   readonly uses?: readonly (Settings | Port)[];
   /** The adapter's database: `service` shares that of the service, and `own` gets one that is named after the port. */

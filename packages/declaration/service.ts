@@ -10,6 +10,7 @@ import type { z } from 'zod';
 import type { Needs, Part, Port } from './part.ts';
 import { isPort } from './parts/port.ts';
 import { isSettings } from './parts/settings.ts';
+import { checkAbandoned, orphansConfig, storedNameOf } from './stored-names.ts';
 
 /** The needs of all parts of a service, merged without duplicates. */
 export type ServiceNeeds = Required<
@@ -20,6 +21,8 @@ export type ServiceNeeds = Required<
 export interface ServiceOptions {
   /** The path parameter, such as `bookingId`, whose value is logged as a request's `correlation_id`. */
   readonly correlatedBy?: string;
+  /** The names of aggregates, sagas, views, ports and messages that are gone, and whose stored data is given up. */
+  readonly abandoned?: readonly string[];
 }
 
 /** A service as data and pure functions. `createService` runs it on the ports of a topology. */
@@ -37,7 +40,11 @@ export interface DeclaredService extends ServiceOptions {
   readonly personal?: PersonalMessages;
 }
 
-type Unsent<C extends Contract, P extends Part> = Exclude<keyof C['events'], NonNullable<P['emits']>>;
+type Retired<Events> = { [Name in keyof Events]: Events[Name] extends { retired: true } ? Name : never }[keyof Events];
+type Unsent<C extends Contract, P extends Part> = Exclude<
+  keyof C['events'],
+  NonNullable<P['emits']> | Retired<C['events']>
+>;
 type AllEventsSent<C extends Contract, P extends Part> = [Unsent<C, P>] extends [never]
   ? unknown
   : { 'no part of this service publishes': Unsent<C, P> };
@@ -56,6 +63,7 @@ export function service<C extends Contract, P extends Part>(
   const parts = withUsedParts(name, listed);
   const repeated = findRepeated(parts.flatMap((each) => (each.name ? [`${each.kind} ${each.name}`] : [])));
   if (repeated) refuseDeclaration(`${name} declares the ${repeated} twice`);
+  checkStoredNames(contract, parts, options);
   const ofParts = parts.map((each) => each.needs?.(contract) ?? {});
   checkHandlers(contract, ofParts);
   checkStreams(name, ofParts);
@@ -76,7 +84,10 @@ export function warningsIn({ parts }: Pick<DeclaredService, 'parts'>): string[] 
 }
 
 function settingsOf(parts: Part[], needs: ServiceNeeds, personal: PersonalMessages | undefined): z.ZodRawShape {
-  const ofRuntime = [needs.store && { ...pruningConfig, ...continuityConfig }, personal && personalSettings(personal)];
+  const ofRuntime = [
+    needs.store && { ...pruningConfig, ...continuityConfig, ...orphansConfig },
+    personal && personalSettings(personal),
+  ];
   return Object.assign({}, ...ofRuntime, ...parts.filter(isSettings).map(({ shape }) => shape)) as z.ZodRawShape;
 }
 
@@ -106,6 +117,14 @@ function withUsedParts(name: string, listed: readonly Part[]): Part[] {
   };
   listed.forEach(add);
   return [...all];
+}
+
+function checkStoredNames({ service: name, commands, events }: Contract, parts: Part[], options: ServiceOptions): void {
+  const storing = parts.filter(({ kind, storedAs }) => storedAs !== undefined && kind !== 'worker');
+  const shared = findRepeated(storing.map((each) => `${each.kind} ${storedNameOf(each)}`));
+  if (shared) refuseDeclaration(`two parts of ${name} would have the data of the ${shared}: take formerly from one`);
+  const messages = [...Object.values(commands), ...Object.values(events)].map((each) => each.formerly ?? each.type);
+  checkAbandoned(name, options.abandoned, messages);
 }
 
 /** Checks that each command with its own queue has exactly one handler, in the service that owns the command. */

@@ -3,6 +3,7 @@ import { checkName, findRepeated, refuseDeclaration } from '@tradewind/messages/
 import { accessOf } from './access.ts';
 import type { Objective } from './objective.ts';
 import { hasOwnQueue, type DeclaredService } from './service.ts';
+import { checkAbandoned } from './stored-names.ts';
 import type { Workload } from './workload.ts';
 
 /** An invariant that must hold for a whole system. The ledger package defines and checks invariants. */
@@ -47,6 +48,8 @@ export interface SystemDefinition {
   objectives?: readonly Objective[];
   /** The services that get several processes with `REPLICAS`. Default: all. */
   replicated?: readonly string[];
+  /** The names of services that are gone, and whose stored data is given up. */
+  abandoned?: readonly string[];
 }
 
 /** The default export of a system's file. */
@@ -88,6 +91,7 @@ export function assembleSystem(declaration: SystemDeclaration, services: readonl
   if (shared) refuseDeclaration(`two services or ports would share the database ${shared}: rename one`);
   const unknown = declaration.replicated?.find((name) => !names.includes(name));
   if (unknown) refuseDeclaration(`${declaration.name} lists ${unknown} as replicated, which is none of its services`);
+  checkAbandoned(declaration.name, declaration.abandoned, names);
   const byName = new Map(services.map((each) => [each.name, each]));
   const external = externalContracts(declaration, names);
   for (const each of services) checkPartners(each, byName, external);

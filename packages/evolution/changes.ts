@@ -1,15 +1,26 @@
+import { abandonPart } from '@tradewind/declaration/stored-names.ts';
+import { kebabCase } from '@tradewind/messages/names.ts';
 import { judgeEdits } from './edits.ts';
 import type { Finding } from './finding.ts';
 import { labelOf, servicesThat, type Parties } from './parties.ts';
-import type { MessageRecord } from './record.ts';
+import { sagaOfInput, type MessageRecord } from './record.ts';
 
 /**
  * Judges the changes to one message.
  * @param everything all messages, which are searched for a new name if this message is gone.
+ * @param isAbandoned whether the message's owner gives up what is stored of it.
  */
-export function judgeChanges(parties: Parties, everything: Parties[]): Finding[] {
+export function judgeChanges(
+  parties: Parties,
+  everything: Parties[],
+  isAbandoned: (message: MessageRecord) => boolean,
+): Finding[] {
   const { checked, before, after } = parties.owner;
-  if (checked && !after) return before ? [judgeRemoval(parties, before, everything)] : judgeUnknown(parties);
+  if (checked && !after) {
+    if (!before || isAbandoned(before)) return judgeUnknown(parties);
+    // A saga that is gone is judged as a part.
+    return sagaOfInput(before) ? [] : [judgeRemoval(parties, before, everything)];
+  }
   return [...judgeOwnVersions(parties), ...judgeCopies(parties), ...judgeRoute(parties), ...judgeEdits(parties)];
 }
 
@@ -29,18 +40,25 @@ function judgeRemoval(parties: Parties, before: MessageRecord, everything: Parti
       ...common,
       code: 'message-gone',
       detail: `The ${before.kind} is gone. ${stays}`,
-      cure: 'Keep it in the contract.',
+      cure: `Keep it in the contract${before.kind === 'event' ? ', with retired: true if nothing publishes it' : ''}. If none is stored or sent any more, say so: ${abandonPart(before.name)}.`,
     };
   }
-  const canKeepType = before.kind === 'event' && renamed.owner === before.owner;
   return {
     ...common,
     code: 'message-renamed',
     detail: `The ${before.kind} ${before.type} is gone, and seems to be ${labelOf(renamed)} now, of the type ${renamed.type}.`,
-    cure: canKeepType
-      ? `Keep its wire type: { schema, type: '${before.type}' }.`
-      : 'Keep the old message beside the new one.',
+    cure: cureOfRenaming(before, renamed),
   };
+}
+
+function cureOfRenaming(before: MessageRecord, renamed: MessageRecord): string {
+  if (renamed.owner !== before.owner) return 'Keep the old message beside the new one.';
+  const { owner, name, formerly = name, type } = before;
+  const options = [
+    ...(formerly === renamed.name ? [] : [`formerly: '${formerly}'`]),
+    ...(type === `tradewind.${owner}.${kebabCase(formerly)}` ? [] : [`type: '${type}'`]),
+  ];
+  return `Keep its wire type: { ${['schema', ...options].join(', ')} }.`;
 }
 
 /** Reports a message that other services use, but that its owner's contract does not have. */
@@ -110,7 +128,7 @@ function judgeRoute(parties: Parties): Finding[] {
   const moved = parties.all.find(({ checked, after }) => checked && after && after.route !== before?.route)?.after;
   if (!before || !moved) return [];
   const detail = `The command went to ${before.route}, and now goes to ${moved.route}.`;
-  const cure = 'Keep its name and its exchange.';
+  const cure = `Keep its exchange, and its name or formerly: '${before.formerly ?? before.name}'.`;
   return [
     { level: 'break', code: 'route-changed', message: labelOf(before), detail, services: namesOf(parties), cure },
   ];

@@ -4,7 +4,9 @@ import { judgeChanges } from './changes.ts';
 import type { Finding } from './finding.ts';
 import { planDeployment, precedencesOf, type Precedence } from './order.ts';
 import { labelOf, partiesOf, servicesThat, type Parties } from './parties.ts';
-import { keyOf, keyOfMessage, messagesKnownTo, recordOf, type ServiceRecord } from './record.ts';
+import { judgeParts } from './parts.ts';
+import { keyOf, keyOfMessage, messagesKnownTo, recordOf, type MessageRecord, type ServiceRecord } from './record.ts';
+import { judgeServices } from './services.ts';
 import { tryUpcasters } from './upcasters.ts';
 
 export interface Report {
@@ -23,18 +25,28 @@ const LEVELS: Finding['level'][] = ['break', 'unknown', 'safe', 'note'];
 /**
  * Checks the services' current declarations for compatibility with the records of their deployed releases. A recorded
  * service that is not given is assumed to be unchanged, unless it is named in `removed`.
+ * @param abandoned the removed services whose data is given up.
  */
 export function checkContracts(
   services: readonly DeclaredService[],
   recorded: ServiceRecord[],
   removed: string[] = [],
+  abandoned: readonly string[] = [],
 ): Report {
   const gone = removed.map((service): ServiceRecord => ({ format: 1, service, messages: [] }));
-  const everything = partiesOf({ current: [...services.map(recordOf), ...gone], recorded });
+  const current = services.map(recordOf);
+  const everything = partiesOf({ current: [...current, ...gone], recorded });
+  const ofServices = judgeServices({ current, recorded, removed, abandoned });
+  // A message of a service that is renamed or given up needs no finding of its own.
+  const isAbandoned = ({ owner, name, formerly = name }: MessageRecord) =>
+    ofServices.some(({ message, code }) => message === owner && code !== 'service-gone') ||
+    current.some((each) => each.service === owner && [name, formerly].some((one) => each.abandoned?.includes(one)));
   const precedences = precedencesOf(everything);
   const { stages, breaks } = planDeployment(precedences);
   const findings = merge([
-    ...everything.flatMap((parties) => judgeChanges(parties, everything)),
+    ...everything.flatMap((parties) => judgeChanges(parties, everything, isAbandoned)),
+    ...ofServices,
+    ...services.flatMap((declared) => judgeParts(declared, recorded, current)),
     ...judgeUpcasters(services, everything),
     ...breaks,
     ...everything.flatMap(noteCode),

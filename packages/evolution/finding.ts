@@ -1,4 +1,4 @@
-/** One finding of the compatibility check about a message. */
+/** One finding of the compatibility check about a message, a part or a service. */
 export interface Finding {
   /**
    * The severity. `unknown`: something has changed, and the check cannot judge it. A `note` names a limit of the check,
@@ -6,7 +6,7 @@ export interface Finding {
    */
   level: 'break' | 'unknown' | 'safe' | 'note';
   code: FindingCode;
-  /** The message's qualified name, such as `rooms.Held`. */
+  /** The qualified name of the message or part, such as `rooms.Held` or `rooms.room`; or the name of a service. */
   message: string;
   version?: number;
   /** The affected field's path, such as `lines[].price`. It is absent for the message as a whole. */
@@ -36,6 +36,15 @@ export type FindingCode =
   | 'upcaster-fails'
   | 'upcaster-untried'
   | 'no-order'
+  | 'part-gone'
+  | 'part-renamed'
+  | 'id-changed'
+  | 'event-moved'
+  | 'view-edited'
+  | 'service-gone'
+  | 'service-renamed'
+  | 'parts-unrecorded'
+  | 'abandoned'
   | 'message-added'
   | 'version-added'
   | 'version-edited'

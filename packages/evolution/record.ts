@@ -1,17 +1,21 @@
 import { hasOwnQueue, type DeclaredService } from '@tradewind/declaration/service.ts';
 import type { CommandType, EventType } from '@tradewind/messages/contract.ts';
-import { isSaga, type Saga } from '@tradewind/sagas/saga.ts';
+import type { Saga } from '@tradewind/sagas/saga.ts';
 import { z } from 'zod';
-import { isObject, type Json } from './json.ts';
-import { describeSchema, type Schema } from './schema/describe.ts';
+import { partRecord, partRecordsOf, sagasOf } from './part-record.ts';
+import { describeSchema, recordedSchema } from './schema/describe.ts';
 
 /** The owner of the runtime's own events. Their compatibility is Tradewind's concern, so they are not recorded. */
 const ENGINE = 'engine';
+/** What precedes the name of a saga in the name of its input. */
+const INPUT_OF = 'input of ';
 
 const messageRecord = z.object({
   /** The service in whose contract the message is. */
   owner: z.string(),
   name: z.string(),
+  /** The name that the message was first deployed with, if that was another. */
+  formerly: z.string().optional(),
   kind: z.enum(['event', 'command']),
   /** The wire type without its version. */
   type: z.string(),
@@ -23,21 +27,29 @@ const messageRecord = z.object({
   reads: z.boolean(),
   /** For an event that a saga awaits: the wire types of the commands that it answers. */
   answers: z.array(z.string()).optional(),
-  versions: z.array(z.custom<Schema>((value) => isObject(value as Json), 'must be a JSON Schema')).min(1),
+  versions: z.array(recordedSchema).min(1),
 });
 
 /**
  * The schema of a service's deployment record. It lists the messages that one release knows: those of the service's own
  * contract, and its copies of the messages that it uses from other contracts.
  */
-export const serviceRecord = z.object({ format: z.literal(1), service: z.string(), messages: z.array(messageRecord) });
+export const serviceRecord = z.object({
+  format: z.literal(1),
+  service: z.string(),
+  messages: z.array(messageRecord),
+  /** The parts that store data under their names. A record of 0.3.0 has none. */
+  parts: z.array(partRecord).optional(),
+  /** The names whose data the release has given up. */
+  abandoned: z.array(z.string()).optional(),
+});
 
 export type MessageRecord = z.infer<typeof messageRecord>;
 export type ServiceRecord = z.infer<typeof serviceRecord>;
 type Message = EventType | CommandType;
 
 export function recordOf(declared: DeclaredService): ServiceRecord {
-  const { name: service, needs } = declared;
+  const { name: service, needs, abandoned = [] } = declared;
   const messages = messagesKnownTo(declared).map((message): MessageRecord => {
     const { service: owner, type: name, kind, definition } = message;
     const isAmong = (list: readonly Message[]) => list.some((each) => keyOfMessage(each) === keyOfMessage(message));
@@ -49,6 +61,7 @@ export function recordOf(declared: DeclaredService): ServiceRecord {
     return {
       owner,
       name,
+      ...(message.formerly && { formerly: message.formerly }),
       kind,
       type: definition.type,
       ...(message.kind === 'command' && { route: routeOf(message) }),
@@ -58,7 +71,13 @@ export function recordOf(declared: DeclaredService): ServiceRecord {
       versions: definition.versions.map(describeSchema),
     };
   });
-  return { format: 1, service, messages: messages.sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1)) };
+  return {
+    format: 1,
+    service,
+    messages: messages.sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1)),
+    parts: partRecordsOf(declared),
+    ...(abandoned.length > 0 && { abandoned: abandoned.toSorted() }),
+  };
 }
 
 /**
@@ -66,21 +85,26 @@ export function recordOf(declared: DeclaredService): ServiceRecord {
  * sends or handles.
  */
 export function messagesKnownTo({ contract, needs, parts }: DeclaredService): Message[] {
-  const inputs = parts.filter(isSaga).map((saga) => inputOf(contract.service, saga));
+  const inputs = sagasOf({ parts }).map((saga) => inputOf(contract.service, saga));
   const own = [...Object.values(contract.commands), ...Object.values(contract.events), ...inputs];
   const all = [...needs.reads, ...needs.sends, ...needs.handles, ...own].filter(({ service }) => service !== ENGINE);
   return [...new Map(all.map((each) => [keyOfMessage(each), each])).values()];
 }
 
 /** Treats a saga's input as an event of its service, since the saga stores the input and reads it again. */
-function inputOf(service: string, { name, definition: { input } }: Saga): EventType {
-  const type = `input of ${name}`;
+export function inputOf(service: string, { definition: { name, input } }: Saga): EventType {
+  const type = `${INPUT_OF}${name}`;
   return Object.assign((data: unknown) => ({ type, data }), {
     ...input,
     service,
     type,
     definition: { ...input.definition, type },
   });
+}
+
+/** Returns the saga whose input a message is; undefined for a message of a contract. */
+export function sagaOfInput({ type }: Pick<MessageRecord, 'type'>): string | undefined {
+  return type.startsWith(INPUT_OF) ? type.slice(INPUT_OF.length) : undefined;
 }
 
 /** Returns the key that identifies a message on the wire. Its name in the code is not part of it. */

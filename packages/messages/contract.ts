@@ -12,6 +12,10 @@ export interface DetailedSpec extends Partial<Pick<Versioned, 'earlier'>> {
   summary?: string;
   /** Wire type without its version. Default: `tradewind.SERVICE.NAME`. */
   type?: string;
+  /** The name that the message was first deployed with. Its wire type, its queue and the names of steps stay as they were. */
+  formerly?: string;
+  /** Marks an event that is stored, but that no part publishes any more. */
+  retired?: true;
   /**
    * A custom exchange, for a command that is broadcast or routed by pattern. It gets no queue: its consumers bind their
    * own.
@@ -37,6 +41,8 @@ interface MessageType<Name extends string, Data, Service extends string> {
   /** Makes a message of this type. */
   (data: Data): Named<Name, Data>;
   readonly type: Name;
+  /** The name from which the wire type, the queue and the names of steps derive, if that is not `type`. */
+  readonly formerly?: string;
   readonly service: Service;
   readonly definition: MessageDefinition;
 }
@@ -79,11 +85,12 @@ export type EventIn<C extends Contract> = ReturnType<C['events'][keyof C['events
 type Specs = Record<string, MessageSpec>;
 type SchemaOf<Spec> = Spec extends z.ZodType ? Spec : Spec extends DetailedSpec ? Spec['schema'] : never;
 type Defined<Spec> = { readonly definition: { schema: SchemaOf<Spec> } };
+type Retirement<Spec> = Spec extends { retired: true } ? { readonly retired: true } : unknown;
 type Commands<S extends string, C> = {
   readonly [N in keyof C & string]: CommandType<N, z.output<SchemaOf<C[N]>>, S> & Defined<C[N]>;
 };
 type Events<S extends string, E> = {
-  readonly [N in keyof E & string]: EventType<N, z.output<SchemaOf<E[N]>>, S> & Defined<E[N]>;
+  readonly [N in keyof E & string]: EventType<N, z.output<SchemaOf<E[N]>>, S> & Defined<E[N]> & Retirement<E[N]>;
 };
 type None = Record<never, never>;
 
@@ -100,6 +107,10 @@ export function contract<const S extends string, C extends Specs = None, E exten
   messages: { commands?: C; events?: E } = {},
 ): ContractOf<S, C, E> {
   checkName('a service', service);
+  if ('formerly' in messages)
+    refuseDeclaration(
+      `a service cannot be renamed, since its database, topic and queues have its name: keep the one that ${service} had`,
+    );
   const commands = Object.entries(messages.commands ?? {}).map(([name, spec]) => toCommand(service, name, spec));
   const events = Object.entries(messages.events ?? {}).map(([name, spec]) => toEvent(service, name, spec));
   for (const { definition } of events) definition.passed = commands.map((each) => each.definition.schema);
@@ -115,28 +126,40 @@ function byName<Message extends { type: string }>(messages: Message[]): Record<s
 }
 
 function toEvent(service: string, name: string, spec: MessageSpec): EventType {
-  return Object.assign(toMessage(service, name, spec), { kind: 'event' as const });
+  const { retired } = detailsOf(spec);
+  return Object.assign(toMessage(service, name, spec), { kind: 'event' as const, ...(retired && { retired }) });
 }
 
 function toCommand(service: string, name: string, spec: MessageSpec): CommandType {
-  const { exchange = commandExchange, routingKey } = detailsOf(spec);
-  const queue = `${service}.${kebabCase(name)}`;
-  return Object.assign(toMessage(service, name, spec), { kind: 'command' as const, exchange, queue, routingKey });
+  const { exchange = commandExchange, routingKey, formerly = name } = detailsOf(spec);
+  const message = toMessage(service, name, spec);
+  const queue = `${service}.${kebabCase(formerly)}`;
+  return Object.assign(message, { kind: 'command' as const, exchange, queue, routingKey });
 }
 
 function toMessage(service: string, name: string, spec: MessageSpec): MessageType<string, unknown, string> {
-  if (!/^[A-Z][A-Za-z0-9]{0,39}$/.test(name))
-    refuseDeclaration(
-      `${JSON.stringify(name)} cannot name a message of ${service}: use up to 40 letters and digits, a capital first`,
-    );
-  const { schema, earlier = [], summary = '', type = `tradewind.${service}.${kebabCase(name)}` } = detailsOf(spec);
+  const { formerly = name } = detailsOf(spec);
+  for (const each of [name, formerly]) checkMessageName(service, each);
+  const { schema, earlier = [], summary = '', type = `tradewind.${service}.${kebabCase(formerly)}` } = detailsOf(spec);
   if (!isSchema(schema)) refuseDeclaration(`${service}.${name} needs a schema, such as z.object({ … })`);
   checkIsJson(`${service}.${name}`, schema);
   const bare = earlier.findIndex(({ upcast }) => typeof upcast !== 'function');
   if (bare >= 0) refuseMissingUpcaster({ service, name, version: bare + 2 });
   const versions = [...earlier.map((each) => each.schema), schema];
   const definition = defineMessage({ type, schema, summary, versions, upcasters: earlier.map((each) => each.upcast) });
-  return Object.assign((data: unknown) => ({ type: name, data }), { type: name, service, definition });
+  return Object.assign((data: unknown) => ({ type: name, data }), {
+    type: name,
+    service,
+    definition,
+    ...(formerly !== name && { formerly }),
+  });
+}
+
+function checkMessageName(service: string, name: string): void {
+  if (typeof name !== 'string' || !/^[A-Z][A-Za-z0-9]{0,39}$/.test(name))
+    refuseDeclaration(
+      `${JSON.stringify(name)} cannot name a message of ${service}: use up to 40 letters and digits, a capital first`,
+    );
 }
 
 /** A version of a message that has no upcaster from the version before it. */

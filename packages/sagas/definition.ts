@@ -9,7 +9,10 @@ import type { Conclusion } from './domain/transition.ts';
 
 /** A saga as the engine runs it, without the types of its messages. `saga.ts` builds it. */
 export interface SagaDefinition {
+  /** The name in the saga's streams, timers, command ids and consumer group. */
   name: string;
+  /** The name in routes and tools. It differs from `name` if the saga was renamed with `formerly`. */
+  title: string;
   contract: Contract;
   /** The schema and versions of the saga's input. */
   input: EventType;

@@ -3,7 +3,7 @@ import { nameOf } from '@tradewind/messages/contract.ts';
 import type { SagaDefinition, StepDefinition, Trigger } from './definition.ts';
 
 /** Describes the steps that a new saga gets, as JSON for the console. */
-export function sagaOutline({ contract, name, plan, steps, triggers }: SagaDefinition): SagaOutline {
+export function sagaOutline({ contract, title: name, plan, steps, triggers }: SagaDefinition): SagaOutline {
   const describe = (stepName: string | undefined): StepOutline[] => {
     const step = steps.get(stepName ?? '');
     if (!step) return [];

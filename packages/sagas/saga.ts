@@ -3,6 +3,7 @@ import type { TextField } from '@tradewind/declaration/commands/stream-id.ts';
 import type { SagaOutline } from '@tradewind/declaration/outline-types.ts';
 import type { CreatedPart, Needs, Part, PartContext } from '@tradewind/declaration/part.ts';
 import type { Readable, RouteSpec, Writable } from '@tradewind/declaration/routes/route.ts';
+import { toStoredName, type Renamable } from '@tradewind/declaration/stored-names.ts';
 import {
   contract as declareContract,
   type CommandType,
@@ -29,7 +30,13 @@ import type { Sagas } from './runtime/sagas.ts';
 import { timerIdOf } from './runtime/timer.ts';
 import { addCompensation, addStep, commandStep, eventStep, timeStep, type Draft } from './steps.ts';
 
-export interface SagaOptions<C extends Contract, Schema extends z.ZodType, Started, Confirmed, Cancelled> {
+export interface SagaOptions<
+  C extends Contract,
+  Schema extends z.ZodType,
+  Started,
+  Confirmed,
+  Cancelled,
+> extends Renamable {
   /** The schema of the saga's input. Sagas in flight keep their input, so a change needs `versions`. */
   input: Schema | Versioned<Schema>;
   /** The field of the input that holds the saga's id. */
@@ -112,12 +119,14 @@ export class Saga<Input = unknown, Answers = unknown, Emits extends string = str
 {
   readonly kind = 'saga';
   readonly name: string;
+  readonly storedAs: string;
   readonly uses: readonly Part[];
   readonly definition: Draft;
   declare readonly emits?: Emits;
 
   constructor(definition: Draft) {
-    this.name = definition.name;
+    this.name = definition.title;
+    this.storedAs = definition.name;
     this.uses = [definition.subject, definition.dormant, sagaHost].filter((part) => part !== undefined);
     this.definition = definition;
   }
@@ -249,7 +258,8 @@ export function saga<
   if ('shape' in schema && !(options.id in Object(schema.shape)))
     refuseDeclaration(`the saga ${name} needs an id: the name of a field of its input`);
   const plan = { steps: [], afterwards: [], undo: {} };
-  const definition = { ...options, name, contract, input, plan, steps: new Map(), triggers: [] } as SagaDefinition;
+  const names = { name: toStoredName('saga', name, options), title: name };
+  const definition = { ...options, ...names, contract, input, plan, steps: new Map(), triggers: [] } as SagaDefinition;
   return new Saga({ ...definition, section: 'steps', last: undefined });
 }
 

@@ -26,7 +26,12 @@ interface CommandOptions extends Partial<Pick<CommandStep, 'name' | 'key' | 'rea
 export function commandStep(saga: string, send: CommandType, options: CommandOptions): CommandStep {
   checkCommand(saga, send);
   checkOptions(`${nameOf(send)} in the saga ${saga}`, options);
-  const { name = kebabCase(send.type), attempts = 3, timeout, data = (input: unknown) => input } = options;
+  const {
+    name = kebabCase(send.formerly ?? send.type),
+    attempts = 3,
+    timeout,
+    data = (input: unknown) => input,
+  } = options;
   const what = `the step ${name} of the saga ${saga}`;
   if (!(Number.isInteger(attempts) || attempts === Infinity) || attempts < 1)
     refuseDeclaration(`${what} needs one attempt or more`);
@@ -70,7 +75,7 @@ export function eventStep(
 ): EventStep {
   if (event?.kind !== 'event' || typeof key !== 'string')
     refuseDeclaration(`waitFor of the saga ${saga} needs an event, and as key the field that has the id of the saga`);
-  const named = name ?? kebabCase(event.type);
+  const named = name ?? kebabCase(event.formerly ?? event.type);
   return { kind: 'event', name: named, event, key, ...timeoutOf(`the step ${named} of the saga ${saga}`, timeout) };
 }
 

@@ -8,6 +8,7 @@ const PERMANENT_ERRORS = [
   'issuer-key-unreadable',
   'server-refused',
   'database-taken',
+  'data-orphaned',
   'port-in-use',
   'port-refused',
   'log-credentials-refused',

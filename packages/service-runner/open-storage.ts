@@ -25,17 +25,18 @@ type Storage = Pick<ServicePorts, 'store' | 'lot' | 'keys' | 'adapters' | 'conti
 
 /**
  * Opens a service's own storage in any topology: its event store, its parking lot, personal keys and its own ports.
- * @throws CodedError `database-taken` · `server-refused` · `server-unreachable`, or what an adapter throws
+ * @throws CodedError `database-taken` · `data-orphaned` · `server-refused` · `server-unreachable`, or what an adapter throws
  */
 export function openStorage(
   declared: DeclaredService,
   options: StorageOptions,
   resources: ServiceResources,
 ): Promise<Storage> {
-  const { url, isTool } = options;
+  const { url, isTool, settings } = options;
+  const servesAnyway = settings['ON_ORPHANED_DATA'] === 'serve';
   const { logger } = resources.runtime;
   const retry = (work: () => Promise<void>) => resources.retry('PostgreSQL', work);
-  return admit({ declared, opener: isTool ? 'tool' : 'service', url, logger, retry }, () =>
+  return admit({ declared, opener: isTool ? 'tool' : 'service', url, logger, retry, servesAnyway }, () =>
     openAdapters(declared, options, resources),
   );
 }

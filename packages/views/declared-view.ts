@@ -1,5 +1,6 @@
 import type { Part } from '@tradewind/declaration/part.ts';
 import type { Readable } from '@tradewind/declaration/routes/route.ts';
+import { storedNameOf } from '@tradewind/declaration/stored-names.ts';
 import type { z } from 'zod';
 import type { FieldValue } from './definition.ts';
 import type { Fold } from './fold/fold.ts';
@@ -10,6 +11,7 @@ export type AnyRow = Record<string, unknown>;
 export interface View<Row = AnyRow, By extends string = string> extends Part<ViewReader<Row, By>, never>, Readable {
   readonly kind: 'view';
   readonly name: string;
+  readonly storedAs: string;
   readonly version: number;
   readonly row: z.ZodObject;
   /** The name of the field that is the key, unless a function makes the key. */
@@ -55,6 +57,6 @@ export function isView(part: { kind: string }): part is View {
 }
 
 /** Returns the consumer group of one version of a view. Its records are parked under the same name. */
-export function groupOf(service: string, { name, version }: Pick<View, 'name' | 'version'>): string {
-  return `${service}.view.${name}.v${version}`;
+export function groupOf(service: string, view: { name: string; storedAs?: string; version: number }): string {
+  return `${service}.view.${storedNameOf(view)}.v${view.version}`;
 }

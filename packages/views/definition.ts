@@ -1,4 +1,5 @@
 import type { DataNamed, EventFacts, FieldsOf } from '@tradewind/declaration/handled-events.ts';
+import type { Renamable } from '@tradewind/declaration/stored-names.ts';
 import type { Contract } from '@tradewind/messages/contract.ts';
 import type { z } from 'zod';
 
@@ -33,7 +34,12 @@ type KeyOf<Data> =
  */
 type HandlerOf<Schema, Data> = [Schema] extends [z.ZodType] ? RowHandler<z.output<Schema>, Data> : never;
 
-export interface ViewDefinition<C extends Contract, Schema extends z.ZodObject, Name extends string, By> {
+export interface ViewDefinition<
+  C extends Contract,
+  Schema extends z.ZodObject,
+  Name extends string,
+  By,
+> extends Renamable {
   /** The contracts whose events the view folds. */
   from: readonly C[];
   /** The schema of a row. Rows are stored as JSON. */
@@ -52,7 +58,7 @@ export interface ViewDefinition<C extends Contract, Schema extends z.ZodObject, 
 }
 
 /** A view's definition without its type parameters. */
-export interface AnyDefinition {
+export interface AnyDefinition extends Renamable {
   from: readonly Contract[];
   row: z.ZodObject;
   key: string | ((data: never, event: ViewedEvent) => unknown);

@@ -4,6 +4,7 @@ import type { EventName } from '@tradewind/declaration/handled-events.ts';
 import type { CreatedPart, Part, PartContext } from '@tradewind/declaration/part.ts';
 import { count } from '@tradewind/chassis/config.ts';
 import { settings } from '@tradewind/declaration/parts/settings.ts';
+import { orphansConfig, toStoredName } from '@tradewind/declaration/stored-names.ts';
 import { Parking } from '@tradewind/log/parking/parking.ts';
 import { parkingRoutes } from '@tradewind/log/parking/routes.ts';
 import type { Contract } from '@tradewind/messages/contract.ts';
@@ -30,6 +31,7 @@ import { viewStore } from './store/declared-port.ts';
 
 const viewSettings = settings({
   VIEW_PATIENCE_MS: count.default(2_000).describe('How long a read of a view waits for the write that `after` names'),
+  ...orphansConfig,
 });
 
 const viewMetrics: Part<ViewMetrics, never> = {
@@ -55,6 +57,7 @@ export function view(name: string, definition: AnyDefinition): View {
   const declared: View = {
     kind: 'view',
     name,
+    storedAs: toStoredName('view', name, definition),
     version,
     row: withoutConversions(row) as z.ZodObject,
     keyField: typeof key === 'string' ? key : undefined,

@@ -2,13 +2,19 @@ import path from 'node:path';
 import { lockDataFolder, type DataFolderLock } from '@tradewind/access/data-folder.ts';
 import { assertGatewayPortAvailable } from '@tradewind/access/gateway-port.ts';
 import { closeAll } from './close-all.ts';
+import { checkLeftDatabases, nameOnServer } from './postgres/left-databases.ts';
 import { supervisePostgres } from './postgres/supervise.ts';
 
 /** A locked data folder with its running PostgreSQL, on which services can be started and stopped. */
 export interface Host {
   folder: string;
-  /** Creates the databases that are missing. @returns the connection string of each. */
-  openDatabases(names: string[]): Promise<Record<string, string>>;
+  /**
+   * Creates the databases that are missing.
+   * @param abandoned the databases whose data is given up.
+   * @returns the connection string of each.
+   * @throws CodedError `data-orphaned` if a missing one seems to be another under a new name
+   */
+  openDatabases(names: string[], abandoned?: string[]): Promise<Record<string, string>>;
   announce: DataFolderLock['announce'];
   close(): Promise<void>;
 }
@@ -34,7 +40,8 @@ export async function openHost({ data, system, port, say }: HostOptions): Promis
     return {
       folder,
       announce,
-      async openDatabases(names) {
+      async openDatabases(names, abandoned = []) {
+        for (const warning of await checkLeftDatabases(postgres.url, names, abandoned)) say(warning);
         await postgres.createDatabases(names.map(nameOnServer));
         return Object.fromEntries(names.map((name) => [name, postgres.url(nameOnServer(name))]));
       },
@@ -44,8 +51,4 @@ export async function openHost({ data, system, port, say }: HostOptions): Promis
     release();
     throw error;
   }
-}
-
-function nameOnServer(database: string): string {
-  return `tradewind_${database}`;
 }

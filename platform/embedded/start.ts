@@ -2,6 +2,7 @@ import { embeddedDatabasesOf } from '@tradewind/access/databases.ts';
 import type { Platform } from '@tradewind/access/platform.ts';
 import { closeAll } from './close-all.ts';
 import { openHost } from './host.ts';
+import { abandonedDatabasesOf } from './postgres/left-databases.ts';
 import { startServices, toAnnouncement, type ServicesOptions } from './services.ts';
 
 export interface EmbeddedOptions extends Omit<ServicesOptions, 'folder' | 'databases'> {
@@ -15,7 +16,7 @@ export async function startEmbedded({ data, ...options }: EmbeddedOptions): Prom
   const host = await openHost({ ...options, data, system: system.name });
   const { folder } = host;
   try {
-    const databases = await host.openDatabases(embeddedDatabasesOf(system));
+    const databases = await host.openDatabases(embeddedDatabasesOf(system), abandonedDatabasesOf(system));
     const running = await startServices({ ...options, folder, databases });
     host.announce(toAnnouncement(system, running, databases));
     return { ...running, folder, stop: () => closeAll([() => running.stop(), () => host.close()]) };

@@ -9,6 +9,7 @@ import type { PartContext } from '../part.ts';
 import { freeze, isolate } from '../state/isolation.ts';
 import { decodeState, encodeState } from '../state/snapshot.ts';
 import { describeUnstorable } from '../state/warnings.ts';
+import { storedNameOf } from '../stored-names.ts';
 import type { Execution, ExecutionContext, Executor } from './guard.ts';
 import { asStored, checkEvents, EventWriter, type Decided } from './own-events.ts';
 import { readStreamId } from './stream-id.ts';
@@ -16,6 +17,8 @@ import { readStreamId } from './stream-id.ts';
 /** The definition of an aggregate, without the types of its messages and its state. */
 export interface AggregateRules {
   name: string;
+  /** The name in the aggregate's streams and snapshots. Default: `name`. */
+  storedAs?: string;
   id: string;
   initial: unknown;
   decide: Record<string, (command: unknown, state: unknown, world: { now: number }) => Decided<Named>>;
@@ -48,7 +51,7 @@ export class AggregateExecutor implements Executor {
       decider: foldOf(rules),
       decode: (envelope) => decoder.decode(envelope),
       // Snapshots under `NAME:SNAPSHOTS` are plain JSON, which may have lost parts of a state. They are not read.
-      snapshotSchema: `exact:${rules.name}:${rules.snapshots ?? ''}`,
+      snapshotSchema: `exact:${storedNameOf(rules)}:${rules.snapshots ?? ''}`,
       snapshotCodec: { write: (state) => this.#toSnapshot(state), read: (json) => decodeState(json) },
       isCacheable: (state) => freeze(state) !== 'opaque' || this.#warnOf(state),
       ...(rules.snapshots === undefined && { snapshotEvery: Infinity }),
@@ -102,7 +105,7 @@ export class AggregateExecutor implements Executor {
   }
 
   #streamOf(id: string): string {
-    return `${this.#rules.name}-${id}`;
+    return `${storedNameOf(this.#rules)}-${id}`;
   }
 }
 

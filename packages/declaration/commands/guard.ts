@@ -147,7 +147,7 @@ export class Guard {
   }
 
   #hasWritten(stream: string): boolean {
-    const owns = ({ kind, name }: Part) =>
+    const owns = ({ kind, storedAs: name }: Part) =>
       (kind === 'aggregate' && stream.startsWith(`${name}-`)) || (kind === 'worker' && stream.startsWith(`${name}:`));
     return stream.startsWith('answers:') || this.#context.parts.some(owns);
   }

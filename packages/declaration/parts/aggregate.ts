@@ -8,6 +8,7 @@ import type { Part } from '../part.ts';
 import { readAggregateRoute } from '../routes/aggregate-routes.ts';
 import type { Readable } from '../routes/route.ts';
 import { warningsOf } from '../state/warnings.ts';
+import { toStoredName, type Renamable } from '../stored-names.ts';
 
 type Decisions<C extends Contract, State> = {
   [Name in keyof C['commands']]?: (
@@ -43,7 +44,7 @@ type Evolutions<C extends Contract, State> = {
 
 type Emitted<D> = { [Name in keyof D]: D[Name] extends (...args: never[]) => infer R ? NamesIn<R> : never }[keyof D];
 
-export interface AggregateDefinition<C extends Contract, State, D, Id extends string = IdField<C>> {
+export interface AggregateDefinition<C extends Contract, State, D, Id extends string = IdField<C>> extends Renamable {
   /** The field in each command that holds the aggregate's id. */
   id: Id;
   initial: State;
@@ -92,7 +93,8 @@ export function aggregate<
   definition: AggregateDefinition<C, State, D, Id>,
 ): Aggregate<Emitted<D>, C, State, keyof D & string> {
   checkName('an aggregate', name);
-  const rules = { ...definition, name } as AggregateRules;
+  const storedAs = toStoredName('aggregate', name, definition);
+  const rules = { ...definition, name, storedAs } as AggregateRules;
   const commands = Object.keys(rules.decide).map(
     (type) =>
       contract.commands[type] ?? refuseDeclaration(`${name} decides ${type}, no command of ${contract.service}`),
@@ -106,11 +108,12 @@ export function aggregate<
   const declared: Aggregate<Emitted<D>, C, State, keyof D & string> = {
     kind: 'aggregate',
     name,
+    storedAs,
     contract,
     rules,
     commands,
     uses: [guard],
-    needs: () => ({ handles: commands, streams: name }),
+    needs: () => ({ handles: commands, streams: storedAs }),
     warnings: () => warningsOf(contract, rules),
     create(context) {
       const value = new AggregateExecutor(rules, context);

@@ -1,5 +1,6 @@
 import { checkName, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { Port, PortDefinition } from '../part.ts';
+import { toStoredName } from '../stored-names.ts';
 
 /**
  * Declares a port to an external system, such as a payment provider or tables of your own. `context.use(it)` gives its
@@ -9,7 +10,7 @@ export function port<Adapter>(name: string, definition: PortDefinition<Adapter>)
   checkName('a port', name);
   if (typeof definition.open !== 'function' || typeof definition.simulate !== 'function')
     refuseDeclaration(`the port ${name} needs both adapters, open and simulate`);
-  return { ...definition, kind: 'port', name, create: () => ({}) };
+  return { ...definition, kind: 'port', name, storedAs: toStoredName('port', name, definition), create: () => ({}) };
 }
 
 export function isPort(part: { kind: string }): part is Port {

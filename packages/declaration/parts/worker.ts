@@ -41,11 +41,13 @@ export function worker<Command extends CommandType, Result extends Worked | Prom
   if (command?.kind !== 'command' || typeof run !== 'function')
     refuseDeclaration('a worker needs a command of a contract first, then an object with the function run');
   const name = kebabCase(command.type);
+  const storedAs = kebabCase(command.formerly ?? command.type);
   const deadlineMs =
     deadline === undefined ? undefined : toMilliseconds(deadline, `the deadline of the worker ${name}`);
   return {
     kind: 'worker',
     name,
+    storedAs,
     uses: [guard, ...uses],
     needs: () => ({ handles: [command] }),
     create(context) {
@@ -65,7 +67,7 @@ export function worker<Command extends CommandType, Result extends Worked | Prom
             const events = new EventWriter(context, correlationid, lineage).events(
               checkEvents(contract, decided ?? undefined),
             );
-            return { write: { stream: `${name}:${correlationid}`, expected: 'any', events } };
+            return { write: { stream: `${storedAs}:${correlationid}`, expected: 'any', events } };
           } catch (refusal) {
             if (refusal instanceof Refusal) return { refusal };
             throw refusal;

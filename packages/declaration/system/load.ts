@@ -24,10 +24,12 @@ export async function loadSystem(given: string): Promise<LoadedSystem> {
  * Loads the services of a system, or the one service that a file declares, without checking them against each other.
  * @throws as `loadSystem`
  */
-export async function loadServices(file: string): Promise<{ kind: 'system' | 'service'; services: DeclaredService[] }> {
+export async function loadServices(
+  file: string,
+): Promise<{ kind: 'system' | 'service'; services: DeclaredService[]; abandoned?: readonly string[] | undefined }> {
   const declared = await loadDefault<SystemDeclaration | DeclaredService>(file, 'system', 'service');
   const { services } = declared.kind === 'system' ? await loadListed(file, declared) : { services: [declared] };
-  return { kind: declared.kind, services };
+  return { kind: declared.kind, services, abandoned: declared.abandoned };
 }
 
 async function loadListed(file: string, declaration: SystemDeclaration) {

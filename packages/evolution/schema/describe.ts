@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
-import { sortKeys, type JsonObject } from '../json.ts';
+import { isObject, sortKeys, type Json, type JsonObject } from '../json.ts';
 import { withoutProse } from './prose.ts';
 
 /** A JSON Schema as zod writes it for input, with three keywords for what JSON Schema cannot say. */
@@ -23,6 +23,9 @@ export interface Schema extends JsonObject {
   /** Code that checks (`refine`) or changes (`transform`) the value, each with a digest of its source. */
   'x-code'?: string[];
 }
+
+/** Accepts a `Schema` in a record. */
+export const recordedSchema = z.custom<Schema>((value) => isObject(value as Json), 'must be a JSON Schema');
 
 type Definition = Record<string, unknown>;
 

@@ -52,6 +52,8 @@ export function acknowledged(streams: Streams, context: AuditContext, judgesIds:
 /** Returns the parts whose streams are called `NAME-ID`. */
 function streamOwners({ services }: System): { service: string; name: string }[] {
   return services.flatMap(({ name: service, parts }) =>
-    parts.flatMap(({ kind, name }) => (name && (kind === 'saga' || kind === 'aggregate') ? [{ service, name }] : [])),
+    parts.flatMap(({ kind, storedAs: name }) =>
+      name && (kind === 'saga' || kind === 'aggregate') ? [{ service, name }] : [],
+    ),
   );
 }

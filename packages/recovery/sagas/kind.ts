@@ -175,7 +175,7 @@ export class SagaKind {
   }
 
   repaired(id: string, action: SagaRepair['action'], steps: string[]): void {
-    this.#run.findings.repaired({ service: this.service.name, saga: this.definition.name, id, action, steps });
+    this.#run.findings.repaired({ service: this.service.name, saga: this.definition.title, id, action, steps });
   }
 
   lost(id: string, kind: Loss['kind'], detail: string): void {

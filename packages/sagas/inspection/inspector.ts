@@ -62,7 +62,7 @@ export class SagaInspector {
     const open = timers.filter((timer) => this.#sagas.owns(timer)).map((timer) => this.#toOpenSaga(timer));
     const isOpen = query.state === 'open' || openStates.some((state) => state === query.state);
     return {
-      name: definition.name,
+      name: definition.title,
       service: definition.contract.service,
       idField: definition.id,
       counts: { running: 0, completing: 0, compensating: 0, 'compensation-failed': 0, ...countBy(open, 'state') },
@@ -78,7 +78,7 @@ export class SagaInspector {
     const [summary, last] = [summarise(id, history), history.at(-1)];
     if (!summary || !last) return undefined;
     return {
-      name: this.#sagas.definition.name,
+      name: this.#sagas.definition.title,
       ...summary,
       input: this.#sagas.inputOf(last.after),
       progress: progressOf(history),

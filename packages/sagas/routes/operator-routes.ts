@@ -41,7 +41,7 @@ const cursors = createCursorCodec<Place>({
  * failed.
  */
 export function operatorRoutes(context: PartContext, sagas: Sagas): Route[] {
-  const { name } = sagas.definition;
+  const { title: name } = sagas.definition;
   const inspector = new SagaInspector(sagas, context.store, context.runtime.clock);
   const describe = (verb: 'get' | 'post', tail: string, summary: string) => ({
     ...describeRoute(context, toRouteSpec(verb, `/sagas/${name}${tail}`, {}), summary),

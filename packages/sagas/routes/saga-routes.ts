@@ -43,7 +43,7 @@ const progressSchema = z.strictObject({
  * its saga.
  */
 export function startRoute(saga: SagaPart, route: RouteSpec): Part<undefined, never> {
-  const { name, input, id: idField } = saga.definition;
+  const { title: name, input, id: idField } = saga.definition;
   const reader = new WriteRequest(input.definition.schema, route, idField);
   return toPart(saga, (context, sagas) => {
     const accept = acceptOnce(context);
@@ -69,7 +69,7 @@ export function startRoute(saga: SagaPart, route: RouteSpec): Part<undefined, ne
 }
 
 export function cancelRoute(saga: SagaPart, route: RouteSpec): Part<undefined, never> {
-  const { name } = saga.definition;
+  const { title: name } = saga.definition;
   const param = idParam(route);
   checkOwner(saga.definition, route);
   const part = toPart(saga, (context, sagas) => {
@@ -107,7 +107,7 @@ export function readRoute(saga: SagaPart, route: RouteSpec): Part<undefined, nev
 function createReadRoute(context: PartContext, sagas: Sagas, route: RouteSpec): Route {
   const param = idParam(route);
   return defineRoute({
-    ...describeRoute(context, route, `How far a ${sagas.definition.name} is.`),
+    ...describeRoute(context, route, `How far a ${sagas.definition.title} is.`),
     method: 'GET',
     params: param.schema,
     responses: { 200: { description: 'Its progress.', schema: progressSchema } },
@@ -160,12 +160,12 @@ function acceptOnce({ contract: { service }, store, runtime }: PartContext) {
     );
 }
 
-function checkOwner({ name, input }: SagaDefinition, { path, owner }: RouteSpec): void {
+function checkOwner({ title: name, input }: SagaDefinition, { path, owner }: RouteSpec): void {
   if (owner !== undefined && !(owner in Object(Object(input.definition.schema).shape)))
     refuseDeclaration(`${path} has the owner ${owner}, which is no field of the input of a ${name}`);
 }
 
 function checkVisible(sagas: Sagas, state: SagaState, caller: Caller, route: RouteSpec): void {
   if (state.status === 'absent' || !isOwnedBy(caller, route, sagas.inputOf(state)))
-    throw new Problem('saga-unknown', `There is no such ${sagas.definition.name}.`);
+    throw new Problem('saga-unknown', `There is no such ${sagas.definition.title}.`);
 }

@@ -2,6 +2,7 @@ import type { Logger } from '@tradewind/chassis/logger.ts';
 import { accessOf } from '@tradewind/declaration/access.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { checkDatabase } from './check-database.ts';
+import { checkOrphans } from './orphans.ts';
 import { checkOwnership, claimOwnership, type ServiceDatabase } from './ownership.ts';
 import { withConnection } from './with-connection.ts';
 
@@ -14,16 +15,19 @@ interface Admission {
   /** Returns the URL of a database, by the variable that names it. */
   url(variable: string): string;
   logger: Logger;
+  /** Whether stored data that the declaration would miss is only a warning. */
+  servesAnyway?: boolean;
   /** Repeats `work` while the server does not answer. */
   retry(work: () => Promise<void>): Promise<void>;
 }
 
 /**
- * Migrates or opens a service's storage by `open`, provided that its database is not another service's.
- * @throws CodedError `database-taken` · `server-refused` · `server-unreachable`, or what `open` throws
+ * Migrates or opens a service's storage by `open`, provided that its database is not another service's, and that
+ * its declaration finds what is stored there.
+ * @throws CodedError `database-taken` · `data-orphaned` · `server-refused` · `server-unreachable`, or what `open` throws
  */
 export async function admit<T>(admission: Admission, open: () => Promise<T>): Promise<T> {
-  const { declared, opener, logger, retry } = admission;
+  const { declared, opener, logger, retry, servesAnyway = false } = admission;
   if (!accessOf(declared).databases['DATABASE_URL']) return open();
   const url = admission.url('DATABASE_URL');
   const inDatabase = (work: (database: ServiceDatabase) => Promise<void>) =>
@@ -36,6 +40,12 @@ export async function admit<T>(admission: Admission, open: () => Promise<T>): Pr
     });
   });
   const opened = await open();
-  if (opener !== 'tool') await retry(() => inDatabase(claimOwnership));
+  await retry(() =>
+    inDatabase(async (database) => {
+      if (opener !== 'tool') await claimOwnership(database);
+      if (opener !== 'migration')
+        await checkOrphans(database, { logger, servesAnyway, remembers: opener === 'service' });
+    }),
+  );
   return opened;
 }

@@ -49,5 +49,5 @@ export async function claimOwnership(database: ServiceDatabase): Promise<void> {
 }
 
 function viewsOf({ parts }: DeclaredService): string[] {
-  return parts.filter(isView).map(({ name }) => name);
+  return parts.filter(isView).map(({ storedAs }) => storedAs);
 }

@@ -44,7 +44,7 @@ function* pendingRebuilds({ system, durable }: Simulation): Generator<string> {
   for (const { name, parts } of system.services)
     for (const view of parts.filter(isView)) {
       const kept = durable.of(name).ports.get(viewStore) as DurableViews | undefined;
-      const stored = kept?.catalogues.get(view.name)?.get(view.version);
+      const stored = kept?.catalogues.get(view.storedAs)?.get(view.version);
       const generations = stored === undefined ? undefined : (JSON.parse(stored) as { notes: Generations }).notes;
       if (generations?.live === undefined || hasWork(generations)) yield `the view ${name}.${view.name} is being built`;
     }

@@ -2,6 +2,7 @@ import { foldOf } from '@tradewind/declaration/commands/aggregate-executor.ts';
 import { isAggregate, type Aggregate } from '@tradewind/declaration/parts/aggregate.ts';
 import { warningsIn } from '@tradewind/declaration/service.ts';
 import { describeUnstorable } from '@tradewind/declaration/state/warnings.ts';
+import { storedNameOf } from '@tradewind/declaration/stored-names.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import { fold } from '@tradewind/messages/decider.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
@@ -21,9 +22,10 @@ export function findWarnings({ system, durable }: Simulation): string[] {
   });
 }
 
-function findUnstorable({ name, contract, rules }: Aggregate, stored: Envelope[]): string | undefined {
+function findUnstorable(aggregate: Aggregate, stored: Envelope[]): string | undefined {
+  const { contract, rules } = aggregate;
   const decoder = new Decoder(Object.values(contract.events));
-  const own = stored.filter(({ subject }) => subject.startsWith(`${name}-`));
+  const own = stored.filter(({ subject }) => subject.startsWith(`${storedNameOf(aggregate)}-`));
   const describe = (events: Envelope[]) => {
     try {
       return describeUnstorable(

@@ -47,7 +47,7 @@ export function faultTargetsOf({ services }: System, manifest: Manifest): FaultT
         name,
         service,
         parks,
-        ofSaga: parts.filter(isSaga).some((saga) => name === `${service}.${saga.name}`),
+        ofSaga: parts.filter(isSaga).some((saga) => name === `${service}.${saga.storedAs}`),
       })),
     ),
     rebuildable: findRebuildable(manifest),

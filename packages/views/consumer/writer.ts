@@ -15,7 +15,7 @@ type Place = Pick<Position, 'topic' | 'partition'>;
 
 /** The dependencies that all writers of a view share in one process. */
 export interface WriterParts {
-  view: Pick<View, 'name' | 'version' | 'by' | 'fold'>;
+  view: Pick<View, 'name' | 'storedAs' | 'version' | 'by' | 'fold'>;
   store: Pick<ViewStore, 'load' | 'commit' | 'positions'>;
   /** Batches that touch the same row take turns, so that only other processes cause conflicts. */
   turns: KeyedQueue;
@@ -102,7 +102,7 @@ export class GenerationWriter {
       streams,
       rows: rows.map((each) => ({ ...each, terms: each.after === undefined ? [] : termsOf(each.after, view.by) })),
     };
-    const result = await store.commit({ view: view.name, version: view.version, ...this.#target }, changes);
+    const result = await store.commit({ view: view.storedAs, version: view.version, ...this.#target }, changes);
     if (result === 'conflict') return false;
     if (result !== 'committed')
       throw viewErrors.error('view-overtaken', `generation ${this.#target.generation}: ${result}`);

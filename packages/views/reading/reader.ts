@@ -86,7 +86,8 @@ export class Reader implements ViewReader {
     const arrived = await arrivals.waitFor(
       stream,
       Math.min(patienceMs, deadline - DEADLINE_MARGIN_MS - runtime.clock.now()),
-      async () => (await store.streamVersion({ view: view.name, version: source.version }, stream)) >= write.version,
+      async () =>
+        (await store.streamVersion({ view: view.storedAs, version: source.version }, stream)) >= write.version,
     );
     this.#waiting.onWaited(arrived ? 'arrived' : 'behind');
     if (!arrived) throw viewErrors.error('view-behind');
@@ -106,7 +107,7 @@ export class Reader implements ViewReader {
 
   async #read({ version }: Source, query: RowQuery): Promise<StoredRow[]> {
     const { view, store } = this.#running;
-    const found = await store.read({ view: view.name, version }, query);
+    const found = await store.read({ view: view.storedAs, version }, query);
     if (found) return this.#opened(found);
     this.#built = false;
     throw viewErrors.error('view-rebuilding');

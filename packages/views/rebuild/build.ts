@@ -85,9 +85,9 @@ export class Build {
   }
 
   async #prepare(): Promise<{ writer: GenerationWriter; candidate: string }> {
-    const { name, version, by } = this.#running.view;
+    const { storedAs, version, by } = this.#running.view;
     const { candidate = '' } = await this.#change((is) =>
-      prepareCandidate({ ...is, by: [...by] }, `${name}.v${version}`),
+      prepareCandidate({ ...is, by: [...by] }, `${storedAs}.v${version}`),
     );
     return { candidate, writer: await GenerationWriter.open(this.#running, { generation: candidate, isLive: false }) };
   }

@@ -9,16 +9,16 @@ const MAX_ATTEMPTS = 20;
 /** Reads and updates a view's catalogues. Each version of the view has one, which lists its generations. */
 export class Catalogues {
   readonly #store: ViewStore;
-  readonly #view: Pick<View, 'name' | 'version'>;
+  readonly #view: Pick<View, 'storedAs' | 'version'>;
 
-  constructor(store: ViewStore, view: Pick<View, 'name' | 'version'>) {
+  constructor(store: ViewStore, view: Pick<View, 'storedAs' | 'version'>) {
     this.#store = store;
     this.#view = view;
   }
 
   /** Reads the generations of all versions, the highest version first. */
   async all(): Promise<Map<number, Generations>> {
-    const stored = await this.#store.catalogues(this.#view.name);
+    const stored = await this.#store.catalogues(this.#view.storedAs);
     return new Map(stored.map((each) => [each.version, generationsOf(each)]));
   }
 
@@ -32,7 +32,7 @@ export class Catalogues {
    * @returns what is stored now
    */
   async change(to: (is: Generations) => Generations, version = this.#view.version): Promise<Generations> {
-    const { name: view } = this.#view;
+    const { storedAs: view } = this.#view;
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
       const stored = (await this.#store.catalogues(view)).find((each) => each.version === version);
       const is = generationsOf(stored);

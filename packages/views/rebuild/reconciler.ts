@@ -171,7 +171,7 @@ export class RebuildReconciler {
     for (const [version, generations] of all) {
       if (version === view.version || drop(generations) === generations) continue;
       const dropped = await catalogues.change(drop, version);
-      if (isEmpty(dropped)) await clearParked(parking.lot, groupOf(service, { name: view.name, version }));
+      if (isEmpty(dropped)) await clearParked(parking.lot, groupOf(service, { ...view, version }));
     }
   }
 

@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
+import { startupErrors } from '@tradewind/service-runner/errors.ts';
 import { failedImportOf, type Import } from '../user-modules.ts';
 
 /** The cures of Node.js' errors, by a part of their messages. */
@@ -14,8 +15,10 @@ const CURES = Object.entries({
   '__filename is not defined': 'write import.meta.filename',
 });
 
-/** Returns what to do about a mistake that is common in TypeScript which Node.js runs without a compiler. */
+/** Returns what to do about a mistake that is common in a first project, or in TypeScript that runs without a compiler. */
 export function cureOf(error: unknown): string | undefined {
+  if (startupErrors.is(error, 'data-orphaned'))
+    return 'if you only try things out, stop the system and delete its data folder';
   const failed = failedImportOf(error);
   const message = errorMessage(error);
   return CURES.find(([text]) => message.includes(text))?.[1] ?? (failed && cureOfImport(failed, message));

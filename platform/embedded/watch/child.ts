@@ -7,6 +7,7 @@ import { readLocalConfig } from '@tradewind/access/local-config.ts';
 import type { RunningServices } from '@tradewind/access/platform.ts';
 import { acceptUserModules, importedFiles } from '@tradewind/access/user-modules.ts';
 import { manifestOf } from '@tradewind/declaration/manifest.ts';
+import { abandonedDatabasesOf } from '../postgres/left-databases.ts';
 import { startServices, toAnnouncement } from '../services.ts';
 import type { ChildMessage, StartMessage } from './messages.ts';
 
@@ -41,6 +42,7 @@ try {
     type: 'loaded',
     manifest: manifestOf(system),
     databases,
+    abandoned: abandonedDatabasesOf(system),
     port,
     data,
     inOneProcess: !replicas,

@@ -6,6 +6,8 @@ export interface Loaded {
   type: 'loaded';
   manifest: Manifest;
   databases: string[];
+  /** The databases whose data the system gives up. */
+  abandoned: string[];
   port: number;
   data: string;
   inOneProcess: boolean;

@@ -1,6 +1,7 @@
 import path from 'node:path';
 import { openConsoleSecret } from '@tradewind/access/console-secret.ts';
 import { assertFolderOf } from '@tradewind/access/data-folder.ts';
+import { DescribedFault } from '@tradewind/access/faults/describe-fault.ts';
 import type { Environment } from '@tradewind/access/local-config.ts';
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { openHost, type Host } from '../host.ts';
@@ -106,7 +107,9 @@ class Watcher {
     host: Host,
     interrupted: Promise<unknown>,
   ): Promise<string | undefined> {
-    const databases = await host.openDatabases(loaded.databases);
+    const databases = await host.openDatabases(loaded.databases, loaded.abandoned).catch((cause: unknown) => {
+      throw new DescribedFault(cause);
+    });
     const { saysFaults = false } = this.#options;
     const message = { port: this.#port, folder: host.folder, databases, saysFaults };
     const announcement = await unless(interrupted, version.start(message));

@@ -1013,7 +1013,7 @@ declare module 'tradewind/declaration/access.ts' {
   /** Returns the name of the database of a service, or of a port that has its own. */
   export function databaseName(name: string): string;
   /** Returns the environment variable with the URL of a port's database. */
-  export function databaseVariable({ name, database }: Port): string;
+  export function databaseVariable(port: Port): string;
   export function hasParkingLot({ needs }: Pick<DeclaredService, 'needs'>): boolean;
   /**
    * Returns the topics that a service writes or reads.
@@ -1038,6 +1038,8 @@ declare module 'tradewind/declaration/commands/aggregate-executor.ts' {
   /** The definition of an aggregate, without the types of its messages and its state. */
   export interface AggregateRules {
     name: string;
+    /** The name in the aggregate's streams and snapshots. Default: `name`. */
+    storedAs?: string;
     id: string;
     initial: unknown;
     decide: Record<string, (command: unknown, state: unknown, world: {
@@ -1490,6 +1492,7 @@ declare module 'tradewind/declaration/part.ts' {
   import type { z } from 'zod';
   import type { PartOutline } from 'tradewind/declaration/outline-types.ts';
   import type { PartRecovery } from 'tradewind/declaration/recovery.ts';
+  import type { Renamable } from 'tradewind/internal/declaration/stored-names.ts';
   /**
    * The platform resources that a part needs, as data. Topics, queues, databases and permissions are derived from them,
    * and a service gets no port that none of its parts asks for.
@@ -1552,6 +1555,8 @@ declare module 'tradewind/declaration/part.ts' {
     readonly kind: string;
     /** The part's name, unique among the service's parts of the same kind. */
     readonly name?: string;
+    /** The name in the part's streams, rows or database, if that is not `name`. The option `formerly` sets it. */
+    readonly storedAs?: string;
     /**
      * Other parts that this part gets from `context.use`. They belong to the service without being listed, and start
      * first.
@@ -1637,7 +1642,7 @@ declare module 'tradewind/declaration/part.ts' {
     readonly kind: 'port';
     readonly name: string;
   }
-  export interface PortDefinition<Adapter> {
+  export interface PortDefinition<Adapter> extends Renamable {
     /** The settings and other ports that this port's adapters get from `use`. */
     readonly uses?: readonly (Settings | Port)[];
     /** The adapter's database: `service` shares that of the service, and `own` gets one that is named after the port. */
@@ -1680,6 +1685,7 @@ declare module 'tradewind/declaration/parts/aggregate.ts' {
   import type { TextField } from 'tradewind/declaration/commands/stream-id.ts';
   import type { Part } from 'tradewind/declaration/part.ts';
   import type { Readable } from 'tradewind/declaration/routes/route.ts';
+  import { type Renamable } from 'tradewind/internal/declaration/stored-names.ts';
   type Decisions<C extends Contract, State> = {
     [Name in keyof C['commands']]?: (command: DataOf<C['commands'][Name]>, state: State, world: {
       now: number;
@@ -1708,7 +1714,7 @@ declare module 'tradewind/declaration/parts/aggregate.ts' {
   type Emitted<D> = {
     [Name in keyof D]: D[Name] extends (...args: never[]) => infer R ? NamesIn<R> : never;
   }[keyof D];
-  export interface AggregateDefinition<C extends Contract, State, D, Id extends string = IdField<C>> {
+  export interface AggregateDefinition<C extends Contract, State, D, Id extends string = IdField<C>> extends Renamable {
     /** The field in each command that holds the aggregate's id. */
     id: Id;
     initial: State;
@@ -2165,6 +2171,8 @@ declare module 'tradewind/declaration/service.ts' {
   export interface ServiceOptions {
     /** The path parameter, such as `bookingId`, whose value is logged as a request's `correlation_id`. */
     readonly correlatedBy?: string;
+    /** The names of aggregates, sagas, views, ports and messages that are gone, and whose stored data is given up. */
+    readonly abandoned?: readonly string[];
   }
   /** A service as data and pure functions. `createService` runs it on the ports of a topology. */
   export interface DeclaredService extends ServiceOptions {
@@ -2180,7 +2188,12 @@ declare module 'tradewind/declaration/service.ts' {
     /** Where the personal values are in what the service stores, sends and reads; absent if there are none. */
     readonly personal?: PersonalMessages;
   }
-  type Unsent<C extends Contract, P extends Part> = Exclude<keyof C['events'], NonNullable<P['emits']>>;
+  type Retired<Events> = {
+    [Name in keyof Events]: Events[Name] extends {
+      retired: true;
+    } ? Name : never;
+  }[keyof Events];
+  type Unsent<C extends Contract, P extends Part> = Exclude<keyof C['events'], NonNullable<P['emits']> | Retired<C['events']>>;
   type AllEventsSent<C extends Contract, P extends Part> = [Unsent<C, P>] extends [never] ? unknown : {
     'no part of this service publishes': Unsent<C, P>;
   };
@@ -2246,6 +2259,8 @@ declare module 'tradewind/declaration/system.ts' {
     objectives?: readonly Objective[];
     /** The services that get several processes with `REPLICAS`. Default: all. */
     replicated?: readonly string[];
+    /** The names of services that are gone, and whose stored data is given up. */
+    abandoned?: readonly string[];
   }
   /** The default export of a system's file. */
   export interface SystemDeclaration extends SystemDefinition {
@@ -2902,6 +2917,41 @@ declare module 'tradewind/event-store/retry-on-conflict.ts' {
     clock: Clock;
     random: Random;
   }, work: (fresh: boolean) => Promise<T>): Promise<T | 'already-handled'>;
+}
+
+declare module 'tradewind/internal/declaration/stored-names.ts' {
+  import { z } from 'zod';
+  /** The option by which an aggregate, saga, view or port keeps its data under a new name. */
+  export interface Renamable {
+    /** The name that it had when its data was first stored. The data stays under that name, so keep this for good. */
+    readonly formerly?: string;
+  }
+  /** Settings of every service that has an event store or a view. */
+  export const orphansConfig: {
+    ON_ORPHANED_DATA: z.ZodDefault<z.ZodEnum<{
+      refuse: "refuse";
+      serve: "serve";
+    }>>;
+  };
+  /**
+   * Validates the option `formerly` of a part.
+   * @returns the name under which the part stores its data
+   */
+  export function toStoredName(kind: string, name: string, { formerly }: Renamable): string;
+  /** Returns the name under which a part stores its data. */
+  export function storedNameOf({ name, storedAs }: {
+    name?: string;
+    storedAs?: string;
+  }): string;
+  /**
+   * Validates the option `abandoned` of a service or a system.
+   * @param inUse the names under which it stores data.
+   */
+  export function checkAbandoned(owner: string, abandoned: readonly string[] | undefined, inUse: string[]): void;
+  /** Returns the code by which a service gives up the data of a part or a message. */
+  export function abandonPart(name: string): string;
+  /** Returns the code by which a system gives up the data of a service. */
+  export function abandonService(name: string): string;
 }
 
 declare module 'tradewind/internal/declaration/workers/calls.ts' {
@@ -4322,6 +4372,10 @@ declare module 'tradewind/messages/contract.ts' {
     summary?: string;
     /** Wire type without its version. Default: `tradewind.SERVICE.NAME`. */
     type?: string;
+    /** The name that the message was first deployed with. Its wire type, its queue and the names of steps stay as they were. */
+    formerly?: string;
+    /** Marks an event that is stored, but that no part publishes any more. */
+    retired?: true;
     /**
      * A custom exchange, for a command that is broadcast or routed by pattern. It gets no queue: its consumers bind their
      * own.
@@ -4347,6 +4401,8 @@ declare module 'tradewind/messages/contract.ts' {
     /** Makes a message of this type. */
     (data: Data): Named<Name, Data>;
     readonly type: Name;
+    /** The name from which the wire type, the queue and the names of steps derive, if that is not `type`. */
+    readonly formerly?: string;
     readonly service: Service;
     readonly definition: MessageDefinition;
   }
@@ -4377,11 +4433,16 @@ declare module 'tradewind/messages/contract.ts' {
       schema: SchemaOf<Spec>;
     };
   };
+  type Retirement<Spec> = Spec extends {
+    retired: true;
+  } ? {
+    readonly retired: true;
+  } : unknown;
   type Commands<S extends string, C> = {
     readonly [N in keyof C & string]: CommandType<N, z.output<SchemaOf<C[N]>>, S> & Defined<C[N]>;
   };
   type Events<S extends string, E> = {
-    readonly [N in keyof E & string]: EventType<N, z.output<SchemaOf<E[N]>>, S> & Defined<E[N]>;
+    readonly [N in keyof E & string]: EventType<N, z.output<SchemaOf<E[N]>>, S> & Defined<E[N]> & Retirement<E[N]>;
   };
   type None = Record<never, never>;
   /** A contract with each of its messages under its name: `rooms.Hold`. */
@@ -5455,7 +5516,10 @@ declare module 'tradewind/sagas/definition.ts' {
   import type { Conclusion } from 'tradewind/sagas/domain/transition.ts';
   /** A saga as the engine runs it, without the types of its messages. `saga.ts` builds it. */
   export interface SagaDefinition {
+    /** The name in the saga's streams, timers, command ids and consumer group. */
     name: string;
+    /** The name in routes and tools. It differs from `name` if the saga was renamed with `formerly`. */
+    title: string;
     contract: Contract;
     /** The schema and versions of the saga's input. */
     input: EventType;
@@ -6196,6 +6260,7 @@ declare module 'tradewind/sagas/saga.ts' {
   import type { SagaOutline } from 'tradewind/declaration/outline-types.ts';
   import type { CreatedPart, Needs, Part, PartContext } from 'tradewind/declaration/part.ts';
   import type { Readable, RouteSpec, Writable } from 'tradewind/declaration/routes/route.ts';
+  import { type Renamable } from 'tradewind/internal/declaration/stored-names.ts';
   import { type CommandType, type Contract, type DataOf, type EventIn, type EventType } from 'tradewind/messages/contract.ts';
   import type { Duration } from 'tradewind/messages/duration.ts';
   import type { Versioned } from 'tradewind/messages/versions.ts';
@@ -6204,7 +6269,7 @@ declare module 'tradewind/sagas/saga.ts' {
   import type { Cancellation } from 'tradewind/sagas/domain/state.ts';
   import type { Sagas } from 'tradewind/sagas/runtime/sagas.ts';
   import { type Draft } from 'tradewind/sagas/steps.ts';
-  export interface SagaOptions<C extends Contract, Schema extends z.ZodType, Started, Confirmed, Cancelled> {
+  export interface SagaOptions<C extends Contract, Schema extends z.ZodType, Started, Confirmed, Cancelled> extends Renamable {
     /** The schema of the saga's input. Sagas in flight keep their input, so a change needs `versions`. */
     input: Schema | Versioned<Schema>;
     /** The field of the input that holds the saga's id. */
@@ -6285,6 +6350,7 @@ declare module 'tradewind/sagas/saga.ts' {
     #private;
     readonly kind = "saga";
     readonly name: string;
+    readonly storedAs: string;
     readonly uses: readonly Part[];
     readonly definition: Draft;
     readonly emits?: Emits;
@@ -7968,6 +8034,7 @@ declare module 'tradewind/views/declared-view.ts' {
   export interface View<Row = AnyRow, By extends string = string> extends Part<ViewReader<Row, By>, never>, Readable {
     readonly kind: 'view';
     readonly name: string;
+    readonly storedAs: string;
     readonly version: number;
     readonly row: z.ZodObject;
     /** The name of the field that is the key, unless a function makes the key. */
@@ -8009,11 +8076,16 @@ declare module 'tradewind/views/declared-view.ts' {
     kind: string;
   }): part is View;
   /** Returns the consumer group of one version of a view. Its records are parked under the same name. */
-  export function groupOf(service: string, { name, version }: Pick<View, 'name' | 'version'>): string;
+  export function groupOf(service: string, view: {
+    name: string;
+    storedAs?: string;
+    version: number;
+  }): string;
 }
 
 declare module 'tradewind/views/definition.ts' {
   import type { DataNamed, EventFacts, FieldsOf } from 'tradewind/declaration/handled-events.ts';
+  import type { Renamable } from 'tradewind/internal/declaration/stored-names.ts';
   import type { Contract } from 'tradewind/messages/contract.ts';
   import type { z } from 'zod';
   /** The metadata of an event that the functions of a view get besides its data. */
@@ -8040,7 +8112,7 @@ declare module 'tradewind/views/definition.ts' {
    * literal such as 'pending' from widening to string.
    */
   type HandlerOf<Schema, Data> = [Schema] extends [z.ZodType] ? RowHandler<z.output<Schema>, Data> : never;
-  export interface ViewDefinition<C extends Contract, Schema extends z.ZodObject, Name extends string, By> {
+  export interface ViewDefinition<C extends Contract, Schema extends z.ZodObject, Name extends string, By> extends Renamable {
     /** The contracts whose events the view folds. */
     from: readonly C[];
     /** The schema of a row. Rows are stored as JSON. */
@@ -8060,7 +8132,7 @@ declare module 'tradewind/views/definition.ts' {
     };
   }
   /** A view's definition without its type parameters. */
-  export interface AnyDefinition {
+  export interface AnyDefinition extends Renamable {
     from: readonly Contract[];
     row: z.ZodObject;
     key: string | ((data: never, event: ViewedEvent) => unknown);

@@ -45,7 +45,7 @@ export class SagaRuns {
     this.#saga = saga;
     this.#context = context;
     this.#fold = sagaFold(saga);
-    this.#prefix = `${saga.name}-`;
+    this.#prefix = `${saga.storedAs}-`;
     this.#runs = context.keep(`sagas ${service.name}.${saga.name}`);
     this.#triggered = context.keep(`triggers ${service.name}.${saga.name}`);
     this.#starting = context.table();

@@ -24,7 +24,7 @@ export function contracts(program: Command, context: CommandContext): void {
 
   addCommand(group, 'check [file]', {
     summary: 'compare the contracts with their records, and say which service to deploy first',
-    description: `Compares the commands and events with the records of what is deployed. It names each change that would break a reader or a sender, and says which service to deploy first. ${THE_FILE}`,
+    description: `Compares the commands and events with the records of what is deployed. It names each change that would break a reader or a sender, or orphan stored data, and says which service to deploy first. ${THE_FILE}`,
     examples: ['contracts check', 'contracts check rooms.ts --json'],
     exits: {
       0: 'the contracts are compatible, in the order of deployment that is shown',
@@ -41,7 +41,7 @@ export function contracts(program: Command, context: CommandContext): void {
 
   addCommand(group, 'record [file]', {
     summary: 'record the contracts as they are deployed',
-    description: `Writes a record of each service's messages, for \`contracts check\` to compare with. Run it when you deploy, and commit the records. ${THE_FILE}`,
+    description: `Writes a record of each service's messages and parts, for \`contracts check\` to compare with. Run it when you deploy, and commit the records. ${THE_FILE}`,
     examples: ['contracts record', 'contracts record rooms.ts', 'contracts record --force'],
     exits: {
       0: 'the records are up to date',

@@ -64,11 +64,16 @@ async function judge(given: string | undefined, records: string | undefined): Pr
   const recorded = [...folder.own, ...folder.others];
   noteImport(file);
   try {
-    const { kind, services } = await loadServices(file);
+    const { kind, services, abandoned } = await loadServices(file);
     const isDeclared = (name: string) => services.some((each) => each.name === name);
     const removed =
       kind === 'system' ? folder.own.map(({ service }) => service).filter((name) => !isDeclared(name)) : [];
-    return { report: checkContracts(services, recorded, removed), folder, services, removed };
+    return {
+      report: checkContracts(services, recorded, removed, kind === 'system' ? abandoned : []),
+      folder,
+      services,
+      removed,
+    };
   } catch (cause) {
     const missing = missingUpcasterOf(cause);
     if (!missing) throw new UserError(describeFault(cause), { cause });

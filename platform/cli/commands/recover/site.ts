@@ -96,9 +96,10 @@ async function openStopped(
   }
   const { openHost } = await import('@tradewind/embedded/host.ts');
   const { embeddedDatabasesOf } = await import('@tradewind/access/databases.ts');
+  const { abandonedDatabasesOf } = await import('@tradewind/embedded/postgres/left-databases.ts');
   const host = await openHost({ data: folder, system: system.name, port: 0, say: err });
   try {
-    const databases = await host.openDatabases(embeddedDatabasesOf(system));
+    const databases = await host.openDatabases(embeddedDatabasesOf(system), abandonedDatabasesOf(system));
     return { system, access: () => ({ topology: 'embedded', databases }), close: () => host.close() };
   } catch (error) {
     await host.close();

@@ -1,0 +1,18 @@
+import type { Connection } from '@tradewind/chassis/postgres/connection.ts';
+
+/** The history is a row of the store's own tables, so a restore takes it back together with the events. */
+const LEVEL = 'store:declaration';
+
+const READ = `select data from levels where name = '${LEVEL}'`;
+const WRITE = `
+  insert into levels as l (name, revision, free, held, spent, data) values ('${LEVEL}', 1, 0, 0, 0, $1)
+  on conflict (name) do update set revision = l.revision + 1, data = excluded.data`;
+
+/** Reads what a store remembers of the declarations that have started on it; undefined if none has. */
+export async function readHistory(connection: Connection): Promise<unknown> {
+  return (await connection.query<{ data: unknown }>(READ)).rows[0]?.data;
+}
+
+export async function writeHistory(connection: Connection, history: unknown): Promise<void> {
+  await connection.query({ text: WRITE, values: [JSON.stringify(history)] });
+}

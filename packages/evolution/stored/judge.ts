@@ -1,0 +1,53 @@
+import { abandonPart } from '@tradewind/declaration/stored-names.ts';
+import { parseWireType } from '@tradewind/messages/codec.ts';
+import { kebabCase, pascalCase } from '@tradewind/messages/names.ts';
+import { findMovedEvents, findPart, type PartRecord } from '../part-record.ts';
+import type { ServiceRecord } from '../record.ts';
+import { judgeEvents } from './events.ts';
+import { isOfEngine, ownerOf, type Evidence, type Orphan } from './orphan.ts';
+import { judgeStreams } from './streams.ts';
+
+/** Finds what a service has stored, and would miss or misread as it is declared now. */
+export function judgeStore(evidence: Evidence): Orphan[] {
+  return [judgeStreams, judgeEvents, judgeMovedEvents, judgeCommands, judgePorts].flatMap((judge) => judge(evidence));
+}
+
+function judgeMovedEvents({ last, current, events, hasRun }: Evidence): Orphan[] {
+  return findMovedEvents(last?.parts ?? [], current.parts ?? [])
+    .filter(({ type, from }) => events.some((each) => ownerOf(each) === from && parseWireType(each.type).type === type))
+    .map(({ type, from, to }) => ({
+      harms: !hasRun,
+      text: `the aggregate ${to} evolves by ${type}, but would not find those in the streams ${from}-ID: leave the event and its commands with ${from}`,
+    }));
+}
+
+/** Finds commands that are gone: by the last declaration, and by the streams of workers. Their queues may have messages. */
+function judgeCommands({ declared, last, current, events }: Evidence): Orphan[] {
+  const commandsIn = (record: ServiceRecord | undefined) =>
+    (record?.messages ?? []).flatMap(({ kind, owner, name, formerly = name }) =>
+      kind === 'command' && owner === declared.name ? [formerly] : [],
+    );
+  const ofWorkers = events.flatMap((event) => (isOfEngine(event) ? [] : (ownerOf(event, ':') ?? []))).map(pascalCase);
+  const kept = [...commandsIn(current), ...(declared.abandoned ?? [])].map(kebabCase);
+  const hasGuard = declared.parts.some(({ kind }) => kind === 'guard');
+  const gone = new Map([...(hasGuard ? ofWorkers : []), ...commandsIn(last)].map((name) => [kebabCase(name), name]));
+  return [...gone]
+    .filter(([stored]) => !kept.includes(stored))
+    .map(([stored, name]) => ({
+      harms: false,
+      text: `the command ${name} is gone, and nothing takes messages or dead letters from the queue ${declared.name}.${stored}: if it was renamed, give it { schema, formerly: '${name}' }; if nobody needs them, ${abandonPart(name)}`,
+    }));
+}
+
+function judgePorts({ declared, last, current, hasRun }: Evidence): Orphan[] {
+  const withDatabase = (parts: PartRecord[] = []) =>
+    parts.filter((part) => part.kind === 'port' && part.database === 'own');
+  const [before, after] = [withDatabase(last?.parts), withDatabase(current.parts)];
+  const heir = after.find(({ name }) => !findPart(before, 'port', name) && !last?.abandoned?.includes(name));
+  return before
+    .filter(({ name }) => !findPart(after, 'port', name) && !declared.abandoned?.includes(name))
+    .map(({ name }) => ({
+      harms: heir !== undefined && !hasRun,
+      text: `no port has the database of the port ${name} any more: if it is ${heir ? `${heir.name} now` : 'renamed'}, give that formerly: '${name}'; if nobody needs the data, ${abandonPart(name)}`,
+    }));
+}

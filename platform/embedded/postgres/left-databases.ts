@@ -1,0 +1,73 @@
+import { databaseName } from '@tradewind/declaration/access.ts';
+import type { System } from '@tradewind/declaration/system.ts';
+import { abandonPart, abandonService } from '@tradewind/declaration/stored-names.ts';
+import { startupErrors } from '@tradewind/service-runner/errors.ts';
+import { withConnection } from '@tradewind/service-runner/postgres/with-connection.ts';
+
+const PREFIX = 'tradewind_';
+
+const DATABASES = `select substr(datname, length($1) + 1) as name from pg_database where starts_with(datname, $1) order by 1`;
+const TABLES = `
+  select schemaname as schema, tablename as name, format('%I.%I', schemaname, tablename) as qualified from pg_tables
+  where schemaname not in ('pg_catalog', 'information_schema', 'parking') and tablename not like '%migrations'`;
+
+/** Returns the name that a system's database has on the embedded server. */
+export function nameOnServer(database: string): string {
+  return `${PREFIX}${database}`;
+}
+
+/** Lists the databases whose data a system or one of its services gives up. */
+export function abandonedDatabasesOf({ abandoned = [], services }: System): string[] {
+  return [...abandoned, ...services.flatMap((each) => each.abandoned ?? [])].map(databaseName);
+}
+
+/**
+ * Finds the databases that a system has left behind with their data, by dropping or renaming a service or a port.
+ * @param url returns the connection string of a database, by its name on the server.
+ * @returns a warning for each
+ * @throws CodedError `data-orphaned` if the system also needs a new database, which would be the renamed one
+ */
+export async function checkLeftDatabases(
+  url: (database: string) => string,
+  wanted: string[],
+  abandoned: string[],
+): Promise<string[]> {
+  const { rows } = await withConnection(url('postgres'), (connection) =>
+    connection.query<{ name: string }>({ text: DATABASES, values: [PREFIX] }),
+  );
+  const existing = rows.map(({ name }) => name);
+  const added = wanted.find((name) => !existing.includes(name))?.replaceAll('_', '-');
+  const warnings: string[] = [];
+  for (const database of existing.filter((name) => !wanted.includes(name) && !abandoned.includes(name))) {
+    const kept = await findData(url(nameOnServer(database)));
+    if (!kept) continue;
+    const name = database.replaceAll('_', '-');
+    const cure =
+      kept === 'tables'
+        ? `a renamed port needs formerly: '${name}', and a service must keep its name; if nobody needs the data, ${abandonPart(name)}`
+        : `a service cannot be renamed, so keep contract('${name}', …); if nobody needs the data, ${abandonService(name)}`;
+    // A view is built again from the log, so a service that had only views loses nothing that the log still has.
+    if (added !== undefined && kept !== 'views')
+      throw startupErrors.error(
+        'data-orphaned',
+        `${added} would begin with an empty database, and nothing has that of ${name} any more: ${cure}`,
+      );
+    warnings.push(`Nothing has the database of ${name} any more: ${cure}`);
+  }
+  return warnings;
+}
+
+/** Says what a database has: events, rows of a port's tables, or only rows of views. */
+function findData(url: string): Promise<'events' | 'tables' | 'views' | undefined> {
+  return withConnection(url, async (connection) => {
+    const { rows } = await connection.query<{ schema: string; name: string; qualified: string }>(TABLES);
+    const hasRows = async (tables: string[]) =>
+      tables.length > 0 &&
+      (await connection.query(tables.map((each) => `(select from ${each} limit 1)`).join(' union all '))).rowCount !==
+        0;
+    const isStore = ['events', 'relay_leases'].every((name) => rows.some((table) => table.name === name));
+    const own = rows.filter(({ schema }) => schema !== 'views').map(({ qualified }) => qualified);
+    if (await hasRows(isStore ? ['events'] : own)) return isStore ? 'events' : 'tables';
+    return (await hasRows(rows.some(({ schema }) => schema === 'views') ? ['views.rows'] : [])) ? 'views' : undefined;
+  });
+}
