@@ -30,7 +30,7 @@ const parts = [
 const visits = { user: async ({ post }) => void (await post('/runs', { jobId: process.env.JOB, card: 'visa' })) };
 export default system('faulty', { services: [service(jobs, parts)], workload: workload({ visits }) });
 `;
-const CARD = '4111-private';
+const CARD = 'private-card';
 const FORGOTTEN = 'mistakes.ts:8: the bank is down (nothing handles this rejection: is an await missing?)';
 
 let project: InstallFolder;
@@ -61,7 +61,7 @@ async function start(...flags: string[]): Promise<InstalledSystem> {
 async function expectLine(running: InstalledSystem, line: RegExp | string): Promise<void> {
   const has = () => running.said.split('\n').some((each) => (line instanceof RegExp ? line.test(each) : each === line));
   await waitUntil(String(line), has).catch(() => expect(running.said).toBe(line));
-  expect(running.said).not.toMatch(/^\s+at |\[object Object\]|4111/m);
+  expect(running.said).not.toMatch(/^\s+at |\[object Object\]|private-card/m);
 }
 
 test.each([
@@ -105,7 +105,7 @@ test('what an aggregate, a worker or a view throws is one line with its place, a
   const list = () => running.tradewind('dead-letters', 'list');
   await waitUntil('a dead letter', () => list().includes('jobs.work'), { everyMs: 2_000, withinMs: 120_000 });
   expect(list()).toContain('{"code":"declined"');
-  expect(project.read('data-of-system/platform.log')).not.toMatch(/\[object Object\]|4111/);
+  expect(project.read('data-of-system/platform.log')).not.toMatch(/\[object Object\]|private-card/);
 });
 
 test.each([
