@@ -1,8 +1,15 @@
 import { nameOf, type Contract } from '@tradewind/messages/contract.ts';
 import { conversionsIn, isConvertedBy } from '@tradewind/messages/conversions.ts';
-import type { AggregateRules } from '../commands/aggregate-executor.ts';
 import { classOf, findOpaque } from './isolation.ts';
 import { encodeState } from './snapshot.ts';
+
+/** The parts of an aggregate's definition that a warning can be about. */
+interface AggregateRules {
+  name: string;
+  initial: unknown;
+  evolve: object;
+  snapshots?: string;
+}
 
 /** Lists what the author of an aggregate must be told at the start. */
 export function warningsOf(contract: Contract, rules: AggregateRules): string[] {
