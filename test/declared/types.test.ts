@@ -79,6 +79,12 @@ const RUNNING: Record<string, string> = {
       view('notes', { from: [k], row: note, key: 'noteId', on: { Written: (_, data) => data } }),
       writing, post('/notes', k.Write), post('/writings', writing),
     ])] });`,
+  'a saga and an aggregate that only their routes list': `
+    const job = z.object({ jobId: id });
+    const k = contract('k', { commands: { Do: job }, events: { Begun: job, Done: job } });
+    const doer = aggregate(k, 'doer', { id: 'jobId', initial: 0, decide: { Do: k.Done }, evolve: {} });
+    const doing = saga(k, 'doing', { input: job, id: 'jobId', started: k.Begun }).step(k.Do, { done: k.Done });
+    export default system('k', { services: [service(k, [get('/doers/{id}', doer), post('/jobs', doing)])] });`,
   'workers that return nothing, one of two events, or a list': `
     const job = z.object({ jobId: id });
     const k = contract('k', { commands: { A: job, B: job, C: job }, events: { Ok: job, Bad: job.extend({ why: z.string() }), Seen: job } });
@@ -120,7 +126,7 @@ const MISTAKES: Record<string, [source: string, says: string]> = {
   ],
   'a decide that is async': [bikesWith(`id: 'bikeId', decide: { Lend: async (data) => shed.Lent(data) }`), 'Promise<'],
   'an event that no part publishes': [
-    `${SHED}\nservice(shed, [bikes]); // mistake`,
+    `${SHED}\nservice(shed, [bikes, post('/bikes', shed.Lend), get('/bikes/{id}', bikes)]); // mistake`,
     `'no part of this service publishes': "Joined"`,
   ],
   'a step whose command the input does not fit': [

@@ -38,8 +38,17 @@ export interface Writable {
   post(route: RouteSpec): Part<unknown, never>;
 }
 
+export type Emitting<Emits extends string> = Pick<Part<unknown, Emits>, 'emits'>;
+
+/** A route brings its target into the service, so the events that the target is known to emit count as published. */
+export type RouteTo<Emits extends string> = Part<unknown, string extends Emits ? never : Emits>;
+
 /** Declares a `GET` of a view, an aggregate or a saga. */
-export function get(path: string, target: Readable, options: RouteOptions = {}): Part<unknown, never> {
+export function get<Emits extends string = never>(
+  path: string,
+  target: Readable & Emitting<Emits>,
+  options: RouteOptions = {},
+): RouteTo<Emits> {
   if (typeof target?.get !== 'function') refuseDeclaration(`GET ${path} needs a view, an aggregate or a saga to show`);
   return target.get(toRouteSpec('get', path, options));
 }

@@ -1973,10 +1973,9 @@ declare module 'tradewind/declaration/routes/keep-refusal.ts' {
 
 declare module 'tradewind/declaration/routes/post.ts' {
   import type { CommandType } from 'tradewind/messages/contract.ts';
-  import type { Part } from 'tradewind/declaration/part.ts';
-  import { type RouteOptions, type Writable } from 'tradewind/declaration/routes/route.ts';
+  import { type Emitting, type RouteTo, type RouteOptions, type Writable } from 'tradewind/declaration/routes/route.ts';
   /** Declares a `POST` that hands a command to an aggregate of this service, starts a saga, or cancels one. */
-  export function post(path: string, target: CommandType | Writable, options?: RouteOptions): Part<unknown, never>;
+  export function post<Emits extends string = never>(path: string, target: CommandType | (Writable & Emitting<Emits>), options?: RouteOptions): RouteTo<Emits>;
 }
 
 declare module 'tradewind/declaration/routes/route.ts' {
@@ -2013,8 +2012,11 @@ declare module 'tradewind/declaration/routes/route.ts' {
   export interface Writable {
     post(route: RouteSpec): Part<unknown, never>;
   }
+  export type Emitting<Emits extends string> = Pick<Part<unknown, Emits>, 'emits'>;
+  /** A route brings its target into the service, so the events that the target is known to emit count as published. */
+  export type RouteTo<Emits extends string> = Part<unknown, string extends Emits ? never : Emits>;
   /** Declares a `GET` of a view, an aggregate or a saga. */
-  export function get(path: string, target: Readable, options?: RouteOptions): Part<unknown, never>;
+  export function get<Emits extends string = never>(path: string, target: Readable & Emitting<Emits>, options?: RouteOptions): RouteTo<Emits>;
   /**
    * Warns of a route that asks for a customer's token, and then shows or changes what any customer owns.
    * @param reach what a customer reaches, such as `every row of the view status`.
