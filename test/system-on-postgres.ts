@@ -12,6 +12,11 @@ import { waitUntilSettled } from '@tradewind/ledger/wait.ts';
 import pg from 'pg';
 import { testDatabase } from './database.ts';
 
+interface RequestOptions {
+  key?: string | undefined;
+  customer?: string | undefined;
+}
+
 /** Runs one release of a system after another in this process, on databases that stay. */
 export class SystemOnPostgres {
   /** The URL of each database. A start creates those that are missing, on the tests' server. */
@@ -57,14 +62,14 @@ export class SystemOnPostgres {
     return lines.map((line) => (JSON.parse(line) as { msg: string }).msg);
   }
 
-  /** Sends a request such as `POST /loans` through the gateway, as an operator. */
-  async request(line: string, body?: unknown, key: string = randomUUID()) {
+  /** Sends a request such as `POST /loans` through the gateway, as an operator unless it names a customer. */
+  async request(line: string, body?: unknown, { key = randomUUID(), customer }: RequestOptions = {}) {
     const [method = '', target = ''] = line.split(' ');
     const { origin, token } = this.#running!;
     const answer = await fetch(`${origin}${target}`, {
       method,
       headers: {
-        authorization: `Bearer ${await token({ operator: 'olga' })}`,
+        authorization: `Bearer ${await token(customer ? { customer } : { operator: 'olga' })}`,
         ...(method === 'POST' && { 'idempotency-key': key, 'content-type': 'application/json' }),
       },
       ...(body !== undefined && { body: JSON.stringify(body) }),
