@@ -45,7 +45,9 @@ function declareMessages({ services, fields, aggregates, workers, sagas }: Plan)
       ...here(sagas).flatMap((each) => named(['Signal'], each)),
     ];
     const events = [
-      ...here(aggregates).flatMap((each) => named(['Taken', 'Denied', 'Given'], each, schemaOf(each.fields).extend({ seen: z.array(z.string()) }))),
+      ...here(aggregates).flatMap((each) =>
+        named(['Taken', 'Denied', 'Given'], each, schemaOf(each.fields).extend({ seen: z.array(z.string()) })),
+      ),
       ...here(workers).flatMap((each) => named(['Done', 'Failed', 'Undone'], each)),
       ...here(sagas).flatMap((each) => named(['Signalled', 'Confirmed'], each)),
       ...here(sagas).flatMap((each) => named(['Cancelled'], each, whole.extend({ reason: z.string() }))),
@@ -73,7 +75,9 @@ function listLabels(labels: Labels): string[] {
 
 function keepLabels(keeps: AggregatePlan['keeps'], labels: string[]): Labels {
   const entries = labels.map((label, at) => [label, at] as const);
-  return { list: labels.slice(-3), set: new Set(labels), map: new Map(entries), record: Object.fromEntries(entries) }[keeps];
+  return { list: labels.slice(-3), set: new Set(labels), map: new Map(entries), record: Object.fromEntries(entries) }[
+    keeps
+  ];
 }
 
 function declareAggregate(plan: AggregatePlan, { of, command, event }: Messages): Part[] {
@@ -87,11 +91,13 @@ function declareAggregate(plan: AggregatePlan, { of, command, event }: Messages)
     decide: {
       [Take.type](data: Data, { held, labels }: Stock) {
         const told = { ...data, seen: listLabels(labels) };
-        if (held + data.amount <= plan.limit * plan.events) return Array.from({ length: plan.events }, () => Taken(told));
+        if (held + data.amount <= plan.limit * plan.events)
+          return Array.from({ length: plan.events }, () => Taken(told));
         if (plan.refuses === 'by-refusal') throw new Refusal('stock-short', `${held} are held.`);
         return plan.refuses === 'by-event' ? Denied(told) : [];
       },
-      [Give.type]: (data: Data, { held, labels }: Stock) => (held > 0 ? Given({ ...data, seen: listLabels(labels) }) : []),
+      [Give.type]: (data: Data, { held, labels }: Stock) =>
+        held > 0 ? Given({ ...data, seen: listLabels(labels) }) : [],
     },
     evolve: {
       [Taken.type]: ({ customerId, held, labels }: Stock, data: Data) => ({
@@ -99,11 +105,18 @@ function declareAggregate(plan: AggregatePlan, { of, command, event }: Messages)
         held: held + data.amount,
         labels: keepLabels(keeps, [...listLabels(labels), data.label]),
       }),
-      [Given.type]: (state: Stock, { amount }: Data) => ({ ...state, held: Math.max(0, state.held - amount * plan.events) }),
+      [Given.type]: (state: Stock, { amount }: Data) => ({
+        ...state,
+        held: Math.max(0, state.held - amount * plan.events),
+      }),
     },
   });
   const access = ownedBy(plan.owned);
-  return [post(`/${name}/take`, Take, access), post(`/${name}/give`, Give, access), get(`/${name}/{id}`, stock, access)];
+  return [
+    post(`/${name}/take`, Take, access),
+    post(`/${name}/give`, Give, access),
+    get(`/${name}/{id}`, stock, access),
+  ];
 }
 
 function declareWorkers({ name, dislikes, refuses, answers }: WorkerPlan, { command, event }: Messages): Part[] {
@@ -114,7 +127,9 @@ function declareWorkers({ name, dislikes, refuses, answers }: WorkerPlan, { comm
   };
   return [
     worker(command('Do', name), { run }),
-    worker(command('Undo', name), { run: async (data, { undoes }) => event('Undone', name)({ ...data, label: undoes }) }),
+    worker(command('Undo', name), {
+      run: async (data, { undoes }) => event('Undone', name)({ ...data, label: undoes }),
+    }),
   ];
 }
 
@@ -131,7 +146,12 @@ function declareSaga(plan: SagaPlan, { fields }: Plan, messages: Messages): Part
   let flow = steps.reduce((before, step, at) => addStep(before, step, `step${at}`, { messages, Signalled }), bare);
   if (signal === 'starts') flow = flow.startOn(Signalled, (data) => data);
   if (signal === 'cancels') flow = flow.cancelOn(Signalled, ({ ref }: Data) => ({ id: ref, reason: 'signalled' }));
-  const bell = aggregate(own, `bell${name}`, { id: 'ref', initial: {}, decide: { [Signal.type]: (data: Data) => Signalled(data) }, evolve: {} });
+  const bell = aggregate(own, `bell${name}`, {
+    id: 'ref',
+    initial: {},
+    decide: { [Signal.type]: (data: Data) => Signalled(data) },
+    evolve: {},
+  });
   const access = ownedBy(plan.owned);
   return [
     bell,
@@ -147,15 +167,27 @@ const VERBS = {
   worker: { send: 'Do', done: 'Done', rejected: 'Failed', undo: 'Undo', undone: 'Undone' },
 };
 
-function addStep(flow: Saga, step: StepPlan, name: string, { messages, Signalled }: { messages: Messages; Signalled: EventType }): Saga {
+function addStep(
+  flow: Saga,
+  step: StepPlan,
+  name: string,
+  { messages, Signalled }: { messages: Messages; Signalled: EventType },
+): Saga {
   if (step.kind === 'time') return flow.wait('20ms', { name });
   if (step.kind === 'signal') return flow.waitFor(Signalled, { name, key: 'ref' });
   const verbs = VERBS[step.kind];
   const event = (verb: string) => messages.event(verb, step.of);
   // No command is sent again in a run, however slow the machine is.
   const common = { timeout: '2h', data: (input: unknown) => input } as const;
-  const sent = flow.step(messages.command(verbs.send, step.of), { ...common, name, done: event(verbs.done), rejected: event(verbs.rejected) });
-  return step.undone ? sent.undo(messages.command(verbs.undo, step.of), { ...common, name: `undo-${name}`, done: event(verbs.undone) }) : sent;
+  const sent = flow.step(messages.command(verbs.send, step.of), {
+    ...common,
+    name,
+    done: event(verbs.done),
+    rejected: event(verbs.rejected),
+  });
+  return step.undone
+    ? sent.undo(messages.command(verbs.undo, step.of), { ...common, name: `undo-${name}`, done: event(verbs.undone) })
+    : sent;
 }
 
 const ROW = z.object({
@@ -169,17 +201,25 @@ const ROW = z.object({
 type Row = z.infer<typeof ROW>;
 
 function declareView({ name, from, key, owned }: ViewPlan, { of, event }: Messages): Part[] {
-  const count = (sign: number) => (row: Row | undefined, data: Data): Row | undefined => {
-    const counted = { events: (row?.events ?? 0) + 1, total: (row?.total ?? 0) + sign * data.amount };
-    if (key !== 'stream') return counted;
-    return counted.total > 0 ? { ...data, ...counted, last: data } : undefined;
-  };
+  const count =
+    (sign: number) =>
+    (row: Row | undefined, data: Data): Row | undefined => {
+      const counted = { events: (row?.events ?? 0) + 1, total: (row?.total ?? 0) + sign * data.amount };
+      if (key !== 'stream') return counted;
+      return counted.total > 0 ? { ...data, ...counted, last: data } : undefined;
+    };
   const list = view(name, {
     from: [...new Set(from.map((each) => of(each.service)))],
     row: ROW,
-    key: (data: Data, { stream }: { stream: string }) => ({ stream, label: data.label || undefined, amount: data.amount * 5 })[key],
+    key: (data: Data, { stream }: { stream: string }) =>
+      ({ stream, label: data.label || undefined, amount: data.amount * 5 })[key],
     by: ['customerId', 'label', 'urgent', 'events'],
-    on: Object.fromEntries(from.flatMap((each) => [[event('Taken', each.name).type, count(1)], [event('Given', each.name).type, count(-1)]])),
+    on: Object.fromEntries(
+      from.flatMap((each) => [
+        [event('Taken', each.name).type, count(1)],
+        [event('Given', each.name).type, count(-1)],
+      ]),
+    ),
   });
   return [get(`/${name}`, list, ownedBy(owned)), get(`/${name}/{key}`, list, ownedBy(owned))];
 }

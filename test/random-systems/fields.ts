@@ -2,7 +2,25 @@ import { z } from 'tradewind';
 import type { Dice } from './dice.ts';
 
 /** Texts that JSON, PostgreSQL or a collation may treat otherwise than JavaScript does. */
-export const TEXTS = ['a', 'B', 'a b', '10', '9', 'ü', 'u\u0308', '\uFF21', '😀', '', ' x ', 'null', '"\\', "'; --", '%_', '\u0001\u0002', '\n'];
+export const TEXTS = [
+  'a',
+  'B',
+  'a b',
+  '10',
+  '9',
+  'ü',
+  'u\u0308',
+  '\uFF21',
+  '😀',
+  '',
+  ' x ',
+  'null',
+  '"\\',
+  "'; --",
+  '%_',
+  '\u0001\u0002',
+  '\n',
+];
 /** Texts that no store takes. */
 const UNSTORABLE = ['\0', '\uD800'];
 
@@ -17,13 +35,19 @@ export const FIELDS = {
   size: { schema: z.enum(['small', 'large']).default('small'), draw: sometimes(() => 'large') },
   until: { schema: z.iso.datetime().nullable(), draw: (dice) => dice.pick([null, '2030-01-02T03:04:05.678Z']) },
   tags: { schema: z.array(z.string()), draw: (dice) => dice.times(dice.between(0, 3), () => text(dice)) },
-  place: { schema: z.object({ z: z.string(), a: z.int().optional() }), draw: (dice) => ({ z: text(dice), a: dice.pick([undefined, -1]) }) },
+  place: {
+    schema: z.object({ z: z.string(), a: z.int().optional() }),
+    draw: (dice) => ({ z: text(dice), a: dice.pick([undefined, -1]) }),
+  },
   counts: {
     schema: z.record(z.string(), z.int()),
     draw: (dice) => Object.fromEntries(dice.times(dice.between(0, 3), (at) => [text(dice), at])),
   },
   cents: {
-    schema: z.number().transform((euros) => Math.round(euros * 100)).pipe(z.int()),
+    schema: z
+      .number()
+      .transform((euros) => Math.round(euros * 100))
+      .pipe(z.int()),
     draw: (dice) => dice.pick([0, 12.5, 0.07]),
   },
 } satisfies Record<string, { schema: z.ZodType; draw(dice: Dice): unknown }>;

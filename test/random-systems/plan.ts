@@ -92,7 +92,12 @@ export function drawPlan(dice: Dice): Plan {
   const sagas = dice.times(dice.between(1, 2), (at): SagaPlan => {
     const steps = dice.times(dice.between(1, 4), drawStep);
     const waits = steps.some(({ kind }) => kind === 'signal');
-    return { ...place(`flow${at}`), steps, signal: waits ? 'nothing' : dice.pick(['starts', 'cancels']), owned: dice.chance(0.4) };
+    return {
+      ...place(`flow${at}`),
+      steps,
+      signal: waits ? 'nothing' : dice.pick(['starts', 'cancels']),
+      owned: dice.chance(0.4),
+    };
   });
   const views = dice.times(dice.between(1, 3), (at): ViewPlan => {
     const key = dice.pick(['stream', 'label', 'amount'] as const);

@@ -23,7 +23,10 @@ export function drawRequests(plan: Plan, dice: Dice, count: number): Request[] {
     const earlier = requests.length > 0 && dice.chance(0.1) ? dice.pick(requests) : undefined;
     const fresh = { ...drawRequest(plan, dice), key: `key-${at}` };
     if (!earlier) requests.push(fresh);
-    else requests.push(dice.chance(0.7) || !earlier.body ? earlier : { ...earlier, body: drawBody(plan, dice, earlier.customer) });
+    else
+      requests.push(
+        dice.chance(0.7) || !earlier.body ? earlier : { ...earlier, body: drawBody(plan, dice, earlier.customer) },
+      );
   }
   return requests;
 }
@@ -33,7 +36,11 @@ function drawRequest(plan: Plan, dice: Dice): Request {
   const { name, service, owned } = dice.pick(isOfSaga ? plan.sagas : plan.aggregates);
   const customer = dice.chance(owned ? 0.5 : 0.03) ? dice.pick(CUSTOMERS) : undefined;
   const common = { service, customer };
-  const action = dice.pick(isOfSaga ? ['start', 'start', 'start', 'signal', 'signal', 'cancel', 'read'] : ['take', 'take', 'take', 'give', 'read']);
+  const action = dice.pick(
+    isOfSaga
+      ? ['start', 'start', 'start', 'signal', 'signal', 'cancel', 'read']
+      : ['take', 'take', 'take', 'give', 'read'],
+  );
   const id = dice.pick(isOfSaga ? REFS : [...THINGS, ...CUSTOMERS]);
   if (action === 'read') return { ...common, line: `GET /${name}/${id}` };
   if (action === 'cancel') return { ...common, line: `POST /${name}/${id}/cancel`, body: {} };
@@ -59,8 +66,18 @@ export function listReads({ aggregates, sagas, views }: Plan, dice: Dice): Reque
     tails.map((tail) => ({ service, customer, line: `GET /${name}${tail}` }));
   const label = () => encodeURIComponent(dice.pick(TEXTS));
   return [
-    ...aggregates.flatMap((part) => each(part, (part.id === 'thingId' ? THINGS : CUSTOMERS).map((id) => `/${id}`))),
-    ...sagas.flatMap((part) => each(part, REFS.map((id) => `/${id}`))),
+    ...aggregates.flatMap((part) =>
+      each(
+        part,
+        (part.id === 'thingId' ? THINGS : CUSTOMERS).map((id) => `/${id}`),
+      ),
+    ),
+    ...sagas.flatMap((part) =>
+      each(
+        part,
+        REFS.map((id) => `/${id}`),
+      ),
+    ),
     ...views.flatMap((part) => [
       ...each(part, ['', '?limit=2', '?urgent=true', '?events=1', `?label=${label()}`, '?customerId=ann&urgent=false']),
       ...each(part, ['/10', '/a', '/%F0%9F%98%80', `/${part.from[0]?.name}-t1`]),

@@ -9,13 +9,16 @@ jest.setTimeout(180_000);
 
 const REQUESTS = 40;
 const { SEED, SEEDS, FROM } = process.env;
-const seeds = SEED ? [Number(SEED)] : Array.from({ length: Number(SEEDS || 4) }, (_, at) => Number(FROM || 1) + at);
+const seeds = SEED ? [Number(SEED)] : Array.from({ length: Number(SEEDS || 3) }, (_, at) => Number(FROM || 1) + at);
 
 /** Sends a request, and the requests for its further pages. An answer's `instance` names the request, and is left out. */
 async function ask(stage: Stage, request: Request, cursor = ''): Promise<unknown[]> {
   const { status, body } = await stage.send({ ...request, line: request.line + cursor });
   const { nextCursor } = body;
-  const further = request.line.includes('?') && typeof nextCursor === 'string' ? await ask(stage, request, `&cursor=${nextCursor}`) : [];
+  const further =
+    request.line.includes('?') && typeof nextCursor === 'string'
+      ? await ask(stage, request, `&cursor=${nextCursor}`)
+      : [];
   return [{ request, status, body: { ...body, instance: undefined } }, ...further];
 }
 

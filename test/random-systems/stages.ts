@@ -33,10 +33,21 @@ export function onMemory(system: System): Stage {
       for (const each of system.services) replicas.set(each.name, await bed.start(each));
     },
     send: ({ service, line, customer, key, body }) =>
-      bed.request(replicas.get(service)!, line, { body, ...(key && { key }), ...(customer && { caller: `customer:${customer}` }) }),
+      bed.request(replicas.get(service)!, line, {
+        body,
+        ...(key && { key }),
+        ...(customer && { caller: `customer:${customer}` }),
+      }),
     settle: () => bed.clock.sleep(3_000),
     stored: async (service) =>
-      inOrder(bed.stored(service).map(({ subject, streamversion = 0, type, data }) => ({ stream: subject, version: streamversion, type, data }))),
+      inOrder(
+        bed.stored(service).map(({ subject, streamversion = 0, type, data }) => ({
+          stream: subject,
+          version: streamversion,
+          type,
+          data,
+        })),
+      ),
     close: () => bed.stop(),
   };
 }
@@ -57,11 +68,19 @@ export function onPostgres(system: System): Stage & Pick<SystemOnPostgres, 'chec
   const platform = new SystemOnPostgres();
   const pools = new Map<string, pg.Pool>();
   const query = async <Row extends pg.QueryResultRow>(database: string, text: string) => {
-    if (!pools.has(database)) pools.set(database, new pg.Pool({ connectionString: platform.databases[database.replaceAll('-', '_')], max: 1 }).on('error', () => undefined));
+    if (!pools.has(database))
+      pools.set(
+        database,
+        new pg.Pool({ connectionString: platform.databases[database.replaceAll('-', '_')], max: 1 }).on(
+          'error',
+          () => undefined,
+        ),
+      );
     return (await pools.get(database)!.query<Row>({ name: text.slice(0, 60), text })).rows;
   };
   const stores = system.services.filter(({ needs }) => needs.store).map(({ name }) => name);
-  const look = async () => (await Promise.all([...stores.map((name) => query(name, STORE)), query('brokers', BROKERS)])).flat();
+  const look = async () =>
+    (await Promise.all([...stores.map((name) => query(name, STORE)), query('brokers', BROKERS)])).flat();
   return {
     start: () => platform.start(system),
     send: ({ line, customer, key, body }) => platform.request(line, body, { key, customer }),
@@ -76,7 +95,9 @@ export function onPostgres(system: System): Stage & Pick<SystemOnPostgres, 'chec
       await waitUntil('a settled system', isSettled, { withinMs: 60_000, everyMs: 15 });
     },
     async stored(service) {
-      const rows = stores.includes(service) ? await query<StoredEvent & { envelope: StoredEvent }>(service, EVENTS) : [];
+      const rows = stores.includes(service)
+        ? await query<StoredEvent & { envelope: StoredEvent }>(service, EVENTS)
+        : [];
       return inOrder(rows.map(({ stream, version, envelope: { type, data } }) => ({ stream, version, type, data })));
     },
     checkLedger: () => platform.checkLedger(),
