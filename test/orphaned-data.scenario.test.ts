@@ -155,6 +155,12 @@ describe('from release to release', () => {
     expect([await lend(), platform.logged]).toEqual([200, []]);
   });
 
+  test('without a record, an aggregate that shares only its id with the streams of another gets a warning', async () => {
+    await sql(platform.databases['depot'], AS_OF_0_3_0);
+    await platform.start(depot({ aggregate: 'device', lent: 'Issued' }));
+    expect(platform.logged).toContainEqual(expect.stringContaining("formerly: 'tool'"));
+  });
+
   test('a few streams are found among many, without a record', async () => {
     await sql(platform.databases['depot'], `${BURY}; ${AS_OF_0_3_0}`);
     for (const [, change, , cure] of HARMFUL)

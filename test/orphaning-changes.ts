@@ -6,7 +6,6 @@ const withDays = rental.extend({ days: z.int() });
 /** Changes that would give wrong results, each with the finding of `contracts check` and the cure that both name. */
 export const HARMFUL: [what: string, change: DepotRelease, code: string, cure: string][] = [
   ['a renamed aggregate', { aggregate: 'device' }, 'part-renamed', "formerly: 'tool'"],
-  ['an aggregate renamed with its event', { aggregate: 'device', lent: 'Issued' }, 'part-renamed', "formerly: 'tool'"],
   ['a renamed saga', { saga: 'hire' }, 'part-renamed', "formerly: 'rental'"],
   ['a renamed event', { lent: 'Issued' }, 'message-renamed', "formerly: 'Lent'"],
   ['another id of an aggregate', { aggregateId: 'rentalId' }, 'id-changed', "id: 'toolId'"],
@@ -24,6 +23,8 @@ export const HARMFUL: [what: string, change: DepotRelease, code: string, cure: s
 export const HARMFUL_BY_RECORD: typeof HARMFUL = [
   ['a new required field', { lentSpec: withDays }, 'field-required', 'new version'],
   ['a new required field of an input', { input: withDays }, 'field-required', 'new version'],
+  ['an aggregate renamed with its event', { aggregate: 'device', lent: 'Issued' }, 'part-renamed', "formerly: 'tool'"],
+  ['an event replaced by another', { lent: 'Issued', retiresLent: true }, 'event-ignored', 'its function in evolve'],
   ['a renamed port', { port: 'cash' }, 'part-renamed', "formerly: 'till'"],
 ];
 

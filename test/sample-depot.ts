@@ -29,6 +29,8 @@ export interface DepotRelease {
   viewVersion?: number;
   /** Adds an event to the aggregate, for `POST /inspections`. */
   inspects?: boolean;
+  /** Keeps the event `Lent` in the contract as retired, without its function in `evolve`. */
+  retiresLent?: boolean;
   abandoned?: string[];
   abandonedServices?: string[];
 }
@@ -61,6 +63,7 @@ export function depot(changes: DepotRelease = {}) {
     events: Object.fromEntries([
       ...(release.aggregate ? [message(release.lent, release.lentSpec), message(release.billed)] : []),
       ...(release.inspects ? [message('Inspected')] : []),
+      ...(release.retiresLent ? [message('Lent', { schema: rental, retired: true })] : []),
       message('Paid'),
     ]),
   });

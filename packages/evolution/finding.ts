@@ -40,6 +40,7 @@ export type FindingCode =
   | 'part-renamed'
   | 'id-changed'
   | 'event-moved'
+  | 'event-ignored'
   | 'view-edited'
   | 'service-gone'
   | 'service-renamed'

@@ -78,6 +78,28 @@ export function takesField(part: Aggregate | Saga, field: string): boolean {
   return messages.some(({ definition: { schema } }) => 'shape' in schema && field in Object(schema.shape));
 }
 
+/**
+ * Lists the events that an aggregate has stopped evolving by, although the contract keeps them, where another event seems
+ * to have taken their place. States would be folded without those that are stored.
+ */
+export function findIgnoredEvents(
+  before: PartRecord[],
+  declared: DeclaredService,
+): { aggregate: Aggregate; event: EventType }[] {
+  return aggregatesOf(declared).flatMap((aggregate) => {
+    const former = findPart(before, 'aggregate', storedNameOf(aggregate))?.events ?? [];
+    const now = evolvedBy(aggregate);
+    const hasGained = now.some((type) => !former.includes(type));
+    return Object.values(declared.contract.events)
+      .filter(({ definition: { type } }) => former.includes(type) && !now.includes(type))
+      .flatMap((event) => (hasGained || Object(event).retired === true ? [{ aggregate, event }] : []));
+  });
+}
+
+export function keepEvolving({ type }: EventType): string {
+  return `keep its function in evolve, or write ${type}: (state) => state if it no longer matters`;
+}
+
 /** Lists the events whose part in the state has gone from one aggregate to another, which does not load their streams. */
 export function findMovedEvents(
   before: PartRecord[],

@@ -2,7 +2,16 @@ import { isDeepStrictEqual } from 'node:util';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { abandonPart, storedNameOf } from '@tradewind/declaration/stored-names.ts';
 import type { Finding } from './finding.ts';
-import { aggregatesOf, findMovedEvents, findPart, sagasOf, takesField, type PartRecord } from './part-record.ts';
+import {
+  aggregatesOf,
+  findIgnoredEvents,
+  keepEvolving,
+  findMovedEvents,
+  findPart,
+  sagasOf,
+  takesField,
+  type PartRecord,
+} from './part-record.ts';
 import { sagaOfInput, type ServiceRecord } from './record.ts';
 import { findMisfits } from './schema/misfits.ts';
 
@@ -45,6 +54,13 @@ export function judgeParts(declared: DeclaredService, recorded: ServiceRecord[],
         code: 'event-moved',
         detail: `The aggregate ${to} evolves by ${type} now, but those that are stored are in the streams of ${from}.`,
         cure: `Leave the event and its commands with ${from}.`,
+      }),
+    ),
+    ...findIgnoredEvents(before, declared).map(({ aggregate, event }) =>
+      about(storedNameOf(aggregate), {
+        code: 'event-ignored',
+        detail: `The aggregate no longer evolves by ${event.type}, so its states would lack those that are stored.`,
+        cure: `For ${event.type}, ${keepEvolving(event)}.`,
       }),
     ),
     ...noteUnrecorded(record, after),

@@ -185,7 +185,9 @@ function checkIsJson(message: string, schema: z.ZodType): void {
   try {
     z.toJSONSchema(schema);
   } catch (error) {
-    refuseDeclaration(`${message} must be JSON, with times as z.iso.datetime(): ${(error as Error).message}`);
+    refuseDeclaration(
+      `${message} must be JSON, with times as z.iso.datetime(), and .pipe(…) after a transform: ${(error as Error).message}`,
+    );
   }
 }
 

@@ -93,7 +93,29 @@ test('a conversion runs at the first message that has it, however it is written 
   const after = (command: z.ZodType) => safeParseOnce(event, { amount: 12 }, () => [command]).data;
   expect(after(z.object({ amount: z.number() }))).toEqual({ amount: 1200 });
   expect(after(z.object({ price: cents }))).toEqual({ amount: 12 });
-  expect(after(z.object({ amount: z.number().overwrite((other) => other * 100) }))).toEqual({ amount: 12 });
+  expect(after(z.object({ amount: z.number().overwrite((other) => Math.round(100 * other)) }))).toEqual({ amount: 12 });
+});
+
+test('a conversion that only looks like an earlier one still runs', () => {
+  const scaled = (by: number) => z.number().overwrite((each) => Math.round(each * by));
+  const command = z.object({ kg: scaled(2), card: z.string().overwrite((text) => `${text.replaceAll(' ', '')}.`) });
+  const event = z.object({
+    price: scaled(100),
+    grams: scaled(2),
+    card: z.string().overwrite((text) => `*${text.slice(-4)}`),
+  });
+  const made = safeParseOnce(event, { price: 12, grams: 4, card: '41111234' }, () => [command]);
+  expect(made.data).toEqual({ price: 1200, grams: 4, card: '*1234' });
+});
+
+test('a conversion that tidies runs on what the code has made up, and one that escapes or looks up does not run again', () => {
+  const schema = z.object({
+    email: z.string().overwrite((text) => text.toLowerCase()),
+    title: z.string().overwrite((text) => text.trim().replaceAll('&', '&amp;')),
+    country: z.string().overwrite((code) => (code === 'de' ? 'Germany' : 'unknown')),
+  });
+  const made = { email: 'Ada@X.org', title: 'a &amp; b', country: 'Germany' };
+  expect(safeParseOnce(schema, made, () => [schema]).data).toEqual({ ...made, email: 'ada@x.org' });
 });
 
 test('code may give the result of a conversion that changes the type, as the types ask', () => {

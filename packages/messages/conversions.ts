@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { behaviourOf } from './behaviour.ts';
 
 /**
  * A part of a schema that runs the user's code to change a value, such as euros to cents: `transform`, `preprocess`,
@@ -7,15 +8,16 @@ import { z } from 'zod';
 export interface Conversion {
   /** The name of the nearest field around the conversion; empty if it converts a whole message. */
   field: string;
-  /** The source text of its function. */
-  code: string;
+  convert: Convert;
 }
+
+type Convert = (value: never, context: never) => unknown;
 
 /** The parts of zod's definitions that convert a value, or lead to other schemas. */
 interface Definition extends Partial<Record<(typeof ONE_INNER)[number], z.ZodType>> {
   type: string;
   coerce?: boolean;
-  transform?: unknown;
+  transform?: Convert;
   checks?: z.core.$ZodCheck<never>[];
   shape?: Record<string, z.ZodType>;
   options?: z.ZodType[];
@@ -36,8 +38,10 @@ const ONE_INNER = [
 ] as const;
 const definitionOf = (schema: z.ZodType) => schema.def as Definition;
 
-/** The code of zod's own changes to a text. A second run of these changes nothing. */
-const IDEMPOTENT = new Set(overwritesOf(z.string().trim().toLowerCase().toUpperCase().normalize().slugify()));
+/** The source text of zod's own changes to a text. A second run of these changes nothing. */
+const OWN_OF_ZOD = new Set(checksOf(z.string().trim().toLowerCase().toUpperCase().normalize().slugify()).map(String));
+/** Stands for the function of a pipe into `z.coerce`. */
+const COERCE: Convert = (value) => value;
 /** Stands for the result of a `transform`, of which zod knows nothing. */
 const ANY_RESULT = z.any();
 
@@ -54,7 +58,7 @@ export function conversionsIn(schema: z.ZodType): Conversion[] {
   const found: Conversion[] = [];
   const visit = (each: z.ZodType, field: string, around: z.ZodType[]): void => {
     if (around.includes(each) || around.length > MAX_NESTING) return;
-    found.push(...codeOf(each).map((code) => ({ field, code })));
+    found.push(...convertersOf(each).map((convert) => ({ field, convert })));
     for (const [name = field, inner] of innerSchemas(each)) visit(inner, name, [...around, each]);
   };
   visit(schema, '', []);
@@ -62,9 +66,18 @@ export function conversionsIn(schema: z.ZodType): Conversion[] {
   return found;
 }
 
-/** Whether one of these schemas has a conversion too: the same function, or any for a field of the same name. */
-export function isConvertedBy({ field, code }: Conversion, schemas: readonly z.ZodType[]): boolean {
-  return schemas.flatMap(conversionsIn).some((each) => each.code === code || each.field === field);
+/**
+ * Whether one of these schemas has a conversion too. Two functions count as one if they give the same results for
+ * samples, and have the same source text or convert fields of the same name.
+ */
+export function isConvertedBy({ field, convert }: Conversion, schemas: readonly z.ZodType[]): boolean {
+  const isSame = (other: Conversion): boolean => {
+    if (other.convert === convert) return true;
+    const { results, isTelling } = behaviourOf(convert);
+    const looksAlike = String(other.convert) === String(convert) || (isTelling && other.field === field);
+    return looksAlike && behaviourOf(other.convert).results === results;
+  };
+  return schemas.flatMap(conversionsIn).some(isSame);
 }
 
 /**
@@ -72,7 +85,10 @@ export function isConvertedBy({ field, code }: Conversion, schemas: readonly z.Z
  * @param passed the schemas that the value has passed. By default the result describes what `schema` has produced.
  */
 export function withoutConversions(schema: z.ZodType, passed: readonly z.ZodType[] = [schema]): z.ZodType {
-  const isDone = (conversion: Conversion) => isConvertedBy(conversion, passed);
+  return without(schema, (conversion) => isConvertedBy(conversion, passed));
+}
+
+function without(schema: z.ZodType, isDone: IsDone): z.ZodType {
   const done = conversionsIn(schema).map(isDone);
   if (!done.includes(true)) return schema;
   const variants = variantsBySchema.get(schema) ?? new Map<string, z.ZodType>();
@@ -87,15 +103,17 @@ export function withoutConversions(schema: z.ZodType, passed: readonly z.ZodType
  */
 export function safeParseOnce(schema: z.ZodType, value: unknown, passed: () => readonly z.ZodType[]) {
   if (conversionsIn(schema).length === 0) return schema.safeParse(value);
-  const once = withoutConversions(schema, passed()).safeParse(value);
-  if (once.success) return once;
+  const sources = passed();
+  const settled = withoutConversions(schema, sources);
+  // A conversion such as rounding runs again, since the code may have made a new value, and an old one stays as it is.
+  const tidying = without(schema, (each) => isConvertedBy(each, sources) && !behaviourOf(each.convert).isIdempotent);
+  const tidied = tidying === settled ? undefined : tidying.safeParse(value);
+  if (tidied?.success && isFixedPoint(tidying, tidied.data)) return tidied;
+  const once = settled.safeParse(value);
   // The types ask the code for a conversion's result, so a value of that type is taken as one.
-  const isResult = once.error.issues.some(({ code }) => code === 'invalid_type');
-  const asResult = isResult ? withoutConversions(schema).safeParse(value) : undefined;
-  if (asResult?.success) return asResult;
-  // A conversion such as rounding may run again, since a second run changes nothing.
-  const again = schema.safeParse(value);
-  return again.success && isFixedPoint(schema, again.data) ? again : once;
+  if (!once.error?.issues.some(({ code }) => code === 'invalid_type')) return once;
+  const asResult = withoutConversions(schema).safeParse(value);
+  return asResult.success ? asResult : once;
 }
 
 /** Whether a schema leaves a JSON value as it is. */
@@ -104,25 +122,25 @@ export function isFixedPoint(schema: z.ZodType, value: unknown): boolean {
   return success && JSON.stringify(data) === JSON.stringify(value);
 }
 
-/** Returns the source text of each function by which a schema itself, and none of its inner schemas, converts. */
-function codeOf(schema: z.ZodType): string[] {
-  const overwrites = overwritesOf(schema).filter((code) => code !== '' && !IDEMPOTENT.has(code));
-  const piped = pipedCodeOf(schema);
-  return piped === undefined ? overwrites : [piped, ...overwrites];
+/** Returns each function by which a schema itself, and none of its inner schemas, converts. */
+function convertersOf(schema: z.ZodType): Convert[] {
+  return [converterOfPipe(schema), ...overwritesOf(schema)].filter((each) => each !== undefined);
 }
 
-function pipedCodeOf(schema: z.ZodType): string | undefined {
+function converterOfPipe(schema: z.ZodType): Convert | undefined {
   const { in: from, out: to, transform } = definitionOf(schema);
   if (!from || !to) return undefined;
   const bare = [from, to].map(definitionOf).find(({ type }) => type === 'transform');
-  const convert = transform ?? bare?.transform;
-  if (convert) return String(convert);
-  return definitionOf(to).coerce ? 'coerce' : undefined;
+  return transform ?? bare?.transform ?? (definitionOf(to).coerce ? COERCE : undefined);
 }
 
-/** Returns the source text of each check of a schema that overwrites the value, and an empty text for each other. */
-function overwritesOf(schema: z.ZodType): string[] {
-  return (definitionOf(schema).checks ?? []).map(({ _zod }) => ('tx' in _zod.def ? String(_zod.def.tx) : ''));
+/** Returns the user's function for each check of a schema that overwrites the value, and undefined for each other. */
+function overwritesOf(schema: z.ZodType): (Convert | undefined)[] {
+  return checksOf(schema).map((convert) => (OWN_OF_ZOD.has(String(convert)) ? undefined : convert));
+}
+
+function checksOf(schema: z.ZodType): (Convert | undefined)[] {
+  return (definitionOf(schema).checks ?? []).map(({ _zod }) => (_zod.def as { tx?: Convert }).tx);
 }
 
 /** Lists the schemas directly inside of a schema, each with its name if it is a field. */
@@ -148,8 +166,8 @@ function rewrite(
   if (recursion) return z.lazy(recursion);
   const inside = new Map(made).set(schema, () => result);
   const next = (inner: z.ZodType, name = field) => rewrite(inner, name, isDone, inside);
-  const isDropped = (code: string | undefined) => code !== undefined && isDone({ field, code });
-  const piped = isDropped(pipedCodeOf(schema)) ? resultOfPipe(schema, next) : withInner(schema, next);
+  const isDropped = (convert: Convert | undefined) => convert !== undefined && isDone({ field, convert });
+  const piped = isDropped(converterOfPipe(schema)) ? resultOfPipe(schema, next) : withInner(schema, next);
   const result = withDefaultOf(schema, withoutOverwrites(piped, isDropped));
   return result;
 }
@@ -176,8 +194,8 @@ function withInner(schema: z.ZodType, next: Next): z.ZodType {
 }
 
 /** Drops the last overwrite that has run, and the checks before it, which describe the value before the change. */
-function withoutOverwrites(schema: z.ZodType, isDropped: (code: string) => boolean): z.ZodType {
-  const last = overwritesOf(schema).findLastIndex((code) => code !== '' && !IDEMPOTENT.has(code) && isDropped(code));
+function withoutOverwrites(schema: z.ZodType, isDropped: (convert: Convert | undefined) => boolean): z.ZodType {
+  const last = overwritesOf(schema).findLastIndex(isDropped);
   if (last < 0) return schema;
   const definition = definitionOf(schema);
   // A format such as `z.email()` or `z.int()` is a check before all others, so its plain type takes its place.

@@ -77,6 +77,22 @@ test('a test by `given` converts as the running service does', () => {
   given(paying, request.data).thenSent(tills.Charge(recorded.data));
 });
 
+test('a step converts a plain input, and not an answer that it reads', () => {
+  const plain = z.object({ paymentId: id, amount: z.number() });
+  const due = plain.extend({ amount: cents });
+  const bank = contract('bank', { commands: { Pay: due, Tip: due, Book: due }, events: { Paid: due } });
+  const done = bank.Paid;
+  const part = saga(bank, 'paying', { input: plain, id: 'paymentId' })
+    .step(bank.Pay, { done })
+    .step(bank.Tip, { done })
+    .step(bank.Book, { done, alongside: true, data: (input, answers) => answers.Paid ?? input });
+  const converted = { paymentId: 'p1', amount: 1200 };
+  given(part, { paymentId: 'p1', amount: 12 })
+    .thenSent(bank.Pay(converted))
+    .when(bank.Paid(converted))
+    .thenSent(bank.Tip(converted), bank.Book(converted));
+});
+
 test("an event's published schema describes what its readers get", () => {
   const schemas = messageSchemasOf(assembleSystem(system('cash', { services: [declared] }), [declared]));
   expect(schemas.get('tradewind.tills.recorded.v1.json')).toMatchObject({

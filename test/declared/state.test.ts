@@ -81,6 +81,9 @@ test('the start names an initial state that cannot be isolated or stored', () =>
     add = () => this;
   }
   expect(warningsIn(pollsWith(new Set()))).toEqual([]);
+  expect(warningsIn(pollsWith({ ...new PlainVoters() }))).toEqual([
+    expect.stringMatching(/a function at .* every poll/),
+  ]);
   expect(warningsIn(pollsWith(new HiddenVoters()))).toEqual([expect.stringMatching(/HiddenVoters.* reach every poll/)]);
   expect(warningsIn(pollsWith(new PlainVoters()))).toEqual([
     expect.stringContaining('PlainVoters at state.voters, which cannot be stored'),

@@ -60,6 +60,16 @@ test("the answer to a saga's own command does not end its wait as well", async (
   expect([await progress(), await approve()]).toEqual([['second'], 'confirmed']);
 });
 
+test("an answer that its step no longer needs ends the saga's wait", () => {
+  const forms = contract('forms', { commands: { Submit: claim }, events: { Submitted: claim, Accepted: claim } });
+  const submitting = saga(forms, 'submitting', { input: claim, id: 'claimId' })
+    .step(forms.Submit, { done: [forms.Submitted, forms.Accepted] })
+    .waitFor(forms.Accepted, { key });
+  const data = { claimId: 'c1' };
+  given(submitting, data, forms.Submitted(data)).when(forms.Accepted(data)).thenConfirmed();
+  expect(() => given(submitting, data).when(forms.Accepted(data)).thenConfirmed()).toThrow();
+});
+
 test('an event that is delivered again ends no second wait, even when the inbox has forgotten it', async () => {
   const { declared, replica, progress, approve } = await begin(twoWaits);
   await approve();

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { readServiceReport } from '@tradewind/chassis/service-report.ts';
 import { overdueIn, readSlowCalls } from '@tradewind/declaration/workers/slow-calls.ts';
-import { contract, get, id, post, saga, service, worker, z, type Duration } from 'tradewind';
+import { contract, get, id, post, Refusal, saga, service, worker, z, type Duration } from 'tradewind';
 import { SystemTestBed, type Replica } from '../system-test-bed.ts';
 import { ending, expectLedgerToHold } from './endings.ts';
 
@@ -84,6 +84,26 @@ test('past its deadline a call is aborted and tried again, and its compensation 
     ['rendered', 'shredded'],
   ]);
   await bed.clock.sleep(40_000);
+  await expectLedgerToHold(bed, declared);
+});
+
+test('a refusal does not count while an earlier call may still take effect', async () => {
+  const render = worker(prints.Render, {
+    deadline: '1s',
+    async run(data) {
+      if (told.length === 1) throw new Refusal('in-progress', 'This key is in use.');
+      if (told.length === 0) await (told.push('begin'), released).then(() => told.push('end'));
+      return prints.Rendered(data);
+    },
+  });
+  const printing = saga(prints, 'printing', { input: job, id: 'jobId' }).step(prints.Render, { done: prints.Rendered });
+  const shred = worker(prints.Shred, { run: prints.Shredded });
+  const declared = service(prints, [render, shred, post('/jobs', printing), get('/jobs/{id}', printing)]);
+  const replica = await bed.start(declared);
+  await order(replica, 'late');
+  await bed.clock.sleep(6_000);
+  release();
+  expect(await ending(bed, replica, '/jobs/late')).toMatchObject({ outcome: 'confirmed' });
   await expectLedgerToHold(bed, declared);
 });
 

@@ -1,3 +1,4 @@
+import { behaviourOf } from '@tradewind/messages/behaviour.ts';
 import { nameOf, type Contract } from '@tradewind/messages/contract.ts';
 import { conversionsIn, isConvertedBy } from '@tradewind/messages/conversions.ts';
 import { classOf, findOpaque } from './isolation.ts';
@@ -21,8 +22,11 @@ export function warningsOf(contract: Contract, rules: AggregateRules): string[] 
 
 function describeShared({ name, initial }: AggregateRules): string | undefined {
   const opaque = findOpaque(initial);
-  if (!opaque) return undefined;
-  return `the initial state of the aggregate ${name} has an object of the class ${classOf(opaque)}, which can be neither frozen nor copied, so a change to it would reach every ${name}: use plain objects, lists, Sets, Maps and Dates`;
+  const encoded = encodeState(initial);
+  const closure = encoded.type === 'unstorable' && encoded.what.startsWith('a function') && encoded.what;
+  const shared = opaque ? `an object of the class ${classOf(opaque)}` : closure;
+  if (!shared) return undefined;
+  return `the initial state of the aggregate ${name} has ${shared}, which can be neither frozen nor copied, so a change to it would reach every ${name}: use plain objects, lists, Sets, Maps and Dates`;
 }
 
 /** Names what a state holds that keeps its aggregate from having snapshots, or from being cached. */
@@ -37,7 +41,9 @@ function describeConverted({ commands, events }: Contract, { name, evolve }: Agg
   const passed = Object.values(commands).map(({ definition }) => definition.schema);
   const evolved = Object.values(events).filter(({ type }) => Object.hasOwn(evolve, type));
   return evolved.flatMap((event) => {
-    const late = conversionsIn(event.definition.schema).find((each) => !isConvertedBy(each, passed));
+    const late = conversionsIn(event.definition.schema).find(
+      (each) => !isConvertedBy(each, passed) && !behaviourOf(each.convert).isIdempotent,
+    );
     if (!late) return [];
     return `${nameOf(event)} converts ${late.field || 'its data'} each time that the aggregate ${name} makes it, also a value from the state that is converted already: move the conversion to the command`;
   });

@@ -53,7 +53,7 @@ function judgeUnknown(evidence: Evidence, type: string, sample: SampledEvent[]):
     declared.abandoned?.some((each) => one && kebabCase(each) === kebabCase(one));
   const reader = findReader(evidence, sample);
   const option = type === `tradewind.${declared.name}.${kebabCase(name)}` ? `formerly: '${name}'` : `type: '${type}'`;
-  const cure = `if it was renamed, give it { schema, ${option} }; otherwise keep it, with retired: true`;
+  const cure = `if it was renamed, give it { schema, ${option} }; otherwise keep it, with retired: true and its function in evolve`;
   if (reader)
     return [
       {

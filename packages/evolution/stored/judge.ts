@@ -1,15 +1,17 @@
-import { abandonPart } from '@tradewind/declaration/stored-names.ts';
+import { abandonPart, storedNameOf } from '@tradewind/declaration/stored-names.ts';
 import { parseWireType } from '@tradewind/messages/codec.ts';
 import { kebabCase, pascalCase } from '@tradewind/messages/names.ts';
-import { findMovedEvents, findPart, type PartRecord } from '../part-record.ts';
+import { findIgnoredEvents, findMovedEvents, findPart, keepEvolving, type PartRecord } from '../part-record.ts';
 import type { ServiceRecord } from '../record.ts';
 import { judgeEvents } from './events.ts';
-import { isOfEngine, ownerOf, type Evidence, type Orphan } from './orphan.ts';
+import { isOfEngine, ownerOf, type Evidence, type Orphan, type SampledEvent } from './orphan.ts';
 import { judgeStreams } from './streams.ts';
 
 /** Finds what a service has stored, and would miss or misread as it is declared now. */
 export function judgeStore(evidence: Evidence): Orphan[] {
-  return [judgeStreams, judgeEvents, judgeMovedEvents, judgeCommands, judgePorts].flatMap((judge) => judge(evidence));
+  return [judgeStreams, judgeEvents, judgeMovedEvents, judgeIgnoredEvents, judgeCommands, judgePorts].flatMap((judge) =>
+    judge(evidence),
+  );
 }
 
 function judgeMovedEvents({ last, current, events, hasRun }: Evidence): Orphan[] {
@@ -19,6 +21,15 @@ function judgeMovedEvents({ last, current, events, hasRun }: Evidence): Orphan[]
       harms: !hasRun,
       text: `the aggregate ${to} evolves by ${type}, but would not find those in the streams ${from}-ID: leave the event and its commands with ${from}`,
     }));
+}
+
+function judgeIgnoredEvents({ declared, last, events, isComplete, hasRun }: Evidence): Orphan[] {
+  return findIgnoredEvents(last?.parts ?? [], declared).flatMap(({ aggregate, event }) => {
+    const isStored = (each: SampledEvent) =>
+      ownerOf(each) === storedNameOf(aggregate) && parseWireType(each.type).type === event.definition.type;
+    const text = `the aggregate ${aggregate.name} would fold its states without the stored ${event.type}: ${keepEvolving(event)}`;
+    return isComplete && !events.some(isStored) ? [] : [{ harms: !hasRun, text }];
+  });
 }
 
 /** Finds commands that are gone: by the last declaration, and by the streams of workers. Their queues may have messages. */

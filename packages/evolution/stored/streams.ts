@@ -33,7 +33,9 @@ function judgeStray({ declared, last }: Evidence, name: string, sample: SampledE
   if (kind === 'aggregate' && sample.every(isOfEngine)) return [];
   const isNew = (part: Owner) =>
     !findPart(last?.parts, kind, storedNameOf(part)) && !last?.abandoned?.includes(storedNameOf(part));
-  const heir = unused.find((part) => part.kind === kind && isNew(part) && sample.some((event) => suits(part, event)));
+  const heir = unused.find(
+    (part) => part.kind === kind && isNew(part) && sample.some((event) => suits(part, event, last !== undefined)),
+  );
   const giveUp = `if nobody needs them, ${abandonPart(name)}`;
   if (heir) {
     const text = `the ${kind} ${heir.name} would not find the streams ${name}-ID, which seem to be its own: give it formerly: '${name}', or, ${giveUp}`;
@@ -44,9 +46,12 @@ function judgeStray({ declared, last }: Evidence, name: string, sample: SampledE
   return mayBeByHand && kind === 'aggregate' ? [] : [{ harms: false, text }];
 }
 
-/** Whether a part might have written an event: it has the same id, or the same events or steps. */
-function suits(part: Owner, event: SampledEvent): boolean {
-  if (Object(fieldsOf(part, event))[idOf(part)] === event.partitionkey) return true;
+/**
+ * Whether a part might have written an event: it has the same events or steps, or the same id.
+ * @param isKnownAsNew whether a record shows that the part is new. Otherwise a shared id field says too little.
+ */
+function suits(part: Owner, event: SampledEvent, isKnownAsNew: boolean): boolean {
+  if (isKnownAsNew && Object(fieldsOf(part, event))[idOf(part)] === event.partitionkey) return true;
   if (part.kind === 'aggregate') return evolvedBy(part).includes(parseWireType(event.type).type);
   return (
     startOf(event)

@@ -1,8 +1,8 @@
 import type { ConvertedAttribute, UndoAttributes } from '@tradewind/declaration/commands/engine-events.ts';
 import { asStored, type EventWriter } from '@tradewind/declaration/commands/own-events.ts';
 import type { OutgoingTask } from '@tradewind/event-store/port.ts';
-import { Decoder, parseMadeData, type WireMessage } from '@tradewind/messages/codec.ts';
-import type { EventType, Named } from '@tradewind/messages/contract.ts';
+import { Decoder, parseMadeData, type KnownMessage, type WireMessage } from '@tradewind/messages/codec.ts';
+import type { Named } from '@tradewind/messages/contract.ts';
 import { conversionsIn } from '@tradewind/messages/conversions.ts';
 import type { CommandStep, SagaDefinition, StepDefinition } from '../definition.ts';
 import { underway, type PendingStep, type SagaState, type Underway } from '../domain/state.ts';
@@ -38,14 +38,11 @@ export function parseCommandId(commandId: string): CommandName | undefined {
 /** Makes the commands of one kind of saga. */
 export class SagaCommands {
   readonly #definition: SagaDefinition;
-  /** The messages from which the data of a command is made. */
-  readonly #sources: EventType[];
   readonly #decoder: Decoder;
 
   constructor(definition: SagaDefinition) {
     this.#definition = definition;
-    this.#sources = [definition.input, ...[...definition.steps.values()].flatMap(answersTo)];
-    this.#decoder = new Decoder(this.#sources);
+    this.#decoder = new Decoder([definition.input, ...[...definition.steps.values()].flatMap(answersTo)]);
   }
 
   /**
@@ -93,11 +90,7 @@ export class SagaCommands {
       const step = this.stepOf(pending.step);
       if (step.kind !== 'command') return [];
       const { send } = step;
-      const made = step.data(this.inputOf(saga), this.#answersOf(saga));
-      const data = asStored(
-        send.type,
-        parseMadeData(send.definition, made, () => this.#sources),
-      );
+      const data = this.#dataOf(step, saga);
       const converted: ConvertedAttribute = conversionsIn(send.definition.schema).length > 0 ? { converted: true } : {};
       const address = this.#addressOf(id, saga, pending);
       const envelope = {
@@ -118,9 +111,22 @@ export class SagaCommands {
     return { id: toCommandId({ saga: qualifiedName(this.#definition), step, resumed, id }), subject, isOwn: true };
   }
 
-  #answersOf({ done }: Underway): Record<string, unknown> {
-    const known = done.flatMap(({ answer }) => (answer && this.#decoder.find(answer) ? [this.#copyOf(answer)] : []));
-    return Object.fromEntries(known.map(({ type, data }) => [type, data]));
+  /** Makes the data of a step's command. The conversions of the input, and of the answers that the step reads, have run. */
+  #dataOf({ send, data }: CommandStep, saga: Underway): unknown {
+    const sources: KnownMessage[] = [this.#definition.input];
+    const answers: Record<string, unknown> = {};
+    for (const { answer } of saga.done) {
+      const known = answer && this.#decoder.find(answer);
+      if (!answer || !known) continue;
+      const copy = this.#copyOf(answer).data;
+      const get = () => (sources.push(known), copy);
+      Object.defineProperty(answers, known.type, { get, enumerable: true, configurable: true });
+    }
+    const made = data(this.inputOf(saga), answers);
+    return asStored(
+      send.type,
+      parseMadeData(send.definition, made, () => sources),
+    );
   }
 
   /** Decodes a message of a saga's state. The user's code gets a copy, since a change to it would stay in the cache. */

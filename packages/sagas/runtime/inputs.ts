@@ -78,28 +78,28 @@ export class SagaInputs {
     // The answer to one of this saga's commands belongs to the step that sent it, whatever its fields say.
     const keyed = (this.#keyed.get(type) ?? []).filter((step) => step.kind === 'event' || !cause);
     const answers = cause ? this.#answers(cause, envelope) : [];
-    const awaited = keyed
-      .flatMap((step) =>
-        this.#toInputs(step, envelope).map((input) => ({ id: Object(data)[step.key] as string, input })),
-      )
-      .filter(({ id }) => answers.length === 0 || id !== cause?.id);
+    const awaited = keyed.flatMap((step) =>
+      this.#toInputs(step, envelope).map((input) => ({ id: Object(data)[step.key] as string, input })),
+    );
     return [
-      ...answers,
-      ...oneForEachSaga(awaited),
+      ...(awaited.length > 0 ? oneForEachSaga([...answers, ...awaited]) : answers),
       ...this.#definition.triggers
         .filter(({ event }) => event.definition.type === type)
         .flatMap((each) => fire(this.#definition, each, data, envelope)),
     ];
   }
 
-  #answers({ id, step: name, resumed }: CommandName, envelope: Envelope): Addressed[] {
+  #answers({ id, step: name, resumed }: CommandName, envelope: Envelope): { id: string; input: StepInput }[] {
     const step = this.#definition.steps.get(name);
     if (step?.kind !== 'command') return [];
     const inputs =
       this.#decoder.find(envelope) === CommandAnswered
         ? this.#ofRuntime(step, envelope)
         : this.#toInputs(step, envelope);
-    return inputs.map((input) => ({ id, input: input.type === 'rejected' ? { ...input, resumed } : input }));
+    return inputs.map((input) => ({
+      id,
+      input: { ...input, isAnswer: true, ...(input.type === 'rejected' && { resumed }) },
+    }));
   }
 
   #ofRuntime(step: CommandStep, envelope: Envelope): StepInput[] {

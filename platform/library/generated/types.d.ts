@@ -3217,15 +3217,17 @@ declare module 'tradewind/internal/event-store/relay/worker.ts' {
 declare module 'tradewind/internal/sagas/domain/choose-step.ts' {
   import { type SagaState } from 'tradewind/sagas/domain/state.ts';
   import type { SagaInput, SagaRules } from 'tradewind/sagas/domain/transition.ts';
-  /** An input that ends a step. */
+  /** An input that ends a step. With `isAnswer`, the step's own command has caused its event. */
   export type StepInput = Extract<SagaInput, {
     type: 'done' | 'rejected';
-  }>;
+  }> & {
+    isAnswer?: boolean;
+  };
   /** An input that changes no saga, since no step has an empty name. */
   export const NO_STEP: StepInput;
   /**
-   * Chooses the step that an event ends, among several that wait for its type: the first that is pending, or else the
-   * first `waitFor` that is still to come.
+   * Chooses the step that an event ends, among several that wait for its type: the one whose command it answers, or
+   * else the first that is pending, or else the first `waitFor` that is still to come.
    */
   export function chooseStep(rivals: readonly StepInput[], state: SagaState, ruleOf: SagaRules['ruleOf']): StepInput;
 }

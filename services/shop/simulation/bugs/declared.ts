@@ -86,8 +86,8 @@ export const declaredBugs: Mutant[] = [
   inFile('sagas/runtime/inputs.ts')(
     'event-ends-two-waits',
     'one event ends every step that waits for its type',
-    '...oneForEachSaga(awaited),',
-    '...awaited,',
+    'oneForEachSaga([...answers, ...awaited])',
+    '[...answers, ...awaited]',
   ),
   inRoutes(
     'route-keeps-no-answer',
