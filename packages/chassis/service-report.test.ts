@@ -59,6 +59,7 @@ test('a report says what the metrics say', async () => {
       { name: 'orders.saga', behind: 7, parked: 2, partitions: 6 },
       { name: 'q', behind: 9, parked: 7 },
     ],
+    overdue: [],
     outbox: [{ lane: 'log', rows: 9, oldestSeconds: 35, leads: true }],
   });
 });
@@ -71,6 +72,7 @@ test('a service that has none of it has an empty report', async () => {
     connections: [],
     calls: [],
     consumers: [],
+    overdue: [],
     outbox: [],
   });
 });
