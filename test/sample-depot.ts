@@ -46,6 +46,10 @@ function message(given: Name, spec: MessageSpec = rental): [string, MessageSpec]
   return [name, { ...('safeParse' in spec ? { schema: spec } : spec), ...option }];
 }
 
+function retiredEventsOf({ retiresLent }: DepotRelease): [string, MessageSpec][] {
+  return retiresLent ? [message('Lent', { schema: rental, retired: true })] : [];
+}
+
 const FIRST = {
   ...{ service: 'depot', aggregate: 'tool', saga: 'rental', view: 'rentals', port: 'till' },
   ...{ lend: 'Lend', lent: 'Lent', bill: 'Bill', billed: 'Billed' },
@@ -63,7 +67,7 @@ export function depot(changes: DepotRelease = {}) {
     events: Object.fromEntries([
       ...(release.aggregate ? [message(release.lent, release.lentSpec), message(release.billed)] : []),
       ...(release.inspects ? [message('Inspected')] : []),
-      ...(release.retiresLent ? [message('Lent', { schema: rental, retired: true })] : []),
+      ...retiredEventsOf(release),
       message('Paid'),
     ]),
   });

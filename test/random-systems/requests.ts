@@ -1,6 +1,6 @@
 import type { Dice } from './dice.ts';
 import { FIELDS, TEXTS } from './fields.ts';
-import type { Plan } from './plan.ts';
+import type { AggregatePlan, Plan, SagaPlan } from './plan.ts';
 
 export interface Request {
   service: string;
@@ -33,7 +33,7 @@ export function drawRequests(plan: Plan, dice: Dice, count: number): Request[] {
 
 function drawRequest(plan: Plan, dice: Dice): Request {
   const isOfSaga = dice.chance(0.55);
-  const { name, service, owned } = dice.pick(isOfSaga ? plan.sagas : plan.aggregates);
+  const { name, service, owned } = dice.pick<SagaPlan | AggregatePlan>(isOfSaga ? plan.sagas : plan.aggregates);
   const customer = dice.chance(owned ? 0.5 : 0.03) ? dice.pick(CUSTOMERS) : undefined;
   const common = { service, customer };
   const action = dice.pick(

@@ -210,7 +210,7 @@ export class Guard {
     const begins = executor.actsOutside && !compensation && !executed;
     const stored = begins ? await this.#begin(guarded, found) : found;
     const execution = executed ?? (await this.#run(guarded, fresh));
-    if (execution.refusal && executor.actsOutside) await this.#checkRefusalIsFinal(guarded, stored);
+    if (execution.refusal) await this.#checkRefusalIsFinal(guarded, stored);
     const { write, committed } = execution;
     if (write?.events.length) await this.#commit(guarded, stored, this.#receipts.toRecorded(write), [write]);
     else {
@@ -224,8 +224,9 @@ export class Guard {
    * A rejected step is not undone, so a worker's refusal does not count while an earlier call may still take effect.
    * @throws CodedError `worker-unavailable`
    */
-  async #checkRefusalIsFinal({ receiptId, compensation }: Guarded, { receipt }: StoredReceipt): Promise<void> {
-    if (compensation || !(await this.calls.mayBeRunning(receiptId, receipt.runners))) return;
+  async #checkRefusalIsFinal(guarded: Guarded, { receipt }: StoredReceipt): Promise<void> {
+    const { receiptId, compensation, executor } = guarded;
+    if (!executor.actsOutside || compensation || !(await this.calls.mayBeRunning(receiptId, receipt.runners))) return;
     await this.#recordEnd(receiptId);
     throw workerErrors.error('worker-unavailable', `${receiptId} was refused while an earlier call for it still runs`);
   }
