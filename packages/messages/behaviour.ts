@@ -1,3 +1,6 @@
+/** The user's function in a conversion. zod gives it a context to report issues to. */
+export type Convert = (value: never, context: never) => unknown;
+
 /** What a function that converts values does to some samples. Source text alone does not tell two closures apart. */
 export interface Behaviour {
   /** The results for all samples as one text; empty if they differ from run to run. */
@@ -14,7 +17,7 @@ const SAMPLES = [...NUMBERS, ...TEXTS, ['b', 'a', 'b'], [3, 1.5, 3]].map((each) 
 
 const behaviours = new WeakMap<object, Behaviour>();
 
-export function behaviourOf(convert: (value: never, context: never) => unknown): Behaviour {
+export function behaviourOf(convert: Convert): Behaviour {
   const known = behaviours.get(convert);
   if (known) return known;
   const run = (json: string | undefined): string | undefined => {

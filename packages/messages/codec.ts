@@ -61,7 +61,7 @@ export class Decoder<Known extends KnownMessage = KnownMessage> {
    */
   check(message: WireMessage): Named {
     const { known, data } = this.#upcast(message);
-    return { type: known.type, data: parseMadeData(known.definition, data, () => [known], message.type) };
+    return { type: known.type, data: parseMadeData(known.definition, data, [known], message.type) };
   }
 
   #upcast(message: WireMessage): { known: Known; data: unknown } {
@@ -85,16 +85,16 @@ export function parseData(definition: MessageDefinition, data: unknown, type = w
 
 /**
  * Like `parseData`, for data that the user's code has made from other messages.
- * @param sources gives those messages, besides the commands of an event's contract. A conversion that one of them has does not run again.
+ * @param sources those messages, besides the commands of an event's contract. A conversion that one of them has does not run again.
  * @throws CodedError `message-invalid`
  */
 export function parseMadeData(
   definition: MessageDefinition,
   data: unknown,
-  sources: () => readonly Pick<KnownMessage, 'definition'>[],
+  sources: readonly KnownMessage[],
   type = wireType(definition),
 ): unknown {
-  const passed = () => [...(definition.passed ?? []), ...sources().map((each) => each.definition.schema)];
+  const passed = () => [...(definition.passed ?? []), ...sources.map((each) => each.definition.schema)];
   return dataOf(safeParseOnce(definition.schema, data, passed), type);
 }
 

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { behaviourOf } from './behaviour.ts';
+import { behaviourOf, type Convert } from './behaviour.ts';
 
 /**
  * A part of a schema that runs the user's code to change a value, such as euros to cents: `transform`, `preprocess`,
@@ -10,8 +10,6 @@ export interface Conversion {
   field: string;
   convert: Convert;
 }
-
-type Convert = (value: never, context: never) => unknown;
 
 /** The parts of zod's definitions that convert a value, or lead to other schemas. */
 interface Definition extends Partial<Record<(typeof ONE_INNER)[number], z.ZodType>> {

@@ -1,6 +1,6 @@
 import { types } from 'node:util';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
-import { encode, parseMadeData, type EnvelopeAttributes } from '@tradewind/messages/codec.ts';
+import { encode, parseMadeData, type EnvelopeAttributes, type KnownMessage } from '@tradewind/messages/codec.ts';
 import type { Contract, EventType, Named } from '@tradewind/messages/contract.ts';
 import type { Lineage, NewEvent } from '@tradewind/messages/envelope.ts';
 import { messageErrors } from '@tradewind/messages/errors.ts';
@@ -24,15 +24,21 @@ export type NamesIn<Result> = Result extends readonly (infer Event)[]
  */
 export function checkEvents(contract: Contract, decided: Decided<Named>, sources: readonly EventType[] = []): Named[] {
   return [decided ?? []].flat().map((event) => {
-    const { type, definition } = eventTypeOf(contract, event);
-    return {
-      type,
-      data: asStored(
-        type,
-        parseMadeData(definition, event.data, () => sources),
-      ),
-    };
+    const known = eventTypeOf(contract, event);
+    return { type: known.type, data: checkMadeData(known, event.data, sources) };
   });
+}
+
+/**
+ * Validates the data that the user's code has made for a message, and returns it as it is stored or sent.
+ * @throws as `parseMadeData` and `asStored`
+ */
+export function checkMadeData(
+  { type, definition }: KnownMessage,
+  data: unknown,
+  sources: readonly KnownMessage[],
+): unknown {
+  return asStored(type, parseMadeData(definition, data, sources));
 }
 
 /**

@@ -22,7 +22,8 @@ export const writtenSchema = z.strictObject({
 export class WriteRequest {
   /** The schemas that validate the route's path parameters and body. */
   readonly schemas: { params?: z.ZodType; body: z.ZodType };
-  readonly #shape: z.ZodRawShape;
+  /** For each field, the schema of a body that has only this field. */
+  readonly #alone: Map<string, z.ZodObject>;
   /** The checks of the schema that span several fields. The fields themselves are parsed before, and only once. */
   readonly #whole: z.ZodType;
   readonly #route: RouteSpec;
@@ -45,7 +46,7 @@ export class WriteRequest {
       }),
       body: body.safeParse({}).success ? body.optional() : body,
     };
-    this.#shape = shape;
+    this.#alone = new Map(Object.entries(shape).map(([field, each]) => [field, z.object({ [field]: each })]));
     const parsed = Object.fromEntries(Object.keys(shape).map((field) => [field, z.unknown().optional()]));
     this.#whole = (schema as z.ZodObject).clone({ ...def, shape: parsed });
     this.#route = route;
@@ -74,7 +75,7 @@ export class WriteRequest {
 
   /** Parses a value that the route fills in, such as the caller's id, as if the body had it. */
   #parse(field: string, value: unknown): unknown {
-    return validate(z.object({ [field]: this.#shape[field] ?? z.never() }), { [field]: value }, 'body')[field];
+    return validate(this.#alone.get(field) ?? z.object({ [field]: z.never() }), { [field]: value }, 'body')[field];
   }
 }
 

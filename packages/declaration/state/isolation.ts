@@ -32,7 +32,7 @@ export function freeze(state: unknown): Isolation {
 /** Returns a state that the user's code may have. Its frozen parts are shared with the original, and the rest is new. */
 export function isolate<State>(state: State, copies = new Map<object, unknown>()): State {
   if (typeof state !== 'object' || state === null || freeze(state) === 'frozen') return state;
-  if (ownIsolationOf(state) === 'opaque' || hasBoundMethods(state)) return state;
+  if (cannotBeCopied(state)) return state;
   if (!copies.has(state)) copy(state, copies);
   return copies.get(state) as State;
 }
@@ -66,9 +66,13 @@ export function classOf(value: object): string {
 /** Returns the object in a state that makes the state opaque, if there is one. */
 export function findOpaque(state: unknown, seen = new Set<unknown>()): object | undefined {
   if (typeof state !== 'object' || state === null || seen.has(state) || freeze(state) !== 'opaque') return undefined;
-  if (ownIsolationOf(state) === 'opaque' || hasBoundMethods(state)) return state;
+  if (cannotBeCopied(state)) return state;
   seen.add(state);
   return [...partsOf(state)].map((part) => findOpaque(part, seen)).find(Boolean);
+}
+
+function cannotBeCopied(value: object): boolean {
+  return ownIsolationOf(value) === 'opaque' || hasBoundMethods(value);
 }
 
 function ownIsolationOf(value: object): Isolation {

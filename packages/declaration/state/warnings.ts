@@ -37,11 +37,11 @@ export function describeUnstorable({ name, snapshots }: AggregateRules, state: u
 }
 
 /** A conversion that no command has runs when its event is made, so a value that returns from the state meets it again. */
-function describeConverted({ commands, events }: Contract, { name, evolve }: AggregateRules): string[] {
-  const passed = Object.values(commands).map(({ definition }) => definition.schema);
+function describeConverted({ events }: Contract, { name, evolve }: AggregateRules): string[] {
   const evolved = Object.values(events).filter(({ type }) => Object.hasOwn(evolve, type));
   return evolved.flatMap((event) => {
-    const late = conversionsIn(event.definition.schema).find(
+    const { schema, passed = [] } = event.definition;
+    const late = conversionsIn(schema).find(
       (each) => !isConvertedBy(each, passed) && !behaviourOf(each.convert).isIdempotent,
     );
     if (!late) return [];

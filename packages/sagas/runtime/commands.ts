@@ -1,7 +1,7 @@
 import type { ConvertedAttribute, UndoAttributes } from '@tradewind/declaration/commands/engine-events.ts';
-import { asStored, type EventWriter } from '@tradewind/declaration/commands/own-events.ts';
+import { asStored, checkMadeData, type EventWriter } from '@tradewind/declaration/commands/own-events.ts';
 import type { OutgoingTask } from '@tradewind/event-store/port.ts';
-import { Decoder, parseMadeData, type KnownMessage, type WireMessage } from '@tradewind/messages/codec.ts';
+import { Decoder, type KnownMessage, type WireMessage } from '@tradewind/messages/codec.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
 import { conversionsIn } from '@tradewind/messages/conversions.ts';
 import type { CommandStep, SagaDefinition, StepDefinition } from '../definition.ts';
@@ -123,10 +123,7 @@ export class SagaCommands {
       Object.defineProperty(answers, known.type, { get, enumerable: true, configurable: true });
     }
     const made = data(this.inputOf(saga), answers);
-    return asStored(
-      send.type,
-      parseMadeData(send.definition, made, () => sources),
-    );
+    return checkMadeData(send, made, sources);
   }
 
   /** Decodes a message of a saga's state. The user's code gets a copy, since a change to it would stay in the cache. */

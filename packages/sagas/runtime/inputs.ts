@@ -1,7 +1,7 @@
 import { CommandAnswered, toDetail } from '@tradewind/declaration/commands/engine-events.ts';
 import { isStreamId } from '@tradewind/declaration/commands/stream-id.ts';
-import { asStored } from '@tradewind/declaration/commands/own-events.ts';
-import { Decoder, parseMadeData, wireType, type WireMessage } from '@tradewind/messages/codec.ts';
+import { checkMadeData } from '@tradewind/declaration/commands/own-events.ts';
+import { Decoder, wireType, type WireMessage } from '@tradewind/messages/codec.ts';
 import type { DataOf, EventType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
@@ -147,15 +147,7 @@ function oneForEachSaga(awaited: { id: string; input: StepInput }[]): Addressed[
 function fire({ input }: SagaDefinition, trigger: Trigger, data: unknown, { time }: Envelope): Addressed[] {
   if (trigger.type === 'start') {
     const start = trigger.read(data, { time });
-    if (start === undefined) return [];
-    return [
-      {
-        start: asStored(
-          input.type,
-          parseMadeData(input.definition, start, () => [trigger.event]),
-        ),
-      },
-    ];
+    return start === undefined ? [] : [{ start: checkMadeData(input, start, [trigger.event]) }];
   }
   const { id, ...why } = trigger.read(data) ?? {};
   return id !== undefined && 'reason' in why ? [{ id, input: { type: 'cancel', ...why } }] : [];

@@ -1199,6 +1199,7 @@ declare module 'tradewind/declaration/commands/guard.ts' {
 
 declare module 'tradewind/declaration/commands/own-events.ts' {
   import type { ServiceRuntime } from 'tradewind/chassis/service.ts';
+  import { type KnownMessage } from 'tradewind/messages/codec.ts';
   import type { Contract, EventType, Named } from 'tradewind/messages/contract.ts';
   import type { Lineage, NewEvent } from 'tradewind/messages/envelope.ts';
   /** The result of a user's decision function: one event, several, or none. */
@@ -1212,6 +1213,11 @@ declare module 'tradewind/declaration/commands/own-events.ts' {
    * @throws CodedError `message-type-unknown` · `message-invalid`
    */
   export function checkEvents(contract: Contract, decided: Decided<Named>, sources?: readonly EventType[]): Named[];
+  /**
+   * Validates the data that the user's code has made for a message, and returns it as it is stored or sent.
+   * @throws as `parseMadeData` and `asStored`
+   */
+  export function checkMadeData({ type, definition }: KnownMessage, data: unknown, sources: readonly KnownMessage[]): unknown;
   /**
    * Copies a message's data as JSON. A field of `z.unknown()` lets anything pass, and must not look different before it
    * is stored and after.
@@ -4349,10 +4355,10 @@ declare module 'tradewind/messages/codec.ts' {
   export function parseData(definition: MessageDefinition, data: unknown, type?: string): unknown;
   /**
    * Like `parseData`, for data that the user's code has made from other messages.
-   * @param sources gives those messages, besides the commands of an event's contract. A conversion that one of them has does not run again.
+   * @param sources those messages, besides the commands of an event's contract. A conversion that one of them has does not run again.
    * @throws CodedError `message-invalid`
    */
-  export function parseMadeData(definition: MessageDefinition, data: unknown, sources: () => readonly Pick<KnownMessage, 'definition'>[], type?: string): unknown;
+  export function parseMadeData(definition: MessageDefinition, data: unknown, sources: readonly KnownMessage[], type?: string): unknown;
   /** Returns the wire type of a message at its current version, such as `tradewind.rooms.held.v2`. */
   export function wireType(definition: MessageDefinition): string;
   /** Splits `tradewind.rooms.held.v2` into its type and its version. */
