@@ -16,6 +16,7 @@ import type { PartOutline } from './outline-types.ts';
 import type { PartRecovery } from './recovery.ts';
 import type { Served } from './routes/served.ts';
 import type { Renamable } from './stored-names.ts';
+import type { WatchCall } from './workers/limits.ts';
 
 /**
  * The platform resources that a part needs, as data. Topics, queues, databases and permissions are derived from them,
@@ -140,6 +141,8 @@ export interface PartContext {
   readonly http: HttpClient | undefined;
   /** Encrypts and decrypts personal data explicitly; undefined if the service has no personal field. */
   readonly personal?: Personal | undefined;
+  /** Set by a simulation, which checks the limits of workers. */
+  readonly watchCall?: WatchCall | undefined;
   /** All parts of the service, for a part that serves others. */
   readonly parts: readonly Part[];
   /** Returns the value of another part, such as a port's adapter or the values of settings. */

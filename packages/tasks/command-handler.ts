@@ -13,6 +13,16 @@ import { retryAfterError } from './settlement.ts';
  */
 const OUTAGE_CODE = /-unavailable$|^(store-behind-log|log-behind-store|store-unchecked)$/;
 
+/** An error by which a handler chooses the outcome of its delivery. Without a `cause` nothing has failed, or is logged. */
+export class OutcomeError extends Error {
+  readonly outcome: DeliveryOutcome;
+
+  constructor(outcome: Exclude<DeliveryOutcome, { type: 'done' }>, options?: ErrorOptions) {
+    super(outcome.reason, options);
+    this.outcome = outcome;
+  }
+}
+
 /**
  * Wraps a command handler as a queue handler: it decodes the command, and turns errors into outcomes. A message that no
  * schema knows is dead-lettered at once. All other errors are retried; an outage uses up no attempt.
@@ -31,9 +41,11 @@ export function commandHandler<Command>(
       await handle(decode(envelope), continueUnder(span, envelope));
       span.end();
       return { type: 'done' };
-    } catch (error) {
+    } catch (thrown) {
+      const outcome = outcomeOfError(thrown);
+      if (thrown instanceof OutcomeError && !('cause' in thrown)) return (span.end(), outcome);
+      const error = thrown instanceof OutcomeError ? thrown.cause : thrown;
       span.end({ error });
-      const outcome = outcomeOfError(error);
       const expected = error instanceof CodedError && error.canRetry;
       logger[expected ? 'info' : 'warn'](
         {
@@ -51,7 +63,9 @@ export function commandHandler<Command>(
   };
 }
 
-function outcomeOfError(error: unknown): DeliveryOutcome {
+/** Returns what becomes of a delivery whose handler has thrown this. */
+export function outcomeOfError(error: unknown): DeliveryOutcome {
+  if (error instanceof OutcomeError) return error.outcome;
   if (!(error instanceof CodedError)) return retryAfterError(error);
   const reason = `${error.code}: ${error.message}`;
   if (error.code in messageErrors.kinds) return { type: 'dead', reason };

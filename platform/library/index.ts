@@ -28,6 +28,7 @@ export { get } from '@tradewind/declaration/routes/route.ts';
 export { port } from '@tradewind/declaration/parts/port.ts';
 export { settings } from '@tradewind/declaration/parts/settings.ts';
 export { Refusal } from '@tradewind/messages/decider.ts';
+export { RetryAfter } from '@tradewind/declaration/workers/retries.ts';
 export { invariant } from '@tradewind/ledger/invariant.ts';
 export { workload, type Visitor } from '@tradewind/declaration/workload.ts';
 

@@ -89,7 +89,7 @@ const RUNNING: Record<string, string> = {
     const job = z.object({ jobId: id });
     const k = contract('k', { commands: { A: job, B: job, C: job }, events: { Ok: job, Bad: job.extend({ why: z.string() }), Seen: job } });
     export default system('k', { services: [service(k, [
-      worker(k.A, { async run() {} }),
+      worker(k.A, { limits: { each: { by: (data) => data.jobId, perSecond: 1 } }, retries: { wait: '1s' }, async run() {} }),
       worker(k.B, { async run(data) { if (data.jobId === '') return; if (data.jobId === 'x') return k.Bad({ ...data, why: 'x' }); return k.Ok(data); } }),
       worker(k.C, { run: (data) => (data.jobId === '' ? Promise.resolve([k.Seen(data), k.Ok(data)]) : k.Ok(data)) }),
     ])] });`,
@@ -111,6 +111,10 @@ const MISTAKES: Record<string, [source: string, says: string]> = {
   'the id of another aggregate': [
     bikesWith(`id: 'riderId', decide: { Lend: (data) => shed.Lent(data) }`),
     'this command lacks the id of the aggregate',
+  ],
+  'a key of a limit that the command lacks': [
+    `${SHED}\nworker(shed.Lend, { limits: { each: { by: 'bikeID', atOnce: 1 } }, run: shed.Lent }); // mistake`,
+    `Did you mean '"bikeId"'`,
   ],
   'a command that the contract lacks': [
     bikesWith(`id: 'bikeId', decide: { Lend: shed.Lent, Sell: shed.Lent }`),

@@ -4,12 +4,14 @@ import { Decoder, type WireMessage } from '@tradewind/messages/codec.ts';
 import type { CommandType, Named } from '@tradewind/messages/contract.ts';
 import type { Refusal } from '@tradewind/messages/decider.ts';
 import type { Envelope, Lineage } from '@tradewind/messages/envelope.ts';
-import type { Consumer } from '@tradewind/tasks/port.ts';
+import type { Consumer, RetryPolicy } from '@tradewind/tasks/port.ts';
 import type { Part, PartContext } from '../part.ts';
 import { commandSettings, consumeCommands } from '../parts/handler.ts';
 import type { DoubtfulCommand, EventCause, Implied } from '../recovery.ts';
 import { WorkerCalls } from '../workers/calls.ts';
 import { workerErrors } from '../workers/errors.ts';
+import type { Limiter, Permit } from '../workers/limiter.ts';
+import { afterFailure, checkWaitIsOver, postponedForLimit } from '../workers/retries.ts';
 import { Slots } from '../workers/slots.ts';
 import { CommandAnswered, toDetail, type UndoAttributes } from './engine-events.ts';
 import { EventWriter } from './own-events.ts';
@@ -32,6 +34,10 @@ import { NO_RECEIPT, receiptName, receiptSettings, ReceiptStore, toWire, type St
 export interface Executor {
   /** Whether `execute` has side effects that a rolled-back transaction does not undo. */
   readonly actsOutside: boolean;
+  /** For a worker with limits: its limiter, and the function that finds a command's key. */
+  readonly limited?: { limiter: Limiter; keyOf(command: Named): string } | undefined;
+  /** For a worker: the retries that replace those of its queue. */
+  readonly retry?: RetryPolicy | undefined;
   /**
    * Runs `work` after earlier commands for the same stream have finished, so that they do not conflict in the store.
    */
@@ -71,6 +77,10 @@ interface Guarded {
   compensation?: Compensation;
   /** The result of a worker, which is kept so that a conflict at its commit does not run the worker again. */
   executed?: Execution;
+  /** When the delivered message was sent. */
+  time: string;
+  /** The permit of a worker with limits, until its call begins. */
+  permit?: Permit | undefined;
 }
 
 /** Why a compensation cannot be handled yet: its command may still run, or has begun and must be finished. */
@@ -108,18 +118,24 @@ export class Guard {
     for (const command of commands) this.#executors.set(command.definition.type, { command, executor });
     return async () => {
       this.calls.start();
+      executor.limited?.limiter.start();
       const consumers = await consumeCommands(
         this.#context,
         commands,
         async (command, { lineage, inbox }, envelope) => {
-          const guarded = { command, wire: toWire(envelope), executor, lineage, ...this.#receiptOf(envelope) };
-          const deliver = () => this.#deliver(guarded, { queue: inbox.consumer, time: envelope.time });
+          const { time } = envelope;
+          const guarded = { command, wire: toWire(envelope), executor, lineage, time, ...this.#receiptOf(envelope) };
+          const deliver = () => this.#deliver(guarded, inbox.consumer);
           if (!executor.actsOutside) return deliver();
           if ((await this.#slots.take(envelope, deliver)) === 'resent') this.calls.noteResent(envelope.id);
         },
       );
       // The last of the list stops first, so no consumer waits for a call that never returns.
-      return [...consumers, { stop: async () => this.calls.stop() }];
+      return [
+        { stop: async () => executor.limited?.limiter.leave() },
+        ...consumers,
+        { stop: async () => this.#stop() },
+      ];
     };
   }
 
@@ -146,6 +162,11 @@ export class Guard {
     return true;
   }
 
+  #stop(): void {
+    this.calls.stop();
+    for (const { executor } of this.#executors.values()) executor.limited?.limiter.stop();
+  }
+
   #hasWritten(stream: string): boolean {
     const owns = ({ kind, storedAs: name }: Part) =>
       (kind === 'aggregate' && stream.startsWith(`${name}-`)) || (kind === 'worker' && stream.startsWith(`${name}:`));
@@ -165,8 +186,8 @@ export class Guard {
    * Handles a delivered command. A compensation first finishes a command that has begun, outside of its executor's
    * turn, so that a worker that hangs holds up no aggregate.
    */
-  async #deliver(guarded: Guarded, { queue, time }: { queue: string; time: string }): Promise<void> {
-    const { command, executor, lineage, receiptId } = guarded;
+  async #deliver(guarded: Guarded, queue: string): Promise<void> {
+    const { command, executor, lineage, receiptId, time } = guarded;
     for (;;) {
       const hindrance = await executor.inTurn(command, lineage, () => this.#handle(guarded));
       if (!hindrance) return;
@@ -183,13 +204,22 @@ export class Guard {
 
   /**
    * Handles a guarded command.
-   * @param mayBeNew most commands are new: the receipt is first assumed to be absent, and the append checks that.
+   * @param mayBeNew most commands are new: the receipt is first assumed to be absent, and the append checks that. A
+   * worker with limits reads the receipt first, so that a repeated command does not wait for them.
    */
-  async #handle(guarded: Guarded, mayBeNew = !guarded.compensation): Promise<Hindrance | undefined> {
-    const result = await retryOnConflict(this.#context.runtime, async (again) =>
-      this.#attempt(guarded, mayBeNew && !again ? NO_RECEIPT : await this.#receipts.find(guarded.receiptId), again),
-    );
-    return result === 'already-handled' ? undefined : result;
+  async #handle(
+    guarded: Guarded,
+    mayBeNew = !guarded.compensation && !guarded.executor.limited,
+  ): Promise<Hindrance | undefined> {
+    try {
+      const result = await retryOnConflict(this.#context.runtime, async (again) =>
+        this.#attempt(guarded, mayBeNew && !again ? NO_RECEIPT : await this.#receipts.find(guarded.receiptId), again),
+      );
+      return result === 'already-handled' ? undefined : result;
+    } finally {
+      guarded.permit?.release();
+      guarded.permit = undefined;
+    }
   }
 
   async #attempt(guarded: Guarded, stored: StoredReceipt, fresh: boolean): Promise<Hindrance | undefined> {
@@ -197,19 +227,45 @@ export class Guard {
     const decision = compensation ? decideCompensation(stored.receipt, compensation) : decideCommand(stored.receipt);
     if (compensation && (await this.calls.mayBeRunning(receiptId, stored.receipt.runners))) return { type: 'running' };
     if (decision.type === 'finish') return decision;
-    if (decision.type === 'execute') await this.#execute(guarded, stored, fresh);
-    else {
+    if (decision.type === 'answer') {
       const answer = await this.#receipts.toAnswer(lineage.causationid, decision.answer);
       await this.#commit(guarded, stored, decision.answer, [this.#answerWrite(guarded, answer)]);
+      return undefined;
     }
-    return undefined;
+    const { backoff } = stored.receipt;
+    if (backoff && !guarded.executed) checkWaitIsOver(backoff, this.#context.runtime.clock.now());
+    return this.#executeWithinLimits(guarded, stored, fresh);
+  }
+
+  /**
+   * Holds a worker's call back until its limits allow it, and then decides again. The command has not begun meanwhile,
+   * so a compensation that comes first has nothing to undo.
+   * @throws OutcomeError if the command is to wait in its queue
+   */
+  async #executeWithinLimits(guarded: Guarded, stored: StoredReceipt, fresh: boolean): Promise<Hindrance | undefined> {
+    const {
+      executor: { limited },
+      executed,
+      command,
+      receiptId,
+      time,
+    } = guarded;
+    if (!limited || executed) return void (await this.#execute(guarded, stored, fresh));
+    const { clock, random } = this.#context.runtime;
+    const postponed = () => postponedForLimit(clock.now() - Date.parse(time), random);
+    // A command that waits is often sent again, and its copies must not use up the limits with calls of their own.
+    if (await this.calls.mayRunElsewhere(stored.receipt.runners, stored.receipt.backoff?.at)) throw postponed();
+    if (guarded.permit) return void (await this.#execute(guarded, stored, fresh));
+    guarded.permit = await limited.limiter.acquire(limited.keyOf(command));
+    if (!guarded.permit) throw postponed();
+    return this.#attempt(guarded, await this.#receipts.find(receiptId), fresh);
   }
 
   async #execute(guarded: Guarded, found: StoredReceipt, fresh: boolean): Promise<void> {
     const { executor, compensation, executed } = guarded;
     const begins = executor.actsOutside && !compensation && !executed;
     const stored = begins ? await this.#begin(guarded, found) : found;
-    const execution = executed ?? (await this.#run(guarded, fresh));
+    const execution = executed ?? (await this.#run(guarded, stored.receipt, fresh));
     if (execution.refusal) await this.#checkRefusalIsFinal(guarded, stored);
     const { write, committed } = execution;
     if (write?.events.length) await this.#commit(guarded, stored, this.#receipts.toRecorded(write), [write]);
@@ -237,24 +293,32 @@ export class Guard {
     return this.#receipts.save(receiptId, stored, recordBegun(stored.receipt, wire, runner));
   }
 
-  async #run(guarded: Guarded, fresh: boolean): Promise<Execution> {
-    const { command, executor, lineage, compensation, receiptId } = guarded;
+  async #run(guarded: Guarded, { backoff }: Receipt, fresh: boolean): Promise<Execution> {
+    const { command, executor, lineage, compensation, receiptId, permit } = guarded;
     const context = { lineage, undoes: compensation && receiptId, fresh };
     if (!executor.actsOutside) return executor.execute(command, context);
     const onEnd = async () => void (compensation ?? (await this.#recordEnd(receiptId)));
+    guarded.permit = undefined;
+    permit?.begin();
     try {
-      return (guarded.executed = await executor.execute(command, { ...context, onLateEnd: () => void onEnd() }));
+      const executing = executor.execute(command, { ...context, onLateEnd: () => void onEnd() });
+      return (guarded.executed = await (permit ? executing.finally(permit.release) : executing));
     } catch (error) {
-      await onEnd();
-      throw error;
+      const { clock, random } = this.#context.runtime;
+      const next = afterFailure(error, backoff ?? {}, { policy: executor.retry, now: clock.now(), random });
+      await (next ? this.#recordEnd(receiptId, { backoff: next.backoff }) : onEnd());
+      throw next?.error ?? error;
     }
   }
 
-  /** Records that this process runs no call for a command any more. If that fails, its compensation only waits longer. */
-  async #recordEnd(receiptId: string): Promise<void> {
+  /**
+   * Records that this process runs no call for a command any more, and the wait before the next call. If that fails, the
+   * command's compensation only waits longer, and the attempt is not counted.
+   */
+  async #recordEnd(receiptId: string, next?: Pick<Receipt, 'backoff'>): Promise<void> {
     await retryOnConflict(this.#context.runtime, async () => {
       const stored = await this.#receipts.find(receiptId);
-      const receipt = this.#withoutEndedCalls(receiptId, stored.receipt);
+      const receipt = this.#withoutEndedCalls(receiptId, next ? { ...stored.receipt, ...next } : stored.receipt);
       if (receipt !== stored.receipt) await this.#receipts.save(receiptId, stored, receipt);
     }).catch(() => undefined);
   }
@@ -274,12 +338,19 @@ export class Guard {
     return { stream: `answers:${lineage.correlationid}`, expected: 'any', events: [event] };
   }
 
-  #begunCommand({ receiptId, lineage }: Guarded, wire: WireMessage): Guarded {
+  #begunCommand({ receiptId, lineage, time }: Guarded, wire: WireMessage): Guarded {
     const all = [...this.#executors.values()];
     const command = new Decoder(all.map((each) => each.command)).check(wire);
     const found = all.find((each) => each.command.type === command.type);
     if (!found) throw new Error(`${wire.type} was decoded, and has no executor`);
-    return { command, wire, executor: found.executor, receiptId, lineage: { ...lineage, causationid: receiptId } };
+    return {
+      command,
+      wire,
+      executor: found.executor,
+      receiptId,
+      time,
+      lineage: { ...lineage, causationid: receiptId },
+    };
   }
 }
 

@@ -1,5 +1,6 @@
 import { parseWireType, type WireMessage } from '@tradewind/messages/codec.ts';
 import type { DataOf } from '@tradewind/messages/contract.ts';
+import type { Backoff } from '../workers/retries.ts';
 import { CommandAnswered } from './engine-events.ts';
 
 /** The recorded outcome of a command. */
@@ -14,6 +15,8 @@ export interface Receipt {
   begun?: WireMessage;
   /** When each process began a call for the command that has not ended, in epoch milliseconds by the process's id. */
   runners?: Record<string, number>;
+  /** The wait after a failed call: for the command while it has no answer, and then for its compensation. */
+  backoff?: Backoff | undefined;
   answer?: RecordedAnswer;
   /** The answer to each compensation, by the compensation's id. A compensation that a person resumes gets a new id. */
   undone?: Record<string, RecordedAnswer>;
@@ -56,11 +59,11 @@ function hadEffect(answer: Answer, unless: string[]): boolean {
 
 /** Returns the receipt of a command for which a process begins a call. */
 export function recordBegun(
-  { begun, runners }: Receipt,
+  { begun, runners, backoff }: Receipt,
   command: WireMessage,
   runner: { process: string; at: number },
 ): Receipt {
-  return { begun: begun ?? command, runners: { ...runners, [runner.process]: runner.at } };
+  return { begun: begun ?? command, runners: { ...runners, [runner.process]: runner.at }, ...(backoff && { backoff }) };
 }
 
 /** Returns the receipt without a process whose calls have ended; the same receipt if it does not name the process. */
@@ -72,8 +75,9 @@ export function withoutRunner(receipt: Receipt, process: string): Receipt {
 
 /** Returns the receipt with the answer to its command, or to a compensation of that command, added. */
 export function recordAnswer(receipt: Receipt, answer: RecordedAnswer, compensation?: Compensation): Receipt {
-  const { answer: first, undone, runners } = receipt;
-  if (!compensation) return { answer, ...(undone && { undone }), ...(runners && { runners }) };
+  const { answer: first, undone, runners, backoff } = receipt;
+  if (!compensation)
+    return { answer, ...(undone && { undone }), ...(runners && { runners }), ...(first && backoff && { backoff }) };
   return { ...(first && { answer: first }), undone: { ...undone, [compensation.id]: answer } };
 }
 

@@ -6,6 +6,10 @@ import { kebabCase } from '@tradewind/messages/names.ts';
 import { guard, type Executor } from '../commands/guard.ts';
 import { checkEvents, EventWriter, type Decided, type NamesIn } from '../commands/own-events.ts';
 import type { Part, PartContext } from '../part.ts';
+import { Limiter } from '../workers/limiter.ts';
+import { checkLimits, type Limits } from '../workers/limits.ts';
+import { toRetryPolicy, type Retries } from '../workers/retries.ts';
+import { commandSettings } from './handler.ts';
 
 export interface WorkContext extends Pick<PartContext, 'use' | 'runtime' | 'http'> {
   /** An idempotency key that is the same for every attempt at this command. Pass it to the external system. */
@@ -23,9 +27,13 @@ interface WorkerDefinition<Command extends CommandType, Result> {
   uses?: readonly Part[];
   /** How long a call may take. After that its signal aborts, its outcome is unknown, and it is tried again. */
   deadline?: Duration;
+  /** How many calls may run at once and begin in a second, over all processes: in all, and for each key. */
+  limits?: Limits<DataOf<Command>>;
+  /** How often a call that throws is tried, and the waits between. */
+  retries?: Retries;
   /**
-   * Performs the command, possibly more than once for a key. Throw a `Refusal` to reject it; any other error is
-   * retried.
+   * Performs the command, possibly more than once for a key. Throw a `Refusal` to reject it, or `RetryAfter` to
+   * have it tried later. Any other error is retried.
    */
   run(command: DataOf<Command>, context: WorkContext): Result;
 }
@@ -36,7 +44,7 @@ interface WorkerDefinition<Command extends CommandType, Result> {
  */
 export function worker<Command extends CommandType, Result extends Worked | Promise<Worked>>(
   command: Command,
-  { uses = [], deadline, run }: WorkerDefinition<Command, Result>,
+  { uses = [], deadline, limits, retries, run }: WorkerDefinition<Command, Result>,
 ): Part<undefined, NamesIn<Awaited<Result>>> {
   if (command?.kind !== 'command' || typeof run !== 'function')
     refuseDeclaration('a worker needs a command of a contract first, then an object with the function run');
@@ -44,21 +52,30 @@ export function worker<Command extends CommandType, Result extends Worked | Prom
   const storedAs = kebabCase(command.formerly ?? command.type);
   const deadlineMs =
     deadline === undefined ? undefined : toMilliseconds(deadline, `the deadline of the worker ${name}`);
+  const keyOf = limits && checkLimits(limits, name);
+  const retry = retryPolicyOf(name, { limits, retries });
   return {
     kind: 'worker',
     name,
     storedAs,
-    uses: [guard, ...uses],
+    uses: [guard, commandSettings, ...uses],
     needs: () => ({ handles: [command] }),
     create(context) {
       const { contract, runtime, http, use } = context;
       const { calls } = use(guard);
       calls.add(command.queue);
+      const limited = keyOf && {
+        limiter: new Limiter(context, { worker: command.queue, limits, prefetch: use(commandSettings).PREFETCH }),
+        keyOf: ({ data }: Named) => keyOf(data),
+      };
       const executor: Executor = {
         actsOutside: true,
+        limited,
+        retry,
         inTurn: (_command, _lineage, work) => work(),
         async execute({ data }, { lineage, undoes, onLateEnd }) {
           const { correlationid, causationid: key } = lineage;
+          const noteEnd = keyOf && context.watchCall?.({ worker: command.queue, limits, key: keyOf(data) });
           try {
             const decided = await calls.run(
               { worker: command.queue, lineage, deadlineMs, onLateEnd },
@@ -71,10 +88,17 @@ export function worker<Command extends CommandType, Result extends Worked | Prom
           } catch (refusal) {
             if (refusal instanceof Refusal) return { refusal };
             throw refusal;
+          } finally {
+            noteEnd?.();
           }
         },
       };
       return { start: use(guard).register([command], executor) };
     },
   };
+}
+
+/** The delays of a queue grow with each wait for a limit, so a worker with limits always counts its failures itself. */
+function retryPolicyOf(name: string, { limits, retries }: { limits: unknown; retries: Retries | undefined }) {
+  return (retries ?? limits) ? toRetryPolicy(retries ?? {}, name) : undefined;
 }

@@ -30,6 +30,8 @@ import { guardPorts, type GuardedService } from './guarded-service.ts';
 
 /** The adapters that a topology gives a service. `accessOf` and `needs` say which of them are required. */
 export interface ServicePorts {
+  /** Set by a simulation, which checks the limits of workers. */
+  watchCall?: PartContext['watchCall'];
   store?: (EventStore & Outbox) | undefined;
   /** Lets the service detect that its database was restored from a backup. An in-memory store needs none. */
   continuity?: Continuity | undefined;
@@ -185,6 +187,7 @@ export function createParts(
     parts,
     http: ports.http,
     personal,
+    watchCall: unsealed.watchCall,
     get store() {
       return given(store, 'the event store (store)');
     },

@@ -99,10 +99,15 @@ export class WorkerCalls {
    * Whether the user's code may still run for a command, here or elsewhere.
    * @param runners when each process began its last call, as the command's receipt has it.
    */
-  async mayBeRunning(commandId: string, runners: Record<string, number> = {}): Promise<boolean> {
+  async mayBeRunning(commandId: string, runners?: Record<string, number>): Promise<boolean> {
+    return this.isRunning(commandId) || this.mayRunElsewhere(runners);
+  }
+
+  /** Whether another of these processes may still run a call that it began after `since`. */
+  async mayRunElsewhere(runners: Record<string, number> = {}, since = 0): Promise<boolean> {
     const { runtime, store } = this.#context;
-    const others = Object.entries(runners).filter(([process]) => process !== this.#process);
-    if (this.isRunning(commandId) || others.some(([, at]) => isRecent(at, runtime.clock.now()))) return true;
+    const others = Object.entries(runners).filter(([process, at]) => process !== this.#process && at > since);
+    if (others.some(([, at]) => isRecent(at, runtime.clock.now()))) return true;
     if (others.length === 0) return false;
     const { signs } = await readSlowCalls(store);
     return others.some(([process]) => isRecent(signs[process]?.at, runtime.clock.now()));

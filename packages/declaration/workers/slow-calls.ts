@@ -4,7 +4,7 @@ import type { EventStore } from '@tradewind/event-store/port.ts';
 export const SLOW_CALLS = 'slow-calls';
 
 /** A process that has given no sign for this long counts as dead, and so do its calls. */
-const SIGN_HOLDS_MS = 15_000;
+export const SIGN_HOLDS_MS = 15_000;
 
 /** The calls of one worker that should have returned by now. */
 export interface OverdueWorker {

@@ -7,6 +7,7 @@ const INVARIANTS: Record<string, string> = {
   'checks-succeed': 'no check throws',
   'no-internal-error': 'no request is answered with a status of 500',
   'no-uncaught-error': 'no error goes unhandled',
+  'workers-keep-their-limits': 'no worker has more calls at once or in a second than its limits allow',
   'no-dead-letters': 'each command is handled in the end',
   'only-poison-is-parked': 'each event can be handled by those who read it',
   'views-ignore-the-order-of-keys': 'a view gives the same row in each order of events that have different keys',

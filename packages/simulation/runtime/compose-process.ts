@@ -52,7 +52,12 @@ export function composeProcess(simulation: Simulation, process: SimulatedProcess
     tasks: access.tasks && tasks,
     http: access.calls.length > 0 ? http : undefined,
   };
-  const service = createService(declared, ports, runtime, simulation.settingsOf(name));
+  const service = createService(
+    declared,
+    simulation.limits.watch(process, ports),
+    runtime,
+    simulation.settingsOf(name),
+  );
   const handler = verifyCallers(createServiceHandler(service, runtime), { secret: SECRET }, runtime);
   return { service, handler, connection };
 }

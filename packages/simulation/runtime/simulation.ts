@@ -7,6 +7,7 @@ import { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import type { Breach } from '../checks/breach.ts';
+import { LimitWatch } from '../checks/limits.ts';
 import { ActiveFaults } from '../faults/active-faults.ts';
 import type { Fault } from '../plan/faults.ts';
 import type { Plan } from '../plan/plan.ts';
@@ -49,6 +50,7 @@ export class Simulation {
   readonly trace: Trace;
   /** The breaches that were seen during the run, including those without consequences. */
   readonly breaches: Breach[] = [];
+  readonly limits = new LimitWatch(this);
   readonly logger: Logger;
   readonly replicas: Replica[];
   /** The methods of user-defined ports that are not `async`, and were seen to return a promise. */

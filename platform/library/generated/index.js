@@ -6,6 +6,7 @@ export const {
   Problem,
   Refusal,
   RequestFailed,
+  RetryAfter,
   aggregate,
   audit,
   callerOf,

@@ -20,6 +20,7 @@ declare module 'tradewind' {
   export { port } from 'tradewind/declaration/parts/port.ts';
   export { settings } from 'tradewind/declaration/parts/settings.ts';
   export { Refusal } from 'tradewind/messages/decider.ts';
+  export { RetryAfter } from 'tradewind/internal/declaration/workers/retries.ts';
   export { invariant } from 'tradewind/ledger/invariant.ts';
   export { workload, type Visitor } from 'tradewind/declaration/workload.ts';
   export { part } from 'tradewind/declaration/parts/custom.ts';
@@ -1135,14 +1136,22 @@ declare module 'tradewind/declaration/commands/guard.ts' {
   import type { CommandType, Named } from 'tradewind/messages/contract.ts';
   import type { Refusal } from 'tradewind/messages/decider.ts';
   import type { Envelope, Lineage } from 'tradewind/messages/envelope.ts';
-  import type { Consumer } from 'tradewind/tasks/port.ts';
+  import type { Consumer, RetryPolicy } from 'tradewind/tasks/port.ts';
   import type { Part, PartContext } from 'tradewind/declaration/part.ts';
   import type { DoubtfulCommand, EventCause, Implied } from 'tradewind/declaration/recovery.ts';
   import { WorkerCalls } from 'tradewind/internal/declaration/workers/calls.ts';
+  import type { Limiter } from 'tradewind/internal/declaration/workers/limiter.ts';
   /** Runs the user's code for the commands of one aggregate or worker. */
   export interface Executor {
     /** Whether `execute` has side effects that a rolled-back transaction does not undo. */
     readonly actsOutside: boolean;
+    /** For a worker with limits: its limiter, and the function that finds a command's key. */
+    readonly limited?: {
+      limiter: Limiter;
+      keyOf(command: Named): string;
+    } | undefined;
+    /** For a worker: the retries that replace those of its queue. */
+    readonly retry?: RetryPolicy | undefined;
     /**
      * Runs `work` after earlier commands for the same stream have finished, so that they do not conflict in the store.
      */
@@ -1500,6 +1509,7 @@ declare module 'tradewind/declaration/part.ts' {
   import type { PartRecovery } from 'tradewind/declaration/recovery.ts';
   import type { Served } from 'tradewind/internal/declaration/routes/served.ts';
   import type { Renamable } from 'tradewind/internal/declaration/stored-names.ts';
+  import type { WatchCall } from 'tradewind/internal/declaration/workers/limits.ts';
   /**
    * The platform resources that a part needs, as data. Topics, queues, databases and permissions are derived from them,
    * and a service gets no port that none of its parts asks for.
@@ -1636,6 +1646,8 @@ declare module 'tradewind/declaration/part.ts' {
     readonly http: HttpClient | undefined;
     /** Encrypts and decrypts personal data explicitly; undefined if the service has no personal field. */
     readonly personal?: Personal | undefined;
+    /** Set by a simulation, which checks the limits of workers. */
+    readonly watchCall?: WatchCall | undefined;
     /** All parts of the service, for a part that serves others. */
     readonly parts: readonly Part[];
     /** Returns the value of another part, such as a port's adapter or the values of settings. */
@@ -1838,6 +1850,8 @@ declare module 'tradewind/declaration/parts/worker.ts' {
   import { type Duration } from 'tradewind/messages/duration.ts';
   import { type Decided, type NamesIn } from 'tradewind/declaration/commands/own-events.ts';
   import type { Part, PartContext } from 'tradewind/declaration/part.ts';
+  import { type Limits } from 'tradewind/internal/declaration/workers/limits.ts';
+  import { type Retries } from 'tradewind/internal/declaration/workers/retries.ts';
   export interface WorkContext extends Pick<PartContext, 'use' | 'runtime' | 'http'> {
     /** An idempotency key that is the same for every attempt at this command. Pass it to the external system. */
     key: string;
@@ -1852,9 +1866,13 @@ declare module 'tradewind/declaration/parts/worker.ts' {
     uses?: readonly Part[];
     /** How long a call may take. After that its signal aborts, its outcome is unknown, and it is tried again. */
     deadline?: Duration;
+    /** How many calls may run at once and begin in a second, over all processes: in all, and for each key. */
+    limits?: Limits<DataOf<Command>>;
+    /** How often a call that throws is tried, and the waits between. */
+    retries?: Retries;
     /**
-     * Performs the command, possibly more than once for a key. Throw a `Refusal` to reject it; any other error is
-     * retried.
+     * Performs the command, possibly more than once for a key. Throw a `Refusal` to reject it, or `RetryAfter` to
+     * have it tried later. Any other error is retried.
      */
     run(command: DataOf<Command>, context: WorkContext): Result;
   }
@@ -1862,7 +1880,7 @@ declare module 'tradewind/declaration/parts/worker.ts' {
    * Declares a worker: the handler of a command that has external effects through a port. Its events go to the stream
    * `COMMAND:SAGA-ID`.
    */
-  export function worker<Command extends CommandType, Result extends Worked | Promise<Worked>>(command: Command, { uses, deadline, run }: WorkerDefinition<Command, Result>): Part<undefined, NamesIn<Awaited<Result>>>;
+  export function worker<Command extends CommandType, Result extends Worked | Promise<Worked>>(command: Command, { uses, deadline, limits, retries, run }: WorkerDefinition<Command, Result>): Part<undefined, NamesIn<Awaited<Result>>>;
   export {};
 }
 
@@ -2070,10 +2088,12 @@ declare module 'tradewind/declaration/runtime/create-service.ts' {
   import type { Log } from 'tradewind/log/port.ts';
   import type { KeyStore } from 'tradewind/privacy/keys/port.ts';
   import type { Tasks } from 'tradewind/tasks/port.ts';
-  import type { CreatedPart, Port } from 'tradewind/declaration/part.ts';
+  import type { CreatedPart, PartContext, Port } from 'tradewind/declaration/part.ts';
   import { type DeclaredService } from 'tradewind/declaration/service.ts';
   /** The adapters that a topology gives a service. `accessOf` and `needs` say which of them are required. */
   export interface ServicePorts {
+    /** Set by a simulation, which checks the limits of workers. */
+    watchCall?: PartContext['watchCall'];
     store?: (EventStore & Outbox) | undefined;
     /** Lets the service detect that its database was restored from a backup. An in-memory store needs none. */
     continuity?: Continuity | undefined;
@@ -3092,12 +3112,170 @@ declare module 'tradewind/internal/declaration/workers/calls.ts' {
      * @param runners when each process began its last call, as the command's receipt has it.
      */
     mayBeRunning(commandId: string, runners?: Record<string, number>): Promise<boolean>;
+    /** Whether another of these processes may still run a call that it began after `since`. */
+    mayRunElsewhere(runners?: Record<string, number>, since?: number): Promise<boolean>;
     /** Notes that a saga has stopped waiting for a command, and has sent it again. */
     noteResent(commandId: string): void;
     start(): void;
     /** Limits the wait for all calls, so that the consumers can stop. */
     stop(): void;
   }
+}
+
+declare module 'tradewind/internal/declaration/workers/limiter.ts' {
+  import type { PartContext } from 'tradewind/declaration/part.ts';
+  import { type AllBounds } from 'tradewind/internal/declaration/workers/limits.ts';
+  /** The right to make one call. */
+  export interface Permit {
+    /** Says that the call begins now. */
+    begin(): void;
+    /** Says that the call has ended, or will not be made. */
+    release(): void;
+  }
+  interface LimiterOptions {
+    /** The worker's queue. */
+    worker: string;
+    limits: AllBounds;
+    /** How many deliveries of that queue a process handles at a time. */
+    prefetch: number;
+  }
+  /**
+   * Keeps the calls of one worker within its limits, together with the limiters of the other processes. A call holds one
+   * of `atOnce` until it ends, and one of `perSecond` until a second after it began. One round at a time reads the
+   * shares, and writes all that has changed here. No round runs while the worker is idle.
+   */
+  export class Limiter {
+    #private;
+    constructor(context: Pick<PartContext, 'runtime' | 'store'>, options: LimiterOptions);
+    /**
+     * Waits until a call for this key may begin.
+     * @returns undefined if the command must wait in its queue instead, so that those of other keys get through.
+     * @throws CodedError `worker-unavailable` when the process stops
+     */
+    acquire(clearKey: string): Promise<Permit | undefined>;
+    start(): void;
+    /** Sends the waiting commands back to their queue. */
+    stop(): void;
+    /** Gives the share of this process back after its last call, so that the others need not wait for its silence. */
+    leave(): Promise<void>;
+  }
+  export {};
+}
+
+declare module 'tradewind/internal/declaration/workers/limits.ts' {
+  /** Upper bounds on the calls of a worker, over all processes of its service. */
+  export interface Bounds {
+    /** How many calls may run at the same time. */
+    atOnce?: number;
+    /** How many calls may begin within any one second. */
+    perSecond?: number;
+  }
+  type KeyField<Data> = {
+    [Field in keyof Data]-?: Data[Field] extends string | number ? Field : never;
+  }[keyof Data];
+  /** The limits of a worker as they are declared. */
+  export interface Limits<Data> extends Bounds {
+    /** The bounds for each key, such as a tenant. `by` is a field of the command, or a function of its data. */
+    each?: Bounds & {
+      by: KeyField<Data> | ((command: Data) => string | number);
+    };
+  }
+  /** The limits of a worker without the means to find a key. */
+  export interface AllBounds extends Bounds {
+    each?: Bounds;
+  }
+  /** Is told that a call of a worker with limits begins. The function that it returns is told of the call's end. */
+  export type WatchCall = (call: {
+    worker: string;
+    limits: AllBounds;
+    key: string;
+  }) => () => void;
+  /** The calls of one key in one process. A worker without keys has the key `''`. */
+  export interface Line {
+    key: string;
+    running: number;
+    /** The calls that began less than a second ago, or are about to begin. */
+    recent: number;
+    waiting: number;
+    /** Lines that wait are served in the order of this number. */
+    turn: number;
+  }
+  /** The span of `perSecond`. */
+  export const WINDOW_MS = 1000;
+  /**
+   * Checks declared limits.
+   * @returns the function that finds the key in a command's data.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function checkLimits<Data>(limits: Limits<Data>, worker: string): (command: Data) => string;
+  /**
+   * Deals the free capacity to the lines of all processes, one call for each line in turn. Every process computes this
+   * and takes only its own part, so the process that frees a slot has no advantage.
+   * @returns a line for each call that may begin.
+   */
+  export function deal(lines: readonly Line[], limits: AllBounds): Line[];
+  export function sum(lines: readonly Line[], field: 'running' | 'recent' | 'waiting'): number;
+  export {};
+}
+
+declare module 'tradewind/internal/declaration/workers/retries.ts' {
+  import type { Random } from 'tradewind/chassis/random.ts';
+  import { type Duration } from 'tradewind/messages/duration.ts';
+  import { OutcomeError } from 'tradewind/tasks/command-handler.ts';
+  import { type RetryPolicy } from 'tradewind/tasks/port.ts';
+  /** The retries of a worker as they are declared. */
+  export interface Retries {
+    /** How many calls may fail until the command is a dead letter. Default 8. */
+    attempts?: number;
+    /** The wait after the first failure. It doubles with each further one. Default `200ms`. */
+    wait?: Duration;
+    /** The longest wait. Default: `30s`, or `wait` if that is longer. */
+    maxWait?: Duration;
+  }
+  /** A worker throws this to have its command tried again later. That uses up no attempt. */
+  export class RetryAfter extends Error {
+    readonly name: string;
+    readonly wait: string | null | undefined;
+    /**
+     * @param wait a duration such as `30s`, or the value of a `Retry-After` header: seconds or a date. Anything else makes
+     * this an ordinary failure.
+     */
+    constructor(wait: string | null | undefined, options?: ErrorOptions);
+  }
+  /** The wait before the next call for a command. It is part of the receipt, so it holds for every copy of the command. */
+  export interface Backoff {
+    /** How many attempts have been used up. */
+    failed: number;
+    /** When the wait began, in epoch milliseconds. */
+    at: number;
+    waitMs: number;
+  }
+  /** @throws CodedError `declaration-invalid` */
+  export function toRetryPolicy({ attempts, wait, maxWait }: Retries, worker: string): {
+    attempts: number;
+    delayMs: number;
+    maxDelayMs: number;
+    factor: number;
+  };
+  /**
+   * Decides what follows a failed call. The retries are uncounted for the queue, whose policy cannot change once it exists.
+   * @returns the error to throw, and the receipt's next backoff; undefined if the policy of the queue applies.
+   */
+  export function afterFailure(cause: unknown, { failed: before }: Partial<Backoff>, { policy, now: at, random }: {
+    policy: RetryPolicy | undefined;
+    now: number;
+    random: Random;
+  }): {
+    error: OutcomeError;
+    backoff: Backoff | undefined;
+  } | undefined;
+  /** @throws OutcomeError that sends the command back to its queue, if its wait is not over */
+  export function checkWaitIsOver({ at, waitMs }: Backoff, now: number): void;
+  /**
+   * Returns the error that sends a command back to its queue, to wait for a limit. The wait grows with the command's age,
+   * so a long backlog comes by only a few times.
+   */
+  export function postponedForLimit(ageMs: number, random: Random): OutcomeError;
 }
 
 declare module 'tradewind/internal/event-store/relay/lease.ts' {
@@ -3468,6 +3646,19 @@ declare module 'tradewind/internal/sagas/domain/choose-step.ts' {
    * else the first that is pending, or else the first `waitFor` that is still to come.
    */
   export function chooseStep(rivals: readonly StepInput[], state: SagaState, ruleOf: SagaRules['ruleOf']): StepInput;
+}
+
+declare module 'tradewind/internal/simulation/checks/limits.ts' {
+  import type { ServicePorts } from 'tradewind/declaration/runtime/create-service.ts';
+  import type { SimulatedProcess } from 'tradewind/simulation/runtime/process.ts';
+  import type { Simulation } from 'tradewind/simulation/runtime/simulation.ts';
+  /** Counts the calls of the workers that have limits, in true time and over all processes, and reports one too many. */
+  export class LimitWatch {
+    #private;
+    constructor(simulation: Simulation);
+    /** Returns the ports of a process with its calls watched. A restore takes the shares back, so its runs are not judged. */
+    watch(process: SimulatedProcess, ports: ServicePorts): ServicePorts;
+  }
 }
 
 declare module 'tradewind/ledger/audit.ts' {
@@ -7580,6 +7771,7 @@ declare module 'tradewind/simulation/runtime/simulation.ts' {
   import type { DeclaredService } from 'tradewind/declaration/service.ts';
   import type { System } from 'tradewind/declaration/system.ts';
   import type { Breach } from 'tradewind/simulation/checks/breach.ts';
+  import { LimitWatch } from 'tradewind/internal/simulation/checks/limits.ts';
   import { ActiveFaults } from 'tradewind/simulation/faults/active-faults.ts';
   import type { Fault } from 'tradewind/simulation/plan/faults.ts';
   import type { Plan } from 'tradewind/simulation/plan/plan.ts';
@@ -7618,6 +7810,7 @@ declare module 'tradewind/simulation/runtime/simulation.ts' {
     readonly trace: Trace;
     /** The breaches that were seen during the run, including those without consequences. */
     readonly breaches: Breach[];
+    readonly limits: LimitWatch;
     readonly logger: Logger;
     readonly replicas: Replica[];
     /** The methods of user-defined ports that are not `async`, and were seen to return a promise. */
@@ -7768,6 +7961,13 @@ declare module 'tradewind/tasks/command-handler.ts' {
   import type { Logger } from 'tradewind/chassis/logger.ts';
   import { type Tracer } from 'tradewind/chassis/tracer.ts';
   import type { Delivery, DeliveryOutcome } from 'tradewind/tasks/port.ts';
+  /** An error by which a handler chooses the outcome of its delivery. Without a `cause` nothing has failed, or is logged. */
+  export class OutcomeError extends Error {
+    readonly outcome: DeliveryOutcome;
+    constructor(outcome: Exclude<DeliveryOutcome, {
+      type: 'done';
+    }>, options?: ErrorOptions);
+  }
   /**
    * Wraps a command handler as a queue handler: it decodes the command, and turns errors into outcomes. A message that no
    * schema knows is dead-lettered at once. All other errors are retried; an outage uses up no attempt.
@@ -7778,6 +7978,8 @@ declare module 'tradewind/tasks/command-handler.ts' {
     tracer?: Tracer | undefined;
     system?: string;
   }): (delivery: Delivery) => Promise<DeliveryOutcome>;
+  /** Returns what becomes of a delivery whose handler has thrown this. */
+  export function outcomeOfError(error: unknown): DeliveryOutcome;
 }
 
 declare module 'tradewind/tasks/memory/durable.ts' {

@@ -1,5 +1,6 @@
 import { callBugs } from './calls.ts';
 import { declaredBugs } from './declared.ts';
+import { limitBugs } from './limits.ts';
 import { logBugs } from './log.ts';
 import { messageBugs } from './messages.ts';
 import { parkingBugs } from './parking.ts';
@@ -26,4 +27,5 @@ export const mutants: Mutant[] = [
   ...callBugs,
   ...restoreBugs,
   ...declaredBugs,
+  ...limitBugs,
 ];

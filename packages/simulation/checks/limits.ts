@@ -1,0 +1,77 @@
+import type { ServicePorts } from '@tradewind/declaration/runtime/create-service.ts';
+import { WINDOW_MS, type Bounds, type WatchCall } from '@tradewind/declaration/workers/limits.ts';
+import { sharesLevel } from '@tradewind/declaration/workers/shares.ts';
+import { SIGN_HOLDS_MS } from '@tradewind/declaration/workers/slow-calls.ts';
+import type { EventStore } from '@tradewind/event-store/port.ts';
+import type { SimulatedProcess } from '../runtime/process.ts';
+import type { Simulation } from '../runtime/simulation.ts';
+
+const INVARIANT = 'workers-keep-their-limits';
+
+interface Call {
+  worker: string;
+  key: string;
+  at: number;
+  isRunning(): boolean;
+  /** Whether the call's process has been silent for so long that the others may have taken its slots. */
+  hasLapsed(): boolean;
+}
+
+/** Counts the calls of the workers that have limits, in true time and over all processes, and reports one too many. */
+export class LimitWatch {
+  readonly #simulation: Simulation;
+  #calls: Call[] = [];
+
+  constructor(simulation: Simulation) {
+    this.#simulation = simulation;
+  }
+
+  /** Returns the ports of a process with its calls watched. A restore takes the shares back, so its runs are not judged. */
+  watch(process: SimulatedProcess, ports: ServicePorts): ServicePorts {
+    const { clock, plan } = this.#simulation;
+    const { store } = ports;
+    if (!store || plan.restorable) return ports;
+    const signs = new Map<string, { at: number; lapses: number }>();
+    const lapsesOf = (level: string) => {
+      const { at = clock.now(), lapses = 0 } = signs.get(level) ?? {};
+      return { past: lapses, all: lapses + Number(clock.now() - at >= SIGN_HOLDS_MS) };
+    };
+    const append: EventStore['append'] = (writes, effects) => {
+      const [level = '', at] = [effects?.levels?.[0]?.name, clock.now()];
+      const appending = store.append(writes, effects);
+      if (!level.startsWith(sharesLevel(''))) return appending;
+      return appending.then((versions) => (signs.set(level, { at, lapses: lapsesOf(level).all }), versions));
+    };
+    const watchCall: WatchCall = ({ worker, limits, key }) => {
+      const { past } = lapsesOf(sharesLevel(worker));
+      let hasEnded = false;
+      const isRunning = () => !hasEnded && !process.dead;
+      const hasLapsed = () => lapsesOf(sharesLevel(worker)).all > past;
+      this.#calls = this.#calls.filter((call) => call.isRunning() || this.#isRecent(call));
+      this.#calls.push({ worker, key, at: clock.now(), isRunning, hasLapsed });
+      const calls = this.#calls.filter((call) => call.worker === worker && !call.hasLapsed());
+      const ofKey = calls.filter((call) => call.key === key);
+      this.#check(worker, calls, limits);
+      this.#check(`${worker} for ${key}`, ofKey, limits.each ?? {});
+      return () => void (hasEnded = true);
+    };
+    return { ...ports, store: { ...store, append }, watchCall };
+  }
+
+  #isRecent({ at }: Call): boolean {
+    return this.#simulation.clock.now() - at < WINDOW_MS;
+  }
+
+  #check(subject: string, calls: Call[], { atOnce = Infinity, perSecond = Infinity }: Bounds): void {
+    const { breaches } = this.#simulation;
+    const running = calls.filter((call) => call.isRunning()).length;
+    const recent = calls.filter((call) => this.#isRecent(call)).length;
+    if (running <= atOnce && recent <= perSecond) return;
+    if (breaches.some((each) => each.invariant === INVARIANT && each.subject === subject)) return;
+    const detail =
+      running > atOnce
+        ? `${running} calls run at once, and its limit is ${atOnce}`
+        : `${recent} calls began within a second, and its limit is ${perSecond}`;
+    breaches.push({ invariant: INVARIANT, subject, detail });
+  }
+}

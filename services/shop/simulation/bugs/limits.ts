@@ -1,0 +1,13 @@
+import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
+
+/** Planted bugs in the limiter of workers. */
+export const limitBugs: Mutant[] = [
+  {
+    name: 'limit-for-each-process',
+    description: "a process keeps a worker's limits, but does not count the calls of the others",
+    system: 'test/declared/mailer/system.ts',
+    patches: [
+      { file: 'packages/declaration/workers/limiter.ts', find: 'deal([...others, ...own],', replace: 'deal(own,' },
+    ],
+  },
+];
