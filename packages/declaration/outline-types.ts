@@ -10,6 +10,9 @@ export interface Outline {
   links: Link[];
   sagas: SagaOutline[];
   views: ViewOutline[];
+  /** An outline of release 0.3.0 lacks the schedules and reactions. */
+  schedules?: ScheduleOutline[];
+  reactions?: ReactionOutline[];
 }
 
 export interface ServiceOutline {
@@ -42,7 +45,33 @@ export interface Link {
   queues: string[];
 }
 
-export type PartOutline = SagaOutline | ViewOutline;
+export type PartOutline = SagaOutline | ViewOutline | ScheduleOutline | ReactionOutline;
+
+export interface ScheduleOutline {
+  kind: 'schedule';
+  service: string;
+  name: string;
+  /** The cron pattern, or a period such as `every month`. */
+  when: string;
+  zone: string;
+  missed: string;
+  /** The saga that each tick starts. */
+  starts?: string;
+  /** The command that each tick sends, as `SERVICE.NAME`. */
+  sends?: string;
+  /** For a schedule for each id: the field with the id, and the events as `SERVICE.NAME`. */
+  each?: { key: string; startsOn: string; endsOn: string[] };
+}
+
+export interface ReactionOutline {
+  kind: 'reaction';
+  service: string;
+  name: string;
+  /** The event, as `SERVICE.NAME`. */
+  on: string;
+  /** The command, as `SERVICE.NAME`; absent if the reaction runs a function. */
+  sends?: string;
+}
 
 export interface SagaOutline {
   kind: 'saga';

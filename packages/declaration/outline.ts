@@ -7,7 +7,7 @@ import type { DeclaredService } from './service.ts';
 import type { System } from './system.ts';
 
 /** The kinds of parts that the outline lists by name. */
-const NAMED_KINDS = ['saga', 'aggregate', 'view', 'worker', 'port'];
+const NAMED_KINDS = ['saga', 'aggregate', 'view', 'worker', 'port', 'schedule', 'reaction'];
 
 /** Describes a system for people, as JSON: the console draws it without the system's code. */
 export function outlineOf(system: System, { routes }: Pick<Manifest, 'routes'> = manifestOf(system)): Outline {
@@ -21,6 +21,8 @@ export function outlineOf(system: System, { routes }: Pick<Manifest, 'routes'> =
     links: services.flatMap((from) => services.flatMap((to) => linksBetween(from, to))),
     sagas: parts.filter((part) => part.kind === 'saga'),
     views: parts.filter((part) => part.kind === 'view'),
+    schedules: parts.filter((part) => part.kind === 'schedule'),
+    reactions: parts.filter((part) => part.kind === 'reaction'),
   };
 }
 

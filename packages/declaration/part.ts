@@ -85,7 +85,7 @@ export interface Part<Value = unknown, Emits extends string = string> {
   needs?(contract: Contract): Needs;
   /** Returns what is allowed in the part's declaration, but probably a mistake. Each start and simulation says it. */
   warnings?(): string[];
-  /** Describes a saga or a view for the console's diagrams. */
+  /** Describes a saga, view, schedule or reaction for the console's diagrams. */
   outline?(contract: Contract): PartOutline;
   /** Instantiates the part, once in each process. It must not do I/O: that begins in `start`. */
   create(context: PartContext): CreatedPart<Value>;

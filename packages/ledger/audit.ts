@@ -54,7 +54,7 @@ export interface AuditContext extends Omit<LedgerSources, 'store' | 'stamps'> {
    * before any store was read, so that every store shows all their effects. Call it only in `findings`.
    */
   sagaProgress(id: string): SagaProgress | undefined;
-  /** Lists the ids whose sagas have not ended. Call it only in `findings`. */
+  /** Lists the ids whose sagas have not ended, or whose reactions are under way. Call it only in `findings`. */
   unsettledSagas(): Iterable<[id: string, progress: SagaProgress]>;
 }
 

@@ -13,7 +13,9 @@ import { acknowledged } from './general/acknowledged.ts';
 import { deferredStartsAreMade } from './general/deferred-starts.ts';
 import { LogHoldsEvents } from './general/log-holds-events.ts';
 import { personalKeysExist } from './general/personal-keys.ts';
+import { Reactions } from './general/reactions.ts';
 import { Sagas } from './general/sagas/sagas.ts';
+import { schedulesGoOn } from './general/schedules.ts';
 import { Streams } from './general/streams.ts';
 import { viewsEqualFold } from './general/views/views.ts';
 import type { LedgerSources } from './sources.ts';
@@ -61,10 +63,14 @@ export async function check(system: System, sources: LedgerSources, options: Che
     breaches: () => new Breaches(states.table()),
     predatesCheck: (at) => at < now - MARGIN_MS,
     sagaProgress: (id) => sagas.progressOf(id),
-    unsettledSagas: () => sagas.unsettled(),
+    *unsettledSagas() {
+      yield* sagas.unsettled();
+      yield* reactions.unsettled.entries();
+    },
   });
   const context = contextOf('the ledger');
   const sagas: Sagas = new Sagas(context);
+  const reactions: Reactions = new Reactions(context);
   const streams = new Streams(context);
   const log = new LogHoldsEvents(streams, context);
   const declared = audits.map((each, index) => ({ ...each, run: each.begin(contextOf(`invariant ${index + 1}`)) }));
@@ -73,6 +79,8 @@ export async function check(system: System, sources: LedgerSources, options: Che
     log,
     acknowledged(streams, context, judgesIds),
     sagas,
+    reactions,
+    schedulesGoOn(context),
     viewsEqualFold(context),
     personalKeysExist(context),
     await deferredStartsAreMade(context),
@@ -81,6 +89,7 @@ export async function check(system: System, sources: LedgerSources, options: Che
   const gathering = { sources, listeners, last, next, responsesSince: continuedSince };
 
   showAcknowledged(options, listeners);
+  await reactions.beforeStores();
   await sagas.beforeStores(sources, last);
   for (const each of services) {
     onProgress(`reading the store of ${each.name}`);

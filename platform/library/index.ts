@@ -22,6 +22,8 @@ export { service } from '@tradewind/declaration/service.ts';
 export { aggregate } from '@tradewind/declaration/parts/aggregate.ts';
 export { worker } from '@tradewind/declaration/parts/worker.ts';
 export { saga } from '@tradewind/sagas/saga.ts';
+export { schedule } from '@tradewind/sagas/schedules/schedule.ts';
+export { on } from '@tradewind/declaration/reactions/on.ts';
 export { view } from '@tradewind/views/view.ts';
 export { post } from '@tradewind/declaration/routes/post.ts';
 export { get } from '@tradewind/declaration/routes/route.ts';

@@ -1,9 +1,11 @@
 import { CommandAnswered } from '@tradewind/declaration/commands/engine-events.ts';
+import { PartAdded } from '@tradewind/declaration/reactions/first-start.ts';
 import { Decoder, parseWireType } from '@tradewind/messages/codec.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { SubjectErased } from '@tradewind/privacy/erasure-journal.ts';
 import { engine } from '@tradewind/sagas/domain/events.ts';
+import { scheduleEvents } from '@tradewind/sagas/schedules/events.ts';
 import type { AuditContext, Handlers } from '../audit.ts';
 import { hashOf } from '../hash.ts';
 import type { Counts, KeptTable, Verdict } from '../tables.ts';
@@ -102,7 +104,13 @@ export class Streams {
   }
 }
 
-const engineEvents = new Decoder<EventType>([CommandAnswered, SubjectErased, ...Object.values(engine.events)]);
+const engineEvents = new Decoder<EventType>([
+  CommandAnswered,
+  SubjectErased,
+  PartAdded,
+  ...Object.values(engine.events),
+  ...Object.values(scheduleEvents.events),
+]);
 
 /** Whether the runtime stores this event itself, so that no contract lists it. */
 function isOfEngine(envelope: Envelope): boolean {

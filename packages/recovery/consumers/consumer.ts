@@ -12,6 +12,8 @@ export interface GroupConsumer {
   service: string;
   group: string;
   topics: string[];
+  /** The services that get commands from this group which no timer sends again, as those of a reaction. */
+  receivers?: string[];
   log: Log;
   store: EventStore | undefined;
   lot: ParkingLot | undefined;
@@ -37,12 +39,13 @@ export function consumersOf(
   if (!log) return [];
   const byOffsets = needs.groups.filter(({ name }) => !stored.some(({ group }) => group === name));
   return parts.flatMap((part) => {
-    const { groups = [], reads = needs.reads } = part.needs?.(contract) ?? {};
+    const { groups = [], reads = needs.reads, sends = [] } = part.needs?.(contract) ?? {};
     const topics = [...new Set(reads.map((event) => topicOf(event.service)))];
+    const receivers = part.kind === 'reaction' ? sends.map((command) => command.service) : [];
     return groups.map(({ name: group, parks }) => {
       const positions = stored.find((each) => each.group === group);
       const ownsCauses = part.kind === 'custom' && !positions && byOffsets.length === 1;
-      return { service, group, topics, log, store, lot: parks ? lot : undefined, positions, ownsCauses };
+      return { service, group, topics, receivers, log, store, lot: parks ? lot : undefined, positions, ownsCauses };
     });
   });
 }

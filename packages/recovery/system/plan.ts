@@ -49,7 +49,9 @@ export function planConsumers(consumers: GroupConsumer[], findings: Findings): C
     if (consumer.positions)
       return isAstray || refilled.length > 0 ? [{ consumer, rebuilds: true, rewinds: [], refilled }] : [];
     const covered = findings.now - INBOX_COVERS_MS;
-    const own = Math.min(isAstray ? covered : Infinity, restoredSince(consumer.service, findings));
+    // A reaction sends its commands again if their receiver may have lost their effects.
+    const restored = [consumer.service, ...(consumer.receivers ?? [])].map((each) => restoredSince(each, findings));
+    const own = Math.min(isAstray ? covered : Infinity, ...restored);
     const rewinds = consumer.topics.flatMap((topic) => {
       const newest = lost.get(topic);
       const since = newest === undefined ? own : Math.min(own, covered, newest - MAX_LAG_MS);

@@ -3,6 +3,7 @@ import type { Part, PartContext } from '@tradewind/declaration/part.ts';
 import type { SagaDefinition, SagaSubject } from '../definition.ts';
 import type { Abilities } from '../domain/roster.ts';
 import { sagaErrors } from '../errors.ts';
+import { LONGEST_TIMER_MS, toScheduleTimer } from '../schedules/names.ts';
 import { MOST_TIMES } from './answer-times.ts';
 import { createSagaMetrics, registerSagaProgress } from './metrics.ts';
 import { Presence } from './presence.ts';
@@ -15,9 +16,13 @@ const TIMER_INTERVAL_MS = 250;
 
 export interface SagaHost {
   add(definition: SagaDefinition, subject: SagaSubject | undefined): Sagas;
+  /** Hands the due timers of a schedule to `handle`, each by its id within the schedule. */
+  addSchedule(name: string, handle: HandleSchedule): void;
 }
 
-/** The part that all sagas of a service share: the timer poller, the roster of processes and the metrics. */
+type HandleSchedule = (id: string) => Promise<void>;
+
+/** The part that all sagas and schedules of a service share: the timer poller, the roster of processes and the metrics. */
 export const sagaHost: Part<SagaHost, never> = {
   kind: 'saga-host',
   uses: [sagaSettings],
@@ -32,6 +37,7 @@ export const sagaHost: Part<SagaHost, never> = {
     const countEvents = createSagaMetrics(runtime.metrics, steps);
     registerSagaProgress(runtime, steps, () => countWaitingSagas(store));
     const all: Sagas[] = [];
+    const schedules = new Map<string, HandleSchedule>();
     return {
       value: {
         add(definition, subject) {
@@ -47,8 +53,9 @@ export const sagaHost: Part<SagaHost, never> = {
           all.push(sagas);
           return sagas;
         },
+        addSchedule: (name, handle) => void schedules.set(name, handle),
       },
-      start: async () => [await presence.start(), startTimers(context, all)],
+      start: async () => [await presence.start(), startTimers(context, all, schedules)],
     };
   },
 };
@@ -61,10 +68,15 @@ function hasDefinition(part: Part): part is Part & { definition: SagaDefinition 
   return part.kind === 'saga';
 }
 
-function startTimers(context: PartContext, all: Sagas[]): Stoppable {
+function startTimers(context: PartContext, all: Sagas[], schedules: Map<string, HandleSchedule>): Stoppable {
   const { STEP_TIMEOUT_MS: usuallyMs, REMINDER_MS: reminderMs } = context.use(sagaSettings);
   const steps = all.flatMap(({ definition }) => [...definition.steps.values()]);
-  const mostMs = Math.max(reminderMs, ...steps.map((step) => longestTimeoutOf(step, MOST_TIMES * usuallyMs)));
+  const ofSchedules = schedules.size > 0 ? LONGEST_TIMER_MS + reminderMs : 0;
+  const mostMs = Math.max(
+    reminderMs,
+    ofSchedules,
+    ...steps.map((step) => longestTimeoutOf(step, MOST_TIMES * usuallyMs)),
+  );
   const options = {
     store: context.store,
     ...context.runtime,
@@ -72,8 +84,14 @@ function startTimers(context: PartContext, all: Sagas[]): Stoppable {
     duration: { usuallyMs, mostMs },
   };
   return startTimerPoller(options, async (timer) => {
+    const ofSchedule = toScheduleTimer(timer);
+    if (ofSchedule) return (schedules.get(ofSchedule.schedule) ?? refuseUnknown(ofSchedule.schedule))(ofSchedule.id);
     const sagas = all.find((each) => each.owns(timer));
     if (!sagas) throw sagaErrors.error('saga-step-unknown', `the timer ${timer.id} belongs to no saga of this process`);
     await sagas.handleTimer(timer);
   });
+}
+
+function refuseUnknown(schedule: string): never {
+  throw new Error(`this process has no schedule ${schedule}: to remove one, deploy it with retired: true first`);
 }

@@ -3,6 +3,7 @@ import type { Timer } from '@tradewind/event-store/port.ts';
 import type { StepDefinition } from '@tradewind/sagas/definition.ts';
 import { toFailedSaga, type TimerData } from '@tradewind/sagas/runtime/timer.ts';
 import { isSaga } from '@tradewind/sagas/saga.ts';
+import { toScheduleTimer } from '@tradewind/sagas/schedules/names.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 
 /** A stored timer, classified by what it waits for. */
@@ -17,10 +18,24 @@ export type AwaitedTimer = { what: string } &
     | { for: 'operator'; saga: string; id: string }
   );
 
+/** Lists the timers of sagas and of hand-written parts. */
 export function listTimers({ system, durable }: Simulation): AwaitedTimer[] {
   return system.services.flatMap((service) =>
-    [...durable.of(service.name).store.timers.values()].map((timer) => classify(service, timer)),
+    [...durable.of(service.name).store.timers.values()]
+      .filter((timer) => !toScheduleTimer(timer))
+      .map((timer) => classify(service, timer)),
   );
+}
+
+/** Lists the next tick of each schedule, unless it is held back. `at` is in epoch milliseconds. */
+export function listTicks({ system, durable, schedules }: Simulation): { at: number; what: string }[] {
+  return system.services
+    .flatMap(({ name }) => [...durable.of(name).store.timers.values()].flatMap((timer) => toScheduleTimer(timer) ?? []))
+    .filter(({ tick }) => !schedules.holdsBack(tick))
+    .map(({ schedule, id, tick: at = 0 }) => ({
+      at,
+      what: `the schedule ${schedule} does not run its tick for ${id}`,
+    }));
 }
 
 function classify({ name: service, parts }: DeclaredService, timer: Timer): AwaitedTimer {

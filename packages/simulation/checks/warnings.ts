@@ -6,20 +6,23 @@ import { storedNameOf } from '@tradewind/declaration/stored-names.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import { fold } from '@tradewind/messages/decider.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { MOST_TICKS } from '../runtime/schedules.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 
 /**
  * Lists what is no breach, but probably a mistake: what each start warns of, and states that cannot be stored. A
  * running service meets such a state only at a snapshot, which a seed has too few events for.
  */
-export function findWarnings({ system, durable }: Simulation): string[] {
-  return system.services.flatMap((service) => {
+export function findWarnings({ system, durable, schedules }: Simulation): string[] {
+  const ofServices = system.services.flatMap((service) => {
     const ofStates = service.parts.filter(isAggregate).flatMap((aggregate) => {
       const stored = durable.of(service.name).store.events.map(({ event }) => event);
       return findUnstorable(aggregate, stored) ?? [];
     });
     return [...warningsIn(service), ...ofStates].map((warning) => `${service.name}: ${warning}`);
   });
+  const stopped = `a run has stopped its schedules after ${MOST_TICKS} ticks, before all its waits had ended`;
+  return schedules.isExhausted ? [...ofServices, stopped] : ofServices;
 }
 
 function findUnstorable(aggregate: Aggregate, stored: Envelope[]): string | undefined {

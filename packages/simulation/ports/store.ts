@@ -49,7 +49,8 @@ export function faultyStore(
   const operations = operationsOn(name);
   const callPort = createPortCaller(process);
   const removals = new Map<OutboxLane, Promise<unknown>>();
-  const faulty = faultyMethods(callPort, withCommitsTold(simulation, store, name), operations, {
+  const told = withCommitsTold(simulation, simulation.schedules.around(store), name);
+  const faulty = faultyMethods(callPort, told, operations, {
     append: describeAppend,
     load: (wanted) => wanted.map(({ stream }) => stream).join(' '),
     findLevels: (names) => names.join(' '),

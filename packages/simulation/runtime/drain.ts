@@ -1,5 +1,6 @@
+import { hasRunId } from '@tradewind/sagas/schedules/names.ts';
 import { parkedKeysByGroup, pendingWork } from '../checks/pending-work.ts';
-import { listTimers, type AwaitedTimer } from '../checks/timers.ts';
+import { listTicks, listTimers, type AwaitedTimer } from '../checks/timers.ts';
 import type { Clients } from '../client/clients.ts';
 import type { Operators } from '../client/operators.ts';
 import type { Simulation } from './simulation.ts';
@@ -19,6 +20,8 @@ const MOST_POLLING_MS = 10_000;
  */
 const MOST_JUMPS = 500;
 const MOST_WAITED_MS = 600_000;
+/** Each jump to a tick raises these two limits, for the saga that the tick starts. */
+const FOR_EACH_TICK = { jumps: 10, waitedMs: 20_000 };
 /** Limit on resuming a saga. A compensation that has failed this often will not succeed. */
 const MOST_RESUMPTIONS = 2;
 
@@ -51,7 +54,8 @@ export function timeLimit({ clock }: Simulation, ms: number): () => boolean {
 
 /**
  * Lets a run settle after its faults. Simulated human operators redrive parked records and resume failed compensations.
- * When everything only waits for timers, the clocks jump forward.
+ * When everything only waits for timers, the clocks jump forward. Schedules tick only while a visit or a saga that no
+ * schedule has started still waits.
  */
 export class Drain {
   /** The total virtual time that clock jumps have skipped. */
@@ -90,6 +94,7 @@ export class Drain {
         ? [`the run reaches its limit of ${MOST_JUMPS} jumps in time, or of 10 minutes between them`]
         : []),
       ...listTimers(simulation).flatMap((timer) => (timer.for === 'ever' ? [] : timer.what)),
+      ...listTicks(simulation).flatMap(({ at, what }) => (at <= simulation.clock.now() ? what : [])),
       ...parkedKeysByGroup(simulation).map(({ group, keys }) => `${group} has parked ${keys.join(' ')}`),
       ...pendingWork(simulation),
       ...this.#clients.sleepers.map(({ who }) => `${who} still sleeps`),
@@ -106,8 +111,9 @@ export class Drain {
     const parked = parkedKeysByGroup(simulation);
     // Parked records are redriven first, since a pending response may depend on one.
     for (const { group } of parked) this.#operators.redrive(group);
-    if (this.#clients.busy || !pendingWork(simulation).next().done) return false;
     const timers = listTimers(simulation).filter((timer) => timer.for !== 'ever');
+    const ticks = this.#steerSchedules(timers);
+    if (this.#clients.busy || !pendingWork(simulation).next().done) return false;
     const failed = timers.filter((timer) => timer.for === 'operator');
     for (const timer of failed) this.#resume(timer);
     if (failed.length > 0 || timers.some((timer) => timer.for === 'answer')) return false;
@@ -115,8 +121,19 @@ export class Drain {
       ...timers.flatMap((timer) => (timer.for === 'time' ? timer.dueAt : [])),
       ...this.#clients.sleepers.map(({ until }) => until),
     ];
-    if (dues.length > 0) this.#wait(dues);
-    return dues.length === 0;
+    if (dues.length > 0) this.#wait(dues, ticks);
+    return dues.length + ticks.length === 0;
+  }
+
+  /**
+   * Stops the schedules unless something else than their own runs waits.
+   * @returns the times of the next ticks.
+   */
+  #steerSchedules(timers: AwaitedTimer[]): number[] {
+    const { schedules, clock } = this.#simulation;
+    const { busy, sleepers } = this.#clients;
+    schedules.keepRunning(busy || sleepers.length > 0 || timers.some(({ what }) => !hasRunId(what)), clock.now());
+    return listTicks(this.#simulation).map(({ at }) => at);
   }
 
   #resume({ saga, id }: Extract<AwaitedTimer, { for: 'operator' }>): void {
@@ -128,20 +145,27 @@ export class Drain {
   }
 
   #isEndless(): boolean {
-    return this.#jumps >= MOST_JUMPS || this.#simulation.clock.now() - this.#begunAt - this.jumpedMs > MOST_WAITED_MS;
+    const { clock, schedules } = this.#simulation;
+    return (
+      this.#jumps >= MOST_JUMPS + schedules.jumps * FOR_EACH_TICK.jumps ||
+      clock.now() - this.#begunAt - this.jumpedMs > MOST_WAITED_MS + schedules.jumps * FOR_EACH_TICK.waitedMs
+    );
   }
 
   /**
-   * Waits for the earliest of these times, or jumps there. An overdue timer counts as work, so the timeout keeps
-   * running.
+   * Waits for the earliest of these times, or jumps there or to an earlier tick. An overdue timer or tick counts as
+   * work, so the timeout keeps running.
    */
-  #wait(dues: number[]): void {
-    const { clock, scheduler, trace } = this.#simulation;
+  #wait(dues: number[], ticks: number[]): void {
+    const { clock, scheduler, trace, schedules } = this.#simulation;
     const waits = dues.map((due) => due - clock.now());
-    if (Math.min(...waits) <= 0) return;
+    const tickMs = Math.min(...ticks) - clock.now();
+    if (Math.min(tickMs, ...waits) <= 0) return;
     const isPolling = clock.now() - this.#jumpedAt > MOST_POLLING_MS;
-    const ms = Math.min(...waits.filter((each) => !isPolling || each >= LEAST_JUMP_MS));
-    if (ms >= LEAST_JUMP_MS && ms < Infinity) {
+    const waitMs = Math.min(...waits.filter((each) => !isPolling || each >= LEAST_JUMP_MS));
+    if (waitMs >= LEAST_JUMP_MS && waitMs < Infinity) {
+      const ms = Math.min(waitMs, tickMs);
+      if (ms === tickMs) schedules.jumps += 1;
       trace.tell(() => ({ kind: 'skip', ms }));
       scheduler.skip(ms * 1_000);
       this.#jumps += 1;

@@ -18,6 +18,7 @@ import { Scheduler } from '../time/scheduler.ts';
 import type { DriverOptions, DriverRun } from './driver-run.ts';
 import { SIMULATION_EPOCH_MS, type SimulatedProcess } from './process.ts';
 import { Replica } from './replica.ts';
+import { SimulatedSchedules } from './schedules.ts';
 import { createTraceLogger } from './trace-logger.ts';
 import { Trace } from './trace.ts';
 import { SimulatedWakeups } from './wakeups.ts';
@@ -46,6 +47,7 @@ export class Simulation {
   /** The operations that each fault hit, of the faults that wait for port calls. */
   readonly hits = new Map<Fault, Set<string>>();
   readonly restores = new RestoreRecord();
+  readonly schedules = new SimulatedSchedules();
   readonly wakeups = new SimulatedWakeups(this.scheduler);
   readonly trace: Trace;
   /** The breaches that were seen during the run, including those without consequences. */

@@ -1,9 +1,11 @@
 import { CommandAnswered } from '@tradewind/declaration/commands/engine-events.ts';
+import { PartAdded } from '@tradewind/declaration/reactions/first-start.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import type { CommandType, DataOf, EventType } from '@tradewind/messages/contract.ts';
 import type { NewEvent } from '@tradewind/messages/envelope.ts';
 import { engine, type SagaEvent } from '@tradewind/sagas/domain/events.ts';
+import { scheduleEvents, type ScheduleEvent } from '@tradewind/sagas/schedules/events.ts';
 import { formatValue } from './format.ts';
 import type { CommitMoment, RequestMoment } from './moment.ts';
 
@@ -19,7 +21,8 @@ export interface ToldCommit {
   sends: { name: string; to: string }[];
 }
 
-const engineEvents = new Decoder<EventType>([...Object.values(engine.events), CommandAnswered]);
+const engineEvents = new Decoder<EventType>([...Object.values(engine.events), CommandAnswered, PartAdded]);
+const ofSchedules = new Decoder<EventType>(Object.values(scheduleEvents.events));
 
 /** Describes commits for the failure report, with the declared names. It remembers which values it has shown. */
 export class CommitTeller {
@@ -76,10 +79,17 @@ export class CommitTeller {
     const ofEngine = engineEvents.find(event);
     if (ofEngine === CommandAnswered) return describeAnswer(event.data as DataOf<typeof CommandAnswered>);
     if (ofEngine) return describeProgress(engineEvents.decode(event) as SagaEvent);
+    if (ofSchedules.find(event)) return describeSchedule(ofSchedules.decode(event) as ScheduleEvent);
     const name = this.#messages.find(event)?.type ?? event.type;
     const news = this.#takeNews(event);
     return Object.keys(news).length === 0 ? name : `${name} ${formatValue(news)}`;
   }
+}
+
+function describeSchedule({ type, data }: ScheduleEvent): string {
+  if (type === 'ScheduleTicked')
+    return `the tick of ${new Date(data.at).toISOString()}${data.ran ? '' : ' is skipped'}`;
+  return `the schedule ${{ ScheduleBegan: 'begins', ScheduleChanged: 'changes', ScheduleEnded: 'ends' }[type]}`;
 }
 
 function decodeIfValid(segment: string): string {

@@ -10,6 +10,7 @@ import { Table } from '../parts/table.tsx';
 import { usePlatform } from '../platform.ts';
 import { usePolled } from '../poll.ts';
 import { isForOperators } from '../routes/operations.ts';
+import { Automation } from './automation.tsx';
 import { MapLegend, SystemMap } from './map.tsx';
 import { rateOf, troubleOf, waitingOf } from './measures.ts';
 
@@ -55,6 +56,7 @@ function Overview({ traffic }: { traffic: Traffic | undefined }) {
         </Panel>
       )}
       <Links links={system.links} traffic={traffic} />
+      <Automation />
     </>
   );
 }
@@ -90,6 +92,7 @@ function Service({ service, traffic }: { service: ServiceOutline; traffic: Traff
         />
       </Panel>
       <Links links={system.links.filter(({ from, to }) => from === name || to === name)} traffic={traffic} />
+      <Automation service={name} />
       {topic && <LatestEvents events={measured?.latest} />}
     </>
   );

@@ -1,3 +1,4 @@
+import { automationBugs } from './automation.ts';
 import { callBugs } from './calls.ts';
 import { declaredBugs } from './declared.ts';
 import { limitBugs } from './limits.ts';
@@ -28,4 +29,5 @@ export const mutants: Mutant[] = [
   ...restoreBugs,
   ...declaredBugs,
   ...limitBugs,
+  ...automationBugs,
 ];

@@ -1,0 +1,164 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { Stoppable } from '@tradewind/chassis/service.ts';
+import type { ScheduleOutline } from '@tradewind/declaration/outline-types.ts';
+import type { CreatedPart, Needs, Part, PartContext } from '@tradewind/declaration/part.ts';
+import { createEventConsumer } from '@tradewind/declaration/reactions/consumer.ts';
+import { findFirstStart, PartAdded } from '@tradewind/declaration/reactions/first-start.ts';
+import type { Implied } from '@tradewind/declaration/recovery.ts';
+import { nameOf, type Contract, type EventType } from '@tradewind/messages/contract.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { sagaHost } from '../runtime/host.ts';
+import type { ScheduleDefinition } from './definition.ts';
+import { scheduleEvents } from './events.ts';
+import { streamOf, toScheduleTimer, type ScheduleTimer } from './names.ts';
+import { ReadProgress } from './read-progress.ts';
+import { ScheduleRuns } from './runs.ts';
+
+const PAGE = 200;
+/** The wait after the first review of the stored rules, and after one that could not change them all. */
+const FIRST_REVIEW_MS = 15_000;
+
+/** The part that runs a schedule. */
+export class Schedule<Emits extends string = string> implements Part<undefined, Emits> {
+  readonly kind = 'schedule';
+  readonly name: string;
+  readonly uses: readonly Part[];
+  readonly definition: ScheduleDefinition;
+  declare readonly emits?: Emits;
+
+  constructor(definition: ScheduleDefinition) {
+    this.name = definition.name;
+    this.uses = 'start' in definition.target ? [sagaHost, definition.target.start] : [sagaHost];
+    this.definition = definition;
+  }
+
+  needs({ service }: Contract): Needs {
+    const { target, each } = this.definition;
+    return {
+      store: true,
+      publishes: [...Object.values(scheduleEvents.events), ...(each ? [PartAdded] : [])],
+      sends: 'send' in target ? [target.send] : [],
+      reads: this.#triggers,
+      groups: each ? [{ name: this.#groupIn(service), parks: true }] : [],
+    };
+  }
+
+  warnings(): string[] {
+    const { name, rule } = this.definition;
+    const [day = '', month] = 'cron' in rule ? rule.cron.trim().split(/\s+/).slice(-3) : [];
+    const leavesOut = ['29', '30', '31'].includes(day) && month === '*';
+    return leavesOut ? [`the schedule ${name} leaves out months without a day ${day}: L is each month's last day`] : [];
+  }
+
+  outline({ service }: Contract): ScheduleOutline {
+    const { name, rule, missed, target, each } = this.definition;
+    return {
+      kind: 'schedule',
+      service,
+      name,
+      when: 'cron' in rule ? rule.cron : `every ${rule.every}`,
+      zone: rule.zone,
+      missed,
+      ...('send' in target ? { sends: nameOf(target.send) } : { starts: target.start.name }),
+      ...(each && { each: { key: each.key, startsOn: nameOf(each.startOn), endsOn: each.endOn.map(nameOf) } }),
+    };
+  }
+
+  create(context: PartContext): CreatedPart<undefined> {
+    const { name, each, retired } = this.definition;
+    const runs = new ScheduleRuns(this.definition, context);
+    const { readUntil, start, ...served } = each ? this.#forEachId(context, runs) : this.#forSystem(context, runs);
+    context.use(sagaHost).addSchedule(name, async (id) => {
+      await (retired ? runs.retire(id) : runs.handleTimer(id, await readUntil()));
+    });
+    return {
+      ...served,
+      start: async () => [...(await start()), this.#startReviews(context, runs)],
+      recovery: { implied: (event) => this.#impliedBy(event) },
+    };
+  }
+
+  get #triggers(): EventType[] {
+    const { each } = this.definition;
+    return each ? [each.startOn, ...each.endOn] : [];
+  }
+
+  #groupIn(service: string): string {
+    return `${service}.schedule.${this.name}`;
+  }
+
+  #forSystem({ runtime }: PartContext, runs: ScheduleRuns) {
+    return {
+      readUntil: async () => runtime.clock.now(),
+      start: async (): Promise<Stoppable[]> => {
+        if (!this.definition.retired) await runs.begin();
+        return [];
+      },
+    };
+  }
+
+  #forEachId(context: PartContext, runs: ScheduleRuns) {
+    const group = this.#groupIn(context.contract.service);
+    const progress = new ReadProgress({ log: context.log, clock: context.runtime.clock, group });
+    let since = 0;
+    const handle = (envelope: Envelope) => runs.handleEvent(envelope, since);
+    const wants = () => !this.definition.retired;
+    const consumer = createEventConsumer(context, { group, events: this.#triggers, wants, handle });
+    return {
+      ...consumer,
+      readUntil: () => progress.readUntil(),
+      async start() {
+        since = (await findFirstStart(context, group)).at;
+        return consumer.start();
+      },
+    };
+  }
+
+  /**
+   * Gives the stored schedules the declared rule, at the start and then ever more rarely. In a rolling deployment, old
+   * processes still begin some with the former rule.
+   */
+  #startReviews(context: PartContext, runs: ScheduleRuns): Stoppable {
+    const { clock, logger } = context.runtime;
+    const stopping = new AbortController();
+    const loop = async () => {
+      for (let waitMs = FIRST_REVIEW_MS; !stopping.signal.aborted; waitMs = Math.min(4 * waitMs, 7 * 86_400_000)) {
+        const isDone = await this.#review(context, runs, stopping.signal).catch((error: unknown) =>
+          logger.warn({ err: error, schedule: this.name }, 'the stored rules of a schedule cannot be reviewed'),
+        );
+        if (!isDone) waitMs = FIRST_REVIEW_MS;
+        await clock.sleep(waitMs, stopping.signal);
+      }
+    };
+    const ended = loop();
+    return { stop: () => (stopping.abort(), ended) };
+  }
+
+  /** @returns whether all stored schedules have the declared rule now. */
+  async #review({ store }: PartContext, runs: ScheduleRuns, signal: AbortSignal): Promise<boolean> {
+    const { name, rule, retired } = this.definition;
+    const update = async ({ id, rule: stored }: ScheduleTimer) =>
+      retired ? runs.retire(id).then(() => true) : isDeepStrictEqual(stored, rule) || runs.adoptRule(id);
+    let isDone = true;
+    for (let after = streamOf(name, ''); !signal.aborted;) {
+      const page = await store.listTimers(after, PAGE);
+      const own = page.flatMap((timer) => toScheduleTimer(timer) ?? []).filter(({ schedule }) => schedule === name);
+      isDone = (await Promise.all(own.map(update))).every(Boolean) && isDone;
+      if (own.length < PAGE) break;
+      after = page.at(-1)?.id ?? '';
+    }
+    return isDone;
+  }
+
+  /** Gives each recovered stream a timer that is due. Handling it sets the real timer, or clears it. */
+  #impliedBy({ subject, time }: Envelope): Implied {
+    const prefix = streamOf(this.name, '');
+    if (!subject.startsWith(prefix)) return {};
+    const data: ScheduleTimer = { saga: '', schedule: this.name, id: subject.slice(prefix.length) };
+    return { timers: [{ id: subject, dueAt: Date.parse(time), data }] };
+  }
+}
+
+export function isSchedule(part: { kind: string }): part is Schedule {
+  return part.kind === 'schedule';
+}

@@ -1,0 +1,187 @@
+import { isDeepStrictEqual } from 'node:util';
+import { checkMadeData, EventWriter } from '@tradewind/declaration/commands/own-events.ts';
+import { readStreamId } from '@tradewind/declaration/commands/stream-id.ts';
+import type { PartContext } from '@tradewind/declaration/part.ts';
+import { commandTask } from '@tradewind/declaration/reactions/command-task.ts';
+import { Aggregates, type VersionedState } from '@tradewind/event-store/aggregates.ts';
+import type { AppendEffects, OutgoingTask } from '@tradewind/event-store/port.ts';
+import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
+import { Decoder } from '@tradewind/messages/codec.ts';
+import type { EventType } from '@tradewind/messages/contract.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import type { ScheduleDefinition } from './definition.ts';
+import { isNews, scheduleEvents, scheduleFold } from './events.ts';
+import type { Running, ScheduleEvent, ScheduleState } from './events.ts';
+import { LONGEST_TIMER_MS, runIdOf, streamOf, type ScheduleTimer } from './names.ts';
+import { chooseTick, ticksOf } from './ticks.ts';
+
+const { ScheduleBegan, ScheduleChanged, ScheduleTicked, ScheduleEnded } = scheduleEvents;
+const ownEvents = new Decoder<EventType>(Object.values(scheduleEvents.events));
+
+type Loaded = VersionedState<ScheduleState>;
+
+interface Commit {
+  events?: ScheduleEvent[];
+  tasks?: OutgoingTask[];
+  causationid?: string;
+  /** When to look at the schedule again, if not at its next tick. */
+  dueAt?: number;
+}
+
+/**
+ * Keeps the streams and timers of one schedule, and runs its ticks. The id of a run derives from its tick, so processes
+ * that handle a tick at the same time, or again after a crash, start the same saga or send the same command.
+ */
+export class ScheduleRuns {
+  readonly #definition: ScheduleDefinition;
+  readonly #context: PartContext;
+  readonly #states: Aggregates<ScheduleState, ScheduleEvent>;
+  readonly #triggers: Decoder<EventType>;
+
+  constructor(definition: ScheduleDefinition, context: PartContext) {
+    const { each } = (this.#definition = definition);
+    this.#context = context;
+    this.#triggers = new Decoder(each ? [each.startOn, ...each.endOn] : []);
+    this.#states = new Aggregates({
+      store: context.store,
+      ...context.runtime,
+      decider: scheduleFold,
+      decode: (envelope) => ownEvents.decode(envelope) as ScheduleEvent,
+      snapshotSchema: 'schedule.1',
+      cacheSize: 1_000,
+    });
+  }
+
+  /** Begins a schedule of the whole system, unless it runs already. */
+  begin(): Promise<void> {
+    const { name, rule } = this.#definition;
+    return this.#change(name, async (before) => {
+      const began = this.#now;
+      const events = [ScheduleBegan({ rule, began, next: ticksOf(rule, began)(began) })];
+      if (!before.state.running) await this.#commit(name, before, { events });
+    });
+  }
+
+  /** Runs the next tick that is due by `until`, if any, and sets the timer again. */
+  handleTimer(id: string, until: number): Promise<void> {
+    return this.#change(id, async (before) => {
+      if (await this.#tick(id, before, until)) return;
+      const isWaiting = (before.state.running?.next ?? Infinity) <= this.#now;
+      await this.#commit(id, before, isWaiting ? { dueAt: this.#now + 1_000 } : {});
+    });
+  }
+
+  /**
+   * Gives a running schedule the declared rule, from now on.
+   * @returns false if that must wait, since a tick of the former rule is due.
+   */
+  async adoptRule(id: string): Promise<boolean> {
+    const { rule } = this.#definition;
+    let isDue = false;
+    await this.#change(id, async (before) => {
+      const { running } = before.state;
+      if (!running || isDeepStrictEqual(running.rule, rule)) return;
+      isDue = (running.next ?? Infinity) <= this.#now;
+      const next = ticksOf(rule, running.began)(this.#now);
+      if (!isDue) await this.#commit(id, before, { events: [ScheduleChanged({ rule, next })] });
+    });
+    return !isDue;
+  }
+
+  retire(id: string): Promise<void> {
+    return this.#change(id, async (before) => {
+      await this.#commit(id, before, { events: before.state.running ? [ScheduleEnded({})] : [] });
+    });
+  }
+
+  /**
+   * Starts or ends the schedule of the id that an event names, after the ticks that were due before the event.
+   * @param since the schedule's first start. An older event gets no ticks for the time before that.
+   */
+  async handleEvent(envelope: Envelope, since: number): Promise<void> {
+    const { rule, each } = this.#definition;
+    if (!each) return;
+    const { id: causationid, source, subject, streamversion: version = 1, partitionkey, type, data } = envelope;
+    const id = readStreamId(this.#triggers.check(envelope).data, each.key);
+    const at = Date.parse(envelope.time);
+    const trigger = { stream: `${source}/${subject}`, version, key: `${source}/${partitionkey}`, at };
+    const firstTick = () => (each.atStart && at >= since ? at : ticksOf(rule, at)(Math.max(at, since)));
+    const event =
+      this.#triggers.find(envelope) === each.startOn
+        ? ScheduleBegan({ rule, began: at, next: firstTick(), event: { type, data }, trigger })
+        : ScheduleEnded({ trigger });
+    await this.#change(id, async (loaded) => {
+      if (!isNews(loaded.state, trigger)) return;
+      const before = await this.#catchUp(id, loaded, Math.min(at, this.#now));
+      await this.#commit(id, before, { events: [event], causationid });
+    });
+  }
+
+  get #now(): number {
+    return this.#context.runtime.clock.now();
+  }
+
+  async #change(id: string, work: (before: Loaded) => Promise<void>): Promise<void> {
+    const stream = streamOf(this.#definition.name, id);
+    await retryOnConflict(this.#context.runtime, async () => work(await this.#states.loadOne(stream, true)));
+  }
+
+  async #catchUp(id: string, loaded: Loaded, until: number): Promise<Loaded> {
+    for (let before = loaded; ;) {
+      const after = await this.#tick(id, before, until);
+      if (!after) return before;
+      before = after;
+    }
+  }
+
+  /** @returns undefined if no tick is due by `until`. */
+  async #tick(id: string, before: Loaded, until: number): Promise<Loaded | undefined> {
+    const { running } = before.state;
+    if (!running || running.next === null || running.next > until) return undefined;
+    const times = { first: running.next, until, now: this.#now };
+    const { at, runs, next } = chooseTick(ticksOf(running.rule, running.began), this.#definition.missed, times);
+    const tasks = runs ? await this.#run(id, running, at) : [];
+    return this.#commit(id, before, { events: [ScheduleTicked({ at, ran: runs, next })], tasks });
+  }
+
+  /**
+   * Starts the saga of a tick, before the tick is stored.
+   * @returns the command to store with the tick, for a schedule that sends one.
+   */
+  async #run(id: string, { event }: Running, at: number): Promise<OutgoingTask[]> {
+    const { name, each, target, data } = this.#definition;
+    const runId = runIdOf(name, each && id, at);
+    const cause = event && this.#triggers.decode(structuredClone(event)).data;
+    const made = data({ runId, at: new Date(at).toISOString() }, cause);
+    const sources = each ? [each.startOn] : [];
+    const causationid = `schedule:${this.#context.contract.service}:${runId}`;
+    if ('send' in target) {
+      const address = { id: causationid, correlationid: runId, causationid };
+      return [commandTask(this.#context, target.send, checkMadeData(target.send, made, sources), address)];
+    }
+    const { input, id: field } = target.start.definition;
+    if (Object(made)[field] !== runId)
+      throw new Error(`data of the schedule ${name} must give runId as ${field}, so that each tick has its own saga`);
+    await this.#context.use(target.start).startParsed(checkMadeData(input, made, sources), { cause: { causationid } });
+    return [];
+  }
+
+  async #commit(id: string, before: Loaded, { events = [], tasks, causationid, dueAt }: Commit): Promise<Loaded> {
+    const { stream, version: expected } = before;
+    const after = this.#states.evolve(before, events);
+    const writer = new EventWriter(this.#context, id, { correlationid: id, causationid: causationid ?? stream });
+    const written = events.map(({ type, data }) => writer.message(scheduleEvents[type], data));
+    const timers = this.#timerOf(id, after, dueAt);
+    await this.#context.store.append([{ stream, expected, events: written }], { timers, tasks });
+    this.#states.cacheCommitted(before, after);
+    return after;
+  }
+
+  #timerOf(id: string, { stream, state }: Loaded, dueAt: number | undefined): AppendEffects['timers'] {
+    if (!state.running) return { clear: [stream] };
+    const { rule, next } = state.running;
+    const tick = next ?? Number.MAX_SAFE_INTEGER;
+    const data: ScheduleTimer = { saga: '', schedule: this.#definition.name, id, tick, rule };
+    return { set: [{ id: stream, dueAt: dueAt ?? Math.min(tick, this.#now + LONGEST_TIMER_MS), data }] };
+  }
+}

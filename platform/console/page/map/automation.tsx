@@ -1,0 +1,41 @@
+import type { ScheduleOutline } from '@tradewind/declaration/outline-types.ts';
+import { href } from '../address.ts';
+import { Panel, ServiceLink } from '../parts/layout.tsx';
+import { Table } from '../parts/table.tsx';
+import { usePlatform } from '../platform.ts';
+
+/** Lists the schedules and reactions of one service, or of all. Without any, it shows nothing. */
+export function Automation({ service }: { service?: string }) {
+  const { schedules = [], reactions = [] } = usePlatform().system;
+  const parts = [...schedules, ...reactions].filter((part) => service === undefined || part.service === service);
+  if (parts.length === 0) return null;
+  return (
+    <Panel title="Schedules and reactions">
+      <Table
+        label="Schedules and reactions"
+        columns={['service', 'part', 'when', 'does']}
+        rows={parts.map((part) => ({
+          key: `${part.service} ${part.kind} ${part.name}`,
+          cells: [
+            <ServiceLink name={part.service} />,
+            `${part.kind} ${part.name}`,
+            <span class="prose">{part.kind === 'schedule' ? describeTicks(part) : `on ${part.on}`}</span>,
+            describeEffect(part),
+          ],
+        }))}
+        empty=""
+      />
+    </Panel>
+  );
+}
+
+function describeTicks({ when, zone, missed, each }: ScheduleOutline): string {
+  const until = each?.endsOn.length ? ` until ${each.endsOn.join(' or ')}` : '';
+  const ids = each ? `, for each ${each.key} from ${each.startsOn}${until}` : '';
+  return `${when} (${zone})${ids}; missed ticks: ${missed}`;
+}
+
+function describeEffect({ starts, sends }: { starts?: string; sends?: string }) {
+  if (starts) return <a href={href(['sagas', starts])}>starts the saga {starts}</a>;
+  return sends ? `sends ${sends}` : 'runs a function';
+}

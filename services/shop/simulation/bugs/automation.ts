@@ -1,0 +1,31 @@
+import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
+
+const system = 'test/declared/club/system.ts';
+
+/** Planted bugs in schedules and reactions. */
+export const automationBugs: Mutant[] = [
+  {
+    name: 'run-named-by-the-clock',
+    description: "a schedule's run gets its id from the present time, and not from its tick",
+    system,
+    patches: [
+      {
+        file: 'packages/sagas/schedules/runs.ts',
+        find: 'runIdOf(name, each && id, at)',
+        replace: 'runIdOf(name, each && id, this.#now)',
+      },
+    ],
+  },
+  {
+    name: 'reaction-sends-anew',
+    description: "a reaction's command gets a new id each time that its event is read",
+    system,
+    patches: [
+      {
+        file: 'packages/declaration/reactions/reaction.ts',
+        find: 'id: `${group}:${id}`',
+        replace: 'id: `${group}:${context.runtime.random.id()}`',
+      },
+    ],
+  },
+];
