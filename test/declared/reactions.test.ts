@@ -94,6 +94,14 @@ test("the options of run are a worker's", async () => {
   expect(wasAborted).toBe(true);
 });
 
+test('the limits of run count by a field of the event', async () => {
+  const began: string[] = [];
+  const slow = ({ orderId }: { orderId: string }) => (began.push(orderId), bed.clock.sleep(20_000));
+  await bed.start(withParts(on(orders.Placed).run(slow, { limits: { each: { by: 'orderId', atOnce: 1 } } })));
+  for (const orderId of ['a', 'a', 'b']) await place(orderId);
+  expect(began).toEqual(['a', 'b']);
+});
+
 test('an invariant does not judge an id whose reaction is under way, and does once that has ended', async () => {
   const isAwarded = invariant('each order is awarded', {
     from: [orders, perks],

@@ -32,13 +32,14 @@ export function faultyContinuity(
   };
 }
 
-function watchCommits({ restores, breaches }: Simulation, store: Store, service: string): Store {
+function watchCommits({ restores, breaches, clock }: Simulation, store: Store, service: string): Store {
   return {
     ...store,
     async append(writes, effects) {
       const versions = await store.append(writes, effects);
       const eventIds = writes.flatMap(({ events }) => events.map(({ id }) => id));
       if (eventIds.length === 0) return versions;
+      for (const id of eventIds) restores.committedAt.set(id, clock.now());
       if (restores.behind.has(service))
         breaches.push({
           invariant: 'no-write-behind-the-log',

@@ -20,6 +20,8 @@ export class RestoreRecord {
   readonly keyedCommits: KeyedCommit[] = [];
   /** The commits that stored events together with an inbox row. `message` is the key of that row. */
   readonly handlingCommits: { service: string; message: string; eventIds: string[] }[] = [];
+  /** When each event was committed, in epoch milliseconds, by its id. That is later than the event's own time. */
+  readonly committedAt = new Map<string, number>();
   /** The reports of the recoveries that came to their end. */
   readonly reports: SystemReport[] = [];
   /** How often a recovery was begun. */

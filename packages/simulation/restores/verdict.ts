@@ -68,13 +68,16 @@ export function isExcused({ restores }: Simulation, { subject, detail, ofAnswer 
 
 /**
  * Whether a recovery's report covers a lost event: it names the event's saga or stream, or a period of possible losses
- * that includes the event's timestamp.
+ * that includes the event's commit.
  */
-function isNamed({ restores, plan }: Simulation, service: string, { time, correlationid }: Envelope): boolean {
+function isNamed({ restores, plan }: Simulation, service: string, { id, time, correlationid }: Envelope): boolean {
   if (plan.faults.some(({ kind }) => kind === 'clock-jump')) return true; // Times from a wrong clock cannot be compared.
+  const committed = new Date(restores.committedAt.get(id) ?? time).toISOString();
   return restores.reports.some(({ databases, replaced, losses }) => {
     const { knownUntil = '' } = databases.find((each) => each.service === service) ?? {};
     const wasReplacedSince = replaced.some((each) => each.service === service && each.at >= time);
-    return time >= knownUntil || wasReplacedSince || losses.some(({ subject }) => mentions(subject, correlationid));
+    return (
+      committed >= knownUntil || wasReplacedSince || losses.some(({ subject }) => mentions(subject, correlationid))
+    );
   });
 }

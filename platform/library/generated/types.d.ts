@@ -14,6 +14,8 @@ declare module 'tradewind' {
   export { aggregate } from 'tradewind/declaration/parts/aggregate.ts';
   export { worker } from 'tradewind/declaration/parts/worker.ts';
   export { saga } from 'tradewind/sagas/saga.ts';
+  export { schedule } from 'tradewind/internal/sagas/schedules/schedule.ts';
+  export { on } from 'tradewind/internal/declaration/reactions/on.ts';
   export { view } from 'tradewind/views/view.ts';
   export { post } from 'tradewind/declaration/routes/post.ts';
   export { get } from 'tradewind/declaration/routes/route.ts';
@@ -1414,6 +1416,9 @@ declare module 'tradewind/declaration/outline-types.ts' {
     links: Link[];
     sagas: SagaOutline[];
     views: ViewOutline[];
+    /** An outline of release 0.3.0 lacks the schedules and reactions. */
+    schedules?: ScheduleOutline[];
+    reactions?: ReactionOutline[];
   }
   export interface ServiceOutline {
     name: string;
@@ -1448,7 +1453,35 @@ declare module 'tradewind/declaration/outline-types.ts' {
     /** The queues in which the link's commands wait. */
     queues: string[];
   }
-  export type PartOutline = SagaOutline | ViewOutline;
+  export type PartOutline = SagaOutline | ViewOutline | ScheduleOutline | ReactionOutline;
+  export interface ScheduleOutline {
+    kind: 'schedule';
+    service: string;
+    name: string;
+    /** The cron pattern, or a period such as `every month`. */
+    when: string;
+    zone: string;
+    missed: string;
+    /** The saga that each tick starts. */
+    starts?: string;
+    /** The command that each tick sends, as `SERVICE.NAME`. */
+    sends?: string;
+    /** For a schedule for each id: the field with the id, and the events as `SERVICE.NAME`. */
+    each?: {
+      key: string;
+      startsOn: string;
+      endsOn: string[];
+    };
+  }
+  export interface ReactionOutline {
+    kind: 'reaction';
+    service: string;
+    name: string;
+    /** The event, as `SERVICE.NAME`. */
+    on: string;
+    /** The command, as `SERVICE.NAME`; absent if the reaction runs a function. */
+    sends?: string;
+  }
   export interface SagaOutline {
     kind: 'saga';
     service: string;
@@ -1589,7 +1622,7 @@ declare module 'tradewind/declaration/part.ts' {
     needs?(contract: Contract): Needs;
     /** Returns what is allowed in the part's declaration, but probably a mistake. Each start and simulation says it. */
     warnings?(): string[];
-    /** Describes a saga or a view for the console's diagrams. */
+    /** Describes a saga, view, schedule or reaction for the console's diagrams. */
     outline?(contract: Contract): PartOutline;
     /** Instantiates the part, once in each process. It must not do I/O: that begins in `start`. */
     create(context: PartContext): CreatedPart<Value>;
@@ -3000,6 +3033,42 @@ declare module 'tradewind/internal/chassis/postgres/shared/preface.ts' {
   export function explainPrefaceError(error: unknown, preconditions: Precondition[]): unknown;
 }
 
+declare module 'tradewind/internal/declaration/reactions/on.ts' {
+  import { type CommandType, type DataOf, type EventType, type Named } from 'tradewind/messages/contract.ts';
+  import type { Decided, NamesIn } from 'tradewind/declaration/commands/own-events.ts';
+  import type { Part } from 'tradewind/declaration/part.ts';
+  import { worker, type WorkContext } from 'tradewind/declaration/parts/worker.ts';
+  interface ReactionOptions {
+    /**
+     * Names the reaction's consumer group and commands. With another name it is a new reaction. Default: the name of the
+     * event, followed by that of the command for `send`.
+     */
+    name?: string;
+    /** With `beginning`, the reaction also acts on the events from before its first start. Default: `now`. */
+    from?: 'now' | 'beginning';
+  }
+  type ToCommand<Data, Command extends CommandType> = (event: Data, facts: {
+    time: string;
+  }) => DataOf<Command> | undefined;
+  type Worked = Decided<Named> | void;
+  type WorkerOptions<Data> = Omit<Parameters<typeof worker<CommandType<string, Data>, void>>[1], 'run'>;
+  interface On<Data> {
+    /**
+     * Sends a command for each event. `toData` makes its data, or returns undefined to leave the event out. It is required
+     * unless the event already fits the command.
+     */
+    send<Command extends CommandType>(command: Command, ...toData: [Data] extends [DataOf<Command>] ? [toData?: ToCommand<Data, NoInfer<Command>>] : [toData: ToCommand<Data, NoInfer<Command>>]): Part<undefined, never>;
+    /** Runs a function for each event, as a worker with these options: possibly more than once, with the same `key`. */
+    run<Result extends Worked | Promise<Worked>>(run: (event: Data, context: WorkContext) => Result, options?: WorkerOptions<Data>): Part<undefined, NamesIn<Awaited<Result>>>;
+  }
+  /**
+   * Declares a reaction to an event, which has one effect for each occurrence.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function on<Event extends EventType>(event: Event, options?: ReactionOptions): On<DataOf<Event>>;
+  export {};
+}
+
 declare module 'tradewind/internal/declaration/routes/served.ts' {
   import type { RouteSpec } from 'tradewind/internal/declaration/routes/spec.ts';
   /** What a declared route does with its saga (`start`, `cancel`, `progress`), command (`send`) or view (`get`, `list`). */
@@ -3648,6 +3717,256 @@ declare module 'tradewind/internal/sagas/domain/choose-step.ts' {
   export function chooseStep(rivals: readonly StepInput[], state: SagaState, ruleOf: SagaRules['ruleOf']): StepInput;
 }
 
+declare module 'tradewind/internal/sagas/schedules/definition.ts' {
+  import type { CommandType, EventType } from 'tradewind/messages/contract.ts';
+  import type { Saga } from 'tradewind/sagas/saga.ts';
+  import type { Rule } from 'tradewind/internal/sagas/schedules/events.ts';
+  import type { Missed } from 'tradewind/internal/sagas/schedules/ticks.ts';
+  /** One tick of a schedule, as the user's code gets it. */
+  export interface Tick {
+    /** The same for every attempt at this tick, and for no other tick. It fits the schema `id`. */
+    runId: string;
+    /** When the tick was due, in RFC 3339 format. */
+    at: string;
+  }
+  /** A schedule as the engine runs it, without the types of its messages. `schedule.ts` builds it. */
+  export interface ScheduleDefinition {
+    name: string;
+    rule: Rule;
+    missed: Missed;
+    retired: boolean;
+    /** What each tick does. */
+    target: {
+      start: Saga;
+    } | {
+      send: CommandType;
+    };
+    /** Makes the input of the saga, or the data of the command. */
+    data(tick: Tick, event: unknown): unknown;
+    /** Absent for a schedule of the whole system. */
+    each?: {
+      key: string;
+      startOn: EventType;
+      endOn: readonly EventType[];
+      atStart: boolean;
+    };
+  }
+}
+
+declare module 'tradewind/internal/sagas/schedules/events.ts' {
+  import type { WireMessage } from 'tradewind/messages/codec.ts';
+  import { type EventIn } from 'tradewind/messages/contract.ts';
+  import { z } from 'zod';
+  export const PERIODS: readonly ["day", "week", "month", "year"];
+  const rule: z.ZodUnion<readonly [z.ZodObject<{
+    cron: z.ZodString;
+    zone: z.ZodString;
+  }, z.core.$strip>, z.ZodObject<{
+    every: z.ZodEnum<{
+      day: "day";
+      week: "week";
+      month: "month";
+      year: "year";
+    }>;
+    zone: z.ZodString;
+  }, z.core.$strip>]>;
+  /** When a schedule ticks. It is stored, so that processes of two releases agree on the ticks. */
+  export type Rule = z.output<typeof rule>;
+  const trigger: z.ZodObject<{
+    stream: z.ZodString;
+    version: z.ZodInt;
+    key: z.ZodString;
+    at: z.ZodInt;
+  }, z.core.$strip>;
+  export type Trigger = z.output<typeof trigger>;
+  /** The events of a schedule. Each id of a schedule has its own stream. */
+  export const scheduleEvents: import("tradewind/messages/contract.ts").ContractOf<"engine", {}, {
+    ScheduleBegan: {
+      summary: string;
+      schema: z.ZodObject<{
+        rule: z.ZodUnion<readonly [z.ZodObject<{
+          cron: z.ZodString;
+          zone: z.ZodString;
+        }, z.core.$strip>, z.ZodObject<{
+          every: z.ZodEnum<{
+            day: "day";
+            week: "week";
+            month: "month";
+            year: "year";
+          }>;
+          zone: z.ZodString;
+        }, z.core.$strip>]>;
+        began: z.ZodInt;
+        next: z.ZodNullable<z.ZodInt>;
+        event: z.ZodOptional<z.ZodObject<{
+          type: z.ZodString;
+          data: z.ZodUnknown;
+        }, z.core.$strip>>;
+        trigger: z.ZodOptional<z.ZodObject<{
+          stream: z.ZodString;
+          version: z.ZodInt;
+          key: z.ZodString;
+          at: z.ZodInt;
+        }, z.core.$strip>>;
+      }, z.core.$strip>;
+    };
+    ScheduleChanged: {
+      summary: string;
+      schema: z.ZodObject<{
+        rule: z.ZodUnion<readonly [z.ZodObject<{
+          cron: z.ZodString;
+          zone: z.ZodString;
+        }, z.core.$strip>, z.ZodObject<{
+          every: z.ZodEnum<{
+            day: "day";
+            week: "week";
+            month: "month";
+            year: "year";
+          }>;
+          zone: z.ZodString;
+        }, z.core.$strip>]>;
+        next: z.ZodNullable<z.ZodInt>;
+      }, z.core.$strip>;
+    };
+    ScheduleTicked: {
+      summary: string;
+      schema: z.ZodObject<{
+        at: z.ZodInt;
+        ran: z.ZodBoolean;
+        next: z.ZodNullable<z.ZodInt>;
+      }, z.core.$strip>;
+    };
+    ScheduleEnded: {
+      summary: string;
+      schema: z.ZodObject<{
+        trigger: z.ZodOptional<z.ZodObject<{
+          stream: z.ZodString;
+          version: z.ZodInt;
+          key: z.ZodString;
+          at: z.ZodInt;
+        }, z.core.$strip>>;
+      }, z.core.$strip>;
+    };
+  }>;
+  export type ScheduleEvent = EventIn<typeof scheduleEvents>;
+  export interface Running {
+    rule: Rule;
+    began: number;
+    /** The first tick that has not been handled. */
+    next: number | null;
+    /** The event that started the schedule. */
+    event?: WireMessage | undefined;
+  }
+  export interface ScheduleState {
+    running?: Running | undefined;
+    /** The last event that started or ended the schedule. */
+    last?: Trigger;
+    /** The highest version of such an event, for each stream that had one. */
+    seen: Record<string, number>;
+  }
+  export const scheduleFold: {
+    initial: ScheduleState;
+    evolve(state: ScheduleState, { type, data }: ScheduleEvent): ScheduleState;
+  };
+  /**
+   * Whether an event that starts or ends a schedule is neither a duplicate nor overtaken by a later one. The log orders
+   * the events of one key, and only their times can order others.
+   */
+  export function isNews({ seen, last }: ScheduleState, { stream, version, key, at }: Trigger): boolean;
+  export {};
+}
+
+declare module 'tradewind/internal/sagas/schedules/schedule.ts' {
+  import type { TextField } from 'tradewind/declaration/commands/stream-id.ts';
+  import type { Part } from 'tradewind/declaration/part.ts';
+  import { type CommandType, type DataOf, type EventType } from 'tradewind/messages/contract.ts';
+  import { type Saga } from 'tradewind/sagas/saga.ts';
+  import type { Tick } from 'tradewind/internal/sagas/schedules/definition.ts';
+  import type { PERIODS } from 'tradewind/internal/sagas/schedules/events.ts';
+  import { type Missed } from 'tradewind/internal/sagas/schedules/ticks.ts';
+  interface ScheduleOptions<Start extends EventType, End extends EventType> {
+    /** When the schedule ticks: minute, hour, day, month and weekday, with seconds before them if there are six fields. */
+    cron?: string;
+    /** In the place of `cron`: repeats the moment at which the schedule began. A shorter month has its last day. */
+    every?: (typeof PERIODS)[number];
+    /** The IANA time zone of `cron` or `every`. Default: UTC. */
+    zone?: string;
+    /** Which of the ticks that an outage has missed are run afterwards. */
+    missed: Missed;
+    /** Makes it a schedule for each id. Such an event starts the schedule of its id, or starts it anew. */
+    startOn?: Start;
+    /** The events that end the schedule of their id. */
+    endOn?: End | readonly End[];
+    /** The field of those events that holds the id. */
+    key?: NoInfer<TextField<DataOf<Start | End>>>;
+    /** Whether the moment of `startOn` is a tick too. */
+    atStart?: boolean;
+    /** Ends the schedule for all ids, so that a later release can delete it. */
+    retired?: boolean;
+  }
+  type EventData<Start extends EventType> = [Start] extends [never] ? unknown : DataOf<Start>;
+  type RequiredKeys<Data> = {
+    [Field in keyof Data]-?: undefined extends Data[Field] ? never : Field;
+  }[keyof Data];
+  /** The option `data`. It is required unless the tick and the starting event have all that `Data` needs. */
+  type DataOption<Data, Event, Fits> = true extends Fits ? {
+    data?(tick: Tick, event: Event): Data;
+  } : {
+    data(tick: Tick, event: Event): Data;
+  };
+  type FitsCommand<Data, Event> = Tick & Event extends Data ? true : false;
+  /** One field of a saga's input may be missing, since its id is filled in. */
+  type FitsSaga<Input, Event> = {
+    [Id in TextField<Input>]: Tick & Event extends Pick<Input, Exclude<RequiredKeys<Input>, Id>> ? true : false;
+  }[TextField<Input>];
+  type Target<Input, Answers, Emits extends string, Command extends CommandType, Event> = {
+    /** The saga of this service that each tick starts. Its id is the tick's `runId`. */
+    start?: Saga<Input, Answers, Emits>;
+    /** In the place of `start`: the command that each tick sends. */
+    send?: Command;
+  } & NoInfer<[
+    Command
+  ] extends [never] ? DataOption<Input, Event, FitsSaga<Input, Event>> : DataOption<DataOf<Command>, Event, FitsCommand<DataOf<Command>, Event>>>;
+  /**
+   * Declares a schedule, which starts a saga or sends a command once for each tick.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function schedule<Input, Answers, Emits extends string = never, Command extends CommandType = never, Start extends EventType = never, End extends EventType = never>(name: string, options: ScheduleOptions<Start, End> & Target<Input, Answers, Emits, Command, EventData<Start>>): Part<undefined, NoInfer<Emits>>;
+  export {};
+}
+
+declare module 'tradewind/internal/sagas/schedules/ticks.ts' {
+  import { type Rule } from 'tradewind/internal/sagas/schedules/events.ts';
+  /** What becomes of the ticks that have passed while no process ran them. */
+  export type Missed = 'all' | 'latest' | 'skip';
+  /** Returns the first tick after a time, or null if there is none. Times are epoch milliseconds. */
+  export type TickAfter = (time: number) => number | null;
+  /** @param began the time whose day and time of day a rule with `every` repeats. */
+  export function ticksOf(rule: Rule, began: number): TickAfter;
+  /**
+   * Chooses which of the ticks from `first` up to `until` comes next, and whether it runs.
+   * @param first a tick that is not after `until`.
+   */
+  export function chooseTick(tickAfter: TickAfter, missed: Missed, { first, until, now }: {
+    first: number;
+    until: number;
+    now: number;
+  }): {
+    at: number;
+    runs: boolean;
+    next: number | null;
+  };
+  /**
+   * Validates the options that say when a schedule ticks.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function toRule(subject: string, options: {
+    cron?: string;
+    every?: string;
+    zone?: string;
+  }): Rule;
+}
+
 declare module 'tradewind/internal/simulation/checks/limits.ts' {
   import type { ServicePorts } from 'tradewind/declaration/runtime/create-service.ts';
   import type { SimulatedProcess } from 'tradewind/simulation/runtime/process.ts';
@@ -3658,6 +3977,24 @@ declare module 'tradewind/internal/simulation/checks/limits.ts' {
     constructor(simulation: Simulation);
     /** Returns the ports of a process with its calls watched. A restore takes the shares back, so its runs are not judged. */
     watch(process: SimulatedProcess, ports: ServicePorts): ServicePorts;
+  }
+}
+
+declare module 'tradewind/internal/simulation/runtime/schedules.ts' {
+  import type { EventStore } from 'tradewind/event-store/port.ts';
+  /** Limit on the jumps to ticks, so that a frequent schedule does not make a long wait take minutes. */
+  export const MOST_TICKS = 2000;
+  /** Holds back the ticks of all schedules once no visit needs them, since a run could never come to rest otherwise. */
+  export class SimulatedSchedules {
+    #private;
+    /** How often the clocks have jumped to a tick. */
+    jumps: number;
+    get isExhausted(): boolean;
+    /** Lets the schedules go on, or stops them at `now`. */
+    keepRunning(isNeeded: boolean, now: number): void;
+    holdsBack(tick?: number): boolean;
+    /** Wraps a store so that the timers of ticks that are held back are never due. */
+    around<Store extends EventStore>(store: Store): Store;
   }
 }
 
@@ -3714,7 +4051,7 @@ declare module 'tradewind/ledger/audit.ts' {
      * before any store was read, so that every store shows all their effects. Call it only in `findings`.
      */
     sagaProgress(id: string): SagaProgress | undefined;
-    /** Lists the ids whose sagas have not ended. Call it only in `findings`. */
+    /** Lists the ids whose sagas have not ended, or whose reactions are under way. Call it only in `findings`. */
     unsettledSagas(): Iterable<[id: string, progress: SagaProgress]>;
   }
   export interface AuditRun<Event = Named> {
@@ -7584,6 +7921,8 @@ declare module 'tradewind/simulation/restores/restore-record.ts' {
       message: string;
       eventIds: string[];
     }[];
+    /** When each event was committed, in epoch milliseconds, by its id. That is later than the event's own time. */
+    readonly committedAt: Map<string, number>;
     /** The reports of the recoveries that came to their end. */
     readonly reports: SystemReport[];
     /** How often a recovery was begun. */
@@ -7781,6 +8120,7 @@ declare module 'tradewind/simulation/runtime/simulation.ts' {
   import type { DriverOptions, DriverRun } from 'tradewind/simulation/runtime/driver-run.ts';
   import { type SimulatedProcess } from 'tradewind/simulation/runtime/process.ts';
   import { Replica } from 'tradewind/simulation/runtime/replica.ts';
+  import { SimulatedSchedules } from 'tradewind/internal/simulation/runtime/schedules.ts';
   import { Trace } from 'tradewind/simulation/runtime/trace.ts';
   import { SimulatedWakeups } from 'tradewind/simulation/runtime/wakeups.ts';
   /** A system together with the data that the simulation derives from it once, for all seeds. */
@@ -7806,6 +8146,7 @@ declare module 'tradewind/simulation/runtime/simulation.ts' {
     /** The operations that each fault hit, of the faults that wait for port calls. */
     readonly hits: Map<Fault, Set<string>>;
     readonly restores: RestoreRecord;
+    readonly schedules: SimulatedSchedules;
     readonly wakeups: SimulatedWakeups;
     readonly trace: Trace;
     /** The breaches that were seen during the run, including those without consequences. */
