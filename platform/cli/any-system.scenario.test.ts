@@ -131,6 +131,15 @@ test('a stuck saga and a parked record are found in the names of the system, and
   );
   expect(await printed('events tail --correlation ü@13 --type requested')).toMatch(/^\S+ +desk\.requested\.v1 .*$/);
 
+  expect(await printed('sagas list --step release --reason DOOR --newer-than 1h')).toMatch(
+    /^booking +ü@13 .* an operator$/m,
+  );
+  expect(await printed('sagas list --older-than 1h')).toContain('No open saga matches');
+  expect(await printed('sagas resume --reason door --dry-run')).toMatch(
+    /^booking +ü@13 +release .*\n1 saga would be resumed\.$/m,
+  );
+  expect(await printed('sagas cancel --all')).toBe('0 sagas cancelled.');
+
   save('mended', '');
   expect(await printed('sagas resume ü@13')).toBe('The booking ü@13 goes on.');
   expect(await printed('parked redrive desk.view.stays.v1 --all')).toMatch(/^\d+ records? to be handled again$/);
@@ -151,6 +160,8 @@ test.each([
   ['sagas show nobody', 'there is no booking "nobody"'],
   ['sagas list --saga order', 'no saga "order"; it has booking'],
   ['sagas resume ü@13', 'saga-not-failed'],
+  ['sagas cancel ü@13', 'is not cancelled: it is cancelled'],
+  ['sagas cancel', 'an id, or a filter'],
   ['projections rebuild order-history', 'it has desk.stays'],
   ['parked show orders.saga 1', 'it has desk.booking, desk.view.stays.v1'],
   ['events tail --topic orders', 'it has desk'],

@@ -17,7 +17,7 @@ export interface ExtensionDefinition extends Wording {
   eventFilters?: readonly EventFilter[];
   /** Read models that are written by hand, for `projections`. */
   projections?: readonly OwnProjection[];
-  /** The user's handlers for `sagas list`, `show` and `resume`, used unless `--saga` or `--state` is given. */
+  /** The user's handlers for `sagas list`, `show` and `resume`, used unless an option that selects sagas is given. */
   sagas?: OwnSagas;
 }
 

@@ -341,6 +341,23 @@ test('a settling step that goes unheard is asked for until it is done, with grow
   expect(await types(streamName.order('o1'))).toEqual(['OrderPlaced', 'OrderConfirmed']);
 });
 
+test('an order whose saga an operator cancels is cancelled by the shop, and its steps are undone', async () => {
+  instead.TakePayment = () => [];
+  await platform.start(make());
+  await place();
+  await platform.clock.until(() => asked.includes('o1:take-payment'));
+  const body = { step: 'take-payment', dryRun: false };
+  expect((await platform.request('POST', '/sagas/saga/cancellations', { body })).body).toMatchObject({
+    sagas: [{ id: 'o1' }],
+  });
+  await ended();
+  expect(asked.slice(3)).toEqual(['o1:refund-payment', 'o1:release-stock', 'o1:release-credit']);
+  expect((await platform.events(streamName.order('o1'))).at(-1)).toMatchObject({
+    type: 'OrderCancelled',
+    data: { reason: 'requested-by-customer', detail: 'by the shop' },
+  });
+});
+
 test('a refund that fails permanently parks the saga until an operator resumes it', async () => {
   instead.TakePayment = () => [];
   instead.RefundPayment = ({ data: { orderId } }) => [

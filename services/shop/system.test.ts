@@ -47,6 +47,13 @@ const addedRoutes: PublicRoute[] = [
   ...releasedRoutes
     .filter(({ path }) => /^\/(sagas\/saga|parked\/orders\.saga)/.test(path))
     .map((route) => ({ ...route, path: route.path.replace(/saga(?!s)/, 'refund') })),
+  ...['saga', 'refund'].flatMap((name) =>
+    ['resumptions', 'cancellations'].map((tail): PublicRoute => ({
+      method: 'POST',
+      path: `/sagas/${name}/${tail}`,
+      service: 'orders',
+    })),
+  ),
   { method: 'PATCH', path: '/products/{productId}', service: 'inventory', idempotent: true },
   { method: 'POST', path: '/products/{productId}/write-offs', service: 'inventory', idempotent: true },
   { method: 'GET', path: '/personal-data/customers/events', service: 'customers', priority: -1 },

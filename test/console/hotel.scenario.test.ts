@@ -192,6 +192,22 @@ describeWith('chromium', () => {
     expect([foreign.status, (await fetch(`${letters}/spa.nothing`, { headers })).status]).toEqual([403, 404]);
   });
 
+  test('sagas are found by step with what they wait for, and those of a dry run are resumed', () =>
+    onConsole('#/sagas/treatment?state=open', async (page) => {
+      await row(page, /^worker.*the answer to spa\.Heat, attempt 1 until/).waitFor();
+      await page.getByRole('textbox', { name: 'step' }).fill('cool');
+      await page.keyboard.press('Enter');
+      await row(page, /^worker/).waitFor({ state: 'detached' });
+      await page.getByRole('button', { name: 'Cancel all that match…' }).click();
+      await page.getByText('0 sagas would be cancelled.').waitFor();
+      await page.getByRole('button', { name: 'Resume all that match…' }).click();
+      await page.getByText('1 saga would be resumed: compensation.').waitFor();
+      await page.getByRole('button', { name: 'Resume 1 saga' }).click();
+      await page.getByText('1 saga resumed: compensation.').waitFor();
+      await page.getByRole('link', { name: 'compensation', exact: true }).click();
+      await panel(page, 'Events').getByText('SagaResumed').waitFor();
+    }));
+
   test('after a fix, dead letters and parked records are redriven and a saga resumed, and the ledger holds', async () => {
     await post('/mend');
     await onConsole('#/dead-letters', async (page) => {

@@ -25,6 +25,8 @@ export function summarise(id: string, history: readonly Moment[]): SagaSummary |
     id,
     state: saga.status === 'ended' ? saga.outcome : saga.status,
     steps: stepsAt(saga),
+    ...(saga.status === 'ended' && saga.outcome === 'cancelled' && { stoppedAt: stoppedAt(history) }),
+    since: reachedAt(history, saga),
     startedAt: first.envelope.time,
     updatedAt: last.envelope.time,
     ...cancellationOf(saga),
@@ -33,6 +35,19 @@ export function summarise(id: string, history: readonly Moment[]): SagaSummary |
     }),
     ...traceOf(first.envelope),
   };
+}
+
+function stoppedAt(history: readonly Moment[]): string[] {
+  const before = history.findLast(({ after }) => after.status === 'running');
+  return before ? stepsAt(before.after) : [];
+}
+
+/** Returns when a saga got its status and the oldest of the steps that it is at. */
+function reachedAt(history: readonly Moment[], saga: SagaState): string {
+  const steps = new Set(stepsAt(saga));
+  const isThere = ({ after }: Moment) =>
+    after.status === saga.status && (steps.size === 0 || stepsAt(after).some((step) => steps.has(step)));
+  return history[history.findLastIndex((moment) => !isThere(moment)) + 1]?.envelope.time ?? '';
 }
 
 function failedSince(history: readonly Moment[]): string {

@@ -4,9 +4,11 @@ import { formatPrincipal } from '@tradewind/messages/principal.ts';
 import type { SagaState } from '../domain/state.ts';
 import { Journal } from '../journal.ts';
 import type { Sagas } from '../runtime/sagas.ts';
-import type { TimerData } from '../runtime/timer.ts';
+import { timerIdOf, type TimerData } from '../runtime/timer.ts';
+import { matches } from './filter.ts';
 import { progressOf, summarise, traceOf, type Moment } from './history.ts';
-import { openStates, type SagaList, type SagaStory, type SagaSummary } from './schemas.ts';
+import { openStates, type SagaFilter, type SagaList, type SagaStory, type SagaSummary } from './schemas.ts';
+import { declaredName, waitsOf } from './waits.ts';
 
 /** The most open sagas that are read for one response. They are found by their timers, since each has one. */
 const MAX_OPEN = 10_000;
@@ -16,7 +18,7 @@ const MAX_READING_MS = 2_000;
 /** The number of streams loaded at a time, so that the store's other work goes on in between. */
 const BATCH_SIZE = 100;
 
-export interface SagaQuery {
+export interface SagaQuery extends SagaFilter {
   state: SagaSummary['state'] | 'open' | 'all';
   limit: number;
   /** The last saga of the previous page. */
@@ -33,6 +35,13 @@ export interface Place {
 interface OpenSaga extends Place {
   state: (typeof openStates)[number];
   step: string;
+  timer: TimerData;
+}
+
+/** A saga as it was read from the store. */
+export interface Found {
+  summary: SagaSummary;
+  state: SagaState;
 }
 
 interface Page {
@@ -59,7 +68,7 @@ export class SagaInspector {
   async list(query: SagaQuery): Promise<Omit<SagaList, 'nextCursor'> & Page> {
     const { definition } = this.#sagas;
     const timers = await this.#store.dueTimers(Number.MAX_SAFE_INTEGER, MAX_OPEN);
-    const open = timers.filter((timer) => this.#sagas.owns(timer)).map((timer) => this.#toOpenSaga(timer));
+    const open = this.#openAmong(timers);
     const isOpen = query.state === 'open' || openStates.some((state) => state === query.state);
     return {
       name: definition.title,
@@ -69,18 +78,18 @@ export class SagaInspector {
       atSteps: countBy(open, 'step'),
       complete: timers.length < MAX_OPEN,
       ...(query.countEnded && { ended: await this.#countEnded() }),
-      ...(await (isOpen ? this.#listOpen(open, query) : this.#listById(query))),
+      ...(await (isOpen ? this.#listOpen(open, query) : this.#listById(open, query))),
     };
   }
 
   async story(id: string): Promise<SagaStory | undefined> {
     const [history = []] = await this.#historiesOf([id]);
-    const [summary, last] = [summarise(id, history), history.at(-1)];
-    if (!summary || !last) return undefined;
+    const found = this.#toFound(id, history, await this.#timerOf(id));
+    if (!found) return undefined;
     return {
       name: this.#sagas.definition.title,
-      ...summary,
-      input: this.#sagas.inputOf(last.after),
+      ...found.summary,
+      input: this.#sagas.inputOf(found.state),
       progress: progressOf(history),
       events: history.map(({ envelope, name }, index) => {
         const { id: eventId, time, type, data } = envelope;
@@ -98,11 +107,59 @@ export class SagaInspector {
     };
   }
 
+  /** Reads those of these sagas that exist and match a filter. */
+  async findByIds(ids: string[], filter: SagaFilter): Promise<Found[]> {
+    return (await this.#read([...new Set(ids)])).filter(({ summary }) => matches(summary, filter, this.#clock.now()));
+  }
+
+  /**
+   * Reads a page of the open sagas of a state that match a filter. It follows the ids of their timers, so it reaches
+   * any number of sagas, and each once although they change meanwhile.
+   */
+  async findOpen(
+    state: OpenSaga['state'],
+    filter: SagaFilter,
+    after: Place | undefined,
+  ): Promise<{ found: Found[]; next?: Place }> {
+    const isSpent = this.#startBudget();
+    const found: Found[] = [];
+    let id = after?.id ?? '';
+    for (let read = 0; found.length < BATCH_SIZE && !isSpent(read); read += BATCH_SIZE) {
+      const timers = await this.#store.listTimers(id, BATCH_SIZE);
+      const open = this.#openAmong(timers).filter((each) => each.state === state);
+      const sagas = await this.#read(
+        open.map((each) => each.id),
+        open,
+      );
+      found.push(...sagas.filter(({ summary }) => this.#isWanted(summary, { ...filter, state })));
+      if (timers.length < BATCH_SIZE) return { found };
+      id = timers.at(-1)?.id ?? id;
+    }
+    return { found, next: { id, since: 0 } };
+  }
+
+  /** Reads a saga's timer. The store lists the timers that follow an id, so this asks for an id just before it. */
+  async #timerOf(id: string): Promise<TimerData | undefined> {
+    const timerId = timerIdOf(this.#sagas.definition, id);
+    const before = timerId.replace(
+      /.$/su,
+      (last) => `${String.fromCodePoint(Math.max(1, Number(last.codePointAt(0)) - 1))}\uffff`,
+    );
+    const timers = await this.#store.listTimers(before.toWellFormed(), 10);
+    return timers.find((timer) => timer.id === timerId)?.data as TimerData | undefined;
+  }
+
+  #openAmong(timers: Timer[]): OpenSaga[] {
+    return timers.filter((timer) => this.#sagas.owns(timer)).map((timer) => this.#toOpenSaga(timer));
+  }
+
   #toOpenSaga({ id: timerId, dueAt, data }: Timer): OpenSaga {
-    const { id = timerId, parked, awaited, since = dueAt } = data as TimerData;
-    if (parked) return { id, state: 'compensation-failed', step: parked.step, since: parked.since };
-    const step = awaited?.[0]?.step ?? '';
-    return { id, state: this.#stateAt(step), step, since };
+    const timer = data as TimerData;
+    const { id = timerId, parked, awaited, since = dueAt } = timer;
+    if (parked)
+      return { id, state: 'compensation-failed', step: declaredName(parked.step), since: parked.since, timer };
+    const step = declaredName(awaited?.[0]?.step ?? '');
+    return { id, state: this.#stateAt(step), step, since, timer };
   }
 
   #stateAt(name: string): OpenSaga['state'] {
@@ -111,22 +168,36 @@ export class SagaInspector {
     return step?.afterwards ? 'completing' : 'running';
   }
 
-  async #listOpen(open: OpenSaga[], { state, limit, after }: SagaQuery): Promise<Page> {
+  #isWanted(saga: SagaSummary, { state, ...filter }: Pick<SagaQuery, 'state'> & SagaFilter): boolean {
+    const hasState = state === 'all' || (state === 'open' ? saga.steps.length > 0 : saga.state === state);
+    return hasState && matches(saga, filter, this.#clock.now());
+  }
+
+  async #listOpen(open: OpenSaga[], query: SagaQuery): Promise<Page> {
+    const { state, limit, after } = query;
     const wanted = open
       .filter((each) => (state === 'open' || each.state === state) && (!after || compare(each, after) > 0))
       .sort(compare);
-    const page = wanted.slice(0, limit);
-    const sagas = await this.#summariesOf(page.map(({ id }) => id));
-    // A saga may have moved on since its timer was read.
-    const isWanted = (each: SagaSummary) => (state === 'open' ? each.steps.length > 0 : each.state === state);
-    return { sagas: sagas.filter(isWanted), next: wanted.length > limit ? page.at(-1) : undefined };
+    const isSpent = this.#startBudget();
+    const sagas: SagaSummary[] = [];
+    let read = 0;
+    while (read < wanted.length && sagas.length < limit && !isSpent(read)) {
+      const batch = wanted.slice(read, read + (read === 0 ? limit : BATCH_SIZE));
+      const ids = batch.map(({ id }) => id);
+      // A saga may have moved on since its timer was read.
+      const found = (await this.#read(ids, batch)).filter(({ summary }) => this.#isWanted(summary, query));
+      sagas.push(...found.slice(0, limit - sagas.length).map(({ summary }) => summary));
+      read += sagas.length < limit ? ids.length : ids.findIndex((id) => id === sagas.at(-1)?.id) + 1;
+    }
+    return { sagas, next: read < wanted.length ? wanted[read - 1] : undefined };
   }
 
-  async #listById({ state, limit, after }: SagaQuery): Promise<Page> {
+  async #listById(open: OpenSaga[], query: SagaQuery): Promise<Page> {
+    const { limit, after } = query;
     const sagas: SagaSummary[] = [];
     if (limit === 0) return { sagas };
-    const next = await this.#scan(after?.id ?? '', (saga) => {
-      if (state !== 'all' && saga.state !== state) return true;
+    const next = await this.#scan(after?.id ?? '', open, (saga) => {
+      if (!this.#isWanted(saga, query)) return true;
       if (sagas.length === limit) return false;
       sagas.push(saga);
       return true;
@@ -136,7 +207,7 @@ export class SagaInspector {
 
   async #countEnded(): Promise<NonNullable<SagaList['ended']>> {
     const ended = { confirmed: 0, cancelled: 0 };
-    const next = await this.#scan('', ({ state }) => {
+    const next = await this.#scan('', [], ({ state }) => {
       if (state === 'confirmed' || state === 'cancelled') ended[state] += 1;
       return true;
     });
@@ -148,15 +219,15 @@ export class SagaInspector {
    * and time are reached.
    * @returns the last saga that was taken, unless none is left after it.
    */
-  async #scan(afterId: string, take: (saga: SagaSummary) => boolean): Promise<Place | undefined> {
-    const until = this.#clock.elapsed() + MAX_READING_MS;
+  async #scan(afterId: string, open: OpenSaga[], take: (saga: SagaSummary) => boolean): Promise<Place | undefined> {
+    const isSpent = this.#startBudget();
     let id = afterId;
     for (let read = 0; ; read += BATCH_SIZE) {
       const streams = await this.#store.listStreams(this.#prefix, this.#prefix + id, BATCH_SIZE);
       const ids = streams.map(({ stream }) => stream.slice(this.#prefix.length));
       if (ids.length === 0) return undefined;
-      if (read >= MAX_READ || (read > 0 && this.#clock.elapsed() >= until)) return { id, since: 0 };
-      for (const saga of await this.#summariesOf(ids)) {
+      if (isSpent(read)) return { id, since: 0 };
+      for (const { summary: saga } of await this.#read(ids, open)) {
         if (!take(saga)) return { id, since: 0 };
         id = saga.id;
       }
@@ -164,9 +235,24 @@ export class SagaInspector {
     }
   }
 
-  async #summariesOf(ids: string[]): Promise<SagaSummary[]> {
+  /** Returns a function that says whether a response has read as many streams, or for as long, as it may. */
+  #startBudget(): (read: number) => boolean {
+    const until = this.#clock.elapsed() + MAX_READING_MS;
+    return (read) => read >= MAX_READ || (read > 0 && this.#clock.elapsed() >= until);
+  }
+
+  /** @param open the sagas whose timers are known. */
+  async #read(ids: string[], open: OpenSaga[] = []): Promise<Found[]> {
     const histories = await this.#historiesOf(ids);
-    return ids.flatMap((id, index) => summarise(id, histories[index] ?? []) ?? []);
+    const timers = new Map(open.map(({ id, timer }) => [id, timer]));
+    return ids.flatMap((id, index) => this.#toFound(id, histories[index] ?? [], timers.get(id)) ?? []);
+  }
+
+  #toFound(id: string, history: Moment[], timer: TimerData | undefined): Found | undefined {
+    const [summary, state] = [summarise(id, history), history.at(-1)?.after];
+    if (!summary || !state) return undefined;
+    const waits = waitsOf(state, this.#sagas.definition.steps, timer);
+    return { summary: { ...summary, ...(waits.length > 0 && { waits }) }, state };
   }
 
   async #historiesOf(ids: string[]): Promise<Moment[][]> {

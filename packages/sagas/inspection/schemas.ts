@@ -7,6 +7,30 @@ const instant = z.iso.datetime();
 const count = z.int().min(0);
 const traceId = z.string().optional();
 
+const duration = z.string().regex(/^\d{1,9}(ms|s|m|h|d)$/, 'Write it as 60s, 15m, 2h or 7d');
+
+export const filterSchema = z.strictObject({
+  step: z.string().min(1).max(200).optional().meta({ description: 'One of `steps`, or of `stoppedAt`.' }),
+  reason: z
+    .string()
+    .min(1)
+    .max(200)
+    .optional()
+    .meta({ description: 'A text in the reason, the detail or the failure, in either case.' }),
+  olderThan: duration.optional().meta({ description: 'The least time from `since` to now, such as `15m`.' }),
+  newerThan: duration.optional().meta({ description: 'The most time from `since` to now.' }),
+});
+
+const waitSchema = z.strictObject({
+  step: z.string(),
+  for: z.enum(['answer', 'event', 'time', 'operator', 'unknown']).meta({
+    description: '`unknown`: the process that answers does not know the step.',
+  }),
+  message: z.string().optional().meta({ description: 'The command that is not answered, or the awaited event.' }),
+  attempt: count.optional(),
+  until: instant.optional().meta({ description: 'When the wait ends or times out.' }),
+});
+
 const summarySchema = z.strictObject({
   id: z.string(),
   state: z.enum(sagaStates).meta({
@@ -14,6 +38,14 @@ const summarySchema = z.strictObject({
       '`completing`: confirmed, and at the steps that follow. `compensation-failed`: waits for an operator. `confirmed` and `cancelled` have ended.',
   }),
   steps: z.array(z.string()).meta({ description: 'The steps that it is at.' }),
+  waits: z.array(waitSchema).optional().meta({ description: 'What an open saga waits for.' }),
+  stoppedAt: z
+    .array(z.string())
+    .optional()
+    .meta({ description: 'For the state `cancelled`: the steps at which that happened.' }),
+  since: instant
+    .optional()
+    .meta({ description: 'When it reached its step or state. A resent command does not count.' }),
   startedAt: instant,
   updatedAt: instant,
   reason: z.string().optional().meta({ description: 'Why it was cancelled.' }),
@@ -69,6 +101,20 @@ export const storySchema = summarySchema
   })
   .meta({ id: 'SagaStory' });
 
+export const interventionResultSchema = z
+  .strictObject({
+    sagas: z.array(summarySchema).meta({ description: 'Those that were changed, or would be, as they were before.' }),
+    skipped: z.array(z.strictObject({ id: z.string(), why: z.string() })),
+    nextCursor: z
+      .string()
+      .optional()
+      .meta({ description: 'Send the request again with this cursor, until there is none.' }),
+  })
+  .meta({ id: 'SagaIntervention' });
+
+export type SagaFilter = z.infer<typeof filterSchema>;
+export type Wait = z.infer<typeof waitSchema>;
+export type InterventionResult = z.infer<typeof interventionResultSchema>;
 export type SagaSummary = z.infer<typeof summarySchema>;
 export type SagaList = z.infer<typeof listSchema>;
 export type SagaStory = z.infer<typeof storySchema>;

@@ -9,11 +9,13 @@ import { streamId, toLineage } from '@tradewind/declaration/routes/write-request
 import { z } from 'zod';
 import type { SagaState } from '../domain/state.ts';
 import { SagaInspector, type Place } from '../inspection/inspector.ts';
-import { listSchema, sagaStates, storySchema } from '../inspection/schemas.ts';
+import { INTERVENTION_PATHS, MAX_IDS, type InterventionAction } from '../inspection/intervene-all.ts';
+import { intervene, STATE_FOR } from '../inspection/interventions.ts';
+import { filterSchema, interventionResultSchema, listSchema, sagaStates, storySchema } from '../inspection/schemas.ts';
 import type { Sagas } from '../runtime/sagas.ts';
 
 const params = z.strictObject({ id: streamId });
-const listQuery = z.strictObject({
+const listQuery = filterSchema.extend({
   state: z
     .enum(['open', 'all', ...sagaStates])
     .default('open')
@@ -28,6 +30,12 @@ const listQuery = z.strictObject({
     .meta({ description: 'Also count the sagas that have ended. That reads up to 5,000 sagas, for 2 s at most.' }),
 });
 
+const interventionBody = filterSchema.extend({
+  dryRun: z.boolean().meta({ description: 'With `true`, nothing is changed.' }),
+  ids: z.array(streamId).max(MAX_IDS).optional().meta({ description: 'Only these sagas.' }),
+  cursor: z.string().optional().meta({ description: '`nextCursor` of the previous answer.' }),
+});
+
 const cursors = createCursorCodec<Place>({
   write: ({ since, id }) => `${since} ${id}`,
   read(text) {
@@ -37,8 +45,8 @@ const cursors = createCursorCodec<Place>({
 });
 
 /**
- * Creates the routes for the role `operator`: list sagas, show one with its history, and resume one whose compensation
- * failed.
+ * Creates the routes for the role `operator`: list sagas, show one with its history, resume one whose compensation
+ * failed, and resume or cancel all that match.
  */
 export function operatorRoutes(context: PartContext, sagas: Sagas): Route[] {
   const { title: name } = sagas.definition;
@@ -52,6 +60,28 @@ export function operatorRoutes(context: PartContext, sagas: Sagas): Route[] {
     if (status === 'absent') throw unknown();
     if (status !== 'compensation-failed') throw new Problem('saga-not-failed', `This ${name} is ${status}.`);
   };
+  const interventionRoute = (action: InterventionAction, summary: string) =>
+    defineRoute({
+      ...describe('post', `/${INTERVENTION_PATHS[action]}`, summary),
+      method: 'POST',
+      body: interventionBody,
+      responses: { 200: { description: 'One page of the sagas that match.', schema: interventionResultSchema } },
+      problems: ['cursor-invalid'],
+      async handle(request) {
+        const { dryRun, ids, cursor, ...filter } = request.body;
+        const after = cursor === undefined ? undefined : cursors.decode(cursor);
+        const { found, next } = ids
+          ? { found: await inspector.findByIds(ids, filter) }
+          : await inspector.findOpen(STATE_FOR[action], filter, after);
+        const change = (id: string, check: (saga: SagaState) => void) =>
+          action === 'resume'
+            ? sagas.resume(id, formatCaller(request.caller), { cause: toLineage(id, request), check })
+            : sagas.cancel(id, 'requested', { cause: toLineage(id, request), check });
+        const { steps } = sagas.definition;
+        const result = await intervene(found, { action, steps, filter, change: dryRun ? undefined : change });
+        return { status: 200, body: { ...result, ...(next && { nextCursor: cursors.encode(next) }) } };
+      },
+    });
   return [
     defineRoute({
       ...describe('get', '', `The steps of a ${name}, how many are in each state, and a page of them.`),
@@ -89,5 +119,7 @@ export function operatorRoutes(context: PartContext, sagas: Sagas): Route[] {
         return { status: 202, body: { id } };
       },
     }),
+    interventionRoute('resume', `Resume every ${name} that waits for an operator and matches.`),
+    interventionRoute('cancel', `Cancel every ${name} that is running and matches.`),
   ];
 }

@@ -5656,7 +5656,7 @@ declare module 'tradewind/platform/cli/extension.ts' {
     eventFilters?: readonly EventFilter[];
     /** Read models that are written by hand, for `projections`. */
     projections?: readonly OwnProjection[];
-    /** The user's handlers for `sagas list`, `show` and `resume`, used unless `--saga` or `--state` is given. */
+    /** The user's handlers for `sagas list`, `show` and `resume`, used unless an option that selects sagas is given. */
     sagas?: OwnSagas;
   }
   export interface Extension extends ExtensionDefinition {
@@ -6702,8 +6702,8 @@ declare module 'tradewind/sagas/routes/operator-routes.ts' {
   import type { PartContext } from 'tradewind/declaration/part.ts';
   import type { Sagas } from 'tradewind/sagas/runtime/sagas.ts';
   /**
-   * Creates the routes for the role `operator`: list sagas, show one with its history, and resume one whose compensation
-   * failed.
+   * Creates the routes for the role `operator`: list sagas, show one with its history, resume one whose compensation
+   * failed, and resume or cancel all that match.
    */
   export function operatorRoutes(context: PartContext, sagas: Sagas): Route[];
 }

@@ -9,8 +9,9 @@ import type { CancelReason } from './order.ts';
 export const BY_THE_SHOP = 'by the shop';
 
 /**
- * Maps a cancellation's reason to the fixed set that the released message format allows. A lost saga is reported as
- * `step-timed-out`, and any other unlisted reason as `payment-declined`. `detail` then names the real reason.
+ * Maps a cancellation's reason to the fixed set that the released message format allows. An operator's request is
+ * reported as the shop's, a lost saga as `step-timed-out`, and any other unlisted reason as `payment-declined`. `detail`
+ * then names the real reason.
  */
 export function toReleasedReason({ reason, detail }: { reason: string; detail?: string }): {
   reason: CancelReason;
@@ -18,6 +19,7 @@ export function toReleasedReason({ reason, detail }: { reason: string; detail?: 
 } {
   const released = cancelReason.options.find((each) => each === reason);
   if (released) return { reason: released, ...(detail !== undefined && { detail }) };
+  if (reason === 'requested') return { reason: 'requested-by-customer', detail: BY_THE_SHOP };
   const named = detail === undefined ? reason : `${reason}: ${detail}`;
   return { reason: reason === SAGA_LOST ? 'step-timed-out' : 'payment-declined', detail: toDetail(named) };
 }

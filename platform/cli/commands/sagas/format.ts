@@ -1,23 +1,52 @@
-import { sagaStates, type SagaList, type SagaStory, type SagaSummary } from '@tradewind/sagas/inspection/schemas.ts';
+import { describeWait } from '@tradewind/sagas/inspection/describe-wait.ts';
+import {
+  openStates,
+  sagaStates,
+  type InterventionResult,
+  type SagaList,
+  type SagaStory,
+  type SagaSummary,
+} from '@tradewind/sagas/inspection/schemas.ts';
 import { formatNumber } from '../../number-format.ts';
 import { formatFields, formatTable } from '../../table.ts';
+
+const MAX_WAITS = 3;
 
 /**
  * Formats the counts of each kind of saga, followed by the listed sagas.
  * @param state as in `--state`.
+ * @param isFiltered whether further options have selected the sagas.
  */
-export function formatLists(lists: SagaList[], state: string): string {
+export function formatLists(lists: SagaList[], state: string, isFiltered: boolean): string {
   if (lists.length === 0) return 'This system has no saga.';
   const rows = lists.flatMap(({ name, sagas }) =>
-    sagas.map((saga) => [name, saga.id, saga.state, saga.steps.join(', '), saga.updatedAt, formatWhy(saga) ?? '']),
+    sagas.map((saga) => [
+      name,
+      saga.id,
+      saga.state,
+      saga.steps.join(', '),
+      saga.updatedAt,
+      formatWhy(saga) ?? '',
+      formatWaits(saga),
+    ]),
   );
-  const hasMore = lists.some(({ nextCursor }) => nextCursor !== undefined);
-  const none = state === 'open' ? 'None is open; --state all lists the ended ones too.' : 'None is listed.';
+  const more = lists.flatMap(({ name, nextCursor }) =>
+    nextCursor === undefined
+      ? []
+      : [`There may be more than these: raise --limit, or go on with --saga ${name} --cursor ${nextCursor}`],
+  );
+  const none =
+    state === 'open'
+      ? `${isFiltered ? 'No open saga matches' : 'None is open'}; --state all lists the ended ones too.`
+      : 'None is listed.';
+  const isPartial =
+    (state === 'open' || openStates.some((each) => each === state)) && lists.some(({ complete }) => !complete);
   return [
     formatTable(['SAGA', ...sagaStates.map((each) => each.toUpperCase())], lists.map(toCountRow)),
     '',
-    rows.length === 0 ? none : formatTable(['SAGA', 'ID', 'STATE', 'AT', 'UPDATED', 'WHY'], rows),
-    ...(hasMore ? ['There may be more than these: raise --limit.'] : []),
+    rows.length === 0 ? none : formatTable(['SAGA', 'ID', 'STATE', 'AT', 'UPDATED', 'WHY', 'WAITS FOR'], rows),
+    ...more,
+    ...(isPartial ? ['Not all open sagas were searched: --state all reads every saga.'] : []),
   ].join('\n');
 }
 
@@ -36,6 +65,27 @@ function formatWhy({ failure, reason, detail }: SagaSummary): string | undefined
   return detail === undefined ? reason : `${reason}: ${detail}`;
 }
 
+/** Of many steps, such as the items of a list, only the first are named. */
+function formatWaits({ waits = [] }: SagaSummary): string {
+  const more = waits.length > MAX_WAITS ? [`${formatNumber(waits.length - MAX_WAITS)} more`] : [];
+  return [...waits.slice(0, MAX_WAITS).map((wait) => describeWait(wait)), ...more].join('; ');
+}
+
+/**
+ * Formats the sagas that were resumed or cancelled, and those that were skipped.
+ * @param done such as `would be resumed`.
+ */
+export function formatInterventions(results: (InterventionResult & { name: string })[], done: string): string {
+  const rows = results.flatMap(({ name, sagas }) =>
+    sagas.map((saga) => [name, saga.id, saga.steps.join(', '), saga.since ?? '', formatWhy(saga) ?? '']),
+  );
+  return [
+    ...(rows.length > 0 ? [formatTable(['SAGA', 'ID', 'AT', 'SINCE', 'WHY'], rows)] : []),
+    ...results.flatMap(({ name, skipped }) => skipped.map(({ id, why }) => `The ${name} ${id} is skipped: ${why}.`)),
+    `${formatNumber(rows.length)} ${rows.length === 1 ? 'saga' : 'sagas'} ${done}.`,
+  ].join('\n');
+}
+
 export function formatStory(story: SagaStory): string {
   const { name, id, state, failure, startedAt, traceId, input, progress, events } = story;
   const head = formatFields({
@@ -43,7 +93,9 @@ export function formatStory(story: SagaStory): string {
     id,
     state,
     why: formatWhy({ ...story, failure: undefined }),
-    waits: failure && `since ${failure.since} for \`tradewind sagas resume\`; ${formatWhy(story)}`,
+    waits: failure
+      ? `since ${failure.since} for \`tradewind sagas resume\`; ${formatWhy(story)}`
+      : story.waits && `since ${story.since} for ${formatWaits(story)}`,
     started: startedAt,
     trace: traceId,
     input: JSON.stringify(input),

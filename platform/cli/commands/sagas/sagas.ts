@@ -1,4 +1,15 @@
-import { sagaStates, type SagaList, type SagaStory } from '@tradewind/sagas/inspection/schemas.ts';
+import {
+  INTERVENTION_PATHS,
+  interveneAll,
+  type InterventionAction,
+} from '@tradewind/sagas/inspection/intervene-all.ts';
+import {
+  sagaStates,
+  type InterventionResult,
+  type SagaFilter,
+  type SagaList,
+  type SagaStory,
+} from '@tradewind/sagas/inspection/schemas.ts';
 import { Option, type Command } from 'commander';
 import { apiPath, Refused, withApi, type OperatorApi } from '../../api.ts';
 import { colourStates } from '../../colour-states.ts';
@@ -9,25 +20,36 @@ import { fetchRoutes, unknownName } from '../../served-routes.ts';
 import { partsIn } from '../../system-names.ts';
 import { UserError, writeResult, type CommandContext } from '../../terminal.ts';
 import { wholeNumberParser } from '../../whole-number.ts';
-import { formatLists, formatStory } from './format.ts';
+import { addFilterOptions, filterIn } from './filter-options.ts';
+import { formatInterventions, formatLists, formatStory } from './format.ts';
 
 const LARGEST_PAGE = 200;
 const DEFAULT_LIMIT = 50;
+const DONE = { resume: 'resumed', cancel: 'cancelled' };
 
-interface Options {
+interface Options extends SagaFilter {
   saga?: string;
   state?: string;
   limit?: number;
+  cursor?: string;
+  all?: true;
+  dryRun?: true;
   json?: true;
 }
 
-/** `tradewind sagas`: lists, shows and resumes sagas. */
+/** `tradewind sagas`: lists, shows, resumes and cancels sagas. */
 export function sagas(program: Command, context: CommandContext, { sagas: own }: ExtensionDefinition): void {
   const parent = addCommandGroup(program, 'sagas', {
-    summary: 'list sagas, show the history of one, and resume those whose compensation failed',
-    examples: ['sagas list', 'sagas list --state cancelled', 'sagas show 7f3a', 'sagas resume 7f3a'],
+    summary: 'find sagas, see why they wait, and resume or cancel one or many',
+    examples: [
+      'sagas list',
+      'sagas list --state cancelled',
+      'sagas show 7f3a',
+      'sagas resume 7f3a',
+      'sagas cancel --older-than 2h --dry-run',
+    ],
   });
-  for (const add of [list, show, resume]) add(parent, context, own);
+  for (const add of [list, show, resume, cancel]) add(parent, context, own);
 }
 
 const sagaOption = ({ system }: CommandContext) =>
@@ -35,18 +57,21 @@ const sagaOption = ({ system }: CommandContext) =>
 
 function list(parent: Command, context: CommandContext, own: OwnSagas | undefined): void {
   const [name = 'NAME'] = context.system.names.sagas;
-  addCommand(parent, 'list', {
-    summary: 'count sagas by state, and list those of a state',
+  const command = addCommand(parent, 'list', {
+    summary: 'count sagas by state, and list those that match with what they wait for',
     description:
       'Counts the sagas of each kind by state, and lists some. Open sagas are sorted by how long they have been at their step, ended ones by id. ' +
       'A saga in the state compensation-failed waits for an operator to resume it.',
     examples: [
       'sagas list',
       `sagas list --saga ${name} --state all --limit 500`,
+      'sagas list --older-than 15m',
+      'sagas list --state cancelled --reason timed-out --newer-than 1d',
       "sagas list --state compensation-failed --json | jq -r '.[].sagas[].id'",
     ],
     exits: { 0: 'the list was printed, even if it is empty' },
-  })
+  });
+  addFilterOptions(command)
     .addOption(sagaOption(context))
     .addOption(
       new Option('--state <state>', 'state of the sagas to list; left out, the open ones').choices([
@@ -60,13 +85,19 @@ function list(parent: Command, context: CommandContext, own: OwnSagas | undefine
         wholeNumberParser(0, 10_000),
       ),
     )
-    .action((options: Options, command: Command) =>
+    .addOption(new Option('--cursor <cursor>', 'go on after an earlier page of one kind of saga'))
+    .action((options: Options) =>
       withApi(command, context, async (api) => {
-        const { state = 'open', limit = DEFAULT_LIMIT, json } = options;
+        const { state = 'open', limit = DEFAULT_LIMIT, cursor, json } = options;
+        const filter = filterIn(options);
         const kinds = await chooseKinds(api, options, own);
         if (!Array.isArray(kinds)) return kinds.list(api, context, options);
-        const lists = await Promise.all(kinds.map((kind) => fetchList(api, kind, state, limit)));
-        writeResult(context, json, lists, () => colourStates(context, formatLists(lists, state)));
+        if (cursor !== undefined && kinds.length > 1) throw new UserError('--cursor needs --saga');
+        const query = { state, ...filter, ...(cursor !== undefined && { cursor }) };
+        const lists = await Promise.all(kinds.map((kind) => fetchList(api, kind, query, limit)));
+        writeResult(context, json, lists, () =>
+          colourStates(context, formatLists(lists, state, Object.keys(filter).length > 0)),
+        );
       }),
     );
 }
@@ -90,25 +121,78 @@ function show(parent: Command, context: CommandContext, own: OwnSagas | undefine
 }
 
 function resume(parent: Command, context: CommandContext, own: OwnSagas | undefined): void {
-  addCommand(parent, 'resume <id>', {
-    summary: 'try the failed compensation of a saga again',
-    examples: [
-      'sagas resume 7f3a',
-      "sagas list --state compensation-failed --json | jq -r '.[].sagas[].id' | xargs -n1 tradewind sagas resume",
-    ],
+  const command = addCommand(parent, 'resume [id]', {
+    summary: 'try the failed compensation of a saga again, or of all that match',
+    examples: ['sagas resume 7f3a', 'sagas resume --reason "connection refused" --dry-run', 'sagas resume --all'],
     changes: true,
-    exits: { 0: 'resumed' },
-  })
-    .addOption(sagaOption(context))
-    .action((id: string, options: Options, command: Command) =>
-      withApi(command, context, async (api) => {
-        const kinds = await chooseKinds(api, options, own);
-        if (!Array.isArray(kinds)) return kinds.resume(api, context, { id, ...options });
-        const { name } = await findStory(api, kinds, id);
-        await api.request({ method: 'POST', path: apiPath`/sagas/${name}/${id}/resume` });
-        writeResult(context, options.json, { name, id }, () => `The ${name} ${id} goes on.`);
-      }),
-    );
+    exits: { 0: 'resumed; without an id, also if none matches' },
+  });
+  addSelection(command, context).action((id: string | undefined, options: Options) => {
+    if (id === undefined || options.dryRun || options.all || Object.keys(filterIn(options)).length > 0)
+      return intervene('resume', { id, ...options }, command, context);
+    return withApi(command, context, async (api) => {
+      const kinds = await chooseKinds(api, options, own);
+      if (!Array.isArray(kinds)) return kinds.resume(api, context, { id, ...options });
+      const { name } = await findStory(api, kinds, id);
+      await api.request({ method: 'POST', path: apiPath`/sagas/${name}/${id}/resume` });
+      writeResult(context, options.json, { name, id }, () => `The ${name} ${id} goes on.`);
+    });
+  });
+}
+
+function cancel(parent: Command, context: CommandContext): void {
+  const command = addCommand(parent, 'cancel [id]', {
+    summary: 'cancel a running saga, or all that match, and undo their steps',
+    examples: ['sagas cancel 7f3a', 'sagas cancel --step charge --older-than 2h --dry-run'],
+    changes: true,
+    exits: { 0: 'cancelled; without an id, also if none matches or some are skipped' },
+  });
+  addSelection(command, context).action((id: string | undefined, options: Options) =>
+    intervene('cancel', { id, ...options }, command, context),
+  );
+}
+
+function addSelection(command: Command, context: CommandContext): Command {
+  return addFilterOptions(command.addOption(sagaOption(context)))
+    .addOption(new Option('--all', 'every saga to which this applies, without a filter'))
+    .addOption(new Option('--dry-run', 'list the sagas, and change nothing'));
+}
+
+/** @throws UserError if a forgotten argument would select every saga */
+function checkSelection(action: InterventionAction, id: string | undefined, options: Options): void {
+  if (id === undefined ? !options.all && Object.keys(filterIn(options)).length === 0 : options.all)
+    throw new UserError(`say which sagas to ${action}: either an id, or a filter such as --step, or --all`);
+}
+
+/** Resumes or cancels the saga of an id, or all that match. */
+async function intervene(
+  action: InterventionAction,
+  { id, ...options }: Options & { id: string | undefined },
+  command: Command,
+  context: CommandContext,
+): Promise<void> {
+  const { dryRun = false } = options;
+  checkSelection(action, id, options);
+  const work = async (api: OperatorApi) => {
+    const kinds = kindsIn(await fetchRoutes(api), options.saga);
+    const body = { ...filterIn(options), dryRun, ...(id !== undefined && { ids: [id] }) };
+    const results = [];
+    for (const name of id === undefined ? kinds : [(await findStory(api, kinds, id)).name]) {
+      const path = `/sagas/${name}/${INTERVENTION_PATHS[action]}`;
+      const send = (cursor?: string) =>
+        api.request<InterventionResult>({ method: 'POST', path, body: { ...body, cursor } });
+      results.push({ name, dryRun, ...(await interveneAll(send)) });
+    }
+    return results;
+  };
+  // A dry run changes nothing, so its failure needs no advice about what may have been done.
+  const results = await withApi(command, context, work, dryRun ? { resumable: true } : {});
+  for (const { name, sagas: changed, skipped } of results)
+    if (id !== undefined && changed.length === 0)
+      throw new UserError(`the ${name} ${id} is not ${DONE[action]}: ${skipped[0]?.why ?? 'it does not match'}`);
+  writeResult(context, options.json, results, () =>
+    formatInterventions(results, `${dryRun ? 'would be ' : ''}${DONE[action]}`),
+  );
 }
 
 /**
@@ -116,12 +200,19 @@ function resume(parent: Command, context: CommandContext, own: OwnSagas | undefi
  */
 async function chooseKinds(
   api: OperatorApi,
-  { saga, state, limit }: Options,
+  options: Options,
   own: OwnSagas | undefined,
 ): Promise<string[] | OwnSagas> {
   const routes = await fetchRoutes(api);
-  const isPlain = [saga, state, limit].every((given) => given === undefined);
+  const { saga, state, limit, cursor } = options;
+  const isPlain = [saga, state, limit, cursor, ...Object.values(filterIn(options))].every(
+    (given) => given === undefined,
+  );
   if (own && isPlain && routes.some(({ path }) => path === own.route)) return own;
+  return kindsIn(routes, saga);
+}
+
+function kindsIn(routes: Awaited<ReturnType<typeof fetchRoutes>>, saga: string | undefined): string[] {
   const { sagas: names } = partsIn(routes);
   if (saga !== undefined && !names.includes(saga)) throw unknownName('saga', saga, names);
   return saga === undefined ? names : [saga];
@@ -131,9 +222,14 @@ async function chooseKinds(
  * Fetches the counts of one kind of saga, and up to `limit` of its sagas. The result has a `nextCursor` if there may be
  * more.
  */
-async function fetchList(api: OperatorApi, kind: string, state: string, limit: number): Promise<SagaList> {
+async function fetchList(
+  api: OperatorApi,
+  kind: string,
+  asked: Record<string, string>,
+  limit: number,
+): Promise<SagaList> {
   const fetchPage = (wanted: number, more: Record<string, string>) => {
-    const query = new URLSearchParams({ state, limit: String(Math.min(wanted, LARGEST_PAGE)), ...more });
+    const query = new URLSearchParams({ ...asked, limit: String(Math.min(wanted, LARGEST_PAGE)), ...more });
     return api.request<SagaList>({ method: 'GET', path: `/sagas/${kind}?${query.toString()}` });
   };
   const all = await fetchPage(limit, { countEnded: 'true' });

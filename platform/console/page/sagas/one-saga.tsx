@@ -9,7 +9,8 @@ import { usePlatform } from '../platform.ts';
 import { usePolled } from '../poll.ts';
 import { Trace } from '../traces/trace.tsx';
 import { Flow, type Mark } from './flow.tsx';
-import { SagaState } from './state.tsx';
+import { requestIntervention } from './intervene.tsx';
+import { SagaState, Waits } from './state.tsx';
 import { describeEvent } from './story.ts';
 
 const MARKS: Record<SagaStory['progress'][number]['state'], Mark | undefined> = {
@@ -36,7 +37,6 @@ export function OneSaga({ saga, id }: { saga: SagaOutline; id: string }) {
     (last) => (hasEnded(last) ? 10_000 : 700),
   );
   const own = usePlatform().ownPages.find(({ showsSaga }) => showsSaga === name);
-  const resume = () => call('POST', `${sagaPath(name, id)}/resume`).then(refresh);
   return (
     <>
       <Panel
@@ -46,11 +46,7 @@ export function OneSaga({ saga, id }: { saga: SagaOutline; id: string }) {
         <Failure error={error} />
         {story && <Progress saga={saga} story={story} />}
         <div class="actions">
-          {story?.failure && (
-            <Action primary run={resume}>
-              Try {story.failure.step} again
-            </Action>
-          )}
+          {story && <Actions story={story} onChange={refresh} />}
           <a href={href(['sagas', name])}>Back to the list</a>
           {own && <a href={href([own.path, id])}>Show in {own.title}</a>}
         </div>
@@ -67,6 +63,29 @@ export function OneSaga({ saga, id }: { saga: SagaOutline; id: string }) {
         </>
       )}
     </>
+  );
+}
+
+function Actions({ story: { name, id, state, failure }, onChange }: { story: SagaStory; onChange(): void }) {
+  const resume = () => call('POST', `${sagaPath(name, id)}/resume`).then(onChange);
+  const cancel = async () => {
+    const {
+      skipped: [refused],
+    } = await requestIntervention(name, 'cancel', { ids: [id], dryRun: false });
+    if (refused) throw new Error(`The ${name} is not cancelled: ${refused.why}.`);
+    onChange();
+  };
+  if (failure)
+    return (
+      <Action primary run={resume}>
+        Try {failure.step} again
+      </Action>
+    );
+  if (state !== 'running') return null;
+  return (
+    <Action run={cancel} confirm={`Cancel the ${name} ${id}, and undo its steps?`}>
+      Cancel
+    </Action>
   );
 }
 
@@ -94,6 +113,7 @@ function Progress({ saga, story }: { saga: SagaOutline; story: SagaStory }) {
         facts={{
           started: formatExactTime(startedAt),
           took: hasEnded(story) && formatDuration(Date.parse(updatedAt) - Date.parse(startedAt)),
+          'waits for': story.waits && <Waits waits={story.waits} />,
           'cancelled for': [reason, detail].filter(Boolean).join(': '),
           failed: failure && <span class="bad">{`${failure.step}: ${failure.detail}`}</span>,
           'retired steps': progress

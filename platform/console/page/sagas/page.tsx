@@ -1,19 +1,29 @@
 import type { SagaOutline } from '@tradewind/declaration/outline-types.ts';
+import type { InterventionAction } from '@tradewind/sagas/inspection/intervene-all.ts';
 import type { SagaList } from '@tradewind/sagas/inspection/schemas.ts';
 import type { PageProps } from '../extension.d.ts';
 import { href, toQuery } from '../address.ts';
 import { call } from '../api.ts';
 import { formatCount, formatTime } from '../format.ts';
-import { Lookup } from '../parts/find.tsx';
+import { Filter, Lookup } from '../parts/find.tsx';
 import { Empty, Failure, Panel, ServiceLink, Tabs, Unknown } from '../parts/layout.tsx';
 import { Pager, Table } from '../parts/table.tsx';
 import { usePlatform } from '../platform.ts';
 import { usePolled } from '../poll.ts';
 import { Flow, type Mark } from './flow.tsx';
+import { Intervene } from './intervene.tsx';
 import { OneSaga } from './one-saga.tsx';
-import { SagaState, STATE_TITLES } from './state.tsx';
+import { SagaState, STATE_TITLES, Waits } from './state.tsx';
 
 const PAGE_SIZE = '15';
+/** The label of each filter's field, by its name in the address and the route. */
+const FILTERS = { step: 'step', reason: 'reason', olderThan: 'older than, as 15m', newerThan: 'newer than, as 2d' };
+const ACTIONS = new Map<string, InterventionAction[]>([
+  ['all', ['resume', 'cancel']],
+  ['open', ['resume', 'cancel']],
+  ['running', ['cancel']],
+  ['compensation-failed', ['resume']],
+]);
 
 export function SagasPage({ rest: [name, id], query }: PageProps) {
   const { sagas } = usePlatform().system;
@@ -26,27 +36,22 @@ export function SagasPage({ rest: [name, id], query }: PageProps) {
   return (
     <>
       {sagas.length > 1 && <Tabs label="Sagas" tabs={tabs} />}
-      <SagaKind
-        key={saga.name}
-        saga={saga}
-        state={query.get('state') ?? 'all'}
-        cursor={query.get('cursor') ?? undefined}
-      />
+      <SagaKind key={saga.name} saga={saga} query={query} />
     </>
   );
 }
 
-function SagaKind({ saga, state, cursor }: { saga: SagaOutline; state: string; cursor: string | undefined }) {
+const readList = (name: string, query: Record<string, string | undefined>) =>
+  call<SagaList>('GET', `/sagas/${name}${toQuery(query)}`);
+
+function SagaKind({ saga, query }: { saga: SagaOutline; query: URLSearchParams }) {
   const { name, service } = saga;
-  const read = (query: Record<string, string | undefined>) => call<SagaList>('GET', `/sagas/${name}${toQuery(query)}`);
-  const { value: open, error: openError } = usePolled(() => read({ limit: '0' }), 1_000);
+  const { value: open, error: openError } = usePolled(() => readList(name, { limit: '0' }), 1_000);
   // To count ended sagas, the service must read them all, so the polling interval grows with their number.
   const { value: { ended } = {}, error: endedError } = usePolled(
-    () => read({ limit: '0', countEnded: 'true' }),
+    () => readList(name, { limit: '0', countEnded: 'true' }),
     (last) => 2_000 + 20 * ((last.ended?.confirmed ?? 0) + (last.ended?.cancelled ?? 0)),
   );
-  const list = usePolled(() => read({ state, cursor, limit: PAGE_SIZE }), 2_000, `${state} ${cursor}`);
-  const counts: Record<string, number | undefined> = { ...open?.counts };
   const endedMark = (tone: Mark['tone'], n = 0) =>
     ended && { tone: n > 0 ? tone : ('quiet' as const), text: `${formatCount(n)}${ended.complete ? '' : '+'}` };
   const markOf = (step: string): Mark | undefined => {
@@ -63,25 +68,44 @@ function SagaKind({ saga, state, cursor }: { saga: SagaOutline; state: string; c
           outcomes={{ confirmed: endedMark('good', ended?.confirmed), cancelled: endedMark('quiet', ended?.cancelled) }}
         />
       </Panel>
-      <Panel title="By state" aside={<Lookup label={open?.idField ?? 'id'} at={(id) => href(['sagas', name, id])} />}>
-        <Tabs
-          label="States"
-          tabs={Object.entries({ all: 'all', ...STATE_TITLES }).map(([each, title]) => ({
-            title,
-            href: href(['sagas', name], { state: each }),
-            current: each === state,
-            count: counts[each],
-          }))}
-        />
-        <Failure error={list.error} />
-        <SagaTable name={name} list={list.value} />
-        <Pager
-          cursor={cursor}
-          next={list.value?.nextCursor}
-          at={(at) => href(['sagas', name], { state, cursor: at })}
-        />
-      </Panel>
+      <Search name={name} open={open} query={query} />
     </>
+  );
+}
+
+function Search({ name, open, query }: { name: string; open: SagaList | undefined; query: URLSearchParams }) {
+  const [state, cursor] = [query.get('state') ?? 'all', query.get('cursor') ?? undefined];
+  const fields = Object.entries(FILTERS);
+  const filter = Object.fromEntries(fields.map(([field]) => [field, query.get(field) || undefined]));
+  const at = (change: Record<string, string | undefined>) => href(['sagas', name], { state, ...filter, ...change });
+  const isFiltered = Object.values(filter).some(Boolean);
+  // A filter may make the service read thousands of sagas for one page, so such a list is polled less often.
+  const list = usePolled(
+    () => readList(name, { state, ...filter, cursor, limit: PAGE_SIZE }),
+    isFiltered ? 10_000 : 2_000,
+    at({ cursor }),
+  );
+  const counts: Record<string, number | undefined> = isFiltered ? {} : { ...open?.counts };
+  return (
+    <Panel title="By state" aside={<Lookup label={open?.idField ?? 'id'} at={(id) => href(['sagas', name, id])} />}>
+      <Tabs
+        label="States"
+        tabs={Object.entries({ all: 'all', open: 'open', ...STATE_TITLES }).map(([each, title]) => ({
+          title,
+          href: at({ state: each }),
+          current: each === state,
+          count: counts[each],
+        }))}
+      />
+      <Filter
+        values={Object.fromEntries(fields.map(([field, label]) => [label, filter[field] ?? '']))}
+        at={(values) => at(Object.fromEntries(fields.map(([field, label]) => [field, values[label]?.trim()])))}
+      />
+      <Failure error={list.error} />
+      <SagaTable name={name} list={list.value} />
+      <Pager cursor={cursor} next={list.value?.nextCursor} at={(next) => at({ cursor: next })} />
+      <Intervene key={at({})} name={name} actions={ACTIONS.get(state) ?? []} filter={filter} onChange={list.refresh} />
+    </Panel>
   );
 }
 
@@ -89,19 +113,24 @@ function SagaTable({ name, list }: { name: string; list: SagaList | undefined })
   return (
     <Table
       label={`Sagas of ${name}`}
-      columns={[list?.idField ?? 'id', 'state', 'step or reason', 'started', 'last change']}
-      rows={list?.sagas.map(({ id, state, steps, reason, failure, startedAt, updatedAt }) => ({
-        key: id,
-        cells: [
-          <a class="id long" href={href(['sagas', name, id])}>
-            {id}
-          </a>,
-          <SagaState state={state} />,
-          failure ? `${failure.step}: ${failure.detail}` : steps.join(', ') || reason,
-          <time dateTime={startedAt}>{formatTime(startedAt)}</time>,
-          <time dateTime={updatedAt}>{formatTime(updatedAt)}</time>,
-        ],
-      }))}
+      columns={[list?.idField ?? 'id', 'state', 'step or reason', 'waits for', 'since', 'started']}
+      rows={list?.sagas.map(
+        ({ id, state, steps, stoppedAt = [], waits, reason, failure, startedAt, updatedAt, since = updatedAt }) => ({
+          key: id,
+          cells: [
+            <a class="id long" href={href(['sagas', name, id])}>
+              {id}
+            </a>,
+            <SagaState state={state} />,
+            failure
+              ? `${failure.step}: ${failure.detail}`
+              : steps.join(', ') || [stoppedAt.join(', '), reason].filter(Boolean).join(': '),
+            <Waits waits={waits} />,
+            <time dateTime={since}>{formatTime(since)}</time>,
+            <time dateTime={startedAt}>{formatTime(startedAt)}</time>,
+          ],
+        }),
+      )}
       empty={
         list?.nextCursor === undefined ? 'There is none.' : 'There is none among these. The next page may have some.'
       }
