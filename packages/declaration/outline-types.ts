@@ -88,12 +88,17 @@ export interface SagaOutline {
 
 export interface StepOutline {
   name: string;
-  kind: 'command' | 'event' | 'time';
+  /** A `decision` is a branch, a `cancelIf`, or the end of a round. */
+  kind: 'command' | 'event' | 'time' | 'child' | 'decision';
   /** The command that the step sends, or the event that it waits for. */
   message?: { service: string; name: string };
   done: string[];
   rejected: string[];
   timeoutMs?: number;
+  /** What sets the step apart, in words for a reader, such as `for each item, 10 at once`. */
+  notes?: string[];
+  /** The branches and repeats around the step, outermost first. */
+  blocks?: { name: string; arm: 'then' | 'otherwise' | 'round' }[];
   undo?: StepOutline;
 }
 

@@ -3,7 +3,7 @@ import type { Part } from '@tradewind/declaration/part.ts';
 import type { Decided } from '@tradewind/declaration/commands/own-events.ts';
 import type { CommandType, Contract, EventType, Named } from '@tradewind/messages/contract.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
-import type { Plan, SagaEvent } from './domain/events.ts';
+import type { Plan, SagaEvent, Trait } from './domain/events.ts';
 import type { Cancellation } from './domain/state.ts';
 import type { Conclusion } from './domain/transition.ts';
 
@@ -34,39 +34,63 @@ export interface SagaDefinition {
   operatorRoutes?: boolean;
 }
 
-export type StepDefinition = (CommandStep | EventStep | TimeStep) & {
+export type StepDefinition = CommandStep | EventStep | TimeStep | ChildStep | ControlStep;
+
+/** A function of the declaration, with its types removed. `occasion` has the round, and the item or the time. */
+export type StepFunction<Result> = (input: unknown, answers: Record<string, unknown>, occasion: object) => Result;
+
+interface AnyStep {
+  name: string;
   /** Whether the step comes after the saga's confirmation. */
   afterwards?: boolean;
-};
-
-export interface CommandStep {
-  kind: 'command';
-  name: string;
-  send: CommandType;
-  data(input: unknown, answers: Record<string, unknown>): unknown;
-  done: readonly EventType[];
-  rejected: readonly EventType[];
-  key?: string;
-  reason: string;
-  detail?(event: unknown): string;
+  traits?: readonly Trait[];
+  /** The repeat that the step is part of. */
+  within?: string;
+  when?: StepFunction<unknown>;
+  list?: { each: StepFunction<unknown>; by?: string; atOnce: number };
+  /** Returns the end of a wait: a duration or a date, as `returns` says. */
+  due?: { returns: 'duration' | 'date'; compute: StepFunction<unknown> };
   timeoutMs?: number;
-  attempts: number;
   /** For a compensation, the name of the step that it undoes. */
   undoes?: string;
 }
 
-export interface EventStep {
-  kind: 'event';
-  name: string;
-  event: EventType;
-  key: string;
-  timeoutMs?: number;
+export interface CommandStep extends AnyStep {
+  kind: 'command';
+  send: CommandType;
+  data(input: unknown, answers: Record<string, unknown>, occasion?: object): unknown;
+  done: readonly EventType[];
+  rejected: readonly EventType[];
+  tolerated?: readonly EventType[];
+  key?: string;
+  reason: string;
+  detail?(event: unknown): string;
+  attempts: number;
 }
 
-export interface TimeStep {
+export interface EventStep extends AnyStep {
+  kind: 'event';
+  event: EventType;
+  /** Further events that end the step. */
+  others?: readonly EventType[];
+  key: string;
+}
+
+export interface TimeStep extends AnyStep {
   kind: 'time';
-  name: string;
-  timeoutMs: number;
+}
+
+/** A step that starts another saga of the service, or the compensation that cancels that saga. */
+export interface ChildStep extends AnyStep {
+  kind: 'child';
+  saga: Part & { definition: SagaDefinition };
+  data: StepFunction<unknown>;
+  reason: string;
+}
+
+/** A step that sends nothing: a branch, a check or the end of a round, or the wait of a child saga for its parent. */
+export interface ControlStep extends AnyStep {
+  kind: 'decision' | 'parent';
 }
 
 /** An event that starts or cancels a saga. `read` returns undefined for an occurrence that should be ignored. */

@@ -3,7 +3,9 @@ import { Decoder } from '@tradewind/messages/codec.ts';
 import type { EventType, Named } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { SagaDefinition } from './definition.ts';
-import { engine, type SagaEvent } from './domain/events.ts';
+import { engine, type EngineEvent, type SagaEvent } from './domain/events.ts';
+import { PARENT_STEP } from './domain/flow.ts';
+import { baseOf } from './domain/instance.ts';
 import { absent, evolve, pendingSteps, type SagaState } from './domain/state.ts';
 
 /** An event in the stream of a saga: one of the engine, or one of the service's contract. */
@@ -25,8 +27,8 @@ export class Journal {
     this.#own = new Decoder(Object.values(definition.contract.events));
   }
 
-  write(event: SagaEvent, id: string): JournalEntry[] {
-    const stored = this.#definition.format?.write(event, id) ?? [event];
+  write(event: EngineEvent, id: string): JournalEntry[] {
+    const stored = this.#definition.format?.write(event as SagaEvent, id) ?? [event];
     return stored.map((each) =>
       each === event ? { message: engine.events[event.type], event } : this.ofContract(each),
     );
@@ -49,8 +51,8 @@ export class Journal {
    * Returns the engine event that a stream entry stands for; undefined for a contract event that only announces the
    * saga's start or outcome.
    */
-  read({ message, event }: JournalEntry): SagaEvent | undefined {
-    return message.service === engine.service ? (event as SagaEvent) : this.#definition.format?.read(event);
+  read({ message, event }: JournalEntry): EngineEvent | undefined {
+    return message.service === engine.service ? (event as EngineEvent) : this.#definition.format?.read(event);
   }
 
   evolve(state: SagaState, entry: JournalEntry): SagaState {
@@ -68,8 +70,9 @@ export function sagaFold({ definition }: { definition: SagaDefinition }) {
   };
 }
 
-/** Whether a saga waits only for a time or for an event from outside, so that nothing of it is in flight. */
+/** Whether a saga waits only for a time, an event from outside or another saga, so that nothing of it is in flight. */
 export function isWaiting({ definition }: { definition: SagaDefinition }, state: SagaState): boolean {
-  const kinds = pendingSteps(state).map(({ step }) => definition.steps.get(step)?.kind);
-  return kinds.length > 0 && kinds.every((kind) => kind === 'event' || kind === 'time');
+  const kindOf = (step: string) => (step === PARENT_STEP ? 'parent' : definition.steps.get(baseOf(step))?.kind);
+  const kinds = pendingSteps(state).map(({ step }) => kindOf(step));
+  return kinds.length > 0 && kinds.every((kind) => kind !== undefined && kind !== 'command');
 }

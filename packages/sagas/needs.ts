@@ -31,8 +31,15 @@ export function eventsReadBy({ steps, triggers }: SagaDefinition): EventType[] {
 
 /** Returns the events that end a step. */
 export function answersTo(step: StepDefinition): EventType[] {
-  if (step.kind === 'command') return [...step.done, ...step.rejected];
-  return step.kind === 'event' ? [step.event] : [];
+  if (step.kind === 'command') return [...step.done, ...step.rejected, ...(step.tolerated ?? [])];
+  return step.kind === 'event' ? [step.event, ...(step.others ?? [])] : [];
+}
+
+/** Returns the names under which later steps find the answers of a step. */
+export function answerNamesOf(step: StepDefinition): string[] {
+  if (step.kind === 'child') return [step.name];
+  const events = step.kind === 'command' ? [...step.done, ...(step.tolerated ?? [])] : answersTo(step);
+  return events.map(({ type }) => type);
 }
 
 /** Returns `SERVICE.SAGA`, which is the saga's consumer group and the prefix of its command ids. */

@@ -1,20 +1,25 @@
 import type { SagaOutline, StepOutline } from '@tradewind/declaration/outline-types.ts';
 import { nameOf } from '@tradewind/messages/contract.ts';
 import type { SagaDefinition, StepDefinition, Trigger } from './definition.ts';
+import type { Plan, Trait } from './domain/events.ts';
+import { flowOf } from './domain/flow.ts';
 
 /** Describes the steps that a new saga gets, as JSON for the console. */
 export function sagaOutline({ contract, title: name, plan, steps, triggers }: SagaDefinition): SagaOutline {
   const describe = (stepName: string | undefined): StepOutline[] => {
     const step = steps.get(stepName ?? '');
-    if (!step) return [];
+    if (!step || step.kind === 'parent') return [];
     const [undo] = describe(plan.undo[step.name]);
     const { kind, timeoutMs } = step;
+    const [notes, blocks] = [notesOf(step, plan), blocksOf(step.name, plan)];
     return [
       {
         name: step.name,
         kind,
         ...messagesOf(step),
         ...(timeoutMs !== undefined && { timeoutMs }),
+        ...(notes.length > 0 && { notes }),
+        ...(blocks.length > 0 && { blocks }),
         ...(undo && { undo }),
       },
     ];
@@ -32,8 +37,38 @@ export function sagaOutline({ contract, title: name, plan, steps, triggers }: Sa
   };
 }
 
+function notesOf(step: StepDefinition, plan: Plan): string[] {
+  const { traits, atOnce, atMost } = flowOf(plan, step.name);
+  const tolerated = step.kind === 'command' ? step.tolerated?.map(({ type }) => type).join(', ') : undefined;
+  const notes: Record<Trait, string> = {
+    when: 'on a condition',
+    tolerated: `goes on ${tolerated ? `after ${tolerated}` : 'if it fails'}`,
+    each: `for each item, ${atOnce} at once`,
+    date: `for a computed ${step.due?.returns}`,
+    child: `${step.undoes ? 'cancels' : 'runs'} the saga ${step.kind === 'child' ? step.saga.definition.title : ''}`,
+    branch: 'chooses a branch',
+    repeat: `goes back, for ${atMost} rounds at most`,
+    check: 'may cancel the saga',
+  };
+  const others = step.kind === 'event' ? (step.others ?? []) : [];
+  return [...others.map(({ type }) => `or ${type}`), ...traits.map((trait) => notes[trait])];
+}
+
+function blocksOf(step: string, plan: Plan): NonNullable<StepOutline['blocks']> {
+  const order = [...plan.steps, ...plan.afterwards].flat();
+  const { within } = flowOf(plan, step);
+  const branches = order.flatMap((name) => {
+    const { ifTrue = [], ifFalse = [] } = flowOf(plan, name);
+    const arm = ifTrue.includes(step) ? 'then' : 'otherwise';
+    return [...ifTrue, ...ifFalse].includes(step) ? [{ name, arm } as const] : [];
+  });
+  if (within === undefined || !order.includes(step)) return branches;
+  const inner = branches.filter(({ name }) => flowOf(plan, name).within === within);
+  return [...branches.filter((each) => !inner.includes(each)), { name: within, arm: 'round' }, ...inner];
+}
+
 function messagesOf(step: StepDefinition): Pick<StepOutline, 'message' | 'done' | 'rejected'> {
-  if (step.kind === 'time') return { done: [], rejected: [] };
+  if (step.kind !== 'command' && step.kind !== 'event') return { done: [], rejected: [] };
   const { service, type: name } = step.kind === 'command' ? step.send : step.event;
   const { done = [], rejected = [] } = step.kind === 'command' ? step : {};
   return { message: { service, name }, done: done.map(({ type }) => type), rejected: rejected.map(({ type }) => type) };

@@ -16,6 +16,7 @@ import { checkName, refuseDeclaration } from '@tradewind/messages/declaration-er
 import type { Duration } from '@tradewind/messages/duration.ts';
 import type { Versioned } from '@tradewind/messages/versions.ts';
 import type { z } from 'zod';
+import { addBranch, addCheck, addRepeat, type Block } from './blocks.ts';
 import type { SagaDefinition, SagaFormat, SagaSubject, Trigger } from './definition.ts';
 import type { Cancellation } from './domain/state.ts';
 import { sagaNeeds } from './needs.ts';
@@ -28,7 +29,31 @@ import { sagaHost } from './runtime/host.ts';
 import { impliedBySagaEvent } from './runtime/recovered-event.ts';
 import type { Sagas } from './runtime/sagas.ts';
 import { timerIdOf } from './runtime/timer.ts';
-import { addCompensation, addStep, commandStep, eventStep, timeStep, type Draft } from './steps.ts';
+import type {
+  AnswerName,
+  AnswerOf,
+  ChildData,
+  ChildOptions,
+  ChildSaga,
+  CommandOptions,
+  Condition,
+  DataOption,
+  Decide,
+  Given,
+  ListOptions,
+  OneOrMore,
+  PlacementOptions,
+  PointInTime,
+  RepeatOptions,
+  SagaNames,
+  StepOptions,
+  Steps,
+  WaitForOptions,
+  WhenOption,
+  With,
+  WithChild,
+} from './step-options.ts';
+import { addChild, addCompensation, addStep, commandStep, eventStep, timeStep, type Draft } from './steps.ts';
 
 export interface SagaOptions<
   C extends Contract,
@@ -61,60 +86,16 @@ export interface SagaOptions<
   operatorRoutes?: boolean;
 }
 
-export interface PlacementOptions {
-  /**
-   * The step's name, which is unique in the saga and stored with it. Default: the name of the command or event, such as
-   * `reserve-stock`.
-   */
-  name?: string;
-  /** Runs the step in parallel with the previous one. */
-  alongside?: boolean;
-  /** Retires the step: new sagas leave it out, while those in flight still do it, and undo it. */
-  retired?: boolean;
-}
-
-type OneOrMore<T> = T | readonly T[];
-type AnswerOf<Command extends CommandType> = EventType<string, DataOf<EventType>, Command['service']>;
-
-interface CommandOptions<Done extends EventType, Rejected extends EventType> {
-  done: OneOrMore<Done>;
-  rejected?: OneOrMore<Rejected>;
-  /**
-   * The field that holds the saga's id in answers that the command does not cause directly, such as events that follow
-   * a provider's callback.
-   */
-  key?: TextField<DataOf<Done | Rejected>>;
-  /** Extracts why the step was rejected. Default: the event's `detail` or `reason`, or else its name. */
-  detail?(event: DataOf<Rejected>): string;
-  /** How long to wait for an answer before the command is sent again. Default: `STEP_TIMEOUT_MS`. */
-  timeout?: Duration;
-}
-
-export interface StepOptions extends PlacementOptions {
-  /**
-   * The number of unanswered attempts after which the saga is cancelled. Default 3; `Infinity` for a step that cannot
-   * be undone.
-   */
-  attempts?: number;
-  /** The reason of the cancellation if the step is rejected. Default: `STEP-rejected`. */
-  reason?: string;
-}
-
-/**
- * The option `data`, which builds a command's data. It is required unless the saga's input already fits the command.
- */
-type DataOption<Input, Answers, Command extends CommandType> = [Input] extends [DataOf<Command>]
-  ? { data?(input: Input, answers: Answers): DataOf<Command> }
-  : { data(input: Input, answers: Answers): DataOf<Command> };
-
-/**
- * Adds a step's answers to the known ones. They are optional, since a step that is retired or had nothing to do leaves
- * none.
- */
-type With<Answers, Event extends EventType> = Answers & { [Each in Event as Each['type']]?: DataOf<Each> };
+export type { PlacementOptions, StepOptions } from './step-options.ts';
 
 /** The declaration of a saga. It is immutable: a method that adds a step or a trigger returns a new one. */
-export class Saga<Input = unknown, Answers = unknown, Emits extends string = string>
+export class Saga<
+  Input = unknown,
+  Answers = unknown,
+  Emits extends string = string,
+  Names extends SagaNames = SagaNames,
+  LastItem = unknown,
+>
   implements Part<Sagas, Emits>, Readable, Writable
 {
   readonly kind = 'saga';
@@ -123,50 +104,138 @@ export class Saga<Input = unknown, Answers = unknown, Emits extends string = str
   readonly uses: readonly Part[];
   readonly definition: Draft;
   declare readonly emits?: Emits;
+  /** These types exist for the saga's parent and its blocks, and have no value. */
+  declare readonly types?: { input: Input; answers: Answers; names: Names };
 
   constructor(definition: Draft) {
     this.name = definition.title;
     this.storedAs = definition.name;
-    this.uses = [definition.subject, definition.dormant, sagaHost].filter((part) => part !== undefined);
+    const children = [...definition.steps.values()].flatMap((step) => (step.kind === 'child' ? [step.saga] : []));
+    this.uses = [definition.subject, definition.dormant, sagaHost, ...new Set(children)].filter(
+      (part) => part !== undefined,
+    );
     this.definition = definition;
   }
 
-  /** Sends a command, and waits for its answer. */
-  step<Command extends CommandType, Done extends AnswerOf<Command>, Rejected extends AnswerOf<Command> = never>(
+  /** Sends a command, and waits for its answer. With `each`, it does so for each item of a list. */
+  step<
+    Command extends CommandType,
+    Done extends AnswerOf<Command>,
+    Rejected extends AnswerOf<Command> = never,
+    Tolerated extends AnswerOf<Command> = never,
+    Item = never,
+    Known extends AnswerName<Answers> = never,
+  >(
     send: Command,
-    options: CommandOptions<Done, Rejected> & StepOptions & DataOption<Input, Answers, NoInfer<Command>>,
-  ): Saga<Input, With<Answers, Done>, Emits> {
+    options: CommandOptions<Done, Rejected> &
+      StepOptions &
+      WhenOption<Input, Answers, Known> &
+      ListOptions<Input, Given<Answers, Known>, Item> &
+      DataOption<Input, Given<Answers, Known>, NoInfer<Item>, DataOf<NoInfer<Command>>> & {
+        /** Rejections after which the saga goes on. Later steps find them among the answers, and the step is not undone. */
+        tolerated?: OneOrMore<Tolerated>;
+      },
+  ): Saga<Input, With<Answers, Done | Tolerated, Item>, Emits, Names, Item> {
     return new Saga(addStep(this.definition, commandStep(this.name, send, options), options));
   }
 
   /**
-   * Compensates the previous step if the saga is cancelled. The command is sent until it is done; if it is rejected,
-   * the saga waits for a person to resume it.
+   * Compensates the previous step if the saga is cancelled, for each item that it was sent for. The command is sent
+   * until it is done; if it is rejected, the saga waits for a person to resume it.
    */
   undo<Command extends CommandType, Done extends AnswerOf<Command>, Rejected extends AnswerOf<Command> = never>(
     send: Command,
     options: CommandOptions<Done, Rejected> &
       Omit<PlacementOptions, 'alongside'> &
-      DataOption<Input, Answers, NoInfer<Command>>,
-  ): Saga<Input, Answers, Emits> {
+      DataOption<Input, Answers, LastItem, DataOf<NoInfer<Command>>>,
+  ): Saga<Input, Answers, Emits, Names> {
     return new Saga(addCompensation(this.definition, commandStep(this.name, send, options), options.retired ?? false));
   }
 
-  /** Waits for an event whose field `key` has the id of the saga. After `timeout` the saga is cancelled. */
-  waitFor<Event extends EventType>(
-    event: Event,
-    options: PlacementOptions & { key: TextField<DataOf<Event>>; timeout?: Duration },
-  ): Saga<Input, With<Answers, Event>, Emits> {
+  /**
+   * Runs another saga of the service as a step. The child is confirmed when this saga is, and undoes its steps if this
+   * saga is cancelled. Its id is made for it, unless its input has one.
+   */
+  child<
+    ChildInput,
+    ChildEmits extends string,
+    Child extends SagaNames,
+    const Name extends string = Child['name'],
+    Item = never,
+    Known extends AnswerName<Answers> = never,
+  >(
+    saga: ChildSaga<ChildInput, ChildEmits, Child>,
+    options: ChildOptions<Name> &
+      WhenOption<Input, Answers, Known> &
+      ListOptions<Input, Given<Answers, Known>, Item> &
+      DataOption<Input, Given<Answers, Known>, NoInfer<Item>, NoInfer<ChildData<ChildInput, Child['id']>>>,
+  ): Saga<Input, WithChild<Answers, Name, Item>, Emits | ChildEmits, Names> {
+    return new Saga(addChild(this.definition, saga, options ?? {}));
+  }
+
+  /** Waits for an event, or the first of several, whose field `key` has the id of the saga. */
+  waitFor<Event extends EventType, Known extends AnswerName<Answers> = never>(
+    event: OneOrMore<Event>,
+    options: PlacementOptions & WhenOption<Input, Answers, Known> & WaitForOptions<Input, Given<Answers, Known>, Event>,
+  ): Saga<Input, With<Answers, Event>, Emits, Names> {
     return new Saga(addStep(this.definition, eventStep(this.name, event, options), options));
   }
 
-  /** Waits for some time. */
-  wait(duration: Duration, options: PlacementOptions = {}): Saga<Input, Answers, Emits> {
+  /** Waits for some time. A function computes it when the saga gets here. */
+  wait<Known extends AnswerName<Answers> = never>(
+    duration: Duration | Decide<Input, Given<Answers, NoInfer<Known>>, Duration>,
+    options: PlacementOptions & WhenOption<Input, Answers, Known> = {},
+  ): Saga<Input, Answers, Emits, Names> {
     return new Saga(addStep(this.definition, timeStep(this.name, duration, options), options));
   }
 
+  /** Waits until a date, which is computed when the saga gets here. A date in the past ends the wait at once. */
+  waitUntil<Known extends AnswerName<Answers> = never>(
+    date: Decide<Input, Given<Answers, NoInfer<Known>>, PointInTime>,
+    options: PlacementOptions & WhenOption<Input, Answers, Known> = {},
+  ): Saga<Input, Answers, Emits, Names> {
+    return new Saga(addStep(this.definition, timeStep(this.name, date, options, 'date'), options));
+  }
+
+  /** Runs the steps of `then` if a condition holds, and else those of `otherwise`. */
+  branch<
+    Then,
+    ThenEmits extends string,
+    Otherwise = unknown,
+    OtherEmits extends string = never,
+    Known extends AnswerName<Answers> = never,
+  >(
+    name: string,
+    options: Required<WhenOption<Input, Answers, Known>> & {
+      then(saga: Saga<Input, Given<Answers, Known>, never>): Steps<Then, ThenEmits>;
+      otherwise?(saga: Saga<Input, Answers, never>): Steps<Otherwise, OtherEmits>;
+      retired?: boolean;
+    },
+  ): Saga<Input, Answers & Partial<Then> & Partial<Otherwise>, Emits | ThenEmits | OtherEmits, Names> {
+    const { then, otherwise = (saga: unknown) => saga } = options;
+    return new Saga(addBranch(this.definition, name, options, [toBlock(then), toBlock(otherwise)]));
+  }
+
+  /** Runs the steps of `round` until a condition holds after one of them, at most `atMost` times. */
+  repeat<After, RoundEmits extends string>(
+    name: string,
+    round: (saga: Saga<Input, Answers, never>) => Steps<After, RoundEmits>,
+    options: RepeatOptions<Input, NoInfer<After>>,
+  ): Saga<Input, After, Emits | RoundEmits, Names> {
+    return new Saga(addRepeat(this.definition, name, toBlock(round), options));
+  }
+
+  /** Cancels the saga for this reason if a condition holds when the saga gets here. */
+  cancelIf(
+    reason: string,
+    condition: Condition<Input, Answers>,
+    options: { retired?: boolean } = {},
+  ): Saga<Input, Answers, Emits, Names> {
+    return new Saga(addCheck(this.definition, reason, condition, options));
+  }
+
   /** Confirms the saga here instead of at its end. Later steps cannot cancel it: they are sent until they are done. */
-  confirm(): Saga<Input, Answers, Emits> {
+  confirm(): Saga<Input, Answers, Emits, Names> {
     if (this.definition.section === 'afterwards') refuseDeclaration(`the saga ${this.name} is confirmed twice`);
     return new Saga({ ...this.definition, section: 'afterwards', last: undefined });
   }
@@ -237,8 +306,15 @@ export class Saga<Input = unknown, Answers = unknown, Emits extends string = str
   }
 }
 
+function toBlock(declare: (saga: never) => unknown): Block {
+  return (draft) => {
+    const result = typeof declare === 'function' && declare(new Saga(draft) as never);
+    return result instanceof Saga ? result.definition : undefined;
+  };
+}
+
 /**
- * Declares a saga of a service. Its steps follow as calls of `step`, `undo`, `waitFor` and `wait`.
+ * Declares a saga of a service. Its steps follow as calls of its methods, such as `step` and `undo`.
  * @throws CodedError `declaration-invalid`
  */
 export function saga<
@@ -247,11 +323,13 @@ export function saga<
   Started extends Decided<EventIn<C>> = never,
   Confirmed extends Decided<EventIn<C>> = never,
   Cancelled extends Decided<EventIn<C>> = never,
+  Name extends string = string,
+  Id extends TextField<z.output<Schema>> = TextField<z.output<Schema>>,
 >(
   contract: C,
-  name: string,
-  options: SagaOptions<C, Schema, Started, Confirmed, Cancelled>,
-): Saga<z.output<Schema>, unknown, NamesIn<Started | Confirmed | Cancelled>> {
+  name: Name,
+  options: SagaOptions<C, Schema, Started, Confirmed, Cancelled> & { id: Id },
+): Saga<z.output<Schema>, unknown, NamesIn<Started | Confirmed | Cancelled>, { name: Name; id: Id }> {
   checkName('a saga', name);
   const { SagaInput: input } = declareContract('engine', { events: { SagaInput: options.input } }).events;
   const { schema } = input.definition;

@@ -1,6 +1,7 @@
 import { errorStack } from '@tradewind/chassis/error-message.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import { nameOf } from '@tradewind/messages/contract.ts';
+import { countBranches } from './checks/branches.ts';
 import type { Breach } from './checks/breach.ts';
 import { findBreaches } from './checks/find-breaches.ts';
 import { pendingWork } from './checks/pending-work.ts';
@@ -88,7 +89,7 @@ async function runPlan(simulation: Simulation, driver: Driver): Promise<SeedOutc
     },
     simulatedMs: result.simulatedMs - drain.jumpedMs,
     drainedMs,
-    seen: { ...Object.fromEntries(clients.gateway.answers), ...countEvents(simulation) },
+    seen: { ...Object.fromEntries(clients.gateway.answers), ...countEvents(simulation), ...countBranches(simulation) },
     optional: clients.optional,
   };
 }

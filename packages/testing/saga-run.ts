@@ -20,6 +20,8 @@ import { BEGINNING } from './time.ts';
 export interface SentCommand extends DefinedMessage {
   id: string;
   step: CommandStep;
+  /** The step's name, with its round and the position of its item. */
+  instance: string;
 }
 
 /** The in-memory state of one saga under test, with all messages that it has sent and published. */
@@ -87,14 +89,16 @@ export function apply(run: SagaRun, input: SagaInput, before?: TimerData): SagaR
   if (!run.started) return run;
   const { definition, state, started } = run;
   const commands = new SagaCommands(definition);
-  const result = transition(input, state, { ruleOf: (step) => commands.stepOf(step) });
+  const result = transition(input, state, commands.rulesOf(started.id, run.now));
   const going = underway(result.after);
   const sent = result.asked.flatMap((pending): SentCommand[] => {
     const step = commands.stepOf(pending.step);
     const [task] = going ? commands.tasksFor(started.id, going, [pending], writerOf(run)) : [];
     if (!task || step.kind !== 'command') return [];
     const { type, definition: message } = step.send;
-    return [{ type, definition: message, data: task.envelope.data, id: task.envelope.id, step }];
+    return [
+      { type, definition: message, data: task.envelope.data, id: task.envelope.id, step, instance: pending.step },
+    ];
   });
   const published = announcedBy(definition, state, result, () => started.input).map((event) => ({
     ...event,

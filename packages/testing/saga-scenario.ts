@@ -1,8 +1,17 @@
 import { CommandAnswered } from '@tradewind/declaration/commands/engine-events.ts';
 import type { CommandType, DataOf, EventType, Named } from '@tradewind/messages/contract.ts';
 import { toMilliseconds, type Duration } from '@tradewind/messages/duration.ts';
-import { cancellationOf, outcomeOf, stepsAt, type SagaState } from '@tradewind/sagas/domain/state.ts';
+import { baseOf, names, positionOf, withoutItem } from '@tradewind/sagas/domain/instance.ts';
+import {
+  cancellationOf,
+  decisionOf,
+  outcomeOf,
+  stepsAt,
+  underway,
+  type SagaState,
+} from '@tradewind/sagas/domain/state.ts';
 import { answersTo, eventsReadBy } from '@tradewind/sagas/needs.ts';
+import { hasKey } from '@tradewind/sagas/runtime/inputs.ts';
 import type { Saga } from '@tradewind/sagas/saga.ts';
 import { apply, beginRun, deliver, pass, start, type SagaRun, type SentCommand } from './saga-run.ts';
 import { show, showValue, Story } from './story.ts';
@@ -13,6 +22,8 @@ export type SagaStatus = 'absent' | 'running' | 'completing' | 'compensating' | 
 /** Names the step that is meant. It is needed only if parallel steps have commands or answers of the same name. */
 interface WhichStep {
   step?: string;
+  /** The key of a list's item. Default: the first item that waits. */
+  item?: string;
 }
 
 interface Moment {
@@ -73,6 +84,22 @@ export class SagaScenario<Input = unknown> {
     return this.#answer(command, which, { outcome: 'done' }, 'has nothing to do');
   }
 
+  /** Tells the saga that a child has done its steps, or was cancelled for a reason and has undone them. */
+  whenChildEnds(
+    step: string,
+    { cancelledFor: reason, item }: { cancelledFor?: string; item?: string } = {},
+  ): SagaScenario<Input> {
+    const run = this.#started();
+    const isChild = (each: string) => run.definition.steps.get(baseOf(each))?.kind === 'child';
+    const instance = stepsAt(run.state).find(
+      (each) => isChild(each) && isMeant(run, each, { step, ...(item && { item }) }),
+    );
+    if (!instance) return this.#moment.story.fail(`does not wait for the child ${step}`);
+    if (reason === undefined) return this.#next(`${step} is done`, apply(run, { type: 'done', step: instance }));
+    const rejected = { type: 'rejected', step: instance, detail: reason, tolerable: { reason } } as const;
+    return this.#next(`${step} is cancelled for ${reason}`, apply(run, rejected));
+  }
+
   /** Advances the time without delivering any answer to the saga. */
   whenTimePasses(duration: Duration): SagaScenario<Input> {
     return this.#next(`${duration} pass`, pass(this.#started(), toMilliseconds(duration, 'the time that passes')));
@@ -123,7 +150,7 @@ export class SagaScenario<Input = unknown> {
 
   /** Asserts that the saga waits for exactly the steps with these names, in any order. */
   thenWaitsFor(...steps: string[]): this {
-    const isSame = stepsAt(this.#moment.run.state).sort().join() === [...steps].sort().join();
+    const isSame = [...new Set(stepsAt(this.#moment.run.state).map(baseOf))].sort().join() === [...steps].sort().join();
     return this.#expect(isSame, 'waits for other steps', `waiting for ${steps.join(' and ') || 'nothing'}`);
   }
 
@@ -148,12 +175,13 @@ export class SagaScenario<Input = unknown> {
    * Finds the sent command that an answer belongs to: the one that the saga waits for, or else the last one that fits,
    * in which case the answer is a late one.
    */
-  #findSent(name: string, { step }: WhichStep, fits: (sent: SentCommand) => boolean): SentCommand | undefined {
+  #findSent(name: string, which: WhichStep, fits: (sent: SentCommand) => boolean): SentCommand | undefined {
     const { run, story } = this.#moment;
-    const candidates = run.sent.filter((each) => fits(each) && (step ?? each.step.name) === each.step.name);
-    const awaited = stepsAt(run.state).filter((each) => candidates.some((sent) => sent.step.name === each));
-    if (awaited.length > 1) story.fail(`waits for ${name} in ${awaited.join(' and ')}: add { step: '${awaited[0]}' }`);
-    return candidates.findLast((each) => awaited.length === 0 || each.step.name === awaited[0]);
+    const candidates = run.sent.filter((each) => fits(each) && isMeant(run, each.instance, which));
+    const awaited = stepsAt(run.state).filter((each) => candidates.some((sent) => sent.instance === each));
+    const steps = [...new Set(awaited.map(baseOf))];
+    if (steps.length > 1) story.fail(`waits for ${name} in ${steps.join(' and ')}: add { step: '${steps[0]}' }`);
+    return candidates.findLast((each) => awaited.length === 0 || each.instance === awaited[0]);
   }
 
   #next(happened: string, run: SagaRun): SagaScenario<Input> {
@@ -171,9 +199,17 @@ export class SagaScenario<Input = unknown> {
   }
 }
 
+function isMeant({ state, definition }: SagaRun, instance: string, { step = instance, item }: WhichStep): boolean {
+  if (!names(step, instance) || item === undefined) return names(step, instance);
+  const going = underway(state);
+  const { undoes = baseOf(instance) } = definition.steps.get(baseOf(instance)) ?? {};
+  const list = going && decisionOf(going, withoutItem(instance).replace(baseOf(instance), undoes));
+  return list?.items?.[positionOf(instance) ?? -1] === item;
+}
+
 /** Lists the events that can reach a saga without being the answer to one of its commands. */
 function uncausedEvents({ definition: { steps, triggers } }: SagaRun): EventType[] {
-  const keyed = [...steps.values()].filter((step) => step.kind !== 'time' && step.key !== undefined);
+  const keyed = [...steps.values()].filter(hasKey);
   return [...keyed.flatMap(answersTo), ...triggers.map(({ event }) => event)];
 }
 

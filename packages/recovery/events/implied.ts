@@ -1,6 +1,7 @@
 import type { EventCause, Implied } from '@tradewind/declaration/recovery.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { SagaDefinition } from '@tradewind/sagas/definition.ts';
+import { baseOf, suffixOf } from '@tradewind/sagas/domain/instance.ts';
 import { parseCommandId, toCommandId, type CommandName } from '@tradewind/sagas/runtime/commands.ts';
 import { qualifiedName } from '@tradewind/sagas/needs.ts';
 import { isSaga } from '@tradewind/sagas/saga.ts';
@@ -33,10 +34,13 @@ export function askParts(run: Run, { hooks, name }: OpenService): (event: Envelo
 }
 
 function findUndone({ saga, step, id }: CommandName, steps: SagaDefinition['steps'] = new Map()): EventCause['undoes'] {
-  const compensation = steps.get(step);
+  const compensation = steps.get(baseOf(step));
   const undone = compensation?.kind === 'command' ? steps.get(compensation.undoes ?? '') : undefined;
   if (undone?.kind !== 'command') return undefined;
-  return { id: toCommandId({ saga, step: undone.name, resumed: 0, id }), type: undone.send.definition.type };
+  return {
+    id: toCommandId({ saga, step: undone.name + suffixOf(step), resumed: 0, id }),
+    type: undone.send.definition.type,
+  };
 }
 
 export function mergeImplied(all: Implied[]): Required<Implied> {

@@ -1,6 +1,9 @@
 import type { OutgoingTask } from '@tradewind/event-store/port.ts';
-import { pendingSteps, underway, type SagaState, type Underway } from '@tradewind/sagas/domain/state.ts';
+import { NO_STEP } from '@tradewind/sagas/domain/choose-step.ts';
+import { suffixOf } from '@tradewind/sagas/domain/instance.ts';
+import { parentOf, pendingSteps, underway, type SagaState, type Underway } from '@tradewind/sagas/domain/state.ts';
 import { joinChanges, type Change } from '@tradewind/sagas/runtime/changes.ts';
+import { toTimer } from '@tradewind/sagas/runtime/nudges.ts';
 import { RECOVERY, type LoadedSaga, type SagaKind } from './kind.ts';
 import { findNextInput, type NextInput, type Rules } from './next-input.ts';
 import type { Evidence, Trace } from './trace.ts';
@@ -32,13 +35,25 @@ export async function catchUp(kind: SagaKind, saga: LoadedSaga, evidence: Eviden
       unsent.map(({ step }) => step),
     );
   }
+  await nudgeFamily(kind, id, after);
+}
+
+/** Lets a saga look at its parent and its children again, since the log has none of the nudges between them. */
+async function nudgeFamily(kind: SagaKind, id: string, saga: SagaState): Promise<void> {
+  const { definition, parts } = kind;
+  const hasFamily =
+    parentOf(saga) ?? pendingSteps(saga).find(({ step }) => parts.commands.stepOf(step).kind === 'child');
+  if (!hasFamily) return;
+  const stamp = { now: parts.context.runtime.clock.now() };
+  const timer = toTimer({ saga: definition.name, ids: [id] }, `${kind.streamOf(id)}/${RECOVERY}`, stamp);
+  await kind.append([], { timers: { set: [timer] } });
 }
 
 async function replay(kind: SagaKind, saga: LoadedSaga, { traces, trigger }: Evidence) {
   const { definition, parts } = kind;
   const rules: Rules = {
     steps: definition.steps,
-    ruleOf: (step) => parts.commands.stepOf(step),
+    ...parts.commands.rulesOf(saga.id, parts.context.runtime.clock.now()),
     commandIdOf: (going, pending) => parts.commands.idOf(saga.id, going, pending),
   };
   const steps: string[] = [];
@@ -46,7 +61,7 @@ async function replay(kind: SagaKind, saga: LoadedSaga, { traces, trigger }: Evi
   const apply = async ({ input, trace }: NextInput, causationid = trace?.envelope.id ?? RECOVERY): Promise<Change> => {
     const occasion = { id: saga.id, cause: { causationid }, fresh: true };
     const next = await parts.changes.prepare(input, change?.after ?? saga, occasion);
-    if ('step' in input) steps.push(input.step);
+    if ('step' in input && input !== NO_STEP) steps.push(input.step);
     return change ? joinChanges(change, next) : next;
   };
   if (trigger && saga.version === 0) {
@@ -89,7 +104,10 @@ function mayHaveRun(kind: SagaKind, saga: Underway): string[] {
   const done = saga.done.map(({ step }) => step);
   if (saga.status === 'running') return [...done, ...saga.pending.map(({ step }) => step)];
   const open = saga.stages.flat().filter((step) => !done.includes(step));
-  return open.flatMap((step) => kind.commandStep(step)?.undoes ?? []);
+  return open.flatMap((step) => {
+    const { undoes } = kind.commandStep(step) ?? {};
+    return undoes === undefined ? [] : [undoes + suffixOf(step)];
+  });
 }
 
 function isStepOf(kind: SagaKind, { envelope }: OutgoingTask): boolean {

@@ -2,8 +2,10 @@ import { SAGA_LOST } from '@tradewind/declaration/commands/engine-events.ts';
 import { checkEvents, type Decided } from '@tradewind/declaration/commands/own-events.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
 import { fold } from '@tradewind/messages/decider.ts';
-import { engine, type SagaEvent } from '@tradewind/sagas/domain/events.ts';
+import { engine, type EngineEvent } from '@tradewind/sagas/domain/events.ts';
+import { baseOf } from '@tradewind/sagas/domain/instance.ts';
 import { absent, evolve, type Underway } from '@tradewind/sagas/domain/state.ts';
+import { compensationOf } from '@tradewind/sagas/domain/transition.ts';
 import type { JournalEntry } from '@tradewind/sagas/journal.ts';
 import { SagaTimers } from '@tradewind/sagas/runtime/saga-timers.ts';
 import { RECOVERY, type SagaKind } from './kind.ts';
@@ -48,10 +50,16 @@ export async function compensate(
   await store(kind, id, input, [started, engine.SagaCompensating({ ...WHY, steps }), ...answered]);
   kind.repaired(id, 'compensated', steps);
   kind.lost(id, 'saga', LOST_DETAIL);
+  if (plan.unknown.length > 0)
+    kind.lost(
+      id,
+      'not-undone',
+      `The saga's decisions are lost. It may have sent ${plan.unknown.join(', ')} for items, rounds or branches that left no trace.`,
+    );
   return true;
 }
 
-function doneEvent(step: string, traces: Trace[]): SagaEvent[] {
+function doneEvent(step: string, traces: Trace[]): EngineEvent[] {
   const input = traces.find((each) => each.step === step && each.input?.type === 'done')?.input;
   return input?.type === 'done' ? [engine.SagaStepDone({ step, ...(input.answer && { answer: input.answer }) })] : [];
 }
@@ -66,12 +74,13 @@ interface Lost {
 /** Returns the compensations whose commands can be built, last step first. Steps that cannot be undone are reported. */
 async function chooseCompensations(kind: SagaKind, { id, known, plan, traces }: Lost): Promise<string[]> {
   const chosen: string[] = [];
-  const possible = known.plan.steps.flat().filter((step) => [...plan.sent, ...plan.unseen].includes(step));
+  const order = known.plan.steps.flat();
+  const possible = [...plan.sent, ...plan.unseen].sort((a, b) => order.indexOf(baseOf(a)) - order.indexOf(baseOf(b)));
   for (const step of possible.reverse()) {
     const own = traces.filter((each) => each.step === step);
     const isOutside =
       !own.some(({ type }) => type === 'answer') && (await kind.doubt(id, known, step, own[0]?.envelope));
-    const undo = Object.hasOwn(known.plan.undo, step) ? known.plan.undo[step] : undefined;
+    const undo = compensationOf(known.plan, step);
     if (undo !== undefined && kind.tryCommand(id, known, undo)) chosen.push(undo);
     else if (isOutside || plan.sent.includes(step)) {
       const why = undo === undefined ? 'it has no compensation' : `the data of ${undo} is lost`;
@@ -82,7 +91,7 @@ async function chooseCompensations(kind: SagaKind, { id, known, plan, traces }: 
   return chosen;
 }
 
-async function store(kind: SagaKind, id: string, input: unknown, decided: SagaEvent[]): Promise<void> {
+async function store(kind: SagaKind, id: string, input: unknown, decided: EngineEvent[]): Promise<void> {
   const { definition, journal, parts } = kind;
   const after = fold(decider, decided, absent) as Underway;
   const hasEnded = after.pending.length === 0;

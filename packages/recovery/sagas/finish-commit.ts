@@ -2,7 +2,14 @@ import type { AppendEffects, OutgoingTask, StreamWrite } from '@tradewind/event-
 import { parseWireType } from '@tradewind/messages/codec.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { engine } from '@tradewind/sagas/domain/events.ts';
-import { absent, cancellationOf, outcomeOf, pendingSteps, type SagaState } from '@tradewind/sagas/domain/state.ts';
+import {
+  absent,
+  cancellationOf,
+  isFinished,
+  outcomeOf,
+  pendingSteps,
+  type SagaState,
+} from '@tradewind/sagas/domain/state.ts';
 import type { Conclusion, Transition } from '@tradewind/sagas/domain/transition.ts';
 import type { JournalEntry } from '@tradewind/sagas/journal.ts';
 import { announcedBy } from '@tradewind/sagas/runtime/announcements.ts';
@@ -26,7 +33,7 @@ interface Moment {
 export async function finishCommit(kind: SagaKind, saga: LoadedSaga): Promise<boolean> {
   const { id, stream, version, state } = saga;
   const history = historyOf(kind, saga);
-  const hasEnded = pendingSteps(state).length === 0 && state.status !== 'compensation-failed';
+  const hasEnded = isFinished(state) || state.status === 'ended';
   const writer = kind.writer(id, saga.events.at(-1)?.causationid);
   const entries = [...missingEnd(kind, saga), ...missingAnnouncements(kind, history)];
   const events = entries.map(({ message, event }) => writer.message(message, event.data));
@@ -48,8 +55,7 @@ function historyOf({ journal }: SagaKind, { events }: LoadedSaga): Moment[] {
 
 function missingEnd({ journal }: SagaKind, { id, state }: LoadedSaga): JournalEntry[] {
   const outcome = outcomeOf(state);
-  const isDone = 'pending' in state && state.pending.length === 0;
-  return isDone && outcome ? journal.write(engine.SagaEnded({ outcome }), id) : [];
+  return isFinished(state) && outcome ? journal.write(engine.SagaEnded({ outcome }), id) : [];
 }
 
 /** Returns the contract's events, such as `Confirmed`, that belong to the saga's last commit and that its stream lacks. */

@@ -30,7 +30,7 @@ export class Investigation {
     const opened = await kind.open(envelopes.filter(({ id }) => kind.findCommand(id)));
     const traces = opened.flatMap((envelope): Trace[] => {
       const named = kind.findCommand(envelope.id);
-      return named ? [{ id: named.id, step: named.step.name, type: 'command', commandId: envelope.id, envelope }] : [];
+      return named ? [{ id: named.id, step: named.instance, type: 'command', commandId: envelope.id, envelope }] : [];
     });
     await this.#keep(traces);
   }

@@ -5,6 +5,7 @@ import { wireType, type WireMessage } from '@tradewind/messages/codec.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { sourceOf } from '@tradewind/messages/names.ts';
 import type { CommandStep, SagaDefinition } from '@tradewind/sagas/definition.ts';
+import { baseOf } from '@tradewind/sagas/domain/instance.ts';
 import { absent, type PendingStep, type SagaState, type Underway } from '@tradewind/sagas/domain/state.ts';
 import { Journal } from '@tradewind/sagas/journal.ts';
 import { qualifiedName } from '@tradewind/sagas/needs.ts';
@@ -17,6 +18,13 @@ import type { Trace } from './trace.ts';
 
 /** The causation id of events that a recovery creates itself, rather than copies from the log. */
 export const RECOVERY = 'recovery';
+
+/** The saga and the step that a command belongs to. */
+interface Sender {
+  id: string;
+  step: CommandStep;
+  instance: string;
+}
 
 export interface LoadedSaga extends VersionedState<SagaState> {
   id: string;
@@ -50,24 +58,24 @@ export class SagaKind {
   }
 
   commandStep(name: string): CommandStep | undefined {
-    const step = this.definition.steps.get(name);
+    const step = this.definition.steps.get(baseOf(name));
     return step?.kind === 'command' ? step : undefined;
   }
 
   /** Finds the saga and the step that a command id names, if it is one of this kind. */
-  findCommand(commandId: string): { id: string; step: CommandStep } | undefined {
+  findCommand(commandId: string): Sender | undefined {
     const own = parseCommandId(commandId);
     const named =
       own?.saga === qualifiedName(this.definition) ? own : this.definition.format?.parseCommandId?.(commandId);
     const step = named && this.commandStep(named.step);
-    return named && step && { id: named.id, step };
+    return named && step && { id: named.id, step, instance: named.step };
   }
 
   /**
    * Finds the saga command that caused an event. Events of HTTP requests with an idempotency key are excluded, since a
    * client could choose a request id that looks like a command id.
    */
-  findCause({ causationid, source, keydigest }: Envelope): { id: string; step: CommandStep } | undefined {
+  findCause({ causationid, source, keydigest }: Envelope): Sender | undefined {
     const named = keydigest === undefined ? this.findCommand(causationid) : undefined;
     return named && source === sourceOf(named.step.send.service) ? named : undefined;
   }
@@ -85,22 +93,24 @@ export class SagaKind {
       const { id, rivals = [each.input] } = each;
       return rivals.map((input) => {
         const { step } = input;
-        const commandId = cause?.id === id && cause.step.name === step ? envelope.causationid : undefined;
+        const commandId = cause?.id === id && cause.instance === step ? envelope.causationid : undefined;
         return { id, step, type: 'answer', commandId, input, envelope };
       });
     });
     if (!cause || traces.some(({ commandId }) => commandId !== undefined)) return traces;
     return [
       ...traces,
-      { id: cause.id, step: cause.step.name, type: 'answer', commandId: envelope.causationid, envelope },
+      { id: cause.id, step: cause.instance, type: 'answer', commandId: envelope.causationid, envelope },
     ];
   }
 
   /** If an event of a saga's stream records a command step as done, returns that step. */
-  stepDoneIn(envelope: Envelope): CommandStep | undefined {
+  stepDoneIn(envelope: Envelope): Omit<Sender, 'id'> | undefined {
     try {
       const event = this.journal.read(this.journal.decode(envelope));
-      return event?.type === 'SagaStepDone' ? this.commandStep(event.data.step) : undefined;
+      if (event?.type !== 'SagaStepDone') return undefined;
+      const step = this.commandStep(event.data.step);
+      return step && { step, instance: event.data.step };
     } catch {
       return undefined; // The ledger reports events that cannot be decoded.
     }

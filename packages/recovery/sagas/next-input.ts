@@ -1,5 +1,8 @@
 import { SAGA_LOST } from '@tradewind/declaration/commands/engine-events.ts';
 import type { SagaDefinition } from '@tradewind/sagas/definition.ts';
+import { NO_STEP } from '@tradewind/sagas/domain/choose-step.ts';
+import { flowOf, hasTrait } from '@tradewind/sagas/domain/flow.ts';
+import { baseOf, names, roundOf, withoutItem } from '@tradewind/sagas/domain/instance.ts';
 import { underway, type PendingStep, type SagaState, type Underway } from '@tradewind/sagas/domain/state.ts';
 import { transition, type SagaInput, type SagaRules } from '@tradewind/sagas/domain/transition.ts';
 import { wasSent, type Trace } from './trace.ts';
@@ -27,24 +30,30 @@ export function findNextInput(saga: SagaState, traces: Trace[], rules: Rules): N
   const going = underway(saga);
   if (!going) return undefined;
   const wasCancelled = saga.status === 'running' && traces.some((each) => wasSent(each) && isCompensation(each, rules));
-  const next = going.pending
-    .flatMap((pending) => inputsFor(pending, going, traces, rules))
-    .find(({ input }) => {
+  const inputs = going.pending.flatMap((pending) => inputsFor(pending, going, traces, rules));
+  // A rejection comes last, since each answer before it may have let a further item of a list be sent.
+  const cancels = ({ input }: NextInput) =>
+    going.plan.flow !== undefined && input.type === 'rejected' && !input.tolerable;
+  // The log may have only the first events of the saga's last commit. Any input makes it decide the rest again.
+  const unfinished = going.plan.flow ? [{ input: NO_STEP }] : [];
+  const next = [...unfinished, ...inputs.filter((each) => !cancels(each)), ...inputs.filter(cancels)].find(
+    ({ input }) => {
       const { events, conclusion } = transition(input, saga, rules);
       return events.length > 0 && !(wasCancelled && conclusion?.outcome === 'confirmed');
-    });
+    },
+  );
   return next ?? (wasCancelled ? { input: CANCEL } : undefined);
 }
 
 function isCompensation({ step }: Trace, { steps }: Rules): boolean {
-  const found = steps.get(step);
+  const found = steps.get(baseOf(step));
   return found?.kind === 'command' && found.undoes !== undefined;
 }
 
 function inputsFor(pending: PendingStep, saga: Underway, traces: Trace[], rules: Rules): NextInput[] {
   const { step } = pending;
   const answers = traces.flatMap((trace) =>
-    trace.step === step && trace.input ? [{ input: trace.input, trace }] : [],
+    names(trace.step, step) && trace.input ? [{ input: trace.input, trace }] : [],
   );
   const { kind } = rules.ruleOf(step);
   if (kind === 'command') {
@@ -56,7 +65,16 @@ function inputsFor(pending: PendingStep, saga: Underway, traces: Trace[], rules:
     );
   }
   // A waiting step is over if the saga has sent a later step's command. Otherwise its timer or its event will end it.
-  const later = saga.stages.slice(saga.stages.findIndex((stage) => stage.includes(step)) + 1).flat();
-  if (!traces.some((each) => wasSent(each) && later.includes(each.step))) return [];
+  if (!traces.some((each) => wasSent(each) && isLater(each.step, step, saga))) return [];
+  // A child that may have been cancelled tells its outcome itself, unless the saga is being undone anyway.
+  const isOpen = kind === 'child' && hasTrait(saga.plan, step, 'tolerated');
+  if (isOpen && !traces.some((each) => wasSent(each) && isCompensation(each, rules))) return [];
   return [...answers, { input: { type: 'done', step } }];
+}
+
+function isLater(instance: string, than: string, { plan, stages }: Underway): boolean {
+  const later = stages.slice(stages.findIndex((stage) => stage.includes(than)) + 1).flat();
+  if (later.includes(withoutItem(instance))) return true;
+  const { within } = flowOf(plan, than);
+  return within !== undefined && flowOf(plan, instance).within === within && roundOf(instance) > roundOf(than);
 }

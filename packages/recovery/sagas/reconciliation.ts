@@ -4,7 +4,7 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 import { qualifiedName } from '@tradewind/sagas/needs.ts';
 import type { Sagas } from '@tradewind/sagas/runtime/sagas.ts';
-import type { TimerData } from '@tradewind/sagas/runtime/timer.ts';
+import { isNudge, type TimerData } from '@tradewind/sagas/runtime/timer.ts';
 import { isSaga } from '@tradewind/sagas/saga.ts';
 import { findCompleteFrom } from '../events/topic.ts';
 import type { Run } from '../run.ts';
@@ -86,7 +86,7 @@ export class Reconciliation {
     };
     for (let page = await kind.service.store.listTimers('', WIDTH); page.length > 0;) {
       this.#run.checkSignal();
-      await settleAll(page.filter((timer) => sagas.owns(timer)).map(look));
+      await settleAll(page.filter((timer) => sagas.owns(timer) && !isNudge(timer)).map(look));
       page = await kind.service.store.listTimers(page.at(-1)?.id ?? '', WIDTH);
     }
   }
@@ -166,10 +166,11 @@ export class Reconciliation {
 
   #checkAnswer(investigation: Investigation, id: string, envelope: Envelope): void {
     const { kind } = investigation;
-    const step = kind.stepDoneIn(envelope);
-    if (!step || !this.#run.storeOf(step.send.service) || investigation.hasAnswer(id, step.name)) return;
-    investigation.cases.get(id)?.lostSteps.push(step.name);
-    const detail = `The saga has the step ${step.name} as done at ${envelope.time}, but ${step.send.service} has no event of it.`;
+    const { step, instance = '' } = kind.stepDoneIn(envelope) ?? {};
+    if (!step || !this.#run.storeOf(step.send.service)) return;
+    if (investigation.hasAnswer(id, instance) || investigation.hasAnswer(id, step.name)) return;
+    investigation.cases.get(id)?.lostSteps.push(instance);
+    const detail = `The saga has the step ${instance} as done at ${envelope.time}, but ${step.send.service} has no event of it.`;
     kind.lost(id, 'effect', detail);
   }
 

@@ -5,6 +5,7 @@ import type { SagaInput } from '@tradewind/sagas/domain/transition.ts';
 export interface Trace {
   /** The saga's id. */
   id: string;
+  /** The step's instance. An event that only names the saga has the step's own name. */
   step: string;
   /** A `command` waits in a queue or an outbox. An `answer` is an event of a participant. */
   type: 'command' | 'answer';

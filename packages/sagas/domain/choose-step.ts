@@ -1,3 +1,4 @@
+import { names } from './instance.ts';
 import { isDone, underway, type SagaState, type Underway } from './state.ts';
 import type { SagaInput, SagaRules } from './transition.ts';
 
@@ -16,14 +17,23 @@ export function chooseStep(rivals: readonly StepInput[], state: SagaState, ruleO
   if (!saga) return NO_STEP;
   const own = rivals.find(({ isAnswer }) => isAnswer);
   if (own && (saga.pending.some(({ step }) => step === own.step) || hasEnded(own, saga))) return own;
-  const inputsOf = (steps: string[]) => steps.flatMap((name) => rivals.filter(({ step }) => step === name));
+  const inputsOf = (steps: string[]) => steps.flatMap((name) => rivals.filter(({ step }) => names(step, name)));
   const [pending] = inputsOf(saga.pending.map(({ step }) => step));
-  const early = inputsOf(saga.stages.flat()).find(({ step }) => !isDone(saga, step) && ruleOf(step).kind === 'event');
+  const isWait = ({ step }: StepInput) => ruleOf(step).kind === 'event';
+  const early = saga.plan.flow
+    ? forAnyOf(rivals.filter(isWait))
+    : inputsOf(saga.stages.flat()).find((each) => !isDone(saga, each.step) && isWait(each));
   return pending ?? early ?? NO_STEP;
+}
+
+/** Returns the input for whichever of these waits the saga reaches first. */
+function forAnyOf(waits: StepInput[]): StepInput | undefined {
+  const [first] = waits;
+  return first?.type === 'done' ? { ...first, rivals: waits.map(({ step }) => step) } : undefined;
 }
 
 /** Whether this very answer has ended its step. The answer to a repeated command embeds it, and may have come first. */
 function hasEnded(input: StepInput, { done }: Underway): boolean {
-  const answer = JSON.stringify(input.type === 'done' && input.answer);
+  const answer = JSON.stringify(input.type === 'done' ? input.answer : (input.tolerable?.answer ?? false));
   return done.some((each) => each.step === input.step && JSON.stringify(each.answer) === answer);
 }

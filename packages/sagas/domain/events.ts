@@ -5,10 +5,44 @@ import { z } from 'zod';
 const step = z.string();
 const stages = z.array(z.array(step));
 
+const stepFlowSchema = z.object({
+  traits: z.array(z.enum(['when', 'tolerated', 'each', 'date', 'child', 'branch', 'repeat', 'check'])),
+  atOnce: z.int().optional().meta({ description: 'For a list: the most items that are sent and not answered.' }),
+  ifTrue: z.array(step).optional().meta({ description: 'For a branch: the steps that run if its condition holds.' }),
+  ifFalse: z.array(step).optional(),
+  atMost: z.int().optional().meta({ description: 'For a repeat: the most rounds.' }),
+  within: step.optional().meta({ description: 'The repeat that the step is part of.' }),
+});
+
+/** What sets a step apart from one that runs once, always, and cancels the saga if it fails. */
+export type StepFlow = z.infer<typeof stepFlowSchema>;
+export type Trait = StepFlow['traits'][number];
+
+const parentSchema = z.object({
+  saga: z.string(),
+  id: z.string(),
+  step,
+  holds: z.boolean().meta({ description: 'Whether the child is confirmed only when its parent is.' }),
+});
+
+/** The saga that has started another one as its child, in the same service. */
+export type Parent = z.infer<typeof parentSchema>;
+
+const decisionSchema = z.object({
+  holds: z.boolean().meta({ description: "The value of the step's condition; true if it has none." }),
+  items: z.array(z.string()).optional().meta({ description: 'The keys of the items of a list.' }),
+  children: z.array(z.string()).optional().meta({ description: 'The ids of the child sagas, one for each item.' }),
+  dueAt: z.number().optional().meta({ description: 'The end of a wait, in epoch milliseconds.' }),
+});
+
+/** What the functions of a declaration have said about a step, when the saga reached it. */
+export type Decision = z.infer<typeof decisionSchema>;
+
 const planSchema = z.object({
   steps: stages.meta({ description: 'Until the saga is confirmed. The steps of one list run side by side.' }),
   afterwards: stages.meta({ description: 'After that. These steps cannot cancel the saga.' }),
   undo: z.record(step, step).meta({ description: 'The compensation of each step that has one.' }),
+  flow: z.record(step, stepFlowSchema).optional().meta({ description: 'Absent if the saga is a straight line.' }),
 });
 
 /** The steps of one saga, by name. */
@@ -21,12 +55,24 @@ export type Plan = z.infer<typeof planSchema>;
 export const engine = contract('engine', {
   events: {
     SagaStarted: {
-      schema: z.object({ input: wireMessage, plan: planSchema }),
+      schema: z.object({ input: wireMessage, plan: planSchema, parent: parentSchema.optional() }),
       summary: 'A saga has started. It keeps these steps, whatever is deployed later.',
+    },
+    SagaStepDecided: {
+      schema: decisionSchema.extend({ step }),
+      summary: 'The saga has reached a step, and has decided whether it runs, for which items, or until when.',
     },
     SagaStepDone: {
       schema: z.object({ step, answer: wireMessage.optional() }),
       summary: 'A step, or a compensation, is done.',
+    },
+    SagaStepTolerated: {
+      schema: z.object({ step, answer: wireMessage.optional(), reason: z.string().optional() }),
+      summary: 'A step has failed in a way that the saga tolerates. It had no effect, and is not undone.',
+    },
+    SagaEventKept: {
+      schema: z.object({ steps: z.array(step), answer: wireMessage }),
+      summary: 'An event has come early. It ends the first of these steps that the saga reaches.',
     },
     SagaStepResent: {
       schema: z.object({ step, attempt: z.int().min(2) }),
@@ -48,7 +94,13 @@ export const engine = contract('engine', {
   },
 });
 
-export type SagaEvent = EventIn<typeof engine>;
+export type EngineEvent = EventIn<typeof engine>;
+
+/** The events of a saga that is no straight line. */
+export type FlowEvent = Extract<EngineEvent, { type: 'SagaStepDecided' | 'SagaStepTolerated' | 'SagaEventKept' }>;
+
+/** The events that any saga has. One with a custom format has no others. */
+export type SagaEvent = Exclude<EngineEvent, FlowEvent>;
 
 /** Wraps data as version 1 of a saga's input, for a custom format that reads it from its own event. */
 export function firstInput(data: unknown): z.infer<typeof wireMessage> {

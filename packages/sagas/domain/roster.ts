@@ -2,9 +2,10 @@ import type { Plan } from './events.ts';
 
 /**
  * The capabilities of one process, by saga: the plan that it would give a new saga, all steps that it knows, and the
- * version of the input.
+ * version of the input. `plan` and `knows` have the signatures of steps. Where those differ from the names, `fullPlan`
+ * is the plan itself.
  */
-export type Abilities = Record<string, { plan: Plan; knows: readonly string[]; inputVersion: number }>;
+export type Abilities = Record<string, { plan: Plan; fullPlan?: Plan; knows: readonly string[]; inputVersion: number }>;
 
 export interface RosterEntry {
   /** When the process started, and when it last renewed this entry, in epoch milliseconds. */
@@ -35,7 +36,8 @@ export function withoutEnded(roster: Roster, now: number): Roster {
 export function choosePlan(roster: Roster, saga: string): Plan | undefined {
   const all = abilitiesIn(roster, saga);
   const isKnown = (step: string) => all.every(({ knows }) => knows.includes(step));
-  return all.map(({ plan }) => plan).find((plan) => stepsOf(plan).every(isKnown));
+  const chosen = all.find(({ plan }) => stepsOf(plan).every(isKnown));
+  return chosen?.fullPlan ?? chosen?.plan;
 }
 
 /** Whether every process can read an input of this version. */

@@ -1,8 +1,11 @@
 import type { WireMessage } from '@tradewind/messages/codec.ts';
-import type { Plan, SagaEvent } from './events.ts';
+import type { Decision, FlowEvent, Parent, Plan, EngineEvent } from './events.ts';
+import { compensationStages, firstStages, needsDecision, PARENT_STEP, runningOf, stagesAfter } from './flow.ts';
+import { baseOf } from './instance.ts';
 
 /**
- * The state of one saga. Snapshots store it, so a change of its shape needs a new schema name in `runtime/sagas.ts`.
+ * The state of one saga. Snapshots store it, so a change of its shape, other than an optional field, needs a new schema
+ * name in `runtime/sagas.ts`.
  */
 export type SagaState = { status: 'absent' } | Underway | CompensationFailed | Ended;
 
@@ -14,13 +17,29 @@ export interface Underway {
   status: 'running' | 'completing' | 'compensating';
   input: WireMessage;
   plan: Plan;
-  /** The stages that the saga works through: those of its plan, or its compensations. */
+  /** The stages that the saga works through: those of its plan as far as it is decided, or its compensations. */
   stages: string[][];
   /** Steps that are done, with their answers. */
-  done: { step: string; answer?: WireMessage }[];
+  done: DoneStep[];
   /** The steps of the first stage that is not done. */
   pending: PendingStep[];
+  /** The step that must be decided before that stage begins. A commit never ends with one. */
+  deciding?: string;
+  /** The decisions by step. `known` is the number of steps that were done by then. */
+  decided?: Record<string, Decision & { known: number }>;
+  /** Events that came before the saga waited for them, oldest first. */
+  kept?: { steps: string[]; answer: WireMessage }[];
+  parent?: Parent;
   cancellation?: Cancellation;
+}
+
+export interface DoneStep {
+  step: string;
+  answer?: WireMessage;
+  /** Set if the step has failed, and the saga went on. */
+  tolerated?: true;
+  /** Why a tolerated child saga was cancelled. */
+  reason?: string;
 }
 
 /** A saga whose compensation, or a step after its confirmation, was rejected. It waits for a person to resume it. */
@@ -35,6 +54,7 @@ export interface Ended {
   status: 'ended';
   outcome: 'confirmed' | 'cancelled';
   input?: WireMessage;
+  parent?: Parent;
   cancellation?: Cancellation;
 }
 
@@ -85,20 +105,30 @@ export function isDone({ done }: Underway, step: string): boolean {
   return done.some((each) => each.step === step);
 }
 
+/** Whether a saga has nothing left to do but to end. */
+export function isFinished(saga: SagaState): boolean {
+  return 'pending' in saga && saga.pending.length === 0 && saga.deciding === undefined;
+}
+
+export function decisionOf({ decided }: Underway, step: string) {
+  return decided && Object.hasOwn(decided, step) ? decided[step] : undefined;
+}
+
+/** Returns the saga that has started this one as its child, if any. */
+export function parentOf(state: SagaState): Parent | undefined {
+  return (state.status === 'ended' ? state : underway(state))?.parent;
+}
+
+/** Whether a child saga has done its steps, and waits for its parent's outcome. Only its parent can cancel it now. */
+export function isHeld(state: SagaState): boolean {
+  return pendingSteps(state)[0]?.step === PARENT_STEP;
+}
+
 /** Applies an event to a saga's state. It never throws: an event that does not fit the state changes nothing. */
-export function evolve(saga: SagaState, event: SagaEvent): SagaState {
+export function evolve(saga: SagaState, event: EngineEvent): SagaState {
   switch (event.type) {
-    case 'SagaStarted': {
-      const { input, plan } = event.data;
-      return advance({
-        status: 'running',
-        input,
-        plan,
-        stages: [...plan.steps, ...plan.afterwards],
-        done: [],
-        pending: [],
-      });
-    }
+    case 'SagaStarted':
+      return advance({ status: 'running', ...event.data, stages: firstStages(event.data.plan), done: [], pending: [] });
     case 'SagaStepDone':
       return stepDone(saga, event.data);
     case 'SagaStepResent':
@@ -111,25 +141,72 @@ export function evolve(saga: SagaState, event: SagaEvent): SagaState {
       return resumed(saga);
     case 'SagaEnded':
       return ended(saga, event.data.outcome);
+    default:
+      return evolveFlow(saga, event);
   }
 }
 
-/** Begins the next stage once nothing is pending. Steps that an early event has already completed are skipped. */
-function advance(saga: Underway): Underway {
-  if (saga.pending.length > 0) return saga;
-  const stage = saga.stages.findIndex((steps) => steps.some((step) => !isDone(saga, step)));
-  const open = saga.stages[stage]?.filter((step) => !isDone(saga, step)) ?? [];
-  const isConfirmed = saga.status === 'running' && (stage < 0 || stage >= saga.plan.steps.length);
-  const pending = open.map((step) => ({ step, attempt: 1, resumed: 0 }));
-  return { ...saga, status: isConfirmed ? 'completing' : saga.status, pending };
+function evolveFlow(saga: SagaState, event: FlowEvent): SagaState {
+  switch (event.type) {
+    case 'SagaStepDecided':
+      return 'pending' in saga ? stepDecided(saga, event.data) : saga;
+    case 'SagaStepTolerated':
+      return stepDone(saga, { ...event.data, tolerated: true });
+    case 'SagaEventKept':
+      return changeUnderway(saga, (going) => ({ ...going, kept: [...(going.kept ?? []), event.data] }));
+  }
 }
 
-function stepDone(saga: SagaState, done: Underway['done'][number]): SagaState {
+function changeUnderway(saga: SagaState, change: (going: Underway) => Underway): SagaState {
+  if (saga.status === 'compensation-failed') return { ...saga, halted: change(saga.halted) };
+  return 'pending' in saga ? change(saga) : saga;
+}
+
+/**
+ * Begins the next stage once nothing is pending, or the next items of a list. Steps that an early event has already
+ * completed are skipped.
+ */
+function advance(saga: Underway): Underway {
+  const { plan } = saga;
+  if (saga.pending.length > 0 && !plan.flow) return saga;
+  const open = firstOpenStage(saga);
+  const isConfirmed = open.every((step) => plan.afterwards.some((steps) => steps.includes(baseOf(step))));
+  const status = saga.status === 'running' && isConfirmed ? 'completing' : saga.status;
+  const isUndecided = (step: string) => needsDecision(plan, step) && !decisionOf(saga, step);
+  const deciding = status === 'compensating' ? undefined : open.find(isUndecided);
+  if (deciding !== undefined) return { ...saga, status, deciding };
+  const pending = runningOf(plan, open).map(
+    (step) => saga.pending.find((each) => each.step === step) ?? { step, attempt: 1, resumed: 0 },
+  );
+  const next = { ...saga, status, pending };
+  if (plan.flow) delete next.deciding;
+  return next;
+}
+
+function firstOpenStage({ stages, done }: Underway): string[] {
+  const steps = new Set(done.map(({ step }) => step));
+  const isOpen = (step: string) => !steps.has(step);
+  return stages.find((stage) => stage.some(isOpen))?.filter(isOpen) ?? [];
+}
+
+function stepDecided(saga: Underway, { step, ...decision }: Decision & { step: string }): Underway {
+  const decided = { ...saga.decided, [step]: { ...decision, known: saga.done.length } };
+  return advance({ ...saga, decided, stages: stagesAfter(saga.plan, saga.stages, step, decision) });
+}
+
+function stepDone(saga: SagaState, done: DoneStep): SagaState {
   const before = underway(saga);
   if (!before) return saga;
   const pending = before.pending.filter(({ step }) => step !== done.step);
-  const after = advance({ ...before, done: [...before.done, done], pending });
+  const used = keptFor(before, done.step);
+  const kept = used && { kept: before.kept?.filter((each) => each !== used) };
+  const after = advance({ ...before, done: [...before.done, done], pending, ...kept });
   return saga.status === 'compensation-failed' && saga.step !== done.step ? { ...saga, halted: after } : after;
+}
+
+/** Returns the oldest early event that ends a step. */
+export function keptFor({ kept }: Underway, step: string) {
+  return kept?.find(({ steps }) => steps.includes(baseOf(step)));
 }
 
 function changePending(saga: SagaState, step: string, change: (pending: PendingStep) => PendingStep): SagaState {
@@ -142,7 +219,7 @@ function changePending(saga: SagaState, step: string, change: (pending: PendingS
  */
 function compensating(saga: SagaState, { steps, ...cancellation }: Cancellation & { steps: string[] }): SagaState {
   if (saga.status !== 'running' && saga.status !== 'compensating') return saga;
-  return advance({ ...saga, status: 'compensating', cancellation, stages: steps.map((step) => [step]), pending: [] });
+  return advance({ ...saga, status: 'compensating', cancellation, stages: compensationStages(steps), pending: [] });
 }
 
 function compensationFailed(saga: SagaState, failure: { step: string; detail: string }): SagaState {
@@ -156,6 +233,7 @@ function resumed(saga: SagaState): SagaState {
 }
 
 function ended(saga: SagaState, outcome: Ended['outcome']): SagaState {
-  const { input, cancellation } = underway(saga) ?? {};
-  return { status: 'ended', outcome, ...(input && { input }), ...(cancellation && { cancellation }) };
+  const { input, parent, cancellation } = underway(saga) ?? {};
+  const known = { ...(input && { input }), ...(parent && { parent }), ...(cancellation && { cancellation }) };
+  return { status: 'ended', outcome, ...known };
 }

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { fold } from '@tradewind/messages/decider.ts';
 import { needsInbox } from './duplicates.ts';
-import { engine, firstInput, type Plan, type SagaEvent } from './events.ts';
+import { engine, firstInput, type Plan, type EngineEvent } from './events.ts';
 import { absent, evolve, pendingSteps, underway, type PendingStep, type SagaState } from './state.ts';
 import { transition, type SagaInput, type StepRule, type Transition } from './transition.ts';
 
@@ -225,14 +225,14 @@ class Recipient {
   readonly sent: PendingStep[] = [];
   readonly #inbox = new Set<Message>();
 
-  take(input: SagaInput): SagaEvent[] {
+  take(input: SagaInput): EngineEvent[] {
     const made = transition(input, this.state, { ruleOf });
     this.state = made.after;
     this.sent.push(...made.asked.filter(({ step }) => ruleOf(step).kind === 'command'));
     return made.events;
   }
 
-  deliver(message: Message): { events: SagaEvent[]; hasRow: boolean } {
+  deliver(message: Message): { events: EngineEvent[]; hasRow: boolean } {
     const { input, answers } = message;
     const resumed = underway(this.state)?.pending.find(({ step }) => step === answers?.step)?.resumed ?? 0;
     const hasRow = needsInbox(input, this.state, answers?.resumed === resumed);
@@ -291,7 +291,7 @@ function answerTo(answers: PendingStep, kind: string): Message {
   return { input, answers };
 }
 
-const anyEvent: fc.Arbitrary<SagaEvent> = fc.oneof(
+const anyEvent: fc.Arbitrary<EngineEvent> = fc.oneof(
   anyPlan.map((plan) => engine.SagaStarted({ input: firstInput({}), plan })),
   anyStep.map((step) => engine.SagaStepDone({ step })),
   anyStep.map((step) => engine.SagaStepResent({ step, attempt: 2 })),

@@ -1,13 +1,20 @@
 import type { WireMessage } from '@tradewind/messages/codec.ts';
 import { fold } from '@tradewind/messages/decider.ts';
-import { engine, type Plan, type SagaEvent } from './events.ts';
+import { engine, type Decision, type Parent, type Plan, type EngineEvent } from './events.ts';
+import { cancelsFor, flowOf, hasTrait } from './flow.ts';
+import { baseOf, names, suffixOf } from './instance.ts';
 import {
   absent,
+  decisionOf,
   evolve,
   isDone,
+  isFinished,
+  isHeld,
+  keptFor,
   pendingSteps,
   underway,
   type Cancellation,
+  type DoneStep,
   type PendingStep,
   type SagaState,
   type Underway,
@@ -15,16 +22,26 @@ import {
 
 /** An input to a saga's state machine. */
 export type SagaInput =
-  | { type: 'start'; input: WireMessage; plan: Plan }
-  | { type: 'done'; step: string; answer?: WireMessage }
+  /** A saga that starts as `cancelled` sends nothing. */
+  | { type: 'start'; input: WireMessage; plan: Plan; parent?: Parent; cancelled?: Cancellation }
+  /** A step is done. `rivals` has all steps that wait for such an event, if there may be several. */
+  | { type: 'done'; step: string; answer?: WireMessage; rivals?: string[] }
   /**
    * A step was rejected. `resumed` is how often the step had been resumed when its command was sent, if the answer
-   * shows that. An `unclear` step may have had an effect.
+   * shows that. An `unclear` step may have had an effect. `tolerable` is set if the step's declaration tolerates this
+   * rejection.
    */
-  | { type: 'rejected'; step: string; detail: string; resumed?: number | undefined; unclear?: boolean }
+  | {
+      type: 'rejected';
+      step: string;
+      detail: string;
+      resumed?: number | undefined;
+      unclear?: boolean;
+      tolerable?: Pick<DoneStep, 'answer' | 'reason'>;
+    }
   /** The saga's timer is due. It was set for the steps in `awaited`, of which those marked `expired` have timed out. */
   | { type: 'timeout'; awaited: (PendingStep & { expired: boolean })[] }
-  | ({ type: 'cancel' } & Cancellation)
+  | ({ type: 'cancel'; byParent?: boolean } & Cancellation)
   /** A person resumes a saga whose compensation failed. */
   | { type: 'resume'; by: string };
 
@@ -32,7 +49,9 @@ export type SagaInput =
 export type StepRule =
   | { kind: 'command'; attempts: number; reason: string }
   | { kind: 'event'; timeoutMs?: number }
-  | { kind: 'time'; timeoutMs: number };
+  | { kind: 'time'; timeoutMs?: number }
+  | { kind: 'child'; reason: string }
+  | { kind: 'decision' | 'parent' };
 
 export interface SagaRules {
   /**
@@ -40,6 +59,8 @@ export interface SagaRules {
    * @throws if this program does not know the step
    */
   ruleOf(step: string): StepRule;
+  /** Asks the declaration's functions about a step. A saga that is a straight line has none. */
+  decide?(saga: Underway, step: string): Decision | { invalid: string };
   /**
    * The reason, if the saga's aggregate is already cancelled. It takes precedence over any reason of the saga's own.
    */
@@ -48,7 +69,7 @@ export interface SagaRules {
 
 /** Everything that follows from one input, to be committed atomically. */
 export interface Transition {
-  events: SagaEvent[];
+  events: EngineEvent[];
   after: SagaState;
   /** The steps that begin, or whose commands are sent again. */
   asked: PendingStep[];
@@ -62,13 +83,20 @@ export type Conclusion = { outcome: 'confirmed' } | ({ outcome: 'cancelled' } & 
 
 const decider = { evolve, initial: absent };
 
+/** The most early events that a saga keeps. No saga has as many waits. */
+const MAX_KEPT = 2_000;
+
 /** Computes a saga's reaction to an input. An input that is late, repeated or out of date changes nothing. */
 export function transition(input: SagaInput, before: SagaState, rules: SagaRules): Transition {
   const decided = decide(input, before, rules);
-  const turned = fold(decider, decided, before);
+  let turned = fold(decider, decided, before);
+  for (let next = proceed(turned, rules); next; next = proceed(turned, rules)) {
+    decided.push(next);
+    turned = evolve(turned, next);
+  }
   const conclusion = conclusionOf(before, turned);
   if (conclusion?.outcome === 'confirmed' && rules.cancelledFor !== undefined)
-    return transition({ type: 'cancel', reason: rules.cancelledFor }, before, rules);
+    return transition(cancelInstead(input, { reason: rules.cancelledFor }), before, rules);
   const ending = decided.length > 0 ? endIfDone(turned) : [];
   const events = [...decided, ...ending];
   const after = fold(decider, ending, turned);
@@ -77,10 +105,31 @@ export function transition(input: SagaInput, before: SagaState, rules: SagaRules
   return { events, after, asked, ...(conclusion && { conclusion }), ...(timer && { timer }) };
 }
 
-function decide(input: SagaInput, saga: SagaState, rules: SagaRules): SagaEvent[] {
+function cancelInstead(input: SagaInput, cancelled: Cancellation): SagaInput {
+  return input.type === 'start' ? { ...input, cancelled } : { type: 'cancel', ...cancelled };
+}
+
+/** Returns the next event that needs no input: a decision, or the end of a wait by an event that came early. */
+function proceed(saga: SagaState, rules: SagaRules): EngineEvent | undefined {
+  if (!('pending' in saga) || !saga.plan.flow) return undefined;
+  if (saga.deciding !== undefined) return decideStep(saga, saga.deciding, rules);
+  const { step = '' } = saga.pending.find((each) => keptFor(saga, each.step)) ?? {};
+  const kept = keptFor(saga, step);
+  return kept && engine.SagaStepDone({ step, answer: kept.answer });
+}
+
+function decideStep(saga: Underway, step: string, rules: SagaRules): EngineEvent {
+  const decision = rules.decide?.(saga, step) ?? { invalid: 'its functions are unknown' };
+  if ('invalid' in decision)
+    return compensate(saga, { reason: `${baseOf(step)}-invalid`, detail: decision.invalid }, rules);
+  const reason = cancelsFor(saga.plan, step, decision);
+  return reason === undefined ? engine.SagaStepDecided({ step, ...decision }) : compensate(saga, { reason }, rules);
+}
+
+function decide(input: SagaInput, saga: SagaState, rules: SagaRules): EngineEvent[] {
   switch (input.type) {
     case 'start':
-      return saga.status === 'absent' ? [engine.SagaStarted({ input: input.input, plan: input.plan })] : [];
+      return saga.status === 'absent' ? start(input) : [];
     case 'done':
       return done(input, underway(saga), rules);
     case 'rejected':
@@ -88,7 +137,7 @@ function decide(input: SagaInput, saga: SagaState, rules: SagaRules): SagaEvent[
     case 'timeout':
       return timedOut(input, saga, rules);
     case 'cancel':
-      return saga.status === 'running' ? [compensate(saga, input, rules)] : [];
+      return cancel(input, saga, rules);
     case 'resume':
       return saga.status === 'compensation-failed' ? [engine.SagaResumed({ step: saga.step, by: input.by })] : [];
   }
@@ -96,74 +145,116 @@ function decide(input: SagaInput, saga: SagaState, rules: SagaRules): SagaEvent[
 
 type Input<Type extends SagaInput['type']> = Extract<SagaInput, { type: Type }>;
 
+function start({ input, plan, parent, cancelled }: Input<'start'>): EngineEvent[] {
+  const started = engine.SagaStarted({ input, plan, ...(parent && { parent }) });
+  return cancelled ? [started, engine.SagaCompensating({ ...cancelled, steps: [] })] : [started];
+}
+
+function cancel(input: Input<'cancel'>, saga: SagaState, rules: SagaRules): EngineEvent[] {
+  return saga.status === 'running' && (input.byParent || !isHeld(saga)) ? [compensate(saga, input, rules)] : [];
+}
+
 /**
  * Handles a completed step. An awaited event counts even if it comes before the saga reaches its step. A late success
  * of a compensation that had failed counts too.
  */
-function done({ step, answer }: Input<'done'>, saga: Underway | undefined, { ruleOf }: SagaRules): SagaEvent[] {
+function done(input: Input<'done'>, saga: Underway | undefined, { ruleOf }: SagaRules): EngineEvent[] {
   if (!saga) return [];
+  const pending = saga.pending.find((each) => names(input.step, each.step));
+  if (!pending && saga.plan.flow) return keep(input, saga, ruleOf);
+  const { step, answer } = { ...input, ...pending };
   const isExpected =
-    saga.pending.some((each) => each.step === step) ||
+    pending !== undefined ||
     (saga.stages.some((steps) => steps.includes(step)) && !isDone(saga, step) && ruleOf(step).kind === 'event');
   return isExpected ? [engine.SagaStepDone({ step, ...(answer && { answer }) })] : [];
 }
 
-function rejected(input: Input<'rejected'>, saga: SagaState, rules: SagaRules): SagaEvent[] {
-  const { step, detail, resumed, unclear } = input;
-  const pending = pendingSteps(saga).find((each) => each.step === step);
-  if (!pending || (resumed ?? pending.resumed) !== pending.resumed) return [];
+/** Keeps an early event in a saga that is no straight line, since it is not yet known which of its waits will run. */
+function keep({ step, answer, rivals = [step] }: Input<'done'>, saga: Underway, ruleOf: SagaRules['ruleOf']) {
+  if (!answer || (saga.kept?.length ?? 0) >= MAX_KEPT) return [];
+  const isAhead = (name: string) =>
+    saga.stages.some((stage) => stage.some((each) => baseOf(each) === name && !isDone(saga, each)));
+  const steps = rivals.filter(
+    (each) => isAhead(flowOf(saga.plan, each).within ?? each) && ruleOf(each).kind === 'event',
+  );
+  return steps.length > 0 ? [engine.SagaEventKept({ steps, answer })] : [];
+}
+
+function rejected(input: Input<'rejected'>, saga: SagaState, rules: SagaRules): EngineEvent[] {
+  const { detail, resumed, unclear, tolerable } = input;
+  const pending = pendingSteps(saga).find((each) => names(input.step, each.step));
+  if (!pending || !('pending' in saga) || (resumed ?? pending.resumed) !== pending.resumed) return [];
+  const { step } = pending;
+  if (tolerable && hasTrait(saga.plan, step, 'tolerated')) return [engine.SagaStepTolerated({ step, ...tolerable })];
+  return failed({ step, detail, unclear }, saga, rules);
+}
+
+function failed({ step, detail, unclear }: Omit<Input<'rejected'>, 'type'>, saga: Underway, rules: SagaRules) {
   if (saga.status !== 'running') return [engine.SagaCompensationFailed({ step, detail })];
   const rule = rules.ruleOf(step);
-  return rule.kind === 'command'
-    ? [compensate(saga, { reason: rule.reason, detail }, rules, unclear ? undefined : step)]
-    : [];
+  return 'reason' in rule ? [compensate(saga, { reason: rule.reason, detail }, rules, unclear ? undefined : step)] : [];
 }
 
 /**
  * Handles a timeout. A timer may be older than the latest attempt, so it applies only to the attempts that it was set
  * for.
  */
-function timedOut({ awaited }: Input<'timeout'>, saga: SagaState, rules: SagaRules): SagaEvent[] {
+function timedOut({ awaited }: Input<'timeout'>, saga: SagaState, rules: SagaRules): EngineEvent[] {
   if (!('pending' in saga)) return [];
   const expiredAttempts = awaited.filter(({ expired }) => expired);
   const expired = saga.pending.filter((each) => includesAttempt(expiredAttempts, each));
-  const detail = expired.map((each) => describeGivingUp(each, rules.ruleOf(each.step))).find(Boolean);
+  const detail = expired.map((each) => describeGivingUp(saga, each, rules.ruleOf(each.step))).find(Boolean);
   if (detail && saga.status === 'running') return [compensate(saga, { reason: 'step-timed-out', detail }, rules)];
-  return expired.flatMap(({ step, attempt }): SagaEvent[] => {
-    const { kind } = rules.ruleOf(step);
-    if (kind === 'command') return [engine.SagaStepResent({ step, attempt: attempt + 1 })];
-    return kind === 'time' ? [engine.SagaStepDone({ step })] : [];
+  return expired.flatMap(({ step, attempt }): EngineEvent[] => {
+    const rule = rules.ruleOf(step);
+    if (rule.kind === 'command') return [engine.SagaStepResent({ step, attempt: attempt + 1 })];
+    if (rule.kind === 'time') return [engine.SagaStepDone({ step })];
+    const isTolerated = hasDeadline(saga, step, rule) && hasTrait(saga.plan, step, 'tolerated');
+    return isTolerated ? [engine.SagaStepTolerated({ step })] : [];
   });
 }
 
-function describeGivingUp({ step, attempt }: PendingStep, rule: StepRule): string | undefined {
+function describeGivingUp(saga: Underway, { step, attempt }: PendingStep, rule: StepRule): string | undefined {
   if (rule.kind === 'command' && attempt >= rule.attempts)
     return `${step}: no answer to ${attempt === 1 ? 'one attempt' : `${attempt} attempts`}`;
-  return rule.kind === 'event' && rule.timeoutMs !== undefined ? `${step}: it did not happen in time` : undefined;
+  const cancels = hasDeadline(saga, step, rule) && !hasTrait(saga.plan, step, 'tolerated');
+  return cancels ? `${step}: it did not happen in time` : undefined;
+}
+
+function hasDeadline(saga: Underway, step: string, rule: StepRule): boolean {
+  return rule.kind === 'event' && (rule.timeoutMs ?? decisionOf(saga, step)?.dueAt) !== undefined;
 }
 
 /**
  * Compensates the completed steps, last first. A step without an answer may still have been done, so it is undone too:
  * the participant then either finds something to undo, or rejects the step's command if that arrives later.
  */
-function compensate(saga: Underway, why: Cancellation, rules: SagaRules, rejectedStep?: string): SagaEvent {
-  const mayBeDone = (step: string) => isDone(saga, step) || saga.pending.some((each) => each.step === step);
-  const steps = saga.plan.steps
+function compensate(saga: Underway, why: Cancellation, rules: SagaRules, rejectedStep?: string): EngineEvent {
+  const mayBeDone = new Set(
+    [...saga.done.filter(({ tolerated }) => !tolerated), ...saga.pending].map(({ step }) => step),
+  );
+  const steps = saga.stages
     .flat()
-    .filter((step) => step !== rejectedStep && mayBeDone(step))
-    .flatMap((step) => (Object.hasOwn(saga.plan.undo, step) ? (saga.plan.undo[step] ?? []) : []))
+    .filter((step) => step !== rejectedStep && mayBeDone.has(step))
+    .flatMap((step) => compensationOf(saga.plan, step) ?? [])
     .reverse();
   const reason = rules.cancelledFor ?? why.reason;
   return engine.SagaCompensating({ reason, ...(why.detail !== undefined && { detail: why.detail }), steps });
 }
 
-function endIfDone(saga: SagaState): SagaEvent[] {
-  if (!('pending' in saga) || saga.pending.length > 0) return [];
+/** Returns the instance that undoes an instance, if its step has a compensation. */
+export function compensationOf({ undo }: Plan, instance: string): string | undefined {
+  const step = baseOf(instance);
+  return Object.hasOwn(undo, step) ? `${undo[step]}${suffixOf(instance)}` : undefined;
+}
+
+function endIfDone(saga: SagaState): EngineEvent[] {
+  if (!isFinished(saga)) return [];
   return [engine.SagaEnded({ outcome: saga.status === 'compensating' ? 'cancelled' : 'confirmed' })];
 }
 
 function conclusionOf(before: SagaState, after: SagaState): Conclusion | undefined {
-  if (before.status !== 'running') return undefined;
+  if (before.status !== 'running' && before.status !== 'absent') return undefined;
   if (after.status === 'completing') return { outcome: 'confirmed' };
   return after.status === 'compensating' && after.cancellation
     ? { outcome: 'cancelled', ...after.cancellation }

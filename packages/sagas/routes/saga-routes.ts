@@ -15,7 +15,7 @@ import {
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { z } from 'zod';
 import type { SagaDefinition } from '../definition.ts';
-import { cancellationOf, outcomeOf, stepsAt, type SagaState } from '../domain/state.ts';
+import { cancellationOf, isHeld, outcomeOf, stepsAt, type SagaState } from '../domain/state.ts';
 import type { Sagas } from '../runtime/sagas.ts';
 import { acceptOnce, startOnce } from './accept.ts';
 import { sagaProblems } from './problems.ts';
@@ -78,6 +78,8 @@ export function cancelRoute(saga: SagaPart, route: RouteSpec): Part<undefined, n
         const check = (state: SagaState): void => {
           checkVisible(sagas, state, request.caller, route);
           if (outcomeOf(state) === 'confirmed') throw new Problem('saga-confirmed', `This ${name} is confirmed.`);
+          if (isHeld(state))
+            throw new Problem('saga-confirmed', `This ${name} is done: only its parent can cancel it.`);
         };
         const cause = toLineage(id, request);
         return accept(key, id, (respond) => sagas.cancel(id, 'requested', { cause, check, respond }));

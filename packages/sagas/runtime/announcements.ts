@@ -11,12 +11,9 @@ export function announcedBy(
   { after, conclusion }: Transition,
   input: () => unknown,
 ): Named[] {
-  if (before.status === 'absent' && after.status !== 'absent')
-    return checkEvents(contract, started?.(input()), [source]);
-  if (!conclusion) return [];
-  return checkEvents(
-    contract,
-    conclusion.outcome === 'confirmed' ? confirmed?.(input()) : cancelled?.(input(), conclusion),
-    [source],
-  );
+  const starts = before.status === 'absent' && after.status !== 'absent';
+  const ofStart = starts ? checkEvents(contract, started?.(input()), [source]) : [];
+  if (!conclusion) return ofStart;
+  const ofOutcome = conclusion.outcome === 'confirmed' ? confirmed?.(input()) : cancelled?.(input(), conclusion);
+  return [...ofStart, ...checkEvents(contract, ofOutcome, [source])];
 }

@@ -6,12 +6,13 @@ import type { AppendEffects, OutgoingTask, StreamWrite } from '@tradewind/event-
 import type { Lineage } from '@tradewind/messages/envelope.ts';
 import { SYSTEM } from '@tradewind/messages/principal.ts';
 import type { SagaDefinition, SagaSubject } from '../definition.ts';
-import type { SagaEvent } from '../domain/events.ts';
+import type { EngineEvent } from '../domain/events.ts';
 import type { SagaState } from '../domain/state.ts';
 import { transition, type SagaInput, type Transition } from '../domain/transition.ts';
 import type { Journal, JournalEntry } from '../journal.ts';
 import { announcedBy } from './announcements.ts';
 import type { SagaCommands } from './commands.ts';
+import { nudgesOf, toTimer } from './nudges.ts';
 import type { SagaTimers } from './saga-timers.ts';
 import type { TimerData } from './timer.ts';
 
@@ -40,7 +41,7 @@ export interface ChangeParts {
   timers: SagaTimers;
   subject: SagaSubject | undefined;
   /** Counts events in the metrics, after their commit. */
-  count(events: SagaEvent[]): void;
+  count(events: EngineEvent[]): void;
 }
 
 interface Occasion {
@@ -75,7 +76,7 @@ export class SagaChanges {
       write: { stream: before.stream, expected: before.version, events },
       ofSubject: concluded ? [concluded.write] : [],
       tasks: concluded ? [...asked, ...concluded.tasks] : asked,
-      timers: timers.effectsOf(result, { id, traceparent: cause.traceparent, before: occasion.timer }),
+      timers: this.#timersOf(result, before, occasion),
       after,
       committed: () => {
         states.cacheCommitted(before, after);
@@ -89,12 +90,22 @@ export class SagaChanges {
 
   /** Decides a transition. The saga's aggregate is loaded only for a transition that confirms or cancels it. */
   async #decide(input: SagaInput, before: SagaState, { id, fresh }: Occasion) {
-    const ruleOf = (step: string) => this.#parts.commands.stepOf(step);
-    const result = transition(input, before, { ruleOf });
+    const rules = this.#parts.commands.rulesOf(id, this.#parts.context.runtime.clock.now());
+    const result = transition(input, before, rules);
     const subject = result.conclusion && (await this.#parts.subject?.load(id, fresh));
     const { cancelledFor } = subject ?? {};
     if (cancelledFor === undefined) return { result, subject };
-    return { subject, result: transition(input, before, { ruleOf, cancelledFor }) };
+    return { subject, result: transition(input, before, { ...rules, cancelledFor }) };
+  }
+
+  #timersOf(result: Transition, before: VersionedState<SagaState>, { id, cause: { traceparent }, timer }: Occasion) {
+    const { definition, commands, timers, context } = this.#parts;
+    const own = timers.effectsOf(result, { id, traceparent, before: timer });
+    const nudges = nudgesOf({ definition, commands, id, before: before.state, result });
+    if (nudges.length === 0) return own;
+    const stamp = { now: context.runtime.clock.now(), traceparent };
+    const set = nudges.map((nudge, at) => toTimer(nudge, `${before.stream}/${before.version}.${at}`, stamp));
+    return { ...own, set: [...(own?.set ?? []), ...set] };
   }
 
   /**
@@ -133,13 +144,21 @@ export class SagaChanges {
   }
 }
 
+/** A later change replaces the saga's own timer, and keeps the nudges. */
+function joinTimers(first: Change['timers'], next: Change['timers']): Change['timers'] {
+  if (!first || !next) return next ?? first;
+  const changed = new Set([...(next.clear ?? []), ...(next.set ?? []).map(({ id }) => id)]);
+  const kept = first.set?.filter(({ id }) => !changed.has(id)) ?? [];
+  return kept.length > 0 ? { ...next, set: [...kept, ...(next.set ?? [])] } : next;
+}
+
 /** Merges two changes into one. `next` was decided on the state that `first` leaves. */
 export function joinChanges(first: Change, next: Change): Change {
   return {
     write: { ...first.write, events: [...first.write.events, ...next.write.events] },
     ofSubject: [...first.ofSubject, ...next.ofSubject],
     tasks: [...first.tasks, ...next.tasks],
-    timers: next.timers ?? first.timers,
+    timers: joinTimers(first.timers, next.timers),
     after: next.after,
     committed() {
       first.committed();

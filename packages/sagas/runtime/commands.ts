@@ -1,13 +1,17 @@
 import type { ConvertedAttribute, UndoAttributes } from '@tradewind/declaration/commands/engine-events.ts';
-import { asStored, checkMadeData, type EventWriter } from '@tradewind/declaration/commands/own-events.ts';
+import { checkMadeData, type EventWriter } from '@tradewind/declaration/commands/own-events.ts';
 import type { OutgoingTask } from '@tradewind/event-store/port.ts';
-import { Decoder, type KnownMessage, type WireMessage } from '@tradewind/messages/codec.ts';
-import type { Named } from '@tradewind/messages/contract.ts';
+import { wireType, type WireMessage } from '@tradewind/messages/codec.ts';
 import { conversionsIn } from '@tradewind/messages/conversions.ts';
-import type { CommandStep, SagaDefinition, StepDefinition } from '../definition.ts';
-import { underway, type PendingStep, type SagaState, type Underway } from '../domain/state.ts';
+import type { ChildStep, CommandStep, SagaDefinition, StepDefinition } from '../definition.ts';
+import { PARENT_STEP } from '../domain/flow.ts';
+import { baseOf, suffixOf, withoutItem } from '../domain/instance.ts';
+import { decisionOf, underway, type PendingStep, type SagaState, type Underway } from '../domain/state.ts';
+import type { SagaRules } from '../domain/transition.ts';
 import { sagaErrors } from '../errors.ts';
-import { answersTo, qualifiedName } from '../needs.ts';
+import { qualifiedName } from '../needs.ts';
+import { SagaArguments } from './arguments.ts';
+import { decideStep } from './decisions.ts';
 
 /** The fields that are encoded in a command's id. */
 export interface CommandName extends Pick<PendingStep, 'step' | 'resumed'> {
@@ -24,7 +28,7 @@ interface Address {
 }
 
 /** Matches a command id. The saga's id comes last, since only it may contain a colon. */
-const COMMAND_ID = /^([a-z0-9-]+\.[a-z0-9-]+):([a-z0-9-]+):(\d+):(.+)$/s;
+const COMMAND_ID = /^([a-z0-9-]+\.[a-z0-9-]+):([a-z0-9-]+(?:~\d+)?(?:\.\d+)?):(\d+):(.+)$/s;
 
 export function toCommandId({ saga, step, resumed, id }: CommandName): string {
   return `${saga}:${step}:${resumed}:${id}`;
@@ -35,30 +39,58 @@ export function parseCommandId(commandId: string): CommandName | undefined {
   return saga && step && id ? { saga, step, resumed: Number(resumed), id } : undefined;
 }
 
-/** Makes the commands of one kind of saga. */
+const PARENT: StepDefinition = { kind: 'parent', name: PARENT_STEP };
+
+/** Calls the functions of one kind of saga: it makes its commands, its decisions and the inputs of its children. */
 export class SagaCommands {
   readonly #definition: SagaDefinition;
-  readonly #decoder: Decoder;
+  readonly #arguments: SagaArguments;
 
   constructor(definition: SagaDefinition) {
     this.#definition = definition;
-    this.#decoder = new Decoder([definition.input, ...[...definition.steps.values()].flatMap(answersTo)]);
+    this.#arguments = new SagaArguments(definition);
   }
 
   /**
-   * Looks up a step's definition.
+   * Looks up the definition of a step, by its name or that of an instance.
    * @throws CodedError `saga-step-unknown`
    */
   stepOf(name: string): StepDefinition {
-    const step = this.#definition.steps.get(name);
+    const step = name === PARENT_STEP ? PARENT : this.#definition.steps.get(baseOf(name));
     if (!step)
       throw sagaErrors.error('saga-step-unknown', `the saga ${this.#definition.name} has no step ${name} here`);
     return step;
   }
 
+  /** Returns what a transition of the saga with this id needs to know of its declaration. */
+  rulesOf(id: string, now: number): SagaRules {
+    return {
+      ruleOf: (step) => this.stepOf(step),
+      decide: (saga, instance) => {
+        const owner = `${qualifiedName(this.#definition)} ${id}`;
+        return decideStep({ owner, saga, step: this.stepOf(instance), instance, now }, this.#arguments.of(saga));
+      },
+    };
+  }
+
+  /** Returns the id of the child saga that an instance starts or undoes. */
+  childOf(saga: Underway, instance: string): string {
+    return this.#arguments.childOf(saga, instance);
+  }
+
+  /** Makes the input of the child that an instance starts, from what the saga knew when it chose the child's id. */
+  childInputOf(saga: Underway, instance: string): WireMessage {
+    const { saga: child, data } = this.stepOf(instance) as ChildStep;
+    const then = { ...saga, done: saga.done.slice(0, decisionOf(saga, withoutItem(instance))?.known) };
+    const { input, answers, occasion, sources } = this.#arguments.forData(then, instance);
+    const made = { ...(data(input, answers, occasion) as object), [child.definition.id]: this.childOf(saga, instance) };
+    const { input: known } = child.definition;
+    return { type: wireType(known.definition), data: checkMadeData(known, made, sources) };
+  }
+
   /** Returns a saga's input, upcast to the current version. */
   inputOf({ input }: Pick<Underway, 'input'>): unknown {
-    return this.#copyOf(input).data;
+    return this.#arguments.copyOf(input);
   }
 
   /** Like `inputOf`, but in any state of the saga; undefined if there is no such saga. */
@@ -70,7 +102,7 @@ export class SagaCommands {
   /** Whether this is the id of the command that a saga has sent for a step, or would send. */
   isIdOf(commandId: string | undefined, id: string, state: SagaState, step: string): boolean {
     const saga = underway(state);
-    if (!saga || this.#definition.steps.get(step)?.kind !== 'command') return false;
+    if (!saga || this.#definition.steps.get(baseOf(step))?.kind !== 'command') return false;
     return commandId === this.idOf(id, saga, saga.pending.find((each) => each.step === step) ?? { step, resumed: 0 });
   }
 
@@ -90,12 +122,12 @@ export class SagaCommands {
       const step = this.stepOf(pending.step);
       if (step.kind !== 'command') return [];
       const { send } = step;
-      const data = this.#dataOf(step, saga);
+      const data = this.#dataOf(step, saga, pending.step);
       const converted: ConvertedAttribute = conversionsIn(send.definition.schema).length > 0 ? { converted: true } : {};
       const address = this.#addressOf(id, saga, pending);
       const envelope = {
         ...writer.message(send, data, address.id),
-        ...(address.isOwn && this.#undoAttributes(id, saga, step)),
+        ...(address.isOwn && this.#undoAttributes(id, saga, pending.step)),
         ...converted,
         subject: address.subject,
       };
@@ -111,33 +143,19 @@ export class SagaCommands {
     return { id: toCommandId({ saga: qualifiedName(this.#definition), step, resumed, id }), subject, isOwn: true };
   }
 
-  /** Makes the data of a step's command. The conversions of the input, and of the answers that the step reads, have run. */
-  #dataOf({ send, data }: CommandStep, saga: Underway): unknown {
-    const sources: KnownMessage[] = [this.#definition.input];
-    const answers: Record<string, unknown> = {};
-    for (const { answer } of saga.done) {
-      const known = answer && this.#decoder.find(answer);
-      if (!answer || !known) continue;
-      const copy = this.#copyOf(answer).data;
-      const get = () => (sources.push(known), copy);
-      Object.defineProperty(answers, known.type, { get, enumerable: true, configurable: true });
-    }
-    const made = data(this.inputOf(saga), answers);
-    return checkMadeData(send, made, sources);
+  #dataOf({ send, data }: CommandStep, saga: Underway, instance: string): unknown {
+    const { input, answers, occasion, sources } = this.#arguments.forData(saga, instance);
+    return checkMadeData(send, data(input, answers, occasion), sources);
   }
 
-  /** Decodes a message of a saga's state. The user's code gets a copy, since a change to it would stay in the cache. */
-  #copyOf({ type, data }: WireMessage): Named {
-    return this.#decoder.decode({ type, data: asStored(type, data) });
-  }
-
-  #undoAttributes(id: string, saga: Underway, { undoes }: CommandStep): UndoAttributes {
+  #undoAttributes(id: string, saga: Underway, instance: string): UndoAttributes {
+    const { undoes } = this.stepOf(instance);
     const step = undoes === undefined ? undefined : this.stepOf(undoes);
     if (step?.kind !== 'command') return {};
     return {
-      undoes: this.idOf(id, saga, { step: step.name, resumed: 0 }),
+      undoes: this.idOf(id, saga, { step: step.name + suffixOf(instance), resumed: 0 }),
       undoestype: step.send.definition.type,
-      undoesunless: step.rejected.map(({ definition }) => definition.type).join(' '),
+      undoesunless: [...step.rejected, ...(step.tolerated ?? [])].map(({ definition }) => definition.type).join(' '),
     };
   }
 }

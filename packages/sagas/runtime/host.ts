@@ -1,6 +1,7 @@
 import type { Stoppable } from '@tradewind/chassis/service.ts';
 import type { Part, PartContext } from '@tradewind/declaration/part.ts';
 import type { SagaDefinition, SagaSubject } from '../definition.ts';
+import { PARENT_STEP, signaturesOf, withSignatures } from '../domain/flow.ts';
 import type { Abilities } from '../domain/roster.ts';
 import { sagaErrors } from '../errors.ts';
 import { LONGEST_TIMER_MS, toScheduleTimer } from '../schedules/names.ts';
@@ -46,6 +47,7 @@ export const sagaHost: Part<SagaHost, never> = {
             context,
             subject,
             choosePlan,
+            kinOf: (name) => all.find((each) => each.definition.name === name),
             count: countEvents,
             stepTimeoutMs,
             reminderMs,
@@ -61,7 +63,9 @@ export const sagaHost: Part<SagaHost, never> = {
 };
 
 function abilitiesOf({ plan, steps, input }: SagaDefinition): Abilities[string] {
-  return { plan, knows: [...steps.keys()], inputVersion: input.definition.version };
+  const knows = [...[...steps.values()].flatMap(({ name, traits = [] }) => signaturesOf(name, traits)), PARENT_STEP];
+  const fullPlan = plan.flow && { fullPlan: plan };
+  return { plan: withSignatures(plan), ...fullPlan, knows, inputVersion: input.definition.version };
 }
 
 function hasDefinition(part: Part): part is Part & { definition: SagaDefinition } {

@@ -7,6 +7,7 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 import type { CommandStep, SagaDefinition, StepDefinition, Trigger } from '../definition.ts';
 import type { StepInput } from '../domain/choose-step.ts';
+import { baseOf } from '../domain/instance.ts';
 import type { SagaInput } from '../domain/transition.ts';
 import { answersTo, eventsReadBy, qualifiedName } from '../needs.ts';
 import { parseCommandId, type CommandName } from './commands.ts';
@@ -17,6 +18,12 @@ import { parseCommandId, type CommandName } from './commands.ts';
  * it is handled.
  */
 export type Addressed = { id: string; input: SagaInput; rivals?: StepInput[] } | { start: unknown };
+
+interface StepAddressed {
+  id: string;
+  input: StepInput;
+  rivals?: StepInput[];
+}
 
 /** Finds out which sagas of one kind an event of the log concerns. */
 export class SagaInputs {
@@ -82,15 +89,22 @@ export class SagaInputs {
       this.#toInputs(step, envelope).map((input) => ({ id: Object(data)[step.key] as string, input })),
     );
     return [
-      ...(awaited.length > 0 ? oneForEachSaga([...answers, ...awaited]) : answers),
+      ...(awaited.length > 0 ? oneForEachSaga([...answers, ...awaited]).map((each) => this.#inRounds(each)) : answers),
       ...this.#definition.triggers
         .filter(({ event }) => event.definition.type === type)
         .flatMap((each) => fire(this.#definition, each, data, envelope)),
     ];
   }
 
-  #answers({ id, step: name, resumed }: CommandName, envelope: Envelope): { id: string; input: StepInput }[] {
-    const step = this.#definition.steps.get(name);
+  /** A step of a `repeat` is its own rival: one event must not end it in two rounds. */
+  #inRounds(addressed: StepAddressed): StepAddressed {
+    const { input, rivals } = addressed;
+    const repeats = this.#definition.steps.get(baseOf(input.step))?.within !== undefined;
+    return repeats && !rivals ? { ...addressed, rivals: [input] } : addressed;
+  }
+
+  #answers({ id, step: name, resumed }: CommandName, envelope: Envelope): StepAddressed[] {
+    const step = this.#definition.steps.get(baseOf(name));
     if (step?.kind !== 'command') return [];
     const inputs =
       this.#decoder.find(envelope) === CommandAnswered
@@ -98,7 +112,7 @@ export class SagaInputs {
         : this.#toInputs(step, envelope);
     return inputs.map((input) => ({
       id,
-      input: { ...input, isAnswer: true, ...(input.type === 'rejected' && { resumed }) },
+      input: { ...input, step: name, isAnswer: true, ...(input.type === 'rejected' && { resumed }) },
     }));
   }
 
@@ -125,18 +139,21 @@ export class SagaInputs {
   #toInputs(step: StepDefinition, { type, data }: WireMessage): StepInput[] {
     const known = this.#decoder.find({ type })?.definition.type;
     const isAmong = (events: readonly EventType[]) => events.some(({ definition }) => definition.type === known);
-    if (step.kind === 'command' && isAmong(step.rejected))
-      return [{ type: 'rejected', step: step.name, detail: detailOf(step, this.#decoder.decode({ type, data })) }];
+    if (step.kind === 'command' && isAmong([...step.rejected, ...(step.tolerated ?? [])])) {
+      const tolerable = !isAmong(step.rejected) && { tolerable: { answer: { type, data } } };
+      const detail = detailOf(step, this.#decoder.decode({ type, data }));
+      return [{ type: 'rejected', step: step.name, detail, ...tolerable }];
+    }
     return isAmong(answersTo(step)) ? [{ type: 'done', step: step.name, answer: { type, data } }] : [];
   }
 }
 
-function hasKey(step: StepDefinition): step is StepDefinition & { key: string } {
-  return step.kind !== 'time' && step.key !== undefined;
+export function hasKey(step: StepDefinition): step is StepDefinition & { key: string } {
+  return 'key' in step && step.key !== undefined;
 }
 
 /** Joins the inputs that an event has for several steps of one saga, since an event ends one step. */
-function oneForEachSaga(awaited: { id: string; input: StepInput }[]): Addressed[] {
+function oneForEachSaga(awaited: StepAddressed[]): StepAddressed[] {
   return awaited.flatMap((each, at) => {
     const rivals = awaited.filter(({ id }) => id === each.id).map(({ input }) => input);
     if (rivals.length < 2) return [each];

@@ -2,11 +2,13 @@ import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { shareRead } from '@tradewind/chassis/share-read.ts';
 import { Counter, Gauge, type Registry } from 'prom-client';
 import type { StepDefinition } from '../definition.ts';
-import type { SagaEvent } from '../domain/events.ts';
+import type { EngineEvent } from '../domain/events.ts';
+import { PARENT_STEP } from '../domain/flow.ts';
+import { baseOf } from '../domain/instance.ts';
 import type { WaitingSagas } from './timer.ts';
 
 /** Counts committed events of sagas. */
-export function createSagaMetrics(registry: Registry, steps: StepDefinition[]): (events: SagaEvent[]) => void {
+export function createSagaMetrics(registry: Registry, steps: StepDefinition[]): (events: EngineEvent[]) => void {
   const parked = new Counter({
     name: 'sagas_parked_total',
     help: 'Sagas whose compensation failed permanently: each needs an operator.',
@@ -29,9 +31,9 @@ export function createSagaMetrics(registry: Registry, steps: StepDefinition[]): 
   for (const { name: step } of steps) parked.inc({ step }, 0);
   return (events) => {
     for (const event of events) {
-      if (event.type === 'SagaCompensationFailed') parked.inc({ step: event.data.step });
+      if (event.type === 'SagaCompensationFailed') parked.inc({ step: baseOf(event.data.step) });
       if (event.type === 'SagaEnded') ended.inc({ outcome: event.data.outcome });
-      if (event.type === 'SagaStepResent') resent.inc({ step: event.data.step });
+      if (event.type === 'SagaStepResent') resent.inc({ step: baseOf(event.data.step) });
     }
   };
 }
@@ -48,17 +50,19 @@ export function registerSagaProgress(
   const read = shareRead(clock, count);
   const registers = [registry];
   const commands = steps.filter((step) => step.kind === 'command');
-  const waits = new Map(steps.filter(({ kind }) => kind !== 'command').map(({ name, kind }) => [name, kind]));
+  const lasting = steps.filter(({ kind }) => kind !== 'decision');
+  const waits = new Map(lasting.filter(({ kind }) => kind !== 'command').map(({ name, kind }) => [name, kind]));
+  waits.set(PARENT_STEP, 'parent');
   new Gauge({
     name: 'sagas_in_progress',
-    help: "Sagas that have not ended, by step and by what they wait for: a service's answer, an operator, an event, or time.",
+    help: "Sagas that have not ended, by step and by what they wait for: a service's answer, an operator, an event, time, a child or a parent.",
     labelNames: ['step', 'waits_for'],
     registers,
     async collect() {
       const waiting = await read();
       this.reset();
       if (!waiting) return;
-      for (const { name: step } of steps) this.set({ step, waits_for: waits.get(step) ?? 'answer' }, 0);
+      for (const { name: step } of lasting) this.set({ step, waits_for: waits.get(step) ?? 'answer' }, 0);
       for (const { name: step, undoes } of commands) if (undoes) this.set({ step, waits_for: 'operator' }, 0);
       for (const { step, waitsFor, sagas } of waiting)
         this.set({ step, waits_for: waits.get(step) ?? waitsFor }, sagas);

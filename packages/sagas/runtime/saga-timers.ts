@@ -1,7 +1,15 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { AppendEffects } from '@tradewind/event-store/port.ts';
 import type { SagaDefinition } from '../definition.ts';
-import { pendingSteps, underway, type PendingStep, type SagaState, type Underway } from '../domain/state.ts';
+import { baseOf } from '../domain/instance.ts';
+import {
+  decisionOf,
+  pendingSteps,
+  underway,
+  type PendingStep,
+  type SagaState,
+  type Underway,
+} from '../domain/state.ts';
 import type { SagaInput, Transition } from '../domain/transition.ts';
 import { AnswerTimes } from './answer-times.ts';
 import type { SagaCommands } from './commands.ts';
@@ -9,6 +17,7 @@ import {
   describeNeeds,
   firstAsked,
   isExpired,
+  LONGEST_WAIT_MS,
   timeoutOf,
   timerIdOf,
   type AwaitedStep,
@@ -85,13 +94,15 @@ export class SagaTimers {
     const now = this.#clock.now();
     const awaited = saga.pending.map((pending) => {
       const entry = this.#describe(id, saga, pending);
+      const computed = decisionOf(saga, pending.step)?.dueAt;
+      if (computed !== undefined) return { ...entry, dueAt: Math.max(computed, now) };
       const { dueAt = now, forMs: keptMs } = this.#findEntry(before, entry) ?? {};
       if (dueAt > now) return { ...entry, dueAt, forMs: keptMs };
       const usualMs = this.#answerTimes.timeoutOf([entry]);
       const forMs = timeoutOf(this.#commands.stepOf(pending.step), pending, saga.status, usualMs);
       return { ...entry, dueAt: now + forMs, forMs };
     });
-    const dueAt = Math.min(...awaited.map((each) => each.dueAt));
+    const dueAt = Math.min(now + LONGEST_WAIT_MS, ...awaited.map((each) => each.dueAt));
     return { dueAt, data: { awaited, since: firstAsked(awaited, before, now) } };
   }
 
@@ -104,7 +115,7 @@ export class SagaTimers {
     const now = this.#clock.now();
     const parked = {
       [this.#definition.id]: id,
-      step: saga.step,
+      step: baseOf(saga.step),
       detail: saga.detail,
       since: before?.parked?.since ?? now,
     };
@@ -112,7 +123,7 @@ export class SagaTimers {
   }
 
   #describe(id: string, saga: Underway, pending: PendingStep): AwaitedStep {
-    return { step: pending.step, attempt: pending.attempt, commandId: this.#commands.idOf(id, saga, pending) };
+    return { step: baseOf(pending.step), attempt: pending.attempt, commandId: this.#commands.idOf(id, saga, pending) };
   }
 
   #findEntry(data: TimerData | undefined, { commandId, attempt }: AwaitedStep): AwaitedStep | undefined {

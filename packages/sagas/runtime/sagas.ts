@@ -13,11 +13,13 @@ import { needsInbox } from '../domain/duplicates.ts';
 import type { Plan } from '../domain/events.ts';
 import type { SagaState } from '../domain/state.ts';
 import type { SagaInput } from '../domain/transition.ts';
+import { sagaErrors } from '../errors.ts';
 import { Journal, type JournalEntry } from '../journal.ts';
 import { qualifiedName } from '../needs.ts';
 import { joinChanges, SagaChanges, type Cause, type Change, type ChangeParts } from './changes.ts';
 import { SagaCommands } from './commands.ts';
 import { EarlyStart } from './early-start.ts';
+import { Family, type Kin } from './family.ts';
 import { SagaInputs } from './inputs.ts';
 import { SagaTimers, type TimerSettings } from './saga-timers.ts';
 import { toFailedSaga, type FailedSaga, type TimerData } from './timer.ts';
@@ -29,6 +31,8 @@ interface SagasOptions extends TimerSettings, Pick<ChangeParts, 'subject' | 'cou
    * @throws CodedError `saga-not-deployed`
    */
   choosePlan(): Plan;
+  /** Finds the sagas of another kind in the same service. */
+  kinOf?(saga: string): Kin | undefined;
 }
 
 export interface InputOptions {
@@ -66,9 +70,11 @@ interface Gathering {
 
 /** The most timers that are read at a time. Every saga in progress has one. */
 const MAX_TIMERS = 10_000;
+/** The most sagas of one nudge that are visited at a time. */
+const VISITS_AT_ONCE = 50;
 
 /** Runs the sagas of one kind. The events, commands and timer of a transition are one commit, with its inbox row or response. */
-export class Sagas {
+export class Sagas implements Kin {
   readonly definition: SagaDefinition;
   readonly #options: SagasOptions;
   readonly #states: Aggregates<SagaState, JournalEntry>;
@@ -77,6 +83,7 @@ export class Sagas {
   readonly #timers: SagaTimers;
   readonly #changes: SagaChanges;
   readonly #earlyStart: EarlyStart;
+  readonly #family: Family;
   /** Runs the inputs of a saga one after another, so that they do not conflict in the store. */
   readonly #queue = new KeyedQueue();
   readonly #gatherings = new Map<string, Gathering>();
@@ -98,6 +105,7 @@ export class Sagas {
       cacheSize: 3_000,
     }));
     this.#changes = new SagaChanges({ ...options, definition, journal, states, commands, timers });
+    this.#family = new Family(this, commands, (saga) => options.kinOf?.(saga) ?? refuseUnknown(saga));
     this.#earlyStart = new EarlyStart({
       clock: runtime.clock,
       mayStart: (event) => inputs.isOwnStart(event),
@@ -134,6 +142,15 @@ export class Sagas {
   /** Tries the failed compensation of a saga again, if it has one. */
   resume(id: string, by: string, options: InputOptions): Promise<void> {
     return this.#handle(id, { ...options, toInput: () => ({ type: 'resume', by }) });
+  }
+
+  choosePlan(): Plan {
+    return this.#options.choosePlan();
+  }
+
+  /** Gives a saga an input from its parent or its child. */
+  apply(id: string, input: SagaInput, cause: Cause): Promise<void> {
+    return this.#handle(id, { cause, toInput: () => input });
   }
 
   /** Loads a saga's current state from the store. */
@@ -194,11 +211,21 @@ export class Sagas {
   }
 
   /** Handles a due timer. If several replicas do, one succeeds and the others find it replaced. */
-  handleTimer({ id: timerId, data }: Timer): Promise<void> {
+  async handleTimer({ id: timerId, data }: Timer): Promise<void> {
     const timer = data as TimerData;
     const { id = timerId, traceparent } = timer;
     const cause = { causationid: `${id}:timeout`, ...(traceparent !== undefined && { traceparent }), ...SYSTEM };
+    if (timer.nudge) return this.#handleNudge(timerId, timer.nudge, { ...cause, causationid: timerId });
+    // A restore can lose a nudge, so a saga that waits for its family also looks at it whenever its timer is due.
+    if (timer.awaited?.some(({ step }) => ['child', 'parent'].includes(this.#commands.stepOf(step).kind)))
+      await this.#family.visit(id, cause);
     return this.#handle(id, { cause, timer, toInput: (saga) => this.#timers.toInput(id, saga, timer) });
+  }
+
+  async #handleNudge(timerId: string, { ids, about }: NonNullable<TimerData['nudge']>, cause: Cause): Promise<void> {
+    for (let at = 0; at < ids.length; at += VISITS_AT_ONCE)
+      await Promise.all(ids.slice(at, at + VISITS_AT_ONCE).map((id) => this.#family.visit(id, cause, about)));
+    await this.#options.context.store.append([], { timers: { clear: [timerId] } });
   }
 
   /**
@@ -225,7 +252,9 @@ export class Sagas {
     const before = this.#states.cachedOrInitial(this.#streamOf(id));
     if (before.version > 0) return undefined;
     // The start's principal is `system`, as for a start from the log, although it commits with a user's request.
-    return this.#changes.prepare(toInput(), before, { id, cause: { ...causeOf(event), ...SYSTEM }, fresh: false });
+    const occasion = { id, cause: { ...causeOf(event), ...SYSTEM }, fresh: false };
+    const change = await this.#changes.prepare(toInput(), before, occasion);
+    return change.ofSubject.length === 0 ? change : undefined;
   }
 
   async #handle(id: string, handling: Handling): Promise<void> {
@@ -309,6 +338,10 @@ export class Sagas {
   #streamOf(id: string): string {
     return `${this.definition.name}-${id}`;
   }
+}
+
+function refuseUnknown(saga: string): never {
+  throw sagaErrors.error('saga-step-unknown', `this process has no saga ${saga}`);
 }
 
 function causeOf({ id, traceparent }: Envelope): Cause {

@@ -1,11 +1,13 @@
 import type { EventStore, Timer, TimerPlaces } from '@tradewind/event-store/port.ts';
 import { parseWireType } from '@tradewind/messages/codec.ts';
 import type { SagaDefinition, StepDefinition } from '../definition.ts';
+import { withSignatures } from '../domain/flow.ts';
 import { stepsOf } from '../domain/roster.ts';
 import type { PendingStep, Underway } from '../domain/state.ts';
 
 /** A step that a timer waits for. */
 export interface AwaitedStep {
+  /** The step's name, without a round or an item. */
   step: string;
   attempt: number;
   /** The id of the step's command, which differs between resumptions. */
@@ -30,6 +32,8 @@ export interface TimerData {
   traceparent?: string;
   /** Marks a placeholder: a recovery has copied the saga's events from the log, but not yet computed its real timer. */
   recovered?: true;
+  /** Marks a timer that is no saga's own, but a `Nudge`. */
+  nudge?: { ids: string[]; about?: string[] };
 }
 
 export interface FailedSaga {
@@ -56,6 +60,8 @@ const MAX_ANSWER_TIMEOUT_MS = 300_000;
  * their timers.
  */
 const ENDLESS_WAIT_MS = 86_400_000;
+/** The longest timer for a computed date. It is set again if the date is further ahead. */
+export const LONGEST_WAIT_MS = 3_650 * ENDLESS_WAIT_MS;
 
 export function timerIdOf({ name, format }: SagaDefinition, id: string): string {
   return format?.timerId(id) ?? `${name}:${id}`;
@@ -76,6 +82,7 @@ export function timeoutOf(step: StepDefinition, { attempt }: PendingStep, status
 
 /** Returns the longest time for which a timer is set, for this step. */
 export function longestTimeoutOf(step: StepDefinition, usualMs: number): number {
+  if (step.due) return LONGEST_WAIT_MS;
   return timeoutOf(step, { step: step.name, attempt: Infinity, resumed: 0 }, 'compensating', usualMs);
 }
 
@@ -89,7 +96,8 @@ export function isExpired({ dueAt, forMs = Infinity }: AwaitedStep, now: number,
 
 /** Builds the value of `TimerData.needs` for a saga. */
 export function describeNeeds(name: string, { status, input, plan, stages }: Underway): string {
-  const steps = status === 'running' ? stepsOf(plan) : (status === 'completing' ? plan.afterwards : stages).flat();
+  const needsAll = status === 'running' || plan.flow !== undefined;
+  const steps = needsAll ? stepsOf(withSignatures(plan)) : (status === 'completing' ? plan.afterwards : stages).flat();
   return [name, parseWireType(input.type).version, ...steps].join(' ');
 }
 
@@ -97,6 +105,10 @@ export function describeNeeds(name: string, { status, input, plan, stages }: Und
 export function firstAsked([first]: AwaitedStep[], before: TimerData | undefined, now: number): number {
   const again = before?.awaited?.some(({ commandId }) => commandId === first?.commandId);
   return (again && before?.since) || now;
+}
+
+export function isNudge({ data }: Timer): boolean {
+  return (data as TimerData | null)?.nudge !== undefined;
 }
 
 export function toFailedSaga({ id, data }: Timer): FailedSaga | undefined {

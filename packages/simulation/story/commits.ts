@@ -4,7 +4,7 @@ import type { System } from '@tradewind/declaration/system.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import type { CommandType, DataOf, EventType } from '@tradewind/messages/contract.ts';
 import type { NewEvent } from '@tradewind/messages/envelope.ts';
-import { engine, type SagaEvent } from '@tradewind/sagas/domain/events.ts';
+import { engine, type Decision, type EngineEvent } from '@tradewind/sagas/domain/events.ts';
 import { scheduleEvents, type ScheduleEvent } from '@tradewind/sagas/schedules/events.ts';
 import { formatValue } from './format.ts';
 import type { CommitMoment, RequestMoment } from './moment.ts';
@@ -78,7 +78,7 @@ export class CommitTeller {
   #describe(event: NewEvent): string | undefined {
     const ofEngine = engineEvents.find(event);
     if (ofEngine === CommandAnswered) return describeAnswer(event.data as DataOf<typeof CommandAnswered>);
-    if (ofEngine) return describeProgress(engineEvents.decode(event) as SagaEvent);
+    if (ofEngine) return describeProgress(engineEvents.decode(event) as EngineEvent);
     if (ofSchedules.find(event)) return describeSchedule(ofSchedules.decode(event) as ScheduleEvent);
     const name = this.#messages.find(event)?.type ?? event.type;
     const news = this.#takeNews(event);
@@ -113,7 +113,7 @@ function describeReason({ reason, detail }: { reason: string; detail?: string | 
   return reason === 'step-timed-out' && detail ? `${reason}: ${detail}` : reason;
 }
 
-function describeProgress(event: SagaEvent): string | undefined {
+function describeProgress(event: EngineEvent): string | undefined {
   switch (event.type) {
     case 'SagaStepResent':
       return `no answer to ${event.data.step} in time`;
@@ -125,7 +125,18 @@ function describeProgress(event: SagaEvent): string | undefined {
       return 'an operator resumes the saga';
     case 'SagaEnded':
       return `the saga ends ${event.data.outcome}`;
+    case 'SagaStepDecided':
+      return describeDecision(event.data);
+    case 'SagaStepTolerated':
+      return `the saga goes on, although ${event.data.step} failed`;
     default:
       return undefined;
   }
+}
+
+function describeDecision({ step, holds, items, children, dueAt }: Decision & { step: string }): string {
+  if (dueAt !== undefined) return `${step} lasts until ${new Date(dueAt).toISOString()}`;
+  if (items)
+    return `${step} runs for ${items.slice(0, 5).join(', ') || 'no item'}${items.length > 5 ? ' and more' : ''}`;
+  return children ? `${step} starts the saga ${children.join()}` : `the condition of ${step} is ${holds}`;
 }

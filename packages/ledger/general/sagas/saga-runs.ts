@@ -1,5 +1,6 @@
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
+import { findRepeated } from '@tradewind/messages/declaration-error.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 import { underway, type SagaState } from '@tradewind/sagas/domain/state.ts';
@@ -182,6 +183,5 @@ export class SagaRuns {
 }
 
 function findRepeatedStep(saga: SagaState): string | undefined {
-  const steps = underway(saga)?.done.map(({ step }) => step) ?? [];
-  return steps.find((step, at) => steps.indexOf(step) < at);
+  return findRepeated(underway(saga)?.done.map(({ step }) => step) ?? []);
 }

@@ -1,0 +1,157 @@
+import { asStored } from '@tradewind/declaration/commands/own-events.ts';
+import { Decoder, type KnownMessage, type WireMessage } from '@tradewind/messages/codec.ts';
+import { messageErrors } from '@tradewind/messages/errors.ts';
+import type { SagaDefinition, StepDefinition } from '../definition.ts';
+import { flowOf, hasTrait } from '../domain/flow.ts';
+import { baseOf, positionOf, roundOf, suffixOf, withoutItem } from '../domain/instance.ts';
+import { decisionOf, type DoneStep, type Underway } from '../domain/state.ts';
+import { answerNamesOf, answersTo } from '../needs.ts';
+
+/** What a function of the declaration gets. */
+export interface Arguments {
+  input: unknown;
+  answers: Record<string, unknown>;
+  /** The messages that the function has read. Their conversions have run. */
+  sources: KnownMessage[];
+}
+
+/** Makes the arguments of a saga's functions from its state. They are copies, since a change would stay in the cache. */
+export class SagaArguments {
+  readonly #definition: SagaDefinition;
+  readonly #decoder: Decoder;
+
+  constructor(definition: SagaDefinition) {
+    this.#definition = definition;
+    this.#decoder = new Decoder([definition.input, ...[...definition.steps.values()].flatMap(answersTo)]);
+  }
+
+  copyOf({ type, data }: WireMessage): unknown {
+    return this.#decoder.decode({ type, data: asStored(type, data) }).data;
+  }
+
+  /** Returns the input, and the answers of these steps. A step that has run in several rounds gives its last answer. */
+  of(saga: Underway, done = saga.done): Arguments {
+    const sources: KnownMessage[] = [this.#definition.input];
+    return { input: this.copyOf(saga.input), answers: this.#answersOf(saga, done, sources), sources };
+  }
+
+  /** Returns the arguments of an instance's `data`, with its round and its item. */
+  forData(saga: Underway, instance: string): Arguments & { occasion: object } {
+    const { undoes } = this.#stepOf(instance) ?? {};
+    const forward = undoes === undefined ? instance : undoes + suffixOf(instance);
+    const found = this.of(saga, undoes === undefined ? saga.done : doneBy(saga, forward));
+    const item = positionOf(instance) === undefined ? undefined : this.#itemOf(saga, forward, found);
+    return { ...found, occasion: { round: roundOf(instance), item } };
+  }
+
+  /** Returns the id of the child saga that an instance starts or undoes. */
+  childOf(saga: Underway, instance: string): string {
+    const { undoes = baseOf(instance) } = this.#stepOf(instance) ?? {};
+    const { children } = decisionOf(saga, undoes + withoutItem(suffixOf(instance))) ?? {};
+    return children?.[positionOf(instance) ?? 0] ?? '';
+  }
+
+  /**
+   * Finds an instance's item again. A saga stores only the keys of a list, since the items may have personal fields.
+   * @throws CodedError `message-invalid` if `each` no longer returns the item
+   */
+  #itemOf(saga: Underway, instance: string, { input, sources }: Arguments): unknown {
+    const [decision, list] = [decisionOf(saga, withoutItem(instance)), this.#stepOf(instance)?.list];
+    if (!decision || !list) return this.#lostItem(saga, instance, sources);
+    const position = positionOf(instance) ?? 0;
+    const key = decision.items?.[position];
+    const answers = this.#answersOf(saga, saga.done.slice(0, decision.known), sources);
+    const items = list.each(input, answers, { round: roundOf(instance) }) as unknown[];
+    const fits = (at: number) => at < items.length && keyOf(items[at], at, list.by) === key;
+    const at = fits(position) ? position : items.findIndex((_, each) => fits(each));
+    if (at < 0)
+      throw messageErrors.error('message-invalid', `the list of the step ${baseOf(instance)} has lost its item ${key}`);
+    return items[at];
+  }
+
+  /** A saga that a recovery has recreated knows of an item only what its answer says. */
+  #lostItem({ done }: Underway, instance: string, sources: KnownMessage[]): unknown {
+    const answer = done.find(({ step }) => step === instance)?.answer;
+    const known = answer && this.#decoder.find(answer);
+    if (!answer || !known) throw messageErrors.error('message-invalid', `the item of the step ${instance} is lost`);
+    sources.push(known);
+    return this.copyOf(answer);
+  }
+
+  #answersOf(saga: Underway, done: DoneStep[], sources: KnownMessage[]): Record<string, unknown> {
+    const answers: Record<string, unknown> = {};
+    const lists = new Map(this.#listAnswersIn(saga).map((name) => [name, [] as DoneStep[]]));
+    const read = (each: DoneStep) => this.#valueOf(saga, each, sources);
+    for (const each of saga.plan.flow ? lastRounds(done) : done) {
+      const name = this.#nameOf(each);
+      if (name === undefined) continue;
+      if (positionOf(each.step) === undefined) defineLazily(answers, name, () => read(each));
+      else lists.get(name)?.push(each);
+    }
+    for (const [name, items] of lists) defineLazily(answers, name, () => byKey(saga, items, read));
+    return answers;
+  }
+
+  /** Lists the answers that come by item. They exist from the start, and are empty until an item is done. */
+  #listAnswersIn({ plan }: Underway): string[] {
+    return Object.keys(plan.flow ?? {}).flatMap((name) => {
+      const step = this.#stepOf(name);
+      return step && step.undoes === undefined && hasTrait(plan, name, 'each') ? answerNamesOf(step) : [];
+    });
+  }
+
+  #nameOf({ step, answer }: DoneStep): string | undefined {
+    if (answer) return this.#decoder.find(answer)?.type;
+    const found = this.#stepOf(step);
+    return found?.kind === 'child' ? found.name : undefined;
+  }
+
+  #valueOf(saga: Underway, { step, answer, reason }: DoneStep, sources: KnownMessage[]): unknown {
+    if (!answer) return { id: this.childOf(saga, step), ...(reason !== undefined && { cancelledFor: reason }) };
+    const known = this.#decoder.find(answer);
+    if (known && !sources.includes(known)) sources.push(known);
+    return this.copyOf(answer);
+  }
+
+  #stepOf(instance: string): StepDefinition | undefined {
+    return this.#definition.steps.get(baseOf(instance));
+  }
+}
+
+/** Returns the key of an item: its field `by`, or the item itself, or else its position. */
+export function keyOf(item: unknown, position: number, by: string | undefined): string | undefined {
+  const isObject = typeof item === 'object' && item !== null;
+  const key = by === undefined ? (isObject ? position : item) : isObject && (item as Record<string, unknown>)[by];
+  return typeof key === 'string' || typeof key === 'number' ? String(key) : undefined;
+}
+
+/** Returns the steps that the compensation of an instance may know of: none of a later round, and of its own step no other round. */
+function doneBy({ plan, done }: Underway, instance: string): DoneStep[] {
+  const { within } = flowOf(plan, instance);
+  if (within === undefined) return done;
+  return done.filter(({ step }) => {
+    if (baseOf(step) === baseOf(instance)) return roundOf(step) === roundOf(instance);
+    return flowOf(plan, step).within !== within || roundOf(step) <= roundOf(instance);
+  });
+}
+
+function lastRounds(done: DoneStep[]): DoneStep[] {
+  const rounds = done.filter(({ step }) => step.includes('~'));
+  if (rounds.length === 0) return done;
+  const last = new Map(rounds.map(({ step }) => [baseOf(step), roundOf(step)]));
+  return done.filter(({ step }) => roundOf(step) >= (last.get(baseOf(step)) ?? 1));
+}
+
+/** Puts the answers of a list under the keys of their items, in the order of the list. Any text can be a key. */
+function byKey(saga: Underway, done: DoneStep[], read: (each: DoneStep) => unknown): object {
+  const answers = Object.create(null) as object;
+  const placed = done.map((each) => ({ each, at: positionOf(each.step) ?? 0 })).sort((a, b) => a.at - b.at);
+  for (const { each, at } of placed)
+    defineLazily(answers, decisionOf(saga, withoutItem(each.step))?.items?.[at] ?? String(at), () => read(each));
+  return answers;
+}
+
+function defineLazily(target: object, name: string, make: () => unknown): void {
+  let value: unknown;
+  Object.defineProperty(target, name, { get: () => (value ??= make()), enumerable: true, configurable: true });
+}

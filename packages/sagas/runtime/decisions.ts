@@ -1,0 +1,112 @@
+import { createHash } from 'node:crypto';
+import { checkMadeData } from '@tradewind/declaration/commands/own-events.ts';
+import { toDetail } from '@tradewind/declaration/commands/engine-events.ts';
+import { ID_RULE, isStreamId, MAX_ID_BYTES } from '@tradewind/declaration/commands/stream-id.ts';
+import { findRepeated } from '@tradewind/messages/declaration-error.ts';
+import { readDuration } from '@tradewind/messages/duration.ts';
+import { messageErrors } from '@tradewind/messages/errors.ts';
+import type { ChildStep, StepDefinition } from '../definition.ts';
+import type { Decision } from '../domain/events.ts';
+import { hasTrait } from '../domain/flow.ts';
+import { roundOf } from '../domain/instance.ts';
+import type { Underway } from '../domain/state.ts';
+import { keyOf, type Arguments } from './arguments.ts';
+
+export const MAX_ITEMS = 2_000;
+/** The most instances that a saga's lists and rounds may come to, so that the list of its compensations fits an event. */
+const MAX_INSTANCES = 10_000;
+
+/** A step that a saga has reached. */
+export interface Reached {
+  /** The saga's qualified name and its id. */
+  owner: string;
+  saga: Underway;
+  step: StepDefinition;
+  instance: string;
+  now: number;
+}
+
+/** A function of the declaration has returned what the saga cannot use. */
+class Unusable extends Error {}
+
+/**
+ * Asks the declaration whether a step runs, for which items, and until when. An unusable result cancels a saga that can
+ * still be cancelled, since it comes from the saga's data, and asking again would not help.
+ * @throws whatever the functions throw · CodedError `message-invalid` for an unusable result after the confirmation
+ */
+export function decideStep(reached: Reached, found: Arguments): Decision | { invalid: string } {
+  try {
+    return decide(reached, found);
+  } catch (error) {
+    if (!(error instanceof Unusable)) throw error;
+    const invalid = toDetail(`the step ${reached.step.name} ${error.message}`);
+    if (reached.saga.status === 'running') return { invalid };
+    throw messageErrors.error('message-invalid', invalid);
+  }
+}
+
+function decide(reached: Reached, found: Arguments): Decision {
+  const { saga, step, instance, now } = reached;
+  const { input, answers } = found;
+  const round = roundOf(instance);
+  // A saga keeps the plan that it started with, so a condition that was added later does not apply to it.
+  const isAsked = step.kind === 'decision' || hasTrait(saga.plan, instance, 'when');
+  if (isAsked && !step.when?.(input, answers, { round, now })) return { holds: false };
+  if (step.due) return { holds: true, dueAt: toTime(step.due.compute(input, answers, { round, now }), step, now) };
+  const childrenOf = (items: unknown[]) => step.kind === 'child' && { children: childIdsOf(step, reached, found, items) };
+  if (!step.list) return { holds: true, ...childrenOf([undefined]) };
+  const items = checkList(step.list.each(input, answers, { round }), saga);
+  return { holds: true, items: keysOf(items, step.list.by), ...childrenOf(items) };
+}
+
+function toTime(value: unknown, { due }: StepDefinition, now: number): number {
+  const isDate = due?.returns === 'date';
+  const time = isDate ? readDate(value) : now + (readDuration(String(value)) ?? Number.NaN);
+  if (Number.isFinite(time)) return time;
+  throw new Unusable(`got ${JSON.stringify(value)}, which is no ${isDate ? 'date' : 'duration such as 10s or 3d'}`);
+}
+
+function readDate(value: unknown): number {
+  if (typeof value !== 'number' && typeof value !== 'string' && !(value instanceof Date)) return Number.NaN;
+  return new Date(value).getTime();
+}
+
+function checkList(items: unknown, { stages }: Underway): unknown[] {
+  if (!Array.isArray(items)) throw new Unusable('got no list from `each`');
+  if (items.length > MAX_ITEMS) throw new Unusable(`has ${items.length} items: the limit is ${MAX_ITEMS}`);
+  if (items.length + stages.flat().length > MAX_INSTANCES)
+    throw new Unusable(`would give the saga more than ${MAX_INSTANCES} steps, counting each item`);
+  return items;
+}
+
+function keysOf(items: unknown[], by: string | undefined): string[] {
+  const keys = items.map((item, at) => {
+    const key = keyOf(item, at, by);
+    if (key?.isWellFormed() && !/\p{Cc}/u.test(key) && Buffer.byteLength(key) <= MAX_ID_BYTES) return key;
+    throw new Unusable(`has no key for item ${at + 1}: a key is a number, or a line of up to ${MAX_ID_BYTES} bytes`);
+  });
+  const repeated = findRepeated(keys);
+  if (repeated !== undefined) throw new Unusable(`has the item ${repeated} twice`);
+  return keys;
+}
+
+/** Returns the id of each child: the one in its input, or else one that follows from its place in the parent. */
+function childIdsOf(step: ChildStep, { owner, instance }: Reached, found: Arguments, items: unknown[]): string[] {
+  const { id: field, input } = step.saga.definition;
+  const ids = items.map((item, at) => {
+    const data = step.data(found.input, found.answers, { round: roundOf(instance), item }) as Record<string, unknown>;
+    const id = data[field] ?? uuidOf(`${instance}.${at} ${owner}`);
+    if (!isStreamId(id)) throw new Unusable(`got no id for its child. ${ID_RULE}`);
+    checkMadeData(input, { ...data, [field]: id }, found.sources);
+    return id;
+  });
+  const repeated = findRepeated(ids);
+  if (repeated !== undefined) throw new Unusable(`gives two children the id ${repeated}`);
+  return ids;
+}
+
+/** Returns a name-based UUID of version 8 (RFC 9562). */
+function uuidOf(name: string): string {
+  const hex = createHash('sha256').update(name).digest('hex');
+  return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-8${hex.slice(13, 16)}-8${hex.slice(17, 20)}-${hex.slice(20, 32)}`;
+}

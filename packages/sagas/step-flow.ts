@@ -1,0 +1,80 @@
+import type { EventType } from '@tradewind/messages/contract.ts';
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import type { StepDefinition, StepFunction } from './definition.ts';
+import type { Trait } from './domain/events.ts';
+
+/** The options that make a step more than a point on a straight line, with their types removed. */
+export interface FlowOptions {
+  when?: unknown;
+  tolerated?: unknown;
+  each?: unknown;
+  by?: string;
+  atOnce?: number;
+  key?: string;
+}
+
+/** The most items of a list that run at once. The saga's timer names each of them. */
+const MAX_AT_ONCE = 100;
+
+/**
+ * Refuses unknown options. Node.js runs a file whatever its types say, and a misspelt option would silently change the
+ * saga.
+ */
+export function checkOptions(what: string, options: object, known: string): void {
+  const unknown = Object.keys(options).find((option) => !known.split(' ').includes(option));
+  if (unknown) refuseDeclaration(`${what} has the option ${unknown}: there are ${known.replaceAll(' ', ', ')}`);
+}
+
+/** The data of a step without `data`: the saga's input, with the fields of the item. */
+export function defaultData(input: unknown, _: unknown, { item }: { item?: unknown } = {}): unknown {
+  return typeof item === 'object' ? { ...(input as object), ...item } : input;
+}
+
+export function functionOf(what: string, option: string, value: unknown): StepFunction<unknown> {
+  if (typeof value !== 'function' || isEvent(value)) refuseDeclaration(`${what} needs a function as ${option}`);
+  return value as StepFunction<unknown>;
+}
+
+/** Turns a condition into a function. An event as a condition holds if it is among the answers. */
+export function conditionOf(what: string, option: string, condition: unknown): StepFunction<unknown> {
+  if (!isEvent(condition)) return functionOf(what, `${option}, or an event`, condition);
+  return (_, { [condition.type]: answer }) => answer !== undefined && !isEmptyList(answer);
+}
+
+/** The answers of a list are the only ones without a prototype. */
+function isEmptyList(answer: unknown): boolean {
+  return answer !== null && Object.getPrototypeOf(answer) === null && Object.keys(answer as object).length === 0;
+}
+
+function isEvent(value: unknown): value is EventType {
+  return (value as EventType | undefined)?.kind === 'event';
+}
+
+/** Checks the options of a step's flow, and returns the fields of its definition. */
+export function flowingOf(what: string, options: FlowOptions, due?: StepDefinition['due']) {
+  const when = options.when === undefined ? undefined : conditionOf(what, 'when', options.when);
+  const list = listOf(what, options);
+  const has = { when, tolerated: [options.tolerated ?? []].flat().some(Boolean), each: list, date: due };
+  const traits = Object.entries(has).flatMap(([trait, is]) => (is ? [trait as Trait] : []));
+  return { traits, ...(when && { when }), ...(list && { list }), ...(due && { due }) };
+}
+
+function listOf(what: string, { each, by, atOnce, key }: FlowOptions): StepDefinition['list'] {
+  if (each === undefined) {
+    if ((by ?? atOnce) !== undefined) refuseDeclaration(`${what} has by or atOnce, which need a list from each`);
+    return undefined;
+  }
+  if (key !== undefined)
+    refuseDeclaration(`${what} has a list, so no key can tell its answers apart: use a child saga`);
+  return {
+    each: functionOf(what, 'each', each),
+    ...(by !== undefined && { by }),
+    atOnce: countOf(what, 'atOnce', atOnce ?? 1, MAX_AT_ONCE),
+  };
+}
+
+export function countOf(what: string, option: string, count: number, most: number): number {
+  if (!Number.isInteger(count) || count < 1 || count > most)
+    refuseDeclaration(`${what} needs ${option} from 1 to ${most}`);
+  return count;
+}
