@@ -158,8 +158,8 @@ export class Saga<
    */
   child<
     ChildInput,
-    ChildEmits extends string,
     Child extends SagaNames,
+    ChildEmits,
     const Name extends string = Child['name'],
     Item = never,
     Known extends AnswerName<Answers> = never,
@@ -169,7 +169,7 @@ export class Saga<
       WhenOption<Input, Answers, Known> &
       ListOptions<Input, Given<Answers, Known>, Item> &
       DataOption<Input, Given<Answers, Known>, NoInfer<Item>, NoInfer<ChildData<ChildInput, Child['id']>>>,
-  ): Saga<Input, WithChild<Answers, Name, Item>, Emits | ChildEmits, Names> {
+  ): Saga<Input, WithChild<Answers, Name, Item>, Emits | Extract<ChildEmits, string>, Names> {
     return new Saga(addChild(this.definition, saga, options ?? {}));
   }
 
@@ -198,30 +198,24 @@ export class Saga<
   }
 
   /** Runs the steps of `then` if a condition holds, and else those of `otherwise`. */
-  branch<
-    Then,
-    ThenEmits extends string,
-    Otherwise = unknown,
-    OtherEmits extends string = never,
-    Known extends AnswerName<Answers> = never,
-  >(
+  branch<Then, ThenEmits, Otherwise = unknown, OtherEmits = never, Known extends AnswerName<Answers> = never>(
     name: string,
     options: Required<WhenOption<Input, Answers, Known>> & {
       then(saga: Saga<Input, Given<Answers, Known>, never>): Steps<Then, ThenEmits>;
       otherwise?(saga: Saga<Input, Answers, never>): Steps<Otherwise, OtherEmits>;
       retired?: boolean;
     },
-  ): Saga<Input, Answers & Partial<Then> & Partial<Otherwise>, Emits | ThenEmits | OtherEmits, Names> {
+  ): Saga<Input, Answers & Partial<Then> & Partial<Otherwise>, Emits | Extract<ThenEmits | OtherEmits, string>, Names> {
     const { then, otherwise = (saga: unknown) => saga } = options;
     return new Saga(addBranch(this.definition, name, options, [toBlock(then), toBlock(otherwise)]));
   }
 
   /** Runs the steps of `round` until a condition holds after one of them, at most `atMost` times. */
-  repeat<After, RoundEmits extends string>(
+  repeat<After, RoundEmits>(
     name: string,
     round: (saga: Saga<Input, Answers, never>) => Steps<After, RoundEmits>,
     options: RepeatOptions<Input, NoInfer<After>>,
-  ): Saga<Input, After, Emits | RoundEmits, Names> {
+  ): Saga<Input, After, Emits | Extract<RoundEmits, string>, Names> {
     return new Saga(addRepeat(this.definition, name, toBlock(round), options));
   }
 

@@ -87,7 +87,10 @@ type WithItem<Input, Item> = [Item] extends [never]
 /** The option `data`. It is required unless the saga's input, with the fields of the item, already fits. */
 export type DataOption<Input, Answers, Item, Data> = {
   data?(input: Input, answers: Answers, occasion: { round: number; item: Item }): Data;
-} & ([WithItem<Input, Item>] extends [Data] ? unknown : { data: unknown });
+} & ([WithItem<Input, Item>] extends [Data] ? unknown : DataNeeded<Item>);
+
+/** TypeScript checks a call once before it infers the item from `each`, so that check must pass without `data`. */
+type DataNeeded<Item> = [Item] extends [never] ? { each: unknown } | { data: unknown } : { data: unknown };
 
 /**
  * Adds a step's answers to the known ones. They are optional, since a step that is skipped, retired or had nothing to
@@ -110,7 +113,7 @@ export interface WaitForOptions<Input, Answers, Event extends EventType> {
 
 export interface RepeatOptions<Input, Answers> {
   /** Is asked after each round. A step that has run in several rounds gives its last answer. */
-  until: Condition<Input, Answers>;
+  until: Condition<Input, Answers, unknown extends Answers ? string : AnswerName<Answers>>;
   /** The most rounds. If `until` does not hold after the last one, the saga is cancelled for `NAME-exhausted`. */
   atMost: number;
   /** Lets the saga go on after the last round instead. */
@@ -131,7 +134,8 @@ export interface Steps<Answers, Emits> {
   types?: { answers: Answers };
 }
 
-export type ChildSaga<Input, Emits extends string, Names> = Part<unknown, Emits> & {
+export type ChildSaga<Input, Emits, Names> = Part & {
+  emits?: Emits;
   definition: SagaDefinition;
   types?: { input: Input; names: Names };
 };

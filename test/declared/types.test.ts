@@ -85,6 +85,16 @@ const RUNNING: Record<string, string> = {
     const doer = aggregate(k, 'doer', { id: 'jobId', initial: 0, decide: { Do: k.Done }, evolve: {} });
     const doing = saga(k, 'doing', { input: job, id: 'jobId', started: k.Begun }).step(k.Do, { done: k.Done });
     export default system('k', { services: [service(k, [get('/doers/{id}', doer), post('/jobs', doing)])] });`,
+  'a saga that counts on answers by its conditions, and reads those of lists and children': `${SHED}
+    const tour = z.object({ tourId: id, riders: z.array(id) });
+    const joining = saga(shed, 'joining', { input: rider, id: 'riderId' }).step(shed.Join, { done: shed.Joined });
+    const touring = saga(shed, 'touring', { input: tour, id: 'tourId' })
+      .child(joining, { each: (input) => input.riders, data: (_, __, { item }) => ({ age: item.length }) })
+      .step(shed.Lend, { done: shed.Lent, data: (_, { joining }) => ({ bikeId: Object.values(joining).map((child) => child.id).join() }) })
+      .waitUntil((_, { Lent }) => Lent.bikeId, { when: shed.Lent })
+      .branch('lent', { when: shed.Lent, then: (arm) => arm.step(shed.Join, { done: shed.Joined, data: (_, { Lent }) => ({ riderId: Lent.bikeId, age: 1 }) }) })
+      .cancelIf('young', (_, { Joined }) => Joined?.age === 1);
+    export default system('shed', { services: [service(shed, [riders, bikes, touring])] });`,
   'workers that return nothing, one of two events, or a list': `
     const job = z.object({ jobId: id });
     const k = contract('k', { commands: { A: job, B: job, C: job }, events: { Ok: job, Bad: job.extend({ why: z.string() }), Seen: job } });
@@ -142,6 +152,25 @@ const MISTAKES: Record<string, [source: string, says: string]> = {
     `'"command"' is not assignable to type '"event"'`,
   ],
   'a key that the awaited event lacks': [stepWith(`.waitFor(shed.Joined, { key: 'bikeId' })`), `'"riderId"'`],
+  'an answer that the step before may not have given': [
+    stepWith(
+      `.step(shed.Lend, { done: shed.Lent }).step(shed.Lend, { name: 'again', done: shed.Lent, data: (_, { Lent }) => Lent })`,
+    ),
+    'undefined',
+  ],
+  'a condition on an event that no earlier step has': [stepWith(`.wait('1s', { when: shed.Lent })`), 'Condition<'],
+  'items that do not fit the command': [
+    stepWith('.step(shed.Join, { each: (trip) => [{ riderId: trip.bikeId }], done: shed.Joined })'),
+    `Property 'data' is missing`,
+  ],
+  'a key that the items lack': [
+    stepWith(`.step(shed.Lend, { each: (trip) => [trip], by: 'bikeID', done: shed.Lent })`),
+    `'"bikeId"'`,
+  ],
+  'a child whose input the parent lacks': [
+    stepWith(`.child(saga(shed, 'joining', { input: rider, id: 'riderId' }), {})`),
+    `Property 'data' is missing`,
+  ],
   'a deadline without a unit': [
     `${SHED}\nworker(shed.Lend, { deadline: '5', run() {} }); // mistake`,
     `Type '"5"' is not assignable`,

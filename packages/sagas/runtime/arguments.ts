@@ -80,15 +80,16 @@ export class SagaArguments {
 
   #answersOf(saga: Underway, done: DoneStep[], sources: KnownMessage[]): Record<string, unknown> {
     const answers: Record<string, unknown> = {};
-    const lists = new Map(this.#listAnswersIn(saga).map((name) => [name, [] as DoneStep[]]));
     const read = (each: DoneStep) => this.#valueOf(saga, each, sources);
-    for (const each of saga.plan.flow ? lastRounds(done) : done) {
+    const isItem = ({ step }: DoneStep) => step.includes('.');
+    for (const each of lastRounds(done.filter((one) => !isItem(one)))) {
       const name = this.#nameOf(each);
-      if (name === undefined) continue;
-      if (positionOf(each.step) === undefined) defineLazily(answers, name, () => read(each));
-      else lists.get(name)?.push(each);
+      if (name !== undefined) defineLazily(answers, name, () => read(each));
     }
-    for (const [name, items] of lists) defineLazily(answers, name, () => byKey(saga, items, read));
+    for (const name of this.#listAnswersIn(saga)) {
+      const items = () => lastRounds(done.filter(isItem)).filter((each) => this.#nameOf(each) === name);
+      defineLazily(answers, name, () => byKey(saga, items(), read));
+    }
     return answers;
   }
 

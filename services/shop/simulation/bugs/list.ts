@@ -1,6 +1,7 @@
 import { automationBugs } from './automation.ts';
 import { callBugs } from './calls.ts';
 import { declaredBugs } from './declared.ts';
+import { flowBugs } from './flows.ts';
 import { limitBugs } from './limits.ts';
 import { logBugs } from './log.ts';
 import { messageBugs } from './messages.ts';
@@ -28,6 +29,7 @@ export const mutants: Mutant[] = [
   ...callBugs,
   ...restoreBugs,
   ...declaredBugs,
+  ...flowBugs,
   ...limitBugs,
   ...automationBugs,
 ];

@@ -8,9 +8,7 @@ export const sagaBugs: Mutant[] = [
   {
     name: 'compensation-lost',
     description: 'a saga that gives up never releases the credit',
-    patches: [
-      { file: domain, find: 'const steps = saga.plan.steps', replace: 'const steps = saga.plan.steps.slice(1)' },
-    ],
+    patches: [{ file: domain, find: 'const steps = saga.stages', replace: 'const steps = saga.stages.slice(1)' }],
   },
   {
     name: 'timeout-taken-for-failure',
