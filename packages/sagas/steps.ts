@@ -120,7 +120,15 @@ export function addChild(draft: Draft, saga: ChildStep['saga'], options: ChildOp
   const what = `the step ${name} of the saga ${draft.name}`;
   checkOptions(what, options, `data tolerated reason each by atOnce ${PLACEMENT}`);
   const { traits = [], ...flowing } = flowingOf(what, options);
-  const step: ChildStep = { kind: 'child', name, saga, reason, data: functionOf(what, 'data', data), ...flowing, traits: [...traits, 'child'] };
+  const step: ChildStep = {
+    kind: 'child',
+    name,
+    saga,
+    reason,
+    data: functionOf(what, 'data', data),
+    ...flowing,
+    traits: [...traits, 'child'],
+  };
   const added = addStep(draft, step, options);
   if (draft.section === 'afterwards') return added;
   return withCompensation(added, step, { kind: 'child', name: `undo-${name}`, saga, reason, data: step.data }, false);

@@ -1,10 +1,10 @@
 import { CommandAnswered } from '@tradewind/declaration/commands/engine-events.ts';
 import type { CommandType, DataOf, EventType, Named } from '@tradewind/messages/contract.ts';
 import { toMilliseconds, type Duration } from '@tradewind/messages/duration.ts';
-import { baseOf, names, positionOf, withoutItem } from '@tradewind/sagas/domain/instance.ts';
+import { baseOf, names } from '@tradewind/sagas/domain/instance.ts';
 import {
   cancellationOf,
-  decisionOf,
+  itemKeyOf,
   outcomeOf,
   stepsAt,
   underway,
@@ -199,12 +199,9 @@ export class SagaScenario<Input = unknown> {
   }
 }
 
-function isMeant({ state, definition }: SagaRun, instance: string, { step = instance, item }: WhichStep): boolean {
-  if (!names(step, instance) || item === undefined) return names(step, instance);
+function isMeant({ state }: SagaRun, instance: string, { step = instance, item }: WhichStep): boolean {
   const going = underway(state);
-  const { undoes = baseOf(instance) } = definition.steps.get(baseOf(instance)) ?? {};
-  const list = going && decisionOf(going, withoutItem(instance).replace(baseOf(instance), undoes));
-  return list?.items?.[positionOf(instance) ?? -1] === item;
+  return names(step, instance) && (item === undefined || (going && itemKeyOf(going, instance)) === item);
 }
 
 /** Lists the events that can reach a saga without being the answer to one of its commands. */

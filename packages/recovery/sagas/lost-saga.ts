@@ -53,7 +53,8 @@ export function planLostSaga({ plan, steps }: SagaDefinition, traces: Trace[], l
   const next = goesOn ? (stages.slice(reached + 1).find((stage) => stage.length > 0) ?? []) : [];
   const possible = [...stages.slice(0, reached + 1).flat(), ...next].filter((step) => !isRejected(step));
   const sentBeyond = beyond.flatMap((name) => traced.filter((step) => baseOf(step) === name && !isRejected(step)));
-  const isUnknown = (step: string) => (passedStraight || sentBeyond.length > 0) && isCommand(step) && !traced.includes(step);
+  const isUnknown = (step: string) =>
+    (passedStraight || sentBeyond.length > 0) && isCommand(step) && !traced.includes(step);
   return {
     type: 'compensate',
     sent: [...possible.filter((step) => traced.includes(step)), ...sentBeyond],

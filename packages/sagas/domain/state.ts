@@ -1,7 +1,7 @@
 import type { WireMessage } from '@tradewind/messages/codec.ts';
 import type { Decision, FlowEvent, Parent, Plan, EngineEvent } from './events.ts';
 import { compensationStages, firstStages, needsDecision, PARENT_STEP, runningOf, stagesAfter } from './flow.ts';
-import { baseOf } from './instance.ts';
+import { baseOf, positionOf, suffixOf, withoutItem } from './instance.ts';
 
 /**
  * The state of one saga. Snapshots store it, so a change of its shape, other than an optional field, needs a new schema
@@ -112,6 +112,22 @@ export function isFinished(saga: SagaState): boolean {
 
 export function decisionOf({ decided }: Underway, step: string) {
   return decided && Object.hasOwn(decided, step) ? decided[step] : undefined;
+}
+
+/** Returns the decision about an instance's step, or about the step that it undoes. */
+function decisionAbout(saga: Underway, instance: string) {
+  const [step = baseOf(instance)] = Object.entries(saga.plan.undo).find(([, undo]) => undo === baseOf(instance)) ?? [];
+  return decisionOf(saga, step + withoutItem(suffixOf(instance)));
+}
+
+/** Returns the key of the item that an instance runs for, or undoes. */
+export function itemKeyOf(saga: Underway, instance: string): string | undefined {
+  return decisionAbout(saga, instance)?.items?.[positionOf(instance) ?? -1];
+}
+
+/** Returns the id of the child saga that an instance starts or undoes. */
+export function childOf(saga: Underway, instance: string): string {
+  return decisionAbout(saga, instance)?.children?.[positionOf(instance) ?? 0] ?? '';
 }
 
 /** Returns the saga that has started this one as its child, if any. */

@@ -4,11 +4,12 @@ import { formatPrincipal } from '@tradewind/messages/principal.ts';
 import type { SagaState } from '../domain/state.ts';
 import { Journal } from '../journal.ts';
 import type { Sagas } from '../runtime/sagas.ts';
-import { timerIdOf, type TimerData } from '../runtime/timer.ts';
+import { isNudge, timerIdOf, type TimerData } from '../runtime/timer.ts';
 import { matches } from './filter.ts';
-import { progressOf, summarise, traceOf, type Moment } from './history.ts';
+import { summarise, traceOf, type Moment } from './history.ts';
 import { openStates, type SagaFilter, type SagaList, type SagaStory, type SagaSummary } from './schemas.ts';
-import { declaredName, waitsOf } from './waits.ts';
+import { progressOf } from './progress.ts';
+import { waitsOf } from './waits.ts';
 
 /** The most open sagas that are read for one response. They are found by their timers, since each has one. */
 const MAX_OPEN = 10_000;
@@ -150,21 +151,20 @@ export class SagaInspector {
   }
 
   #openAmong(timers: Timer[]): OpenSaga[] {
-    return timers.filter((timer) => this.#sagas.owns(timer)).map((timer) => this.#toOpenSaga(timer));
+    return timers.filter((timer) => this.#sagas.owns(timer) && !isNudge(timer)).map((timer) => this.#toOpenSaga(timer));
   }
 
   #toOpenSaga({ id: timerId, dueAt, data }: Timer): OpenSaga {
     const timer = data as TimerData;
     const { id = timerId, parked, awaited, since = dueAt } = timer;
-    if (parked)
-      return { id, state: 'compensation-failed', step: declaredName(parked.step), since: parked.since, timer };
-    const step = declaredName(awaited?.[0]?.step ?? '');
+    if (parked) return { id, state: 'compensation-failed', step: parked.step, since: parked.since, timer };
+    const step = awaited?.[0]?.step ?? '';
     return { id, state: this.#stateAt(step), step, since, timer };
   }
 
   #stateAt(name: string): OpenSaga['state'] {
     const step = this.#sagas.definition.steps.get(name);
-    if (step?.kind === 'command' && step.undoes !== undefined) return 'compensating';
+    if (step?.undoes !== undefined) return 'compensating';
     return step?.afterwards ? 'completing' : 'running';
   }
 

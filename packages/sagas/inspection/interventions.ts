@@ -2,11 +2,11 @@ import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { mapInBatches } from '@tradewind/chassis/map-in-batches.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 import type { SagaDefinition } from '../definition.ts';
-import { stepsAt, type SagaState } from '../domain/state.ts';
+import { baseOf } from '../domain/instance.ts';
+import { isHeld, stepsAt, type SagaState } from '../domain/state.ts';
 import type { Found } from './inspector.ts';
 import type { InterventionAction } from './intervene-all.ts';
 import type { InterventionResult, SagaFilter } from './schemas.ts';
-import { declaredName } from './waits.ts';
 
 /** The number of sagas that are changed at a time. */
 const AT_ONCE = 20;
@@ -60,8 +60,9 @@ export async function intervene(
 function objectionTo(saga: SagaState, { action, steps }: Intervention): string | undefined {
   if (saga.status !== STATE_FOR[action]) return `it is ${saga.status === 'ended' ? saga.outcome : saga.status}`;
   if (saga.status !== 'running') return undefined;
+  if (isHeld(saga)) return 'it is done, and only its parent can cancel it';
   const final = stepsAt(saga)
-    .map(declaredName)
+    .map(baseOf)
     .find((name) => {
       const step = steps.get(name);
       return step?.kind === 'command' && step.attempts === Infinity && !Object.hasOwn(saga.plan.undo, name);

@@ -23,11 +23,13 @@ export const filterSchema = z.strictObject({
 
 const waitSchema = z.strictObject({
   step: z.string(),
-  for: z.enum(['answer', 'event', 'time', 'operator', 'unknown']).meta({
+  for: z.enum(['answer', 'event', 'time', 'child', 'parent', 'operator', 'unknown']).meta({
     description: '`unknown`: the process that answers does not know the step.',
   }),
   message: z.string().optional().meta({ description: 'The command that is not answered, or the awaited event.' }),
   attempt: count.optional(),
+  item: z.string().optional().meta({ description: 'The key of the item, for a step with a list.' }),
+  saga: z.string().optional().meta({ description: 'The name and the id of the child or the parent.' }),
   until: instant.optional().meta({ description: 'When the wait ends or times out.' }),
 });
 
@@ -70,12 +72,14 @@ export const listSchema = z
 
 const stepProgress = z.strictObject({
   name: z.string(),
-  state: z.enum(['not-started', 'waiting', 'done', 'stopped', 'failed']).meta({
+  state: z.enum(['not-started', 'waiting', 'done', 'skipped', 'tolerated', 'stopped', 'failed']).meta({
     description: '`stopped`: the saga was cancelled at this step. `failed`: the step waits for an operator.',
   }),
   attempts: count,
   at: instant.optional().meta({ description: 'When it got this state.' }),
   undoes: z.string().optional(),
+  round: count.optional().meta({ description: 'The last round in which it began, inside a repeat.' }),
+  items: z.strictObject({ done: count, all: count }).optional(),
 });
 
 export const storySchema = summarySchema

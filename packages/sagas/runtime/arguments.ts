@@ -4,7 +4,7 @@ import { messageErrors } from '@tradewind/messages/errors.ts';
 import type { SagaDefinition, StepDefinition } from '../definition.ts';
 import { flowOf, hasTrait } from '../domain/flow.ts';
 import { baseOf, positionOf, roundOf, suffixOf, withoutItem } from '../domain/instance.ts';
-import { decisionOf, type DoneStep, type Underway } from '../domain/state.ts';
+import { childOf, decisionOf, itemKeyOf, type DoneStep, type Underway } from '../domain/state.ts';
 import { answerNamesOf, answersTo } from '../needs.ts';
 
 /** What a function of the declaration gets. */
@@ -42,13 +42,6 @@ export class SagaArguments {
     const found = this.of(saga, undoes === undefined ? saga.done : doneBy(saga, forward));
     const item = positionOf(instance) === undefined ? undefined : this.#itemOf(saga, forward, found);
     return { ...found, occasion: { round: roundOf(instance), item } };
-  }
-
-  /** Returns the id of the child saga that an instance starts or undoes. */
-  childOf(saga: Underway, instance: string): string {
-    const { undoes = baseOf(instance) } = this.#stepOf(instance) ?? {};
-    const { children } = decisionOf(saga, undoes + withoutItem(suffixOf(instance))) ?? {};
-    return children?.[positionOf(instance) ?? 0] ?? '';
   }
 
   /**
@@ -108,7 +101,7 @@ export class SagaArguments {
   }
 
   #valueOf(saga: Underway, { step, answer, reason }: DoneStep, sources: KnownMessage[]): unknown {
-    if (!answer) return { id: this.childOf(saga, step), ...(reason !== undefined && { cancelledFor: reason }) };
+    if (!answer) return { id: childOf(saga, step), ...(reason !== undefined && { cancelledFor: reason }) };
     const known = this.#decoder.find(answer);
     if (known && !sources.includes(known)) sources.push(known);
     return this.copyOf(answer);
@@ -147,8 +140,7 @@ function lastRounds(done: DoneStep[]): DoneStep[] {
 function byKey(saga: Underway, done: DoneStep[], read: (each: DoneStep) => unknown): object {
   const answers = Object.create(null) as object;
   const placed = done.map((each) => ({ each, at: positionOf(each.step) ?? 0 })).sort((a, b) => a.at - b.at);
-  for (const { each, at } of placed)
-    defineLazily(answers, decisionOf(saga, withoutItem(each.step))?.items?.[at] ?? String(at), () => read(each));
+  for (const { each, at } of placed) defineLazily(answers, itemKeyOf(saga, each.step) ?? String(at), () => read(each));
   return answers;
 }
 

@@ -6,7 +6,7 @@ import { conversionsIn } from '@tradewind/messages/conversions.ts';
 import type { ChildStep, CommandStep, SagaDefinition, StepDefinition } from '../definition.ts';
 import { PARENT_STEP } from '../domain/flow.ts';
 import { baseOf, suffixOf, withoutItem } from '../domain/instance.ts';
-import { decisionOf, underway, type PendingStep, type SagaState, type Underway } from '../domain/state.ts';
+import { childOf, decisionOf, underway, type PendingStep, type SagaState, type Underway } from '../domain/state.ts';
 import type { SagaRules } from '../domain/transition.ts';
 import { sagaErrors } from '../errors.ts';
 import { qualifiedName } from '../needs.ts';
@@ -73,17 +73,12 @@ export class SagaCommands {
     };
   }
 
-  /** Returns the id of the child saga that an instance starts or undoes. */
-  childOf(saga: Underway, instance: string): string {
-    return this.#arguments.childOf(saga, instance);
-  }
-
   /** Makes the input of the child that an instance starts, from what the saga knew when it chose the child's id. */
   childInputOf(saga: Underway, instance: string): WireMessage {
     const { saga: child, data } = this.stepOf(instance) as ChildStep;
     const then = { ...saga, done: saga.done.slice(0, decisionOf(saga, withoutItem(instance))?.known) };
     const { input, answers, occasion, sources } = this.#arguments.forData(then, instance);
-    const made = { ...(data(input, answers, occasion) as object), [child.definition.id]: this.childOf(saga, instance) };
+    const made = { ...(data(input, answers, occasion) as object), [child.definition.id]: childOf(saga, instance) };
     const { input: known } = child.definition;
     return { type: wireType(known.definition), data: checkMadeData(known, made, sources) };
   }

@@ -53,7 +53,8 @@ function decide(reached: Reached, found: Arguments): Decision {
   const isAsked = step.kind === 'decision' || hasTrait(saga.plan, instance, 'when');
   if (isAsked && !step.when?.(input, answers, { round, now })) return { holds: false };
   if (step.due) return { holds: true, dueAt: toTime(step.due.compute(input, answers, { round, now }), step, now) };
-  const childrenOf = (items: unknown[]) => step.kind === 'child' && { children: childIdsOf(step, reached, found, items) };
+  const childrenOf = (items: unknown[]) =>
+    step.kind === 'child' && { children: childIdsOf(step, reached, found, items) };
   if (!step.list) return { holds: true, ...childrenOf([undefined]) };
   const items = checkList(step.list.each(input, answers, { round }), saga);
   return { holds: true, items: keysOf(items, step.list.by), ...childrenOf(items) };

@@ -3,7 +3,15 @@ import type { ChildStep, SagaDefinition } from '../definition.ts';
 import type { Parent, Plan } from '../domain/events.ts';
 import { PARENT_STEP } from '../domain/flow.ts';
 import { suffixOf } from '../domain/instance.ts';
-import { cancellationOf, isHeld, outcomeOf, parentOf, type SagaState, type Underway } from '../domain/state.ts';
+import {
+  cancellationOf,
+  childOf,
+  isHeld,
+  outcomeOf,
+  parentOf,
+  type SagaState,
+  type Underway,
+} from '../domain/state.ts';
 import type { SagaInput } from '../domain/transition.ts';
 import type { Cause } from './changes.ts';
 import type { SagaCommands } from './commands.ts';
@@ -38,7 +46,7 @@ export class Family {
     const saga = await this.#own.load(id);
     if (!('pending' in saga)) return;
     const isMeant = (step: string) =>
-      this.#commands.stepOf(step).kind === 'child' && (about?.includes(this.#commands.childOf(saga, step)) ?? true);
+      this.#commands.stepOf(step).kind === 'child' && (about?.includes(childOf(saga, step)) ?? true);
     const steps = saga.pending.map(({ step }) => step).filter(isMeant);
     await Promise.all(steps.map((step) => this.#visitChild(id, saga, step, cause)));
     if (!about && saga.status === 'running' && saga.parent?.holds) await this.#follow(id, saga.parent, cause);
@@ -46,7 +54,7 @@ export class Family {
 
   async #visitChild(id: string, saga: Underway, instance: string, cause: Cause): Promise<void> {
     const step = this.#commands.stepOf(instance) as ChildStep;
-    const [kin, childId] = [this.#kinOf(step.saga.definition.name), this.#commands.childOf(saga, instance)];
+    const [kin, childId] = [this.#kinOf(step.saga.definition.name), childOf(saga, instance)];
     const isUndo = step.undoes !== undefined;
     const forward = isUndo ? step.undoes + suffixOf(instance) : instance;
     const parent = { saga: this.#own.definition.name, id, step: forward, holds: saga.status !== 'completing' };

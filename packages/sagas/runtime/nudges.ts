@@ -1,6 +1,6 @@
 import type { Timer } from '@tradewind/event-store/port.ts';
 import type { SagaDefinition } from '../definition.ts';
-import { isHeld, parentOf, underway, type SagaState } from '../domain/state.ts';
+import { childOf, isHeld, parentOf, underway, type SagaState } from '../domain/state.ts';
 import type { Transition } from '../domain/transition.ts';
 import type { SagaCommands } from './commands.ts';
 import type { TimerData } from './timer.ts';
@@ -40,7 +40,7 @@ export function nudgesOf(changed: Changed): Nudge[] {
 function asking({ definition, commands, id, result: { after, asked } }: Changed): Nudge[] {
   if (!('pending' in after) || !after.plan.flow) return [];
   const children = asked.filter(({ step }) => commands.stepOf(step).kind === 'child');
-  const about = children.map(({ step }) => commands.childOf(after, step));
+  const about = children.map(({ step }) => childOf(after, step));
   return about.length > 0 ? [{ saga: definition.name, ids: [id], about }] : [];
 }
 

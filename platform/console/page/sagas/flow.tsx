@@ -10,6 +10,8 @@ export interface Mark {
   text: string;
 }
 
+type Block = NonNullable<StepOutline['blocks']>[number];
+
 interface Props {
   saga: SagaOutline;
   markOf(step: string): Mark | undefined;
@@ -20,8 +22,9 @@ interface Props {
 export function Flow({ saga: { name, steps, afterwards, startsOn, cancelsOn }, markOf, outcomes }: Props) {
   const lastUndone = steps.findLastIndex((stage) => stage.some(({ undo }) => undo));
   const stage = (each: StepOutline[], at: number) => (
-    <li key={each[0]?.name}>
+    <li key={each[0]?.name} class={beginsOtherArm(each, [...steps, ...afterwards]) ? 'instead' : ''}>
       <div class="forth">
+        <Blocks blocks={each[0]?.blocks} />
         {each.map((step) => (
           <Step key={step.name} step={step} mark={markOf(step.name)} />
         ))}
@@ -56,11 +59,34 @@ export function Flow({ saga: { name, steps, afterwards, startsOn, cancelsOn }, m
   );
 }
 
+/** Whether a stage is the first of a branch's `otherwise`, which runs instead of the stage before it. */
+function beginsOtherArm(stage: StepOutline[], all: StepOutline[][]): boolean {
+  const before = all[all.indexOf(stage) - 1]?.[0]?.blocks ?? [];
+  const isOther = ({ name, arm }: Block) =>
+    arm === 'otherwise' && before.some((each) => each.name === name && each.arm === 'then');
+  return stage[0]?.blocks?.some(isOther) ?? false;
+}
+
+const ARMS = { then: 'if', otherwise: 'unless', round: 'each round of' };
+
+/** Draws a band for each branch and repeat that a stage is part of. */
+function Blocks({ blocks = [] }: { blocks: Block[] | undefined }) {
+  return (
+    <>
+      {blocks.map(({ name, arm }) => (
+        <small key={name} class={`block ${arm}`}>
+          {ARMS[arm]} {name}
+        </small>
+      ))}
+    </>
+  );
+}
+
 function Step({ step, mark, undoes = false }: { step: StepOutline; mark: Mark | undefined; undoes?: boolean }) {
   const { system } = usePlatform();
   const { name, message } = step;
   return (
-    <div class={`step ${undoes ? 'undo' : ''} ${mark?.tone ?? ''}`}>
+    <div class={`step ${undoes ? 'undo' : step.kind} ${mark?.tone ?? ''}`}>
       <strong>
         {undoes && <span class="hidden">undone by </span>}
         {name}
@@ -80,15 +106,15 @@ function Step({ step, mark, undoes = false }: { step: StepOutline; mark: Mark | 
   );
 }
 
-function describeStep({ kind, message, done, rejected, timeoutMs }: StepOutline): string[] {
+function describeStep({ kind, message, done, rejected, timeoutMs, notes = [] }: StepOutline): string[] {
   const time = timeoutMs === undefined ? '' : formatDuration(timeoutMs);
   const facts = {
-    'waits for': { command: '', event: message?.name, time }[kind],
+    'waits for': kind === 'time' ? time : kind === 'event' && message?.name,
     done: done.join(', '),
     rejected: rejected.join(', '),
     timeout: kind === 'time' ? '' : time,
   };
-  return Object.entries(facts).flatMap(([term, value]) => (value ? [`${term}: ${value}`] : []));
+  return [...Object.entries(facts).flatMap(([term, value]) => (value ? [`${term}: ${value}`] : [])), ...notes];
 }
 
 function End({ title, events, mark }: { title: string; events: string[]; mark?: Mark | undefined }) {

@@ -1,4 +1,5 @@
 import type { SagaOutline } from '@tradewind/declaration/outline-types.ts';
+import { PARENT_STEP } from '@tradewind/sagas/domain/flow.ts';
 import type { SagaStory } from '@tradewind/sagas/inspection/schemas.ts';
 import { href } from '../address.ts';
 import { call } from '../api.ts';
@@ -17,6 +18,8 @@ const MARKS: Record<SagaStory['progress'][number]['state'], Mark | undefined> = 
   'not-started': undefined,
   waiting: { tone: 'busy', text: 'waiting' },
   done: { tone: 'good', text: 'done' },
+  skipped: { tone: 'quiet', text: 'skipped' },
+  tolerated: { tone: 'quiet', text: 'failed, tolerated' },
   stopped: { tone: 'bad', text: 'stopped here' },
   failed: { tone: 'bad', text: 'failed' },
 };
@@ -96,9 +99,19 @@ function hasEnded({ state }: SagaStory): boolean {
 function Progress({ saga, story }: { saga: SagaOutline; story: SagaStory }) {
   const { state, progress, reason, detail, failure, startedAt, updatedAt } = story;
   const markOf = (step: string): Mark | undefined => {
-    const { state: its = 'not-started', attempts = 0 } = progress.find(({ name }) => name === step) ?? {};
+    const {
+      state: its = 'not-started',
+      attempts = 0,
+      round = 1,
+      items,
+    } = progress.find(({ name }) => name === step) ?? {};
     const mark = MARKS[its];
-    return mark && attempts > 1 ? { ...mark, text: `${mark.text}, attempt ${attempts}` } : mark;
+    const more = [
+      items && `${items.done} of ${items.all}`,
+      round > 1 && `round ${round}`,
+      attempts > 1 && `attempt ${attempts}`,
+    ];
+    return mark && { ...mark, text: [mark.text, ...more].filter(Boolean).join(', ') };
   };
   const reached: Mark = { tone: 'good', text: 'the outcome' };
   const declared = [...saga.steps, ...saga.afterwards].flat().flatMap(({ name, undo }) => [name, undo?.name]);
@@ -117,7 +130,9 @@ function Progress({ saga, story }: { saga: SagaOutline; story: SagaStory }) {
           'cancelled for': [reason, detail].filter(Boolean).join(': '),
           failed: failure && <span class="bad">{`${failure.step}: ${failure.detail}`}</span>,
           'retired steps': progress
-            .flatMap(({ name, state: its }) => (declared.includes(name) ? [] : [`${name} (${its})`]))
+            .flatMap(({ name, state: its }) =>
+              declared.includes(name) || name === PARENT_STEP ? [] : [`${name} (${its})`],
+            )
             .join(', '),
         }}
       />

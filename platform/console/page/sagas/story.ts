@@ -11,7 +11,13 @@ interface EngineData {
   steps?: string[];
   by?: string;
   outcome?: string;
+  holds?: boolean;
+  items?: string[];
+  children?: string[];
+  dueAt?: number;
 }
+
+const MAX_SHOWN = 8;
 
 /** Summarises an event of the saga engine, with the names that the user declared. Other events get no summary. */
 export function describeEvent({ name, data }: { name: string; data: unknown }, system: Outline): string {
@@ -22,12 +28,24 @@ export function describeEvent({ name, data }: { name: string; data: unknown }, s
     step,
     answer?.type && `answered by ${nameOfMessage(answer.type, system)}`,
     attempt && `attempt ${attempt}`,
+    describeDecision(Object(data) as EngineData),
     reason,
     detail,
-    steps.length > 0 && `next ${steps.join(', ')}`,
+    steps.length > 0 && `${answer ? 'for' : 'next'} ${firstOf(steps)}`,
     by && `by ${by}`,
     outcome,
   ]
     .filter(Boolean)
     .join(' · ');
+}
+
+function describeDecision({ holds, items, children, dueAt }: EngineData): string | undefined {
+  if (dueAt !== undefined) return `until ${new Date(dueAt).toISOString()}`;
+  const chosen = items ?? children;
+  if (chosen) return `for ${firstOf(chosen) || 'no item'}`;
+  return holds === undefined ? undefined : `its condition is ${holds}`;
+}
+
+function firstOf(names: string[]): string {
+  return names.length > MAX_SHOWN ? `${names.slice(0, MAX_SHOWN).join(', ')} and ${names.length - MAX_SHOWN} more` : names.join(', ');
 }
