@@ -156,6 +156,10 @@ export class Saga<
    * Runs another saga of the service as a step. The child is confirmed when this saga is, and undoes its steps if this
    * saga is cancelled. Its id is made for it, unless its input has one.
    */
+  child<ChildInput, Child extends SagaNames, ChildEmits>(
+    saga: ChildSaga<ChildInput, ChildEmits, Child> &
+      DataOption<Input, Answers, never, NoInfer<ChildData<ChildInput, Child['id']>>>,
+  ): Saga<Input, WithChild<Answers, Child['name'], never>, Emits | Extract<ChildEmits, string>, Names>;
   child<
     ChildInput,
     Child extends SagaNames,
@@ -169,8 +173,9 @@ export class Saga<
       WhenOption<Input, Answers, Known> &
       ListOptions<Input, Given<Answers, Known>, Item> &
       DataOption<Input, Given<Answers, Known>, NoInfer<Item>, NoInfer<ChildData<ChildInput, Child['id']>>>,
-  ): Saga<Input, WithChild<Answers, Name, Item>, Emits | Extract<ChildEmits, string>, Names> {
-    return new Saga(addChild(this.definition, saga, options ?? {}));
+  ): Saga<Input, WithChild<Answers, Name, Item>, Emits | Extract<ChildEmits, string>, Names>;
+  child(saga: ChildSaga<unknown, unknown, unknown>, options: object = {}): unknown {
+    return new Saga(addChild(this.definition, saga, options));
   }
 
   /** Waits for an event, or the first of several, whose field `key` has the id of the saga. */

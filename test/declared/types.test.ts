@@ -93,6 +93,7 @@ const RUNNING: Record<string, string> = {
       .step(shed.Lend, { done: shed.Lent, data: (_, { joining }) => ({ bikeId: Object.values(joining).map((child) => child.id).join() }) })
       .waitUntil((_, { Lent }) => Lent.bikeId, { when: shed.Lent })
       .branch('lent', { when: shed.Lent, then: (arm) => arm.step(shed.Join, { done: shed.Joined, data: (_, { Lent }) => ({ riderId: Lent.bikeId, age: 1 }) }) })
+      .child(saga(shed, 'resting', { input: tour.extend({ restId: id }), id: 'restId' }).wait('1s'))
       .cancelIf('young', (_, { Joined }) => Joined?.age === 1);
     export default system('shed', { services: [service(shed, [riders, bikes, touring])] });`,
   'workers that return nothing, one of two events, or a list': `
@@ -168,7 +169,7 @@ const MISTAKES: Record<string, [source: string, says: string]> = {
     `'"bikeId"'`,
   ],
   'a child whose input the parent lacks': [
-    stepWith(`.child(saga(shed, 'joining', { input: rider, id: 'riderId' }), {})`),
+    stepWith(`.child(saga(shed, 'joining', { input: rider, id: 'riderId' }))`),
     `Property 'data' is missing`,
   ],
   'a deadline without a unit': [

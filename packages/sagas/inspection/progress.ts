@@ -64,9 +64,12 @@ function restingState({ name, state }: StepProgress, change: Change): StepProgre
   const done = justDone(name, change);
   if (done) return done.tolerated && positionOf(done.step) === undefined ? 'tolerated' : 'done';
   if (state === 'waiting') return 'stopped';
-  const { before, after } = change;
-  const isLeft = after.decided !== before?.decided && !after.stages.flat().some((step) => baseOf(step) === name);
-  if (state !== 'not-started' || !isLeft) return state;
+  return state === 'not-started' ? unstartedState(name, change) : state;
+}
+
+function unstartedState(name: string, { before, after }: Change): StepProgress['state'] {
+  if (after.decided === before?.decided || after.stages.flat().some((step) => baseOf(step) === name))
+    return 'not-started';
   // A branch, a check and the end of a round leave the stages once they are decided.
   const isDecision = after.plan.flow?.[name]?.traits.some(isInstant);
   return isDecision && Object.keys(after.decided ?? {}).some((step) => baseOf(step) === name) ? 'done' : 'skipped';
@@ -74,7 +77,8 @@ function restingState({ name, state }: StepProgress, change: Change): StepProgre
 
 function itemsOf({ name, items }: StepProgress, change: Change): StepProgress['items'] {
   const { before, after } = change;
-  if (after.stages === before?.stages) return items && justDone(name, change) ? { ...items, done: items.done + 1 } : items;
+  if (after.stages === before?.stages)
+    return items && justDone(name, change) ? { ...items, done: items.done + 1 } : items;
   const all = after.stages.flat().filter((step) => baseOf(step) === name && positionOf(step) !== undefined).length;
   return all > 0 ? { done: items?.done ?? 0, all } : items;
 }

@@ -1496,7 +1496,8 @@ declare module 'tradewind/declaration/outline-types.ts' {
   }
   export interface StepOutline {
     name: string;
-    kind: 'command' | 'event' | 'time';
+    /** A `decision` is a branch, a `cancelIf`, or the end of a round. */
+    kind: 'command' | 'event' | 'time' | 'child' | 'decision';
     /** The command that the step sends, or the event that it waits for. */
     message?: {
       service: string;
@@ -1505,6 +1506,13 @@ declare module 'tradewind/declaration/outline-types.ts' {
     done: string[];
     rejected: string[];
     timeoutMs?: number;
+    /** What sets the step apart, in words for a reader, such as `for each item, 10 at once`. */
+    notes?: string[];
+    /** The branches and repeats around the step, outermost first. */
+    blocks?: {
+      name: string;
+      arm: 'then' | 'otherwise' | 'round';
+    }[];
     undo?: StepOutline;
   }
   export interface ViewOutline {
@@ -3717,6 +3725,32 @@ declare module 'tradewind/internal/sagas/domain/choose-step.ts' {
   export function chooseStep(rivals: readonly StepInput[], state: SagaState, ruleOf: SagaRules['ruleOf']): StepInput;
 }
 
+declare module 'tradewind/internal/sagas/runtime/family.ts' {
+  import type { SagaDefinition } from 'tradewind/sagas/definition.ts';
+  import type { Plan } from 'tradewind/sagas/domain/events.ts';
+  import { type SagaState } from 'tradewind/sagas/domain/state.ts';
+  import type { SagaInput } from 'tradewind/sagas/domain/transition.ts';
+  import type { Cause } from 'tradewind/sagas/runtime/changes.ts';
+  import type { SagaCommands } from 'tradewind/sagas/runtime/commands.ts';
+  /** The sagas of one kind, as their parents and children see them. */
+  export interface Kin {
+    definition: SagaDefinition;
+    choosePlan(): Plan;
+    load(id: string): Promise<SagaState>;
+    apply(id: string, input: SagaInput, cause: Cause): Promise<void>;
+  }
+  /**
+   * Keeps parents and their children in step. A visit reads their states and does what follows from them, so it can be
+   * repeated, and run by several processes at once.
+   */
+  export class Family {
+    #private;
+    constructor(own: Kin, commands: SagaCommands, kinOf: (saga: string) => Kin);
+    /** @param about the ids of the children to look at. Default: the parent, and all children that the saga waits for. */
+    visit(id: string, cause: Cause, about?: string[]): Promise<void>;
+  }
+}
+
 declare module 'tradewind/internal/sagas/schedules/definition.ts' {
   import type { CommandType, EventType } from 'tradewind/messages/contract.ts';
   import type { Saga } from 'tradewind/sagas/saga.ts';
@@ -3965,6 +3999,202 @@ declare module 'tradewind/internal/sagas/schedules/ticks.ts' {
     every?: string;
     zone?: string;
   }): Rule;
+}
+
+declare module 'tradewind/internal/sagas/step-flow.ts' {
+  import type { StepDefinition, StepFunction } from 'tradewind/sagas/definition.ts';
+  /** The options that make a step more than a point on a straight line, with their types removed. */
+  export interface FlowOptions {
+    when?: unknown;
+    tolerated?: unknown;
+    each?: unknown;
+    by?: string;
+    atOnce?: number;
+    key?: string;
+  }
+  /**
+   * Refuses unknown options. Node.js runs a file whatever its types say, and a misspelt option would silently change the
+   * saga.
+   */
+  export function checkOptions(what: string, options: object, known: string): void;
+  /** The data of a step without `data`: the saga's input, with the fields of the item. */
+  export function defaultData(input: unknown, _: unknown, { item }?: {
+    item?: unknown;
+  }): unknown;
+  export function functionOf(what: string, option: string, value: unknown): StepFunction<unknown>;
+  /** Turns a condition into a function. An event as a condition holds if it is among the answers. */
+  export function conditionOf(what: string, option: string, condition: unknown): StepFunction<unknown>;
+  /** Checks the options of a step's flow, and returns the fields of its definition. */
+  export function flowingOf(what: string, options: FlowOptions, due?: StepDefinition['due']): {
+    due?: {
+      returns: "duration" | "date";
+      compute: StepFunction<unknown>;
+    } | undefined;
+    list?: {
+      each: StepFunction<unknown>;
+      by?: string;
+      atOnce: number;
+    } | undefined;
+    when?: StepFunction<unknown> | undefined;
+    traits: ("check" | "when" | "date" | "repeat" | "tolerated" | "each" | "child" | "branch")[];
+  };
+  export function countOf(what: string, option: string, count: number, most: number): number;
+}
+
+declare module 'tradewind/internal/sagas/step-options.ts' {
+  import type { TextField } from 'tradewind/declaration/commands/stream-id.ts';
+  import type { Part } from 'tradewind/declaration/part.ts';
+  import type { CommandType, DataOf, EventType } from 'tradewind/messages/contract.ts';
+  import type { Duration } from 'tradewind/messages/duration.ts';
+  import type { SagaDefinition } from 'tradewind/sagas/definition.ts';
+  export interface PlacementOptions {
+    /**
+     * The step's name, which is unique in the saga and stored with it. Default: the name of the command or event, such as
+     * `reserve-stock`.
+     */
+    name?: string;
+    /** Runs the step in parallel with the previous one. */
+    alongside?: boolean;
+    /** Retires the step: new sagas leave it out, while those in flight still do it, and undo it. */
+    retired?: boolean;
+  }
+  export type OneOrMore<T> = T | readonly T[];
+  export type AnswerOf<Command extends CommandType> = EventType<string, DataOf<EventType>, Command['service']>;
+  export interface CommandOptions<Done extends EventType, Rejected extends EventType> {
+    done: OneOrMore<Done>;
+    rejected?: OneOrMore<Rejected>;
+    /**
+     * The field that holds the saga's id in answers that the command does not cause directly, such as events that follow
+     * a provider's callback.
+     */
+    key?: TextField<DataOf<Done | Rejected>>;
+    /** Extracts why the step was rejected. Default: the event's `detail` or `reason`, or else its name. */
+    detail?(event: DataOf<Rejected>): string;
+    /** How long to wait for an answer before the command is sent again. Default: `STEP_TIMEOUT_MS`. */
+    timeout?: Duration;
+  }
+  export interface StepOptions extends PlacementOptions {
+    /**
+     * The number of unanswered attempts after which the saga is cancelled. Default 3; `Infinity` for a step that cannot
+     * be undone.
+     */
+    attempts?: number;
+    /** The reason of the cancellation if the step is rejected. Default: `STEP-rejected`. */
+    reason?: string;
+  }
+  /** A function that is called once, when the saga reaches its step. `now` is that time, in epoch milliseconds. */
+  export type Decide<Input, Answers, Result> = (input: Input, answers: Answers, occasion: {
+    round: number;
+    now: number;
+  }) => Result;
+  /** A date, as an object, as ISO 8601 text, or in epoch milliseconds. */
+  export type PointInTime = Date | string | number;
+  export type AnswerName<Answers> = keyof Answers & string;
+  /** A function, or an event that must be among the answers. */
+  export type Condition<Input, Answers, Name = AnswerName<Answers>> = Decide<Input, Answers, boolean> | {
+    kind: 'event';
+    type: Name;
+  };
+  export interface WhenOption<Input, Answers, Known> {
+    /** The step runs only if this holds. With an event, the step's functions can count on that answer. */
+    when?: Condition<Input, Answers, Known>;
+  }
+  /** The answers, of which those named `Known` are certain. */
+  export type Given<Answers, Known extends keyof Answers> = [Known] extends [never] ? Answers : Answers & Required<Pick<Answers, Known>>;
+  export interface ListOptions<Input, Answers, Item> {
+    /** Returns the items for which the step runs. It is called again for each item, and must return the same ones. */
+    each?(input: Input, answers: Answers, occasion: {
+      round: number;
+    }): readonly Item[];
+    /** The field that tells the items apart, and keys their answers. Default: a text or number itself, else the position. */
+    by?: NoInfer<Item> extends infer Each ? keyof Each & string : never;
+    /** The most items that run at the same time. Default 1. */
+    atOnce?: number;
+  }
+  type WithItem<Input, Item> = [Item] extends [never] ? Input : [Item] extends [object] ? Omit<Input, keyof Item> & Item : Input;
+  /** The option `data`. It is required unless the saga's input, with the fields of the item, already fits. */
+  export type DataOption<Input, Answers, Item, Data> = {
+    data?(input: Input, answers: Answers, occasion: {
+      round: number;
+      item: Item;
+    }): Data;
+  } & ([WithItem<Input, Item>] extends [Data] ? unknown : DataNeeded<Item>);
+  /** TypeScript checks a call once before it infers the item from `each`, so that check must pass without `data`. */
+  type DataNeeded<Item> = [Item] extends [never] ? {
+    each: unknown;
+  } | {
+    data: unknown;
+  } : {
+    data: unknown;
+  };
+  /**
+   * Adds a step's answers to the known ones. They are optional, since a step that is skipped, retired or had nothing to
+   * do leaves none. Those of a list are keyed by item.
+   */
+  export type With<Answers, Event extends EventType, Item = never> = Answers & ([Item] extends [never] ? {
+    [Each in Event as Each['type']]?: DataOf<Each>;
+  } : {
+    [Each in Event as Each['type']]: Record<string, DataOf<Each>>;
+  });
+  export interface WaitForOptions<Input, Answers, Event extends EventType> {
+    key: TextField<DataOf<Event>>;
+    /** How long to wait before the saga is cancelled. */
+    timeout?: Duration;
+    /** Computes the deadline, in place of `timeout`. */
+    until?: Decide<Input, Answers, PointInTime>;
+    /** Lets the saga go on at the deadline, without an answer. */
+    tolerated?: boolean;
+  }
+  export interface RepeatOptions<Input, Answers> {
+    /** Is asked after each round. A step that has run in several rounds gives its last answer. */
+    until: Condition<Input, Answers, unknown extends Answers ? string : AnswerName<Answers>>;
+    /** The most rounds. If `until` does not hold after the last one, the saga is cancelled for `NAME-exhausted`. */
+    atMost: number;
+    /** Lets the saga go on after the last round instead. */
+    tolerated?: boolean;
+    retired?: boolean;
+  }
+  /** The name of a saga, and the field of its input that has its id. */
+  export interface SagaNames {
+    name: string;
+    id: string;
+  }
+  /** The saga that the function of a branch or a round returns. */
+  export interface Steps<Answers, Emits> {
+    definition: SagaDefinition;
+    emits?: Emits;
+    types?: {
+      answers: Answers;
+    };
+  }
+  export type ChildSaga<Input, Emits, Names> = Part & {
+    emits?: Emits;
+    definition: SagaDefinition;
+    types?: {
+      input: Input;
+      names: Names;
+    };
+  };
+  export interface ChildOptions<Name> extends Omit<PlacementOptions, 'name'> {
+    /** The step's name, and that of its answer. Default: the child's name. */
+    name?: Name;
+    /** The reason of the cancellation if the child is cancelled. Default: `STEP-rejected`. */
+    reason?: string;
+    /** Lets the saga go on if the child is cancelled. */
+    tolerated?: boolean;
+  }
+  export type ChildData<Input, Id extends string> = Omit<Input, Id> & Partial<Input>;
+  /** The answer of a child saga. `cancelledFor` is its reason, if it was cancelled and that is tolerated. */
+  export interface ChildAnswer {
+    id: string;
+    cancelledFor?: string;
+  }
+  export type WithChild<Answers, Name extends string, Item> = Answers & ([Item] extends [never] ? {
+    [Each in Name]?: ChildAnswer;
+  } : {
+    [Each in Name]: Record<string, ChildAnswer>;
+  });
+  export {};
 }
 
 declare module 'tradewind/internal/simulation/checks/limits.ts' {
@@ -6291,7 +6521,7 @@ declare module 'tradewind/sagas/definition.ts' {
   import type { Decided } from 'tradewind/declaration/commands/own-events.ts';
   import type { CommandType, Contract, EventType, Named } from 'tradewind/messages/contract.ts';
   import type { Lineage } from 'tradewind/messages/envelope.ts';
-  import type { Plan, SagaEvent } from 'tradewind/sagas/domain/events.ts';
+  import type { Plan, SagaEvent, Trait } from 'tradewind/sagas/domain/events.ts';
   import type { Cancellation } from 'tradewind/sagas/domain/state.ts';
   import type { Conclusion } from 'tradewind/sagas/domain/transition.ts';
   /** A saga as the engine runs it, without the types of its messages. `saga.ts` builds it. */
@@ -6320,36 +6550,65 @@ declare module 'tradewind/sagas/definition.ts' {
     dormant?: Part<boolean>;
     operatorRoutes?: boolean;
   }
-  export type StepDefinition = (CommandStep | EventStep | TimeStep) & {
+  export type StepDefinition = CommandStep | EventStep | TimeStep | ChildStep | ControlStep;
+  /** A function of the declaration, with its types removed. `occasion` has the round, and the item or the time. */
+  export type StepFunction<Result> = (input: unknown, answers: Record<string, unknown>, occasion: object) => Result;
+  interface AnyStep {
+    name: string;
     /** Whether the step comes after the saga's confirmation. */
     afterwards?: boolean;
-  };
-  export interface CommandStep {
-    kind: 'command';
-    name: string;
-    send: CommandType;
-    data(input: unknown, answers: Record<string, unknown>): unknown;
-    done: readonly EventType[];
-    rejected: readonly EventType[];
-    key?: string;
-    reason: string;
-    detail?(event: unknown): string;
+    traits?: readonly Trait[];
+    /** The repeat that the step is part of. */
+    within?: string;
+    when?: StepFunction<unknown>;
+    list?: {
+      each: StepFunction<unknown>;
+      by?: string;
+      atOnce: number;
+    };
+    /** Returns the end of a wait: a duration or a date, as `returns` says. */
+    due?: {
+      returns: 'duration' | 'date';
+      compute: StepFunction<unknown>;
+    };
     timeoutMs?: number;
-    attempts: number;
     /** For a compensation, the name of the step that it undoes. */
     undoes?: string;
   }
-  export interface EventStep {
-    kind: 'event';
-    name: string;
-    event: EventType;
-    key: string;
-    timeoutMs?: number;
+  export interface CommandStep extends AnyStep {
+    kind: 'command';
+    send: CommandType;
+    data(input: unknown, answers: Record<string, unknown>, occasion?: object): unknown;
+    done: readonly EventType[];
+    rejected: readonly EventType[];
+    tolerated?: readonly EventType[];
+    key?: string;
+    reason: string;
+    detail?(event: unknown): string;
+    attempts: number;
   }
-  export interface TimeStep {
+  export interface EventStep extends AnyStep {
+    kind: 'event';
+    event: EventType;
+    /** Further events that end the step. */
+    others?: readonly EventType[];
+    key: string;
+  }
+  export interface TimeStep extends AnyStep {
     kind: 'time';
-    name: string;
-    timeoutMs: number;
+  }
+  /** A step that starts another saga of the service, or the compensation that cancels that saga. */
+  export interface ChildStep extends AnyStep {
+    kind: 'child';
+    saga: Part & {
+      definition: SagaDefinition;
+    };
+    data: StepFunction<unknown>;
+    reason: string;
+  }
+  /** A step that sends nothing: a branch, a check or the end of a round, or the wait of a child saga for its parent. */
+  export interface ControlStep extends AnyStep {
+    kind: 'decision' | 'parent';
   }
   /** An event that starts or cancels a saga. `read` returns undefined for an occurrence that should be ignored. */
   export type Trigger = {
@@ -6417,16 +6676,70 @@ declare module 'tradewind/sagas/definition.ts' {
     } | undefined;
     timerId(id: string): string;
   }
+  export {};
 }
 
 declare module 'tradewind/sagas/domain/events.ts' {
   import { wireMessage } from 'tradewind/declaration/commands/engine-events.ts';
   import { type EventIn } from 'tradewind/messages/contract.ts';
   import { z } from 'zod';
+  const stepFlowSchema: z.ZodObject<{
+    traits: z.ZodArray<z.ZodEnum<{
+      check: "check";
+      when: "when";
+      date: "date";
+      repeat: "repeat";
+      tolerated: "tolerated";
+      each: "each";
+      child: "child";
+      branch: "branch";
+    }>>;
+    atOnce: z.ZodOptional<z.ZodInt>;
+    ifTrue: z.ZodOptional<z.ZodArray<z.ZodString>>;
+    ifFalse: z.ZodOptional<z.ZodArray<z.ZodString>>;
+    atMost: z.ZodOptional<z.ZodInt>;
+    within: z.ZodOptional<z.ZodString>;
+  }, z.core.$strip>;
+  /** What sets a step apart from one that runs once, always, and cancels the saga if it fails. */
+  export type StepFlow = z.infer<typeof stepFlowSchema>;
+  export type Trait = StepFlow['traits'][number];
+  const parentSchema: z.ZodObject<{
+    saga: z.ZodString;
+    id: z.ZodString;
+    step: z.ZodString;
+    holds: z.ZodBoolean;
+  }, z.core.$strip>;
+  /** The saga that has started another one as its child, in the same service. */
+  export type Parent = z.infer<typeof parentSchema>;
+  const decisionSchema: z.ZodObject<{
+    holds: z.ZodBoolean;
+    items: z.ZodOptional<z.ZodArray<z.ZodString>>;
+    children: z.ZodOptional<z.ZodArray<z.ZodString>>;
+    dueAt: z.ZodOptional<z.ZodNumber>;
+  }, z.core.$strip>;
+  /** What the functions of a declaration have said about a step, when the saga reached it. */
+  export type Decision = z.infer<typeof decisionSchema>;
   const planSchema: z.ZodObject<{
     steps: z.ZodArray<z.ZodArray<z.ZodString>>;
     afterwards: z.ZodArray<z.ZodArray<z.ZodString>>;
     undo: z.ZodRecord<z.ZodString, z.ZodString>;
+    flow: z.ZodOptional<z.ZodRecord<z.ZodString, z.ZodObject<{
+      traits: z.ZodArray<z.ZodEnum<{
+        check: "check";
+        when: "when";
+        date: "date";
+        repeat: "repeat";
+        tolerated: "tolerated";
+        each: "each";
+        child: "child";
+        branch: "branch";
+      }>>;
+      atOnce: z.ZodOptional<z.ZodInt>;
+      ifTrue: z.ZodOptional<z.ZodArray<z.ZodString>>;
+      ifFalse: z.ZodOptional<z.ZodArray<z.ZodString>>;
+      atMost: z.ZodOptional<z.ZodInt>;
+      within: z.ZodOptional<z.ZodString>;
+    }, z.core.$strip>>>;
   }, z.core.$strip>;
   /** The steps of one saga, by name. */
   export type Plan = z.infer<typeof planSchema>;
@@ -6445,7 +6758,40 @@ declare module 'tradewind/sagas/domain/events.ts' {
           steps: z.ZodArray<z.ZodArray<z.ZodString>>;
           afterwards: z.ZodArray<z.ZodArray<z.ZodString>>;
           undo: z.ZodRecord<z.ZodString, z.ZodString>;
+          flow: z.ZodOptional<z.ZodRecord<z.ZodString, z.ZodObject<{
+            traits: z.ZodArray<z.ZodEnum<{
+              check: "check";
+              when: "when";
+              date: "date";
+              repeat: "repeat";
+              tolerated: "tolerated";
+              each: "each";
+              child: "child";
+              branch: "branch";
+            }>>;
+            atOnce: z.ZodOptional<z.ZodInt>;
+            ifTrue: z.ZodOptional<z.ZodArray<z.ZodString>>;
+            ifFalse: z.ZodOptional<z.ZodArray<z.ZodString>>;
+            atMost: z.ZodOptional<z.ZodInt>;
+            within: z.ZodOptional<z.ZodString>;
+          }, z.core.$strip>>>;
         }, z.core.$strip>;
+        parent: z.ZodOptional<z.ZodObject<{
+          saga: z.ZodString;
+          id: z.ZodString;
+          step: z.ZodString;
+          holds: z.ZodBoolean;
+        }, z.core.$strip>>;
+      }, z.core.$strip>;
+      summary: string;
+    };
+    SagaStepDecided: {
+      schema: z.ZodObject<{
+        holds: z.ZodBoolean;
+        items: z.ZodOptional<z.ZodArray<z.ZodString>>;
+        children: z.ZodOptional<z.ZodArray<z.ZodString>>;
+        dueAt: z.ZodOptional<z.ZodNumber>;
+        step: z.ZodString;
       }, z.core.$strip>;
       summary: string;
     };
@@ -6456,6 +6802,27 @@ declare module 'tradewind/sagas/domain/events.ts' {
           type: z.ZodString;
           data: z.ZodUnknown;
         }, z.core.$strip>>;
+      }, z.core.$strip>;
+      summary: string;
+    };
+    SagaStepTolerated: {
+      schema: z.ZodObject<{
+        step: z.ZodString;
+        answer: z.ZodOptional<z.ZodObject<{
+          type: z.ZodString;
+          data: z.ZodUnknown;
+        }, z.core.$strip>>;
+        reason: z.ZodOptional<z.ZodString>;
+      }, z.core.$strip>;
+      summary: string;
+    };
+    SagaEventKept: {
+      schema: z.ZodObject<{
+        steps: z.ZodArray<z.ZodString>;
+        answer: z.ZodObject<{
+          type: z.ZodString;
+          data: z.ZodUnknown;
+        }, z.core.$strip>;
       }, z.core.$strip>;
       summary: string;
     };
@@ -6498,7 +6865,13 @@ declare module 'tradewind/sagas/domain/events.ts' {
       summary: string;
     };
   }>;
-  export type SagaEvent = EventIn<typeof engine>;
+  export type EngineEvent = EventIn<typeof engine>;
+  /** The events of a saga that is no straight line. */
+  export type FlowEvent = Extract<EngineEvent, {
+    type: 'SagaStepDecided' | 'SagaStepTolerated' | 'SagaEventKept';
+  }>;
+  /** The events that any saga has. One with a custom format has no others. */
+  export type SagaEvent = Exclude<EngineEvent, FlowEvent>;
   /** Wraps data as version 1 of a saga's input, for a custom format that reads it from its own event. */
   export function firstInput(data: unknown): z.infer<typeof wireMessage>;
   export {};
@@ -6506,9 +6879,10 @@ declare module 'tradewind/sagas/domain/events.ts' {
 
 declare module 'tradewind/sagas/domain/state.ts' {
   import type { WireMessage } from 'tradewind/messages/codec.ts';
-  import type { Plan, SagaEvent } from 'tradewind/sagas/domain/events.ts';
+  import type { Decision, Parent, Plan, EngineEvent } from 'tradewind/sagas/domain/events.ts';
   /**
-   * The state of one saga. Snapshots store it, so a change of its shape needs a new schema name in `runtime/sagas.ts`.
+   * The state of one saga. Snapshots store it, so a change of its shape, other than an optional field, needs a new schema
+   * name in `runtime/sagas.ts`.
    */
   export type SagaState = {
     status: 'absent';
@@ -6521,16 +6895,33 @@ declare module 'tradewind/sagas/domain/state.ts' {
     status: 'running' | 'completing' | 'compensating';
     input: WireMessage;
     plan: Plan;
-    /** The stages that the saga works through: those of its plan, or its compensations. */
+    /** The stages that the saga works through: those of its plan as far as it is decided, or its compensations. */
     stages: string[][];
     /** Steps that are done, with their answers. */
-    done: {
-      step: string;
-      answer?: WireMessage;
-    }[];
+    done: DoneStep[];
     /** The steps of the first stage that is not done. */
     pending: PendingStep[];
+    /** The step that must be decided before that stage begins. A commit never ends with one. */
+    deciding?: string;
+    /** The decisions by step. `known` is the number of steps that were done by then. */
+    decided?: Record<string, Decision & {
+      known: number;
+    }>;
+    /** Events that came before the saga waited for them, oldest first. */
+    kept?: {
+      steps: string[];
+      answer: WireMessage;
+    }[];
+    parent?: Parent;
     cancellation?: Cancellation;
+  }
+  export interface DoneStep {
+    step: string;
+    answer?: WireMessage;
+    /** Set if the step has failed, and the saga went on. */
+    tolerated?: true;
+    /** Why a tolerated child saga was cancelled. */
+    reason?: string;
   }
   /** A saga whose compensation, or a step after its confirmation, was rejected. It waits for a person to resume it. */
   export interface CompensationFailed {
@@ -6543,6 +6934,7 @@ declare module 'tradewind/sagas/domain/state.ts' {
     status: 'ended';
     outcome: 'confirmed' | 'cancelled';
     input?: WireMessage;
+    parent?: Parent;
     cancellation?: Cancellation;
   }
   export interface Cancellation {
@@ -6568,27 +6960,58 @@ declare module 'tradewind/sagas/domain/state.ts' {
   /** Returns the names of the steps that a saga is at, also while it waits for a person to resume it. */
   export function stepsAt(state: SagaState): string[];
   export function isDone({ done }: Underway, step: string): boolean;
+  /** Whether a saga has nothing left to do but to end. */
+  export function isFinished(saga: SagaState): boolean;
+  export function decisionOf({ decided }: Underway, step: string): ({
+    holds: boolean;
+    items?: string[] | undefined;
+    children?: string[] | undefined;
+    dueAt?: number | undefined;
+  } & {
+    known: number;
+  }) | undefined;
+  /** Returns the key of the item that an instance runs for, or undoes. */
+  export function itemKeyOf(saga: Underway, instance: string): string | undefined;
+  /** Returns the id of the child saga that an instance starts or undoes. */
+  export function childOf(saga: Underway, instance: string): string;
+  /** Returns the saga that has started this one as its child, if any. */
+  export function parentOf(state: SagaState): Parent | undefined;
+  /** Whether a child saga has done its steps, and waits for its parent's outcome. Only its parent can cancel it now. */
+  export function isHeld(state: SagaState): boolean;
   /** Applies an event to a saga's state. It never throws: an event that does not fit the state changes nothing. */
-  export function evolve(saga: SagaState, event: SagaEvent): SagaState;
+  export function evolve(saga: SagaState, event: EngineEvent): SagaState;
+  /** Returns the oldest early event that ends a step. */
+  export function keptFor({ kept }: Underway, step: string): {
+    steps: string[];
+    answer: WireMessage;
+  } | undefined;
 }
 
 declare module 'tradewind/sagas/domain/transition.ts' {
   import type { WireMessage } from 'tradewind/messages/codec.ts';
-  import { type Plan, type SagaEvent } from 'tradewind/sagas/domain/events.ts';
-  import { type Cancellation, type PendingStep, type SagaState } from 'tradewind/sagas/domain/state.ts';
+  import { type Decision, type Parent, type Plan, type EngineEvent } from 'tradewind/sagas/domain/events.ts';
+  import { type Cancellation, type DoneStep, type PendingStep, type SagaState, type Underway } from 'tradewind/sagas/domain/state.ts';
   /** An input to a saga's state machine. */
-  export type SagaInput = {
+  export type SagaInput = 
+  /** A saga that starts as `cancelled` sends nothing. */
+  {
     type: 'start';
     input: WireMessage;
     plan: Plan;
-  } | {
+    parent?: Parent;
+    cancelled?: Cancellation;
+  }
+  /** A step is done. `rivals` has all steps that wait for such an event, if there may be several. */
+   | {
     type: 'done';
     step: string;
     answer?: WireMessage;
+    rivals?: string[];
   }
   /**
    * A step was rejected. `resumed` is how often the step had been resumed when its command was sent, if the answer
-   * shows that. An `unclear` step may have had an effect.
+   * shows that. An `unclear` step may have had an effect. `tolerable` is set if the step's declaration tolerates this
+   * rejection.
    */
    | {
     type: 'rejected';
@@ -6596,6 +7019,7 @@ declare module 'tradewind/sagas/domain/transition.ts' {
     detail: string;
     resumed?: number | undefined;
     unclear?: boolean;
+    tolerable?: Pick<DoneStep, 'answer' | 'reason'>;
   }
   /** The saga's timer is due. It was set for the steps in `awaited`, of which those marked `expired` have timed out. */
    | {
@@ -6605,6 +7029,7 @@ declare module 'tradewind/sagas/domain/transition.ts' {
     })[];
   } | ({
     type: 'cancel';
+    byParent?: boolean;
   } & Cancellation)
   /** A person resumes a saga whose compensation failed. */
    | {
@@ -6621,7 +7046,12 @@ declare module 'tradewind/sagas/domain/transition.ts' {
     timeoutMs?: number;
   } | {
     kind: 'time';
-    timeoutMs: number;
+    timeoutMs?: number;
+  } | {
+    kind: 'child';
+    reason: string;
+  } | {
+    kind: 'decision' | 'parent';
   };
   export interface SagaRules {
     /**
@@ -6629,6 +7059,10 @@ declare module 'tradewind/sagas/domain/transition.ts' {
      * @throws if this program does not know the step
      */
     ruleOf(step: string): StepRule;
+    /** Asks the declaration's functions about a step. A saga that is a straight line has none. */
+    decide?(saga: Underway, step: string): Decision | {
+      invalid: string;
+    };
     /**
      * The reason, if the saga's aggregate is already cancelled. It takes precedence over any reason of the saga's own.
      */
@@ -6636,7 +7070,7 @@ declare module 'tradewind/sagas/domain/transition.ts' {
   }
   /** Everything that follows from one input, to be committed atomically. */
   export interface Transition {
-    events: SagaEvent[];
+    events: EngineEvent[];
     after: SagaState;
     /** The steps that begin, or whose commands are sent again. */
     asked: PendingStep[];
@@ -6652,13 +7086,15 @@ declare module 'tradewind/sagas/domain/transition.ts' {
   } & Cancellation);
   /** Computes a saga's reaction to an input. An input that is late, repeated or out of date changes nothing. */
   export function transition(input: SagaInput, before: SagaState, rules: SagaRules): Transition;
+  /** Returns the instance that undoes an instance, if its step has a compensation. */
+  export function compensationOf({ undo }: Plan, instance: string): string | undefined;
 }
 
 declare module 'tradewind/sagas/journal.ts' {
   import type { EventType, Named } from 'tradewind/messages/contract.ts';
   import type { Envelope } from 'tradewind/messages/envelope.ts';
   import type { SagaDefinition } from 'tradewind/sagas/definition.ts';
-  import { type SagaEvent } from 'tradewind/sagas/domain/events.ts';
+  import { type EngineEvent } from 'tradewind/sagas/domain/events.ts';
   import { type SagaState } from 'tradewind/sagas/domain/state.ts';
   /** An event in the stream of a saga: one of the engine, or one of the service's contract. */
   export interface JournalEntry {
@@ -6670,7 +7106,7 @@ declare module 'tradewind/sagas/journal.ts' {
     #private;
     readonly initial: SagaState;
     constructor(definition: SagaDefinition);
-    write(event: SagaEvent, id: string): JournalEntry[];
+    write(event: EngineEvent, id: string): JournalEntry[];
     ofContract(event: Named): JournalEntry;
     /**
      * Decodes a stored event of a saga.
@@ -6681,7 +7117,7 @@ declare module 'tradewind/sagas/journal.ts' {
      * Returns the engine event that a stream entry stands for; undefined for a contract event that only announces the
      * saga's start or outcome.
      */
-    read({ message, event }: JournalEntry): SagaEvent | undefined;
+    read({ message, event }: JournalEntry): EngineEvent | undefined;
     evolve(state: SagaState, entry: JournalEntry): SagaState;
   }
   /** Returns the fold from a saga's stream to its state, for external readers of a store, such as the ledger. */
@@ -6691,7 +7127,7 @@ declare module 'tradewind/sagas/journal.ts' {
     initial: SagaState;
     evolve: (state: SagaState, envelope: Envelope) => SagaState;
   };
-  /** Whether a saga waits only for a time or for an event from outside, so that nothing of it is in flight. */
+  /** Whether a saga waits only for a time, an event from outside or another saga, so that nothing of it is in flight. */
   export function isWaiting({ definition }: {
     definition: SagaDefinition;
   }, state: SagaState): boolean;
@@ -6719,7 +7155,7 @@ declare module 'tradewind/sagas/runtime/changes.ts' {
   import type { AppendEffects, OutgoingTask, StreamWrite } from 'tradewind/event-store/port.ts';
   import type { Lineage } from 'tradewind/messages/envelope.ts';
   import type { SagaDefinition, SagaSubject } from 'tradewind/sagas/definition.ts';
-  import type { SagaEvent } from 'tradewind/sagas/domain/events.ts';
+  import type { EngineEvent } from 'tradewind/sagas/domain/events.ts';
   import type { SagaState } from 'tradewind/sagas/domain/state.ts';
   import { type SagaInput } from 'tradewind/sagas/domain/transition.ts';
   import type { Journal, JournalEntry } from 'tradewind/sagas/journal.ts';
@@ -6749,7 +7185,7 @@ declare module 'tradewind/sagas/runtime/changes.ts' {
     timers: SagaTimers;
     subject: SagaSubject | undefined;
     /** Counts events in the metrics, after their commit. */
-    count(events: SagaEvent[]): void;
+    count(events: EngineEvent[]): void;
   }
   interface Occasion {
     id: string;
@@ -6773,8 +7209,10 @@ declare module 'tradewind/sagas/runtime/changes.ts' {
 declare module 'tradewind/sagas/runtime/commands.ts' {
   import { type EventWriter } from 'tradewind/declaration/commands/own-events.ts';
   import type { OutgoingTask } from 'tradewind/event-store/port.ts';
+  import { type WireMessage } from 'tradewind/messages/codec.ts';
   import type { SagaDefinition, StepDefinition } from 'tradewind/sagas/definition.ts';
   import { type PendingStep, type SagaState, type Underway } from 'tradewind/sagas/domain/state.ts';
+  import type { SagaRules } from 'tradewind/sagas/domain/transition.ts';
   /** The fields that are encoded in a command's id. */
   export interface CommandName extends Pick<PendingStep, 'step' | 'resumed'> {
     /** The saga's qualified name, `SERVICE.SAGA`. */
@@ -6783,15 +7221,19 @@ declare module 'tradewind/sagas/runtime/commands.ts' {
   }
   export function toCommandId({ saga, step, resumed, id }: CommandName): string;
   export function parseCommandId(commandId: string): CommandName | undefined;
-  /** Makes the commands of one kind of saga. */
+  /** Calls the functions of one kind of saga: it makes its commands, its decisions and the inputs of its children. */
   export class SagaCommands {
     #private;
     constructor(definition: SagaDefinition);
     /**
-     * Looks up a step's definition.
+     * Looks up the definition of a step, by its name or that of an instance.
      * @throws CodedError `saga-step-unknown`
      */
     stepOf(name: string): StepDefinition;
+    /** Returns what a transition of the saga with this id needs to know of its declaration. */
+    rulesOf(id: string, now: number): SagaRules;
+    /** Makes the input of the child that an instance starts, from what the saga knew when it chose the child's id. */
+    childInputOf(saga: Underway, instance: string): WireMessage;
     /** Returns a saga's input, upcast to the current version. */
     inputOf({ input }: Pick<Underway, 'input'>): unknown;
     /** Like `inputOf`, but in any state of the saga; undefined if there is no such saga. */
@@ -6812,7 +7254,7 @@ declare module 'tradewind/sagas/runtime/commands.ts' {
 
 declare module 'tradewind/sagas/runtime/inputs.ts' {
   import type { Envelope } from 'tradewind/messages/envelope.ts';
-  import type { SagaDefinition } from 'tradewind/sagas/definition.ts';
+  import type { SagaDefinition, StepDefinition } from 'tradewind/sagas/definition.ts';
   import type { StepInput } from 'tradewind/internal/sagas/domain/choose-step.ts';
   import type { SagaInput } from 'tradewind/sagas/domain/transition.ts';
   /**
@@ -6845,6 +7287,9 @@ declare module 'tradewind/sagas/runtime/inputs.ts' {
      */
     read(envelope: Envelope): Addressed[];
   }
+  export function hasKey(step: StepDefinition): step is StepDefinition & {
+    key: string;
+  };
 }
 
 declare module 'tradewind/sagas/runtime/saga-timers.ts' {
@@ -6886,8 +7331,10 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
   import type { SagaDefinition } from 'tradewind/sagas/definition.ts';
   import type { Plan } from 'tradewind/sagas/domain/events.ts';
   import type { SagaState } from 'tradewind/sagas/domain/state.ts';
+  import type { SagaInput } from 'tradewind/sagas/domain/transition.ts';
   import { SagaChanges, type Cause, type ChangeParts } from 'tradewind/sagas/runtime/changes.ts';
   import { SagaCommands } from 'tradewind/sagas/runtime/commands.ts';
+  import { type Kin } from 'tradewind/internal/sagas/runtime/family.ts';
   import { SagaInputs } from 'tradewind/sagas/runtime/inputs.ts';
   import { type TimerSettings } from 'tradewind/sagas/runtime/saga-timers.ts';
   import { type FailedSaga } from 'tradewind/sagas/runtime/timer.ts';
@@ -6898,6 +7345,8 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
      * @throws CodedError `saga-not-deployed`
      */
     choosePlan(): Plan;
+    /** Finds the sagas of another kind in the same service. */
+    kinOf?(saga: string): Kin | undefined;
   }
   export interface InputOptions {
     cause: Cause;
@@ -6910,7 +7359,7 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
     }): StoredResponse;
   }
   /** Runs the sagas of one kind. The events, commands and timer of a transition are one commit, with its inbox row or response. */
-  export class Sagas {
+  export class Sagas implements Kin {
     #private;
     readonly definition: SagaDefinition;
     constructor(definition: SagaDefinition, options: SagasOptions);
@@ -6934,6 +7383,9 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
     cancel(id: string, reason: string, options: InputOptions): Promise<void>;
     /** Tries the failed compensation of a saga again, if it has one. */
     resume(id: string, by: string, options: InputOptions): Promise<void>;
+    choosePlan(): Plan;
+    /** Gives a saga an input from its parent or its child. */
+    apply(id: string, input: SagaInput, cause: Cause): Promise<void>;
     /** Loads a saga's current state from the store. */
     load(id: string): Promise<SagaState>;
     /** Returns the input of a saga, at its current version; undefined if there is no such saga. */
@@ -6965,6 +7417,7 @@ declare module 'tradewind/sagas/runtime/timer.ts' {
   import type { PendingStep, Underway } from 'tradewind/sagas/domain/state.ts';
   /** A step that a timer waits for. */
   export interface AwaitedStep {
+    /** The step's name, without a round or an item. */
     step: string;
     attempt: number;
     /** The id of the step's command, which differs between resumptions. */
@@ -6988,6 +7441,11 @@ declare module 'tradewind/sagas/runtime/timer.ts' {
     traceparent?: string;
     /** Marks a placeholder: a recovery has copied the saga's events from the log, but not yet computed its real timer. */
     recovered?: true;
+    /** Marks a timer that is no saga's own, but a `Nudge`. */
+    nudge?: {
+      ids: string[];
+      about?: string[];
+    };
   }
   export interface FailedSaga {
     id: string;
@@ -7004,6 +7462,8 @@ declare module 'tradewind/sagas/runtime/timer.ts' {
     /** Since when the oldest of these sagas has waited, in epoch milliseconds. */
     since: number;
   }
+  /** The longest timer for a computed date. It is set again if the date is further ahead. */
+  export const LONGEST_WAIT_MS: number;
   export function timerIdOf({ name, format }: SagaDefinition, id: string): string;
   /**
    * Returns a step's timeout in milliseconds: constant if the step may time out, and growing with each attempt if it must
@@ -7022,6 +7482,7 @@ declare module 'tradewind/sagas/runtime/timer.ts' {
   export function describeNeeds(name: string, { status, input, plan, stages }: Underway): string;
   /** Returns when a step's command was first sent. Sending it again keeps that time. */
   export function firstAsked([first]: AwaitedStep[], before: TimerData | undefined, now: number): number;
+  export function isNudge({ data }: Timer): boolean;
   export function toFailedSaga({ id, data }: Timer): FailedSaga | undefined;
   /** Counts the sagas in progress by step, by having the store count their timers. */
   export function countWaitingSagas(store: Pick<EventStore, 'countTimers'>): Promise<WaitingSagas[]>;
@@ -7048,6 +7509,7 @@ declare module 'tradewind/sagas/saga.ts' {
   import type { SagaFormat, SagaSubject } from 'tradewind/sagas/definition.ts';
   import type { Cancellation } from 'tradewind/sagas/domain/state.ts';
   import type { Sagas } from 'tradewind/sagas/runtime/sagas.ts';
+  import type { AnswerName, AnswerOf, ChildData, ChildOptions, ChildSaga, CommandOptions, Condition, DataOption, Decide, Given, ListOptions, OneOrMore, PlacementOptions, PointInTime, RepeatOptions, SagaNames, StepOptions, Steps, WaitForOptions, WhenOption, With, WithChild } from 'tradewind/internal/sagas/step-options.ts';
   import { type Draft } from 'tradewind/sagas/steps.ts';
   export interface SagaOptions<C extends Contract, Schema extends z.ZodType, Started, Confirmed, Cancelled> extends Renamable {
     /** The schema of the saga's input. Sagas in flight keep their input, so a change needs `versions`. */
@@ -7075,58 +7537,9 @@ declare module 'tradewind/sagas/saga.ts' {
     /** `false` leaves out the routes under `/sagas/NAME`, for a service that has its own. */
     operatorRoutes?: boolean;
   }
-  export interface PlacementOptions {
-    /**
-     * The step's name, which is unique in the saga and stored with it. Default: the name of the command or event, such as
-     * `reserve-stock`.
-     */
-    name?: string;
-    /** Runs the step in parallel with the previous one. */
-    alongside?: boolean;
-    /** Retires the step: new sagas leave it out, while those in flight still do it, and undo it. */
-    retired?: boolean;
-  }
-  type OneOrMore<T> = T | readonly T[];
-  type AnswerOf<Command extends CommandType> = EventType<string, DataOf<EventType>, Command['service']>;
-  interface CommandOptions<Done extends EventType, Rejected extends EventType> {
-    done: OneOrMore<Done>;
-    rejected?: OneOrMore<Rejected>;
-    /**
-     * The field that holds the saga's id in answers that the command does not cause directly, such as events that follow
-     * a provider's callback.
-     */
-    key?: TextField<DataOf<Done | Rejected>>;
-    /** Extracts why the step was rejected. Default: the event's `detail` or `reason`, or else its name. */
-    detail?(event: DataOf<Rejected>): string;
-    /** How long to wait for an answer before the command is sent again. Default: `STEP_TIMEOUT_MS`. */
-    timeout?: Duration;
-  }
-  export interface StepOptions extends PlacementOptions {
-    /**
-     * The number of unanswered attempts after which the saga is cancelled. Default 3; `Infinity` for a step that cannot
-     * be undone.
-     */
-    attempts?: number;
-    /** The reason of the cancellation if the step is rejected. Default: `STEP-rejected`. */
-    reason?: string;
-  }
-  /**
-   * The option `data`, which builds a command's data. It is required unless the saga's input already fits the command.
-   */
-  type DataOption<Input, Answers, Command extends CommandType> = [Input] extends [DataOf<Command>] ? {
-    data?(input: Input, answers: Answers): DataOf<Command>;
-  } : {
-    data(input: Input, answers: Answers): DataOf<Command>;
-  };
-  /**
-   * Adds a step's answers to the known ones. They are optional, since a step that is retired or had nothing to do leaves
-   * none.
-   */
-  type With<Answers, Event extends EventType> = Answers & {
-    [Each in Event as Each['type']]?: DataOf<Each>;
-  };
+  export type { PlacementOptions, StepOptions } from 'tradewind/internal/sagas/step-options.ts';
   /** The declaration of a saga. It is immutable: a method that adds a step or a trigger returns a new one. */
-  export class Saga<Input = unknown, Answers = unknown, Emits extends string = string> implements Part<Sagas, Emits>, Readable, Writable {
+  export class Saga<Input = unknown, Answers = unknown, Emits extends string = string, Names extends SagaNames = SagaNames, LastItem = unknown> implements Part<Sagas, Emits>, Readable, Writable {
     #private;
     readonly kind = "saga";
     readonly name: string;
@@ -7134,23 +7547,49 @@ declare module 'tradewind/sagas/saga.ts' {
     readonly uses: readonly Part[];
     readonly definition: Draft;
     readonly emits?: Emits;
+    /** These types exist for the saga's parent and its blocks, and have no value. */
+    readonly types?: {
+      input: Input;
+      answers: Answers;
+      names: Names;
+    };
     constructor(definition: Draft);
-    /** Sends a command, and waits for its answer. */
-    step<Command extends CommandType, Done extends AnswerOf<Command>, Rejected extends AnswerOf<Command> = never>(send: Command, options: CommandOptions<Done, Rejected> & StepOptions & DataOption<Input, Answers, NoInfer<Command>>): Saga<Input, With<Answers, Done>, Emits>;
+    /** Sends a command, and waits for its answer. With `each`, it does so for each item of a list. */
+    step<Command extends CommandType, Done extends AnswerOf<Command>, Rejected extends AnswerOf<Command> = never, Tolerated extends AnswerOf<Command> = never, Item = never, Known extends AnswerName<Answers> = never>(send: Command, options: CommandOptions<Done, Rejected> & StepOptions & WhenOption<Input, Answers, Known> & ListOptions<Input, Given<Answers, Known>, Item> & DataOption<Input, Given<Answers, Known>, NoInfer<Item>, DataOf<NoInfer<Command>>> & {
+      /** Rejections after which the saga goes on. Later steps find them among the answers, and the step is not undone. */
+      tolerated?: OneOrMore<Tolerated>;
+    }): Saga<Input, With<Answers, Done | Tolerated, Item>, Emits, Names, Item>;
     /**
-     * Compensates the previous step if the saga is cancelled. The command is sent until it is done; if it is rejected,
-     * the saga waits for a person to resume it.
+     * Compensates the previous step if the saga is cancelled, for each item that it was sent for. The command is sent
+     * until it is done; if it is rejected, the saga waits for a person to resume it.
      */
-    undo<Command extends CommandType, Done extends AnswerOf<Command>, Rejected extends AnswerOf<Command> = never>(send: Command, options: CommandOptions<Done, Rejected> & Omit<PlacementOptions, 'alongside'> & DataOption<Input, Answers, NoInfer<Command>>): Saga<Input, Answers, Emits>;
-    /** Waits for an event whose field `key` has the id of the saga. After `timeout` the saga is cancelled. */
-    waitFor<Event extends EventType>(event: Event, options: PlacementOptions & {
-      key: TextField<DataOf<Event>>;
-      timeout?: Duration;
-    }): Saga<Input, With<Answers, Event>, Emits>;
-    /** Waits for some time. */
-    wait(duration: Duration, options?: PlacementOptions): Saga<Input, Answers, Emits>;
+    undo<Command extends CommandType, Done extends AnswerOf<Command>, Rejected extends AnswerOf<Command> = never>(send: Command, options: CommandOptions<Done, Rejected> & Omit<PlacementOptions, 'alongside'> & DataOption<Input, Answers, LastItem, DataOf<NoInfer<Command>>>): Saga<Input, Answers, Emits, Names>;
+    /**
+     * Runs another saga of the service as a step. The child is confirmed when this saga is, and undoes its steps if this
+     * saga is cancelled. Its id is made for it, unless its input has one.
+     */
+    child<ChildInput, Child extends SagaNames, ChildEmits>(saga: ChildSaga<ChildInput, ChildEmits, Child> & DataOption<Input, Answers, never, NoInfer<ChildData<ChildInput, Child['id']>>>): Saga<Input, WithChild<Answers, Child['name'], never>, Emits | Extract<ChildEmits, string>, Names>;
+    child<ChildInput, Child extends SagaNames, ChildEmits, const Name extends string = Child['name'], Item = never, Known extends AnswerName<Answers> = never>(saga: ChildSaga<ChildInput, ChildEmits, Child>, options: ChildOptions<Name> & WhenOption<Input, Answers, Known> & ListOptions<Input, Given<Answers, Known>, Item> & DataOption<Input, Given<Answers, Known>, NoInfer<Item>, NoInfer<ChildData<ChildInput, Child['id']>>>): Saga<Input, WithChild<Answers, Name, Item>, Emits | Extract<ChildEmits, string>, Names>;
+    /** Waits for an event, or the first of several, whose field `key` has the id of the saga. */
+    waitFor<Event extends EventType, Known extends AnswerName<Answers> = never>(event: OneOrMore<Event>, options: PlacementOptions & WhenOption<Input, Answers, Known> & WaitForOptions<Input, Given<Answers, Known>, Event>): Saga<Input, With<Answers, Event>, Emits, Names>;
+    /** Waits for some time. A function computes it when the saga gets here. */
+    wait<Known extends AnswerName<Answers> = never>(duration: Duration | Decide<Input, Given<Answers, NoInfer<Known>>, Duration>, options?: PlacementOptions & WhenOption<Input, Answers, Known>): Saga<Input, Answers, Emits, Names>;
+    /** Waits until a date, which is computed when the saga gets here. A date in the past ends the wait at once. */
+    waitUntil<Known extends AnswerName<Answers> = never>(date: Decide<Input, Given<Answers, NoInfer<Known>>, PointInTime>, options?: PlacementOptions & WhenOption<Input, Answers, Known>): Saga<Input, Answers, Emits, Names>;
+    /** Runs the steps of `then` if a condition holds, and else those of `otherwise`. */
+    branch<Then, ThenEmits, Otherwise = unknown, OtherEmits = never, Known extends AnswerName<Answers> = never>(name: string, options: Required<WhenOption<Input, Answers, Known>> & {
+      then(saga: Saga<Input, Given<Answers, Known>, never>): Steps<Then, ThenEmits>;
+      otherwise?(saga: Saga<Input, Answers, never>): Steps<Otherwise, OtherEmits>;
+      retired?: boolean;
+    }): Saga<Input, Answers & Partial<Then> & Partial<Otherwise>, Emits | Extract<ThenEmits | OtherEmits, string>, Names>;
+    /** Runs the steps of `round` until a condition holds after one of them, at most `atMost` times. */
+    repeat<After, RoundEmits>(name: string, round: (saga: Saga<Input, Answers, never>) => Steps<After, RoundEmits>, options: RepeatOptions<Input, NoInfer<After>>): Saga<Input, After, Emits | Extract<RoundEmits, string>, Names>;
+    /** Cancels the saga for this reason if a condition holds when the saga gets here. */
+    cancelIf(reason: string, condition: Condition<Input, Answers>, options?: {
+      retired?: boolean;
+    }): Saga<Input, Answers, Emits, Names>;
     /** Confirms the saga here instead of at its end. Later steps cannot cancel it: they are sent until they are done. */
-    confirm(): Saga<Input, Answers, Emits>;
+    confirm(): Saga<Input, Answers, Emits, Names>;
     /**
      * Starts a saga, once for each id, whenever `toInput` returns an input for such an event. That includes events that
      * were in the log before the saga was deployed.
@@ -7173,20 +7612,26 @@ declare module 'tradewind/sagas/saga.ts' {
     create(context: PartContext): CreatedPart<Sagas>;
   }
   /**
-   * Declares a saga of a service. Its steps follow as calls of `step`, `undo`, `waitFor` and `wait`.
+   * Declares a saga of a service. Its steps follow as calls of its methods, such as `step` and `undo`.
    * @throws CodedError `declaration-invalid`
    */
-  export function saga<C extends Contract, Schema extends z.ZodType, Started extends Decided<EventIn<C>> = never, Confirmed extends Decided<EventIn<C>> = never, Cancelled extends Decided<EventIn<C>> = never>(contract: C, name: string, options: SagaOptions<C, Schema, Started, Confirmed, Cancelled>): Saga<z.output<Schema>, unknown, NamesIn<Started | Confirmed | Cancelled>>;
+  export function saga<C extends Contract, Schema extends z.ZodType, Started extends Decided<EventIn<C>> = never, Confirmed extends Decided<EventIn<C>> = never, Cancelled extends Decided<EventIn<C>> = never, Name extends string = string, Id extends TextField<z.output<Schema>> = TextField<z.output<Schema>>>(contract: C, name: Name, options: SagaOptions<C, Schema, Started, Confirmed, Cancelled> & {
+    id: Id;
+  }): Saga<z.output<Schema>, unknown, NamesIn<Started | Confirmed | Cancelled>, {
+    name: Name;
+    id: Id;
+  }>;
   export function isSaga(part: {
     kind: string;
   }): part is Saga;
-  export {};
 }
 
 declare module 'tradewind/sagas/steps.ts' {
   import { type CommandType, type EventType } from 'tradewind/messages/contract.ts';
   import { type Duration } from 'tradewind/messages/duration.ts';
-  import type { CommandStep, EventStep, SagaDefinition, StepDefinition, TimeStep } from 'tradewind/sagas/definition.ts';
+  import type { ChildStep, CommandStep, EventStep, SagaDefinition, StepDefinition, TimeStep } from 'tradewind/sagas/definition.ts';
+  import type { Plan, StepFlow } from 'tradewind/sagas/domain/events.ts';
+  import { type FlowOptions } from 'tradewind/internal/sagas/step-flow.ts';
   /** A saga while its steps are declared. */
   export interface Draft extends SagaDefinition {
     /** The part of the plan that the next step joins. */
@@ -7196,27 +7641,44 @@ declare module 'tradewind/sagas/steps.ts' {
       name: string;
       planned: boolean;
     } | undefined;
+    /** The repeat that the next step is part of. */
+    within?: string | undefined;
   }
-  interface CommandOptions extends Partial<Pick<CommandStep, 'name' | 'key' | 'reason' | 'attempts'>> {
+  interface CommandOptions extends FlowOptions, Partial<Pick<CommandStep, 'name' | 'key' | 'reason' | 'attempts'>> {
     done: EventType | readonly EventType[];
     rejected?: EventType | readonly EventType[];
+    tolerated?: EventType | readonly EventType[];
     timeout?: Duration;
-    data?(input: never, answers: never): unknown;
+    data?: unknown;
     detail?(event: never): string;
   }
   export function commandStep(saga: string, send: CommandType, options: CommandOptions): CommandStep;
-  export function eventStep(saga: string, event: EventType, { name, key, timeout }: {
+  interface WaitOptions extends FlowOptions {
     name?: string;
     key: string;
     timeout?: Duration;
-  }): EventStep;
-  export function timeStep(saga: string, duration: Duration, { name }: {
+    until?: unknown;
+  }
+  export function eventStep(saga: string, awaited: EventType | readonly EventType[], options: WaitOptions): EventStep;
+  /** @param end a duration, or a function that returns what `returns` says. */
+  export function timeStep(saga: string, end: unknown, options: FlowOptions & {
     name?: string;
-  }): TimeStep;
-  export function addStep(draft: Draft, step: StepDefinition, { alongside, retired }: {
+  }, returns?: 'duration' | 'date'): TimeStep;
+  type ChildOptions = FlowOptions & {
+    name?: string;
+    reason?: string;
+    data?: unknown;
+    alongside?: boolean;
+    retired?: boolean;
+  };
+  /** Adds a step that runs another saga, and the compensation that cancels it. */
+  export function addChild(draft: Draft, saga: ChildStep['saga'], options: ChildOptions): Draft;
+  export function addStep(draft: Draft, declared: StepDefinition, { alongside, retired }: {
     alongside?: boolean;
     retired?: boolean;
   }): Draft;
+  /** Records in a plan what sets a step apart, if anything does. */
+  export function withFlow(plan: Plan, { name, traits, within, list }: StepDefinition, more?: Partial<StepFlow>): Plan;
   export function addCompensation(draft: Draft, compensation: CommandStep, retired: boolean): Draft;
   export {};
 }
@@ -8759,6 +9221,8 @@ declare module 'tradewind/testing/saga-scenario.ts' {
   /** Names the step that is meant. It is needed only if parallel steps have commands or answers of the same name. */
   interface WhichStep {
     step?: string;
+    /** The key of a list's item. Default: the first item that waits. */
+    item?: string;
   }
   /** A given-when-then test of one saga. Scenarios are immutable, so several tests can continue from one. */
   export class SagaScenario<Input = unknown> {
@@ -8775,6 +9239,11 @@ declare module 'tradewind/testing/saga-scenario.ts' {
     }): SagaScenario<Input>;
     /** Tells the saga that the handler of a command produced no event, or that a compensation found nothing to undo. */
     whenNothingToDo(command: CommandType, which?: WhichStep): SagaScenario<Input>;
+    /** Tells the saga that a child has done its steps, or was cancelled for a reason and has undone them. */
+    whenChildEnds(step: string, { cancelledFor: reason, item }?: {
+      cancelledFor?: string;
+      item?: string;
+    }): SagaScenario<Input>;
     /** Advances the time without delivering any answer to the saga. */
     whenTimePasses(duration: Duration): SagaScenario<Input>;
     /** Cancels the saga, as a request to its `cancel` route would. */

@@ -47,5 +47,7 @@ function describeDecision({ holds, items, children, dueAt }: EngineData): string
 }
 
 function firstOf(names: string[]): string {
-  return names.length > MAX_SHOWN ? `${names.slice(0, MAX_SHOWN).join(', ')} and ${names.length - MAX_SHOWN} more` : names.join(', ');
+  return names.length > MAX_SHOWN
+    ? `${names.slice(0, MAX_SHOWN).join(', ')} and ${names.length - MAX_SHOWN} more`
+    : names.join(', ');
 }
