@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { readServiceReport } from '@tradewind/chassis/service-report.ts';
 import type { Limits } from '@tradewind/declaration/workers/limits.ts';
 import type { Retries } from '@tradewind/declaration/workers/retries.ts';
 import { storeErrors, type EventStore } from '@tradewind/event-store/port.ts';
@@ -144,13 +145,15 @@ test('a process that stops gives its slots back, and an idle one leaves the shar
   expect([mostPerSecond(), busy > 0, statements]).toEqual([2, true, busy]);
 });
 
-test('a command that is cancelled while it waits for a limit never runs', async () => {
+test('a command that is cancelled while it waits for a limit never runs, and a resent one is not overdue', async () => {
   const declared = mailer({ limits: { atOnce: 1 }, takesMs: 3_000 });
   const replica = await bed.start(declared);
   await send(replica, 'a', 3);
   await bed.clock.sleep(1_000);
   await bed.request(replica, 'POST /mails/a1/cancel');
   expect(await ending(bed, replica, '/mails/a1', 1_000)).toMatchObject({ status: 'ended', outcome: 'cancelled' });
+  await bed.clock.sleep(1_500);
+  expect((await readServiceReport(replica.metrics, [])).overdue).toEqual([]);
   await ending(bed, replica, '/mails/a2');
   expect([calls.map(({ mailId }) => mailId), bed.happened('mails')]).toEqual([
     ['a0', 'a2'],

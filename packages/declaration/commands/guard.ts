@@ -127,7 +127,9 @@ export class Guard {
           const guarded = { command, wire: toWire(envelope), executor, lineage, time, ...this.#receiptOf(envelope) };
           const deliver = () => this.#deliver(guarded, inbox.consumer);
           if (!executor.actsOutside) return deliver();
-          if ((await this.#slots.take(envelope, deliver)) === 'resent') this.calls.noteResent(envelope.id);
+          const taken = await this.#slots.take(envelope, deliver);
+          // A command that has waited for a limit is sent again although its call is not slow.
+          if (taken === 'resent' && !executor.limited) this.calls.noteResent(envelope.id);
         },
       );
       // The last of the list stops first, so no consumer waits for a call that never returns.

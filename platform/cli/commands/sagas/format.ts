@@ -24,7 +24,7 @@ export function formatLists(lists: SagaList[], state: string, isFiltered: boolea
       name,
       saga.id,
       saga.state,
-      saga.steps.join(', '),
+      (saga.stoppedAt ?? saga.steps).join(', '),
       saga.updatedAt,
       formatWhy(saga) ?? '',
       formatWaits(saga),

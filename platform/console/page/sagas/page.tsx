@@ -101,6 +101,11 @@ function Search({ name, open, query }: { name: string; open: SagaList | undefine
         values={Object.fromEntries(fields.map(([field, label]) => [label, filter[field] ?? '']))}
         at={(values) => at(Object.fromEntries(fields.map(([field, label]) => [field, values[label]?.trim()])))}
       />
+      {isFiltered && (
+        <p class="quiet">
+          Filtered by {fields.flatMap(([field, label]) => (filter[field] ? `${label.replace(/,.*/, '')} ${filter[field]}` : [])).join(', ')}.
+        </p>
+      )}
       <Failure error={list.error} />
       <SagaTable name={name} list={list.value} />
       <Pager cursor={cursor} next={list.value?.nextCursor} at={(next) => at({ cursor: next })} />
