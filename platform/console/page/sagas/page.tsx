@@ -101,17 +101,20 @@ function Search({ name, open, query }: { name: string; open: SagaList | undefine
         values={Object.fromEntries(fields.map(([field, label]) => [label, filter[field] ?? '']))}
         at={(values) => at(Object.fromEntries(fields.map(([field, label]) => [field, values[label]?.trim()])))}
       />
-      {isFiltered && (
-        <p class="quiet">
-          Filtered by {fields.flatMap(([field, label]) => (filter[field] ? `${label.replace(/,.*/, '')} ${filter[field]}` : [])).join(', ')}.
-        </p>
-      )}
+      <Conditions filter={filter} />
       <Failure error={list.error} />
       <SagaTable name={name} list={list.value} />
       <Pager cursor={cursor} next={list.value?.nextCursor} at={(next) => at({ cursor: next })} />
       <Intervene key={at({})} name={name} actions={ACTIONS.get(state) ?? []} filter={filter} onChange={list.refresh} />
     </Panel>
   );
+}
+
+/** Names the filters in use, since a field that is filled no longer shows its label. */
+function Conditions({ filter }: { filter: Record<string, string | undefined> }) {
+  const given = Object.entries(FILTERS).filter(([field]) => filter[field]);
+  const words = given.map(([field, label]) => `${label.replace(/,.*/, '')} ${filter[field]}`);
+  return words.length > 0 ? <p class="quiet">Filtered by: {words.join(', ')}</p> : null;
 }
 
 function SagaTable({ name, list }: { name: string; list: SagaList | undefined }) {
