@@ -48,7 +48,6 @@ const membersOnly = { key: 'memberId', startOn: members.Joined, endOn: members.L
 const parts = [
   schedule('fee', { ...membersOnly, every: 'month', atStart: true, missed: 'all', start: billing }),
   schedule('sweep', { cron: '0 3 * * *', zone: 'Europe/Berlin', missed: 'latest', send: office.Sweep }),
-  on(members.Joined).send(office.Gift),
   on(members.Joined).run(({ memberId }, { use, key }) => use(mail).send(key, memberId), { uses: [mail] }),
 ];
 
@@ -71,7 +70,12 @@ const oneFee = invariant('a member is billed once for a day', {
 
 export default system('club', {
   services: [
-    service(members, [membership, post('/members', members.Join), post('/members/{memberId}/leave', members.Leave)]),
+    service(members, [
+      membership,
+      on(members.Joined).send(office.Gift),
+      post('/members', members.Join),
+      post('/members/{memberId}/leave', members.Leave),
+    ]),
     service(office, [account, hall, ...parts]),
   ],
   invariants: [oneGift, oneFee],

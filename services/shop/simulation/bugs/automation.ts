@@ -28,4 +28,11 @@ export const automationBugs: Mutant[] = [
       },
     ],
   },
+  {
+    name: 'reaction-not-rewound',
+    description: "a recovery does not let a reaction send its commands again after their receiver's database went back",
+    system,
+    scenario: 'restores',
+    patches: [{ file: 'packages/recovery/system/plan.ts', find: '...(consumer.receivers ?? [])', replace: '' }],
+  },
 ];
