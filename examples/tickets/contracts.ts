@@ -1,0 +1,48 @@
+import { contract, id, z } from 'tradewind';
+
+const cents = z.int().min(0);
+const show = z.object({ showId: id, startsAt: z.iso.datetime(), price: cents });
+export const seat = z.object({ showId: id, seat: z.int().min(1) });
+const hold = seat.extend({ orderId: id });
+/** `card` is a payment provider's token for a card, never its number. */
+export const payer = z.object({ customerId: id, card: z.string() });
+const payment = z.object({ paymentId: id, amount: cents });
+const order = z.object({ orderId: id, customerId: id });
+export const reminder = order.extend(show.omit({ price: true }).shape);
+const share = z.object({ showId: id, amount: cents });
+const till = z.object({ tillId: id });
+const member = payer.omit({ card: true });
+
+export const shows = contract('shows', {
+  commands: { Announce: show, Hold: hold, Release: hold },
+  events: { Announced: show, Held: hold.extend(show.shape), Refused: hold, Released: hold },
+});
+
+export const billing = contract('billing', {
+  commands: {
+    Charge: payment.extend(payer.shape),
+    Refund: payment,
+    Credit: till.extend(share.shape),
+    Empty: till,
+    Transfer: share,
+  },
+  events: {
+    Charged: payment,
+    Declined: payment,
+    Refunded: payment,
+    Credited: share,
+    Emptied: z.object({ shares: z.array(share) }),
+    Transferred: share,
+  },
+});
+
+export const sales = contract('sales', {
+  commands: { Remind: reminder, Subscribe: payer, Unsubscribe: member },
+  events: {
+    Confirmed: order,
+    Cancelled: order.extend({ reason: z.string() }),
+    Reminded: reminder,
+    Subscribed: payer,
+    Unsubscribed: member,
+  },
+});

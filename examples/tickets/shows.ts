@@ -1,0 +1,22 @@
+import { aggregate, post, service } from 'tradewind';
+import { shows } from './contracts.ts';
+
+const show = aggregate(shows, 'show', {
+  id: 'showId',
+  initial: { startsAt: '', price: 0, taken: new Array<number>() },
+  decide: {
+    Announce: (announced, { startsAt }) => (startsAt ? [] : shows.Announced(announced)),
+    Hold: (hold, { startsAt, price, taken }, { now }) =>
+      Date.parse(startsAt) > now && !taken.includes(hold.seat)
+        ? shows.Held({ ...hold, startsAt, price })
+        : shows.Refused(hold),
+    Release: shows.Released,
+  },
+  evolve: {
+    Announced: (state, { startsAt, price }) => ({ ...state, startsAt, price }),
+    Held: (state, { seat }) => ({ ...state, taken: [...state.taken, seat] }),
+    Released: (state, { seat }) => ({ ...state, taken: state.taken.filter((each) => each !== seat) }),
+  },
+});
+
+export default service(shows, [show, post('/shows', shows.Announce)]);
