@@ -135,10 +135,10 @@ export class Limiter {
   }
 
   async #round(): Promise<void> {
-    const { revision, others, save } = await this.#shares.read();
+    const { revision, others, joinedWith, save } = await this.#shares.read();
     const own = this.#countLines(revision);
     const admitted: Waiter[] = [];
-    for (const line of deal([...others, ...own], this.#options.limits)) {
+    for (const line of deal(joinedWith(own), this.#options.limits)) {
       const waiter = own.includes(line) && [...this.#waiters].find((w) => w.key === line.key && !admitted.includes(w));
       if (!waiter) continue;
       admitted.push(waiter);

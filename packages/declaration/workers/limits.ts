@@ -59,6 +59,7 @@ export function checkLimits<Data>(limits: Limits<Data>, worker: string): (comman
 /**
  * Deals the free capacity to the lines of all processes, one call for each line in turn. Every process computes this
  * and takes only its own part, so the process that frees a slot has no advantage.
+ * @param lines in the same order for every process, since that decides between equal turns.
  * @returns a line for each call that may begin.
  */
 export function deal(lines: readonly Line[], limits: AllBounds): Line[] {

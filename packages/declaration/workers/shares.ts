@@ -16,6 +16,20 @@ interface Share {
   lines: Line[];
 }
 
+/** The shares at one revision, as one process sees them. */
+interface Reading {
+  revision: number;
+  /** The lines of the other living processes. */
+  others: Line[];
+  /** Returns all lines, in an order that is the same for every process. */
+  joinedWith(own: Line[]): Line[];
+  /**
+   * Replaces the lines of this process.
+   * @throws CodedError `stream-conflict` if another process has written since
+   */
+  save(own: Line[]): Promise<void>;
+}
+
 /** Returns the name of the level in which the processes of a service share a worker's limits. */
 export function sharesLevel(worker: string): string {
   return `limits:${worker}`;
@@ -37,11 +51,7 @@ export class Shares {
     this.#name = sharesLevel(worker);
   }
 
-  /**
-   * Reads the lines of the other living processes. `save` replaces the lines of this process, and throws
-   * `stream-conflict` if another process has written since.
-   */
-  async read(): Promise<{ revision: number; others: Line[]; save(own: Line[]): Promise<void> }> {
+  async read(): Promise<Reading> {
     const { store, runtime } = this.#context;
     const process = (this.#process ??= runtime.random.id());
     const askedAt = runtime.clock.elapsed();
@@ -60,7 +70,11 @@ export class Shares {
       const shares = lines.length > 0 ? [...others, { process, at, lines }] : others;
       await store.append([], { levels: [{ name: this.#name, expected: revision, data: shares }] });
     };
-    return { revision, others: others.flatMap(({ lines }) => lines), save };
+    const joinedWith = (own: Line[]) =>
+      [...others, { process, lines: own }]
+        .sort((a, b) => (a.process < b.process ? -1 : 1))
+        .flatMap(({ lines }) => lines);
+    return { revision, others: others.flatMap(({ lines }) => lines), joinedWith, save };
   }
 
   /** Forgets how long the others have been silent. After an outage of the database, that says nothing about them. */

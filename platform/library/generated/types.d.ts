@@ -3288,6 +3288,7 @@ declare module 'tradewind/internal/declaration/workers/limits.ts' {
   /**
    * Deals the free capacity to the lines of all processes, one call for each line in turn. Every process computes this
    * and takes only its own part, so the process that frees a slot has no advantage.
+   * @param lines in the same order for every process, since that decides between equal turns.
    * @returns a line for each call that may begin.
    */
   export function deal(lines: readonly Line[], limits: AllBounds): Line[];

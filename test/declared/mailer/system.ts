@@ -1,5 +1,5 @@
 // A system whose workers have limits and retries, so that the simulation finds the bugs that are planted in the limiter.
-import { contract, id, port, post, RetryAfter, saga, service, system, worker, workload, z } from 'tradewind';
+import { contract, id, on, port, post, RetryAfter, saga, service, system, worker, workload, z } from 'tradewind';
 
 const letter = z.object({ letterId: id, tenantId: id, takesMs: z.int().min(0).max(1_000), isRefusedOnce: z.boolean() });
 const letters = contract('letters', {
@@ -25,12 +25,18 @@ const send = worker(letters.Send, {
 });
 const recall = worker(letters.Recall, { limits: { atOnce: 1 }, run: letters.Recalled });
 
+const archive = on(letters.Sent).run((_, { runtime }) => runtime.clock.sleep(300), {
+  limits: { atOnce: 2, each: { by: 'tenantId', atOnce: 1 } },
+});
+
 const mailing = saga(letters, 'mailing', { input: letter, id: 'letterId' })
   .step(letters.Send, { done: letters.Sent, attempts: Infinity })
   .undo(letters.Recall, { done: letters.Recalled });
 
 export default system('mailer', {
-  services: [service(letters, [send, recall, post('/letters', mailing), post('/letters/{id}/cancel', mailing.cancel)])],
+  services: [
+    service(letters, [send, recall, archive, post('/letters', mailing), post('/letters/{id}/cancel', mailing.cancel)]),
+  ],
   workload: workload({
     count: 30,
     visits: {
