@@ -9,6 +9,7 @@ import type { CreatedPart, Needs, Part, PartContext } from '../part.ts';
 import { commandTask } from './command-task.ts';
 import { createEventConsumer } from './consumer.ts';
 import { findFirstStart, PartAdded } from './first-start.ts';
+import { reportLostCauses } from './lost-causes.ts';
 
 /** How far an event's time may lie before the moment at which the log gets it, for a reaction that is just starting. */
 const LATE_MS = 60_000;
@@ -76,6 +77,7 @@ export class Reaction<Emits extends string = string> implements Part<undefined, 
     const consumer = createEventConsumer(context, { group, events: [event], wants, handle });
     return {
       ...consumer,
+      recovery: { review: (review) => reportLostCauses(review, { group, event, receiver: command.service }) },
       start: async () => {
         if (from === 'now') since = await this.#skipHistory(context, group);
         return consumer.start();

@@ -12,8 +12,11 @@ export interface GroupConsumer {
   service: string;
   group: string;
   topics: string[];
-  /** The services that get commands from this group which no timer sends again, as those of a reaction. */
-  receivers?: string[];
+  /**
+   * For a reaction or a schedule, the services that store the effects of its events. Only reading those events again
+   * brings a lost effect back.
+   */
+  effectsIn?: string[];
   log: Log;
   store: EventStore | undefined;
   lot: ParkingLot | undefined;
@@ -41,11 +44,11 @@ export function consumersOf(
   return parts.flatMap((part) => {
     const { groups = [], reads = needs.reads, sends = [] } = part.needs?.(contract) ?? {};
     const topics = [...new Set(reads.map((event) => topicOf(event.service)))];
-    const receivers = part.kind === 'reaction' ? sends.map((command) => command.service) : [];
+    const effectsIn = { reaction: sends.map((command) => command.service), schedule: [service] }[part.kind] ?? [];
     return groups.map(({ name: group, parks }) => {
       const positions = stored.find((each) => each.group === group);
       const ownsCauses = part.kind === 'custom' && !positions && byOffsets.length === 1;
-      return { service, group, topics, receivers, log, store, lot: parks ? lot : undefined, positions, ownsCauses };
+      return { service, group, topics, effectsIn, log, store, lot: parks ? lot : undefined, positions, ownsCauses };
     });
   });
 }

@@ -15,6 +15,8 @@ export interface Findings {
   /** The reason why each service that refuses work does so, by service name. */
   held: Map<string, Mismatch['type']>;
   replaced: SystemReport['replaced'];
+  /** When each database was replaced, in epoch milliseconds, if no recovery has repaired since. */
+  newlyReplaced?: Map<string, number>;
   /** The services whose databases would give new events the positions of stored ones. They refuse work too. */
   lagging: string[];
   /** The consumer groups whose offset is beyond the end of a partition. */
@@ -49,9 +51,8 @@ export function planConsumers(consumers: GroupConsumer[], findings: Findings): C
     if (consumer.positions)
       return isAstray || refilled.length > 0 ? [{ consumer, rebuilds: true, rewinds: [], refilled }] : [];
     const covered = findings.now - INBOX_COVERS_MS;
-    // A reaction sends its commands again if their receiver may have lost their effects.
-    const restored = [consumer.service, ...(consumer.receivers ?? [])].map((each) => restoredSince(each, findings));
-    const own = Math.min(isAstray ? covered : Infinity, ...restored);
+    const ofEffects = (consumer.effectsIn ?? []).map((service) => effectsLostSince(service, findings));
+    const own = Math.min(isAstray ? covered : Infinity, restoredSince(consumer.service, findings), ...ofEffects);
     const rewinds = consumer.topics.flatMap((topic) => {
       const newest = lost.get(topic);
       const since = newest === undefined ? own : Math.min(own, covered, newest - MAX_LAG_MS);
@@ -69,6 +70,11 @@ function restoredSince(service: string, { databases, held }: Findings): number {
   const database = databases.find((each) => each.service === service);
   if (!database || (database.state === 'current' && held.get(service) !== 'store-behind-log')) return Infinity;
   return database.since === undefined ? 0 : Date.parse(database.since) - MAX_LAG_MS;
+}
+
+/** Like `restoredSince`, but also for a replaced database that has all events of the log, and may lack unpublished ones. */
+function effectsLostSince(service: string, findings: Findings): number {
+  return Math.min(restoredSince(service, findings), (findings.newlyReplaced?.get(service) ?? Infinity) - MAX_LAG_MS);
 }
 
 export function toConsumerReport({ consumer: { group }, rebuilds, rewinds }: ConsumerPlan): ConsumerReport {

@@ -18,6 +18,7 @@ import type { RecoveryReport } from '../report.ts';
 import { noteReported } from '../reported-losses.ts';
 import { openMembers, type Members } from './members.ts';
 import { notesOf, planConsumers, toConsumerReport, toTopicReports, type ConsumerPlan, type Findings } from './plan.ts';
+import { findNewReplacements, noteReplacements } from './replacements.ts';
 import type { SystemReport } from './report.ts';
 
 export interface SystemRecoveryOptions extends Omit<RecoveryOptions, 'onProgress' | 'isAlone' | 'isStalled'> {
@@ -95,6 +96,7 @@ class SystemRecovery {
         topics,
         held,
         replaced,
+        newlyReplaced: await findNewReplacements(publishers),
         lagging,
         ahead,
         asked,
@@ -145,6 +147,7 @@ class SystemRecovery {
     await this.#hold(findings);
     const published = await this.#fill(topics);
     for (const plan of planConsumers(consumers, findings)) if (plan.refilled.length > 0) await this.#place(plan);
+    await noteReplacements(free, found.newlyReplaced);
     for (const each of free) await endRefill(each, this.#clock.now());
     for (const each of free) await endRecovery(each);
     return { ...this.report(findings, databases, published), needed: true };

@@ -1,5 +1,6 @@
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { isOutage } from '@tradewind/log/parking/redelivery.ts';
+import { readMark } from '@tradewind/recovery/mark.ts';
 import type { RecoveryOptions } from '@tradewind/recovery/options.ts';
 import { recoverSystem } from '@tradewind/recovery/system/recover.ts';
 import type { SystemReport } from '@tradewind/recovery/system/report.ts';
@@ -43,10 +44,24 @@ export async function recover({ interruptedAt }: Recovering, context: OperatorCo
     trace.tell(() => ({ kind: 'fault', text: report ? summarize(report) : 'the recovery is interrupted' }));
     const isHeld = report?.databases.some(({ state }) => state === 'held');
     if (isHeld === false) restores.behind.clear();
+    else await noteRepaired(simulation);
     supervisor.startServices();
     if (isHeld === false) return;
     options = { acceptLoss: isHeld ?? options.acceptLoss };
     await clock.sleep(AGAIN_AFTER_MS);
+  }
+}
+
+/** Lets the services write again whose databases an unfinished recovery has already repaired in full. */
+async function noteRepaired({ restores, durable }: Simulation): Promise<void> {
+  for (const service of restores.behind) {
+    const { events, levels } = durable.of(service).store;
+    const stored = new Set(events.map(({ event }) => event.id));
+    const lacks = restores.removed.some(
+      (each) => each.service === service && each.wasPublished && !stored.has(each.event.id),
+    );
+    const { mark } = await readMark({ findLevels: async (names) => names.flatMap((name) => levels.get(name) ?? []) });
+    if (!lacks && !mark.underway) restores.behind.delete(service);
   }
 }
 

@@ -33,6 +33,19 @@ export const automationBugs: Mutant[] = [
     description: "a recovery does not let a reaction send its commands again after their receiver's database went back",
     system,
     scenario: 'restores',
-    patches: [{ file: 'packages/recovery/system/plan.ts', find: '...(consumer.receivers ?? [])', replace: '' }],
+    patches: [{ file: 'packages/recovery/system/plan.ts', find: '(consumer.effectsIn ?? [])', replace: '[]' }],
+  },
+  {
+    name: 'reaction-loss-unreported',
+    description: 'a recovery says nothing of a reaction that has acted on an event which is lost',
+    system,
+    scenario: 'restores',
+    patches: [
+      {
+        file: 'packages/declaration/reactions/lost-causes.ts',
+        find: 'if (effects.size === 0) return;',
+        replace: 'return;',
+      },
+    ],
   },
 ];
