@@ -19,7 +19,13 @@ export interface NextInput {
   trace?: Trace;
 }
 
-const CANCEL: SagaInput = { type: 'cancel', reason: SAGA_LOST, detail: 'its cancellation was lost in a restore' };
+/** It also applies to a child that waits for its parent, since only the parent can have cancelled that. */
+const CANCEL: SagaInput = {
+  type: 'cancel',
+  byParent: true,
+  reason: SAGA_LOST,
+  detail: 'its cancellation was lost in a restore',
+};
 
 /**
  * Returns the next input that a saga has missed, judging by its commands and its participants' events. If a running
