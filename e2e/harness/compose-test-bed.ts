@@ -3,6 +3,7 @@ import path from 'node:path';
 import { RetryingClient } from '@tradewind/client/client.ts';
 import { cacheToken } from '@tradewind/client/cache-token.ts';
 import { startCompose, type ComposeOptions, type ComposePlatform } from '@tradewind/compose/platform.ts';
+import { portVariables, type ServerPorts } from '@tradewind/compose/servers/docker.ts';
 import { findFreeServerPorts } from '@tradewind/compose/servers/free-ports.ts';
 import { registerWorkload } from '@tradewind/shop/demo/register.ts';
 import type { Workload } from '@tradewind/shop/demo/workload.ts';
@@ -43,6 +44,13 @@ export async function prepareCompose(name: string): Promise<ComposeOptions> {
     logLevel: 'warn',
     say: () => undefined,
   };
+}
+
+/** Returns the variables that give a command these ports for the servers. */
+export function toVariables(ports: ServerPorts): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(portVariables).map(([server, variable]) => [variable, String(ports[server as keyof ServerPorts])]),
+  );
 }
 
 /**

@@ -38,8 +38,8 @@ export class UsersProject {
     await this.run('npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', '--loglevel=error', tarball);
   }
 
-  copyHotel(): void {
-    for (const file of globSync(path.join(ROOT, 'examples/hotel/*.ts')))
+  copyExample(name: string): void {
+    for (const file of globSync(path.join(ROOT, 'examples', name, '*.ts')))
       this.write(path.basename(file), readFileSync(file, 'utf8'));
   }
 

@@ -2,10 +2,10 @@ import { rmSync } from 'node:fs';
 import path from 'node:path';
 import { readAnnouncement } from '@tradewind/access/data-folder.ts';
 import { findContainers } from '@tradewind/compose/servers/containers.ts';
-import { composeDown, defaultPorts, portVariables, type ServerPorts } from '@tradewind/compose/servers/docker.ts';
+import { composeDown, defaultPorts } from '@tradewind/compose/servers/docker.ts';
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { createLocalLoad } from '@tradewind/shop/load/load-run.ts';
-import { prepareCompose, RETRY_WINDOW_MS } from '../harness/compose-test-bed.ts';
+import { prepareCompose, RETRY_WINDOW_MS, toVariables } from '../harness/compose-test-bed.ts';
 import { faultTargetsOf } from '../harness/faults.ts';
 import type { LocalTestBed } from '../harness/test-bed.ts';
 import { packTradewind, UsersProject } from '../harness/users-project.ts';
@@ -25,7 +25,7 @@ export async function openHotelTestBed(name: string, seed = 1): Promise<LocalTes
   const env = { ...toVariables(ports), PROJECT: containers, DATA: data, PORT: '0', TOPOLOGY: 'compose' };
   const project = new UsersProject(path.join(folder, 'hotel'), env);
   await project.install(await packTradewind(folder));
-  project.copyHotel();
+  project.copyExample('hotel');
   const deployment = new Deployment(project);
   const stop = () => deployment.stop().then(() => composeDown(servers, { volumes: true }));
   try {
@@ -54,12 +54,6 @@ export async function openHotelTestBed(name: string, seed = 1): Promise<LocalTes
     await stop().catch(() => undefined);
     throw error;
   }
-}
-
-function toVariables(ports: ServerPorts): Record<string, string> {
-  return Object.fromEntries(
-    Object.entries(portVariables).map(([server, variable]) => [variable, String(ports[server as keyof ServerPorts])]),
-  );
 }
 
 async function checkLedger(project: UsersProject, acknowledged: string[]): Promise<CheckResult> {

@@ -6,13 +6,13 @@ import { lockDataFolder, readAnnouncement } from '@tradewind/access/data-folder.
 import { tokenIdentity } from '@tradewind/access/token-identity.ts';
 import { openLocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
-import { defaultPorts, portVariables, type ServerPorts } from '@tradewind/compose/servers/docker.ts';
+import { defaultPorts } from '@tradewind/compose/servers/docker.ts';
 import { startPostgres } from '@tradewind/embedded/postgres/server.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { withConnection } from '@tradewind/service-runner/postgres/with-connection.ts';
 import { waitUntil } from '../../test/wait-until.ts';
-import { prepareCompose } from '../harness/compose-test-bed.ts';
+import { prepareCompose, toVariables } from '../harness/compose-test-bed.ts';
 import { packTradewind, UsersProject } from '../harness/users-project.ts';
 
 /** How long a reminder waits. The hotel's own timers fire only if an answer is late. */
@@ -36,7 +36,7 @@ export async function openSite() {
   const [root, data] = [path.join(folder, 'hotel'), path.join(folder, 'hotel/.tradewind')];
   const installed = new UsersProject(root);
   await installed.install(await packTradewind(folder));
-  installed.copyHotel();
+  installed.copyExample('hotel');
   installed.write('bookings.ts', installed.read('bookings.ts').replace('export default service(bookings, [', REMINDER));
   // The old processes trust the issuer of the new platform, so that clients keep their token.
   lockDataFolder(data, 'hotel').release();
@@ -95,10 +95,4 @@ async function createOwnedDatabase(administration: string): Promise<string> {
     await connection.query('create database hotel owner hotel');
   });
   return Object.assign(new URL(administration), { username: 'hotel', password: 'hotel', pathname: '/hotel' }).href;
-}
-
-function toVariables(ports: ServerPorts): Record<string, string> {
-  return Object.fromEntries(
-    Object.entries(portVariables).map(([server, variable]) => [variable, String(ports[server as keyof ServerPorts])]),
-  );
 }

@@ -82,7 +82,7 @@ async function checkLedger(project: UsersProject, { accepted }: Guests, bookings
 console.log('Installing the tarball');
 const project = new UsersProject(hotel);
 await project.install(await packTradewind(folder));
-project.copyHotel();
+project.copyExample('hotel');
 await postgres.start();
 const proxy = await startNginx(path.join(folder, 'nginx'), proxyPort, [first, second]);
 let holds = true;

@@ -29,7 +29,7 @@ try {
     return project;
   };
   const hotel = await newProject('hotel');
-  hotel.copyHotel();
+  hotel.copyExample('hotel');
   hotel.write('deploy/values.yaml', 'kafka: { partitions: 12 }\nrabbitmq: { schedulers: 1 }\n');
 
   await hotel.deploy();

@@ -1,0 +1,85 @@
+import { RetryingClient } from '@tradewind/client/client.ts';
+import { waitUntil } from '../../test/wait-until.ts';
+import { RETRY_WINDOW_MS } from '../harness/compose-test-bed.ts';
+
+/** A show begins a day and this long after it is announced, so that its reminders are due while processes are killed. */
+const REMINDED_AFTER_MS = 10_000;
+const CARDS = ['visa', 'visa', 'visa', 'expired'];
+
+interface SagaList {
+  counts: Record<string, number>;
+  ended: { confirmed: number; cancelled: number };
+}
+
+/** The clients of examples/tickets. They retry each request with its key. */
+export class Buyers {
+  /** The ids of the accepted orders. */
+  readonly orders: string[] = [];
+  readonly #client: RetryingClient;
+  readonly #failures: string[] = [];
+  #members = 0;
+
+  constructor(origin: string, token: string) {
+    this.#client = new RetryingClient({
+      origin: () => origin,
+      token: () => Promise.resolve(token),
+      retryWindowMs: RETRY_WINDOW_MS,
+    });
+  }
+
+  /** Starts visits at a steady rate. @returns what ends that */
+  start(perSecond: number): () => Promise<void> {
+    const visits: Promise<void>[] = [];
+    const timer = setInterval(() => visits.push(this.#visit(visits.length)), 1_000 / perSecond);
+    return async () => {
+      clearInterval(timer);
+      await Promise.all(visits);
+    };
+  }
+
+  /** Waits until all sagas have ended, and compares their numbers with the requests that were accepted. */
+  async judge(): Promise<{ holds: boolean; says: string }> {
+    const list = async (saga: string) =>
+      (await this.#client.send({ method: 'GET', path: `/sagas/${saga}?limit=0&countEnded=true` })).body as SagaList;
+    const read = () => Promise.all([list('order'), list('reminder'), list('renewal')]);
+    const haveEnded = async () =>
+      (await read()).every(({ counts }) => Object.values(counts).every((open) => open === 0));
+    await waitUntil('all sagas have ended', haveEnded, { withinMs: 240_000, everyMs: 2_000 });
+    const [{ ended: orders }, { ended: reminders }, { ended: renewals }] = await read();
+    await this.#client.close();
+    const expected = [this.orders.length, 2 * orders.confirmed, this.#members, 0];
+    const found = [orders.confirmed + orders.cancelled, reminders.confirmed, renewals.confirmed, this.#failures.length];
+    return {
+      holds: expected.join() === found.join(),
+      says:
+        `${this.orders.length} orders accepted, ${orders.confirmed} confirmed and ${orders.cancelled} cancelled; ` +
+        `${reminders.confirmed} reminders for two shows each; ${renewals.confirmed} first fees of ${this.#members} members; ` +
+        `${this.#failures.length} requests failed. ${this.#failures.slice(0, 3).join(' ')}`,
+    };
+  }
+
+  /** Announces two shows, and orders three seats in them. Each fifth order asks for a seat twice, and each third buyer subscribes. */
+  async #visit(number: number): Promise<void> {
+    const [first, second, customerId] = [`opera-${number}`, `jazz-${number}`, `customer-${number}`];
+    const startsAt = new Date(Date.now() + 86_400_000 + REMINDED_AFTER_MS).toISOString();
+    await this.#post('/shows', first, { showId: first, startsAt, price: number % 2 === 0 ? 0 : 4_000 });
+    await this.#post('/shows', second, { showId: second, startsAt, price: number % 6 === 0 ? 0 : 1_500 });
+    const seats = [
+      { showId: first, seat: 1 },
+      { showId: second, seat: 1 },
+      { showId: second, seat: number % 5 === 0 ? 1 : 2 },
+    ];
+    const orderId = `order-${number}`;
+    if (await this.#post('/orders', orderId, { orderId, customerId, seats, card: CARDS[number % CARDS.length] }))
+      this.orders.push(orderId);
+    if (number % 3 === 0 && (await this.#post('/subscriptions', customerId, { customerId, card: 'visa' })))
+      this.#members += 1;
+  }
+
+  async #post(path: string, key: string, body: object): Promise<boolean> {
+    const reply = await this.#client.send({ method: 'POST', path, key, body }).catch((error: Error) => error);
+    if ('status' in reply && reply.status < 300) return true;
+    this.#failures.push(`POST ${path} ${key}: ${'status' in reply ? JSON.stringify(reply.body) : reply.message}`);
+    return false;
+  }
+}
