@@ -1,6 +1,6 @@
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, rmSync } from 'node:fs';
+import { chmodSync, createWriteStream, rmSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { composeDown, defaultPorts } from '@tradewind/compose/servers/docker.ts';
@@ -40,7 +40,7 @@ async function startEmbedded(): Promise<Running> {
     );
   const start = async (): Promise<ChildProcess> => {
     const started = project.start('start');
-    started.stderr?.resume();
+    started.stderr?.pipe(createWriteStream(path.join(folder, 'start.log'), { flags: 'a' }));
     await waitUntil('the system is ready', isReady, { withinMs: 120_000 });
     return started;
   };
@@ -100,5 +100,5 @@ project.copyExample('tickets');
 const running = await (topology === 'compose' ? startOnCompose() : startEmbedded());
 const holds = await run(running).finally(() => running.stop());
 if (holds) rmSync(folder, { recursive: true });
-else console.log(`The data and the logs are in ${data}.`);
+else console.log(`The data and the logs are in ${folder}.`);
 process.exit(holds ? 0 : 1);

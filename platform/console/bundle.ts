@@ -48,15 +48,15 @@ function resolveOwnPages(ownPages: string | undefined, noteFile: (file: string) 
   return {
     name: 'own-pages',
     setup({ onResolve, onLoad, resolve }) {
+      // If npm installed Tradewind as a package, there are no links to the workspaces, so they are resolved here.
+      onResolve({ filter: /^@?tradewind\/.+\.ts$/ }, (asked) => ({
+        path: path.join(packages, asked.path.replace(/^@?tradewind\//, '')),
+      }));
       if (ownPages === undefined) return;
       onResolve({ filter: /^\.\/own-pages\.ts$/ }, ({ resolveDir }) =>
         resolveDir === page ? { path: ownPages } : null,
       );
       onResolve({ filter: /^tradewind\/console$/ }, () => ({ path: path.join(page, 'kit.ts') }));
-      // If npm installed Tradewind as a package, there are no links to the workspaces, so they are resolved here.
-      onResolve({ filter: /^@?tradewind\/.+\.ts$/ }, (asked) => ({
-        path: path.join(packages, asked.path.replace(/^@?tradewind\//, '')),
-      }));
       onResolve({ filter: /^preact(\/|$)/ }, ({ path: name, kind, resolveDir }) =>
         resolveDir === page ? null : resolve(name, { kind, resolveDir: page }),
       );
