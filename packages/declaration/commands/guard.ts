@@ -127,9 +127,11 @@ export class Guard {
           const guarded = { command, wire: toWire(envelope), executor, lineage, time, ...this.#receiptOf(envelope) };
           const deliver = () => this.#deliver(guarded, inbox.consumer);
           if (!executor.actsOutside) return deliver();
-          const taken = await this.#slots.take(envelope, deliver);
-          // A command that has waited for a limit is sent again although its call is not slow.
-          if (taken === 'resent' && !executor.limited) this.calls.noteResent(envelope.id);
+          if ((await this.#slots.take(envelope, deliver)) === 'handled') return;
+          // During a long wait for a limit, the broker may give the first copy to a process that holds this one. Each
+          // would then be dropped for the other, so this copy stays in the queue. It is no sign of a slow call either.
+          if (executor.limited) throw this.#postponed(guarded);
+          this.calls.noteResent(envelope.id);
         },
       );
       // The last of the list stops first, so no consumer waits for a call that never returns.
@@ -250,17 +252,20 @@ export class Guard {
       executed,
       command,
       receiptId,
-      time,
     } = guarded;
     if (!limited || executed) return void (await this.#execute(guarded, stored, fresh));
-    const { clock, random } = this.#context.runtime;
-    const postponed = () => postponedForLimit(clock.now() - Date.parse(time), random);
     // A command that waits is often sent again, and its copies must not use up the limits with calls of their own.
-    if (await this.calls.mayRunElsewhere(stored.receipt.runners, stored.receipt.backoff?.at)) throw postponed();
+    if (await this.calls.mayRunElsewhere(stored.receipt.runners, stored.receipt.backoff?.at))
+      throw this.#postponed(guarded);
     if (guarded.permit) return void (await this.#execute(guarded, stored, fresh));
     guarded.permit = await limited.limiter.acquire(limited.keyOf(command));
-    if (!guarded.permit) throw postponed();
+    if (!guarded.permit) throw this.#postponed(guarded);
     return this.#attempt(guarded, await this.#receipts.find(receiptId), fresh);
+  }
+
+  #postponed({ time }: Guarded): Error {
+    const { clock, random } = this.#context.runtime;
+    return postponedForLimit(clock.now() - Date.parse(time), random);
   }
 
   async #execute(guarded: Guarded, found: StoredReceipt, fresh: boolean): Promise<void> {
