@@ -3,10 +3,18 @@ import { WINDOW_MS, type Bounds, type WatchCall } from '@tradewind/declaration/w
 import { sharesLevel } from '@tradewind/declaration/workers/shares.ts';
 import { SIGN_HOLDS_MS } from '@tradewind/declaration/workers/slow-calls.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
+import type { Plan } from '../plan/plan.ts';
 import type { SimulatedProcess } from '../runtime/process.ts';
-import type { Simulation } from '../runtime/simulation.ts';
+import type { Breach } from './breach.ts';
 
 const INVARIANT = 'workers-keep-their-limits';
+
+/** The parts of a simulation that the watch uses. */
+interface Watched {
+  clock: { now(): number };
+  plan: Plan;
+  breaches: Breach[];
+}
 
 interface Call {
   worker: string;
@@ -19,10 +27,10 @@ interface Call {
 
 /** Counts the calls of the workers that have limits, in true time and over all processes, and reports one too many. */
 export class LimitWatch {
-  readonly #simulation: Simulation;
+  readonly #simulation: Watched;
   #calls: Call[] = [];
 
-  constructor(simulation: Simulation) {
+  constructor(simulation: Watched) {
     this.#simulation = simulation;
   }
 
