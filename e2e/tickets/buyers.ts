@@ -8,6 +8,7 @@ const CARDS = ['visa', 'visa', 'visa', 'expired'];
 
 interface SagaList {
   counts: Record<string, number>;
+  sagas: unknown[];
   ended: { confirmed: number; cancelled: number };
 }
 
@@ -46,13 +47,18 @@ export class Buyers {
       (await read()).every(({ counts }) => Object.values(counts).every((open) => open === 0));
     await waitUntil('all sagas have ended', haveEnded, { withinMs: 240_000, everyMs: 2_000 });
     const [{ ended: orders }, { ended: reminders }, { ended: renewals }] = await read();
+    const late = await this.#client.send({
+      method: 'GET',
+      path: '/sagas/order?state=cancelled&reason=step-timed-out&limit=200',
+    });
     await this.#client.close();
     const expected = [this.orders.length, 2 * orders.confirmed, this.#members, 0];
     const found = [orders.confirmed + orders.cancelled, reminders.confirmed, renewals.confirmed, this.#failures.length];
     return {
       holds: expected.join() === found.join(),
       says:
-        `${this.orders.length} orders accepted, ${orders.confirmed} confirmed and ${orders.cancelled} cancelled; ` +
+        `${this.orders.length} orders accepted, ${orders.confirmed} confirmed and ${orders.cancelled} cancelled, ` +
+        `${(late.body as SagaList).sagas.length} of them by a timeout; ` +
         `${reminders.confirmed} reminders for two shows each; ${renewals.confirmed} first fees of ${this.#members} members; ` +
         `${this.#failures.length} requests failed. ${this.#failures.slice(0, 3).join(' ')}`,
     };

@@ -14,7 +14,8 @@ import { Buyers } from './buyers.ts';
 
 // Runs examples/tickets from the tarball, kills it with SIGKILL under load, and asks the ledger: e2e/README.md.
 
-const { TOPOLOGY: topology = 'embedded', LOAD: load } = process.env;
+const topology = process.env.TOPOLOGY || 'embedded';
+const perSecond = Number(process.env.LOAD) || 5;
 const KILLS = 6;
 const BETWEEN_KILLS_MS = 5_000;
 
@@ -76,7 +77,7 @@ async function startOnCompose(): Promise<Running> {
 
 async function run(running: Running): Promise<boolean> {
   const buyers = new Buyers(origin, await project.tradewind('token', '--role', 'operator', '--ttl', '24h'));
-  const stopLoad = buyers.start(Number(load) || 5);
+  const stopLoad = buyers.start(perSecond);
   for (let turn = 0; turn < KILLS; turn += 1) {
     await sleep(BETWEEN_KILLS_MS);
     console.log(`Killed ${await running.kill(turn)}, with ${buyers.orders.length} orders accepted.`);

@@ -23,6 +23,7 @@ export const ordering = saga(sales, 'order', {
     data: (order, { Held }) => ({ ...order, paymentId: order.orderId, amount: totalOf(Held) }),
     done: billing.Charged,
     rejected: billing.Declined,
+    timeout: '1m', // A charge may wait for the bank's limits.
   })
   .undo(billing.Refund, {
     data: ({ orderId }, { Held }) => ({ paymentId: orderId, amount: totalOf(Held) }),

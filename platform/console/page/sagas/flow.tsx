@@ -100,13 +100,16 @@ function Step({ step, mark, undoes = false }: { step: StepOutline; mark: Mark | 
         {describeStep(step).map((line) => (
           <span key={line}>{line}</span>
         ))}
+        {step.notes?.map((note) => (
+          <em key={note}>{note}</em>
+        ))}
       </small>
       {mark && <Badge tone={mark.tone}>{mark.text}</Badge>}
     </div>
   );
 }
 
-function describeStep({ kind, message, done, rejected, timeoutMs, notes = [] }: StepOutline): string[] {
+function describeStep({ kind, message, done, rejected, timeoutMs }: StepOutline): string[] {
   const time = timeoutMs === undefined ? '' : formatDuration(timeoutMs);
   const facts = {
     'waits for': kind === 'time' ? time : kind === 'event' && message?.name,
@@ -114,7 +117,7 @@ function describeStep({ kind, message, done, rejected, timeoutMs, notes = [] }: 
     rejected: rejected.join(', '),
     timeout: kind === 'time' ? '' : time,
   };
-  return [...Object.entries(facts).flatMap(([term, value]) => (value ? [`${term}: ${value}`] : [])), ...notes];
+  return Object.entries(facts).flatMap(([term, value]) => (value ? [`${term}: ${value}`] : []));
 }
 
 function End({ title, events, mark }: { title: string; events: string[]; mark?: Mark | undefined }) {
