@@ -216,8 +216,20 @@ function stepDone(saga: SagaState, done: DoneStep): SagaState {
   const pending = before.pending.filter(({ step }) => step !== done.step);
   const used = keptFor(before, done.step);
   const kept = used && { kept: before.kept?.filter((each) => each !== used) };
-  const after = advance({ ...before, done: [...before.done, done], pending, ...kept });
+  const left = { ...before, done: [...before.done, done], pending, ...kept };
+  const next = pending.length < before.pending.length ? nextItem(left, done.step) : undefined;
+  const after = next ? { ...left, pending: [...pending, { step: next, attempt: 1, resumed: 0 }] } : advance(left);
   return saga.status === 'compensation-failed' && saga.step !== done.step ? { ...saga, halted: after } : after;
+}
+
+/** Finds the item that takes the place of one that is done. `advance` finds the same, at ten times the cost in a long list. */
+function nextItem({ stages, pending, done }: Underway, instance: string): string | undefined {
+  if (positionOf(instance) === undefined) return undefined;
+  const list = `${withoutItem(instance)}.`;
+  const stage = stages.find((steps) => steps.includes(instance)) ?? [];
+  const isOpen = (each: string) =>
+    !pending.some(({ step }) => step === each) && !done.findLast(({ step }) => step === each);
+  return stage.slice(stage.indexOf(instance)).find((each) => each.startsWith(list) && isOpen(each));
 }
 
 /** Returns the oldest early event that ends a step. */

@@ -63,7 +63,8 @@ function justDone(name: string, { before, after }: Change) {
 function restingState({ name, state }: StepProgress, change: Change): StepProgress['state'] {
   const done = justDone(name, change);
   if (done) return done.tolerated && positionOf(done.step) === undefined ? 'tolerated' : 'done';
-  if (state === 'waiting') return 'stopped';
+  const hasCancelled = change.after.status === 'compensating' && baseOf(change.before?.deciding ?? '') === name;
+  if (state === 'waiting' || hasCancelled) return 'stopped';
   return state === 'not-started' ? unstartedState(name, change) : state;
 }
 
