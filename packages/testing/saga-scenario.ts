@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { CommandAnswered } from '@tradewind/declaration/commands/engine-events.ts';
 import type { CommandType, DataOf, EventType, Named } from '@tradewind/messages/contract.ts';
 import { toMilliseconds, type Duration } from '@tradewind/messages/duration.ts';
@@ -22,7 +23,7 @@ export type SagaStatus = 'absent' | 'running' | 'completing' | 'compensating' | 
 /** Names the step that is meant. It is needed only if parallel steps have commands or answers of the same name. */
 interface WhichStep {
   step?: string;
-  /** The key of a list's item. Default: the first item that waits. */
+  /** The key of a list's item. Default: the waiting item whose command has the same values as the answer. */
   item?: string;
 }
 
@@ -60,7 +61,9 @@ export class SagaScenario<Input = unknown> {
   when(event: Named, which: WhichStep = {}): SagaScenario<Input> {
     const { run, story } = this.#moment;
     const isNamed = ({ type }: EventType) => type === event.type;
-    const cause = this.#findSent(event.type, which, ({ step }) => answersTo(step).some(isNamed));
+    const cause = this.#findSent(event.type, { ...which, data: event.data }, ({ step }) =>
+      answersTo(step).some(isNamed),
+    );
     const known = (cause ? answersTo(cause.step) : uncausedEvents(run)).find(isNamed);
     if (!known) {
       const why = eventsReadBy(run.definition).some(isNamed) ? 'has sent no command whose answer is' : 'does not read';
@@ -175,13 +178,20 @@ export class SagaScenario<Input = unknown> {
    * Finds the sent command that an answer belongs to: the one that the saga waits for, or else the last one that fits,
    * in which case the answer is a late one.
    */
-  #findSent(name: string, which: WhichStep, fits: (sent: SentCommand) => boolean): SentCommand | undefined {
+  #findSent(
+    name: string,
+    which: WhichStep & { data?: unknown },
+    fits: (sent: SentCommand) => boolean,
+  ): SentCommand | undefined {
     const { run, story } = this.#moment;
     const candidates = run.sent.filter((each) => fits(each) && isMeant(run, each.instance, which));
     const awaited = stepsAt(run.state).filter((each) => candidates.some((sent) => sent.instance === each));
     const steps = [...new Set(awaited.map(baseOf))];
     if (steps.length > 1) story.fail(`waits for ${name} in ${steps.join(' and ')}: add { step: '${steps[0]}' }`);
-    return candidates.findLast((each) => awaited.length === 0 || each.instance === awaited[0]);
+    const sent = awaited.flatMap((instance) => candidates.findLast((each) => each.instance === instance) ?? []);
+    if (sent.length < 2) return sent[0] ?? candidates.at(-1);
+    const agreeing = sent.find(({ data }) => agrees(data, which.data));
+    return agreeing ?? story.fail(`waits for several items, of which none fits this ${name}: add { item: KEY }`);
   }
 
   #next(happened: string, run: SagaRun): SagaScenario<Input> {
@@ -202,6 +212,14 @@ export class SagaScenario<Input = unknown> {
 function isMeant({ state }: SagaRun, instance: string, { step = instance, item }: WhichStep): boolean {
   const going = underway(state);
   return names(step, instance) && (item === undefined || (going && itemKeyOf(going, instance)) === item);
+}
+
+/** Whether a command and an answer have the same values in the fields that both have. */
+function agrees(command: unknown, answer: unknown): boolean {
+  const sent = new Map(Object.entries(command ?? {}));
+  return Object.entries(answer ?? {}).every(
+    ([field, value]) => !sent.has(field) || isDeepStrictEqual(sent.get(field), value),
+  );
 }
 
 /** Lists the events that can reach a saga without being the answer to one of its commands. */

@@ -100,11 +100,11 @@ describe('a list', () => {
     given(holding)
       .whenStarted(cartOf('a', 'b', 'c', 'd', 'e'))
       .thenSent(box.Hold(s('a')), box.Hold(s('b')))
-      .when(box.Held(s('b')), { item: 'b' })
+      .when(box.Held(s('b')))
       .thenSent(box.Hold(s('c')))
       .when(box.Held(s('c')), { item: 'c' })
       .thenSent(box.Hold(s('d')))
-      .when(box.Gone(s('d')), { item: 'd' })
+      .when(box.Gone(s('d')))
       .thenCancelled('hold-rejected')
       .thenSent(box.Release(s('c')), box.Release(s('b')))
       .when(box.Released(s('b')), { item: 'b' })
@@ -340,8 +340,25 @@ describe('in a service', () => {
 
   test('a child that fails cancels its parent, which undoes the others', async () => {
     const { end } = await begin(family, cartOf('a', 'b', 'gone'));
-    expect(await end()).toMatchObject({ reason: 'single-rejected', detail: 'hold-rejected: Gone' });
+    expect(await end()).toMatchObject({ reason: 'single-rejected', detail: 'item gone: hold-rejected: Gone' });
     expect([counted('released'), counted('failed'), counted('done')]).toEqual([2, 3, 0]);
+  });
+
+  test('an operator sees items and children, and cancels a parent but not its child', async () => {
+    const slow = saga(box, 'slow', { input: seat, id: 'seatId' }).wait('1h');
+    const tolerant = buying.step(box.Call, { ...call, when: () => false }).child(slow, { ...seats, tolerated: true });
+    const { send, end } = await begin(tolerant, cartOf('a'));
+    expect((await send('GET /sagas/buying/c1')).body).toMatchObject({
+      waits: [{ step: 'slow.0', item: 'a', for: 'child', saga: 'slow a' }],
+      progress: [{ state: 'skipped' }, { state: 'waiting', items: { done: 0, all: 1 } }],
+    });
+    const cancel = async (name: string) => (await send(`POST /sagas/${name}/cancellations`, { dryRun: false })).body;
+    expect(await cancel('slow')).toEqual({
+      sagas: [],
+      skipped: [{ id: 'a', why: expect.stringContaining('buying c1') }],
+    });
+    expect(await cancel('buying')).toMatchObject({ sagas: [{ id: 'c1' }] });
+    expect(await end()).toMatchObject({ outcome: 'cancelled' });
   });
 
   test('a saga that has the id of a child already is left alone', async () => {
@@ -349,7 +366,7 @@ describe('in a service', () => {
     const { send, end } = await begin(late, cartOf('a'));
     await send('POST /singles', s('a'));
     await send('POST /signatures', c);
-    expect(await end()).toMatchObject({ detail: 'another saga has the id a' });
+    expect(await end()).toMatchObject({ detail: 'item a: another saga has the id a' });
     expect([counted('done'), counted('released')]).toEqual([1, 0]);
   });
 

@@ -44,7 +44,7 @@ export function stagesAfter(plan: Plan, stages: string[][], instance: string, { 
 }
 
 /** Whether a step with this trait only decides, and takes no time. */
-export function isInstant(trait: Trait): boolean {
+function isInstant(trait: Trait): boolean {
   return trait === 'branch' || trait === 'repeat' || trait === 'check';
 }
 

@@ -10,6 +10,7 @@ import {
   isDone,
   isFinished,
   isHeld,
+  itemKeyOf,
   keptFor,
   pendingSteps,
   underway,
@@ -186,7 +187,8 @@ function rejected(input: Input<'rejected'>, saga: SagaState, rules: SagaRules): 
   if (!pending || !('pending' in saga) || (resumed ?? pending.resumed) !== pending.resumed) return [];
   const { step } = pending;
   if (tolerable && hasTrait(saga.plan, step, 'tolerated')) return [engine.SagaStepTolerated({ step, ...tolerable })];
-  return failed({ step, detail, unclear }, saga, rules);
+  const item = itemKeyOf(saga, step);
+  return failed({ step, detail: item === undefined ? detail : `item ${item}: ${detail}`, unclear }, saga, rules);
 }
 
 function failed({ step, detail, unclear }: Omit<Input<'rejected'>, 'type'>, saga: Underway, rules: SagaRules) {

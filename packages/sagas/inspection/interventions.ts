@@ -3,7 +3,7 @@ import { mapInBatches } from '@tradewind/chassis/map-in-batches.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 import type { SagaDefinition } from '../definition.ts';
 import { baseOf } from '../domain/instance.ts';
-import { isHeld, stepsAt, type SagaState } from '../domain/state.ts';
+import { stepsAt, type SagaState } from '../domain/state.ts';
 import type { Found } from './inspector.ts';
 import type { InterventionAction } from './intervene-all.ts';
 import type { InterventionResult, SagaFilter } from './schemas.ts';
@@ -60,7 +60,8 @@ export async function intervene(
 function objectionTo(saga: SagaState, { action, steps }: Intervention): string | undefined {
   if (saga.status !== STATE_FOR[action]) return `it is ${saga.status === 'ended' ? saga.outcome : saga.status}`;
   if (saga.status !== 'running') return undefined;
-  if (isHeld(saga)) return 'it is done, and only its parent can cancel it';
+  // A parent that tolerates its child's failure would go on, and be confirmed without that child.
+  if (saga.parent?.holds) return `it is a step of the ${saga.parent.saga} ${saga.parent.id}: cancel that`;
   const final = stepsAt(saga)
     .map(baseOf)
     .find((name) => {

@@ -1,4 +1,4 @@
-import { isInstant } from '../domain/flow.ts';
+import { hasTrait } from '../domain/flow.ts';
 import { baseOf, positionOf, roundOf } from '../domain/instance.ts';
 import { underway, type SagaState, type Underway } from '../domain/state.ts';
 import type { Moment } from './history.ts';
@@ -71,9 +71,9 @@ function restingState({ name, state }: StepProgress, change: Change): StepProgre
 function unstartedState(name: string, { before, after }: Change): StepProgress['state'] {
   if (after.decided === before?.decided || after.stages.flat().some((step) => baseOf(step) === name))
     return 'not-started';
-  // A branch, a check and the end of a round leave the stages once they are decided.
-  const isDecision = after.plan.flow?.[name]?.traits.some(isInstant);
-  return isDecision && Object.keys(after.decided ?? {}).some((step) => baseOf(step) === name) ? 'done' : 'skipped';
+  // A branch, a check, the end of a round and an empty list leave the stages once they are decided.
+  const decision = Object.entries(after.decided ?? {}).findLast(([step]) => baseOf(step) === name)?.[1];
+  return decision && (decision.holds || hasTrait(after.plan, name, 'repeat')) ? 'done' : 'skipped';
 }
 
 function itemsOf({ name, items }: StepProgress, change: Change): StepProgress['items'] {

@@ -4200,15 +4200,25 @@ declare module 'tradewind/internal/sagas/step-options.ts' {
 
 declare module 'tradewind/internal/simulation/checks/limits.ts' {
   import type { ServicePorts } from 'tradewind/declaration/runtime/create-service.ts';
+  import type { Plan } from 'tradewind/simulation/plan/plan.ts';
   import type { SimulatedProcess } from 'tradewind/simulation/runtime/process.ts';
-  import type { Simulation } from 'tradewind/simulation/runtime/simulation.ts';
+  import type { Breach } from 'tradewind/simulation/checks/breach.ts';
+  /** The parts of a simulation that the watch uses. */
+  interface Watched {
+    clock: {
+      now(): number;
+    };
+    plan: Plan;
+    breaches: Breach[];
+  }
   /** Counts the calls of the workers that have limits, in true time and over all processes, and reports one too many. */
   export class LimitWatch {
     #private;
-    constructor(simulation: Simulation);
+    constructor(simulation: Watched);
     /** Returns the ports of a process with its calls watched. A restore takes the shares back, so its runs are not judged. */
     watch(process: SimulatedProcess, ports: ServicePorts): ServicePorts;
   }
+  export {};
 }
 
 declare module 'tradewind/internal/simulation/runtime/schedules.ts' {
@@ -9222,7 +9232,7 @@ declare module 'tradewind/testing/saga-scenario.ts' {
   /** Names the step that is meant. It is needed only if parallel steps have commands or answers of the same name. */
   interface WhichStep {
     step?: string;
-    /** The key of a list's item. Default: the first item that waits. */
+    /** The key of a list's item. Default: the waiting item whose command has the same values as the answer. */
     item?: string;
   }
   /** A given-when-then test of one saga. Scenarios are immutable, so several tests can continue from one. */

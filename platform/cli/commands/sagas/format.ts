@@ -102,7 +102,9 @@ export function formatStory(story: SagaStory): string {
   });
   const steps = progress.map((step) => [
     step.undoes === undefined ? step.name : `${step.name} (undoes ${step.undoes})`,
-    step.state,
+    [step.state, step.items && `${step.items.done} of ${step.items.all}`, step.round && `round ${step.round}`]
+      .filter(Boolean)
+      .join(', '),
     formatNumber(step.attempts),
     step.at ?? '',
   ]);
@@ -120,6 +122,8 @@ export function formatStory(story: SagaStory): string {
 function summariseData(event: string, data: unknown): string {
   if (event === 'SagaStarted') return '';
   const { step, answer } = Object(data) as { step?: string; answer?: { type: string; data: unknown } };
-  if (event !== 'SagaStepDone') return JSON.stringify(data);
-  return answer ? `${step}: ${answer.type.replace(/^tradewind\./, '')} ${JSON.stringify(answer.data)}` : `${step}`;
+  if (!answer && event !== 'SagaStepDone') return JSON.stringify(data);
+  return answer
+    ? `${step ?? 'kept'}: ${answer.type.replace(/^tradewind\./, '')} ${JSON.stringify(answer.data)}`
+    : `${step}`;
 }
