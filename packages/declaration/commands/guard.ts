@@ -128,8 +128,7 @@ export class Guard {
           const deliver = () => this.#deliver(guarded, inbox.consumer);
           if (!executor.actsOutside) return deliver();
           if ((await this.#slots.take(envelope, deliver)) === 'handled') return;
-          // During a long wait for a limit, the broker may give the first copy to a process that holds this one. Each
-          // would then be dropped for the other, so this copy stays in the queue. It is no sign of a slow call either.
+          // The first copy may only be waiting for a limit, so this one is no sign of a slow call. It stays in the queue.
           if (executor.limited) throw this.#postponed(guarded);
           this.calls.noteResent(envelope.id);
         },

@@ -17,13 +17,14 @@ export class Slots {
 
   /**
    * Handles a worker's command, unless this process does so already.
-   * @returns `resent` for a copy that can be dropped, since the first one stays in the queue until it is answered.
-   * @throws CodedError `worker-unavailable` for what may be that first one, which a broker has delivered again
+   * @returns `resent` for a later copy, which can be dropped. No process drops the oldest copy, so that one stays in the
+   *   queue until it is answered.
+   * @throws CodedError `worker-unavailable` for what may be the oldest copy, which a broker has delivered again
    */
   async take({ id, time }: { id: string; time?: string }, handle: () => Promise<void>): Promise<'handled' | 'resent'> {
     if (this.#handled.has(id)) {
       const first = this.#handled.get(id);
-      if (first !== undefined && time !== undefined && first !== time) return 'resent';
+      if (first !== undefined && time !== undefined && first < time) return 'resent';
       throw workerErrors.error('worker-unavailable', `a worker still runs for ${id}`);
     }
     this.#handled.set(id, time);
