@@ -211,6 +211,15 @@ describe('time', () => {
     given(dunning(1), cartOf(), box.Declined(c)).whenTimePasses('1d').thenCancelled('dunning-exhausted');
   });
 
+  test('a round with an empty list forgets the answers of the round before', () => {
+    const draining = buying.repeat(
+      'pages',
+      (page) => page.step(box.Hold, { ...held, each: (input, _, { round }) => (round === 1 ? input.seats : []) }),
+      { until: (_, { Held }) => Object.keys(Held).length === 0, atMost: 3 },
+    );
+    given(draining, cartOf('a'), box.Held(s('a'))).thenConfirmed();
+  });
+
   test('the compensation of a round gets the answer of that round alone', () => {
     const refund = (receipt: string) => box.Refund({ ...c, receipt });
     const instalments = buying.repeat(

@@ -101,7 +101,9 @@ async function doubtUnanswered(kind: SagaKind, id: string, saga: SagaState, trac
 
 /** Returns the steps that may have had an effect, and that the saga may still have to compensate. */
 function mayHaveRun(kind: SagaKind, saga: Underway): string[] {
-  const done = saga.done.map(({ step }) => step);
+  // An empty list counts as done, but has sent nothing, and is in no stage.
+  const staged = new Set(saga.stages.flat());
+  const done = saga.done.map(({ step }) => step).filter((step) => staged.has(step));
   if (saga.status === 'running') return [...done, ...saga.pending.map(({ step }) => step)];
   const open = saga.stages.flat().filter((step) => !done.includes(step));
   return open.flatMap((step) => {

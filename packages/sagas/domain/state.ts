@@ -207,7 +207,9 @@ function firstOpenStage({ stages, done }: Underway): string[] {
 
 function stepDecided(saga: Underway, { step, ...decision }: Decision & { step: string }): Underway {
   const decided = { ...saga.decided, [step]: { ...decision, known: saga.done.length } };
-  return advance({ ...saga, decided, stages: stagesAfter(saga.plan, saga.stages, step, decision) });
+  // A list without items has run too, so its answers of the round before no longer count.
+  const done = decision.items?.length === 0 && step.includes('~') ? [...saga.done, { step }] : saga.done;
+  return advance({ ...saga, decided, done, stages: stagesAfter(saga.plan, saga.stages, step, decision) });
 }
 
 function stepDone(saga: SagaState, done: DoneStep): SagaState {

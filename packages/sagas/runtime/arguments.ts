@@ -80,7 +80,7 @@ export class SagaArguments {
       if (name !== undefined) defineLazily(answers, name, () => read(each));
     }
     for (const name of this.#listAnswersIn(saga)) {
-      const items = () => lastRounds(done.filter(isItem)).filter((each) => this.#nameOf(each) === name);
+      const items = () => lastRounds(done).filter((each) => isItem(each) && this.#nameOf(each) === name);
       defineLazily(answers, name, () => byKey(saga, items(), read));
     }
     return answers;
