@@ -128,6 +128,9 @@ describe('a list', () => {
       .when(box.Held(s('a.1~:')), { item: 'a.1~:' })
       .when(box.Held(s('__proto__')))
       .thenSent(box.Refund({ ...c, receipt: '__proto__=__proto__,a.1~:=a.1~:' }));
+    given(listing, cartOf('12', 'a', '3'), box.Held(s('12')), box.Held(s('a')))
+      .when(box.Held(s('3')))
+      .thenSent(box.Refund({ ...c, receipt: '12=12,a=a,3=3' }));
     given(listing)
       .whenStarted(cartOf())
       .thenSent(box.Refund({ ...c, receipt: '' }));

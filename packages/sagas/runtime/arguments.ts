@@ -140,8 +140,11 @@ function lastRounds(done: DoneStep[]): DoneStep[] {
 function byKey(saga: Underway, done: DoneStep[], read: (each: DoneStep) => unknown): object {
   const answers = Object.create(null) as object;
   const placed = done.map((each) => ({ each, at: positionOf(each.step) ?? 0 })).sort((a, b) => a.at - b.at);
-  for (const { each, at } of placed) defineLazily(answers, itemKeyOf(saga, each.step) ?? String(at), () => read(each));
-  return answers;
+  const steps = new Map(placed.map(({ each, at }) => [itemKeyOf(saga, each.step) ?? String(at), each]));
+  for (const [key, each] of steps) defineLazily(answers, key, () => read(each));
+  // A plain object lists the keys that are whole numbers first, and in ascending order.
+  const isInOrder = Object.keys(answers).join('\n') === [...steps.keys()].join('\n');
+  return isInOrder ? answers : new Proxy(answers, { ownKeys: () => [...steps.keys()] });
 }
 
 function defineLazily(target: object, name: string, make: () => unknown): void {
