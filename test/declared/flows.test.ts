@@ -144,6 +144,23 @@ describe('a list', () => {
     given(holding).whenStarted(input).thenSent().thenCancelled('hold-invalid');
   });
 
+  test('is undone with its own answers, although another list has the same keys', () => {
+    const paying = (parent: typeof buying, name: string) =>
+      parent.step(box.Charge, { name, each: () => ['a'], done: box.Charged }).undo(box.Refund, {
+        name: `refund-${name}`,
+        done: box.Refunded,
+        data: (input, { Charged }, { item }) => ({ ...input, receipt: Charged[item]?.receipt ?? 'unknown' }),
+      });
+    const twice = paying(paying(buying, 'deposit'), 'rest').wait('1d');
+    given(twice, cartOf(), charged('one'), charged('two'))
+      .whenCancelled()
+      .when(box.Refunded(c))
+      .thenSent(box.Refund({ ...c, receipt: 'one' }));
+    given(twice, cartOf(), charged('one'))
+      .whenCancelled()
+      .thenSent(box.Refund({ ...c, receipt: 'unknown' }));
+  });
+
   test('goes on with its other compensations once a rejected one is resumed', () => {
     given(holding, cartOf('a', 'b'), box.Held(s('a')))
       .whenCancelled()

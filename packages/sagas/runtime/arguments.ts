@@ -39,9 +39,17 @@ export class SagaArguments {
   forData(saga: Underway, instance: string): Arguments & { occasion: object } {
     const { undoes } = this.#stepOf(instance) ?? {};
     const forward = undoes === undefined ? instance : undoes + suffixOf(instance);
-    const found = this.of(saga, undoes === undefined ? saga.done : doneBy(saga, forward));
+    const found = this.of(saga, undoes === undefined ? saga.done : this.#withoutRivals(doneBy(saga, forward), undoes));
     const item = positionOf(instance) === undefined ? undefined : this.#itemOf(saga, forward, found);
     return { ...found, occasion: { round: roundOf(instance), item } };
+  }
+
+  /** Leaves out the items of other lists that have the same event as their answer, since they may have the same keys. */
+  #withoutRivals(done: DoneStep[], name: string): DoneStep[] {
+    const step = this.#stepOf(name);
+    if (!step?.list) return done;
+    const own = answerNamesOf(step);
+    return done.filter((each) => baseOf(each.step) === name || !own.includes(this.#nameOf(each) ?? ''));
   }
 
   /**
