@@ -46,7 +46,7 @@ interface AnyStep {
   traits?: readonly Trait[];
   /** The repeat that the step is part of. */
   within?: string;
-  when?: StepFunction<unknown>;
+  when?: StepFunction<unknown> | EventType;
   list?: { each: StepFunction<unknown>; by?: string; atOnce: number };
   /** Returns the end of a wait: a duration or a date, as `returns` says. */
   due?: { returns: 'duration' | 'date'; compute: StepFunction<unknown> };

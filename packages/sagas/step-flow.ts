@@ -35,18 +35,12 @@ export function functionOf(what: string, option: string, value: unknown): StepFu
   return value as StepFunction<unknown>;
 }
 
-/** Turns a condition into a function. An event as a condition holds if it is among the answers. */
-export function conditionOf(what: string, option: string, condition: unknown): StepFunction<unknown> {
-  if (!isEvent(condition)) return functionOf(what, `${option}, or an event`, condition);
-  return (_, { [condition.type]: answer }) => answer !== undefined && !isEmptyList(answer);
+/** Checks a condition. It is a function, or an event that must be among the answers. */
+export function conditionOf(what: string, option: string, condition: unknown): StepFunction<unknown> | EventType {
+  return isEvent(condition) ? condition : functionOf(what, `${option}, or an event`, condition);
 }
 
-/** The answers of a list are the only ones without a prototype. */
-function isEmptyList(answer: unknown): boolean {
-  return answer !== null && Object.getPrototypeOf(answer) === null && Object.keys(answer as object).length === 0;
-}
-
-function isEvent(value: unknown): value is EventType {
+export function isEvent(value: unknown): value is EventType {
   return (value as EventType | undefined)?.kind === 'event';
 }
 

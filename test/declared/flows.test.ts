@@ -88,6 +88,16 @@ describe('a condition', () => {
       .thenStatus('ended');
   });
 
+  test('that is an event does not hold for an event of the same name from another service', () => {
+    const bank = contract('bank', { commands: { Lend: ofCart }, events: { Signed: ofCart, Denied: ofCart } });
+    const lending = buying
+      .step(box.Sign, { done: box.Signed })
+      .step(bank.Lend, { done: bank.Signed, tolerated: bank.Denied })
+      .step(box.Call, { ...call, when: bank.Signed });
+    given(lending, cartOf(), box.Signed(c)).when(bank.Denied(c)).thenSent().thenConfirmed();
+    given(lending, cartOf(), box.Signed(c)).when(bank.Signed(c)).thenSent(box.Call(c));
+  });
+
   test('cancels the saga by cancelIf', () => {
     const checked = holding.cancelIf('too-many', (_, { Held }) => Object.keys(Held).length > 1);
     given(checked, cartOf('a'), box.Held(s('a'))).thenConfirmed();

@@ -13,6 +13,8 @@ export interface Arguments {
   answers: Record<string, unknown>;
   /** The messages that the function has read. Their conversions have run. */
   sources: KnownMessage[];
+  /** Whether an event is among the answers. Its name does not tell, since two services may use the same. */
+  has(event: KnownMessage): boolean;
 }
 
 /** Makes the arguments of a saga's functions from its state. They are copies, since a change would stay in the cache. */
@@ -32,7 +34,9 @@ export class SagaArguments {
   /** Returns the input, and the answers of these steps. A step that has run in several rounds gives its last answer. */
   of(saga: Underway, done = saga.done): Arguments {
     const sources: KnownMessage[] = [this.#definition.input];
-    return { input: this.copyOf(saga.input), answers: this.#answersOf(saga, done, sources), sources };
+    const has = ({ definition }: KnownMessage) =>
+      lastRounds(done).some(({ answer }) => answer && this.#decoder.find(answer)?.definition.type === definition.type);
+    return { input: this.copyOf(saga.input), answers: this.#answersOf(saga, done, sources), sources, has };
   }
 
   /** Returns the arguments of an instance's `data`, with its round and its item. */

@@ -10,6 +10,7 @@ import type { Decision } from '../domain/events.ts';
 import { hasTrait } from '../domain/flow.ts';
 import { roundOf } from '../domain/instance.ts';
 import type { Underway } from '../domain/state.ts';
+import { isEvent } from '../step-flow.ts';
 import { keyOf, type Arguments } from './arguments.ts';
 
 export const MAX_ITEMS = 2_000;
@@ -51,13 +52,17 @@ function decide(reached: Reached, found: Arguments): Decision {
   const round = roundOf(instance);
   // A saga keeps the plan that it started with, so a condition that was added later does not apply to it.
   const isAsked = step.kind === 'decision' || hasTrait(saga.plan, instance, 'when');
-  if (isAsked && !step.when?.(input, answers, { round, now })) return { holds: false };
+  if (isAsked && !holds(step, found, { round, now })) return { holds: false };
   if (step.due) return { holds: true, dueAt: toTime(step.due.compute(input, answers, { round, now }), step, now) };
   const childrenOf = (items: unknown[]) =>
     step.kind === 'child' && { children: childIdsOf(step, reached, found, items) };
   if (!step.list) return { holds: true, ...childrenOf([undefined]) };
   const items = checkList(step.list.each(input, answers, { round }), saga);
   return { holds: true, items: keysOf(items, step.list.by), ...childrenOf(items) };
+}
+
+function holds({ when }: StepDefinition, { input, answers, has }: Arguments, occasion: object): unknown {
+  return isEvent(when) ? has(when) : when?.(input, answers, occasion);
 }
 
 function toTime(value: unknown, { due }: StepDefinition, now: number): number {
