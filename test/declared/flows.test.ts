@@ -193,9 +193,15 @@ describe('time', () => {
     inDays(7_300).whenTimePasses('3650d').whenTimePasses('3649d').thenSent().whenTimePasses('1d').thenSent(box.Call(c));
   });
 
-  test('a date that is none cancels the saga', () => {
-    given(reminding, { ...cartOf(), at: 'soon' }).thenCancelled('wait-invalid');
-  });
+  test.each(['soon', 'gate 5', '03.04.2031', '2031-04-03T10:00:00', '2031-02-30T10:00:00Z'])(
+    'a date that is none, or that depends on the zone of the process, cancels the saga: %s',
+    (at) => void given(reminding, { ...cartOf(), at }).thenCancelled('wait-invalid'),
+  );
+
+  test.each(['2131-04-03', '2131-04-03T10:00Z', '2131-04-03T10:00:00.123456+02:00'])(
+    'ISO 8601 text is a date: %s',
+    (at) => void given(reminding, { ...cartOf(), at }).thenWaitsFor('wait'),
+  );
 
   test('the first of two events or a deadline ends a wait', () => {
     const racing = (tolerated: boolean) =>
@@ -364,6 +370,15 @@ describe('in a service', () => {
     expect((await send('GET /carts/c1')).body.steps).toEqual(['signed~2']);
     await send('POST /signatures', c);
     expect(await end()).toMatchObject({ outcome: 'confirmed' });
+  });
+
+  test('a wait that would end after all dates cancels its saga, and operators can list the sagas', async () => {
+    const { send, end } = await begin(
+      buying.wait(() => '999999999d'),
+      cartOf(),
+    );
+    expect((await send('GET /sagas/buying')).status).toBe(200);
+    expect(await end()).toMatchObject({ reason: 'wait-invalid' });
   });
 
   const family = buying.child(single, { ...seats, atOnce: 2 }).waitFor(box.Signed, { key: 'cartId' });

@@ -5,6 +5,7 @@ import { ID_RULE, isStreamId, MAX_ID_BYTES } from '@tradewind/declaration/comman
 import { findRepeated } from '@tradewind/messages/declaration-error.ts';
 import { readDuration } from '@tradewind/messages/duration.ts';
 import { messageErrors } from '@tradewind/messages/errors.ts';
+import { z } from 'zod';
 import type { ChildStep, StepDefinition } from '../definition.ts';
 import type { Decision } from '../domain/events.ts';
 import { hasTrait } from '../domain/flow.ts';
@@ -16,6 +17,18 @@ import { keyOf, type Arguments } from './arguments.ts';
 export const MAX_ITEMS = 2_000;
 /** The most instances that a saga's lists and rounds may come to, so that the list of its compensations fits an event. */
 const MAX_INSTANCES = 10_000;
+
+/** ISO 8601 text, in which operators see the end of a wait, has four digits for the year. */
+const END_OF_DATES = Date.UTC(10_000, 0);
+
+/** `Date` would guess at any other text, and read a time without a zone in the zone of the process. */
+const pointInTime = z.union([
+  z.number(),
+  z.date(),
+  z.iso.datetime({ offset: true }),
+  z.iso.datetime({ offset: true, precision: z.TimePrecision.Minute }),
+  z.iso.date(),
+]);
 
 /** A step that a saga has reached. */
 export interface Reached {
@@ -68,13 +81,14 @@ function holds({ when }: StepDefinition, { input, answers, has }: Arguments, occ
 function toTime(value: unknown, { due }: StepDefinition, now: number): number {
   const isDate = due?.returns === 'date';
   const time = isDate ? readDate(value) : now + (readDuration(String(value)) ?? Number.NaN);
-  if (Number.isFinite(time)) return time;
-  throw new Unusable(`got ${JSON.stringify(value)}, which is no ${isDate ? 'date' : 'duration such as 10s or 3d'}`);
+  if (time < END_OF_DATES) return time;
+  const wanted = isDate ? 'date such as 2027-01-31T09:00:00Z' : 'duration such as 10s or 3d';
+  throw new Unusable(`got ${JSON.stringify(value)}, which is no ${wanted}`);
 }
 
 function readDate(value: unknown): number {
-  if (typeof value !== 'number' && typeof value !== 'string' && !(value instanceof Date)) return Number.NaN;
-  return new Date(value).getTime();
+  const { data: date = Number.NaN } = pointInTime.safeParse(value);
+  return new Date(date).getTime();
 }
 
 function checkList(items: unknown, { stages }: Underway): unknown[] {
