@@ -32,6 +32,9 @@ export function defaultData(input: unknown, _: unknown, { item }: { item?: unkno
 
 export function functionOf(what: string, option: string, value: unknown): StepFunction<unknown> {
   if (typeof value !== 'function' || isEvent(value)) refuseDeclaration(`${what} needs a function as ${option}`);
+  // A promise would count as a condition that holds.
+  if (Object.prototype.toString.call(value) === '[object AsyncFunction]')
+    refuseDeclaration(`${what} cannot wait for an async function: let a step before it fetch what it needs`);
   return value as StepFunction<unknown>;
 }
 

@@ -288,6 +288,7 @@ test.each<[string, () => unknown]>([
   ['for a list and for a single step', () => holding.step(box.Hold, { ...held, name: 'again', data: () => s('a') })],
   ['no child can cancel it: give it tolerated: true', () => holding.confirm().child(single, seats)],
   ['no check can cancel it', () => holding.confirm().cancelIf('late', () => true)],
+  ['cannot wait for an async function', () => holding.cancelIf('late', (async () => false) as never)],
   ['can hold only steps', () => buying.branch('b', { when: () => true, then: (arm) => arm.confirm() })],
   ['adds steps to the saga that it gets', () => buying.branch('b', { when: () => true, then: () => holding })],
   ['needs atMost from 1 to 1000', () => buying.repeat('r', (round) => round, { until: () => true, atMost: Infinity })],
