@@ -416,6 +416,27 @@ describe('in a service', () => {
     expect(await end()).toMatchObject({ outcome: 'cancelled' });
   });
 
+  const broken = (): never => {
+    throw new Error('broken');
+  };
+
+  test('a child whose function throws keeps none of its siblings from being confirmed', async () => {
+    const fragile = saga(box, 'fragile', { input: seat, id: 'seatId', confirmed: box.Done })
+      .wait('1s', { when: () => false })
+      .confirm()
+      .wait('1s', { name: 'later', when: ({ seatId }) => seatId === 's0' && broken() });
+    const names = Array.from({ length: 52 }, (_, at) => `s${at}`);
+    await begin(buying.child(fragile, { ...seats, atOnce: 100 }), cartOf(...names));
+    expect(counted('done')).toBe(51);
+  });
+
+  test('a child that cannot start does not keep the step alongside it from timing out', async () => {
+    const fragile = saga(box, 'fragile', { input: ofCart, id: 'cartId' }).wait(broken);
+    const both = buying.child(fragile).waitFor(box.Signed, { key: 'cartId', timeout: '1s', alongside: true });
+    const { send } = await begin(both, cartOf());
+    expect((await send('GET /carts/c1')).body).toMatchObject({ status: 'ended', reason: 'step-timed-out' });
+  });
+
   test('a saga that has the id of a child already is left alone', async () => {
     const late = buying.waitFor(box.Signed, { key: 'cartId' }).child(single, seats);
     const { send, end } = await begin(late, cartOf('a'));

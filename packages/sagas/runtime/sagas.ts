@@ -4,6 +4,7 @@ import type { PartContext } from '@tradewind/declaration/part.ts';
 import { Aggregates, type VersionedState } from '@tradewind/event-store/aggregates.ts';
 import type { AppendEffects, EventStore, StoredResponse, Timer } from '@tradewind/event-store/port.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
+import { isOutage } from '@tradewind/log/parking/redelivery.ts';
 import { parseData, wireType } from '@tradewind/messages/codec.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { SYSTEM } from '@tradewind/messages/principal.ts';
@@ -217,14 +218,23 @@ export class Sagas implements Kin {
     const cause = { causationid: `${id}:timeout`, ...(traceparent !== undefined && { traceparent }), ...SYSTEM };
     if (timer.nudge) return this.#handleNudge(timerId, timer.nudge, { ...cause, causationid: timerId });
     // A restore can lose a nudge, so a saga that waits for its family also looks at it whenever its timer is due.
-    if (timer.awaited?.some(({ step }) => ['child', 'parent'].includes(this.#commands.stepOf(step).kind)))
-      await this.#family.visit(id, cause);
-    return this.#handle(id, { cause, timer, toInput: (saga) => this.#timers.toInput(id, saga, timer) });
+    const hasFamily = timer.awaited?.some(({ step }) => ['child', 'parent'].includes(this.#commands.stepOf(step).kind));
+    try {
+      if (hasFamily) await this.#family.visit(id, cause);
+    } finally {
+      // The steps alongside a child time out even if that child cannot be started.
+      await this.#handle(id, { cause, timer, toInput: (saga) => this.#timers.toInput(id, saga, timer) });
+    }
   }
 
+  /** Visits the sagas of a nudge. One that fails keeps the nudge due, and holds up none of the others. */
   async #handleNudge(timerId: string, { ids, about }: NonNullable<TimerData['nudge']>, cause: Cause): Promise<void> {
-    for (let at = 0; at < ids.length; at += VISITS_AT_ONCE)
-      await Promise.all(ids.slice(at, at + VISITS_AT_ONCE).map((id) => this.#family.visit(id, cause, about)));
+    const errors: unknown[] = [];
+    const visit = (id: string) =>
+      this.#family.visit(id, cause, about).catch((error: unknown) => void errors.push(error));
+    for (let at = 0; at < ids.length && !errors.some(isOutage); at += VISITS_AT_ONCE)
+      await Promise.all(ids.slice(at, at + VISITS_AT_ONCE).map(visit));
+    if (errors.length > 0) throw errors[0];
     await this.#options.context.store.append([], { timers: { clear: [timerId] } });
   }
 
