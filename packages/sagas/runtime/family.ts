@@ -19,7 +19,7 @@ import type { SagaCommands } from './commands.ts';
 /** The sagas of one kind, as their parents and children see them. */
 export interface Kin {
   definition: SagaDefinition;
-  choosePlan(): Plan;
+  chooseChildPlan(): Plan;
   load(id: string): Promise<SagaState>;
   apply(id: string, input: SagaInput, cause: Cause): Promise<void>;
 }
@@ -81,7 +81,7 @@ export class Family {
 }
 
 function planOf(kin: Kin, { holds }: Parent): Plan {
-  const plan = kin.choosePlan();
+  const plan = kin.chooseChildPlan();
   return holds ? { ...plan, steps: [...plan.steps, [PARENT_STEP]] } : plan;
 }
 

@@ -42,7 +42,7 @@ export const sagaHost: Part<SagaHost, never> = {
     return {
       value: {
         add(definition, subject) {
-          const choosePlan = () => presence.planOf(definition.name);
+          const choosePlan = (isChild?: boolean) => presence.planOf(definition.name, isChild);
           const sagas = new Sagas(definition, {
             context,
             subject,

@@ -31,7 +31,7 @@ interface SagasOptions extends TimerSettings, Pick<ChangeParts, 'subject' | 'cou
    * Returns the plan for a new saga.
    * @throws CodedError `saga-not-deployed`
    */
-  choosePlan(): Plan;
+  choosePlan(isChild?: boolean): Plan;
   /** Finds the sagas of another kind in the same service. */
   kinOf?(saga: string): Kin | undefined;
 }
@@ -145,8 +145,8 @@ export class Sagas implements Kin {
     return this.#handle(id, { ...options, toInput: () => ({ type: 'resume', by }) });
   }
 
-  choosePlan(): Plan {
-    return this.#options.choosePlan();
+  chooseChildPlan(): Plan {
+    return this.#options.choosePlan(true);
   }
 
   /** Gives a saga an input from its parent or its child. */
