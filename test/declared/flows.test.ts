@@ -437,6 +437,20 @@ describe('in a service', () => {
     expect((await send('GET /carts/c1')).body).toMatchObject({ status: 'ended', reason: 'step-timed-out' });
   });
 
+  test('an operator cannot cancel a saga whose grandchild is at a step that cannot be undone', async () => {
+    const payout = saga(box, 'payout', { input: ofCart, id: 'cartId' }).step(box.Call, {
+      done: box.Signed,
+      key: 'cartId',
+      attempts: Infinity,
+    });
+    const middle = saga(box, 'middle', { input: ofCart, id: 'cartId' }).child(payout);
+    const { send, end } = await begin(buying.child(middle), cartOf());
+    const { body } = await send('POST /sagas/buying/cancellations', { dryRun: false });
+    expect(body.skipped).toEqual([{ id: 'c1', why: expect.stringContaining('its step call may have been done') }]);
+    await send('POST /signatures', c);
+    expect(await end()).toMatchObject({ outcome: 'confirmed' });
+  });
+
   test('a saga that has the id of a child already is left alone', async () => {
     const late = buying.waitFor(box.Signed, { key: 'cartId' }).child(single, seats);
     const { send, end } = await begin(late, cartOf('a'));

@@ -106,7 +106,7 @@ export class Sagas implements Kin {
       cacheSize: 3_000,
     }));
     this.#changes = new SagaChanges({ ...options, definition, journal, states, commands, timers });
-    this.#family = new Family(this, commands, (saga) => options.kinOf?.(saga) ?? refuseUnknown(saga));
+    this.#family = new Family(this, commands, (saga) => this.kinOf(saga));
     this.#earlyStart = new EarlyStart({
       clock: runtime.clock,
       mayStart: (event) => inputs.isOwnStart(event),
@@ -147,6 +147,14 @@ export class Sagas implements Kin {
 
   chooseChildPlan(): Plan {
     return this.#options.choosePlan(true);
+  }
+
+  /**
+   * Finds the sagas of another kind in the same service.
+   * @throws CodedError `saga-step-unknown`
+   */
+  kinOf(saga: string): Kin {
+    return this.#options.kinOf?.(saga) ?? refuseUnknown(saga);
   }
 
   /** Gives a saga an input from its parent or its child. */
