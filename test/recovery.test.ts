@@ -20,7 +20,7 @@ import type { RecoveryOptions } from '@tradewind/recovery/options.ts';
 import type { RecoveryReport } from '@tradewind/recovery/report.ts';
 import { formatReport, needsPerson } from '@tradewind/recovery/system/format.ts';
 import { recoverSystem } from '@tradewind/recovery/system/recover.ts';
-import { saga } from '@tradewind/sagas/saga.ts';
+import { saga, type Saga } from '@tradewind/sagas/saga.ts';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import { z } from 'zod';
@@ -628,6 +628,32 @@ describe('a declared system', () => {
     expect(repairs(await bed.recover())).toEqual(['continued undone release']);
     expect(await bed.settle()).toEqual({});
     expect(happened('bookings', 'undone')).toEqual(['cancelled']);
+  });
+
+  const booking = saga(bookings, 'booking', { input: stay, id: 'bookingId', confirmed: bookings.Confirmed });
+  async function openWith(flow: Saga): Promise<void> {
+    const routes = [post('/bookings', flow), post('/bookings/{bookingId}/cancel', flow.cancel)];
+    const services = [service(rooms, [room]), service(bookings, [charge, refund, flow, ...routes])];
+    bed = await new RestoreTestBed(assembleSystem(system('hotel', { services }), services)).open();
+  }
+
+  test('a saga whose cancellation was lost, after its grandchild released its room, is not confirmed', async () => {
+    const leaf = saga(bookings, 'leaf', { input: stay, id: 'bookingId' })
+      .step(rooms.Hold, { done: rooms.Held })
+      .undo(rooms.Release, { done: rooms.Released });
+    await openWith(booking.child(saga(bookings, 'middle', { input: stay, id: 'bookingId' }).child(leaf)).wait('20s'));
+    await book('undone');
+    await bed.clock.sleep(3_000);
+    const putBack = bed.save('bookings');
+    bed.withholds = of('bookings');
+    await bed.call('POST /bookings/undone/cancel');
+    await bed.clock.until(() => happened('rooms', 'undone').includes('released'));
+    await putBack();
+
+    await bed.recover();
+    await bed.clock.sleep(30_000);
+    expect(await bed.settle()).toEqual({});
+    expect(happened('bookings', 'undone')).toEqual([]);
   });
 
   test('an announcement that the log lacks of a commit is written again', async () => {

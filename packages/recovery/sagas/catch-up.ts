@@ -1,12 +1,20 @@
 import type { OutgoingTask } from '@tradewind/event-store/port.ts';
 import { NO_STEP } from '@tradewind/sagas/domain/choose-step.ts';
 import { suffixOf } from '@tradewind/sagas/domain/instance.ts';
-import { parentOf, pendingSteps, underway, type SagaState, type Underway } from '@tradewind/sagas/domain/state.ts';
+import {
+  outcomeOf,
+  parentOf,
+  pendingSteps,
+  underway,
+  type SagaState,
+  type Underway,
+} from '@tradewind/sagas/domain/state.ts';
 import { joinChanges, type Change } from '@tradewind/sagas/runtime/changes.ts';
 import { toTimer } from '@tradewind/sagas/runtime/nudges.ts';
 import { RECOVERY, type LoadedSaga, type SagaKind } from './kind.ts';
 import { findNextInput, type NextInput, type Rules } from './next-input.ts';
 import type { Evidence, Trace } from './trace.ts';
+import { UndoneChildren } from './undone-children.ts';
 
 /**
  * Gives an open saga the answers that it has missed, in one commit, and sends the commands that it then waits for. Only
@@ -16,7 +24,7 @@ import type { Evidence, Trace } from './trace.ts';
  */
 export async function catchUp(kind: SagaKind, saga: LoadedSaga, evidence: Evidence, asksAgain: boolean): Promise<void> {
   const { id, stream, version } = saga;
-  const { change, steps } = await replay(kind, saga, evidence);
+  const { change, steps, undone } = await replay(kind, saga, evidence);
   const after = (change?.after ?? saga).state;
   if (asksAgain) await doubtUnanswered(kind, id, after, evidence.traces);
   const unsent = findUnsent(kind, id, after, evidence);
@@ -35,7 +43,17 @@ export async function catchUp(kind: SagaKind, saga: LoadedSaga, evidence: Eviden
       unsent.map(({ step }) => step),
     );
   }
+  reportUndone(kind, id, after, undone);
   await nudgeFamily(kind, id, after);
+}
+
+function reportUndone(kind: SagaKind, id: string, saga: SagaState, steps: string[]): void {
+  if (steps.length > 0 && outcomeOf(saga) === 'confirmed')
+    kind.lost(
+      id,
+      'effect',
+      `The saga is confirmed, but the children of these steps are cancelled: ${steps.join(', ')}.`,
+    );
 }
 
 /** Lets a saga look at its parent and its children again, since the log has none of the nudges between them. */
@@ -71,9 +89,12 @@ async function replay(kind: SagaKind, saga: LoadedSaga, { traces, trigger }: Evi
   // An event that finds its saga by a key may suit several steps, and ends only one of them.
   const used = new Set(saga.events.map(({ causationid }) => causationid));
   const isUnused = ({ envelope, commandId }: Trace) => commandId !== undefined || !used.has(envelope.id);
+  const children = new UndoneChildren(kind);
   for (;;) {
-    const next = findNextInput(change?.after.state ?? saga.state, traces.filter(isUnused), rules);
-    if (!next) return { change, steps };
+    const { state } = change?.after ?? saga;
+    await children.read(state);
+    const next = findNextInput(state, traces.filter(isUnused), rules, children.steps.length > 0);
+    if (!next) return { change, steps, undone: children.steps };
     if (next.trace) used.add(next.trace.envelope.id);
     change = await apply(next);
   }

@@ -37,6 +37,8 @@ export class SagaKind {
   readonly definition: SagaDefinition;
   readonly journal: Journal;
   readonly parts: Sagas['parts'];
+  /** Finds the sagas of another kind in the same service. */
+  readonly kinOf: Sagas['kinOf'];
   readonly #run: Run;
 
   constructor(run: Run, service: StoringService, sagas: Sagas) {
@@ -45,6 +47,7 @@ export class SagaKind {
     this.definition = sagas.definition;
     this.journal = new Journal(sagas.definition);
     this.parts = sagas.parts;
+    this.kinOf = (saga) => sagas.kinOf(saga);
   }
 
   streamOf(id: string): string {

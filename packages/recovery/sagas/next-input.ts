@@ -31,11 +31,17 @@ const CANCEL: SagaInput = {
  * Returns the next input that a saga has missed, judging by its commands and its participants' events. If a running
  * saga has sent a compensation, the commit that cancelled it was lost. It is then told of the steps that were done, and
  * is cancelled again instead of being confirmed.
+ * @param hasUndoneChild whether a child that the saga has as done is cancelled, which counts as a compensation.
  */
-export function findNextInput(saga: SagaState, traces: Trace[], rules: Rules): NextInput | undefined {
+export function findNextInput(
+  saga: SagaState,
+  traces: Trace[],
+  rules: Rules,
+  hasUndoneChild: boolean,
+): NextInput | undefined {
   const going = underway(saga);
   if (!going) return undefined;
-  const wasCancelled = saga.status === 'running' && traces.some((each) => wasSent(each) && isCompensation(each, rules));
+  const wasCancelled = saga.status === 'running' && showsCancellation(traces, rules, hasUndoneChild);
   const inputs = going.pending.flatMap((pending) => inputsFor(pending, going, traces, rules));
   // A rejection comes last, since each answer before it may have let a further item of a list be sent.
   const cancels = ({ input }: NextInput) =>
@@ -49,6 +55,13 @@ export function findNextInput(saga: SagaState, traces: Trace[], rules: Rules): N
     },
   );
   return next ?? (wasCancelled ? { input: CANCEL } : undefined);
+}
+
+/** A saga that has sent a step after its confirmation was not cancelled, whatever has become of its children. */
+function showsCancellation(traces: Trace[], rules: Rules, hasUndoneChild: boolean): boolean {
+  const sent = traces.filter(wasSent);
+  if (sent.some((each) => isCompensation(each, rules))) return true;
+  return hasUndoneChild && !sent.some(({ step }) => rules.steps.get(baseOf(step))?.afterwards);
 }
 
 function isCompensation({ step }: Trace, { steps }: Rules): boolean {
