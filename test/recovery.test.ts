@@ -656,6 +656,26 @@ describe('a declared system', () => {
     expect(happened('bookings', 'undone')).toEqual([]);
   });
 
+  test('a step that was done is named if its lost condition is false when it is asked again', async () => {
+    let lastMinute = Infinity;
+    await openWith(
+      booking
+        .wait('2s')
+        .step(rooms.Hold, { done: rooms.Held, when: (_, __, { now }) => now <= lastMinute })
+        .undo(rooms.Release, { done: rooms.Released }),
+    );
+    await book('early');
+    await bed.clock.sleep(1_000);
+    const putBack = bed.save('bookings');
+    bed.withholds = of('bookings');
+    await bed.clock.until(() => happened('rooms', 'early').includes('held'));
+    lastMinute = bed.clock.now();
+    await putBack();
+    await bed.clock.sleep(1_000);
+
+    expect(losses(await bed.recover())).toEqual(['not-undone booking-early']);
+  });
+
   test('an announcement that the log lacks of a commit is written again', async () => {
     await open();
     const putBack = bed.save('bookings');

@@ -13,6 +13,7 @@ import { joinChanges, type Change } from '@tradewind/sagas/runtime/changes.ts';
 import { toTimer } from '@tradewind/sagas/runtime/nudges.ts';
 import { RECOVERY, type LoadedSaga, type SagaKind } from './kind.ts';
 import { findNextInput, type NextInput, type Rules } from './next-input.ts';
+import { reportStraySteps } from './stray-steps.ts';
 import type { Evidence, Trace } from './trace.ts';
 import { UndoneChildren } from './undone-children.ts';
 
@@ -24,7 +25,7 @@ import { UndoneChildren } from './undone-children.ts';
  */
 export async function catchUp(kind: SagaKind, saga: LoadedSaga, evidence: Evidence, asksAgain: boolean): Promise<void> {
   const { id, stream, version } = saga;
-  const { change, steps, undone } = await replay(kind, saga, evidence);
+  const { change, steps, states, undone } = await replay(kind, saga, evidence);
   const after = (change?.after ?? saga).state;
   if (asksAgain) await doubtUnanswered(kind, id, after, evidence.traces);
   const unsent = findUnsent(kind, id, after, evidence);
@@ -44,6 +45,7 @@ export async function catchUp(kind: SagaKind, saga: LoadedSaga, evidence: Eviden
     );
   }
   reportUndone(kind, id, after, undone);
+  reportStraySteps(kind, saga, states, evidence.traces);
   await nudgeFamily(kind, id, after);
 }
 
@@ -75,10 +77,12 @@ async function replay(kind: SagaKind, saga: LoadedSaga, { traces, trigger }: Evi
     commandIdOf: (going, pending) => parts.commands.idOf(saga.id, going, pending),
   };
   const steps: string[] = [];
+  const states: SagaState[] = [];
   let change: Change | undefined;
   const apply = async ({ input, trace }: NextInput, causationid = trace?.envelope.id ?? RECOVERY): Promise<Change> => {
     const occasion = { id: saga.id, cause: { causationid }, fresh: true };
     const next = await parts.changes.prepare(input, change?.after ?? saga, occasion);
+    states.push(next.after.state);
     if ('step' in input && input !== NO_STEP) steps.push(input.step);
     return change ? joinChanges(change, next) : next;
   };
@@ -94,7 +98,7 @@ async function replay(kind: SagaKind, saga: LoadedSaga, { traces, trigger }: Evi
     const { state } = change?.after ?? saga;
     await children.read(state);
     const next = findNextInput(state, traces.filter(isUnused), rules, children.steps.length > 0);
-    if (!next) return { change, steps, undone: children.steps };
+    if (!next) return { change, steps, states, undone: children.steps };
     if (next.trace) used.add(next.trace.envelope.id);
     change = await apply(next);
   }
