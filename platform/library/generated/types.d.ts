@@ -3736,7 +3736,7 @@ declare module 'tradewind/internal/sagas/runtime/family.ts' {
   /** The sagas of one kind, as their parents and children see them. */
   export interface Kin {
     definition: SagaDefinition;
-    choosePlan(): Plan;
+    chooseChildPlan(): Plan;
     load(id: string): Promise<SagaState>;
     apply(id: string, input: SagaInput, cause: Cause): Promise<void>;
   }
@@ -4003,6 +4003,7 @@ declare module 'tradewind/internal/sagas/schedules/ticks.ts' {
 }
 
 declare module 'tradewind/internal/sagas/step-flow.ts' {
+  import type { EventType } from 'tradewind/messages/contract.ts';
   import type { StepDefinition, StepFunction } from 'tradewind/sagas/definition.ts';
   /** The options that make a step more than a point on a straight line, with their types removed. */
   export interface FlowOptions {
@@ -4023,8 +4024,9 @@ declare module 'tradewind/internal/sagas/step-flow.ts' {
     item?: unknown;
   }): unknown;
   export function functionOf(what: string, option: string, value: unknown): StepFunction<unknown>;
-  /** Turns a condition into a function. An event as a condition holds if it is among the answers. */
-  export function conditionOf(what: string, option: string, condition: unknown): StepFunction<unknown>;
+  /** Checks a condition. It is a function, or an event that must be among the answers. */
+  export function conditionOf(what: string, option: string, condition: unknown): StepFunction<unknown> | EventType;
+  export function isEvent(value: unknown): value is EventType;
   /** Checks the options of a step's flow, and returns the fields of its definition. */
   export function flowingOf(what: string, options: FlowOptions, due?: StepDefinition['due']): {
     due?: {
@@ -6571,7 +6573,7 @@ declare module 'tradewind/sagas/definition.ts' {
     traits?: readonly Trait[];
     /** The repeat that the step is part of. */
     within?: string;
-    when?: StepFunction<unknown>;
+    when?: StepFunction<unknown> | EventType;
     list?: {
       each: StepFunction<unknown>;
       by?: string;
@@ -7355,7 +7357,7 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
      * Returns the plan for a new saga.
      * @throws CodedError `saga-not-deployed`
      */
-    choosePlan(): Plan;
+    choosePlan(isChild?: boolean): Plan;
     /** Finds the sagas of another kind in the same service. */
     kinOf?(saga: string): Kin | undefined;
   }
@@ -7394,7 +7396,12 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
     cancel(id: string, reason: string, options: InputOptions): Promise<void>;
     /** Tries the failed compensation of a saga again, if it has one. */
     resume(id: string, by: string, options: InputOptions): Promise<void>;
-    choosePlan(): Plan;
+    chooseChildPlan(): Plan;
+    /**
+     * Finds the sagas of another kind in the same service.
+     * @throws CodedError `saga-step-unknown`
+     */
+    kinOf(saga: string): Kin;
     /** Gives a saga an input from its parent or its child. */
     apply(id: string, input: SagaInput, cause: Cause): Promise<void>;
     /** Loads a saga's current state from the store. */
