@@ -7,7 +7,7 @@ import type { DeclaredService } from './service.ts';
 import type { System } from './system.ts';
 
 /** The kinds of parts that the outline lists by name. */
-const NAMED_KINDS = ['saga', 'aggregate', 'view', 'worker', 'port', 'schedule', 'reaction'];
+const NAMED_KINDS = ['saga', 'aggregate', 'view', 'worker', 'port', 'schedule', 'reaction', 'webhook'];
 
 /** Describes a system for people, as JSON: the console draws it without the system's code. */
 export function outlineOf(system: System, { routes }: Pick<Manifest, 'routes'> = manifestOf(system)): Outline {

@@ -1,5 +1,7 @@
+import { mayNameHeader } from '@tradewind/chassis/http/named-headers.ts';
 import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
 import type { Service } from '@tradewind/chassis/service.ts';
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 
 /** A public operation and the service that handles it. */
 export interface PublicRoute {
@@ -13,10 +15,17 @@ export interface PublicRoute {
   idempotent?: boolean;
   /** When there are too many requests, those of a lower priority are refused first. Default 0. */
   priority?: number;
+  /** The lower-case names of the headers that the gateway forwards besides its usual ones. */
+  headers?: string[];
 }
 
+/** @throws CodedError `declaration-invalid` for a header that the gateway must not forward */
 export function toPublicRoute({ service, route }: { service: string; route: Route }): PublicRoute {
   const { method, path, roles, needsToken, idempotent, priority } = route;
+  const headers = route.headers?.map((name) => name.toLowerCase());
+  const refused = headers?.find((name) => !mayNameHeader(name));
+  if (refused !== undefined)
+    refuseDeclaration(`${method} ${path} names the header "${refused}", which the gateway does not take from a client`);
   return {
     method,
     path,
@@ -24,6 +33,7 @@ export function toPublicRoute({ service, route }: { service: string; route: Rout
     ...(roles.length === 0 && !needsToken && { tokenOptional: true }),
     ...(idempotent && { idempotent }),
     ...(priority !== undefined && { priority }),
+    ...(headers && { headers }),
   };
 }
 

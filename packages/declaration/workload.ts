@@ -37,6 +37,10 @@ export interface Visitor {
   get(path: string, options?: RequestOptions): Promise<Answer>;
   post(path: string, body?: object, options?: RequestOptions): Promise<Answer>;
   send(method: 'PUT' | 'PATCH' | 'DELETE', path: string, body?: object, options?: RequestOptions): Promise<Answer>;
+  /** Posts to a webhook as its provider does: these bytes and headers, without a token or an idempotency key. */
+  deliver(path: string, body: string | Uint8Array, headers?: Record<string, string>): Promise<Answer>;
+  /** Returns the virtual time in epoch milliseconds, as a signature may need it. */
+  now(): number;
   /** Waits in virtual time. A number is milliseconds. */
   sleep(duration: Duration | number): Promise<void>;
 }

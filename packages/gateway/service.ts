@@ -106,7 +106,7 @@ export function gateway(
     try {
       const client = clientNetwork(clientAddress(raw));
       const caller = await admit(entry, raw, { client, limits });
-      const headers = toServiceHeaders(raw.headers, caller, trace);
+      const headers = toServiceHeaders(raw.headers, caller, trace, entry.headers);
       const request = toServiceRequest(entry, raw, { headers, deadline, client });
       const answer = await (entry.listener
         ? askListener(request, caller, entry.listener)

@@ -27,6 +27,7 @@ export { on } from '@tradewind/declaration/reactions/on.ts';
 export { view } from '@tradewind/views/view.ts';
 export { post } from '@tradewind/declaration/routes/post.ts';
 export { get } from '@tradewind/declaration/routes/route.ts';
+export { webhook } from '@tradewind/declaration/webhooks/webhook.ts';
 export { port } from '@tradewind/declaration/parts/port.ts';
 export { settings } from '@tradewind/declaration/parts/settings.ts';
 export { Refusal } from '@tradewind/messages/decider.ts';

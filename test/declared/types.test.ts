@@ -7,7 +7,7 @@ import ts from 'typescript';
 
 // The files are checked against the types that the package ships, with the options that docs/declaration.md gives.
 const ROOT = path.resolve(import.meta.dirname, '../..');
-const HEAD = `import { aggregate, contract, get, id, invariant, post, Refusal, saga, service, system, versions, view, worker, z } from 'tradewind';\n`;
+const HEAD = `import { aggregate, contract, get, id, invariant, post, Refusal, saga, service, system, versions, view, webhook, worker, z } from 'tradewind';\n`;
 
 /** Writes a system in which each of `count` things has its own id field, five messages, and every kind of part. */
 function largeSystem(count: number): string {
@@ -117,6 +117,9 @@ const bikesWith = (options: string) => `${SHED}
 const stepWith = (step: string) => `${SHED} saga(shed, 'trip', { input: bike, id: 'bikeId' })\n${step}; // mistake`;
 
 /** Each mistake, with what its one error must say. The error must be on the line that is marked. */
+const hookWith = (options: string) =>
+  `${SHED}\nwebhook(shed, 'hook', { path: '/hook', headers: ['signature'], ${options} }); // mistake`;
+
 const MISTAKES: Record<string, [source: string, says: string]> = {
   'a misspelt id': [bikesWith(`id: 'bikeID', decide: { Lend: shed.Lent }`), `Did you mean '"bikeId"'`],
   'the id of another aggregate': [
@@ -175,6 +178,14 @@ const MISTAKES: Record<string, [source: string, says: string]> = {
   'a deadline without a unit': [
     `${SHED}\nworker(shed.Lend, { deadline: '5', run() {} }); // mistake`,
     `Type '"5"' is not assignable`,
+  ],
+  'a header that a webhook does not name': [
+    hookWith(`verify: ({ headers }) => ({ id: headers.signed }), id: ({ id }) => id, handle: () => undefined`),
+    `Property 'signed' does not exist`,
+  ],
+  "a webhook's event without a key": [
+    hookWith(`verify: () => ({ id: '1' }), id: ({ id }) => id, handle: ({ id }) => shed.Joined({ riderId: id })`),
+    'the field that the option key names',
   ],
   'a role that does not exist': [
     shedWith(`\nget('/bikes/{id}', bikes, { roles: ['admin'] }) // mistake\n`),

@@ -49,7 +49,7 @@ export function generateOpenApi(service: DescribedService, info: OpenApiInfo): O
 }
 
 function describeOperation(route: Route, { problems, keysKept }: DescribedService, components: Components): Operation {
-  const { operationId, summary, tag, audience, roles, body } = route;
+  const { operationId, summary, tag, audience, roles, body, rawBody } = route;
   return {
     operationId,
     summary,
@@ -68,6 +68,7 @@ function describeOperation(route: Route, { problems, keysKept }: DescribedServic
           },
         }
       : {}),
+    ...(rawBody && { requestBody: { description: rawBody, required: true, content: { '*/*': { schema: {} } } } }),
     responses: mergeResponses(describeResponses(route, components), problemResponses(route, problems)),
   };
 }
@@ -83,6 +84,12 @@ function describeParameters(route: Route, components: Components, keysKept: stri
       ...splitDescription(known[name] ?? { type: 'string' }),
     })),
     ...(route.query ? describeQuery(route.query, components) : []),
+    ...(route.headers ?? []).map((name): Parameter => ({
+      name,
+      in: 'header',
+      required: true,
+      schema: { type: 'string' },
+    })),
     ...(route.idempotent ? [describeIdempotencyKey(keysKept)] : []),
     ...conditionParameters(route),
   ];

@@ -70,6 +70,11 @@ export const generalProblems: ProblemKinds = {
     title: 'The token does not allow this',
     help: 'Use a token of the right role, or of the customer concerned.',
   },
+  'webhook-unverified': {
+    status: 400,
+    title: "The webhook's request failed verification",
+    help: 'Nothing was done. Check the secret, and that nothing changes the body on its way.',
+  },
   'route-unknown': { status: 404, title: 'No such resource', help: 'See /openapi.json.' },
   'method-not-allowed': { status: 405, title: 'This resource has no such method', help: '`Allow` lists those it has.' },
   'body-too-large': { status: 413, title: 'The body is too large', help: 'Send at most 100 KB.' },

@@ -172,7 +172,8 @@ export class Guard {
 
   #hasWritten(stream: string): boolean {
     const owns = ({ kind, storedAs: name }: Part) =>
-      (kind === 'aggregate' && stream.startsWith(`${name}-`)) || (kind === 'worker' && stream.startsWith(`${name}:`));
+      (kind === 'aggregate' && stream.startsWith(`${name}-`)) ||
+      ((kind === 'worker' || kind === 'webhook') && stream.startsWith(`${name}:`));
     return stream.startsWith('answers:') || this.#context.parts.some(owns);
   }
 

@@ -154,7 +154,7 @@ function checkOwner({ name, id, initial }: AggregateRules, { path, owner }: Rout
     );
 }
 
-function findAggregate({ parts }: PartContext, command: CommandType, { path }: RouteSpec): AggregatePart {
+export function findAggregate({ parts }: PartContext, command: CommandType, { path }: RouteSpec): AggregatePart {
   const aggregates = parts.filter((part): part is AggregatePart => part.kind === 'aggregate');
   return (
     aggregates.find(({ commands }) => commands.some((each) => nameOf(each) === nameOf(command))) ??

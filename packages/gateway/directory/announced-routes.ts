@@ -22,6 +22,7 @@ const announcement = z.object({
       tokenOptional: z.boolean().exactOptional(),
       idempotent: z.boolean().exactOptional(),
       priority: z.number().exactOptional(),
+      headers: z.array(z.string()).exactOptional(),
     }),
   ),
 });

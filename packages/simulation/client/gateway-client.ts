@@ -1,5 +1,5 @@
 import { CodedError } from '@tradewind/messages/errors.ts';
-import type { HttpResponse } from '@tradewind/chassis/http/client.ts';
+import type { HttpRequest, HttpResponse } from '@tradewind/chassis/http/client.ts';
 import { splitTarget } from '@tradewind/chassis/http/router.ts';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import { sendToAny } from '../ports/http.ts';
@@ -11,13 +11,15 @@ import type { RequestMoment } from '../story/moment.ts';
 export interface GatewayRequest {
   method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
   path: string;
-  /** The caller, as `customer:ID` or `operator:NAME`. */
-  as: string;
+  /** The caller, as `customer:ID` or `operator:NAME`. Without one, the request has no token. */
+  as?: string;
   /** The sender's name in the failure report. A request without a name is left out of the report. */
   who?: string;
   key?: string;
   body?: object;
   accept?: string;
+  /** A body that is sent as it is, in the place of `body`, and its headers, with lower-case names. */
+  raw?: { body: Buffer; headers: Record<string, string> };
 }
 export interface GatewayReply {
   status: number;
@@ -48,7 +50,7 @@ export class GatewayClient {
 
   /** Sends a request until it gets a final answer, however long that takes. */
   async send(asked: GatewayRequest): Promise<GatewayReply> {
-    const { who, method, path, body } = asked;
+    const { who, method, path } = asked;
     const { trace, system } = this.#simulation;
     const match = system.findRoute(method, splitTarget(path).path);
     const route = match.type === 'found' ? match.entry : undefined;
@@ -61,7 +63,7 @@ export class GatewayClient {
         service: to,
         method,
         path,
-        body: JSON.parse(JSON.stringify(body ?? {})),
+        body: toToldBody(asked),
         answer,
       }));
     this.waiting += 1;
@@ -91,25 +93,13 @@ export class GatewayClient {
    * Sends a request without retries.
    * @returns undefined when there was no answer.
    */
-  async sendOnce({ method, path, as, key, body, accept }: GatewayRequest): Promise<GatewayReply | undefined> {
-    const headers = {
-      authorization: `Bearer ${as}`,
-      ...(key !== undefined && { 'idempotency-key': key }),
-      ...(body && { 'content-type': 'application/json' }),
-      ...(accept !== undefined && { accept }),
-    };
+  async sendOnce(asked: GatewayRequest): Promise<GatewayReply | undefined> {
+    const { method, path, key } = asked;
     const deadline = this.#simulation.clock.now() + REQUEST_TIMEOUT_MS;
     const what = key === undefined ? path : `${path} key ${key}`;
     this.#note(`asks ${method} ${what}`);
     try {
-      const request = {
-        service: 'gateway',
-        method,
-        path,
-        headers,
-        deadline,
-        ...(body && { body: JSON.stringify(body) }),
-      };
+      const request = { service: 'gateway', method, path, deadline, ...toContent(asked) };
       return this.#toReply(
         what,
         await sendToAny(this.#simulation, request, { timeoutMs: REQUEST_TIMEOUT_MS, random: this.#random }),
@@ -141,4 +131,20 @@ export class GatewayClient {
   #note(what: string, text = ''): void {
     this.#simulation.trace.note(clientSource, what, () => text.slice(0, 160));
   }
+}
+
+function toContent({ as, key, body, accept, raw }: GatewayRequest): Pick<HttpRequest, 'headers' | 'body'> {
+  const headers = {
+    ...(as !== undefined && { authorization: `Bearer ${as}` }),
+    ...(key !== undefined && { 'idempotency-key': key }),
+    ...(body && { 'content-type': 'application/json' }),
+    ...(accept !== undefined && { accept }),
+  };
+  if (raw) return { headers: { ...headers, ...raw.headers }, body: raw.body };
+  return { headers, ...(body && { body: JSON.stringify(body) }) };
+}
+
+/** Returns a request's body as the failure report shows it. */
+function toToldBody({ body, raw }: GatewayRequest): RequestMoment['body'] {
+  return raw ? { body: raw.body.toString() } : JSON.parse(JSON.stringify(body ?? {}));
 }

@@ -21,6 +21,8 @@ interface Visit extends Step {
   id: string;
 }
 
+type Content = Pick<GatewayRequest, 'as' | 'key' | 'body' | 'raw'>;
+
 /** A workload to run. If it `isGuessed` from schemas, requests of its set-up may be refused. */
 export type PlayedWorkload = Workload & { isGuessed?: true };
 
@@ -115,22 +117,30 @@ class WorkloadRun implements DriverRun<Visit> {
   #visitorOf(id: string): Visitor {
     let sent = 0;
     const lateness = seededRandom(`${this.#simulation.plan.seed}:${id}:lateness`);
-    const send = async (method: GatewayRequest['method'], path: string, body?: object, options?: RequestOptions) => {
+    const ask = async (method: GatewayRequest['method'], path: string, content: (name: string) => Content) => {
       const name = `${id}.${(sent += 1)}`;
       if (this.#clients.omits(name)) return id === SET_UP ? NOT_SENT : Promise.reject(OMITTED);
-      const key = method !== 'GET' && { key: options?.key ?? toKey(name) };
-      const request = { method, path: encodePath(path), who: id, as: callerOf(options), ...key, ...(body && { body }) };
+      const request = { method, path: encodePath(path), who: id, ...content(name) };
       const { status, headers, body: answered, text } = await this.#clients.gateway.send(request);
       if (id === SET_UP && status >= 400 && !this.#workload.isGuessed)
         throw new Error(`${method} ${path} is answered with ${status}: ${describeProblem(Object(answered), text)}`);
       return { status, headers, body: answered, text };
     };
+    const send = (method: GatewayRequest['method'], path: string, body?: object, options?: RequestOptions) =>
+      ask(method, path, (name) => ({
+        as: callerOf(options),
+        ...(method !== 'GET' && { key: options?.key ?? toKey(name) }),
+        ...(body && { body }),
+      }));
     return {
       id,
       random: choicesOf(seededRandom(`${this.#simulation.plan.seed}:${id}`)),
       get: (path, options) => send('GET', path, undefined, options),
       post: (path, body, options) => send('POST', path, body, options),
       send,
+      deliver: (path, body, headers = {}) =>
+        ask('POST', path, () => ({ raw: { body: Buffer.from(body), headers: inLowerCase(headers) } })),
+      now: () => this.#simulation.clock.now(),
       sleep: (time) => {
         const ms = typeof time === 'number' ? time : toMilliseconds(time, 'a sleep');
         return this.#clients.sleep(ms < LONG_SLEEP_MS ? ms : ms + between(lateness, 0, MOST_LATENESS_MS), id);
@@ -153,6 +163,10 @@ const NOT_SENT: Answer = { status: 200, headers: {}, body: {}, text: '' };
 
 function callerOf({ customer }: RequestOptions = {}): string {
   return customer === undefined ? OPERATOR : `customer:${customer}`;
+}
+
+function inLowerCase(headers: Record<string, string>): Record<string, string> {
+  return Object.fromEntries(Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value]));
 }
 
 function toKey(name: string): string {

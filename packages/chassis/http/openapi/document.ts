@@ -23,7 +23,7 @@ export interface Operation {
   'x-audience': 'public' | 'internal';
   security: Record<string, string[]>[];
   parameters: Parameter[];
-  requestBody?: { required: boolean; content: Record<string, MediaTypeObject> };
+  requestBody?: { description?: string; required: boolean; content: Record<string, MediaTypeObject> };
   responses: Record<string, ResponseObject>;
 }
 
