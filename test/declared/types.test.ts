@@ -115,11 +115,10 @@ const RUNNING: Record<string, string> = {
 const bikesWith = (options: string) => `${SHED}
   aggregate(shed, 'other', { initial: 0, evolve: {},\n${options} // mistake\n});`;
 const stepWith = (step: string) => `${SHED} saga(shed, 'trip', { input: bike, id: 'bikeId' })\n${step}; // mistake`;
-
-/** Each mistake, with what its one error must say. The error must be on the line that is marked. */
 const hookWith = (options: string) =>
   `${SHED}\nwebhook(shed, 'hook', { path: '/hook', headers: ['signature'], ${options} }); // mistake`;
 
+/** Each mistake, with what its one error must say. The error must be on the line that is marked. */
 const MISTAKES: Record<string, [source: string, says: string]> = {
   'a misspelt id': [bikesWith(`id: 'bikeID', decide: { Lend: shed.Lent }`), `Did you mean '"bikeId"'`],
   'the id of another aggregate': [

@@ -31,6 +31,7 @@ export const {
   system,
   versions,
   view,
+  webhook,
   worker,
   workload,
   z,

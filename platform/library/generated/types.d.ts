@@ -19,6 +19,7 @@ declare module 'tradewind' {
   export { view } from 'tradewind/views/view.ts';
   export { post } from 'tradewind/declaration/routes/post.ts';
   export { get } from 'tradewind/declaration/routes/route.ts';
+  export { webhook } from 'tradewind/internal/declaration/webhooks/webhook.ts';
   export { port } from 'tradewind/declaration/parts/port.ts';
   export { settings } from 'tradewind/declaration/parts/settings.ts';
   export { Refusal } from 'tradewind/messages/decider.ts';
@@ -442,6 +443,10 @@ declare module 'tradewind/chassis/http/route.ts' {
     conditional?: boolean;
     /** Whether the route reads the request's bytes itself, and handles entity tags and preconditions itself. */
     raw?: boolean;
+    /** For a route with `raw`: describes its body, of any media type, for OpenAPI. */
+    rawBody?: string;
+    /** Headers that a request must have, and that the gateway forwards besides its usual ones. `handle` checks them. */
+    headers?: readonly string[];
     params?: P;
     query?: Q;
     body?: B;
@@ -1940,7 +1945,10 @@ declare module 'tradewind/declaration/public-route.ts' {
     idempotent?: boolean;
     /** When there are too many requests, those of a lower priority are refused first. Default 0. */
     priority?: number;
+    /** The lower-case names of the headers that the gateway forwards besides its usual ones. */
+    headers?: string[];
   }
+  /** @throws CodedError `declaration-invalid` for a header that the gateway must not forward */
   export function toPublicRoute({ service, route }: {
     service: string;
     route: Route;
@@ -2366,6 +2374,10 @@ declare module 'tradewind/declaration/workload.ts' {
     get(path: string, options?: RequestOptions): Promise<Answer>;
     post(path: string, body?: object, options?: RequestOptions): Promise<Answer>;
     send(method: 'PUT' | 'PATCH' | 'DELETE', path: string, body?: object, options?: RequestOptions): Promise<Answer>;
+    /** Posts to a webhook as its provider does: these bytes and headers, without a token or an idempotency key. */
+    deliver(path: string, body: string | Uint8Array, headers?: Record<string, string>): Promise<Answer>;
+    /** Returns the virtual time in epoch milliseconds, as a signature may need it. */
+    now(): number;
     /** Waits in virtual time. A number is milliseconds. */
     sleep(duration: Duration | number): Promise<void>;
   }
@@ -3152,6 +3164,52 @@ declare module 'tradewind/internal/declaration/stored-names.ts' {
   export function abandonPart(name: string): string;
   /** Returns the code by which a system gives up the data of a service. */
   export function abandonService(name: string): string;
+}
+
+declare module 'tradewind/internal/declaration/webhooks/webhook.ts' {
+  import type { Contract, EventIn } from 'tradewind/messages/contract.ts';
+  import type { NamesIn } from 'tradewind/declaration/commands/own-events.ts';
+  import type { Part, PartContext } from 'tradewind/declaration/part.ts';
+  import { type Renamable } from 'tradewind/internal/declaration/stored-names.ts';
+  /** A webhook's request, as its sender has sent it. */
+  interface WebhookRequest<Header extends string> {
+    body: Buffer;
+    /** The headers that the webhook names, spelled as it names them. */
+    headers: Record<Header, string>;
+  }
+  interface VerifyContext extends Pick<PartContext, 'use' | 'runtime'> {
+    /** The time in epoch milliseconds, for checking the age of a signature. */
+    now: number;
+  }
+  type Unverified = false | null | undefined;
+  /** A command of a contract, or an event of it that has the field `Key`. */
+  type WebhookMessage<C extends Contract, Key extends string> = ReturnType<C['commands'][keyof C['commands']]> | (EventIn<C> & {
+    data: Record<Key, string>;
+  });
+  interface WebhookDefinition<Header extends string, Delivery, Key, Result> extends Renamable {
+    /** The path of the `POST` route. It has no parameters. */
+    path: string;
+    /** The headers that `verify` gets. A request that lacks one of them is refused. */
+    headers: readonly Header[];
+    /** Ports and settings that `verify` gets from `use`. */
+    uses?: readonly Part[];
+    /** Checks that the request is the provider's, and returns its content. To refuse it, throw, or return `false`. */
+    verify(request: WebhookRequest<Header>, context: VerifyContext): Delivery | Unverified | Promise<Delivery | Unverified>;
+    /** Returns the provider's id of the delivery, which its retries keep. */
+    id(delivery: NoInfer<Delivery>): string;
+    /** Returns a command of an aggregate, an event, or `undefined` to ignore the delivery. It must be pure. */
+    handle(delivery: NoInfer<Delivery>): Result;
+    /** If `handle` returns events: their field with the id of the saga, or other thing, that they are about. */
+    key?: Key;
+    /** The route's summary in the OpenAPI document. */
+    summary?: string;
+  }
+  /**
+   * Declares a route for a provider's callbacks. A verified delivery becomes a command or an event, once for its id.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function webhook<C extends Contract, Header extends string, Delivery extends object, Result extends WebhookMessage<C, NoInfer<Key>> | undefined, Key extends string = 'the field that the option key names'>(contract: C, name: string, definition: WebhookDefinition<Header, Delivery, Key, Result>): Part<undefined, NamesIn<Result> & keyof C['events']>;
+  export {};
 }
 
 declare module 'tradewind/internal/declaration/workers/calls.ts' {
@@ -7942,13 +8000,18 @@ declare module 'tradewind/simulation/client/gateway-client.ts' {
   export interface GatewayRequest {
     method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
     path: string;
-    /** The caller, as `customer:ID` or `operator:NAME`. */
-    as: string;
+    /** The caller, as `customer:ID` or `operator:NAME`. Without one, the request has no token. */
+    as?: string;
     /** The sender's name in the failure report. A request without a name is left out of the report. */
     who?: string;
     key?: string;
     body?: object;
     accept?: string;
+    /** A body that is sent as it is, in the place of `body`, and its headers, with lower-case names. */
+    raw?: {
+      body: Buffer;
+      headers: Record<string, string>;
+    };
   }
   export interface GatewayReply {
     status: number;
@@ -7971,7 +8034,7 @@ declare module 'tradewind/simulation/client/gateway-client.ts' {
      * Sends a request without retries.
      * @returns undefined when there was no answer.
      */
-    sendOnce({ method, path, as, key, body, accept }: GatewayRequest): Promise<GatewayReply | undefined>;
+    sendOnce(asked: GatewayRequest): Promise<GatewayReply | undefined>;
     happens(probability: number): boolean;
   }
 }
