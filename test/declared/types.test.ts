@@ -183,7 +183,9 @@ const MISTAKES: Record<string, [source: string, says: string]> = {
     `Property 'signed' does not exist`,
   ],
   "a webhook's event without a key": [
-    hookWith(`verify: () => ({ id: '1' }), id: ({ id }) => id, handle: ({ id }) => shed.Joined({ riderId: id })`),
+    hookWith(
+      `verify: () => ({ id: '1' }), id: ({ id }) => id, handle: ({ id }) => shed.Joined({ riderId: id, age: 1 })`,
+    ),
     'the field that the option key names',
   ],
   'a role that does not exist': [
