@@ -21,6 +21,7 @@ import { clientNetwork, createClientAddress } from './http/client-address.ts';
 import { createPublicDocument, withServer, type PublicApi } from './http/openapi.ts';
 import { toServiceHeaders } from './http/headers.ts';
 import { isLogRoute, LogReaders } from './http/log-readers.ts';
+import { isOutcomePending, OutcomeWaits } from './http/outcome-waits.ts';
 import { createPathPrefix, prefixLinks, type PathPrefix } from './http/path-prefix.ts';
 import { Places } from './http/places.ts';
 import { createReadinessCheck } from './http/readiness.ts';
@@ -93,6 +94,7 @@ export function gateway(
   const ask = createAsk(http, runtime);
   const askListener = createAskListener(directory?.http ?? http, runtime);
   const logReaders = new LogReaders({ http, ask, clock, timeoutMs });
+  const outcomes = new OutcomeWaits({ ask, clock, timeoutMs });
   let id: string | undefined;
 
   const forward = async (
@@ -114,7 +116,9 @@ export function gateway(
           ? logReaders.read(request, caller)
           : ask(request, caller));
       rest = answer.rest;
-      return toClientResponse(answer, prefix.of(raw));
+      if (!entry.idempotent || !isOutcomePending(answer)) return toClientResponse(answer, prefix.of(raw));
+      // The wait is not awaited here, so that the request gives up its place.
+      return outcomes.wait({ raw, request, caller }, answer).then((last) => toClientResponse(last, prefix.of(raw)));
     } finally {
       if (rest && !rest.closed) rest.once('close', leave);
       else leave();
@@ -140,11 +144,6 @@ export function gateway(
     };
   });
 
-  /**
-   * Whether any service has been ready yet. Until then the gateway may be misconfigured, and is not ready. Later it
-   * stays ready when all services are down: its 503 tells callers more than a refused connection.
-   */
-  let reached = false;
   return {
     name: 'gateway',
     routes: [],
@@ -153,16 +152,25 @@ export function gateway(
     prefix,
     start: () => Promise.resolve(),
     stop: () => Promise.resolve(),
-    interruptWaits: () => logReaders.interruptWaits(),
-    async unreadyReasons() {
-      reached ||= Object.values(await readiness()).includes('ready');
-      return reached ? [] : ['no service was ready yet'];
-    },
+    interruptWaits: () => [logReaders, outcomes].forEach((waits) => waits.interruptWaits()),
+    unreadyReasons: untilReached(readiness),
     readinessDetails: async () => ({
       services: await readiness(),
       load: places.load,
       ...(tokens.keys && { keys: tokens.keys() }),
     }),
+  };
+}
+
+/**
+ * Creates the gateway's readiness check. Until any service has been ready, the gateway may be misconfigured, and is not
+ * ready. Later it stays ready when all services are down: its 503 tells callers more than a refused connection.
+ */
+function untilReached(readiness: ReturnType<typeof createReadinessCheck>): () => Promise<string[]> {
+  let reached = false;
+  return async () => {
+    reached ||= Object.values(await readiness()).includes('ready');
+    return reached ? [] : ['no service was ready yet'];
   };
 }
 

@@ -6,6 +6,7 @@ const EXPOSED_HEADERS = [
   'ETag',
   'Idempotent-Replay',
   'Location',
+  'Preference-Applied',
   'RateLimit',
   'RateLimit-Policy',
   'Retry-After',

@@ -3,6 +3,7 @@ import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute, type Caller, type Route } from '@tradewind/chassis/http/route.ts';
 import type { Part, PartContext } from '@tradewind/declaration/part.ts';
 import { describeRoute } from '@tradewind/declaration/routes/aggregate-routes.ts';
+import { preferredWait } from '@tradewind/declaration/routes/prefer-wait.ts';
 import { warnOfSharedData, type RouteSpec } from '@tradewind/declaration/routes/route.ts';
 import type { Served } from '@tradewind/declaration/routes/served.ts';
 import {
@@ -18,6 +19,7 @@ import type { SagaDefinition } from '../definition.ts';
 import { cancellationOf, isHeld, outcomeOf, stepsAt, type SagaState } from '../domain/state.ts';
 import type { Sagas } from '../runtime/sagas.ts';
 import { acceptOnce, startOnce } from './accept.ts';
+import { decidedResponse, withOutcome } from './outcome.ts';
 import { sagaProblems } from './problems.ts';
 
 type SagaPart = Part<Sagas> & { definition: SagaDefinition };
@@ -47,12 +49,15 @@ export function startRoute(saga: SagaPart, route: RouteSpec): Part<undefined, ne
       method: 'POST',
       idempotent: true,
       priority: 1,
-      responses: { 202: { description: 'Started.', schema: writtenSchema } },
+      responses: { 202: { description: 'Started.', schema: writtenSchema }, 200: decidedResponse },
       problems: ['saga-exists'],
-      handle(request) {
+      async handle(request) {
         const key = requireIdempotencyKey(request);
         const { id, data } = reader.read(request, context.runtime.random);
-        return start({ key, id, data, cause: toLineage(id, request) });
+        const accepted = await start({ key, id, data, cause: toLineage(id, request) });
+        const seconds = preferredWait(request.headers);
+        // The saga has started, so a failed read must not look like a failed start.
+        return seconds > 0 ? withOutcome(sagas, accepted, seconds).catch(() => accepted) : accepted;
       },
     });
   });

@@ -164,7 +164,11 @@ export class Sagas implements Kin {
 
   /** Loads a saga's current state from the store. */
   async load(id: string): Promise<SagaState> {
-    return (await this.#states.loadOne(this.#streamOf(id), true)).state;
+    return (await this.loadVersioned(id)).state;
+  }
+
+  loadVersioned(id: string): Promise<VersionedState<SagaState>> {
+    return this.#states.loadOne(this.#streamOf(id), true);
   }
 
   /** Returns the input of a saga, at its current version; undefined if there is no such saga. */

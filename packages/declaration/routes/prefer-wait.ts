@@ -1,0 +1,15 @@
+/** The longest wait for an outcome, in seconds. It is below the 60 s after which many proxies give up. */
+export const MAX_WAIT_SECONDS = 30;
+
+/** The header by which a service tells the gateway that the same request will get the outcome later. */
+export const OUTCOME_PENDING = 'x-outcome-pending';
+
+const QUOTED = /"(?:[^"\\]|\\.)*"/g;
+const WAIT = /(?:^|,)\s*wait\s*=\s*"?(\d+)"?\s*(?:[,;]|$)/i;
+
+/** Returns the seconds for which a request's header `Prefer` asks to wait (RFC 7240), up to the limit; 0 if it does not. */
+export function preferredWait({ prefer }: Record<string, string>): number {
+  if (prefer === undefined) return 0;
+  const plain = prefer.replaceAll(QUOTED, (text) => (/^"\d+"$/.test(text) ? text : '""'));
+  return Math.min(Number(WAIT.exec(plain)?.[1] ?? 0), MAX_WAIT_SECONDS);
+}

@@ -1,0 +1,81 @@
+import type { HttpRequest, HttpResponse } from '@tradewind/chassis/http/client.ts';
+import type { RawRequest } from '@tradewind/chassis/http/raw.ts';
+import type { Caller } from '@tradewind/chassis/http/route.ts';
+import { OUTCOME_PENDING, preferredWait } from '@tradewind/declaration/routes/prefer-wait.ts';
+import type { LogReadersOptions } from './log-readers.ts';
+
+/** The most requests that wait at one gateway. Further ones get their 202 at once. */
+const MAX_WAITING = 1_000;
+/** A pause is this share of the time waited so far, so an outcome is late by that share at most. */
+const PAUSE_SHARE = 0.25;
+const MIN_PAUSE_MS = 20;
+const MAX_PAUSE_MS = 1_000;
+
+type Options = Omit<LogReadersOptions, 'http'>;
+
+/** A request as the client has sent it, and as the service got it. */
+interface Asked {
+  raw: RawRequest;
+  request: HttpRequest;
+  caller: Caller;
+}
+
+/**
+ * Holds back the 202 of a request with `Prefer: wait`, and repeats the request under its idempotency key until the saga
+ * has an outcome. At a service the wait would use up a slot, make the replica look slow, and end with that replica.
+ */
+export class OutcomeWaits {
+  readonly #options: Options;
+  readonly #waiting = new Set<AbortController>();
+  #isStopping = false;
+
+  constructor(options: Options) {
+    this.#options = options;
+  }
+
+  /** @param accepted the service's first answer. It is returned if no other tells the outcome in time. */
+  async wait(asked: Asked, accepted: HttpResponse): Promise<HttpResponse> {
+    const mayWait = !this.#isStopping && this.#waiting.size < MAX_WAITING;
+    const decided = mayWait ? await this.#poll(asked) : undefined;
+    const answer = decided ?? accepted;
+    // Only the first answer tells whether the client itself has repeated its request.
+    const isOwn = (name: string) =>
+      name !== OUTCOME_PENDING && (name !== 'idempotent-replay' || name in accepted.headers);
+    return { ...answer, headers: Object.fromEntries(Object.entries(answer.headers).filter(([name]) => isOwn(name))) };
+  }
+
+  /** Ends every wait now with its 202, and begins no further one. */
+  interruptWaits(): void {
+    this.#isStopping = true;
+    for (const waiting of this.#waiting) waiting.abort();
+  }
+
+  async #poll({ raw: { headers, signal: gone }, request, caller }: Asked): Promise<HttpResponse | undefined> {
+    const { ask, clock, timeoutMs } = this.#options;
+    const waiting = new AbortController();
+    const signal = gone ? AbortSignal.any([gone, waiting.signal]) : waiting.signal;
+    const [begun, waitMs] = [clock.elapsed(), 1_000 * preferredWait(headers)];
+    const waited = () => clock.elapsed() - begun;
+    this.#waiting.add(waiting);
+    try {
+      while (waited() < waitMs) {
+        const pauseMs = Math.min(Math.max(PAUSE_SHARE * waited(), MIN_PAUSE_MS), MAX_PAUSE_MS);
+        await clock.sleep(Math.min(pauseMs, waitMs - waited()), signal);
+        if (signal.aborted) break;
+        const deadline = clock.now() + Math.min(Math.max(waitMs - waited(), MAX_PAUSE_MS), timeoutMs);
+        // The saga has started, so a repetition may be shed first, and its failure is not the request's.
+        const answer = await ask({ ...request, priority: 0, acceptsRest: false, deadline }, caller).catch(
+          () => undefined,
+        );
+        if (answer?.status === 200) return answer;
+      }
+      return undefined;
+    } finally {
+      this.#waiting.delete(waiting);
+    }
+  }
+}
+
+export function isOutcomePending({ status, headers }: HttpResponse): boolean {
+  return status === 202 && headers[OUTCOME_PENDING] !== undefined;
+}
