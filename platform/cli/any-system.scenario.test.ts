@@ -25,11 +25,11 @@ jest.setTimeout(120_000);
  * A test system in which room 13 cannot be released, and its booking breaks the view, until the file `mended` exists.
  */
 const SYSTEM = `import { existsSync } from 'node:fs';
-import { contract, defineRoute, get, part, post, Refusal, saga, service, system, view, worker, z } from 'tradewind';
+import { aggregate, contract, defineRoute, get, part, post, Refusal, saga, service, system, view, worker, z } from 'tradewind';
 const stay = z.object({ bookingId: z.string(), roomId: z.string(), card: z.string() });
 const desk = contract('desk', {
-  commands: { Hold: stay, Release: stay, Charge: stay },
-  events: { Requested: stay, Held: stay, Released: stay, Charged: stay, Declined: stay },
+  commands: { Hold: stay, Release: stay, Charge: stay, Clean: stay },
+  events: { Cleaned: stay, Requested: stay, Held: stay, Released: stay, Charged: stay, Declined: stay },
 });
 function unlessBroken(given) {
   if (given.roomId === '13' && !existsSync('mended')) throw new Refusal('door-stuck', 'The door is stuck.');
@@ -52,6 +52,8 @@ export default system('inn', { services: [service(desk, [
   worker(desk.Release, { run: (given) => desk.Released(unlessBroken(given)) }),
   worker(desk.Charge, { run: (given) => (given.card === 'visa' ? desk.Charged(given) : desk.Declined(given)) }),
   post('/bookings', booking),
+  aggregate(desk, 'room', { id: 'roomId', initial: 0, decide: { Clean: desk.Cleaned }, evolve: { Cleaned: (times) => times + 1 } }),
+  post('/cleanings', desk.Clean),
   get('/bookings', stays, { owner: 'card' }),
 ])] });
 `;
@@ -156,7 +158,34 @@ test('a view is rebuilt, taken back, and its old generation dropped', async () =
   expect(await printed('projections list')).not.toContain('retired');
 });
 
+test('a start over HTTP waits for its outcome if it prefers to', async () => {
+  const response = await fetch(`${readAnnouncement(path.join(project, '.tradewind'))?.gateway}/bookings`, {
+    method: 'POST',
+    body: JSON.stringify({ roomId: '2', card: 'expired' }),
+    headers: {
+      authorization: `Bearer ${(await printed('token --role operator')).trim()}`,
+      'content-type': 'application/json',
+      'idempotency-key': 'waits',
+      prefer: 'wait=30',
+    },
+  });
+  expect([response.status, await response.json()]).toMatchObject([
+    200,
+    { outcome: 'cancelled', reason: 'charge-rejected' },
+  ]);
+});
+
+test('the state of an aggregate is printed at a version, with the events up to it', async () => {
+  for (const card of ['first', 'second']) await tradewind(`call POST /cleanings bookingId=b roomId=ü card=${card}`);
+  expect(await printed('events state room ü --at 1')).toMatch(
+    /^ +1 .* Cleaned .*first.*\n\nThe state at version 1 of 2:\n1$/m,
+  );
+  expect(await printed('routes')).not.toContain('/aggregates');
+});
+
 test.each([
+  ['events state bed 1', 'no aggregate "bed"; it has desk.room'],
+  ['events state room ü --at yesterday', 'Write a version, or a time'],
   ['sagas show nobody', 'there is no booking "nobody"'],
   ['sagas list --saga order', 'no saga "order"; it has booking'],
   ['sagas resume ü@13', 'saga-not-failed'],

@@ -42,7 +42,9 @@ export function partsIn(routes: readonly RouteName[]) {
   const views = find('DELETE', /^\/views\/([^/{]+)\/retired$/);
   const groups = find('POST', /^\/parked\/([^/{]+)\/redrive$/);
   const personal = find('POST', /^\/personal-data\/([^/{]+)\/erasures$/);
+  const aggregates = find('GET', /^\/aggregates\/([^/{]+\.[^/{]+)\/\{id\}$/);
   const roots = [
+    ...aggregates.map((name) => `/aggregates/${name}/`),
     ...personal.map((name) => `/personal-data/${name}/`),
     ...find('GET', /^(\/log\/[^/{]+)$/).map((path) => `${path}/`),
     ...sagas.map((name) => `/sagas/${name}/`),
@@ -50,5 +52,5 @@ export function partsIn(routes: readonly RouteName[]) {
     ...groups.map((name) => `/parked/${name}/`),
   ];
   const isGenerated = ({ path }: RouteName): boolean => roots.some((root) => `${path}/`.startsWith(root));
-  return { sagas, views, groups, personal, isGenerated };
+  return { sagas, aggregates, views, groups, personal, isGenerated };
 }

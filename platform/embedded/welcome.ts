@@ -45,14 +45,19 @@ export function formatWelcome({ origin, folder, manifest, inOneProcess }: Servin
 }
 
 /**
- * Whether a route is an administration route that the runtime adds: for parked records, sagas, views, the log or
+ * Whether a route is an administration route that the runtime adds: for parked records, sagas, aggregates, views, the log or
  * personal data.
  */
 function isForOperators({ path: own, service }: PublicRoute, { services }: Manifest): boolean {
   const parking = services.flatMap(({ groups }) => groups.map(({ name }) => `/parked/${name}/`));
-  return [...parking, '/sagas/', `/views/${service}.`, `/log/${service}/`, `/personal-data/${service}/`].some(
-    (prefix) => `${own}/`.startsWith(prefix),
-  );
+  return [
+    ...parking,
+    '/sagas/',
+    `/aggregates/${service}.`,
+    `/views/${service}.`,
+    `/log/${service}/`,
+    `/personal-data/${service}/`,
+  ].some((prefix) => `${own}/`.startsWith(prefix));
 }
 
 function rootsOf(routes: PublicRoute[]): string {

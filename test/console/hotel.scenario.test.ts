@@ -105,6 +105,14 @@ describeWith('chromium', () => {
       expect(await page.locator('img').count()).toBe(0);
     }));
 
+  test('a room is shown as it was while a booking held it', () =>
+    onConsole('#/time.travel/rooms.room/102?at=3', async (page) => {
+      await page.getByText('Version 3 of').waitFor();
+      await page.getByRole('link', { name: 'Earlier' }).click();
+      await page.getByText('"taken": true').waitFor();
+      expect(await row(page, ODD_ID).count()).toBe(1);
+    }));
+
   test('everything on each page has a name, and fits a phone', () =>
     onConsole(
       '',
@@ -114,6 +122,7 @@ describeWith('chromium', () => {
           '#/sagas/booking': ODD_ID,
           '#/sagas/treatment/compensation': 'Try cool again',
           '#/views/spa.visits': '"name":"Ada"',
+          '#/time.travel/rooms.room/102?at=1': 'Version 1 of',
           '#/traces': 'POST /bookings',
           '#/routes?for=operators': 'Send as somebody else',
           '#/queues': 'rooms.hold',

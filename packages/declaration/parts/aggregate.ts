@@ -5,7 +5,8 @@ import { guard } from '../commands/guard.ts';
 import type { Decided, NamesIn } from '../commands/own-events.ts';
 import type { TextField } from '../commands/stream-id.ts';
 import type { Part } from '../part.ts';
-import { readAggregateRoute } from '../routes/aggregate-routes.ts';
+import { aggregateProblems, readAggregateRoute } from '../routes/aggregate-routes.ts';
+import { pastStateRoute } from '../routes/past-state.ts';
 import type { Readable } from '../routes/route.ts';
 import { warningsOf } from '../state/warnings.ts';
 import { toStoredName, type Renamable } from '../stored-names.ts';
@@ -117,7 +118,8 @@ export function aggregate<
     warnings: () => warningsOf(contract, rules),
     create(context) {
       const value = new AggregateExecutor(rules, context);
-      return { value, start: context.use(guard).register(commands, value) };
+      const start = context.use(guard).register(commands, value);
+      return { value, start, routes: [pastStateRoute(rules, context)], problems: aggregateProblems };
     },
     get: (route) => readAggregateRoute(declared, route),
   };

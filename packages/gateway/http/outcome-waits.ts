@@ -53,7 +53,9 @@ export class OutcomeWaits {
   async #poll({ raw: { headers, signal: gone }, request, caller }: Asked): Promise<HttpResponse | undefined> {
     const { ask, clock, timeoutMs } = this.#options;
     const waiting = new AbortController();
-    const signal = gone ? AbortSignal.any([gone, waiting.signal]) : waiting.signal;
+    const { signal } = waiting;
+    if (gone?.aborted) return undefined;
+    gone?.addEventListener('abort', () => waiting.abort(), { once: true });
     const [begun, waitMs] = [clock.elapsed(), 1_000 * preferredWait(headers)];
     const waited = () => clock.elapsed() - begun;
     this.#waiting.add(waiting);

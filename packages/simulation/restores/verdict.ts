@@ -1,5 +1,7 @@
+import type { DataOf } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { Loss } from '@tradewind/recovery/report.ts';
+import { engine } from '@tradewind/sagas/domain/events.ts';
 import type { Breach } from '../checks/breach.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 import { mentions } from './mentions.ts';
@@ -57,13 +59,29 @@ function* checkDuplicates({ durable, restores }: Simulation, stored: Set<string>
  * Whether a breach is excused by events that are lost for good. A response to a client about such events may be untrue.
  * Any other invariant must hold, unless the recovery has reported the breach's subject for a person to settle.
  */
-export function isExcused({ restores }: Simulation, { subject, detail, ofAnswer }: Breach): boolean {
+export function isExcused(simulation: Simulation, { subject, detail, ofAnswer }: Breach): boolean {
+  const { restores } = simulation;
   const text = `${subject} ${detail}`;
   if (ofAnswer) return restores.concernsVanished(text);
   const left = restores.reports.flatMap(({ losses }) => losses).filter(({ kind }) => LEFT_TO_A_PERSON.includes(kind));
   return restores.vanished.some(
-    ({ event: { correlationid: id } }) => mentions(text, id) && left.some((loss) => mentions(loss.subject, id)),
+    ({ event: { correlationid: id } }) =>
+      left.some((loss) => mentions(loss.subject, id)) &&
+      withAncestors(simulation, id).some((each) => mentions(text, each)),
   );
+}
+
+/** Returns the id of a saga with those of its parent and further ancestors, whose invariants its steps are part of. */
+function withAncestors({ system, durable, restores }: Simulation, id: string): string[] {
+  const events = [...system.services.flatMap(({ name }) => durable.of(name).store.events), ...restores.vanished];
+  const ids = new Set([id]);
+  for (const each of ids)
+    for (const { event } of events) {
+      const isStart = event.correlationid === each && event.type.startsWith(engine.SagaStarted.definition.type);
+      const { parent } = isStart ? (event.data as DataOf<typeof engine.SagaStarted>) : {};
+      if (parent) ids.add(parent.id);
+    }
+  return [...ids];
 }
 
 /**

@@ -13,6 +13,7 @@ import { namesOf } from '../system-names.ts';
 import { resolveTarget } from '../target.ts';
 import { INTERRUPTED, flushOutput, type CommandContext } from '../terminal.ts';
 import { wholeNumberParser } from '../whole-number.ts';
+import { pastState } from './past-state.ts';
 
 const POLL_INTERVAL_MS = 250;
 const BATCH = 500;
@@ -45,10 +46,11 @@ interface PartitionPosition {
 /** `tradewind events`: prints and follows the events in the log. */
 export function events(program: Command, context: CommandContext, { eventFilters = [] }: ExtensionDefinition): void {
   const parent = addCommandGroup(program, 'events', {
-    summary: 'read the events in the log',
+    summary: 'read the events in the log, or the past state of an aggregate',
     examples: ['events tail', 'events tail --follow --correlation 7f3a'],
   });
   tail(parent, context, eventFilters);
+  pastState(parent, context);
 }
 
 function tail(parent: Command, context: CommandContext, filters: readonly EventFilter[]): void {

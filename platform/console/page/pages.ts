@@ -1,5 +1,6 @@
 import type { ConsolePage } from './extension.d.ts';
 import type { PlatformStatus } from '../status.ts';
+import { AGGREGATES_PATH, AggregatesPage } from './aggregates.tsx';
 import { LedgerPage } from './ledger.tsx';
 import { MapPage } from './map/page.tsx';
 import { DeadLettersPage } from './queues/dead-letters.tsx';
@@ -19,6 +20,7 @@ export interface ListedPage extends ConsolePage {
 export const systemPages: ListedPage[] = [
   { path: 'map', title: 'Map', Page: MapPage },
   { path: 'sagas', title: 'Sagas', Page: SagasPage },
+  { path: AGGREGATES_PATH, title: 'Aggregates', Page: AggregatesPage },
   { path: 'views', title: 'Views', Page: ViewsPage },
   { path: 'traces', title: 'Traces', Page: TracesPage },
   { path: 'routes', title: 'Routes', Page: RoutesPage },

@@ -2,6 +2,7 @@ import type { Link, ServiceOutline } from '@tradewind/declaration/outline-types.
 import type { PageProps } from '../extension.d.ts';
 import type { SeenEvent, Traffic } from '../../status.ts';
 import { href } from '../address.ts';
+import { AGGREGATES_PATH } from '../aggregates.tsx';
 import { ask } from '../api.ts';
 import { formatCount, formatRate, formatTime } from '../format.ts';
 import { Chart } from '../parts/chart.tsx';
@@ -105,6 +106,7 @@ function chips(items: preact.JSX.Element[]) {
 function PartLink({ service, kind, name }: { service: string; kind: string; name: string }) {
   const text = `${kind} ${name}`;
   if (kind === 'saga') return <a href={href(['sagas', name])}>{text}</a>;
+  if (kind === 'aggregate') return <a href={href([AGGREGATES_PATH, `${service}.${name}`])}>{text}</a>;
   return kind === 'view' ? <a href={href(['views', `${service}.${name}`])}>{text}</a> : <span>{text}</span>;
 }
 

@@ -1,0 +1,75 @@
+import type { PastState } from '@tradewind/declaration/routes/past-state.ts';
+import { href, toQuery } from './address.ts';
+import { call } from './api.ts';
+import type { PageProps } from './extension.d.ts';
+import { formatExactTime } from './format.ts';
+import { Filter, Lookup } from './parts/find.tsx';
+import { Empty, Failure, Json, Panel, Tabs, Unknown } from './parts/layout.tsx';
+import { Table } from './parts/table.tsx';
+import { usePlatform } from './platform.ts';
+import { usePolled } from './poll.ts';
+
+/** The page's path has a dot, which that of a user's page cannot have. */
+export const AGGREGATES_PATH = 'time.travel';
+const AT = 'version or ISO time';
+
+export function AggregatesPage({ rest: [chosen, id], query }: PageProps) {
+  const all = usePlatform().system.services.flatMap(({ name: service, parts }) =>
+    parts.filter(({ kind }) => kind === 'aggregate').map(({ name }) => `${service}.${name}`),
+  );
+  const name = chosen ?? all[0];
+  if (name === undefined) return <Empty>This system declares no aggregate.</Empty>;
+  if (!all.includes(name)) return <Unknown what="aggregate" name={name} />;
+  const tabs = all.map((each) => ({ title: each, href: href([AGGREGATES_PATH, each]), current: each === name }));
+  const lookup = <Lookup label="id" at={(wanted) => href([AGGREGATES_PATH, name, wanted])} />;
+  return (
+    <>
+      <Tabs label="Aggregates" tabs={tabs} />
+      <Panel title={id === undefined ? name : `${name} ${id}`} aside={lookup}>
+        {id === undefined ? (
+          <Empty>Enter an id to see its state, now or in the past.</Empty>
+        ) : (
+          <Past key={`${name} ${id}`} name={name} id={id} at={query.get('at') ?? undefined} />
+        )}
+      </Panel>
+    </>
+  );
+}
+
+function Past({ name, id, at }: { name: string; id: string; at: string | undefined }) {
+  const path = `/aggregates/${name}/${encodeURIComponent(id)}${toQuery({ at })}`;
+  const { value: past, error } = usePolled(() => call<PastState>('GET', path), 5_000, path);
+  const hrefAt = (moment: number | string | undefined) => href([AGGREGATES_PATH, name, id], { at: moment?.toString() });
+  return (
+    <>
+      <div class="actions">
+        {past && (
+          <>
+            <strong>
+              Version {past.version} of {past.latest}
+            </strong>
+            {past.version > 0 && <a href={hrefAt(past.version - 1)}>Earlier</a>}
+            {past.version < past.latest && <a href={hrefAt(past.version + 1)}>Later</a>}
+            {at !== undefined && <a href={hrefAt(undefined)}>Now</a>}
+          </>
+        )}
+        <Filter values={{ [AT]: at }} at={(values) => hrefAt(values[AT])} />
+      </div>
+      <Failure error={error} />
+      {past && (
+        <div class="columns wider-left">
+          <Table
+            label="Events up to this version"
+            columns={['version', 'time', 'event', 'by', 'data']}
+            rows={past.events.toReversed().map(({ version, time, type, by, data }) => ({
+              key: String(version),
+              cells: [<a href={hrefAt(version)}>{version}</a>, formatExactTime(time), type, by, JSON.stringify(data)],
+            }))}
+            empty="This is the state before the first event."
+          />
+          <Json value={past.state} />
+        </div>
+      )}
+    </>
+  );
+}
