@@ -16,9 +16,10 @@ export interface PruningSettings {
 }
 
 const HOUR_MS = 3_600_000;
+export const INBOX_RETENTION_MS = 7 * 24 * HOUR_MS;
 const DEFAULTS: PruningSettings = {
   responseRetentionMs: toMilliseconds(DEFAULT_KEYS_KEPT, 'the default'),
-  inboxRetentionMs: 7 * 24 * HOUR_MS,
+  inboxRetentionMs: INBOX_RETENTION_MS,
   intervalMs: HOUR_MS / 6,
 };
 

@@ -1,3 +1,4 @@
+import { INBOX_RETENTION_MS } from '@tradewind/event-store/pruning.ts';
 import type { DataOf } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { Loss } from '@tradewind/recovery/report.ts';
@@ -37,9 +38,12 @@ export function* checkLosses(simulation: Simulation): Iterable<Breach> {
  * Checks that no message or request can take effect twice after a recovery. A run rarely delivers a message again, so
  * this checks directly that the inbox rows which would stop a duplicate exist.
  */
-function* checkDuplicates({ durable, restores }: Simulation, stored: Set<string>): Iterable<Breach> {
+function* checkDuplicates({ durable, restores, clock }: Simulation, stored: Set<string>): Iterable<Breach> {
+  // A saga that waits for weeks outlasts the inbox rows of its first steps. The margin is for clocks that have jumped.
+  const isKept = (id: string) =>
+    stored.has(id) && clock.now() - (restores.committedAt.get(id) ?? 0) < INBOX_RETENTION_MS / 2;
   for (const { service, message, eventIds } of restores.handlingCommits)
-    if (eventIds.every((id) => stored.has(id)) && !durable.of(service).store.inbox.has(message))
+    if (eventIds.every(isKept) && !durable.of(service).store.inbox.has(message))
       yield {
         invariant: 'handled-stays-handled',
         subject: message,

@@ -6042,6 +6042,7 @@ declare module 'tradewind/platform/cli/system-names.ts' {
   /** Finds a system's sagas, views and consumer groups by the administration routes that the runtime adds for each. */
   export function partsIn(routes: readonly RouteName[]): {
     sagas: string[];
+    aggregates: string[];
     views: string[];
     groups: string[];
     personal: string[];
@@ -7397,6 +7398,7 @@ declare module 'tradewind/sagas/runtime/saga-timers.ts' {
 
 declare module 'tradewind/sagas/runtime/sagas.ts' {
   import type { PartContext } from 'tradewind/declaration/part.ts';
+  import { type VersionedState } from 'tradewind/event-store/aggregates.ts';
   import type { EventStore, StoredResponse, Timer } from 'tradewind/event-store/port.ts';
   import type { Envelope } from 'tradewind/messages/envelope.ts';
   import type { SagaDefinition } from 'tradewind/sagas/definition.ts';
@@ -7464,6 +7466,7 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
     apply(id: string, input: SagaInput, cause: Cause): Promise<void>;
     /** Loads a saga's current state from the store. */
     load(id: string): Promise<SagaState>;
+    loadVersioned(id: string): Promise<VersionedState<SagaState>>;
     /** Returns the input of a saga, at its current version; undefined if there is no such saga. */
     inputOf(saga: SagaState): unknown;
     /** Lists the sagas whose compensation failed, longest waiting first. `complete` is false if there may be more. */
