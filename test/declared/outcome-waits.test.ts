@@ -4,11 +4,11 @@ import { httpErrors, type HttpClient } from '@tradewind/chassis/http/client.ts';
 import { manifestOf } from '@tradewind/declaration/manifest.ts';
 import { preferredWait } from '@tradewind/declaration/routes/prefer-wait.ts';
 import { assembleSystem } from '@tradewind/declaration/system.ts';
+import { gateway } from '@tradewind/gateway/service.ts';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import { contract, get, id, post, saga, service, system, view, z } from 'tradewind';
-import { SystemTestBed, type Replica } from '../../test/system-test-bed.ts';
-import { gateway } from './service.ts';
+import { SystemTestBed, type Replica } from '../system-test-bed.ts';
 
 const loaf = z.object({ loafId: id, seconds: z.int() });
 const oven = contract('oven', { events: { Baked: loaf } });
