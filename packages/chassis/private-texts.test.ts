@@ -36,6 +36,12 @@ test('an error loses the texts, also in its stack and cause, and stays the error
   expect(error.message).toBe('no Ada Lovelace');
 });
 
+test('a text that is too long for a regular expression is hidden, and hides no error that does not quote it', () => {
+  const note = 'x'.repeat(90_000);
+  expect(hideTexts('no room for Ada', { name: 'Ada', note })).toBe('no room for [hidden]');
+  expect(hideTexts(`no room for ${note}`, { note })).toBe('[hidden]');
+});
+
 test('a long word is read to its end, and an error that is its own cause too', () => {
   const word = 'x'.repeat(300_000);
   expect(hideCredentials(word)).toBe(word);

@@ -9,6 +9,8 @@ export const HIDDEN = '[hidden]';
 const PUBLIC_KEY = /(^id|Ids?|^currency)$/;
 /** If the data has more strings than this, an error's message is hidden as a whole. */
 const MAX_TEXTS = 2_000;
+/** If an error's message quotes a longer string, it is hidden as a whole. V8 compiles no literal of 32,768 characters. */
+const MAX_TEXT_LENGTH = 10_000;
 /** Strings shorter than this are redacted only as whole words, since they are often part of other words. */
 const MIN_PART_LENGTH = 5;
 
@@ -38,9 +40,11 @@ export function hideCredentials(text: string): string {
 export function hideTexts(text: string, given: unknown): string {
   const texts = new Set<string>();
   collectTexts(given, texts);
-  if (texts.size === 0) return text;
   if (texts.size > MAX_TEXTS) return HIDDEN;
-  const longestFirst = [...texts].sort((a, b) => b.length - a.length).map(toPattern);
+  const quoted = [...texts].filter((each) => text.includes(each));
+  if (quoted.length === 0) return text;
+  if (quoted.some((each) => each.length > MAX_TEXT_LENGTH)) return HIDDEN;
+  const longestFirst = quoted.sort((a, b) => b.length - a.length).map(toPattern);
   return text.replace(new RegExp(longestFirst.join('|'), 'gu'), HIDDEN);
 }
 
