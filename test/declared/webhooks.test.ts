@@ -92,6 +92,11 @@ describe('through the gateway, over HTTP', () => {
     expect(await deliver(body)).toBe('200 done');
   });
 
+  test('a long body with a wrong signature gets 400', async () => {
+    const { deliver } = await open();
+    expect(await deliver('x'.repeat(90_000), signed('{}', bed.clock.now()))).toBe('400 webhook-unverified');
+  });
+
   test('only the route that names a header gets it, and no manifest lets an identity through', async () => {
     const manifest = manifestOf(market);
     manifest.routes.find(({ path }) => path === PATH)?.headers?.push('x-caller', 'x-caller-proof');
@@ -199,6 +204,7 @@ describe('a declaration', () => {
 
   test.each<[string, () => Promise<false>]>([
     ['400 webhook-unverified', async () => false],
+    ['500 internal', async () => JSON.parse('true')],
     ['503 service-unavailable', () => Promise.reject(new Problem('service-unavailable', 'The vault is down.'))],
   ])('has a verify that can answer %s', async (answer, verify) => {
     expect(await deliverTo(await bed.start(declare({ verify })), '{}')).toBe(answer);

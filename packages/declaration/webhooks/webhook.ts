@@ -94,6 +94,9 @@ export function webhook<
       const verify = createVerifier(context, name, definition);
       const take = async (request: RouteRequest) => {
         const delivery = await verify(request);
+        // With `true` for a delivery, `handle` would ignore every request, and the provider would not retry.
+        if (typeof delivery !== 'object')
+          throw new TypeError(`the function verify of the webhook ${path} must return the delivery as an object`);
         const message: Named | undefined = definition.handle(delivery);
         const outcome = message
           ? await actAs({ authtype: 'service_account', authid: name }, () =>
