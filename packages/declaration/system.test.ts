@@ -42,6 +42,7 @@ test('topics, queues, databases, rights, routes and the order of the start deriv
       },
     ],
     routes: [
+      { method: 'GET', path: '/aggregates/lamps.lamp/{id}', service: 'lamps' },
       { method: 'POST', path: '/lamps/{id}/on', service: 'lamps', idempotent: true },
       { method: 'GET', path: '/lamps/{id}', service: 'lamps', tokenOptional: true },
       { method: 'GET', path: '/log/lamps', service: 'lamps' },
