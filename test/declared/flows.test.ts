@@ -405,7 +405,10 @@ describe('in a service', () => {
     const { send, end } = await begin(tolerant, cartOf('a'));
     expect((await send('GET /sagas/buying/c1')).body).toMatchObject({
       waits: [{ step: 'slow.0', item: 'a', for: 'child', saga: 'slow a' }],
-      progress: [{ state: 'skipped' }, { state: 'waiting', items: { done: 0, all: 1 } }],
+      progress: [
+        { state: 'not-started', passed: 'skipped' },
+        { state: 'waiting', items: { done: 0, all: 1 } },
+      ],
     });
     const cancel = async (name: string) => (await send(`POST /sagas/${name}/cancellations`, { dryRun: false })).body;
     expect(await cancel('slow')).toEqual({

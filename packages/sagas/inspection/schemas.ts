@@ -72,8 +72,12 @@ export const listSchema = z
 
 const stepProgress = z.strictObject({
   name: z.string(),
-  state: z.enum(['not-started', 'waiting', 'done', 'skipped', 'tolerated', 'stopped', 'failed']).meta({
+  state: z.enum(['not-started', 'waiting', 'done', 'stopped', 'failed']).meta({
     description: '`stopped`: the saga was cancelled at this step. `failed`: the step waits for an operator.',
+  }),
+  passed: z.enum(['skipped', 'tolerated']).optional().meta({
+    description:
+      'Set if the saga has gone past the step without its effect. A skipped step is `not-started`, and a tolerated one `done`.',
   }),
   attempts: count,
   at: instant.optional().meta({ description: 'When it got this state.' }),

@@ -102,7 +102,11 @@ export function formatStory(story: SagaStory): string {
   });
   const steps = progress.map((step) => [
     step.undoes === undefined ? step.name : `${step.name} (undoes ${step.undoes})`,
-    [step.state, step.items && `${step.items.done} of ${step.items.all}`, step.round && `round ${step.round}`]
+    [
+      step.passed ?? step.state,
+      step.items && `${step.items.done} of ${step.items.all}`,
+      step.round && `round ${step.round}`,
+    ]
       .filter(Boolean)
       .join(', '),
     formatNumber(step.attempts),

@@ -14,7 +14,7 @@ import { requestIntervention } from './intervene.tsx';
 import { SagaState, Waits } from './state.tsx';
 import { describeEvent } from './story.ts';
 
-const MARKS: Record<SagaStory['progress'][number]['state'], Mark | undefined> = {
+const MARKS: Record<SagaStory['progress'][number]['state'] | 'skipped' | 'tolerated', Mark | undefined> = {
   'not-started': undefined,
   waiting: { tone: 'busy', text: 'waiting' },
   done: { tone: 'good', text: 'done' },
@@ -101,11 +101,12 @@ function Progress({ saga, story }: { saga: SagaOutline; story: SagaStory }) {
   const markOf = (step: string): Mark | undefined => {
     const {
       state: its = 'not-started',
+      passed,
       attempts = 0,
       round = 1,
       items,
     } = progress.find(({ name }) => name === step) ?? {};
-    const mark = MARKS[its];
+    const mark = MARKS[passed ?? its];
     const more = [
       items && `${items.done} of ${items.all}`,
       round > 1 && `round ${round}`,
