@@ -75,18 +75,17 @@ export class SagaArguments {
   }
 
   /** A saga that a recovery has recreated knows of an item only what its answer says. */
-  #lostItem({ done }: Underway, instance: string, sources: KnownMessage[]): unknown {
-    const answer = done.find(({ step }) => step === instance)?.answer;
-    const known = answer && this.#decoder.find(answer);
-    if (!answer || !known) throw messageErrors.error('message-invalid', `the item of the step ${instance} is lost`);
-    sources.push(known);
-    return this.copyOf(answer);
+  #lostItem(saga: Underway, instance: string, sources: KnownMessage[]): unknown {
+    const done = saga.done.find(({ step }) => step === instance);
+    if (!done?.answer || !this.#decoder.find(done.answer))
+      throw messageErrors.error('message-invalid', `the item of the step ${instance} is lost`);
+    return this.#valueOf(saga, done, sources);
   }
 
   #answersOf(saga: Underway, done: DoneStep[], sources: KnownMessage[]): Record<string, unknown> {
     const answers: Record<string, unknown> = {};
     const read = (each: DoneStep) => this.#valueOf(saga, each, sources);
-    const isItem = ({ step }: DoneStep) => step.includes('.');
+    const isItem = ({ step }: DoneStep) => positionOf(step) !== undefined;
     for (const each of lastRounds(done.filter((one) => !isItem(one)))) {
       const name = this.#nameOf(each);
       if (name !== undefined) defineLazily(answers, name, () => read(each));

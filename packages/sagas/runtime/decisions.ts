@@ -14,7 +14,7 @@ import type { Underway } from '../domain/state.ts';
 import { isEvent } from '../step-flow.ts';
 import { keyOf, type Arguments } from './arguments.ts';
 
-export const MAX_ITEMS = 2_000;
+const MAX_ITEMS = 2_000;
 /** The most instances that a saga's lists and rounds may come to, so that the list of its compensations fits an event. */
 const MAX_INSTANCES = 10_000;
 

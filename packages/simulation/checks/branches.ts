@@ -21,12 +21,11 @@ export function countBranches({ system, durable }: Simulation): Record<string, n
   const counts: Record<string, number> = {};
   for (const { name: service, parts } of system.services)
     for (const { name, storedAs, definition } of parts.filter(isSaga)) {
+      if (!definition.plan.flow) continue;
       const taken = durable
         .of(service)
         .store.events.filter(({ event }) => event.subject.startsWith(`${storedAs}-`) && decoder.find(event))
-        .flatMap(({ event }) =>
-          definition.plan.flow ? waysIn(decoder.decode(event) as EngineEvent, definition.plan) : [],
-        );
+        .flatMap(({ event }) => waysIn(decoder.decode(event) as EngineEvent, definition.plan));
       for (const way of waysOf(definition.plan)) counts[`${name}.${way}`] = taken.filter((each) => each === way).length;
     }
   return counts;
