@@ -1,28 +1,44 @@
+import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
-import { createServer, type AddressInfo } from 'node:net';
+import { createServer } from 'node:net';
+
+/** The ports that `findFreePorts` searches. Node ports of Kubernetes begin at 30000, and ephemeral ones at 32768. */
+const SEARCHED = { first: 11_000, count: 19_000 };
 
 /**
  * Checks, before anything starts, that a port is free.
  * @throws Error in one line for a user.
  */
 export async function assertPortAvailable(port: number): Promise<void> {
+  if (!(await isFree(port)))
+    throw new Error(
+      `port ${port} cannot be listened on, since another program does or since it is reserved; choose another with PORT= or --port`,
+    );
+}
+
+/**
+ * Finds this many distinct ports that were free a moment ago. They lie below the ephemeral range, so the operating
+ * system gives none of them to an outgoing connection or to a server on port 0 before their own server listens.
+ * @throws Error in one line for a user.
+ */
+export async function findFreePorts(count: number): Promise<number[]> {
+  const found: number[] = [];
+  const start = randomInt(SEARCHED.count);
+  for (let step = 0; step < SEARCHED.count && found.length < count; step++) {
+    const port = SEARCHED.first + ((start + step) % SEARCHED.count);
+    if (await isFree(port)) found.push(port);
+  }
+  if (found.length < count) throw new Error(`fewer than ${count} ports from ${SEARCHED.first} on can be listened on`);
+  return found;
+}
+
+async function isFree(port: number): Promise<boolean> {
   const probe = createServer();
   try {
     await once(probe.listen(port, '127.0.0.1'), 'listening');
   } catch {
-    throw new Error(
-      `port ${port} cannot be listened on, since another program does or since it is reserved; choose another with PORT= or --port`,
-    );
+    return false;
   }
-  probe.close();
-  await once(probe, 'close');
-}
-
-/** Finds this many distinct ports that were free a moment ago. */
-export async function findFreePorts(count: number): Promise<number[]> {
-  const probes = Array.from({ length: count }, () => createServer());
-  await Promise.all(probes.map((probe) => once(probe.listen(0, '127.0.0.1'), 'listening')));
-  const ports = probes.map((probe) => (probe.address() as AddressInfo).port);
-  await Promise.all(probes.map((probe) => once(probe.close(), 'close')));
-  return ports;
+  await once(probe.close(), 'close');
+  return true;
 }
