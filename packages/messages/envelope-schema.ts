@@ -40,6 +40,7 @@ const knownAttributes = z.object({
       'Who caused it: a customer (`app_user`), an operator (`user`), a service, a caller without a token, or the system itself. Absent means unknown.',
   }),
   authid: id.optional().meta({ description: 'The id of that customer, operator or service.' }),
+  tenant: id.optional().meta({ description: 'The tenant that it belongs to, in a system that has tenants.' }),
   keydigest: z.string().max(64).optional().meta({
     description:
       "On the first event of a request with an idempotency key. It is opaque: only its service's store reads it.",

@@ -22,6 +22,8 @@ export interface Lineage extends Partial<Principal> {
   causationid: string;
   /** W3C trace context, as in the HTTP header of that name. */
   traceparent?: string;
+  /** The tenant that the message belongs to, in a system that has tenants. */
+  tenant?: string;
 }
 
 /** The content type of a whole message on a broker, by which CloudEvents libraries recognise structured mode. */
