@@ -1,6 +1,7 @@
 import { foldStep, FAILED, type Row } from '@tradewind/ledger/general/views/interleavings.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { isView, type View } from '@tradewind/views/declared-view.ts';
+import { describeKey } from '@tradewind/views/fold/scope.ts';
 import { isSameRow } from '@tradewind/views/rebuild/compare.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 import { shorten } from '../story/format.ts';
@@ -17,8 +18,9 @@ export function* checkViewOrder({ system, durable }: Simulation): Iterable<Breac
     const sources = new Set(view.fold.events.map((event) => event.service));
     const events = [...sources].flatMap((source) => durable.of(source).store.events.map(({ event }) => event));
     for (const [key, ofRow] of Map.groupBy(events, (event) => keyOf(view, event))) {
-      const detail = key === undefined ? undefined : findDependence(view, ofRow);
-      if (detail) yield { invariant: 'views-ignore-the-order-of-keys', subject: `${name}.${view.name} ${key}`, detail };
+      if (key === undefined) continue;
+      const [subject, detail] = [`${name}.${view.name} ${describeKey(key)}`, findDependence(view, ofRow)];
+      if (detail) yield { invariant: 'views-ignore-the-order-of-keys', subject, detail };
     }
   }
 }

@@ -1,10 +1,12 @@
+import { inTenant } from '@tradewind/chassis/tenant.ts';
 import type { Personal } from '@tradewind/privacy/personal-data.ts';
 import { foldIntents, type Folded, type Intent, type Known } from '../fold/changes.ts';
 import type { Fold } from '../fold/fold.ts';
+import { splitKey } from '../fold/scope.ts';
 
 /**
  * Works like `foldIntents` for rows with personal fields: handlers see those fields decrypted, and the resulting
- * changes have them encrypted.
+ * changes have them encrypted. The rows of a tenant are converted for that tenant.
  */
 export async function foldSealed(
   intents: readonly (Intent | undefined)[],
@@ -13,12 +15,13 @@ export async function foldSealed(
   personal: Pick<Personal, 'rows'>,
 ): Promise<Folded> {
   const convert = async (verb: 'seal' | 'open', rows: [key: string, row: string][]) => {
-    const converted = await personal.rows(
-      verb,
-      fields,
-      rows.map(([, row]) => row),
-    );
-    return new Map(rows.map(([key, row], at) => [key, converted[at] ?? row]));
+    const all = new Map<string, string>();
+    for (const [tenant, own] of Map.groupBy(rows, ([key]) => splitKey(key).tenant)) {
+      const texts = own.map(([, row]) => row);
+      const converted = await inTenant(tenant, () => personal.rows(verb, fields, texts));
+      own.forEach(([key, row], at) => all.set(key, converted[at] ?? row));
+    }
+    return all;
   };
   const folded = foldIntents(intents, { ...stored, rows: await convert('open', [...stored.rows]) });
   const sealed = await convert(

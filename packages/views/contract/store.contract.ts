@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { scopedKey } from '../fold/scope.ts';
 import type { Changes, Snapshot, StoredRow, ViewStore } from '../store/port.ts';
 
 const topic = 'tradewind.rooms';
@@ -6,9 +7,9 @@ const nothing: Changes = { positions: [], streams: [], rows: [] };
 const move = (from: number, next: number, partition = 0) => ({ topic, partition, from, next });
 const insert = (key: string, terms: string[] = [], after = '{}') => ({ key, before: undefined, after, terms });
 
-async function rowsOf(snapshot: Snapshot): Promise<StoredRow[]> {
+async function rowsOf(snapshot: Snapshot, keys?: string[]): Promise<StoredRow[]> {
   const rows: StoredRow[] = [];
-  for await (const row of snapshot.rows()) rows.push(row);
+  for await (const row of snapshot.rows(keys)) rows.push(row);
   await snapshot.close();
   return rows;
 }
@@ -35,6 +36,7 @@ export function viewStoreContract(adapter: string, open: () => ViewStore): void 
     describe('catalogues', () => catalogues(setUp));
     describe('commits', () => commits(setUp));
     describe('reads', () => reads(setUp));
+    describe('scopes', () => scopes(setUp));
   });
 }
 
@@ -174,5 +176,32 @@ function reads(setUp: SetUp): void {
     await commit({ positions: [move(7, 8)], rows: [insert('z')] });
     expect(snapshot.positions.map(({ next }) => next)).toEqual([7, 2]);
     expect((await rowsOf(snapshot)).map(({ key }) => key)).toEqual(many);
+  });
+}
+
+function scopes(setUp: SetUp): void {
+  const tenants = ['a', 'a-b', 'a.b', undefined];
+  const rows = tenants.map((tenant) => insert(scopedKey(tenant, 'k'), ['t'], JSON.stringify([tenant])));
+
+  test('the same key and term in several scopes are as many rows, and a read finds only its own', async () => {
+    const { store, of, live, commit } = await setUp();
+    await commit({ rows });
+    for (const tenant of tenants)
+      for (const query of [{ key: 'k' }, ...[[], ['t']].map((terms) => ({ terms, afterKey: '', limit: 9 }))]) {
+        expect(await store.read({ ...of, tenant }, query)).toEqual([{ key: 'k', row: JSON.stringify([tenant]) }]);
+        expect(await store.read({ ...of, tenant: 'b' }, query)).toEqual([]);
+      }
+    const loaded = await store.load(live, { keys: [scopedKey('a', 'k'), scopedKey('b', 'k')], streams: [] });
+    expect([...loaded.rows]).toEqual([[scopedKey('a', 'k'), '["a"]']]);
+  });
+
+  test('a snapshot, a count and a purge cover all scopes of one generation', async () => {
+    const { store, live, candidate, commit } = await setUp();
+    await Promise.all([commit({ rows }), commit({ rows }, candidate)]);
+    const all = rows.map(({ key, after }) => ({ key, row: after }));
+    expect(await rowsOf(await store.snapshot(live))).toEqual(all);
+    expect(await rowsOf(await store.snapshot(live), ['k', scopedKey('a', 'k')])).toEqual([all[0], all[3]]);
+    for (let more = true; more;) more = await store.purge(live);
+    expect([await store.countRows(live), await store.countRows(candidate)]).toEqual([0, 4]);
   });
 }

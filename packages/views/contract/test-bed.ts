@@ -109,6 +109,18 @@ export class ViewTestBed {
     };
   }
 
+  /** Starts a replica with a part that uses `declared`, and returns the reader that the part gets. */
+  async startReader<Reader>(declared: Part<Reader, never>, wrap?: (store: ViewStore) => ViewStore) {
+    const got = Promise.withResolvers<Reader>();
+    const user: Part<unknown, never> = {
+      kind: 'custom',
+      uses: [declared],
+      create: ({ use }) => ({ value: got.resolve(use(declared)) }),
+    };
+    const pod = await this.start([user], wrap);
+    return { pod, reader: await got.promise };
+  }
+
   async stop(): Promise<void> {
     await Promise.all([...this.#running].map((each) => each.stop()));
     this.#running.clear();

@@ -11,7 +11,7 @@ export interface Intent {
   step: Step | undefined;
 }
 
-/** The loaded rows by key, and the last folded version of each stream. Anything missing here does not exist. */
+/** The loaded rows by scoped key, and the last folded version of each stream. Anything missing here does not exist. */
 export interface Known {
   rows: Map<string, string>;
   streams: Map<string, number>;
@@ -35,9 +35,11 @@ export interface Folded {
   duplicates: number;
 }
 
-/** Returns a stream's name qualified by its topic, so that it is unique among all services. */
-export function streamOf(topic: string, stream: string): string {
-  return storableName(`${topic}/${stream}`);
+/** Returns a stream's name qualified by its topic and tenant, so that it is unique among all services and scopes. */
+export function streamOf(topic: string, stream: string, tenant: string | undefined): string {
+  const name = storableName(`${topic}/${stream}`);
+  // A storable name has no tab.
+  return tenant === undefined ? name : `${storableName(tenant)}\t${name}`;
 }
 
 /**
@@ -47,8 +49,8 @@ export function streamOf(topic: string, stream: string): string {
  */
 export function intentOf(fold: Fold, { topic, envelope }: Pick<LogRecord, 'topic' | 'envelope'>): Intent | undefined {
   const step = stepOrFailure(fold, envelope);
-  const { streamversion: version, subject, id } = envelope;
-  if (version !== undefined) return { stream: streamOf(topic, subject), version, step };
+  const { streamversion: version, subject, id, tenant } = envelope;
+  if (version !== undefined) return { stream: streamOf(topic, subject, tenant), version, step };
   return step && { stream: storableName(`${topic}#${id}`), version: 1, step };
 }
 

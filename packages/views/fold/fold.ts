@@ -2,6 +2,7 @@ import { errorStack } from '@tradewind/chassis/error-message.ts';
 import { handledEvents } from '@tradewind/declaration/handled-events.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import { messageErrors } from '@tradewind/messages/errors.ts';
+import { id } from '@tradewind/messages/id.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import { formatPrincipal } from '@tradewind/messages/principal.ts';
 import { z } from 'zod';
@@ -9,6 +10,7 @@ import type { AnyDefinition } from '../definition.ts';
 import { viewErrors } from '../errors.ts';
 import { withPersonalData, type PlainFold } from './personal.ts';
 import { createRowParser } from './row-parser.ts';
+import { scopedKey } from './scope.ts';
 import type { Fold, Step } from './step.ts';
 
 export type { Fold, Step };
@@ -49,7 +51,7 @@ function createPlainFold(view: string, { from, row: schema, key, on }: AnyDefini
       const chosen = guarded(subject, () => (typeof key === 'string' ? data[key] : key(data, facts)));
       if (chosen === undefined && typeof key !== 'string') return undefined;
       return {
-        key: toKey(subject, chosen),
+        key: scopedKey(toTenant(subject, envelope.tenant), toKey(subject, chosen)),
         apply(before) {
           const fold = (row: unknown) => toJson(found.handle(row as never, data, facts));
           const after = guarded(subject, () => fold(before === undefined ? undefined : JSON.parse(before)));
@@ -109,6 +111,11 @@ function toKey(subject: string, value: unknown): string {
     'view-key-invalid',
     `${subject}: a key is a number, or text of 1 to ${MAX_KEY_LENGTH} characters without NUL`,
   );
+}
+
+function toTenant(subject: string, tenant: string | undefined): string | undefined {
+  if (tenant === undefined || id.safeParse(tenant).success) return tenant;
+  throw viewErrors.error('view-key-invalid', `${subject}: the tenant of the event is no id`);
 }
 
 export function isKey(text: string): boolean {

@@ -26,6 +26,7 @@ export interface Fold {
 
 /** The effect of one event on one row. */
 export interface Step {
+  /** The row's key. For an event that has a tenant, it also names that tenant. */
   key: string;
   /**
    * Returns the row after the event. Rows are JSON text, so that a handler cannot change one in place. `undefined`

@@ -1,5 +1,6 @@
 import { createCursorCodec } from '@tradewind/chassis/http/cursor.ts';
 import { requestInvalid } from '@tradewind/chassis/http/validation.ts';
+import { currentTenant } from '@tradewind/chassis/tenant.ts';
 import { decodeWrite } from '@tradewind/declaration/routes/write-token.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import type { AnyRow, ListOptions, Page, ReadOptions, ViewReader } from '../declared-view.ts';
@@ -35,7 +36,8 @@ export interface Waiting {
 
 /**
  * Reads the live generation of this process's version of a view. Until that generation is built, it reads another
- * version's, provided that this has the needed index, and rows that fit the current schema.
+ * version's, provided that this has the needed index, and rows that fit the current schema. It reads only the scope
+ * of the current tenant.
  */
 export class Reader implements ViewReader {
   readonly #running: RunningView;
@@ -82,7 +84,7 @@ export class Reader implements ViewReader {
     const source = await this.#source();
     if (!write || !view.fold.topics.includes(topicOf(write.service))) return source;
     const { arrivals, patienceMs } = this.#waiting;
-    const stream = streamOf(topicOf(write.service), write.stream);
+    const stream = streamOf(topicOf(write.service), write.stream, currentTenant());
     const arrived = await arrivals.waitFor(
       stream,
       Math.min(patienceMs, deadline - DEADLINE_MARGIN_MS - runtime.clock.now()),
@@ -107,7 +109,7 @@ export class Reader implements ViewReader {
 
   async #read({ version }: Source, query: RowQuery): Promise<StoredRow[]> {
     const { view, store } = this.#running;
-    const found = await store.read({ view: view.storedAs, version }, query);
+    const found = await store.read({ view: view.storedAs, version, tenant: currentTenant() }, query);
     if (found) return this.#opened(found);
     this.#built = false;
     throw viewErrors.error('view-rebuilding');

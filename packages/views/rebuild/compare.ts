@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { describeKey } from '../fold/scope.ts';
 import { compareKeys, type StoredRow } from '../store/port.ts';
 
 /** The result of comparing two generations at the same log positions. */
@@ -31,7 +32,7 @@ export async function compareRows(
     if (left !== undefined) result.live += 1;
     if (right !== undefined) result.candidate += 1;
     if (!isSameRow(left && blank(left), right && blank(right)) && (result.differing += 1) <= MAX_EXAMPLES)
-      result.examples.push(key);
+      result.examples.push(describeKey(key));
     await onRow();
   }
   return { ...result, equal: result.differing === 0 };

@@ -2,7 +2,8 @@ import type { Change, Known } from '../fold/changes.ts';
 
 /**
  * Keeps the views of one service. Each version of a view has a catalogue, which names its generations; a generation
- * has rows, an index, the versions of streams, and positions in the log.
+ * has rows, an index, the versions of streams, and positions in the log. Only `read` is for one scope: the other methods
+ * take and give the scoped keys of all.
  * Every method may throw CodedError `view-unavailable` (canRetry).
  */
 export interface ViewStore {
@@ -32,8 +33,11 @@ export interface ViewStore {
   /** Deletes some or all of a generation that is no longer writable. @returns whether to call it again */
   purge(generation: string): Promise<boolean>;
 
-  /** Rows of the live generation in the order of their keys. @returns undefined if the version has no live generation */
-  read(of: ViewVersion, query: RowQuery): Promise<StoredRow[] | undefined>;
+  /**
+   * Reads rows of one scope of the live generation, in the order of their keys.
+   * @returns undefined if the version has no live generation
+   */
+  read(of: Scope, query: RowQuery): Promise<StoredRow[] | undefined>;
 
   /** The last version of a stream that the live generation has folded; 0 if there is none. */
   streamVersion(of: ViewVersion, stream: string): Promise<number>;
@@ -48,6 +52,11 @@ export interface ViewStore {
 export interface ViewVersion {
   view: string;
   version: number;
+}
+
+/** The data of one tenant in a view, or the data without a tenant. */
+export interface Scope extends ViewVersion {
+  tenant?: string | undefined;
 }
 
 /**

@@ -5651,6 +5651,8 @@ declare module 'tradewind/messages/envelope.ts' {
     causationid: string;
     /** W3C trace context, as in the HTTP header of that name. */
     traceparent?: string;
+    /** The tenant that the message belongs to, in a system that has tenants. */
+    tenant?: string;
   }
   /** The content type of a whole message on a broker, by which CloudEvents libraries recognise structured mode. */
   export const CONTENT_TYPE = "application/cloudevents+json";
@@ -9532,6 +9534,7 @@ declare module 'tradewind/views/fold/step.ts' {
   }
   /** The effect of one event on one row. */
   export interface Step {
+    /** The row's key. For an event that has a tenant, it also names that tenant. */
     key: string;
     /**
      * Returns the row after the event. Rows are JSON text, so that a handler cannot change one in place. `undefined`

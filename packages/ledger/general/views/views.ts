@@ -7,6 +7,7 @@ import { messageErrors } from '@tradewind/messages/errors.ts';
 import { snapshotInDatabase, snapshotInMemory } from '@tradewind/views/audit.ts';
 import { groupOf, isView, type View } from '@tradewind/views/declared-view.ts';
 import { intentOf } from '@tradewind/views/fold/changes.ts';
+import { describeKey } from '@tradewind/views/fold/scope.ts';
 import { partitionName, type Snapshot } from '@tradewind/views/store/port.ts';
 import type { AuditContext, AuditRun, Finding } from '../../audit.ts';
 import type { Breaches } from '../../breaches.ts';
@@ -184,7 +185,7 @@ class ViewCheck {
         : 'possible';
       if (verdict === 'impossible')
         breaches.add(
-          `${this.#service}.${this.#view.name} ${key}`.trim(),
+          `${this.#service}.${this.#view.name} ${describeKey(key)}`.trim(),
           describe(row),
           String(hashOf([row.stored, row.folded])),
         );

@@ -1,3 +1,4 @@
+import { scopedKey, splitKey } from '../../fold/scope.ts';
 import {
   compareKeys,
   partitionName,
@@ -14,7 +15,7 @@ import {
 
 class MemoryGeneration {
   readonly rows = new Map<string, { row: string; terms: string[] }>();
-  /** The row keys for each index term. */
+  /** The row keys for each index term of each scope. Every row has the empty term. */
   readonly index = new Map<string, Set<string>>();
   readonly streams = new Map<string, number>();
   readonly positions = new Map<string, Position>();
@@ -35,17 +36,19 @@ class MemoryGeneration {
     for (const row of rows) this.#change(row);
   }
 
-  #change({ key, after, terms }: Changes['rows'][number]): void {
-    for (const term of this.rows.get(key)?.terms ?? []) this.index.get(term)?.delete(key);
-    if (after === undefined) this.rows.delete(key);
-    else this.rows.set(key, { row: after, terms });
-    for (const term of terms) this.index.set(term, (this.index.get(term) ?? new Set<string>()).add(key));
+  #change({ key: scoped, after, terms }: Changes['rows'][number]): void {
+    const { tenant, key } = splitKey(scoped);
+    const namesOf = (some: string[]) => ['', ...some].map((term) => scopedKey(tenant, term));
+    for (const name of namesOf(this.rows.get(scoped)?.terms ?? [])) this.index.get(name)?.delete(key);
+    if (after === undefined) return void this.rows.delete(scoped);
+    this.rows.set(scoped, { row: after, terms });
+    for (const name of namesOf(terms)) this.index.set(name, (this.index.get(name) ?? new Set<string>()).add(key));
   }
 
-  find(query: RowQuery): StoredRow[] {
-    const keys = 'key' in query ? [query.key] : this.#keysOf(query);
+  find(tenant: string | undefined, query: RowQuery): StoredRow[] {
+    const keys = 'key' in query ? [query.key] : this.#keysOf(tenant, query);
     return keys.flatMap((key) => {
-      const found = this.rows.get(key);
+      const found = this.rows.get(scopedKey(tenant, key));
       return found ? [{ key, row: found.row }] : [];
     });
   }
@@ -56,9 +59,11 @@ class MemoryGeneration {
     );
   }
 
-  #keysOf({ terms: [first, ...others], afterKey, limit }: Exclude<RowQuery, { key: string }>): string[] {
-    return [...(first === undefined ? this.rows.keys() : (this.index.get(first) ?? []))]
-      .filter((key) => compareKeys(key, afterKey) > 0 && others.every((term) => this.index.get(term)?.has(key)))
+  #keysOf(tenant: string | undefined, { terms, afterKey, limit }: Exclude<RowQuery, { key: string }>): string[] {
+    const [first = '', ...others] = terms;
+    const having = (term: string) => this.index.get(scopedKey(tenant, term));
+    return [...(having(first) ?? [])]
+      .filter((key) => compareKeys(key, afterKey) > 0 && others.every((term) => having(term)?.has(key)))
       .sort(compareKeys)
       .slice(0, limit);
   }
@@ -113,7 +118,7 @@ export function memoryViewStore(durable = new DurableViews()): ViewStore {
     positions: async (generation) => named(generation).sortedPositions(),
     countRows: async (generation) => named(generation).rows.size,
     purge: async (generation) => generations.delete(generation),
-    read: async (of, query) => liveOf(of)?.find(query),
+    read: async (of, query) => liveOf(of)?.find(of.tenant, query),
     streamVersion: async (of, stream) => liveOf(of)?.streams.get(stream) ?? 0,
     snapshot: async (generation) => snapshotOf(generation, named(generation)),
     ping: async () => undefined,
@@ -131,7 +136,7 @@ function pick<Value>(keys: string[], find: (key: string) => Value | undefined): 
 }
 
 function snapshotOf(generation: string, kept: MemoryGeneration): Snapshot {
-  const rows = kept.find({ terms: [], afterKey: '', limit: Infinity });
+  const rows = [...kept.rows].map(([key, { row }]) => ({ key, row })).sort((a, b) => compareKeys(a.key, b.key));
   return {
     generation,
     positions: kept.sortedPositions(),

@@ -1,12 +1,13 @@
 import type { Connection } from '@tradewind/chassis/postgres/connection.ts';
 import { hasViews } from './owners.ts';
+import { inAnyScope } from './scopes.ts';
 
 const ROWS_OF_A_VIEW = 50;
 
 const SAMPLE = `
   select c.view, c.version, coalesce((
       select json_agg(json_build_object('key', key, 'row', data))
-      from (select key, data from views.rows where generation = c.live order by key limit ${ROWS_OF_A_VIEW}) as first
+      from (select key, data from views.rows where ${inAnyScope('c.live')} order by generation, key limit ${ROWS_OF_A_VIEW}) as first
     ), '[]') as rows
   from views.catalogues c
   where c.live is not null

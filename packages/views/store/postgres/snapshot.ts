@@ -1,7 +1,8 @@
 import { applySessionSettings, PostgresClient } from '@tradewind/chassis/postgres/client.ts';
 import type pg from 'pg';
-import type { Position, Snapshot, StoredRow, ViewVersion } from '../port.ts';
+import { compareKeys, type Position, type Snapshot, type StoredRow, type ViewVersion } from '../port.ts';
 import { QUERY_TIMEOUT_MS, rethrow, SETTINGS } from './connection.ts';
+import { fromColumns, toColumnLists } from './scopes.ts';
 import * as sql from './statements.ts';
 
 const PAGE_SIZE = 1_000;
@@ -56,17 +57,28 @@ async function beginReading<Result>(url: string, begin: (reading: Reading) => Pr
   }
 }
 
+type ScopedRow = StoredRow & { scope: string };
+
 async function snapshotOf({ query, close }: Reading, generation: string): Promise<Snapshot> {
+  const toRow = (found: ScopedRow) => ({ key: fromColumns(generation, found), row: found.row });
+  async function* rowsOfScopes(from: string, before: string): AsyncIterable<StoredRow> {
+    for (let after: Omit<ScopedRow, 'row'> | undefined = { scope: from, key: '' }; after;) {
+      const page: ScopedRow[] = await query<ScopedRow>(sql.PAGE, [after.scope, after.key, before, PAGE_SIZE]);
+      yield* page.map(toRow);
+      after = page[PAGE_SIZE - 1];
+    }
+  }
   return {
     generation,
     positions: await query<Position>(sql.POSITIONS, [generation]),
     async *rows(keys) {
-      if (keys) return yield* await query<StoredRow>(sql.ROWS_OF_KEYS, [generation, keys]);
-      for (let afterKey: string | undefined = ''; afterKey !== undefined;) {
-        const page: StoredRow[] = await query<StoredRow>(sql.PAGE, [generation, afterKey, PAGE_SIZE]);
-        yield* page;
-        afterKey = page[PAGE_SIZE - 1]?.key;
+      if (keys) {
+        const found = await query<ScopedRow>(sql.ROWS_OF_KEYS, toColumnLists(generation, keys));
+        return yield* found.map(toRow).sort((a, b) => compareKeys(a.key, b.key));
       }
+      // The scoped keys of tenants come before all others.
+      yield* rowsOfScopes(`${generation}/`, `${generation}0`);
+      yield* rowsOfScopes(generation, `${generation}/`);
     },
     close,
   };

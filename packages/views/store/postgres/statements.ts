@@ -1,3 +1,5 @@
+import { inAnyScope } from './scopes.ts';
+
 /** A statement that each connection prepares once. */
 export interface Statement {
   name: string;
@@ -30,33 +32,40 @@ export const UPDATE_CATALOGUE = statement(
  */
 export const LOAD = statement(
   'load',
-  `select wanted.key, found.data::text as row, null::float8 as version from unnest($2::text[]) as wanted(key),
-    lateral (select data from views.rows where generation = $1 and key = wanted.key limit 1) as found
+  `select wanted.scope, wanted.key, found.data::text as row, null::float8 as version
+  from unnest($2::text[], $3::text[]) as wanted(scope, key),
+    lateral (select data from views.rows where generation = wanted.scope and key = wanted.key limit 1) as found
   union all
-  select wanted.key, null, found.version from unnest($3::text[]) as wanted(key),
+  select null, wanted.key, null, found.version from unnest($4::text[]) as wanted(key),
     lateral (select version from views.streams where generation = $1 and stream = wanted.key limit 1) as found`,
 );
 
-export const COMMIT = statement('commit', 'select views.commit_batch($1, $2, $3, $4, $5, $6, $7)');
+export const COMMIT = statement('commit', 'select views.commit_scoped($1, $2, $3, $4, $5, $6, $7, $8)');
 
 export const POSITIONS = statement(
   'positions',
   'select topic, partition, next::float8 from views.positions where generation = $1 order by topic, partition',
 );
 
-export const COUNT_ROWS = statement('count', 'select count(*)::float8 as rows from views.rows where generation = $1');
+export const COUNT_ROWS = statement(
+  'count',
+  `select count(*)::float8 as rows from views.rows where ${inAnyScope('$1')}`,
+);
 
 /** Deletes up to `$2` entries from each table, so that no statement takes long. */
 export const PURGE = statement(
   'purge',
-  `with ${['rows', 'terms', 'streams', 'positions']
+  `with ${['rows', 'terms', 'totals', 'streams', 'positions']
     .map(
       (table) => `gone_${table} as (delete from views.${table}
-        where ctid = any (array(select ctid from views.${table} where generation = $1 limit $2)) returning 1)`,
+        where ctid = any (array(select ctid from views.${table} where ${inAnyScope('$1')} limit $2)) returning 1)`,
     )
     .join(', ')}
-  select exists (table gone_rows union all table gone_terms union all table gone_streams) as more`,
+  select exists (table gone_rows union all table gone_terms union all table gone_totals union all table gone_streams) as more`,
 );
+
+/** The column `generation` of the scope that a read is for. `$3` is the suffix of that scope. */
+const SCOPE = '(c.live || $3)';
 
 /** Finds the live generation and reads it in one snapshot. A live generation without matches gives one row of nulls. */
 function ofLive(name: string, rows: string): Statement {
@@ -69,19 +78,19 @@ function ofLive(name: string, rows: string): Statement {
 
 export const READ_KEY = ofLive(
   'key',
-  'select key, data from views.rows where generation = c.live and key = $3 limit 1',
+  `select key, data from views.rows where generation = ${SCOPE} and key = $4 limit 1`,
 );
 
 export const READ_ALL = ofLive(
   'all',
-  'select key, data from views.rows where generation = c.live and key > $3 order by key limit $4',
+  `select key, data from views.rows where generation = ${SCOPE} and key > $4 order by key limit $5`,
 );
 
 export const READ_TERMS = ofLive(
   'terms',
   `select t.key, r.data from views.terms t,
-    lateral (select data, terms from views.rows where generation = c.live and key = t.key limit 1) as r
-  where t.generation = c.live and t.term = $5 and t.key > $3 and r.terms @> $6::text[] order by t.key limit $4`,
+    lateral (select data, terms from views.rows where generation = t.generation and key = t.key limit 1) as r
+  where t.generation = ${SCOPE} and t.term = $6 and t.key > $4 and r.terms @> $7::text[] order by t.key limit $5`,
 );
 
 export const STREAM_VERSION = statement(
@@ -92,12 +101,13 @@ export const STREAM_VERSION = statement(
 
 export const ROWS_OF_KEYS = statement(
   'rows-of-keys',
-  `select r.key, r.data::text as row from unnest($2::text[]) as wanted(key),
-    lateral (select key, data from views.rows where generation = $1 and key = wanted.key collate "C" limit 1) as r
-  order by r.key`,
+  `select wanted.scope, wanted.key, r.data::text as row from unnest($1::text[], $2::text[]) as wanted(scope, key),
+    lateral (select data from views.rows where generation = wanted.scope and key = wanted.key limit 1) as r`,
 );
 
+/** Reads the rows after the scope `$1` and the key `$2`, in the scopes before `$3`. */
 export const PAGE = statement(
   'page',
-  'select key, data::text as row from views.rows where generation = $1 and key > $2 order by key limit $3',
+  `select generation as scope, key, data::text as row from views.rows
+  where (generation, key) > ($1, $2) and generation < $3 order by generation, key limit $4`,
 );

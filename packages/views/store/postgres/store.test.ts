@@ -36,11 +36,12 @@ test('a lookup reads a few pages of a large generation, also without statistics'
     insert into views.terms select generation, unnest(terms), key from views.rows where generation = 'large'`);
   await applySessionSettings(admin, SETTINGS);
   const lookups: [sql.Statement, string][] = [
-    [sql.READ_TERMS, `'large', 1, '', 10, 'guest=77', '{all}'`],
-    [sql.READ_TERMS, `'large', 1, '5', 10, 'all', '{}'`],
-    [sql.READ_ALL, `'large', 1, '5', 10`],
-    [sql.READ_KEY, `'large', 1, '77'`],
-    [sql.LOAD, `'large', '{7,77}', '{}'`],
+    [sql.READ_TERMS, `'large', 1, '', '', 10, 'guest=77', '{all}'`],
+    [sql.READ_TERMS, `'large', 1, '', '5', 10, 'all', '{}'`],
+    [sql.READ_ALL, `'large', 1, '', '5', 10`],
+    [sql.READ_KEY, `'large', 1, '', '77'`],
+    [sql.LOAD, `'large', '{large,large}', '{7,77}', '{}'`],
+    [sql.PAGE, `'large', '9', 'large/', 10`],
   ];
   for (const mode of ['force_custom_plan', 'force_generic_plan'])
     for (const [{ text }, values] of lookups) {

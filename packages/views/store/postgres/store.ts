@@ -6,6 +6,7 @@ import type pg from 'pg';
 import type { Known } from '../../fold/changes.ts';
 import type { CommitResult, RowQuery, StoredCatalogue, ViewStore } from '../port.ts';
 import { QUERY_TIMEOUT_MS, rethrow, SETTINGS } from './connection.ts';
+import { fromColumns, suffixOf, toColumnLists, toColumns } from './scopes.ts';
 import { openSnapshot } from './snapshot.ts';
 import * as sql from './statements.ts';
 
@@ -61,14 +62,16 @@ export async function openPostgresViewStore({
       const statement = revision === 0 ? sql.CREATE_CATALOGUE : sql.UPDATE_CATALOGUE;
       return (await query(statement, [view, version, revision, live, writable, JSON.stringify(notes)])).length > 0;
     },
-    load: async (generation, { keys, streams }) => toKnown(await query(sql.LOAD, [generation, keys, streams])),
+    load: async (generation, { keys, streams }) =>
+      toKnown(generation, await query(sql.LOAD, [generation, ...toColumnLists(generation, keys), streams])),
     commit({ view, version, generation, isLive }, { positions, streams, rows }) {
+      const placed = rows.map((each) => ({ ...each, ...toColumns(generation, each.key) }));
       const values = [
         view,
         version,
         generation,
         isLive,
-        ...[positions, streams, rows].map((each) => JSON.stringify(each)),
+        ...[positions, streams, placed, []].map((each) => JSON.stringify(each)),
       ];
       return pool.query({ ...sql.COMMIT, values }).then(
         () => 'committed',
@@ -79,9 +82,14 @@ export async function openPostgresViewStore({
     countRows: async (generation) => (await query<{ rows: number }>(sql.COUNT_ROWS, [generation]))[0]?.rows ?? 0,
     purge: async (generation) =>
       (await query<{ more: boolean }>(sql.PURGE, [generation, PURGE_BATCH_SIZE]))[0]?.more ?? false,
-    async read({ view, version }, wanted) {
+    async read({ view, version, tenant }, wanted) {
       const [statement, values] = toStatement(wanted);
-      const found = await query<{ key: string | null; row: string }>(statement, [view, version, ...values]);
+      const found = await query<{ key: string | null; row: string }>(statement, [
+        view,
+        version,
+        suffixOf(tenant),
+        ...values,
+      ]);
       return found.length === 0 ? undefined : found.flatMap(({ key, row }) => (key === null ? [] : [{ key, row }]));
     },
     streamVersion: async ({ view, version }, stream) =>
@@ -99,11 +107,14 @@ function toStatement(query: RowQuery): [sql.Statement, unknown[]] {
   return first === undefined ? [sql.READ_ALL, [afterKey, limit]] : [sql.READ_TERMS, [afterKey, limit, first, others]];
 }
 
-function toKnown(found: { key: string; row: string | null; version: number }[]): Known {
+function toKnown(
+  generation: string,
+  found: { scope: string; key: string; row: string | null; version: number }[],
+): Known {
   const known: Known = { rows: new Map(), streams: new Map() };
-  for (const { key, row, version } of found) {
+  for (const { scope, key, row, version } of found) {
     if (row === null) known.streams.set(key, version);
-    else known.rows.set(key, row);
+    else known.rows.set(fromColumns(generation, { scope, key }), row);
   }
   return known;
 }
