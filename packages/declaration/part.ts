@@ -12,6 +12,7 @@ import type { PersonalField } from '@tradewind/messages/personal.ts';
 import type { Personal } from '@tradewind/privacy/personal-data.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
 import type { z } from 'zod';
+import type { ChangeSource } from './live/change-source.ts';
 import type { PartOutline } from './outline-types.ts';
 import type { PartRecovery } from './recovery.ts';
 import type { Served } from './routes/served.ts';
@@ -106,6 +107,8 @@ export interface CreatedPart<Value = unknown> {
   derivedEvents?: PartsOf;
   /** For a consumer that stores its log offsets with its own data: lets `tradewind recover` read and reset them. */
   positions?: StoredPositions;
+  /** Tells what has changed in the part's data, for routes that are served as event streams. */
+  changes?: ChangeSource;
   /** What the part does when databases are brought up to date from the log. */
   recovery?: PartRecovery;
   /** Wraps the appends of all parts of the service, so that this part can commit something with them. */

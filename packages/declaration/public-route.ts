@@ -17,11 +17,13 @@ export interface PublicRoute {
   priority?: number;
   /** The lower-case names of the headers that the gateway forwards besides its usual ones. */
   headers?: string[];
+  /** For a `GET` that the gateway can serve as an event stream: the name of its source of changes. */
+  live?: string;
 }
 
 /** @throws CodedError `declaration-invalid` for a header that the gateway must not forward */
 export function toPublicRoute({ service, route }: { service: string; route: Route }): PublicRoute {
-  const { method, path, roles, needsToken, idempotent, priority } = route;
+  const { method, path, roles, needsToken, idempotent, priority, live } = route;
   const headers = route.headers?.map((name) => name.toLowerCase());
   const refused = headers?.find((name) => !mayNameHeader(name));
   if (refused !== undefined)
@@ -34,6 +36,7 @@ export function toPublicRoute({ service, route }: { service: string; route: Rout
     ...(idempotent && { idempotent }),
     ...(priority !== undefined && { priority }),
     ...(headers && { headers }),
+    ...(live && { live }),
   };
 }
 

@@ -136,6 +136,8 @@ export const admissionConfig = {
   RATE_PER_SECOND: count.default(2_000).describe('Requests per second of one caller'),
   RATE_BURST: count.default(4_000).describe('Burst of requests that one caller may send'),
   IN_FLIGHT: count.default(1_000).describe('Concurrent requests of all callers'),
+  EVENT_STREAMS: count.default(10_000).describe('Open [event streams](frontends.md#live-changes) of all callers'),
+  EVENT_STREAMS_PER_CALLER: count.default(100).describe('Open event streams of one caller'),
 };
 
 const directoryConfig = {
@@ -184,6 +186,7 @@ export function toGatewaySettings(config: AdmissionConfig): Omit<GatewaySettings
   return {
     timeoutMs: config.DEADLINE_MS,
     maxInFlight: config.IN_FLIGHT,
+    streams: { inAll: config.EVENT_STREAMS, ofCaller: config.EVENT_STREAMS_PER_CALLER },
     proxies: config.TRUSTED_PROXIES,
     clientHeader: config.CLIENT_ADDRESS_HEADER.toLowerCase(),
     pathPrefix: config.PATH_PREFIX ?? '',

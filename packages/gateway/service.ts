@@ -25,6 +25,9 @@ import { isOutcomePending, OutcomeWaits } from './http/outcome-waits.ts';
 import { createPathPrefix, prefixLinks, type PathPrefix } from './http/path-prefix.ts';
 import { Places } from './http/places.ts';
 import { createReadinessCheck } from './http/readiness.ts';
+import { LiveStreams } from './live/live-streams.ts';
+import { prefersEventStream } from './live/request.ts';
+import type { StreamLimits } from './live/stream-places.ts';
 
 /** The parts of a system's manifest that the gateway reads. */
 export type GatewayManifest = PublicApi & { services: Pick<ServiceManifest, 'name' | 'correlatedBy'>[] };
@@ -45,6 +48,8 @@ export interface GatewaySettings {
   rate: Rate;
   /** Concurrent requests of all callers; those with a priority may take a tenth more. */
   maxInFlight: number;
+  /** The limits of event streams, which do not count as requests in flight. */
+  streams: StreamLimits;
   /** The largest request body, in bytes. */
   bodyLimit: number;
   /** Proxies whose headers are trusted, as in `createClientAddress`. */
@@ -59,12 +64,21 @@ const DEFAULTS: GatewaySettings = {
   timeoutMs: 10_000,
   rate: { perSecond: 2_000, burst: 4_000 },
   maxInFlight: 1_000,
+  streams: { inAll: 10_000, ofCaller: 100 },
   bodyLimit: 100 * 1024,
   proxies: [],
   clientHeader: 'x-forwarded-for',
 };
 
 const LOG_INTERVAL_MS = 1_000;
+
+/** What is known of a request when it arrives. */
+interface Arrival {
+  trace: TraceContext;
+  deadline: number;
+  /** Response headers; the caller's rate limit is added to them. */
+  limits: Record<string, string>;
+}
 
 /**
  * Creates the gateway, the entry point of the platform. It finds the route, verifies the token, applies the rate limit,
@@ -77,7 +91,7 @@ export function gateway(
   runtime: ServiceRuntime,
   settings: Partial<GatewaySettings> = {},
 ): Service & { handler: Handler; prefix: PathPrefix } {
-  const { timeoutMs, rate, maxInFlight, bodyLimit, proxies, clientHeader } = { ...DEFAULTS, ...settings };
+  const { timeoutMs, rate, maxInFlight, streams, bodyLimit, proxies, clientHeader } = { ...DEFAULTS, ...settings };
   const { services } = manifest;
   const correlators = new Map(services.map(({ name, correlatedBy }) => [name, correlatedBy]));
   const { clock } = runtime;
@@ -95,21 +109,31 @@ export function gateway(
   const askListener = createAskListener(directory?.http ?? http, runtime);
   const logReaders = new LogReaders({ http, ask, clock, timeoutMs });
   const outcomes = new OutcomeWaits({ ask, clock, timeoutMs });
+  const live = new LiveStreams({ http, ask, runtime, timeoutMs, limits: streams });
   let id: string | undefined;
 
-  const forward = async (
-    entry: FoundRoute,
-    raw: RawRequest,
-    { trace, deadline, limits }: { trace: TraceContext; deadline: number; limits: Record<string, string> },
-  ): Promise<RawResponse> => {
+  const prepare = async (entry: FoundRoute, raw: RawRequest, { trace, deadline, limits }: Arrival) => {
+    const client = clientNetwork(clientAddress(raw));
+    const caller = await admit(entry, raw, { client, limits });
+    const headers = toServiceHeaders(raw.headers, caller, trace, entry.headers);
+    return { raw, caller, request: toServiceRequest(entry, raw, { headers, deadline, client }) };
+  };
+
+  const serve = (entry: FoundRoute, raw: RawRequest, arrival: Arrival): Promise<RawResponse> => {
+    const { live: source } = entry;
+    if (source === undefined || raw.method !== 'GET' || !prefersEventStream(raw.headers))
+      return forward(entry, raw, arrival);
+    return prepare(entry, raw, arrival)
+      .then((asked) => live.open({ ...asked, source }))
+      .then((answer) => toClientResponse(answer, prefix.of(raw)));
+  };
+
+  const forward = async (entry: FoundRoute, raw: RawRequest, arrival: Arrival): Promise<RawResponse> => {
     const readsLog = isLogRoute(entry);
     const leave = readsLog ? () => undefined : places.enter(entry.priority);
     let rest: RawResponse['rest'];
     try {
-      const client = clientNetwork(clientAddress(raw));
-      const caller = await admit(entry, raw, { client, limits });
-      const headers = toServiceHeaders(raw.headers, caller, trace, entry.headers);
-      const request = toServiceRequest(entry, raw, { headers, deadline, client });
+      const { caller, request } = await prepare(entry, raw, arrival);
       const answer = await (entry.listener
         ? askListener(request, caller, entry.listener)
         : readsLog
@@ -137,7 +161,7 @@ export function gateway(
       headers: limits,
       respond: (trace, now) =>
         isServiceRoute(operation)
-          ? forward(operation, raw, { trace, deadline: now + timeoutMs, limits })
+          ? serve(operation, raw, { trace, deadline: now + timeoutMs, limits })
           : operation.path === '/calls'
             ? describeCalls(raw, tokens, { metrics: runtime.metrics, id: (id ??= runtime.random.id()) })
             : document().then((body) => applyPreconditions(raw, jsonResponse(withServer(body, prefix.of(raw))))),
@@ -152,7 +176,7 @@ export function gateway(
     prefix,
     start: () => Promise.resolve(),
     stop: () => Promise.resolve(),
-    interruptWaits: () => [logReaders, outcomes].forEach((waits) => waits.interruptWaits()),
+    interruptWaits: () => [logReaders, outcomes, live].forEach((waits) => waits.interruptWaits()),
     unreadyReasons: untilReached(readiness),
     readinessDetails: async () => ({
       services: await readiness(),

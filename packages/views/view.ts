@@ -20,6 +20,7 @@ import { ViewMetrics } from './metrics.ts';
 import { viewOutline } from './outline.ts';
 import { viewProblems } from './problems.ts';
 import { Arrivals } from './reading/arrivals.ts';
+import { changesOf, notingReads, withLiveRoutes } from './reading/changes.ts';
 import { Reader } from './reading/reader.ts';
 import { operatorRowsRoute, readRoute } from './reading/routes.ts';
 import { Catalogues } from './rebuild/catalogues.ts';
@@ -71,7 +72,7 @@ export function view(name: string, definition: AnyDefinition): View {
     }),
     outline: ({ service }) => viewOutline(service, declared),
     create: (context) => createView(declared, context),
-    get: (route) => readRoute(declared, route),
+    get: (route) => withLiveRoutes(declared, readRoute(declared, route)),
   };
   return declared;
 }
@@ -102,7 +103,8 @@ function createView(declared: View, context: PartContext): CreatedPart<ViewReade
   metrics.add(name, () => running.catalogues.own());
   const reconciler = new RebuildReconciler(running);
   const operation = pascalCase(`${service}-${name}-view`);
-  const reader = new Reader(running, {
+  const reading = { ...running, store: notingReads(store) };
+  const reader = new Reader(reading, {
     arrivals,
     patienceMs: context.use(viewSettings).VIEW_PATIENCE_MS,
     onWaited: (outcome) => metrics.waited(name, outcome),
@@ -115,6 +117,7 @@ function createView(declared: View, context: PartContext): CreatedPart<ViewReade
       ...parkingRoutes({ lot, group, operation, ...runtime }),
     ],
     problems: viewProblems,
+    changes: changesOf(running),
     positions: storedPositions(running),
     start: () => reconciler.start().then(() => [reconciler]),
     unreadyReasons: () => storeUnreadyReasons(store),

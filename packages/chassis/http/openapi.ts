@@ -10,6 +10,7 @@ import type {
   Parameter,
   ResponseObject,
 } from './openapi/document.ts';
+import { describeEventStream, lastEventId } from './openapi/event-stream.ts';
 import { conditionParameters, describeConditionalGet } from './openapi/preconditions.ts';
 import { problemResponses, problemSchema } from './openapi/problems.ts';
 import type { ResponseSpec, Route } from './route.ts';
@@ -92,6 +93,7 @@ function describeParameters(route: Route, components: Components, keysKept: stri
     })),
     ...(route.idempotent ? [describeIdempotencyKey(keysKept)] : []),
     ...conditionParameters(route),
+    ...(route.live ? [lastEventId] : []),
   ];
 }
 
@@ -118,11 +120,11 @@ function splitDescription(schema: JsonSchema): { description?: string; schema: J
   return typeof description === 'string' ? { description, schema: rest } : { schema: rest };
 }
 
-function describeResponses({ method, responses }: Route, components: Components): Record<string, ResponseObject> {
+function describeResponses({ method, responses, live }: Route, components: Components): Record<string, ResponseObject> {
   const described = Object.fromEntries(
     Object.entries(responses).map(([status, spec]) => [status, describeResponse(spec, components)]),
   );
-  return method === 'GET' ? describeConditionalGet(described) : described;
+  return method === 'GET' ? describeConditionalGet(live ? describeEventStream(described) : described) : described;
 }
 
 function describeResponse(

@@ -97,6 +97,8 @@ export interface Route<
   rawBody?: string;
   /** Headers that a request must have, and that the gateway forwards besides its usual ones. `handle` checks them. */
   headers?: readonly string[];
+  /** For a `GET` that the gateway can serve as an event stream: the name of its source of changes. */
+  live?: string;
   params?: P;
   query?: Q;
   body?: B;

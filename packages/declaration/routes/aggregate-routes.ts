@@ -10,6 +10,8 @@ import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { pascalCase } from '@tradewind/messages/names.ts';
 import { z } from 'zod';
 import type { AggregateExecutor, AggregateRules } from '../commands/aggregate-executor.ts';
+import { dependOn, toLiveRoute } from '../live/live-route.ts';
+import { STREAMS } from '../live/protocol.ts';
 import type { Part, PartContext } from '../part.ts';
 import { toShownState } from '../state/snapshot.ts';
 import { warnOfSharedData, type RouteSpec } from './route.ts';
@@ -48,7 +50,8 @@ export function readAggregateRoute(aggregate: AggregatePart, route: RouteSpec): 
       problems: ['aggregate-unknown'],
       async handle({ params, caller }) {
         const id = param.read(params);
-        const { version, state } = await context.use(aggregate).load(id);
+        const { stream, version, state } = await context.use(aggregate).load(id);
+        dependOn(() => [stream]);
         if (version === 0 || !isOwnedBy(caller, route, { ...Object(state), [idField]: id })) throw unknown(name);
         return { status: 200, body: { id, version, state: toShownState(state) } };
       },
@@ -57,7 +60,7 @@ export function readAggregateRoute(aggregate: AggregatePart, route: RouteSpec): 
     kind: 'route',
     uses: [aggregate],
     warnings: () => warnOfSharedData(route, `every ${name}`),
-    create: (context) => ({ routes: [create(context)], problems: aggregateProblems }),
+    create: (context) => ({ routes: [toLiveRoute(create(context), STREAMS)], problems: aggregateProblems }),
   };
 }
 

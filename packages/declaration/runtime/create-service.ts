@@ -21,6 +21,7 @@ import type { Tasks } from '@tradewind/tasks/port.ts';
 import { z } from 'zod';
 import { taskTopologyOf, topicsOf } from '../access.ts';
 import { createFeed } from '../feed/route.ts';
+import { createChangesRoute } from '../live/changes-route.ts';
 import type { CreatedPart, Part, PartContext, Port } from '../part.ts';
 import { isPort } from '../parts/port.ts';
 import { isSettings } from '../parts/settings.ts';
@@ -81,7 +82,8 @@ export function createService(
   const responseRetentionMs = readDuration(keysKept);
   const pruning = responseRetentionMs === undefined ? {} : { responseRetentionMs };
   const parts = createParts(declared, attributePorts(ports), runtime, values);
-  const created = [...parts, createFeed(declared, ports.log, ports.store)];
+  const changes = createChangesRoute(declared.name, parts, ports.log);
+  const created = [...parts, createFeed(declared, ports.log, ports.store), changes];
   const { store, tasks } = ports;
   const { queues } = taskTopologyOf(declared);
   if (tasks && queues.length > 0) registerQueueMetrics(queues, { tasks, ...runtime });

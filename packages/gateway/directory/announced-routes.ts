@@ -23,6 +23,7 @@ const announcement = z.object({
       idempotent: z.boolean().exactOptional(),
       priority: z.number().exactOptional(),
       headers: z.array(z.string()).exactOptional(),
+      live: z.string().exactOptional(),
     }),
   ),
 });

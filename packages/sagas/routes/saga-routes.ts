@@ -1,6 +1,8 @@
 import { requireIdempotencyKey } from '@tradewind/chassis/http/idempotency.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute, type Caller, type Route } from '@tradewind/chassis/http/route.ts';
+import { dependOn, toLiveRoute } from '@tradewind/declaration/live/live-route.ts';
+import { STREAMS } from '@tradewind/declaration/live/protocol.ts';
 import type { Part, PartContext } from '@tradewind/declaration/part.ts';
 import { describeRoute } from '@tradewind/declaration/routes/aggregate-routes.ts';
 import { preferredWait } from '@tradewind/declaration/routes/prefer-wait.ts';
@@ -98,7 +100,7 @@ export function cancelRoute(saga: SagaPart, route: RouteSpec): Part<undefined, n
 export function readRoute(saga: SagaPart, route: RouteSpec): Part<undefined, never> {
   checkOwner(saga.definition, route);
   const part = toPart(saga, { action: 'progress', target: saga, route }, (context, sagas) =>
-    createReadRoute(context, sagas, route),
+    toLiveRoute(createReadRoute(context, sagas, route), STREAMS),
   );
   return { ...part, warnings: () => warnOfSharedData(route, `every ${saga.definition.name}`) };
 }
@@ -113,7 +115,8 @@ function createReadRoute(context: PartContext, sagas: Sagas, route: RouteSpec): 
     problems: ['saga-unknown'],
     async handle({ params, caller }) {
       const id = param.read(params);
-      const state = await sagas.load(id);
+      const { stream, state } = await sagas.loadVersioned(id);
+      dependOn(() => [stream]);
       checkVisible(sagas, state, caller, route);
       const body = {
         id,

@@ -1,0 +1,107 @@
+import { pollingClock, type Clock } from '@tradewind/chassis/clock.ts';
+import type { HttpClient } from '@tradewind/chassis/http/client.ts';
+import type { Logger } from '@tradewind/chassis/logger.ts';
+import { changesPath, type ChangesPage, type Subject } from '@tradewind/declaration/live/protocol.ts';
+
+/** A pause between polls is a quarter of the time since the last change, within these bounds. */
+const PAUSE = { share: 0.25, minMs: 50, maxMs: 250 };
+/** While the system rests, it is still polled this often, since the notice that ends a rest may get lost. */
+const RESTING_PAUSE_MS = 2_000;
+const ANSWER_WITHIN_MS = 5_000;
+
+/** Failed reads are repeated after a pause, so that they open no circuit breaker. After this many in a row, the streams end. */
+export const RETRY = { pauseMs: 1_000, attempts: 15 };
+
+export type Changed = ReadonlySet<Subject> | 'all';
+
+export interface Follower {
+  notice(changed: Changed): void;
+  /** Called when changes cannot be found out for a long time. */
+  end(): void;
+}
+
+export interface FeedOptions {
+  http: HttpClient;
+  clock: Clock;
+  logger: Logger;
+  service: string;
+  source: string;
+}
+
+/** Asks a service what has changed in one source, with one poll for all followers, and none without a follower. */
+export class ChangeFeed {
+  readonly #options: FeedOptions;
+  readonly #followers = new Set<Follower>();
+  #polling: AbortController | undefined;
+
+  constructor(options: FeedOptions) {
+    this.#options = options;
+  }
+
+  /** Tells a follower of every change that is committed from now on, and perhaps of earlier ones. */
+  follow(follower: Follower): void {
+    this.#followers.add(follower);
+    if (!this.#polling) void this.#poll((this.#polling = new AbortController()).signal);
+  }
+
+  unfollow(follower: Follower): void {
+    this.#followers.delete(follower);
+    if (this.#followers.size > 0) return;
+    this.#polling?.abort();
+    this.#polling = undefined;
+  }
+
+  async #poll(signal: AbortSignal): Promise<void> {
+    const { clock } = this.#options;
+    let cursor: string | undefined;
+    let [changedAt, failures] = [clock.elapsed(), 0];
+    while (!signal.aborted) {
+      const page = await this.#read(cursor).catch(() => undefined);
+      if (signal.aborted) return;
+      failures = page ? 0 : failures + 1;
+      if (failures >= RETRY.attempts) this.#giveUp();
+      cursor = page?.cursor ?? cursor;
+      if (page && this.#tell(page)) changedAt = clock.elapsed();
+      await (page ? this.#pause(clock.elapsed() - changedAt, signal) : clock.sleep(RETRY.pauseMs, signal));
+    }
+  }
+
+  #giveUp(): void {
+    const { logger, service, source } = this.#options;
+    logger.warn({ service, source }, 'a service does not tell its changes, so their event streams end');
+    for (const follower of this.#followers) follower.end();
+  }
+
+  /** @returns whether anything has changed */
+  #tell({ changed }: ChangesPage): boolean {
+    if (changed.length === 0) return false;
+    const subjects = changed === 'all' ? changed : new Set(changed);
+    for (const follower of this.#followers) follower.notice(subjects);
+    return true;
+  }
+
+  #pause(quietMs: number, signal: AbortSignal): Promise<void> {
+    const { clock } = this.#options;
+    const ms = Math.min(Math.max(PAUSE.share * quietMs, PAUSE.minMs), PAUSE.maxMs);
+    const over = new AbortController();
+    const end = () => over.abort();
+    signal.addEventListener('abort', end);
+    const sleeps = [pollingClock(clock).sleep(ms, over.signal), clock.sleep(RESTING_PAUSE_MS, over.signal)];
+    return Promise.race(sleeps).finally(() => {
+      signal.removeEventListener('abort', end);
+      end();
+    });
+  }
+
+  async #read(cursor: string | undefined): Promise<ChangesPage | undefined> {
+    const { http, clock, service, source } = this.#options;
+    const { status, body } = await http.send({
+      service,
+      method: 'GET',
+      path: changesPath(source) + (cursor === undefined ? '' : `?cursor=${cursor}`),
+      headers: { 'x-caller': 'service:gateway' },
+      deadline: clock.now() + ANSWER_WITHIN_MS,
+    });
+    return status === 200 ? (JSON.parse(body.toString()) as ChangesPage) : undefined;
+  }
+}

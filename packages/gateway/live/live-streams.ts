@@ -1,0 +1,178 @@
+import { encodeCaller } from '@tradewind/chassis/http/caller.ts';
+import type { HttpRequest, HttpResponse } from '@tradewind/chassis/http/client.ts';
+import type { RawRequest } from '@tradewind/chassis/http/raw.ts';
+import type { Caller } from '@tradewind/chassis/http/route.ts';
+import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
+import { DEPENDS_ON } from '@tradewind/declaration/live/protocol.ts';
+import { Bulkhead } from '@tradewind/resilience/bulkhead.ts';
+import { Gauge } from 'prom-client';
+import type { LogReadersOptions } from '../http/log-readers.ts';
+import { ChangeFeed } from './change-feed.ts';
+import { EventStream, toEvent } from './event-stream.ts';
+import { EVENT_STREAM, expiryOf } from './request.ts';
+import { SharedRead } from './shared-read.ts';
+import { StreamPlaces, type StreamLimits } from './stream-places.ts';
+
+const HEARTBEAT_MS = 15_000;
+/**
+ * A stream ends after half of this time to all of it. Its client then connects again, which checks its rights anew, and
+ * shows what has changed without a record in the log, such as an erased field.
+ */
+const MAX_AGE_MS = 600_000;
+/** A client that has not read the end of its stream after this time is cut off. */
+const END_WITHIN_MS = 1_000;
+/** The most concurrent reads at one service: first ones, and repeated ones. Further reads queue here. */
+const READS_AT_A_TIME = { first: 32, repeated: 4 };
+
+const OPENING: Omit<HttpResponse, 'rest'> = {
+  status: 200,
+  // `no-transform` keeps compressing middleware from buffering the stream, and `x-accel-buffering` does so for NGINX.
+  headers: { 'content-type': EVENT_STREAM, 'cache-control': 'no-store, no-transform', 'x-accel-buffering': 'no' },
+  body: Buffer.from('retry: 1000\n\n'),
+};
+
+type Options = Omit<LogReadersOptions, 'clock'> & { runtime: ServiceRuntime; limits: StreamLimits };
+
+/** A request for an event stream, as the client has sent it and as the service would get it. */
+interface Asked {
+  raw: RawRequest;
+  request: HttpRequest;
+  caller: Caller;
+  /** The route's source of changes. */
+  source: string;
+}
+
+/**
+ * Serves `GET`s as event streams, in which each event is the whole current answer. A stream stays here, and its service
+ * sees only short requests: there it would use up a slot, make the replica look slow, and end with that replica.
+ */
+export class LiveStreams {
+  readonly #options: Options;
+  readonly #places: StreamPlaces;
+  readonly #feeds = new Map<string, ChangeFeed>();
+  readonly #bulkheads = new Map<string, Bulkhead>();
+  readonly #reads = new Map<string, SharedRead>();
+  /** The open streams, each with the function that releases what it holds. */
+  readonly #open = new Map<EventStream, () => void>();
+  #cancelHeartbeat: (() => void) | undefined;
+  #isStopping = false;
+
+  constructor(options: Options) {
+    this.#options = options;
+    this.#places = new StreamPlaces(options.limits);
+    const open = this.#open;
+    new Gauge({
+      name: 'gateway_event_streams',
+      help: 'Open event streams of declared routes.',
+      registers: [options.runtime.metrics],
+      collect() {
+        this.set(open.size);
+      },
+    });
+  }
+
+  /**
+   * Sends the `GET`, and opens a stream if it is answered with 200. Any other answer is returned as it is.
+   * @throws Problem `rate-limited` · `overloaded`, or as `ask`
+   */
+  async open(asked: Asked): Promise<HttpResponse> {
+    const { raw, request, caller } = asked;
+    const leave = this.#places.enter(encodeCaller(caller) ?? `anonymous:${request.client}`);
+    const first = await this.#readFirst(asked).catch((error: unknown) => {
+      leave();
+      throw error;
+    });
+    if (first.status !== 200) {
+      leave();
+      return first;
+    }
+    const stream = new EventStream(raw.headers['last-event-id']);
+    stream.offer(toEvent(first));
+    this.#keep(stream, asked, leave);
+    if (this.#isStopping) this.#end(stream);
+    return { ...OPENING, rest: stream };
+  }
+
+  /** Ends every stream now, and each further one after its first event. */
+  interruptWaits(): void {
+    this.#isStopping = true;
+    for (const stream of this.#open.keys()) this.#end(stream);
+  }
+
+  #readFirst({ request, caller }: Asked): Promise<HttpResponse> {
+    const headers = Object.entries(request.headers).filter(([name]) => !name.startsWith('if-'));
+    const whole = { ...request, headers: Object.fromEntries(headers), acceptsRest: false };
+    return this.#bulkhead(request.service, 'first').run(() => this.#options.ask(whole, caller), request);
+  }
+
+  #keep(stream: EventStream, asked: Asked, leavePlace: () => void): void {
+    const { clock, random } = this.#options.runtime;
+    const ageMs = Math.min((MAX_AGE_MS * (1 + random.next())) / 2, expiryOf(asked.raw.headers) - clock.now());
+    const cancelEnd = clock.after(Math.max(ageMs, 0), () => this.#end(stream));
+    const leaveRead = this.#join(stream, asked);
+    this.#open.set(stream, () => [cancelEnd, leaveRead, leavePlace].forEach((release) => release()));
+    this.#cancelHeartbeat ??= clock.after(HEARTBEAT_MS, () => this.#beat());
+    stream.once('close', () => this.#release(stream));
+  }
+
+  /** @returns a function that takes the stream out of its shared read again */
+  #join(stream: EventStream, { request: { service, path, headers }, caller, source }: Asked): () => void {
+    const { ask, http, runtime, timeoutMs } = this.#options;
+    const { clock, logger } = runtime;
+    // Only streams of the same caller share a read, since the answer depends on the caller's rights.
+    const identity = Object.fromEntries(Object.entries(headers).filter(([name]) => name.startsWith('x-caller')));
+    const key = JSON.stringify([path, identity]);
+    const repeated = { service, method: 'GET', path, headers: { ...identity, [DEPENDS_ON]: '?' }, priority: -1 };
+    const ofFeed = { http, clock, logger, service, source };
+    const feed = ensure(this.#feeds, `${service}/${source}`, () => new ChangeFeed(ofFeed));
+    const read = ensure(this.#reads, key, () => {
+      return new SharedRead({
+        clock,
+        read: () => ask({ ...repeated, deadline: clock.now() + timeoutMs }, caller),
+        inTurn: (work) => this.#bulkhead(service, 'repeated').run(work, { deadline: clock.now() + MAX_AGE_MS }),
+        endStream: (each) => this.#end(each),
+      });
+    });
+    feed.follow(read);
+    read.join(stream);
+    return () => {
+      read.streams.delete(stream);
+      if (read.streams.size > 0) return;
+      this.#reads.delete(key);
+      feed.unfollow(read);
+    };
+  }
+
+  #end(stream: EventStream): void {
+    this.#release(stream);
+    stream.finish();
+    stream.once(
+      'close',
+      this.#options.runtime.clock.after(END_WITHIN_MS, () => stream.destroy()),
+    );
+  }
+
+  #release(stream: EventStream): void {
+    this.#open.get(stream)?.();
+    this.#open.delete(stream);
+    if (this.#open.size > 0) return;
+    this.#cancelHeartbeat?.();
+    this.#cancelHeartbeat = undefined;
+  }
+
+  #beat(): void {
+    this.#cancelHeartbeat = this.#options.runtime.clock.after(HEARTBEAT_MS, () => this.#beat());
+    for (const stream of this.#open.keys()) stream.beat();
+  }
+
+  #bulkhead(service: string, kind: keyof typeof READS_AT_A_TIME): Bulkhead {
+    const options = { clock: this.#options.runtime.clock, limit: READS_AT_A_TIME[kind], queue: Infinity };
+    return ensure(this.#bulkheads, `${service}/${kind}`, () => new Bulkhead(options));
+  }
+}
+
+function ensure<Value>(map: Map<string, Value>, key: string, create: () => Value): Value {
+  const value = map.get(key) ?? create();
+  map.set(key, value);
+  return value;
+}

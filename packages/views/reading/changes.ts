@@ -1,0 +1,70 @@
+import { toOffsets, type ChangeSource } from '@tradewind/declaration/live/change-source.ts';
+import { dependOn, toLiveRoute } from '@tradewind/declaration/live/live-route.ts';
+import type { Part } from '@tradewind/declaration/part.ts';
+import { intentOf } from '../fold/changes.ts';
+import { termsOf } from '../fold/terms.ts';
+import type { RunningView } from '../running-view.ts';
+import type { RowQuery, StoredRow, ViewStore } from '../store/port.ts';
+
+/** Marks the generation of another version, whose keys this process cannot work out. */
+const FOREIGN = 'foreign:';
+
+const sourceOf = ({ name }: { name: string }) => `view.${name}`;
+const rowName = (key: string) => `row:${key}`;
+const termName = (term: string) => `term:${term}`;
+
+/** Lets the gateway serve a route of a view as an event stream. */
+export function withLiveRoutes(view: { name: string }, part: Part<unknown, never>): Part<unknown, never> {
+  return {
+    ...part,
+    create(context) {
+      const { routes = [], ...created } = part.create(context);
+      return { ...created, routes: routes.map((route) => toLiveRoute(route, sourceOf(view))) };
+    },
+  };
+}
+
+/** Wraps a store so that each read notes what its result depends on. */
+export function notingReads(store: ViewStore): ViewStore {
+  return {
+    ...store,
+    async read(of, query) {
+      const found = await store.read(of, query);
+      dependOn(() => dependenciesOf(query, found ?? []));
+      return found;
+    },
+  };
+}
+
+/**
+ * A list changes if one of its rows does, or if a row changes that now has the list's first term. A list without a term
+ * names nothing, and so depends on the whole view.
+ */
+function dependenciesOf(query: RowQuery, found: StoredRow[]): string[] {
+  if ('key' in query) return [rowName(query.key)];
+  const [term] = query.terms;
+  return term === undefined ? [] : [termName(term), ...found.map(({ key }) => rowName(key))];
+}
+
+/** Tells which rows have changed from the records that the live generation has folded. */
+export function changesOf({ view, store, catalogues }: RunningView): ChangeSource {
+  return {
+    name: sourceOf(view),
+    async readHead() {
+      const all = await catalogues.all();
+      const own = all.get(view.version)?.live;
+      // Until its own rows are built, a process reads those of the version that ran last.
+      const generation =
+        own ?? [...all.values()].toSorted((a, b) => b.usedAt - a.usedAt).find(({ live }) => live)?.live;
+      if (generation === undefined) return { copy: FOREIGN, offsets: {} };
+      return { copy: own ?? FOREIGN + generation, offsets: toOffsets(await store.positions(generation)) };
+    },
+    async namesIn(records, { copy: generation }) {
+      if (records.length > 0 && generation.startsWith(FOREIGN)) return undefined;
+      const keys = [...new Set(records.flatMap((record) => intentOf(view.fold, record)?.step?.key ?? []))];
+      if (keys.length === 0) return [];
+      const { rows } = await store.load(generation, { keys, streams: [] });
+      return [...keys.map(rowName), ...[...rows.values()].flatMap((row) => termsOf(row, view.by)).map(termName)];
+    },
+  };
+}
