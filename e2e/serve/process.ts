@@ -26,6 +26,10 @@ export class ServingProcess {
     return (Number(user) + Number(system)) * TICK_MS;
   }
 
+  get residentBytes(): number {
+    return 1_024 * Number(/^VmRSS:\s*(\d+)/m.exec(readFileSync(`/proc/${this.#child?.pid}/status`, 'utf8'))?.[1]);
+  }
+
   async start(): Promise<void> {
     const child = (this.#child = this.#project.start('serve', '--port', String(this.port)));
     child.stderr?.setEncoding('utf8').on('data', (text: string) => (this.logged += text));

@@ -73,7 +73,7 @@ export class ManagedPostgres {
   }
 
   /** Starts a PgBouncer in transaction mode in front of this server, with TLS on both sides. */
-  startPgBouncer(port: number, preparedStatements: number): Promise<Program> {
+  startPgBouncer(port: number, preparedStatements?: number): Promise<Program> {
     const config = `
       [databases]
       * = host=localhost port=${this.#port}
@@ -85,7 +85,7 @@ export class ManagedPostgres {
       default_pool_size = 5
       server_round_robin = 1
       server_login_retry = 1
-      max_prepared_statements = ${preparedStatements}
+      ${preparedStatements === undefined ? '' : `max_prepared_statements = ${preparedStatements}`}
       auth_type = scram-sha-256
       auth_file = ${this.#write('users.txt', `"owner" "${PASSWORD}"\n`)}
       client_tls_sslmode = require
@@ -130,7 +130,7 @@ export function startNginx(folder: string, port: number, upstreams: number[]): P
   mkdirSync(folder, { recursive: true });
   writeFileSync(
     path.join(folder, 'nginx.conf'),
-    `daemon off; pid nginx.pid; error_log error.log; events {}
+    `daemon off; pid nginx.pid; error_log error.log; worker_rlimit_nofile 16384; events { worker_connections 16384; }
     http {
       access_log off; ${temporary.join(' ')}
       upstream hotel { ${upstreams.map((each) => `server 127.0.0.1:${each} max_fails=0;`).join(' ')} keepalive 16; }

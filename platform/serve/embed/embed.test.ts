@@ -92,6 +92,24 @@ describe('a handler', () => {
     }),
   );
 
+  test("streams a list to the application's caller, and lets the server close", async () => {
+    const server = createServer(parsing()).listen(0, '127.0.0.1');
+    await once(server, 'listening');
+    const { body } = await fetch(`http://127.0.0.1:${(server.address() as AddressInfo).port}/inn/stays`, {
+      headers: { cookie: 'cyd', accept: 'text/event-stream' },
+    });
+    let text = '';
+    const reading = (async () => {
+      for await (const chunk of body!) text += Buffer.from(chunk).toString();
+    })().catch(() => undefined);
+    await waitUntil('the empty list has come', () => text.includes('data: {"items":[]}'));
+    await ada().start(stay, stayOf('of-ada'));
+    await world.inn.as({ customer: 'cyd' }).start(stay, { ...stayOf('of-cyd'), guestId: 'cyd' });
+    await waitUntil('the stay has come', () => text.includes('of-cyd'));
+    expect(text).not.toContain('of-ada');
+    await Promise.all([once(server.close(), 'close'), reading]);
+  });
+
   test('takes a body that the application has inflated, and no form', () =>
     serve(parsing(), async (origin) => {
       expect((await post(origin, 'z', gzipSync('{"name":"A"}'), { 'content-encoding': 'gzip' })).status).toBe(202);

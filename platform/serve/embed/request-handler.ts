@@ -5,10 +5,12 @@ import { exchange } from '@tradewind/chassis/http/node/exchange.ts';
 import { mapErrorToProblem } from '@tradewind/chassis/http/map-error.ts';
 import type { Handler, RawRequest, RawResponse } from '@tradewind/chassis/http/raw.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
+import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { authenticate } from '@tradewind/gateway/http/authenticate.ts';
 import { withServer } from '@tradewind/gateway/http/openapi.ts';
 import { parsePathPrefix, prefixLinks } from '@tradewind/gateway/http/path-prefix.ts';
 import { toCaller, type Ask } from './caller.ts';
+import { StreamCloser } from './stream-closer.ts';
 import type { AppRequest, AppResponse, HandlerOptions } from './types.ts';
 
 /** The gateway's limit. */
@@ -30,6 +32,7 @@ export function createRequestHandler<Request extends AppRequest>(
   options: HandlerOptions<Request>,
 ): (request: Request, response: AppResponse) => Promise<void> {
   const prefix = readOptions(options);
+  const streams = new StreamCloser(systemClock);
   return (request, response) => {
     const incoming: IncomingMessage = 'raw' in request ? request.raw : request;
     const { body: parsed, baseUrl = '' } = request as { body?: unknown; baseUrl?: string };
@@ -45,7 +48,9 @@ export function createRequestHandler<Request extends AppRequest>(
             : found;
         const path = baseUrl === '' ? withoutPrefix(raw.path, prefix) : raw.path;
         const headers = isRead ? withoutEncoding(raw.headers) : raw.headers;
-        return withPrefix(await ask(caller, { ...raw, path, headers }), { ...raw, path }, mountedAt);
+        const answer = await ask(caller, { ...raw, path, headers });
+        if (answer.rest) streams.add(answer.rest, incoming);
+        return withPrefix(answer, { ...raw, path }, mountedAt);
       } catch (error) {
         logger.error({ err: error }, 'the caller of a request was not found');
         return mapErrorToProblem(error).response;

@@ -1,0 +1,128 @@
+import { generateKeyPairSync, randomUUID } from 'node:crypto';
+import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { createIssuerFromPem } from '@tradewind/chassis/jose/issuer.ts';
+import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
+import { closeAll } from '@tradewind/embedded/close-all.ts';
+import { findFreePorts } from '@tradewind/host/ports.ts';
+import { waitUntil } from '../../test/wait-until.ts';
+import { packTradewind, UsersProject } from '../harness/users-project.ts';
+import { ServingProcess } from '../serve/process.ts';
+import { ManagedPostgres, startNginx } from '../serve/servers.ts';
+import { openReaders, type Reader } from './readers.ts';
+
+// Measures event streams through NGINX, on two processes of `tradewind serve` behind PgBouncer: docs/frontends.md.
+
+const STREAMS = Number(process.env.STREAMS) || 2_000;
+const IDLE_MS = 20_000;
+
+const folder = mkdtempSync(path.join(tmpdir(), 'live-'));
+chmodSync(folder, 0o755);
+const [databasePort = 0, poolerPort = 0, proxyPort = 0, ...ports] = await findFreePorts(5);
+const origin = `http://127.0.0.1:${proxyPort}`;
+const postgres = new ManagedPostgres(path.join(folder, 'postgres'), databasePort);
+const key = generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' }).toString();
+const provider = await createIssuerFromPem(key, { issuer: 'https://login.example', audience: 'tradewind', clock });
+writeFileSync(path.join(folder, 'jwks.json'), JSON.stringify(provider.jwks));
+const project = new UsersProject(path.join(folder, 'notes'), {
+  DATABASE_URL: postgres.url('notes', poolerPort),
+  DATABASE_DIRECT_URL: postgres.url('notes'),
+  TOKENS_ISSUER: 'https://login.example',
+  TOKENS_JWKS_FILE: path.join(folder, 'jwks.json'),
+  // All anonymous readers have one address here.
+  EVENT_STREAMS_PER_CALLER: String(STREAMS),
+  DRAIN_MS: '0',
+});
+const processes = ports.map((port) => new ServingProcess(project, port));
+const operator = await provider.issue({ operator: 'writer' });
+const tokens = await Promise.all(Array.from({ length: STREAMS }, (_, n) => provider.issue({ customer: `c${n}` })));
+const sum = (of: (each: ServingProcess) => number) => processes.reduce((total, each) => total + of(each), 0);
+let round = 0;
+
+/** Writes a note. @returns the time from before the request until each of these readers had the note, in ms */
+async function write(reader: string, concerned: Reader[]): Promise<number[]> {
+  const [own, sentAt] = [(round += 1), performance.now()];
+  const answer = await fetch(`${origin}/notes`, {
+    method: 'POST',
+    headers: {
+      authorization: `Bearer ${operator}`,
+      'content-type': 'application/json',
+      'idempotency-key': randomUUID(),
+    },
+    body: JSON.stringify({ noteId: `for-${reader}`, reader, round: own }),
+  });
+  if (!answer.ok) throw new Error(await answer.text());
+  await waitUntil('the readers have the note', () => concerned.every(({ seenAt }) => seenAt.has(own)));
+  return concerned.map(({ seenAt }) => seenAt.get(own)! - sentAt);
+}
+
+async function measure(
+  what: string,
+  { rounds, pauseMs }: Record<'rounds' | 'pauseMs', number>,
+  once: (n: number) => Promise<number[]>,
+) {
+  const times: number[] = [];
+  for (let n = 0; n < rounds; n += 1)
+    times.push(...(await sleep(pauseMs * (1 + Math.random() / 4)).then(() => once(n))));
+  times.sort((a, b) => a - b);
+  const at = (share: number) => times[Math.floor(share * (times.length - 1))]?.toFixed(0);
+  console.log(`${what}, ${rounds} writes: median ${at(0.5)} ms, slowest ${at(1)} ms`);
+}
+
+async function measureIdle(what: string): Promise<void> {
+  await sleep(3_000);
+  const before = sum(({ cpuMs }) => cpuMs);
+  await sleep(IDLE_MS);
+  const share = (100 * (sum(({ cpuMs }) => cpuMs) - before)) / IDLE_MS / processes.length;
+  console.log(`Idle ${what}: a process has ${share.toFixed(1)} % of a core`);
+}
+
+async function measureOwnLists(): Promise<void> {
+  // The first requests load and compile code, which is no cost of a stream.
+  const early = await openReaders(`${origin}/notes`, tokens.slice(0, 100));
+  await write('c0', early.slice(0, 1));
+  for (const each of early) each.close();
+  await measureIdle('without streams');
+  const [bytes, openedAt] = [sum(({ residentBytes }) => residentBytes), performance.now()];
+  const readers = await openReaders(`${origin}/notes`, tokens);
+  console.log(`${STREAMS} streams were opened in ${(performance.now() - openedAt).toFixed(0)} ms`);
+  await measureIdle(`with ${STREAMS} streams`);
+  const each = (sum(({ residentBytes }) => residentBytes) - bytes) / STREAMS / 1_024;
+  console.log(`Resident memory of a stream: ${each.toFixed(0)} KB`);
+  const toOne = (n: number) => write(`c${n % STREAMS}`, [readers[n % STREAMS]!]);
+  await measure('A list for each customer, busy', { rounds: 100, pauseMs: 50 }, toOne);
+  await measure('A list for each customer, after a rest', { rounds: 10, pauseMs: 3_000 }, toOne);
+  for (const each of readers) each.close();
+}
+
+async function measureOneList(what: string, callers: (string | undefined)[]): Promise<Reader[]> {
+  const readers = await openReaders(`${origin}/boards/all`, callers);
+  await sleep(2_000);
+  await measure(what, { rounds: 10, pauseMs: 200 }, () => write('all', readers));
+  return readers;
+}
+
+async function run(): Promise<void> {
+  await Promise.all(processes.map((each) => each.start()));
+  await waitUntil('the view is built', async () => (await fetch(`${origin}/boards/all`)).ok);
+  await measureOwnLists();
+  for (const each of await measureOneList('One list, for different customers', tokens)) each.close();
+  const readers = await measureOneList('One list, without tokens', Array<undefined>(STREAMS).fill(undefined));
+  const stoppedAt = performance.now();
+  const codes = await Promise.all(processes.map((each) => each.stop()));
+  console.log(`SIGTERM ended the processes in ${(performance.now() - stoppedAt).toFixed(0)} ms, with ${codes.join()}`);
+  await waitUntil('all streams have ended', () => readers.every(({ hasEnded }) => hasEnded));
+}
+
+console.log('Installing the tarball');
+await project.install(await packTradewind(folder));
+project.write('system.ts', readFileSync(new URL('system.ts', import.meta.url), 'utf8'));
+await postgres.start();
+await postgres.createDatabase('notes');
+const pooler = await postgres.startPgBouncer(poolerPort);
+const proxy = await startNginx(path.join(folder, 'nginx'), proxyPort, ports);
+const stops = processes.map((each) => async () => void (await each.stop()));
+await run().finally(() => closeAll([...stops, () => proxy.stop(), () => pooler.stop(), () => postgres.stop()]));
+rmSync(folder, { recursive: true });
