@@ -98,7 +98,7 @@ export function gateway(
   const limiter = new RateLimiter({ clock, rate, ...(sharedRate && { shared: sharedRate }) });
   const admit = createAdmission({ tokens, limiter, rate, bodyLimit });
   const places = new Places(maxInFlight);
-  const clientAddress = createClientAddress(proxies, clientHeader);
+  const prepare = createPrepare(admit, createClientAddress(proxies, clientHeader));
   const document = createPublicDocument({ http, clock, api: publicApiOf(manifest, directory) });
   const readiness = createReadinessCheck([...correlators.keys()], http, clock);
   const routes = () => directory?.routes ?? manifest.routes;
@@ -111,13 +111,6 @@ export function gateway(
   const outcomes = new OutcomeWaits({ ask, clock, timeoutMs });
   const live = new LiveStreams({ http, ask, runtime, timeoutMs, limits: streams });
   let id: string | undefined;
-
-  const prepare = async (entry: FoundRoute, raw: RawRequest, { trace, deadline, limits }: Arrival) => {
-    const client = clientNetwork(clientAddress(raw));
-    const caller = await admit(entry, raw, { client, limits });
-    const headers = toServiceHeaders(raw.headers, caller, trace, entry.headers);
-    return { raw, caller, request: toServiceRequest(entry, raw, { headers, deadline, client }) };
-  };
 
   const serve = (entry: FoundRoute, raw: RawRequest, arrival: Arrival): Promise<RawResponse> => {
     const { live: source } = entry;
@@ -183,6 +176,19 @@ export function gateway(
       load: places.load,
       ...(tokens.keys && { keys: tokens.keys() }),
     }),
+  };
+}
+
+/** Creates the function that admits a request, and builds the request to its service. It throws as `admit`. */
+function createPrepare(
+  admit: ReturnType<typeof createAdmission>,
+  clientAddress: ReturnType<typeof createClientAddress>,
+) {
+  return async (entry: FoundRoute, raw: RawRequest, { trace, deadline, limits }: Arrival) => {
+    const client = clientNetwork(clientAddress(raw));
+    const caller = await admit(entry, raw, { client, limits });
+    const headers = toServiceHeaders(raw.headers, caller, trace, entry.headers);
+    return { raw, caller, request: toServiceRequest(entry, raw, { headers, deadline, client }) };
   };
 }
 

@@ -2,6 +2,7 @@ import { toOffsets, type ChangeSource } from '@tradewind/declaration/live/change
 import { dependOn, toLiveRoute } from '@tradewind/declaration/live/live-route.ts';
 import type { Part } from '@tradewind/declaration/part.ts';
 import { intentOf } from '../fold/changes.ts';
+import { scopedKey, splitKey } from '../fold/scope.ts';
 import { termsOf } from '../fold/terms.ts';
 import type { RunningView } from '../running-view.ts';
 import type { RowQuery, StoredRow, ViewStore } from '../store/port.ts';
@@ -12,6 +13,8 @@ const FOREIGN = 'foreign:';
 const sourceOf = ({ name }: { name: string }) => `view.${name}`;
 const rowName = (key: string) => `row:${key}`;
 const termName = (term: string) => `term:${term}`;
+/** Changes with any row of a scope. */
+const ANY_ROW = 'any';
 
 /** Lets the gateway serve a route of a view as an event stream. */
 export function withLiveRoutes(view: { name: string }, part: Part<unknown, never>): Part<unknown, never> {
@@ -30,20 +33,17 @@ export function notingReads(store: ViewStore): ViewStore {
     ...store,
     async read(of, query) {
       const found = await store.read(of, query);
-      dependOn(() => dependenciesOf(query, found ?? []));
+      dependOn(() => dependenciesOf(query, found ?? []).map((name) => scopedKey(of.tenant, name)));
       return found;
     },
   };
 }
 
-/**
- * A list changes if one of its rows does, or if a row changes that now has the list's first term. A list without a term
- * names nothing, and so depends on the whole view.
- */
+/** A list changes if one of its rows does, or if a row changes that now has the list's first term. */
 function dependenciesOf(query: RowQuery, found: StoredRow[]): string[] {
   if ('key' in query) return [rowName(query.key)];
   const [term] = query.terms;
-  return term === undefined ? [] : [termName(term), ...found.map(({ key }) => rowName(key))];
+  return term === undefined ? [ANY_ROW] : [termName(term), ...found.map(({ key }) => rowName(key))];
 }
 
 /** Tells which rows have changed from the records that the live generation has folded. */
@@ -64,7 +64,11 @@ export function changesOf({ view, store, catalogues }: RunningView): ChangeSourc
       const keys = [...new Set(records.flatMap((record) => intentOf(view.fold, record)?.step?.key ?? []))];
       if (keys.length === 0) return [];
       const { rows } = await store.load(generation, { keys, streams: [] });
-      return [...keys.map(rowName), ...[...rows.values()].flatMap((row) => termsOf(row, view.by)).map(termName)];
+      return keys.flatMap((scoped) => {
+        const { tenant, key } = splitKey(scoped);
+        const terms = termsOf(rows.get(scoped) ?? '{}', view.by);
+        return [ANY_ROW, rowName(key), ...terms.map(termName)].map((name) => scopedKey(tenant, name));
+      });
     },
   };
 }

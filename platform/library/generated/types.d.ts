@@ -447,6 +447,8 @@ declare module 'tradewind/chassis/http/route.ts' {
     rawBody?: string;
     /** Headers that a request must have, and that the gateway forwards besides its usual ones. `handle` checks them. */
     headers?: readonly string[];
+    /** For a `GET` that the gateway can serve as an event stream: the name of its source of changes. */
+    live?: string;
     params?: P;
     query?: Q;
     body?: B;
@@ -1551,6 +1553,7 @@ declare module 'tradewind/declaration/part.ts' {
   import type { Personal } from 'tradewind/privacy/personal-data.ts';
   import type { Tasks } from 'tradewind/tasks/port.ts';
   import type { z } from 'zod';
+  import type { ChangeSource } from 'tradewind/internal/declaration/live/change-source.ts';
   import type { PartOutline } from 'tradewind/declaration/outline-types.ts';
   import type { PartRecovery } from 'tradewind/declaration/recovery.ts';
   import type { Served } from 'tradewind/internal/declaration/routes/served.ts';
@@ -1655,6 +1658,8 @@ declare module 'tradewind/declaration/part.ts' {
     derivedEvents?: PartsOf;
     /** For a consumer that stores its log offsets with its own data: lets `tradewind recover` read and reset them. */
     positions?: StoredPositions;
+    /** Tells what has changed in the part's data, for routes that are served as event streams. */
+    changes?: ChangeSource;
     /** What the part does when databases are brought up to date from the log. */
     recovery?: PartRecovery;
     /** Wraps the appends of all parts of the service, so that this part can commit something with them. */
@@ -1947,6 +1952,8 @@ declare module 'tradewind/declaration/public-route.ts' {
     priority?: number;
     /** The lower-case names of the headers that the gateway forwards besides its usual ones. */
     headers?: string[];
+    /** For a `GET` that the gateway can serve as an event stream: the name of its source of changes. */
+    live?: string;
   }
   /** @throws CodedError `declaration-invalid` for a header that the gateway must not forward */
   export function toPublicRoute({ service, route }: {
@@ -3051,6 +3058,31 @@ declare module 'tradewind/internal/chassis/postgres/shared/preface.ts' {
   export function toPrefaceText(settings: SessionSettings, preconditions: Precondition[]): string;
   /** Returns `PreconditionFailed` for the error of a preface's check, and any other error as it is. */
   export function explainPrefaceError(error: unknown, preconditions: Precondition[]): unknown;
+}
+
+declare module 'tradewind/internal/declaration/live/change-source.ts' {
+  import type { Log, LogRecord } from 'tradewind/log/port.ts';
+  /** How far the data of a source has followed the log. */
+  export interface Head {
+    /** Names the copy of the data that is read. Offsets of different copies cannot be compared. */
+    copy: string;
+    /** The next offset of each partition, by topic. A partition that is not listed stands at 0. */
+    offsets: Record<string, number[]>;
+  }
+  /** Data that event streams show. Its changes are derived from the log, so every replica can tell them, and none stores them. */
+  export interface ChangeSource {
+    name: string;
+    readHead(): Promise<Head>;
+    /** Returns the names, as `dependOn` gets them, of what these records have changed; undefined if that is not known. */
+    namesIn(records: LogRecord[], head: Head): Promise<string[] | undefined>;
+  }
+  export function toOffsets(positions: {
+    topic: string;
+    partition: number;
+    next: number;
+  }[]): Head['offsets'];
+  /** Creates the source of a service's aggregates and sagas. Each of their commits reaches the service's topic. */
+  export function streamsOf(log: Pick<Log, 'ends'>, topic: string): ChangeSource;
 }
 
 declare module 'tradewind/internal/declaration/reactions/on.ts' {
