@@ -33,6 +33,7 @@ import { staleness } from './topologies/staleness.ts';
 import { deployment } from './topologies/kind/deployment.ts';
 import { readReplicas } from './topologies/kind/read-replicas.ts';
 import { scale } from './topologies/kind/scale.ts';
+import { viewQueries } from './views/queries.ts';
 
 /** All benchmarks, by the name that `ONLY=` takes. */
 export const benchmarks: Record<string, Benchmark> = {
@@ -70,4 +71,5 @@ export const benchmarks: Record<string, Benchmark> = {
   'topologies/scale': scale,
   'topologies/read-replicas': readReplicas,
   'topologies/deployment': deployment,
+  views: viewQueries,
 };

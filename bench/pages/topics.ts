@@ -19,7 +19,11 @@ const inBalancing = (...names: string[]) => names.map((name) => `balancing/${nam
 
 const TOPICS: Topic[] = [
   ORDERS,
-  { file: 'storage', title: 'The event store and the brokers', benchmarks: ['event-store', 'brokers', 'ledger'] },
+  {
+    file: 'storage',
+    title: 'The event store and the brokers',
+    benchmarks: ['event-store', 'brokers', 'ledger', 'views'],
+  },
   {
     file: 'gateway',
     title: 'The gateway and load balancing',

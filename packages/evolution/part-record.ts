@@ -4,6 +4,7 @@ import { storedNameOf } from '@tradewind/declaration/stored-names.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
 import type { Saga } from '@tradewind/sagas/saga.ts';
 import { isView } from '@tradewind/views/declared-view.ts';
+import { indexNamesOf } from '@tradewind/views/indexes/indexes.ts';
 import { z } from 'zod';
 import { describeSchema, recordedSchema } from './schema/describe.ts';
 
@@ -18,6 +19,7 @@ export const partRecord = z.discriminatedUnion('kind', [
     version: z.int(),
     key: z.string().optional(),
     by: z.array(z.string()),
+    indexes: z.array(z.string()).optional(),
     row: recordedSchema,
   }),
   z.object({ kind: z.literal('port'), name: z.string(), database: z.enum(['service', 'own']) }),
@@ -37,12 +39,13 @@ export function partRecordsOf(declared: DeclaredService): PartRecord[] {
       events: evolvedBy(each).toSorted(),
     })),
     ...sagasOf(declared).map(({ definition: { name, id } }) => ({ kind: 'saga' as const, name, id })),
-    ...views.map(({ kind, storedAs: name, version, keyField: key, by, row }) => ({
+    ...views.map(({ kind, storedAs: name, version, keyField: key, by, indexes, row }) => ({
       kind,
       name,
       version,
       ...(key !== undefined && { key }),
       by: by.toSorted(),
+      ...(indexNamesOf(indexes).length > 0 && { indexes: indexNamesOf(indexes) }),
       row: describeSchema(row),
     })),
     ...declared.ports.flatMap((port) =>

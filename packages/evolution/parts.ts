@@ -133,6 +133,7 @@ function judgeView(before: ViewRecord, after: ViewRecord): Verdict[] {
   const [change] = [
     ...(before.key === after.key ? [] : ['its key']),
     ...(before.by.join() === after.by.join() ? [] : ['its option by']),
+    ...(String(before.indexes) === String(after.indexes) ? [] : ['its sort, search or totals']),
     ...(misfit ? [misfit.field ? `the field ${misfit.field} of its row` : 'its row'] : []),
   ];
   if (!change) return [];

@@ -2,6 +2,7 @@ import { checkName, findRepeated, refuseDeclaration } from '@tradewind/messages/
 import { personalFieldsOf } from '@tradewind/messages/personal.ts';
 import { z } from 'zod';
 import type { AnyDefinition } from './definition.ts';
+import { findFaultOfIndexes } from './indexes/check-indexes.ts';
 import { RESERVED_FIELDS } from './reading/routes.ts';
 
 const MAX_VERSION = 1_000_000;
@@ -13,7 +14,11 @@ const MAX_VERSION = 1_000_000;
 export function checkDefinition(name: string, definition: AnyDefinition): void {
   checkName('a view', name);
   const refuse = (fault: string) => refuseDeclaration(`the view ${name} ${fault}`);
-  const fault = findMissing(definition ?? {}) ?? findFaultOfRow(definition) ?? findFaultOfBy(definition);
+  const fault =
+    findMissing(definition ?? {}) ??
+    findFaultOfRow(definition) ??
+    findFaultOfBy(definition) ??
+    findFaultOfIndexes(definition, RESERVED_FIELDS);
   if (fault) refuse(fault);
   const { version = 1 } = definition;
   if (!Number.isInteger(version) || version < 1 || version > MAX_VERSION)
@@ -27,8 +32,10 @@ function findMissing({ from, key, on = {} }: Partial<AnyDefinition>): string | u
   return Object.keys(on).length === 0 ? 'needs a handler for at least one event in "on"' : undefined;
 }
 
-function findFaultOfRow({ row }: AnyDefinition): string | undefined {
+function findFaultOfRow({ row, sql }: AnyDefinition): string | undefined {
   if (typeof row?.shape !== 'object') return 'needs the schema of a row, such as z.object({ … })';
+  const odd = Object.keys(row.shape).find((field) => !/^(?!_key$)\w{1,63}$/.test(field));
+  if (sql && odd !== undefined) return `has "sql", so no field of its row can be named ${JSON.stringify(odd)}`;
   try {
     z.toJSONSchema(row);
     return undefined;

@@ -21,6 +21,26 @@ export type FieldValue = string | number | boolean;
 /** The fields of a row that can be listed in `by`. */
 export type LookupField<Row> = FieldsOf<Row, FieldValue | null | undefined>;
 
+/** The fields of a row that can be listed in `sort`. */
+export type SortField<Row> = FieldsOf<Row, string | number | null | undefined>;
+
+/** The fields of a row that can be listed in `search`. */
+export type TextField<Row> = FieldsOf<Row, string | readonly string[] | null | undefined>;
+
+/** Counts rows, and sums fields of them, in groups. */
+export interface TotalsDefinition<By = string, Sum = string> {
+  /** The fields whose values form a group. The first ones can filter. With none, all rows are one group. */
+  by: readonly By[];
+  /** Fields with whole numbers to sum in each group. */
+  sum?: readonly Sum[];
+}
+
+/** The `totals` that a view with this row can declare. */
+export type TotalsOf<Row> = Record<
+  string,
+  TotalsDefinition<LookupField<Row>, FieldsOf<Row, number | null | undefined>>
+>;
+
 /**
  * Selects an event's row key: a field that all handled events have, or a function. If that returns `undefined`, the
  * event is skipped.
@@ -39,6 +59,9 @@ export interface ViewDefinition<
   Schema extends z.ZodObject,
   Name extends string,
   By,
+  Sort = never,
+  Search = never,
+  Totals = Record<never, never>,
 > extends Renamable {
   /** The contracts whose events the view folds. */
   from: readonly C[];
@@ -48,8 +71,16 @@ export interface ViewDefinition<
   key: NoInfer<KeyOf<DataNamed<C, Name>>>;
   /** Fields of the row that lists can be filtered by. Each has an index. */
   by?: readonly By[];
+  /** Fields that lists can be sorted by, in both directions, and limited to a range of. */
+  sort?: readonly Sort[];
+  /** Fields whose words lists can be searched for. */
+  search?: readonly Search[];
+  /** Counts and sums by group, each under a name. They are kept up to date with the rows. */
+  totals?: Totals;
+  /** Whether SQL can read the rows, as `readable.NAME` with a column for each field that is not personal. */
+  sql?: boolean;
   /**
-   * The view's version. Raise it when a handler, `key`, `row` or `by` changes: the view is then built again from the
+   * The view's version. Raise it when a handler, `key`, `row` or an index changes: the view is then built again from the
    * log. Default 1.
    */
   version?: number;
@@ -63,6 +94,10 @@ export interface AnyDefinition extends Renamable {
   row: z.ZodObject;
   key: string | ((data: never, event: ViewedEvent) => unknown);
   by?: readonly string[];
+  sort?: readonly string[];
+  search?: readonly string[];
+  totals?: Record<string, TotalsDefinition>;
+  sql?: boolean;
   version?: number;
   on: Record<string, (row: never, data: never, event: ViewedEvent) => unknown>;
 }

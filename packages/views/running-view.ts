@@ -8,7 +8,7 @@ import type { ViewStore } from './store/port.ts';
 
 /** The state of a view in one process, shared by its consumer and its rebuilds. */
 export interface RunningView extends WriterParts {
-  view: Pick<View, 'name' | 'storedAs' | 'version' | 'by' | 'fold' | 'row'>;
+  view: Pick<View, 'name' | 'storedAs' | 'version' | 'by' | 'indexes' | 'columns' | 'fold' | 'row'>;
   service: string;
   store: ViewStore;
   catalogues: Catalogues;

@@ -14,15 +14,17 @@ import type { z } from 'zod';
 import { checkDefinition } from './check-definition.ts';
 import { parkingKey } from './consumer/fold-or-park.ts';
 import { groupOf, type View, type ViewReader } from './declared-view.ts';
-import type { AnyDefinition, LookupField, ViewDefinition } from './definition.ts';
+import type { AnyDefinition, LookupField, SortField, TextField, TotalsOf, ViewDefinition } from './definition.ts';
 import { createFold } from './fold/fold.ts';
+import { indexesOf } from './indexes/indexes.ts';
+import { columnsOf } from './indexes/kinds.ts';
 import { ViewMetrics } from './metrics.ts';
 import { viewOutline } from './outline.ts';
 import { viewProblems } from './problems.ts';
 import { Arrivals } from './reading/arrivals.ts';
 import { changesOf, notingReads, withLiveRoutes } from './reading/changes.ts';
 import { Reader } from './reading/reader.ts';
-import { operatorRowsRoute, readRoute } from './reading/routes.ts';
+import { declareTotals, operatorRowsRoute, readRoute } from './reading/routes.ts';
 import { Catalogues } from './rebuild/catalogues.ts';
 import { RebuildReconciler } from './rebuild/reconciler.ts';
 import { rebuildRoutes } from './rebuild/routes.ts';
@@ -50,11 +52,20 @@ export function view<
   Schema extends z.ZodObject,
   Name extends EventName<C>,
   By extends LookupField<z.output<Schema>> = never,
->(name: string, definition: ViewDefinition<C, Schema, Name, By>): View<z.output<Schema>, By>;
+  Sort extends SortField<z.output<Schema>> = never,
+  Search extends TextField<z.output<Schema>> = never,
+  const Totals extends TotalsOf<z.output<Schema>> = Record<never, never>,
+>(
+  name: string,
+  definition: ViewDefinition<C, Schema, Name, By, Sort, Search, Totals>,
+): View<z.output<Schema>, By, { sort: Sort; search: Search; totals: Totals }>;
 export function view(name: string, definition: AnyDefinition): View {
   checkDefinition(name, definition);
   const { row, key, by = [], version = 1 } = definition;
   const fold = createFold(name, definition);
+  const isPlain = (field: string) => !fold.personal.some(({ path }) => path[0] === field);
+  const indexes = indexesOf(definition);
+  const totals: Record<string, View['totals'][string]> = {};
   const declared: View = {
     kind: 'view',
     name,
@@ -63,6 +74,9 @@ export function view(name: string, definition: AnyDefinition): View {
     row: withoutConversions(row) as z.ZodObject,
     keyField: typeof key === 'string' ? key : undefined,
     by,
+    indexes,
+    columns: definition.sql ? columnsOf(row, Object.keys(row.shape).filter(isPlain)) : undefined,
+    totals,
     fold,
     uses: [viewSettings, viewStore, viewMetrics],
     needs: ({ service }) => ({
@@ -74,6 +88,7 @@ export function view(name: string, definition: AnyDefinition): View {
     create: (context) => createView(declared, context),
     get: (route) => withLiveRoutes(declared, readRoute(declared, route)),
   };
+  for (const grouping of indexes.totals) totals[grouping.name] = declareTotals(declared, grouping);
   return declared;
 }
 

@@ -24,6 +24,7 @@ export { worker } from '@tradewind/declaration/parts/worker.ts';
 export { saga } from '@tradewind/sagas/saga.ts';
 export { schedule } from '@tradewind/sagas/schedules/schedule.ts';
 export { on } from '@tradewind/declaration/reactions/on.ts';
+export type { QueryOf } from '@tradewind/views/declared-view.ts';
 export { view } from '@tradewind/views/view.ts';
 export { post } from '@tradewind/declaration/routes/post.ts';
 export { get } from '@tradewind/declaration/routes/route.ts';

@@ -5,6 +5,8 @@ import type { View } from '../declared-view.ts';
 import { viewErrors } from '../errors.ts';
 import { foldIntents, intentOf, type Folded, type Intent } from '../fold/changes.ts';
 import { termsOf } from '../fold/terms.ts';
+import { entriesOf } from '../indexes/entries.ts';
+import { totalChangesOf } from '../indexes/totals.ts';
 import { partitionName, type Changes, type Position, type Target, type ViewStore } from '../store/port.ts';
 import { foldSealed } from './fold-sealed.ts';
 
@@ -15,7 +17,7 @@ type Place = Pick<Position, 'topic' | 'partition'>;
 
 /** The dependencies that all writers of a view share in one process. */
 export interface WriterParts {
-  view: Pick<View, 'name' | 'storedAs' | 'version' | 'by' | 'fold'>;
+  view: Pick<View, 'name' | 'storedAs' | 'version' | 'by' | 'indexes' | 'fold'>;
   store: Pick<ViewStore, 'load' | 'commit' | 'positions'>;
   /** Batches that touch the same row take turns, so that only other processes cause conflicts. */
   turns: KeyedQueue;
@@ -100,7 +102,12 @@ export class GenerationWriter {
         return { topic, partition, from, next: Math.max(from, next) };
       }),
       streams,
-      rows: rows.map((each) => ({ ...each, terms: each.after === undefined ? [] : termsOf(each.after, view.by) })),
+      rows: rows.map((each) => {
+        if (each.after === undefined) return { ...each, terms: [] };
+        const filters = termsOf(each.after, view.by);
+        return { ...each, terms: [...filters, ...entriesOf(each.after, view.indexes, filters)] };
+      }),
+      totals: totalChangesOf(rows, view.indexes.totals),
     };
     const result = await store.commit({ view: view.storedAs, version: view.version, ...this.#target }, changes);
     if (result === 'conflict') return false;

@@ -1,31 +1,33 @@
-import { createCursorCodec } from '@tradewind/chassis/http/cursor.ts';
 import { requestInvalid } from '@tradewind/chassis/http/validation.ts';
 import { currentTenant } from '@tradewind/chassis/tenant.ts';
 import { decodeWrite } from '@tradewind/declaration/routes/write-token.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
-import type { AnyRow, ListOptions, Page, ReadOptions, ViewReader } from '../declared-view.ts';
-import type { FieldValue } from '../definition.ts';
+import type { AnyRow, ListOptions, Page, PageOptions, ReadOptions, Total, ViewReader } from '../declared-view.ts';
+import type { FieldValue, TotalsDefinition } from '../definition.ts';
 import { viewErrors } from '../errors.ts';
 import { streamOf } from '../fold/changes.ts';
 import { isKey } from '../fold/fold.ts';
 import { isFieldValue, termOf } from '../fold/terms.ts';
+import { successorOf } from '../indexes/entries.ts';
+import { indexName, indexNamesOf, type Grouping } from '../indexes/indexes.ts';
 import type { RunningView } from '../running-view.ts';
-import type { RowQuery, StoredRow } from '../store/port.ts';
+import type { RowQuery, Scope, StoredRow, StoredTotal, TermRange } from '../store/port.ts';
 import type { Arrivals } from './arrivals.ts';
+import { groupCursor, keyCursor, scanCursor } from './cursors.ts';
+import { conditionsOf, planScan, planTotals, type ScanPlan } from './plan.ts';
 
 export const DEFAULT_PAGE_SIZE = 50;
 /** A read stops waiting this long before its deadline, so that the response still reaches the caller. */
 const DEADLINE_MARGIN_MS = 50;
-
-const keyCursor = createCursorCodec<string>({
-  write: (key) => `k1.${key}`,
-  read: (text) => (text.startsWith('k1.') && isKey(text.slice(3)) ? text.slice(3) : undefined),
-});
+/** A search counts this many entries of each of its conditions at most, to find the rarest. */
+const MANY_ENTRIES = 1_000;
 
 /** The version of the view whose live generation a read uses. */
 interface Source {
   version: number;
   by: readonly string[];
+  /** The names of its further indexes. */
+  indexes: string[];
 }
 
 export interface Waiting {
@@ -42,11 +44,13 @@ export interface Waiting {
 export class Reader implements ViewReader {
   readonly #running: RunningView;
   readonly #waiting: Waiting;
+  readonly #own: Source;
   #built = false;
 
   constructor(running: RunningView, waiting: Waiting) {
     this.#running = running;
     this.#waiting = waiting;
+    this.#own = { ...running.view, indexes: indexNamesOf(running.view.indexes) };
   }
 
   async get(given: string | number, options: ReadOptions = {}): Promise<AnyRow | undefined> {
@@ -58,20 +62,73 @@ export class Reader implements ViewReader {
   }
 
   async list(options: ListOptions = {}): Promise<Page<AnyRow>> {
-    const { cursor, limit = DEFAULT_PAGE_SIZE } = options;
-    if (!Number.isSafeInteger(limit) || limit < 1) throw new RangeError('limit must be a whole number of at least 1');
-    const afterKey = cursor ? keyCursor.decode(cursor) : '';
-    const conditions = conditionsOf(options);
-    const source = await this.#sourceAfter(options);
-    const [unindexed] = conditions.find(([field]) => !source.by.includes(field)) ?? [];
-    if (unindexed !== undefined) throw this.#lacksIndex(unindexed);
-    const terms = conditions.map(([field, value]) => termOf(field, value));
+    const limit = limitOf(options);
+    const plan = planScan(this.#running.view, options);
+    if (plan) return this.#scan(plan, options);
+    const afterKey = options.cursor ? keyCursor.decode(options.cursor) : '';
+    const source = await this.#indexedSource(options);
+    const terms = conditionsOf(options).map(([field, value]) => termOf(field, value));
     const found = await this.#read(source, { terms, afterKey, limit: limit + 1 });
-    const last = found.length > limit ? found[limit - 1] : undefined;
-    return {
-      items: found.slice(0, limit).map((each) => this.#fitted(parseRow(each), source)),
-      ...(last && { nextCursor: keyCursor.encode(last.key) }),
+    return toPage(
+      found,
+      limit,
+      (each) => this.#fitted(parseRow(each), source),
+      ({ key }) => keyCursor.encode(key),
+    );
+  }
+
+  async totals(name: string, options: PageOptions = {}): Promise<Page<Total<AnyRow, TotalsDefinition>>> {
+    const { view, store } = this.#running;
+    const limit = limitOf(options);
+    const { grouping, range } = planTotals(view, name, options);
+    const cursor = groupCursor(range);
+    const from = options.cursor ? successorOf(cursor.decode(options.cursor)) : range.from;
+    const source = await this.#indexedSource({ ...options, where: {} }, indexName.totals(grouping));
+    const found = (await store.totals(this.#scopeOf(source), { ...range, from }, limit + 1)) ?? this.#refuseUnbuilt();
+    return toPage(
+      found,
+      limit,
+      (each) => toTotal(grouping, each),
+      ({ term }) => cursor.encode(term),
+    );
+  }
+
+  async #scan(plan: ScanPlan, options: ListOptions): Promise<Page<AnyRow>> {
+    const { ranges, descending } = plan;
+    const [limit, cursor] = [limitOf(options), scanCursor(plan)];
+    const after = options.cursor ? cursor.decode(options.cursor) : undefined;
+    const source = await this.#indexedSource(options, plan.index);
+    const walked = after?.walked ?? (await this.#findShortest(source, plan));
+    const scan = {
+      range: ranges[walked] as TermRange,
+      having: ranges.toSpliced(walked, 1),
+      descending,
+      after,
+      limit: limit + 1,
     };
+    const found = await this.#opened(await this.#running.store.scan(this.#scopeOf(source), scan));
+    return toPage(
+      found,
+      limit,
+      (each) => this.#fitted(parseRow(each), source),
+      (last) => cursor.encode({ ...last, walked }),
+    );
+  }
+
+  /** Chooses the range to walk: the one with the fewest entries, or the first if all have many. */
+  async #findShortest(source: Source, { ranges, isAnyOrder }: ScanPlan): Promise<number> {
+    if (!isAnyOrder || ranges.length === 1) return 0;
+    const counts = await this.#running.store.countEntries(this.#scopeOf(source), ranges, MANY_ENTRIES);
+    return counts.indexOf(Math.min(...counts));
+  }
+
+  /** Works like `#sourceAfter`, and checks that the source has the indexes of the filters, and the one that is named. */
+  async #indexedSource(options: ReadOptions, index?: string): Promise<Source> {
+    const source = await this.#sourceAfter(options);
+    const [unindexed] = conditionsOf(options).find(([field]) => !source.by.includes(field)) ?? [];
+    if (unindexed !== undefined) throw this.#lacksIndex(unindexed);
+    if (index === undefined || source.indexes.includes(index)) return source;
+    throw viewErrors.error('view-rebuilding', `the index "${index}" is not built yet`);
   }
 
   /**
@@ -98,31 +155,38 @@ export class Reader implements ViewReader {
 
   async #source(): Promise<Source> {
     const { view, catalogues } = this.#running;
-    if (this.#built) return view;
+    if (this.#built) return this.#own;
     const built = [...(await catalogues.all())].filter(([, { live }]) => live !== undefined);
     this.#built = built.some(([version]) => version === view.version);
-    if (this.#built) return view;
+    if (this.#built) return this.#own;
     const [newest] = built.toSorted(([, a], [, b]) => b.usedAt - a.usedAt);
     if (!newest) throw viewErrors.error('view-rebuilding');
-    return { version: newest[0], by: newest[1].by };
+    return { version: newest[0], by: newest[1].by, indexes: newest[1].indexes ?? [] };
   }
 
-  async #read({ version }: Source, query: RowQuery): Promise<StoredRow[]> {
-    const { view, store } = this.#running;
-    const found = await store.read({ view: view.storedAs, version, tenant: currentTenant() }, query);
-    if (found) return this.#opened(found);
+  async #read(source: Source, query: RowQuery): Promise<StoredRow[]> {
+    return this.#opened(await this.#running.store.read(this.#scopeOf(source), query));
+  }
+
+  /** Every read of rows, index entries and totals gets its scope here. */
+  #scopeOf({ version }: Source): Scope {
+    return { view: this.#running.view.storedAs, version, tenant: currentTenant() };
+  }
+
+  #refuseUnbuilt(): never {
     this.#built = false;
     throw viewErrors.error('view-rebuilding');
   }
 
-  async #opened(found: StoredRow[]): Promise<StoredRow[]> {
+  async #opened<Found extends StoredRow>(found: Found[] | undefined): Promise<Found[]> {
+    if (!found) return this.#refuseUnbuilt();
     const { view, personal } = this.#running;
     const rows = await personal?.rows(
       'open',
       view.fold.personal,
       found.map(({ row }) => row),
     );
-    return rows ? found.map(({ key, row }, at) => ({ key, row: rows[at] ?? row })) : found;
+    return rows ? found.map((each, at) => ({ ...each, row: rows[at] ?? each.row })) : found;
   }
 
   #fitted(row: AnyRow, { version }: Source): AnyRow {
@@ -141,12 +205,33 @@ export class Reader implements ViewReader {
   }
 }
 
-function parseRow({ row }: StoredRow): AnyRow {
-  return JSON.parse(row) as AnyRow;
+function limitOf({ limit = DEFAULT_PAGE_SIZE }: PageOptions): number {
+  if (!Number.isSafeInteger(limit) || limit < 1) throw new RangeError('limit must be a whole number of at least 1');
+  return limit;
 }
 
-function conditionsOf({ where = {} }: ReadOptions): [string, FieldValue][] {
-  return Object.entries(where).flatMap(([field, value]) => (value === undefined ? [] : [[field, value]]));
+/** Makes a page of what a store has found. It was asked for one more than `limit`, which tells whether a page follows. */
+function toPage<Found, Item>(
+  found: Found[],
+  limit: number,
+  toItem: (each: Found) => Item,
+  toCursor: (last: Found) => string,
+): Page<Item> {
+  const last = found.length > limit ? found[limit - 1] : undefined;
+  return { items: found.slice(0, limit).map(toItem), ...(last && { nextCursor: toCursor(last) }) };
+}
+
+function toTotal({ by, sum }: Grouping, { fields, count, sums }: StoredTotal): Total<AnyRow, TotalsDefinition> {
+  const values = JSON.parse(fields) as unknown[];
+  return {
+    ...Object.fromEntries(by.map(({ field }, at) => [field, values[at]])),
+    count,
+    sum: Object.fromEntries(sum.map((field, at) => [field, Number(sums[at])])),
+  };
+}
+
+function parseRow({ row }: StoredRow): AnyRow {
+  return JSON.parse(row) as AnyRow;
 }
 
 function matches(row: AnyRow, conditions: [string, FieldValue][]): boolean {

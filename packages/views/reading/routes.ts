@@ -1,11 +1,15 @@
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute, type Caller, type Route } from '@tradewind/chassis/http/route.ts';
+import { jsonPointer, requestInvalid } from '@tradewind/chassis/http/validation.ts';
 import type { Part } from '@tradewind/declaration/part.ts';
 import { toRouteSpec, warnOfSharedData, type RouteSpec } from '@tradewind/declaration/routes/route.ts';
 import { findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { pascalCase } from '@tradewind/messages/names.ts';
 import { z } from 'zod';
-import type { View, ViewReader } from '../declared-view.ts';
+import type { View, ViewReader, ViewTotals } from '../declared-view.ts';
+import type { Grouping } from '../indexes/indexes.ts';
+import { QueryRefused } from './plan.ts';
+import { filterOf, orderParameters, toOrder, totalSchema } from './query.ts';
 import { DEFAULT_PAGE_SIZE } from './reader.ts';
 
 const MAX_PAGE_SIZE = 200;
@@ -42,6 +46,32 @@ export function readRoute(view: View, spec: RouteSpec): Part<unknown, never> {
       return { routes: [keyParam ? rowRoute(view, spec, reader, keyParam) : listRoute(view, spec, reader)] };
     },
   };
+}
+
+/** Declares one of a view's totals as a target for `get`. The path's parameters and the owner filter the groups. */
+export function declareTotals(view: View, grouping: Grouping): View['totals'][string] {
+  const { name } = grouping;
+  const totals: View['totals'][string] = {
+    kind: 'totals',
+    name,
+    by: grouping.by.map(({ field }) => field),
+    item: totalSchema(view, grouping),
+    get(spec) {
+      const fixed = [...new Set([...(spec.owner === undefined ? [] : [spec.owner]), ...spec.params])];
+      if (!fixed.every((field) => totals.by.slice(0, fixed.length).includes(field)))
+        refuseDeclaration(
+          `GET ${spec.path} filters the totals ${name} of the view ${view.name}: begin their "by" with ${fixed.join(', ')}`,
+        );
+      return {
+        kind: 'route',
+        uses: [view],
+        serves: { action: 'totals', target: totals, route: spec },
+        warnings: () => warnOfSharedData(spec, `the totals ${name} of the view ${view.name}`),
+        create: (context) => ({ routes: [totalsRoute(view, totals, spec, context.use(view))] }),
+      };
+    },
+  };
+  return totals;
 }
 
 /** Creates the route by which the role `operator` reads a view's rows. It exists even if the service declares none. */
@@ -84,37 +114,61 @@ function rowRoute(view: View, spec: RouteSpec, reader: ViewReader, keyParam: str
 }
 
 function listRoute(view: View, spec: RouteSpec, reader: ViewReader): Route {
-  const filters = view.by
-    .filter((field) => !spec.params.includes(field))
-    .map((field) => [field, filterOf(view.row.shape[field]).optional()] as const);
-  const page = z.strictObject({
-    items: z.array(view.row),
-    nextCursor: z.string().optional().meta({ description: 'Absent on the last page.' }),
-  });
+  const filters = filtersOf(view, view.by, spec);
+  const order = view.indexes.sort.length + view.indexes.search.length > 0 ? 'by default in' : 'in';
   return defineRoute({
-    ...describe(view, spec, `Rows of the view ${view.name}, in the order of their keys.`),
-    query: z.strictObject({ ...Object.fromEntries(filters), ...paging }),
-    responses: { 200: { description: 'One page.', schema: page } },
+    ...describe(view, spec, `Rows of the view ${view.name}, ${order} the order of their keys.`),
+    query: z.strictObject({ ...filters, ...orderParameters(view), ...paging }),
+    responses: { 200: { description: 'One page.', schema: pageOf(view.row) } },
     problems: ['cursor-invalid', ...READ_PROBLEMS],
     async handle({ params, query: { after, cursor, limit, ...fields }, caller, deadline }) {
-      const where = restrict({ ...params, ...fields }, spec, caller);
-      return {
-        status: 200,
-        body: where ? await reader.list({ where, after, cursor, limit, deadline }) : { items: [] },
-      };
+      const where = restrict({ ...params, ...valuesOf(filters, fields) }, spec, caller);
+      const options = { ...toOrder(view, fields), after, cursor, limit, deadline };
+      return { status: 200, body: where ? await reader.list({ ...options, where }).catch(refuseQuery) : { items: [] } };
     },
   });
 }
 
-/**
- * Returns the schema of a filter parameter. If the field has a fixed set of values, any other is refused as a typo,
- * instead of giving an empty list.
- */
-function filterOf(field: unknown): z.ZodType<string> {
-  if (field instanceof z.ZodOptional || field instanceof z.ZodNullable || field instanceof z.ZodDefault)
-    return filterOf(field.unwrap());
-  if (field instanceof z.ZodEnum) return z.enum(field.options.map(String));
-  return field instanceof z.ZodBoolean ? z.enum(['true', 'false']) : z.string();
+function totalsRoute(view: View, totals: ViewTotals, spec: RouteSpec, reader: ViewReader): Route {
+  const filters = filtersOf(view, totals.by, spec);
+  return defineRoute({
+    ...describe(view, spec, `The totals ${totals.name} of the view ${view.name}, one for each group.`),
+    query: z.strictObject({ ...filters, ...paging }),
+    responses: { 200: { description: 'One page.', schema: pageOf(totals.item) } },
+    problems: ['cursor-invalid', ...READ_PROBLEMS],
+    async handle({ params, query: { after, cursor, limit, ...fields }, caller, deadline }) {
+      const where = restrict({ ...params, ...valuesOf(filters, fields) }, spec, caller);
+      if (!where) return { status: 200, body: { items: [] } };
+      const page = await reader.totals(totals.name, { where, after, cursor, limit, deadline }).catch(refuseQuery);
+      return { status: 200, body: page };
+    },
+  });
+}
+
+/** Returns the query parameters for those of `fields` that the path does not have. */
+function filtersOf({ row }: View, fields: readonly string[], { params }: RouteSpec): Record<string, z.ZodType> {
+  const open = fields.filter((field) => !params.includes(field));
+  return Object.fromEntries(open.map((field) => [field, filterOf(row.shape[field]).optional()]));
+}
+
+function valuesOf(filters: object, query: Record<string, unknown>): Record<string, string> {
+  return Object.fromEntries(Object.entries(query).filter(([name]) => Object.hasOwn(filters, name))) as Record<
+    string,
+    string
+  >;
+}
+
+function pageOf(item: z.ZodType) {
+  return z.strictObject({
+    items: z.array(item),
+    nextCursor: z.string().optional().meta({ description: 'Absent on the last page.' }),
+  });
+}
+
+function refuseQuery(error: unknown): never {
+  if (!(error instanceof QueryRefused)) throw error;
+  const detail = `${error.message.charAt(0).toUpperCase()}${error.message.slice(1)}.`;
+  throw requestInvalid([{ pointer: jsonPointer(['query', error.parameter]), detail }]);
 }
 
 function describe({ name }: View, { path, params, operationId, roles, summary }: RouteSpec, otherwise: string) {

@@ -4,6 +4,7 @@ import type { LogRecord } from '@tradewind/log/port.ts';
 import { isUnreadable, refuseUnreadable } from '@tradewind/log/unreadable.ts';
 import { foldOrPark } from '../consumer/fold-or-park.ts';
 import { GenerationWriter } from '../consumer/writer.ts';
+import { indexNamesOf } from '../indexes/indexes.ts';
 import { BATCH_SIZE, type RunningView } from '../running-view.ts';
 import { partitionName, type Position } from '../store/port.ts';
 import { compareRows, type Comparison } from './compare.ts';
@@ -85,9 +86,13 @@ export class Build {
   }
 
   async #prepare(): Promise<{ writer: GenerationWriter; candidate: string }> {
-    const { storedAs, version, by } = this.#running.view;
+    const { storedAs, version, by, indexes } = this.#running.view;
+    const names = indexNamesOf(indexes);
     const { candidate = '' } = await this.#change((is) =>
-      prepareCandidate({ ...is, by: [...by] }, `${storedAs}.v${version}`),
+      prepareCandidate(
+        { ...is, by: [...by], indexes: names.length > 0 ? names : undefined },
+        `${storedAs}.v${version}`,
+      ),
     );
     return { candidate, writer: await GenerationWriter.open(this.#running, { generation: candidate, isLive: false }) };
   }

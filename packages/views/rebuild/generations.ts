@@ -17,6 +17,10 @@ export interface Generations {
   begun: number;
   /** The fields that the generations have an index for. */
   by: string[];
+  /** The names of their further indexes, if they have any. */
+  indexes?: string[] | undefined;
+  /** Set once this version has asked for an SQL view, so that a version without one knows to drop it. */
+  published?: true | undefined;
   rebuild: RebuildState<Comparison>;
   /**
    * The process that holds the build lease (the claim). While `sealed` is true, the live generation takes no writes, so

@@ -6,6 +6,7 @@ import { CodedError } from '@tradewind/messages/errors.ts';
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { startConsumer } from '../consumer/consumer.ts';
 import { groupOf } from '../declared-view.ts';
+import { indexNamesOf } from '../indexes/indexes.ts';
 import type { RunningView } from '../running-view.ts';
 import { Build, BuildInterrupted, clearParked } from './build.ts';
 import {
@@ -22,6 +23,7 @@ import {
   UNUSED_AFTER_MS,
   type Generations,
 } from './generations.ts';
+import { reconcileSqlView } from './publish.ts';
 import { recordFailure, requestDiscard, requestRebuild, type RebuildRequest } from './state.ts';
 
 const IDLE_POLL_MS = 5_000;
@@ -54,15 +56,12 @@ export class RebuildReconciler {
 
   /**
    * Starts reconciling.
-   * @throws CodedError `declaration-invalid` if `by` has changed and the version has not
+   * @throws CodedError `declaration-invalid` if an index has changed and the version has not
    */
   async start(): Promise<void> {
     const { view, catalogues, runtime } = this.#running;
     const stored = await catalogues.own();
-    if (!isEmpty(stored) && stored.by.toSorted().join() !== view.by.toSorted().join())
-      refuseDeclaration(
-        `version ${view.version} of the view ${view.name} is stored with by: [${stored.by.join(', ')}]: raise its version to change that`,
-      );
+    if (!isEmpty(stored)) checkIndexes(view, stored);
     const ready = new AbortController();
     this.#onReady = () => ready.abort();
     this.#stopping = new AbortController();
@@ -132,8 +131,11 @@ export class RebuildReconciler {
     await this.#consume(own.live !== undefined);
     if (hasWork(own)) own = await this.#build();
     await this.#consume(own.live !== undefined);
+    await reconcileSqlView(this.#running, all.set(view.version, own)).catch((error: unknown) =>
+      runtime.logger.warn({ err: error, group: this.#running.parking.group }, 'SQL view not brought up to date'),
+    );
     if (own.live !== undefined) await this.#dropUnusedVersions(all, KEEP_UNUSED_VERSION_MS);
-    await this.#purge(all.set(view.version, own));
+    await this.#purge(all);
     if (own.live === undefined || hasWork(own)) return own.rebuild.error ? 'watchful' : 'busy';
     return [...all].every(([version, each]) => version === view.version || isEmpty(each)) ? 'settled' : 'watchful';
   }
@@ -188,6 +190,16 @@ export class RebuildReconciler {
       await catalogues.change((is) => forgetGarbage(is, generation), version);
     }
   }
+}
+
+function checkIndexes({ name, version, by, indexes }: RunningView['view'], stored: Generations): void {
+  const refuse = (what: string) =>
+    refuseDeclaration(
+      `version ${version} of the view ${name} is stored with ${what}: raise its version to change that`,
+    );
+  if (stored.by.toSorted().join() !== by.toSorted().join()) refuse(`by: [${stored.by.join(', ')}]`);
+  if ((stored.indexes ?? []).join() !== indexNamesOf(indexes).join())
+    refuse(stored.indexes ? `the indexes [${stored.indexes.join(', ')}]` : 'no sort, search or totals');
 }
 
 function existing({ candidate, retired }: Generations) {

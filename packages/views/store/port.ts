@@ -1,9 +1,10 @@
 import type { Change, Known } from '../fold/changes.ts';
+import type { Column } from '../indexes/kinds.ts';
 
 /**
  * Keeps the views of one service. Each version of a view has a catalogue, which names its generations; a generation
- * has rows, an index, the versions of streams, and positions in the log. Only `read` is for one scope: the other methods
- * take and give the scoped keys of all.
+ * has rows, an index, the versions of streams, and positions in the log. A method that takes a `Scope` is for that one:
+ * the others take and give the scoped keys of all.
  * Every method may throw CodedError `view-unavailable` (canRetry).
  */
 export interface ViewStore {
@@ -39,11 +40,32 @@ export interface ViewStore {
    */
   read(of: Scope, query: RowQuery): Promise<StoredRow[] | undefined>;
 
+  /**
+   * Reads rows of one scope of the live generation, in the order of their terms and then of their keys.
+   * @returns undefined if the version has no live generation
+   */
+  scan(of: Scope, scan: Scan): Promise<(StoredRow & Entry)[] | undefined>;
+
+  /** Counts the index entries in each range, and stops at `most`. */
+  countEntries(of: Scope, ranges: TermRange[], most: number): Promise<number[]>;
+
+  /**
+   * Reads the totals of groups, in the order of their terms.
+   * @returns undefined if the version has no live generation
+   */
+  totals(of: Scope, range: TermRange, limit: number): Promise<StoredTotal[] | undefined>;
+
   /** The last version of a stream that the live generation has folded; 0 if there is none. */
   streamVersion(of: ViewVersion, stream: string): Promise<number>;
 
   /** Opens a snapshot of a generation, which later commits do not change. */
   snapshot(generation: string): Promise<Snapshot>;
+
+  /**
+   * Makes a version's live rows readable by SQL under the view's name, or with `undefined` ends that. A store without SQL
+   * does nothing.
+   */
+  publish(of: ViewVersion, columns: Column[] | undefined): Promise<void>;
 
   ping(): Promise<void>;
   close(): Promise<void>;
@@ -94,7 +116,21 @@ export interface Changes {
   streams: Change<number>[];
   /** The changed rows. `terms` are a row's index terms after the change. */
   rows: (Change<string | undefined> & { terms: string[] })[];
+  totals?: TotalChange[];
 }
+
+/** The totals of one group. A group without rows is not stored. */
+export interface StoredTotal {
+  term: string;
+  /** The values that form the group, as JSON text. */
+  fields: string;
+  count: number;
+  /** Whole numbers of any size, as text. */
+  sums: string[];
+}
+
+/** What a commit adds to the totals of a group. `key` is the group's term as a scoped key. */
+export type TotalChange = Omit<StoredTotal, 'term'> & { key: string };
 
 /**
  * The result of a commit. `closed`: the generation is not writable, or has another role. `overtaken`: a position is not
@@ -104,6 +140,29 @@ export type CommitResult = 'committed' | 'closed' | 'overtaken' | 'conflict';
 
 /** One row by its key, or the rows after a key that have all of the terms. The index of the first term is used. */
 export type RowQuery = { key: string } | { terms: string[]; afterKey: string; limit: number };
+
+/** The terms from `from` on, and before `to`, in the order of `compareKeys`. */
+export interface TermRange {
+  from: string;
+  to: string;
+}
+
+/** An entry of the index. */
+export interface Entry {
+  term: string;
+  key: string;
+}
+
+/** A walk through a range of the index. A row with several terms in the range counts once, under the first. */
+export interface Scan {
+  range: TermRange;
+  /** A row must also have a term in each of these ranges. */
+  having: TermRange[];
+  descending: boolean;
+  /** The entry of the range after which the walk begins. */
+  after: Entry | undefined;
+  limit: number;
+}
 
 export interface StoredRow {
   key: string;
@@ -123,6 +182,10 @@ export interface Snapshot {
 /** Compares row keys by their bytes in UTF-8. */
 export function compareKeys(a: string, b: string): number {
   return a === b ? 0 : Buffer.compare(Buffer.from(a), Buffer.from(b));
+}
+
+export function isInRange(term: string, { from, to }: TermRange): boolean {
+  return compareKeys(term, from) >= 0 && compareKeys(term, to) < 0;
 }
 
 export function partitionName({ topic, partition }: Pick<Position, 'topic' | 'partition'>): string {

@@ -16,6 +16,7 @@ declare module 'tradewind' {
   export { saga } from 'tradewind/sagas/saga.ts';
   export { schedule } from 'tradewind/internal/sagas/schedules/schedule.ts';
   export { on } from 'tradewind/internal/declaration/reactions/on.ts';
+  export type { QueryOf } from 'tradewind/views/declared-view.ts';
   export { view } from 'tradewind/views/view.ts';
   export { post } from 'tradewind/declaration/routes/post.ts';
   export { get } from 'tradewind/declaration/routes/route.ts';
@@ -3123,12 +3124,12 @@ declare module 'tradewind/internal/declaration/reactions/on.ts' {
 
 declare module 'tradewind/internal/declaration/routes/served.ts' {
   import type { RouteSpec } from 'tradewind/internal/declaration/routes/spec.ts';
-  /** What a declared route does with its saga (`start`, `cancel`, `progress`), command (`send`) or view (`get`, `list`). */
-  export type RouteAction = 'start' | 'cancel' | 'progress' | 'send' | 'get' | 'list';
+  /** What a declared route does with its saga (`start`, `cancel`, `progress`), command (`send`) or view (`get`, `list`, `totals`). */
+  export type RouteAction = 'start' | 'cancel' | 'progress' | 'send' | 'get' | 'list' | 'totals';
   /** Says what a declared route serves. */
   export interface Served {
     action: RouteAction;
-    /** The saga, command or view. */
+    /** The saga, command, view or totals. */
     target: object;
     route: RouteSpec;
     /** For `get`: the path parameter that holds the row's key. */
@@ -3699,7 +3700,7 @@ declare module 'tradewind/internal/platform/serve/embed/types.ts' {
   import type { Logger } from 'tradewind/chassis/logger.ts';
   import type { CommandType, DataOf, Named } from 'tradewind/messages/contract.ts';
   import type { Saga } from 'tradewind/sagas/saga.ts';
-  import type { ListOptions, Page, ReadOptions, View } from 'tradewind/views/declared-view.ts';
+  import type { ListOptions, Page, PageOptions, Queries, ReadOptions, View, ViewTotals } from 'tradewind/views/declared-view.ts';
   export interface EmbedOptions {
     /** The database of the system. Default: `DATABASE_URL` of `env`. */
     databaseUrl?: string | undefined;
@@ -3793,8 +3794,9 @@ declare module 'tradewind/internal/platform/serve/embed/types.ts' {
       events: Named[];
     }>;
     /** Reads a row of a view; undefined if the caller has none with this key. `where` fills further parameters of the path. */
-    get<Row, By extends string>(view: View<Row, By>, key: string | number, options?: Omit<ReadOptions<NoInfer<By>>, 'deadline'>): Promise<Row | undefined>;
-    list<Row, By extends string>(view: View<Row, By>, options?: Omit<ListOptions<NoInfer<By>>, 'deadline'>): Promise<Page<Row>>;
+    get<Row, By extends string, Q extends Queries = Queries>(view: View<Row, By, Q>, key: string | number, options?: Omit<ReadOptions<NoInfer<By>>, 'deadline'>): Promise<Row | undefined>;
+    list<Row, By extends string, Q extends Queries = Queries>(view: View<Row, By, Q>, options?: NoInfer<Omit<ListOptions<By, Row, Q>, 'deadline'>>): Promise<Page<Row>>;
+    totals<Item, By extends string>(totals: ViewTotals<Item, By>, options?: Omit<PageOptions<NoInfer<By>>, 'deadline'>): Promise<Page<Item>>;
   }
 }
 
@@ -4329,6 +4331,45 @@ declare module 'tradewind/internal/simulation/runtime/schedules.ts' {
     /** Wraps a store so that the timers of ticks that are held back are never due. */
     around<Store extends EventStore>(store: Store): Store;
   }
+}
+
+declare module 'tradewind/internal/views/indexes/indexes.ts' {
+  import type { AnyDefinition } from 'tradewind/views/definition.ts';
+  import { type Column } from 'tradewind/internal/views/indexes/kinds.ts';
+  /** The indexes that a view declares besides `by`. */
+  export interface Indexes {
+    sort: Column[];
+    search: string[];
+    totals: Grouping[];
+  }
+  /** One entry of a view's `totals`. */
+  export interface Grouping {
+    name: string;
+    by: Column[];
+    sum: readonly string[];
+  }
+  export function indexesOf({ row, sort, search, totals }: AnyDefinition): Indexes;
+  /** Names an index with all that decides its entries. Two versions of a view can read each other's index of one name. */
+  export const indexName: {
+    sort: (column: Column) => string;
+    search: (fields: string[]) => string;
+    totals: ({ name, by, sum }: Grouping) => string;
+  };
+  /** Returns the names of all indexes, sorted. */
+  export function indexNamesOf({ sort, search, totals }: Indexes): string[];
+}
+
+declare module 'tradewind/internal/views/indexes/kinds.ts' {
+  import { z } from 'zod';
+  /** What a field of a row holds besides null. `texts` is a list of texts, and `json` is anything else. */
+  export type Kind = 'integer' | 'number' | 'text' | 'instant' | 'date' | 'boolean' | 'texts' | 'json';
+  /** A field of a row, with its kind. */
+  export interface Column {
+    field: string;
+    kind: Kind;
+  }
+  /** Reads the kinds of fields from the schema of a row. */
+  export function columnsOf(row: z.ZodObject, fields: readonly string[]): Column[];
 }
 
 declare module 'tradewind/ledger/audit.ts' {
@@ -9409,11 +9450,19 @@ declare module 'tradewind/views/declared-view.ts' {
   import type { Part } from 'tradewind/declaration/part.ts';
   import type { Readable } from 'tradewind/declaration/routes/route.ts';
   import type { z } from 'zod';
-  import type { FieldValue } from 'tradewind/views/definition.ts';
+  import type { FieldValue, TotalsDefinition } from 'tradewind/views/definition.ts';
   import type { Fold } from 'tradewind/views/fold/fold.ts';
+  import type { Indexes } from 'tradewind/internal/views/indexes/indexes.ts';
+  import type { Column } from 'tradewind/internal/views/indexes/kinds.ts';
   export type AnyRow = Record<string, unknown>;
+  /** The types of what a view declares in `sort`, `search` and `totals`. */
+  export interface Queries {
+    sort: string;
+    search: string;
+    totals: Record<string, TotalsDefinition>;
+  }
   /** A declared view. It is a part of a service, and a target for `get`. */
-  export interface View<Row = AnyRow, By extends string = string> extends Part<ViewReader<Row, By>, never>, Readable {
+  export interface View<Row = AnyRow, By extends string = string, Q extends Queries = Queries> extends Part<ViewReader<Row, By, Q>, never>, Readable {
     readonly kind: 'view';
     readonly name: string;
     readonly storedAs: string;
@@ -9422,16 +9471,45 @@ declare module 'tradewind/views/declared-view.ts' {
     /** The name of the field that is the key, unless a function makes the key. */
     readonly keyField: string | undefined;
     readonly by: readonly string[];
+    readonly indexes: Indexes;
+    /** The columns that SQL can read, if the view has the option `sql`. */
+    readonly columns: Column[] | undefined;
+    /** The view's totals by their names. Each is a target for `get`. */
+    readonly totals: {
+      readonly [Name in keyof Q['totals']]: ViewTotals<Total<Row, Q['totals'][Name]>, GroupField<Q['totals'][Name]>>;
+    };
     readonly fold: Fold;
   }
+  /** One of the `totals` of a view, as a target for `get`. */
+  export interface ViewTotals<Item = unknown, By extends string = string> extends Readable {
+    readonly kind: 'totals';
+    readonly name: string;
+    /** The fields that form a group. */
+    readonly by: readonly By[];
+    /** The schema of one group. */
+    readonly item: z.ZodType<Item>;
+  }
+  type GroupField<Totals extends TotalsDefinition> = Totals['by'][number];
+  /** One group: the values that form it, with null for a missing one, the number of its rows, and their sums. */
+  export type Total<Row, Totals extends TotalsDefinition> = GroupValues<Row, GroupField<Totals>> & {
+    count: number;
+    sum: Record<Totals extends {
+      sum: readonly (infer Field extends string)[];
+    } ? Field : never, number>;
+  };
+  type GroupValues<Row, Fields> = string extends Fields ? unknown : {
+    [Field in Fields & keyof Row]: Exclude<Row[Field], undefined> | (undefined extends Row[Field] ? null : never);
+  };
   /**
    * Reads a view's rows; other parts get it from `context.use(view)`. Its methods throw CodedError `view-behind`,
    * `view-rebuilding` and `view-unavailable` (all canRetry).
    */
-  export interface ViewReader<Row = AnyRow, By extends string = string> {
+  export interface ViewReader<Row = AnyRow, By extends string = string, Q extends Queries = Queries> {
     get(key: string | number, options?: ReadOptions<By>): Promise<Row | undefined>;
-    /** Lists rows in the order of their keys. */
-    list(options?: ListOptions<By>): Promise<Page<Row>>;
+    /** Lists rows, by default in the order of their keys. @throws RangeError if no declared index serves the query */
+    list(options?: ListOptions<By, Row, Q>): Promise<Page<Row>>;
+    /** Lists the groups of one of the view's `totals`. @throws RangeError if `where` skips one of their first fields */
+    totals<Name extends keyof Q['totals'] & string>(name: Name, options?: PageOptions<GroupField<Q['totals'][Name]>>): Promise<Page<Total<Row, Q['totals'][Name]>>>;
   }
   export interface ReadOptions<By extends string = string> {
     /** Returns only rows that have these field values. */
@@ -9443,12 +9521,34 @@ declare module 'tradewind/views/declared-view.ts' {
     /** Epoch milliseconds at which to stop waiting for `after`, if that is before the usual limit. */
     deadline?: number;
   }
-  export interface ListOptions<By extends string = string> extends ReadOptions<By> {
+  export interface PageOptions<By extends string = string> extends ReadOptions<By> {
     /** The `nextCursor` of the previous page. */
     cursor?: string | undefined;
     /** The most rows to return. Default 50. */
     limit?: number;
   }
+  export interface ListOptions<By extends string = string, Row = AnyRow, Q extends Queries = Queries> extends PageOptions<By> {
+    /** A field of the view's `sort`, with `-` before it for descending order. */
+    sort?: Q['sort'] | `-${Q['sort']}` | undefined;
+    /** Bounds for one field of the view's `sort`. The list is then sorted by that field. */
+    range?: {
+      [Field in Q['sort']]?: Bounds<BoundOf<Row, Field>> | undefined;
+    };
+    /** Returns only rows in which each of these words begins a word of a field of the view's `search`. */
+    search?: TextFor<Q['search']> | undefined;
+  }
+  /** Above, at or above, below, and at or below. */
+  export type Bounds<Value = string | number> = {
+    [Bound in 'gt' | 'gte' | 'lt' | 'lte']?: Value | undefined;
+  };
+  type BoundOf<Row, Field> = string extends Field ? string | number : NonNullable<Row[Field & keyof Row]> extends number ? number : string;
+  /** Any text if the view has a searched field, and otherwise nothing. */
+  type TextFor<Searched> = Searched extends string ? string : never;
+  /** The query parameters of the route that lists a view, or one of its totals. */
+  export type QueryOf<Target> = Target extends ViewTotals<unknown, infer By> ? Filters<By> : Target extends Part<ViewReader<infer Row, infer By, infer Q>, never> ? Filters<By> & Pick<ListOptions<By, Row, Q>, 'sort' | 'search'> & {
+    [Field in Q['sort'] as `${Field}.${keyof Bounds}`]?: BoundOf<Row, Field> | undefined;
+  } : never;
+  type Filters<By extends string> = NonNullable<ReadOptions<By>['where']> & Pick<PageOptions, 'after' | 'cursor' | 'limit'>;
   export interface Page<Row> {
     items: Row[];
     /** The cursor of the next page; absent on the last page. */
@@ -9463,6 +9563,7 @@ declare module 'tradewind/views/declared-view.ts' {
     storedAs?: string;
     version: number;
   }): string;
+  export {};
 }
 
 declare module 'tradewind/views/definition.ts' {
@@ -9484,6 +9585,19 @@ declare module 'tradewind/views/definition.ts' {
   export type FieldValue = string | number | boolean;
   /** The fields of a row that can be listed in `by`. */
   export type LookupField<Row> = FieldsOf<Row, FieldValue | null | undefined>;
+  /** The fields of a row that can be listed in `sort`. */
+  export type SortField<Row> = FieldsOf<Row, string | number | null | undefined>;
+  /** The fields of a row that can be listed in `search`. */
+  export type TextField<Row> = FieldsOf<Row, string | readonly string[] | null | undefined>;
+  /** Counts rows, and sums fields of them, in groups. */
+  export interface TotalsDefinition<By = string, Sum = string> {
+    /** The fields whose values form a group. The first ones can filter. With none, all rows are one group. */
+    by: readonly By[];
+    /** Fields with whole numbers to sum in each group. */
+    sum?: readonly Sum[];
+  }
+  /** The `totals` that a view with this row can declare. */
+  export type TotalsOf<Row> = Record<string, TotalsDefinition<LookupField<Row>, FieldsOf<Row, number | null | undefined>>>;
   /**
    * Selects an event's row key: a field that all handled events have, or a function. If that returns `undefined`, the
    * event is skipped.
@@ -9494,7 +9608,7 @@ declare module 'tradewind/views/definition.ts' {
    * literal such as 'pending' from widening to string.
    */
   type HandlerOf<Schema, Data> = [Schema] extends [z.ZodType] ? RowHandler<z.output<Schema>, Data> : never;
-  export interface ViewDefinition<C extends Contract, Schema extends z.ZodObject, Name extends string, By> extends Renamable {
+  export interface ViewDefinition<C extends Contract, Schema extends z.ZodObject, Name extends string, By, Sort = never, Search = never, Totals = Record<never, never>> extends Renamable {
     /** The contracts whose events the view folds. */
     from: readonly C[];
     /** The schema of a row. Rows are stored as JSON. */
@@ -9503,8 +9617,16 @@ declare module 'tradewind/views/definition.ts' {
     key: NoInfer<KeyOf<DataNamed<C, Name>>>;
     /** Fields of the row that lists can be filtered by. Each has an index. */
     by?: readonly By[];
+    /** Fields that lists can be sorted by, in both directions, and limited to a range of. */
+    sort?: readonly Sort[];
+    /** Fields whose words lists can be searched for. */
+    search?: readonly Search[];
+    /** Counts and sums by group, each under a name. They are kept up to date with the rows. */
+    totals?: Totals;
+    /** Whether SQL can read the rows, as `readable.NAME` with a column for each field that is not personal. */
+    sql?: boolean;
     /**
-     * The view's version. Raise it when a handler, `key`, `row` or `by` changes: the view is then built again from the
+     * The view's version. Raise it when a handler, `key`, `row` or an index changes: the view is then built again from the
      * log. Default 1.
      */
     version?: number;
@@ -9519,6 +9641,10 @@ declare module 'tradewind/views/definition.ts' {
     row: z.ZodObject;
     key: string | ((data: never, event: ViewedEvent) => unknown);
     by?: readonly string[];
+    sort?: readonly string[];
+    search?: readonly string[];
+    totals?: Record<string, TotalsDefinition>;
+    sql?: boolean;
     version?: number;
     on: Record<string, (row: never, data: never, event: ViewedEvent) => unknown>;
   }
@@ -9672,10 +9798,14 @@ declare module 'tradewind/views/view.ts' {
   import type { Contract } from 'tradewind/messages/contract.ts';
   import type { z } from 'zod';
   import { type View } from 'tradewind/views/declared-view.ts';
-  import type { LookupField, ViewDefinition } from 'tradewind/views/definition.ts';
+  import type { LookupField, SortField, TextField, TotalsOf, ViewDefinition } from 'tradewind/views/definition.ts';
   /**
    * Declares a view: rows that are folded from events, and that `get` shows by key or as a list.
    * @throws CodedError `declaration-invalid`
    */
-  export function view<C extends Contract, Schema extends z.ZodObject, Name extends EventName<C>, By extends LookupField<z.output<Schema>> = never>(name: string, definition: ViewDefinition<C, Schema, Name, By>): View<z.output<Schema>, By>;
+  export function view<C extends Contract, Schema extends z.ZodObject, Name extends EventName<C>, By extends LookupField<z.output<Schema>> = never, Sort extends SortField<z.output<Schema>> = never, Search extends TextField<z.output<Schema>> = never, const Totals extends TotalsOf<z.output<Schema>> = Record<never, never>>(name: string, definition: ViewDefinition<C, Schema, Name, By, Sort, Search, Totals>): View<z.output<Schema>, By, {
+    sort: Sort;
+    search: Search;
+    totals: Totals;
+  }>;
 }

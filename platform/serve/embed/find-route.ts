@@ -3,10 +3,10 @@ import type { RouteAction, Served } from '@tradewind/declaration/routes/served.t
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { nameOf, type CommandType } from '@tradewind/messages/contract.ts';
 import type { Saga } from '@tradewind/sagas/saga.ts';
-import type { View } from '@tradewind/views/declared-view.ts';
+import type { View, ViewTotals } from '@tradewind/views/declared-view.ts';
 import { embedErrors } from './errors.ts';
 
-type Target = CommandType | Pick<Saga, 'kind' | 'name' | 'definition'> | Pick<View, 'kind' | 'name'>;
+type Target = CommandType | Pick<Saga, 'kind' | 'name' | 'definition'> | Pick<View | ViewTotals, 'kind' | 'name'>;
 
 /** A call of a handle, before it has a route. */
 export interface Call {
@@ -31,6 +31,7 @@ const DECLARATIONS: Record<RouteAction, string> = {
   send: "post('/PATH', command)",
   get: "get('/PATH/{key}', view)",
   list: "get('/PATH', view)",
+  totals: "get('/PATH', view.totals.NAME)",
 };
 
 /**
@@ -68,7 +69,7 @@ function labelOf(target: Target): string {
   if (target.kind === 'command') return `the command ${nameOf(target)}`;
   return target.kind === 'saga'
     ? `the saga ${target.definition.contract.service}.${target.name}`
-    : `the view ${target.name}`;
+    : `the ${target.kind} ${target.name}`;
 }
 
 function address(

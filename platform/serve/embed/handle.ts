@@ -5,6 +5,7 @@ import type { Caller } from '@tradewind/chassis/http/route.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
 import { preferDeferral, type Deferral, type PreparedStart } from '@tradewind/sagas/deferred/deferred-starts.ts';
 import type { Saga } from '@tradewind/sagas/saga.ts';
+import { toParameters } from '@tradewind/views/reading/query.ts';
 import type { Ask } from './caller.ts';
 import { embedErrors, RequestFailed } from './errors.ts';
 import type { Addressed, Call } from './find-route.ts';
@@ -52,8 +53,10 @@ export function createHandle(context: HandleContext, caller: Caller): Handle {
     progress: (target, id) => orUndefined('saga-unknown', read({ action: 'progress', target, id })),
     get: (target, id, { where, after } = {}) =>
       orUndefined('row-unknown', read({ action: 'get', target, id, fields: where }, { after })),
-    list: (target, { where, after, cursor, limit } = {}) =>
-      read({ action: 'list', target, fields: where }, { after, cursor, limit }),
+    list: (target, { where, after, cursor, limit, ...order } = {}) =>
+      read({ action: 'list', target, fields: where }, { ...toParameters(order), after, cursor, limit }),
+    totals: (target, { where, after, cursor, limit } = {}) =>
+      read({ action: 'totals', target, fields: where }, { after, cursor, limit }),
   };
 }
 

@@ -2,7 +2,15 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { CommandType, DataOf, Named } from '@tradewind/messages/contract.ts';
 import type { Saga } from '@tradewind/sagas/saga.ts';
-import type { ListOptions, Page, ReadOptions, View } from '@tradewind/views/declared-view.ts';
+import type {
+  ListOptions,
+  Page,
+  PageOptions,
+  Queries,
+  ReadOptions,
+  View,
+  ViewTotals,
+} from '@tradewind/views/declared-view.ts';
 
 export interface EmbedOptions {
   /** The database of the system. Default: `DATABASE_URL` of `env`. */
@@ -101,13 +109,17 @@ export interface Handle {
     options?: WriteOptions,
   ): Promise<Written & { events: Named[] }>;
   /** Reads a row of a view; undefined if the caller has none with this key. `where` fills further parameters of the path. */
-  get<Row, By extends string>(
-    view: View<Row, By>,
+  get<Row, By extends string, Q extends Queries = Queries>(
+    view: View<Row, By, Q>,
     key: string | number,
     options?: Omit<ReadOptions<NoInfer<By>>, 'deadline'>,
   ): Promise<Row | undefined>;
-  list<Row, By extends string>(
-    view: View<Row, By>,
-    options?: Omit<ListOptions<NoInfer<By>>, 'deadline'>,
+  list<Row, By extends string, Q extends Queries = Queries>(
+    view: View<Row, By, Q>,
+    options?: NoInfer<Omit<ListOptions<By, Row, Q>, 'deadline'>>,
   ): Promise<Page<Row>>;
+  totals<Item, By extends string>(
+    totals: ViewTotals<Item, By>,
+    options?: Omit<PageOptions<NoInfer<By>>, 'deadline'>,
+  ): Promise<Page<Item>>;
 }

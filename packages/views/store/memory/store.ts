@@ -1,73 +1,5 @@
-import { scopedKey, splitKey } from '../../fold/scope.ts';
-import {
-  compareKeys,
-  partitionName,
-  type Changes,
-  type CommitResult,
-  type Position,
-  type RowQuery,
-  type Snapshot,
-  type StoredCatalogue,
-  type StoredRow,
-  type ViewStore,
-  type ViewVersion,
-} from '../port.ts';
-
-class MemoryGeneration {
-  readonly rows = new Map<string, { row: string; terms: string[] }>();
-  /** The row keys for each index term of each scope. Every row has the empty term. */
-  readonly index = new Map<string, Set<string>>();
-  readonly streams = new Map<string, number>();
-  readonly positions = new Map<string, Position>();
-
-  check({ positions, streams, rows }: Changes): CommitResult {
-    if (positions.some((each) => (this.positions.get(partitionName(each))?.next ?? 0) !== each.from))
-      return 'overtaken';
-    const holds =
-      streams.every(({ key, before }) => (this.streams.get(key) ?? 0) === before) &&
-      rows.every(({ key, before }) => this.rows.get(key)?.row === before);
-    return holds ? 'committed' : 'conflict';
-  }
-
-  apply({ positions, streams, rows }: Changes): void {
-    for (const { topic, partition, next } of positions)
-      this.positions.set(partitionName({ topic, partition }), { topic, partition, next });
-    for (const { key, after } of streams) this.streams.set(key, after);
-    for (const row of rows) this.#change(row);
-  }
-
-  #change({ key: scoped, after, terms }: Changes['rows'][number]): void {
-    const { tenant, key } = splitKey(scoped);
-    const namesOf = (some: string[]) => ['', ...some].map((term) => scopedKey(tenant, term));
-    for (const name of namesOf(this.rows.get(scoped)?.terms ?? [])) this.index.get(name)?.delete(key);
-    if (after === undefined) return void this.rows.delete(scoped);
-    this.rows.set(scoped, { row: after, terms });
-    for (const name of namesOf(terms)) this.index.set(name, (this.index.get(name) ?? new Set<string>()).add(key));
-  }
-
-  find(tenant: string | undefined, query: RowQuery): StoredRow[] {
-    const keys = 'key' in query ? [query.key] : this.#keysOf(tenant, query);
-    return keys.flatMap((key) => {
-      const found = this.rows.get(scopedKey(tenant, key));
-      return found ? [{ key, row: found.row }] : [];
-    });
-  }
-
-  sortedPositions(): Position[] {
-    return structuredClone([...this.positions.values()]).sort(
-      (a, b) => compareKeys(a.topic, b.topic) || a.partition - b.partition,
-    );
-  }
-
-  #keysOf(tenant: string | undefined, { terms, afterKey, limit }: Exclude<RowQuery, { key: string }>): string[] {
-    const [first = '', ...others] = terms;
-    const having = (term: string) => this.index.get(scopedKey(tenant, term));
-    return [...(having(first) ?? [])]
-      .filter((key) => compareKeys(key, afterKey) > 0 && others.every((term) => having(term)?.has(key)))
-      .sort(compareKeys)
-      .slice(0, limit);
-  }
-}
+import { compareKeys, type Snapshot, type StoredCatalogue, type ViewStore, type ViewVersion } from '../port.ts';
+import { MemoryGeneration } from './generation.ts';
 
 /** The data of the in-memory view store, which survives a simulated crash. */
 export class DurableViews {
@@ -119,8 +51,13 @@ export function memoryViewStore(durable = new DurableViews()): ViewStore {
     countRows: async (generation) => named(generation).rows.size,
     purge: async (generation) => generations.delete(generation),
     read: async (of, query) => liveOf(of)?.find(of.tenant, query),
+    scan: async (of, scan) => liveOf(of)?.scan(of.tenant, scan),
+    countEntries: async (of, ranges, most) =>
+      ranges.map((range) => Math.min(most, liveOf(of)?.countEntries(of.tenant, range) ?? 0)),
+    totals: async (of, range, limit) => liveOf(of)?.totalsIn(of.tenant, range).slice(0, limit),
     streamVersion: async (of, stream) => liveOf(of)?.streams.get(stream) ?? 0,
     snapshot: async (generation) => snapshotOf(generation, named(generation)),
+    publish: async () => undefined,
     ping: async () => undefined,
     close: async () => undefined,
   };

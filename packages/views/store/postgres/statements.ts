@@ -42,6 +42,8 @@ export const LOAD = statement(
 
 export const COMMIT = statement('commit', 'select views.commit_scoped($1, $2, $3, $4, $5, $6, $7, $8)');
 
+export const PUBLISH = statement('publish', 'select views.publish($1, $2, $3, $4, $5)');
+
 export const POSITIONS = statement(
   'positions',
   'select topic, partition, next::float8 from views.positions where generation = $1 order by topic, partition',
@@ -91,6 +93,52 @@ export const READ_TERMS = ofLive(
   `select t.key, r.data from views.terms t,
     lateral (select data, terms from views.rows where generation = t.generation and key = t.key limit 1) as r
   where t.generation = ${SCOPE} and t.term = $6 and t.key > $4 and r.terms @> $7::text[] order by t.key limit $5`,
+);
+
+/**
+ * Walks the index from the entry (`$4`, `$5`) on, within the terms from `$6` to `$7`. Only the far end of that range is a
+ * condition on the index, since PostgreSQL might otherwise begin at the near end, and skip all earlier pages.
+ */
+function scan(direction: 'asc' | 'desc'): Statement {
+  const ahead =
+    direction === 'asc' ? '(t.term, t.key) > ($4, $5) and t.term < $7' : '(t.term, t.key) < ($4, $5) and t.term >= $6';
+  return statement(
+    `scan-${direction}`,
+    `select found.term, found.key, found.data::text as row from views.catalogues c left join lateral (
+      select t.term, t.key, r.data from views.terms t,
+        lateral (select data from views.rows where generation = t.generation and key = t.key
+          and not exists (select from unnest(terms) as own
+            where own collate "C" >= $6 and own collate "C" < t.term and own collate "C" < $7)
+          and not exists (select from unnest($8::text[], $9::text[]) as wanted(low, high)
+            where not exists (select from unnest(terms) as own where own collate "C" >= low and own collate "C" < high))
+          limit 1) as r
+      where t.generation = ${SCOPE} and ${ahead} order by t.term ${direction}, t.key ${direction} limit $10
+    ) as found on true
+    where c.view = $1 and c.version = $2 and c.live is not null order by found.term ${direction}, found.key ${direction}`,
+  );
+}
+
+export const SCAN_UP = scan('asc');
+export const SCAN_DOWN = scan('desc');
+
+export const COUNT_ENTRIES = statement(
+  'count-entries',
+  `select (
+      select count(*)::int from (
+        select from views.terms where generation = ${SCOPE} and term >= wanted.low and term < wanted.high limit $6
+      ) as first
+    ) as entries
+  from unnest($4::text[], $5::text[]) with ordinality as wanted(low, high, place)
+    left join views.catalogues c on c.view = $1 and c.version = $2
+  order by wanted.place`,
+);
+
+export const TOTALS = statement(
+  'totals',
+  `select found.term, found.fields::text, found.count::float8, found.sums::text[] from views.catalogues c left join lateral (
+    select * from views.totals where generation = ${SCOPE} and term >= $4 and term < $5 order by term limit $6
+  ) as found on true
+  where c.view = $1 and c.version = $2 and c.live is not null order by found.term`,
 );
 
 export const STREAM_VERSION = statement(

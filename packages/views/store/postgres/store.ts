@@ -4,9 +4,11 @@ import { migrate } from '@tradewind/chassis/postgres/migrate.ts';
 import { PostgresPool } from '@tradewind/chassis/postgres/pool.ts';
 import type pg from 'pg';
 import type { Known } from '../../fold/changes.ts';
-import type { CommitResult, RowQuery, StoredCatalogue, ViewStore } from '../port.ts';
+import type { CommitResult, StoredCatalogue, ViewStore } from '../port.ts';
 import { QUERY_TIMEOUT_MS, rethrow, SETTINGS } from './connection.ts';
-import { fromColumns, suffixOf, toColumnLists, toColumns } from './scopes.ts';
+import { toPublishArguments } from './readable.ts';
+import { scopedReads } from './reads.ts';
+import { fromColumns, toColumnLists, toColumns } from './scopes.ts';
 import { openSnapshot } from './snapshot.ts';
 import * as sql from './statements.ts';
 
@@ -64,14 +66,14 @@ export async function openPostgresViewStore({
     },
     load: async (generation, { keys, streams }) =>
       toKnown(generation, await query(sql.LOAD, [generation, ...toColumnLists(generation, keys), streams])),
-    commit({ view, version, generation, isLive }, { positions, streams, rows }) {
-      const placed = rows.map((each) => ({ ...each, ...toColumns(generation, each.key) }));
+    commit({ view, version, generation, isLive }, { positions, streams, rows, totals = [] }) {
+      const place = (each: { key: string }) => ({ ...each, ...toColumns(generation, each.key) });
       const values = [
         view,
         version,
         generation,
         isLive,
-        ...[positions, streams, placed, []].map((each) => JSON.stringify(each)),
+        ...[positions, streams, rows.map(place), totals.map(place)].map((each) => JSON.stringify(each)),
       ];
       return pool.query({ ...sql.COMMIT, values }).then(
         () => 'committed',
@@ -82,29 +84,14 @@ export async function openPostgresViewStore({
     countRows: async (generation) => (await query<{ rows: number }>(sql.COUNT_ROWS, [generation]))[0]?.rows ?? 0,
     purge: async (generation) =>
       (await query<{ more: boolean }>(sql.PURGE, [generation, PURGE_BATCH_SIZE]))[0]?.more ?? false,
-    async read({ view, version, tenant }, wanted) {
-      const [statement, values] = toStatement(wanted);
-      const found = await query<{ key: string | null; row: string }>(statement, [
-        view,
-        version,
-        suffixOf(tenant),
-        ...values,
-      ]);
-      return found.length === 0 ? undefined : found.flatMap(({ key, row }) => (key === null ? [] : [{ key, row }]));
-    },
+    ...scopedReads(query),
     streamVersion: async ({ view, version }, stream) =>
       (await query<{ version: number }>(sql.STREAM_VERSION, [view, version, stream]))[0]?.version ?? 0,
     snapshot: (generation) => openSnapshot(url, generation),
+    publish: async (of, columns) => void (await query(sql.PUBLISH, toPublishArguments(url, of, columns))),
     ping: () => pool.ping().catch(rethrow),
     close: () => pool.close(),
   };
-}
-
-function toStatement(query: RowQuery): [sql.Statement, unknown[]] {
-  if ('key' in query) return [sql.READ_KEY, [query.key]];
-  const { terms, afterKey, limit } = query;
-  const [first, ...others] = terms;
-  return first === undefined ? [sql.READ_ALL, [afterKey, limit]] : [sql.READ_TERMS, [afterKey, limit, first, others]];
 }
 
 function toKnown(

@@ -30,16 +30,16 @@ begin
   end loop;
 
   for change in
-    select * from json_to_recordset(p_totals) as t(scope text, term text, fields text, count bigint, sums numeric[])
+    select * from json_to_recordset(p_totals) as t(scope text, key text, fields text, count bigint, sums numeric[])
     order by 1, 2
   loop
-    insert into views.totals as t values (change.scope, change.term, change.fields::json, change.count, change.sums)
+    insert into views.totals as t values (change.scope, change.key, change.fields::json, change.count, change.sums)
     on conflict (generation, term) do update set
       count = t.count + excluded.count,
       sums = array(select a + b from unnest(t.sums, excluded.sums) with ordinality as each_sum(a, b, place) order by place)
     returning t.count into rows_left;
     if rows_left = 0 then
-      delete from views.totals where generation = change.scope and term = change.term;
+      delete from views.totals where generation = change.scope and term = change.key;
     end if;
   end loop;
 end $$;
