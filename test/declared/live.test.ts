@@ -27,6 +27,9 @@ const cards = view('cards', {
   row: card,
   key: 'cardId',
   by: ['holder'],
+  sort: ['text'],
+  search: ['text'],
+  totals: { perHolder: { by: ['holder'] } },
   on: { Written: (_, written) => written, Dropped: () => undefined },
 });
 const timer = saga(board, 'timer', { input: z.object({ timerId: id }), id: 'timerId' }).wait('5s');
@@ -35,6 +38,7 @@ const declared = service(board, [
   post('/drops', board.Drop),
   post('/timers', timer),
   get('/cards', cards, { owner: 'holder' }),
+  get('/counts', cards.totals.perHolder, { owner: 'holder' }),
   get('/cards/{cardId}', cards, { owner: 'holder' }),
   get('/cards/{cardId}/state', stored),
   get('/timers/{timerId}', timer),
@@ -134,6 +138,23 @@ test('a list shows the rows that enter it, change and leave it, and only those o
   expect(textsOf(ada.answers())).toEqual([[], ['one'], ['two'], []]);
   expect(textsOf(bob.answers())).toEqual([[], ['three']]);
   expect(textsOf(all.answers())).toEqual([[], ['one'], ['two'], ['three']]);
+});
+
+test('a sorted list, a search and totals are sent as they change', async () => {
+  const [sorted, found] = [await watch('/cards?sort=-text', 'customer:ada'), await watch('/cards?search=tw')];
+  const counted = await watch('/counts', 'customer:ada');
+  for (const [cardId, holder, text] of [
+    ['c1', 'ada', 'one'],
+    ['c2', 'ada', 'two'],
+    ['c2', 'bob', 'three'],
+  ] as const) {
+    await pass();
+    await write(cardId, holder, text);
+  }
+  await pass();
+  expect(textsOf(sorted.answers())).toEqual([[], ['one'], ['two', 'one'], ['one']]);
+  expect(textsOf(found.answers())).toEqual([[], ['two'], []]);
+  expect(counted.answers().map(({ items }) => items[0]?.count)).toEqual([undefined, 1, 2, 1]);
 });
 
 test('a stream is refused as its GET is, and ends when the row is no longer the caller’s', async () => {

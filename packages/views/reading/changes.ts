@@ -5,7 +5,7 @@ import { intentOf } from '../fold/changes.ts';
 import { scopedKey, splitKey } from '../fold/scope.ts';
 import { termsOf } from '../fold/terms.ts';
 import type { RunningView } from '../running-view.ts';
-import type { RowQuery, StoredRow, ViewStore } from '../store/port.ts';
+import type { Scope, StoredRow, ViewStore } from '../store/port.ts';
 
 /** Marks the generation of another version, whose keys this process cannot work out. */
 const FOREIGN = 'foreign:';
@@ -29,20 +29,30 @@ export function withLiveRoutes(view: { name: string }, part: Part<unknown, never
 
 /** Wraps a store so that each read notes what its result depends on. */
 export function notingReads(store: ViewStore): ViewStore {
+  const note = ({ tenant }: Scope, names: () => string[]) =>
+    dependOn(() => names().map((name) => scopedKey(tenant, name)));
   return {
     ...store,
     async read(of, query) {
       const found = await store.read(of, query);
-      dependOn(() => dependenciesOf(query, found ?? []).map((name) => scopedKey(of.tenant, name)));
+      note(of, () => ('key' in query ? [rowName(query.key)] : dependenciesOfList(query.terms[0], found)));
+      return found;
+    },
+    async scan(of, scan) {
+      const found = await store.scan(of, scan);
+      note(of, () => dependenciesOfList(scan.filter, found));
+      return found;
+    },
+    async totals(of, range, limit) {
+      const found = await store.totals(of, range, limit);
+      note(of, () => [ANY_ROW]);
       return found;
     },
   };
 }
 
 /** A list changes if one of its rows does, or if a row changes that now has the list's first term. */
-function dependenciesOf(query: RowQuery, found: StoredRow[]): string[] {
-  if ('key' in query) return [rowName(query.key)];
-  const [term] = query.terms;
+function dependenciesOfList(term: string | undefined, found: StoredRow[] = []): string[] {
   return term === undefined ? [ANY_ROW] : [termName(term), ...found.map(({ key }) => rowName(key))];
 }
 

@@ -33,6 +33,8 @@ export interface ScanPlan {
   /** Whether any of the ranges may be walked. Otherwise it is the first. */
   isAnyOrder: boolean;
   descending: boolean;
+  /** The term of the first filter. */
+  filter: string | undefined;
 }
 
 /** Returns the filters of a read that have a value, in their order. */
@@ -54,11 +56,23 @@ export function planScan(view: Indexed, options: ListOptions): ScanPlan | undefi
   if (order) {
     const [first = '', ...others] = filters;
     const ranges = [sortedRange(order.column.field, first, order.bounds), ...others.map(rangeOfTerm)];
-    return { index: indexName.sort(order.column), ranges, isAnyOrder: false, descending: order.descending };
+    return {
+      index: indexName.sort(order.column),
+      ranges,
+      filter: filters[0],
+      isAnyOrder: false,
+      descending: order.descending,
+    };
   }
   if (words.length === 0) return undefined;
   const ranges = [...filters.map(rangeOfTerm), ...words.map(wordRange)];
-  return { index: indexName.search(view.indexes.search), ranges, isAnyOrder: true, descending: false };
+  return {
+    index: indexName.search(view.indexes.search),
+    ranges,
+    filter: filters[0],
+    isAnyOrder: true,
+    descending: false,
+  };
 }
 
 /**

@@ -94,7 +94,7 @@ export class Reader implements ViewReader {
   }
 
   async #scan(plan: ScanPlan, options: ListOptions): Promise<Page<AnyRow>> {
-    const { ranges, descending } = plan;
+    const { ranges, filter, descending } = plan;
     const [limit, cursor] = [limitOf(options), scanCursor(plan)];
     const after = options.cursor ? cursor.decode(options.cursor) : undefined;
     const source = await this.#indexedSource(options, plan.index);
@@ -102,6 +102,7 @@ export class Reader implements ViewReader {
     const scan = {
       range: ranges[walked] as TermRange,
       having: ranges.toSpliced(walked, 1),
+      filter,
       descending,
       after,
       limit: limit + 1,

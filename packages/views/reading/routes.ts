@@ -8,6 +8,7 @@ import { pascalCase } from '@tradewind/messages/names.ts';
 import { z } from 'zod';
 import type { View, ViewReader, ViewTotals } from '../declared-view.ts';
 import type { Grouping } from '../indexes/indexes.ts';
+import { withLiveRoutes } from './changes.ts';
 import { QueryRefused } from './plan.ts';
 import { filterOf, orderParameters, toOrder, totalSchema } from './query.ts';
 import { DEFAULT_PAGE_SIZE } from './reader.ts';
@@ -62,13 +63,13 @@ export function declareTotals(view: View, grouping: Grouping): View['totals'][st
         refuseDeclaration(
           `GET ${spec.path} filters the totals ${name} of the view ${view.name}: begin their "by" with ${fixed.join(', ')}`,
         );
-      return {
+      return withLiveRoutes(view, {
         kind: 'route',
         uses: [view],
         serves: { action: 'totals', target: totals, route: spec },
         warnings: () => warnOfSharedData(spec, `the totals ${name} of the view ${view.name}`),
         create: (context) => ({ routes: [totalsRoute(view, totals, spec, context.use(view))] }),
-      };
+      });
     },
   };
   return totals;

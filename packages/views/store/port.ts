@@ -158,6 +158,8 @@ export interface Scan {
   range: TermRange;
   /** A row must also have a term in each of these ranges. */
   having: TermRange[];
+  /** A term of `by` that the ranges imply, if there is one. It tells which changes can concern the result. */
+  filter: string | undefined;
   descending: boolean;
   /** The entry of the range after which the walk begins. */
   after: Entry | undefined;
