@@ -9,13 +9,16 @@ import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import { accessOf, taskTopologyOf, type ServiceAccess } from './access.ts';
 import { toPublicRoute, type PublicRoute } from './public-route.ts';
+import { checkRoles } from './routes/roles.ts';
 import { createService } from './runtime/create-service.ts';
 import { SystemMemory } from './runtime/memory-ports.ts';
 import type { DeclaredService } from './service.ts';
 import type { System } from './system.ts';
 
 /** A system described as JSON, so that the gateway, the charts and tools can use it without loading its code. */
-export interface Manifest extends Pick<System, 'name' | 'title' | 'version' | 'description' | 'counts'> {
+export interface Manifest extends Pick<System, 'name' | 'title' | 'version' | 'description' | 'counts' | 'roles'> {
+  /** Whether the system has tenants. */
+  tenants?: true;
   services: ServiceManifest[];
   routes: PublicRoute[];
 }
@@ -40,10 +43,11 @@ const TAKEN_PATH = /^\/(openapi\.json$|calls$|metrics$|(docs|console|health)(\/|
  * Builds a system's manifest.
  * @throws CodedError `declaration-invalid` for routes that cannot all be served
  */
-export function manifestOf({ name, title, version, description, counts, services }: System): Manifest {
+export function manifestOf({ name, title, version, description, counts, roles, tenants, services }: System): Manifest {
   const routes = services.flatMap((each) => inspect(each).routes.map((route) => ({ service: each.name, route })));
   checkRoutes(routes);
   checkTails(routes);
+  checkRoles(name, roles ?? [], routes.map(({ route }) => route));
   const offered = routes.filter(({ route }) => route.audience === 'public').map(toPublicRoute);
   if (counts !== undefined && !offered.some(({ method, path }) => method === 'GET' && path === counts))
     refuseDeclaration(`${name} has its counts at ${counts}, but no service has a public GET of that path`);
@@ -53,6 +57,8 @@ export function manifestOf({ name, title, version, description, counts, services
     ...(version !== undefined && { version }),
     ...(description !== undefined && { description }),
     ...(counts !== undefined && { counts }),
+    ...(roles && { roles }),
+    ...(tenants && { tenants: true }),
     services: services.map(toServiceManifest),
     routes: offered,
   };

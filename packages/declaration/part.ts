@@ -17,6 +17,7 @@ import type { PartOutline } from './outline-types.ts';
 import type { PartRecovery } from './recovery.ts';
 import type { Served } from './routes/served.ts';
 import type { Renamable } from './stored-names.ts';
+import type { Tenants } from './tenants/tenants.ts';
 import type { WatchCall } from './workers/limits.ts';
 
 /**
@@ -144,6 +145,8 @@ export interface PartContext {
   readonly http: HttpClient | undefined;
   /** Encrypts and decrypts personal data explicitly; undefined if the service has no personal field. */
   readonly personal?: Personal | undefined;
+  /** The tenants that the service declares, if any. */
+  readonly tenants?: Tenants | undefined;
   /** Set by a simulation, which checks the limits of workers. */
   readonly watchCall?: WatchCall | undefined;
   /** All parts of the service, for a part that serves others. */

@@ -11,6 +11,7 @@ import type { Needs, Part, Port } from './part.ts';
 import { isPort } from './parts/port.ts';
 import { isSettings } from './parts/settings.ts';
 import { checkAbandoned, orphansConfig, storedNameOf } from './stored-names.ts';
+import { checkTenants, type Tenants } from './tenants/tenants.ts';
 
 /** The needs of all parts of a service, merged without duplicates. */
 export type ServiceNeeds = Required<
@@ -23,6 +24,8 @@ export interface ServiceOptions {
   readonly correlatedBy?: string;
   /** The names of aggregates, sagas, views, ports and messages that are gone, and whose stored data is given up. */
   readonly abandoned?: readonly string[];
+  /** The `tenants` of the service's system. */
+  readonly tenants?: Tenants;
 }
 
 /** A service as data and pure functions. `createService` runs it on the ports of a topology. */
@@ -64,6 +67,7 @@ export function service<C extends Contract, P extends Part>(
   const repeated = findRepeated(parts.flatMap((each) => (each.name ? [`${each.kind} ${each.name}`] : [])));
   if (repeated) refuseDeclaration(`${name} declares the ${repeated} twice`);
   checkStoredNames(contract, parts, options);
+  checkTenants(name, options.tenants);
   const ofParts = parts.map((each) => each.needs?.(contract) ?? {});
   checkHandlers(contract, ofParts);
   checkStreams(name, ofParts);

@@ -4,6 +4,7 @@ import { accessOf } from './access.ts';
 import type { Objective } from './objective.ts';
 import { hasOwnQueue, type DeclaredService } from './service.ts';
 import { checkAbandoned } from './stored-names.ts';
+import { checkSameTenants, type Tenants } from './tenants/tenants.ts';
 import type { Workload } from './workload.ts';
 
 /** An invariant that must hold for a whole system. The ledger package defines and checks invariants. */
@@ -19,6 +20,10 @@ export interface SystemDefinition {
    */
   services: readonly (string | DeclaredService)[];
   invariants?: readonly SystemInvariant[];
+  /** The roles that routes may name besides `customer` and `operator`, spelled as tokens spell them. */
+  roles?: readonly string[];
+  /** Gives all data to tenants, and keeps them apart. Each service needs the same option. */
+  tenants?: Tenants;
   /**
    * The users' behaviour in the simulation, or the path of a file that default-exports it. Default: requests generated
    * from the routes' schemas.
@@ -92,6 +97,7 @@ export function assembleSystem(declaration: SystemDeclaration, services: readonl
   const unknown = declaration.replicated?.find((name) => !names.includes(name));
   if (unknown) refuseDeclaration(`${declaration.name} lists ${unknown} as replicated, which is none of its services`);
   checkAbandoned(declaration.name, declaration.abandoned, names);
+  checkSameTenants(declaration, services);
   const byName = new Map(services.map((each) => [each.name, each]));
   const external = externalContracts(declaration, names);
   for (const each of services) checkPartners(each, byName, external);

@@ -1,5 +1,5 @@
 import { count } from '@tradewind/chassis/config.ts';
-import { defaultClaims, LISTENER_ROLE } from '@tradewind/chassis/auth/claims.ts';
+import { defaultClaims, LISTENER_ROLE, TENANT_CLAIM } from '@tradewind/chassis/auth/claims.ts';
 import {
   addressesOf,
   databaseConfig,
@@ -76,6 +76,10 @@ export const identityConfig = {
     .describe(
       'Claim with the role of the caller or a list of roles: its name, or a JSON pointer such as `/realm_access/roles`',
     ),
+  TOKENS_TENANT_CLAIM: z
+    .string()
+    .default(TENANT_CLAIM)
+    .describe('Claim with the tenant of the caller, in a system that declares tenants: its name, or a JSON pointer'),
   TOKENS_CUSTOMER_ROLE: z
     .string()
     .default(defaultClaims.customer)

@@ -32,7 +32,7 @@ export function runGateway(
         const ports = {
           http: await openPeers(settings, resources, locate),
           directory: await openDirectory(manifest.routes, settings, resources),
-          tokens: createTokenVerifier(settings, resources.runtime),
+          tokens: createTokenVerifier(settings, resources.runtime, manifest),
           sharedRate: await openSharedRate(settings, limits.rate, resources),
         };
         return gateway(manifest, ports, resources.runtime, limits);

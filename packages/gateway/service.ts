@@ -11,7 +11,7 @@ import { answerUnrouted, createRouter, splitTarget } from '@tradewind/chassis/ht
 import type { TraceContext } from '@tradewind/chassis/http/trace-context.ts';
 import { traceFields } from '@tradewind/chassis/log-fields.ts';
 import type { Service, ServiceRuntime } from '@tradewind/chassis/service.ts';
-import type { PublicRoute, ServiceManifest } from '@tradewind/declaration/manifest.ts';
+import type { Manifest, PublicRoute, ServiceManifest } from '@tradewind/declaration/manifest.ts';
 import { RateLimiter, type SharedRateLimit } from '@tradewind/resilience/rate-limiter.ts';
 import type { Rate } from '@tradewind/resilience/token-buckets.ts';
 import type { Directory, FoundRoute } from './directory/route-directory.ts';
@@ -30,7 +30,7 @@ import { prefersEventStream } from './live/request.ts';
 import type { StreamLimits } from './live/stream-places.ts';
 
 /** The parts of a system's manifest that the gateway reads. */
-export type GatewayManifest = PublicApi & { services: Pick<ServiceManifest, 'name' | 'correlatedBy'>[] };
+export type GatewayManifest = PublicApi & Pick<Manifest, 'roles' | 'tenants'> & { services: Pick<ServiceManifest, 'name' | 'correlatedBy'>[] };
 
 export interface GatewayPorts {
   http: HttpClient;

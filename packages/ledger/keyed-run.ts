@@ -2,6 +2,7 @@ import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import type { EventFacts } from '@tradewind/declaration/handled-events.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { scopedId } from '@tradewind/messages/tenant.ts';
 import type { AuditContext, AuditRun, Finding, Handlers } from './audit.ts';
 import type { Breach } from './breaches.ts';
 import { Correlations } from './correlations.ts';
@@ -58,8 +59,9 @@ export class KeyedRun implements AuditRun {
       if (!found || !event) return;
       const { subject: stream, time, correlationid: id } = envelope;
       const facts = { service, type: event.type, stream, time };
-      for (const key of this.#keysOf(event.data, facts, envelope.id)) {
-        this.#apply(found.handle, event.data, { ...facts, key });
+      for (const own of this.#keysOf(event.data, facts, envelope.id)) {
+        const key = scopedId(envelope.tenant, own);
+        this.#apply(key, found.handle, event.data, { ...facts, key: own });
         if (!this.#fold.always && id !== key) this.#correlations.add(id, key);
       }
     },
@@ -100,20 +102,20 @@ export class KeyedRun implements AuditRun {
     }
   }
 
-  #apply(handle: Handle, data: unknown, facts: EventFacts & { key: string }): void {
-    const before = this.#entries.get(facts.key) ?? { state: JSON.parse(this.#initial) as unknown };
-    if (before.state === undefined) return this.#entries.set(facts.key, { ...before, later: (before.later ?? 0) + 1 });
+  #apply(key: string, handle: Handle, data: unknown, facts: EventFacts & { key: string }): void {
+    const before = this.#entries.get(key) ?? { state: JSON.parse(this.#initial) as unknown };
+    if (before.state === undefined) return this.#entries.set(key, { ...before, later: (before.later ?? 0) + 1 });
     let state: unknown;
     try {
       state = handle(before.state, data, facts);
     } catch (error) {
       const failure = `the handler of ${facts.type} failed: ${errorMessage(error)}`;
-      return this.#entries.set(facts.key, nextEntry(before, undefined, failure));
+      return this.#entries.set(key, nextEntry(before, undefined, failure));
     }
     const found = (this.#checked += 1) <= STATES_CHECKED || state === undefined ? findNonJson(state) : undefined;
     if (found)
       refuseDeclaration(`${this.#fold.subject} must return a state that is JSON on ${facts.type}, without ${found}`);
-    this.#entries.set(facts.key, nextEntry(before, state, this.#fold.always ? this.#findProblem(state) : undefined));
+    this.#entries.set(key, nextEntry(before, state, this.#fold.always ? this.#findProblem(state) : undefined));
   }
 
   /**

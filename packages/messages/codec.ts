@@ -15,7 +15,7 @@ export interface EnvelopeAttributes extends Lineage {
 }
 
 /** A message as it is stored and sent, without the rest of its envelope. */
-export type WireMessage = Pick<Envelope, 'type' | 'data'>;
+export type WireMessage = Pick<Envelope, 'type' | 'data' | 'tenant'>;
 
 /** The description of a message type that a codec works with. */
 export interface KnownMessage {

@@ -1,6 +1,7 @@
 import type { z } from 'zod';
 import { safeParseOnce } from './conversions.ts';
 import { refuseDeclaration } from './declaration-error.ts';
+import { scopedId, unscopedId } from './tenant.ts';
 
 /** What code sees in the place of an erased value, unless its field names another placeholder. */
 export const ERASED = '[erased]';
@@ -152,9 +153,25 @@ function nameOf(path: PersonalField['path']): string {
   return path.map((key) => key ?? '*').join('.');
 }
 
-/** Replaces each personal value in some data. It copies only what changes. Absent values and `null` stay. */
-export function replacePersonal<Data>(fields: readonly PersonalField[], data: Data, replace: Replace): Data {
-  return fields.reduce((each, field) => replaceField(field, each, replace) as Data, data);
+/**
+ * Replaces each personal value in some data. It copies only what changes. Absent values and `null` stay.
+ * @param tenant scopes the people in the data, so that one id in two tenants has two keys.
+ */
+export function replacePersonal<Data>(
+  fields: readonly PersonalField[],
+  data: Data,
+  replace: Replace,
+  tenant?: string,
+): Data {
+  const scoped: Replace = (found) => replace({ ...found, subject: scopeSubject(found, tenant) });
+  return fields.reduce((each, field) => replaceField(field, each, scoped) as Data, data);
+}
+
+/** A sealed value names its scoped subject, so that it can be opened where its tenant is not at hand. */
+function scopeSubject({ subject, value }: PersonalValue, tenant: string | undefined): string {
+  const { $sealed, subject: named } = (value ?? {}) as { $sealed?: unknown; subject?: unknown };
+  const isNamed = $sealed !== undefined && typeof named === 'string' && unscopedId(named) === subject;
+  return isNamed && tenant === undefined ? named : scopedId(tenant, subject);
 }
 
 function replaceField(field: PersonalField, data: unknown, replace: Replace): unknown {

@@ -1,5 +1,6 @@
 import { configErrors } from '@tradewind/chassis/config.ts';
 import type { ServiceRuntime, Stoppable } from '@tradewind/chassis/service.ts';
+import { currentTenant } from '@tradewind/chassis/tenant.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import type { ParkingLot } from '@tradewind/log/parking/port.ts';
 import type { Log } from '@tradewind/log/port.ts';
@@ -7,6 +8,7 @@ import { wireType, type WireMessage } from '@tradewind/messages/codec.ts';
 import type { Contract, EventType } from '@tradewind/messages/contract.ts';
 import { replacePersonal, type PersonalField } from '@tradewind/messages/personal.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
+import { tenantField } from '@tradewind/messages/tenant.ts';
 import { z } from 'zod';
 import { isSealedBox } from './cipher.ts';
 import { ErasureJournal } from './erasure-journal.ts';
@@ -125,8 +127,10 @@ export function createPersonalData({ contract, messages, ports, runtime, setting
 
 function createPersonal(messages: PersonalMessages, sealer: Sealer, raw: EventStore | undefined): Personal {
   return {
-    seal: ({ definition }, data) =>
-      sealer.seal((replace) => messages.replace({ type: wireType(definition), data }, replace).data),
+    seal({ definition }, data) {
+      const message = { type: wireType(definition), data, ...tenantField(currentTenant()) };
+      return sealer.seal((replace) => messages.replace(message, replace).data);
+    },
     open: ({ definition }, all) =>
       sealer.open((replace) => all.map((data) => messages.replace({ type: wireType(definition), data }, replace).data)),
     openAll: (all) => sealer.open((replace) => all.map((message) => messages.replace(message, replace))),

@@ -53,13 +53,14 @@ export class PersonalMessages {
   /**
    * Replaces the personal values of a message, also of the messages that it embeds.
    * @param stream the stream of an event that is not stored yet.
+   * @param around the tenant of the message that embeds this one.
    */
-  replace<Message extends WireMessage>(message: Message, replace: Replace, stream?: string): Message {
-    const { type, data, subject = stream } = message as WireMessage & { subject?: string };
+  replace<Message extends WireMessage>(message: Message, replace: Replace, stream?: string, around?: string): Message {
+    const { type, data, subject = stream, tenant = around } = message as WireMessage & { subject?: string };
     const fields = this.#byType.get(type);
     if (!fields && !type?.startsWith(ENGINE)) return message;
     const own = fields ?? this.#inputs.find(({ prefix }) => subject?.startsWith(prefix))?.byType.get(type);
-    const after = own ? replacePersonal(own, data, replace) : this.replaceEmbedded(data, replace, subject);
+    const after = own ? replacePersonal(own, data, replace, tenant) : this.replaceEmbedded(data, replace, subject, tenant);
     return after === data ? message : { ...message, data: after };
   }
 
@@ -67,11 +68,11 @@ export class PersonalMessages {
    * Replaces the personal values of messages that are embedded in the runtime's own data, such as a stored command with
    * its answer.
    */
-  replaceEmbedded(data: unknown, replace: Replace, stream?: string): unknown {
+  replaceEmbedded(data: unknown, replace: Replace, stream?: string, tenant?: string): unknown {
     if (typeof data !== 'object' || data === null) return data;
     if ('type' in data && typeof data.type === 'string' && 'data' in data)
-      return this.replace(data as WireMessage, replace, stream);
-    return mapEntries(data, (_, inner) => this.replaceEmbedded(inner, replace, stream));
+      return this.replace(data as WireMessage, replace, stream, tenant);
+    return mapEntries(data, (_, inner) => this.replaceEmbedded(inner, replace, stream, tenant));
   }
 
   /** Returns a message with the placeholder in the place of each personal value, sealed or not. */

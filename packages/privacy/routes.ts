@@ -9,6 +9,7 @@ import { Decoder } from '@tradewind/messages/codec.ts';
 import type { Contract } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { pascalCase } from '@tradewind/messages/names.ts';
+import { scopedId } from '@tradewind/messages/tenant.ts';
 import { z } from 'zod';
 import { isSealed } from './cipher.ts';
 import { erasureSchema } from './erasure-journal.ts';
@@ -55,7 +56,7 @@ export function personalDataRoutes(parts: RouteParts): Route[] {
   return [findRoute(parts), eraseRoute(parts)];
 }
 
-const shared = { tag: 'Personal data', audience: 'public' as const, roles: ['operator' as const] };
+const shared = { tag: 'Personal data', audience: 'public' as const, roles: ['operator' as const], tenanted: true };
 
 function findRoute(parts: RouteParts): Route {
   const { service } = parts.contract;
@@ -69,10 +70,11 @@ function findRoute(parts: RouteParts): Route {
     query: z.strictObject({ subject, after: z.coerce.number().int().min(0).default(0) }),
     responses: { 200: { description: 'One page.', schema: pageSchema } },
     problems: [],
-    async handle({ query }) {
-      const state = await keyStateOf(parts, query.subject);
-      const { events, ...rest } = await scan(parts, query);
-      const found = await Promise.all(events.map((event) => describe(parts, event, query.subject)));
+    async handle({ query, tenant }) {
+      const person = scopedId(tenant, query.subject);
+      const state = await keyStateOf(parts, person);
+      const { events, ...rest } = await scan(parts, { ...query, tenant });
+      const found = await Promise.all(events.map((event) => describe(parts, event, person)));
       const key = typeof state === 'string' ? { key: state } : { key: 'erased' as const, erasure: state };
       return { status: 200, body: { ...key, found, ...rest } };
     },
@@ -91,10 +93,11 @@ function eraseRoute(parts: RouteParts): Route {
     body: z.strictObject({ subject }),
     responses: { 200: { description: 'The key is destroyed.', schema: erasureSchema } },
     problems: ['sealing-off'],
-    async handle({ body, caller, traceparent }) {
-      if (!messages.fields.some(sealer.seals) && (await keyStateOf(parts, body.subject)) === 'none')
+    async handle({ body, caller, traceparent, tenant }) {
+      const person = scopedId(tenant, body.subject);
+      if (!messages.fields.some(sealer.seals) && (await keyStateOf(parts, person)) === 'none')
         throw new Problem('sealing-off', `${contract.service} seals nothing, and this person has no key.`);
-      const asked = { ...body, by: formatCaller(caller) };
+      const asked = { subject: person, by: formatCaller(caller) };
       const erasure = await sealer.keyring.erase({ ...asked, at: new Date(runtime.clock.now()).toISOString() });
       runtime.logger.warn({ ...asked, ...traceFields(traceparent) }, 'a person was erased');
       return { status: 200, body: erasure };
@@ -106,10 +109,13 @@ async function keyStateOf({ hasKeys, sealer }: RouteParts, person: string) {
   return hasKeys ? sealer.keyring.stateOf(person) : 'none';
 }
 
-async function scan({ store, messages }: RouteParts, { subject: person, after }: { subject: string; after: number }) {
+async function scan({ store, messages }: RouteParts, asked: { subject: string; after: number; tenant: string | undefined }) {
+  const { subject: id, after, tenant } = asked;
+  const person = scopedId(tenant, id);
   const concerns = (event: Envelope) =>
-    mentions(event.data, person) ||
-    valuesOf((replace) => messages.replace(event, replace)).some((found) => found.subject === person);
+    event.tenant === tenant &&
+    (mentions(event.data, id) ||
+    valuesOf((replace) => messages.replace(event, replace)).some((found) => found.subject === person));
   const events: Envelope[] = [];
   let [next, read] = [after, 0];
   for (let pages = 0; pages < SCAN.pages && events.length < SCAN.enough; pages += 1) {

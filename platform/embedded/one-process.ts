@@ -123,7 +123,7 @@ async function start(
     bundle(system.console, noteImport),
   ]);
   const runtime = runtimeOf('gateway');
-  const tokens = createJoseTokenVerifier({ keys: { jwks: issuer.jwks }, ...tokenIdentity, clock });
+  const tokens = createJoseTokenVerifier({ keys: { jwks: issuer.jwks }, ...tokenIdentity, declared: system, clock });
   const door = gateway(manifest, { http: composer.openHttp(runtime), tokens }, runtime, toGatewaySettings(admission));
   const front = { service: door, handler: door.handler, metrics: runtime.metrics };
   const origin = () => composer.origins.get('gateway') ?? '';

@@ -1,4 +1,4 @@
-import type { Caller } from '../http/route.ts';
+import type { Caller, Membership } from '../http/route.ts';
 import { subjectToId } from './subject.ts';
 
 /** The claims that identify a token's bearer: names, or JSON pointers (RFC 6901) such as `/realm_access/roles`. */
@@ -11,7 +11,17 @@ export interface ClaimMapping {
   operator: string;
   /** The role that makes the bearer a listener: a program that may read the log. Default: `LISTENER_ROLE`. */
   listener?: string;
+  /** The claim that holds the bearer's tenant. Default: `TENANT_CLAIM`. */
+  tenant?: string;
 }
+
+/** What a system declares about its callers. Claims of other roles, and of a tenant without `tenants`, are ignored. */
+export interface DeclaredCallers {
+  roles?: readonly string[] | undefined;
+  tenants?: unknown;
+}
+
+export const TENANT_CLAIM = 'tenant';
 
 /** The role has a prefix, since an identity provider may already give the role `listener` to people who must not read the log. */
 export const LISTENER_ROLE = 'tradewind-listener';
@@ -20,18 +30,41 @@ export const defaultClaims: ClaimMapping = { id: 'sub', role: 'role', customer: 
 
 /**
  * Derives the caller from a token's claims. Of several roles, `operator` wins over `listener`, and `listener` over
- * `customer`. The result is undefined if a claim is missing or has no known role.
+ * `customer` and the system's own. The result is undefined if a claim is missing, has no known role, or names a tenant
+ * that cannot be read.
  */
-export function callerFromClaims(payload: object, mapping: ClaimMapping): Caller | undefined {
-  const { id, role, customer, operator, listener = LISTENER_ROLE } = mapping;
-  const subject = findClaim(payload, id);
-  if (!isSubject(subject)) return undefined;
-  const roles = [findClaim(payload, role)].flat();
-  if (roles.includes(operator)) return { role: 'operator', name: subjectToId(subject), ...actorOf(payload) };
-  if (roles.includes(listener)) return { role: 'listener', name: subjectToId(subject) };
-  return customer === '*' || roles.includes(customer)
-    ? { role: 'customer', customerId: subjectToId(subject) }
-    : undefined;
+export function callerFromClaims(
+  payload: object,
+  mapping: ClaimMapping,
+  declared: DeclaredCallers = {},
+): Caller | undefined {
+  const subject = findClaim(payload, mapping.id);
+  const tenant = declared.tenants ? readTenant(findClaim(payload, mapping.tenant ?? TENANT_CLAIM)) : {};
+  if (!isSubject(subject) || !tenant) return undefined;
+  const caller = withRoles(subjectToId(subject), [findClaim(payload, mapping.role)].flat(), mapping, declared);
+  return caller && { ...caller, ...(caller.role === 'operator' && actorOf(payload)), ...tenant };
+}
+
+function withRoles(
+  name: string,
+  claimed: unknown[],
+  { customer, operator, listener = LISTENER_ROLE }: ClaimMapping,
+  { roles = [] }: DeclaredCallers,
+): Caller | undefined {
+  const own = roles.filter((role) => claimed.includes(role));
+  const beside = (...released: string[]) => (own.length > 0 ? { roles: [...released, ...own] } : {});
+  if (claimed.includes(operator)) return { role: 'operator', name, ...beside('operator') };
+  if (claimed.includes(listener)) return { role: 'listener', name };
+  if (customer === '*' || claimed.includes(customer))
+    return { role: 'customer', customerId: name, ...beside('customer') };
+  return own.length > 0 ? { role: 'customer', customerId: name, ...beside() } : undefined;
+}
+
+/** A claim that is no tenant must not pass for an absent one, since an operator without a tenant reaches all. */
+function readTenant(claim: unknown): Membership | undefined {
+  if (claim === undefined) return {};
+  const text = Number.isSafeInteger(claim) ? String(claim) : claim;
+  return isSubject(text) ? { tenant: subjectToId(text) } : undefined;
 }
 
 /** Reads the claim `act` of RFC 8693, which names who acts on behalf of the token's subject. */

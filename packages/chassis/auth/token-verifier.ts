@@ -23,7 +23,7 @@ export type KeysState = 'current' | 'outdated' | 'missing';
 /** Claims about the bearer, in addition to `iss`, `aud` and `exp`. */
 export interface TokenClaims {
   sub: string;
-  role: 'customer' | 'operator' | typeof LISTENER_ROLE;
+  role: 'customer' | 'operator' | typeof LISTENER_ROLE | string[];
   /** The person who acts under `sub` (RFC 8693). */
   act?: { sub: string };
 }

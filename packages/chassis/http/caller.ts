@@ -1,15 +1,32 @@
 import type { Principal } from '@tradewind/messages/envelope.ts';
 import { id } from '@tradewind/messages/id.ts';
 import { formatPrincipal } from '@tradewind/messages/principal.ts';
+import { tenantField } from '@tradewind/messages/tenant.ts';
 import { bearerChallenge } from './bearer-challenge.ts';
 import { Problem } from './problem.ts';
-import type { Caller, Route } from './route.ts';
+import type { Caller, Membership, Route } from './route.ts';
+
+/** The name of a role that a system declares. */
+export const ROLE_NAME = /^[\w.:/-]{1,64}$/;
+const X_CALLER = /^([a-z]+):([^;]+)(?:;tenant=([^;]+))?(?:;roles=([^;]+))?$/;
 
 /**
- * Returns the value of `x-caller`: `customer:ID`, `operator:NAME`, `listener:NAME` or `service:NAME`; undefined for an
- * anonymous caller.
+ * Returns the value of `x-caller`, such as `customer:ada` or `customer:ada;tenant=acme;roles=customer,staff`; undefined
+ * for an anonymous caller. A service that calls for a tenant names it here too, so that the callers' proof covers it.
  */
 export function encodeCaller(caller: Caller): string | undefined {
+  const { tenant, roles } = caller;
+  const identity = identityOf(caller);
+  return identity && identity + (tenant ? `;tenant=${tenant}` : '') + (roles ? `;roles=${roles.join(',')}` : '');
+}
+
+/** Lists all roles of a caller. */
+export function rolesOf({ role, roles }: Caller): readonly string[] {
+  return roles ?? [role];
+}
+
+/** Returns `customer:ID`, `operator:NAME`, `listener:NAME` or `service:NAME`; undefined for an anonymous caller. */
+export function identityOf(caller: Caller): string | undefined {
   switch (caller.role) {
     case 'anonymous':
       return undefined;
@@ -49,23 +66,27 @@ export function formatCaller(caller: Caller): string {
  */
 export function decodeCaller(header: string | undefined, actor?: string): Caller {
   if (header === undefined) return { role: 'anonymous' };
-  const [role, name = ''] = splitAtColon(header);
-  if (id.safeParse(name).success) {
-    if (role === 'customer') return { role, customerId: name };
-    if (role === 'operator') return toOperator(name, actor);
-    if (role === 'listener' || role === 'service') return { role, name };
+  const [, role, name = '', tenant, roles] = X_CALLER.exec(header) ?? [];
+  const membership = readMembership(tenant, roles);
+  if (membership && id.safeParse(name).success) {
+    if (role === 'customer') return { role, customerId: name, ...membership };
+    if (role === 'operator') return { ...toOperator(name, actor), ...membership };
+    if (role === 'listener' || role === 'service') return { role, name, ...membership };
   }
   throw new Problem('token-invalid', 'The header x-caller is malformed.');
 }
 
 /**
- * Checks that the caller has one of the route's roles.
+ * Checks that the caller has one of the route's roles, and no tenant unless the route keeps tenants apart.
  * @throws Problem `token-missing` · `forbidden`
  */
-export function authorize(caller: Caller, route: Pick<Route, 'roles'>): void {
-  if (route.roles.length === 0 || caller.role === 'service' || route.roles.includes(caller.role)) return;
+export function authorize(caller: Caller, route: Pick<Route, 'roles' | 'tenanted'>): void {
+  if (caller.role === 'service') return;
+  if (caller.tenant !== undefined && !route.tenanted)
+    throw new Problem('forbidden', 'This concerns all tenants, so it needs a token without a tenant.');
+  if (route.roles.length === 0 || rolesOf(caller).some((role) => route.roles.includes(role))) return;
   if (caller.role === 'anonymous') throw new Problem('token-missing', 'This needs a bearer token.');
-  const description = `The role ${caller.role} may not do this.`;
+  const description = `The role ${rolesOf(caller).join(' or ')} may not do this.`;
   const challenge = bearerChallenge({ error: 'insufficient_scope', description, scope: route.roles });
   throw new Problem('forbidden', description, { headers: { 'www-authenticate': challenge } });
 }
@@ -76,7 +97,7 @@ function toOperator(name: string, actor: string | undefined): Caller {
     : { role: 'operator', name };
 }
 
-function splitAtColon(header: string): [string, string | undefined] {
-  const colon = header.indexOf(':');
-  return colon < 0 ? [header, undefined] : [header.slice(0, colon), header.slice(colon + 1)];
+function readMembership(tenant: string | undefined, roles: string | undefined): Membership | undefined {
+  if (tenant !== undefined && !id.safeParse(tenant).success) return undefined;
+  return { ...tenantField(tenant), ...(roles !== undefined && { roles: roles.split(',') }) };
 }

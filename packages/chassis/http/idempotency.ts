@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { encodeCaller } from './caller.ts';
+import { identityOf } from './caller.ts';
 import { Problem } from './problem.ts';
 import type { RawRequest } from './raw.ts';
 import type { Caller, IdempotencyKey, Route, RouteRequest } from './route.ts';
@@ -28,7 +28,7 @@ export function readIdempotencyKey(route: Route, caller: Caller, raw: RawRequest
     );
   const content = `${raw.method} ${raw.path}\n${canonicalJson(body)}`;
   const fingerprint = createHash('sha256').update(content).digest('base64url');
-  return { scope: `${encodeCaller(caller) ?? 'anonymous'} ${route.operationId}`, ...spellings, fingerprint };
+  return { scope: `${identityOf(caller) ?? 'anonymous'} ${route.operationId}`, ...spellings, fingerprint };
 }
 
 function parseKey(header: string): Pick<IdempotencyKey, 'key' | 'alias'> | undefined {

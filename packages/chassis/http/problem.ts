@@ -70,6 +70,11 @@ export const generalProblems: ProblemKinds = {
     title: 'The token does not allow this',
     help: 'Use a token of the right role, or of the customer concerned.',
   },
+  'tenant-missing': {
+    status: 403,
+    title: 'The request names no tenant',
+    help: 'Use a token with a tenant. An operator of the platform, or a caller of a public route, can add `?tenant=`.',
+  },
   'webhook-unverified': {
     status: 400,
     title: "The webhook's request failed verification",

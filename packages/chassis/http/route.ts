@@ -6,13 +6,21 @@ import type { RawRequest } from './raw.ts';
  * The identity of a request's sender. `service` is another service of the platform; `listener` is a program that reads
  * the log.
  */
-export type Caller =
-  | { role: 'anonymous' }
+export type Caller = Membership &
+  ( { role: 'anonymous' }
+  /** A customer is any user of the product, also one who has only roles of the system's own. */
   | { role: 'customer'; customerId: string }
   /** `actor` names the person when several people share one operator account, such as that of the command line. */
   | { role: 'operator'; name: string; actor?: string }
   | { role: 'listener'; name: string }
-  | { role: 'service'; name: string };
+  | { role: 'service'; name: string });
+
+/** What a token says of its bearer in a system that declares roles or tenants. */
+export interface Membership {
+  tenant?: string;
+  /** All roles of a caller who has some of the system's own. Other callers have their `role` alone. */
+  roles?: readonly string[];
+}
 
 export type Role = Caller['role'];
 
@@ -23,6 +31,8 @@ export interface RouteRequest<Params = unknown, Query = unknown, Body = unknown>
   /** The request headers, with lower-case names. */
   headers: Record<string, string>;
   caller: Caller;
+  /** On a `tenanted` route: the tenant that the request acts for, as messages name it. */
+  tenant?: string;
   /** The time at which the caller stops waiting, in epoch milliseconds. */
   deadline: number;
   /** Set on routes with `idempotent: true`: key, scope and fingerprint of the request. */
@@ -80,7 +90,12 @@ export interface Route<
   /** `internal` routes are not offered by the gateway. */
   audience: 'public' | 'internal';
   /** The roles that may call the route; if empty, everyone may, without a token. Other services always may. */
-  roles: Role[];
+  roles: (Role | (string & {}))[];
+  /**
+   * Says that the route keeps tenants apart. With `true` it runs for the request's tenant; with `'by-content'` it finds
+   * the tenant itself, as a webhook does. No other route takes a caller who has a tenant.
+   */
+  tenanted?: boolean | 'by-content';
   /** Makes the gateway require a token even though `roles` is empty. */
   needsToken?: boolean;
   /** The route's priority for load shedding: the gateway refuses lower priorities first. Default 0. */

@@ -1,6 +1,7 @@
 import { createPrivateKey, randomUUID } from 'node:crypto';
 import { chmod, link, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { tenantField } from '@tradewind/messages/tenant.ts';
 import {
   calculateJwkThumbprint,
   exportJWK,
@@ -27,8 +28,11 @@ export interface LocalIssuerOptions extends IssuerIdentity {
 }
 
 /** Whom a token is for. `actor` names the person when several people share one operator account. */
-export type TokenSubject =
-  { customer: string } | { operator: string; actor?: string | undefined } | { listener: string };
+export type TokenSubject = { tenant?: string | undefined } & (
+  | { customer: string; /** The roles in the place of `customer`. */ roles?: string[] | undefined }
+  | { operator: string; actor?: string | undefined }
+  | { listener: string }
+);
 
 /** Issues tokens for local use; in production an identity provider does. */
 export interface LocalIssuer {
@@ -87,7 +91,7 @@ async function createIssuer(
     jwks: { keys: [...new Map(published.map((each) => [each.kid, each])).values()] },
     issue(subject, ttlMs = 3_600_000) {
       const now = Math.floor(clock.now() / 1000);
-      return new SignJWT({ ...claimsOf(subject) })
+      return new SignJWT({ ...claimsOf(subject), ...tenantField(subject.tenant) })
         .setProtectedHeader({ alg: ALGORITHM, kid })
         .setIssuer(issuer)
         .setAudience(audience)
@@ -104,7 +108,7 @@ async function toPublicKey({ kty, crv, x }: JWK): Promise<JWK> {
 }
 
 function claimsOf(subject: TokenSubject): TokenClaims {
-  if ('customer' in subject) return { sub: subject.customer, role: 'customer' };
+  if ('customer' in subject) return { sub: subject.customer, role: subject.roles ?? 'customer' };
   if ('listener' in subject) return { sub: subject.listener, role: LISTENER_ROLE };
   return { sub: subject.operator, role: 'operator', ...(subject.actor && { act: { sub: subject.actor } }) };
 }

@@ -1,6 +1,6 @@
 import { hash as digest } from 'node:crypto';
 import { createLocalJWKSet, errors, jwtVerify, type JSONWebKeySet, type JWTPayload, type JWTVerifyGetKey } from 'jose';
-import { callerFromClaims, defaultClaims, isForAudience, type ClaimMapping } from '../auth/claims.ts';
+import { callerFromClaims, defaultClaims, isForAudience, type ClaimMapping, type DeclaredCallers } from '../auth/claims.ts';
 import { tokenErrors, type KeysState, type TokenRejectionReason, type TokenVerifier } from '../auth/token-verifier.ts';
 import type { Clock } from '../clock.ts';
 import type { Caller } from '../http/route.ts';
@@ -17,6 +17,8 @@ export interface JoseTokenVerifierOptions {
   clock: Clock;
   /** The claims that identify a bearer, if the issuer does not use the default ones. */
   claims?: ClaimMapping;
+  /** The system's own roles, and whether it has tenants. */
+  declared?: DeclaredCallers | undefined;
 }
 
 /** The accepted signature algorithms. All are asymmetric, so a token cannot choose `none` or a shared secret. */
@@ -49,6 +51,7 @@ export function createJoseTokenVerifier({
   audienceClaim = 'aud',
   clock,
   claims = defaultClaims,
+  declared,
 }: JoseTokenVerifierOptions): TokenVerifier {
   const { key, state }: { key: JWTVerifyGetKey; state?: () => KeysState } =
     'url' in keys ? createRemoteKeys(keys, clock) : { key: createLocalJWKSet(keys.jwks) };
@@ -66,7 +69,7 @@ export function createJoseTokenVerifier({
     });
     requireAudience(payload, audienceClaim, audiences);
     return {
-      caller: requireCaller(payload, claims),
+      caller: requireCaller(payload, claims, declared),
       until: Math.min(now + CACHE_TTL_MS, (payload.exp ?? 0) * 1000 + TOLERANCE_MS),
     };
   };
@@ -93,8 +96,8 @@ function requireAudience(payload: JWTPayload, claim: string, audiences: string[]
   throw tokenErrors.error('token-invalid', message, { details: { reason: 'audience' } });
 }
 
-function requireCaller(payload: JWTPayload, claims: ClaimMapping): Caller {
-  const caller = callerFromClaims(payload, claims);
+function requireCaller(payload: JWTPayload, claims: ClaimMapping, declared?: DeclaredCallers): Caller {
+  const caller = callerFromClaims(payload, claims, declared);
   if (!caller) throw tokenInvalid('claims');
   return caller;
 }

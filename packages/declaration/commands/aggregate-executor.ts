@@ -1,10 +1,13 @@
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { types } from 'node:util';
 import { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
+import { currentTenant } from '@tradewind/chassis/tenant.ts';
 import { Aggregates, type VersionedState } from '@tradewind/event-store/aggregates.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
+import type { Lineage } from '@tradewind/messages/envelope.ts';
+import { scopedId } from '@tradewind/messages/tenant.ts';
 import type { PartContext } from '../part.ts';
 import { freeze, isolate } from '../state/isolation.ts';
 import { decodeState, encodeState } from '../state/snapshot.ts';
@@ -58,20 +61,21 @@ export class AggregateExecutor implements Executor {
     });
   }
 
-  /** Reads the state of an aggregate as the store holds it now; version 0 if it has no events. */
+  /** Reads the state of an aggregate as the store holds it now, for the current tenant; version 0 if it has no events. */
   load(id: string): Promise<VersionedState<unknown>> {
-    return this.#states.loadOne(this.#streamOf(id), true);
+    // A text with a slash would name another tenant's aggregate, so it names one that cannot exist.
+    return this.#states.loadOne(this.#streamOf(scopedId(String(id).includes('/') ? '' : currentTenant(), id)), true);
   }
 
-  inTurn<T>({ data }: Named, _: unknown, work: () => Promise<T>): Promise<T> {
-    return this.#queue.run([String((data as Record<string, unknown>)[this.#rules.id])], work);
+  inTurn<T>({ data }: Named, { tenant }: Lineage, work: () => Promise<T>): Promise<T> {
+    return this.#queue.run([scopedId(tenant, String((data as Record<string, unknown>)[this.#rules.id]))], work);
   }
 
   async execute({ type, data }: Named, { lineage, fresh }: ExecutionContext): Promise<AggregateExecution> {
     const { contract, runtime } = this.#context;
     let before: VersionedState<unknown> | undefined;
     try {
-      const id = readStreamId(data, this.#rules.id);
+      const id = readStreamId(data, this.#rules.id, lineage.tenant);
       const loaded = (before = await this.#states.loadOne(this.#streamOf(id), fresh));
       const events = checkEvents(
         contract,

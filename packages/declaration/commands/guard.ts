@@ -35,7 +35,7 @@ export interface Executor {
   /** Whether `execute` has side effects that a rolled-back transaction does not undo. */
   readonly actsOutside: boolean;
   /** For a worker with limits: its limiter, and the function that finds a command's key. */
-  readonly limited?: { limiter: Limiter; keyOf(command: Named): string } | undefined;
+  readonly limited?: { limiter: Limiter; keyOf(command: Named, lineage: Lineage): string } | undefined;
   /** For a worker: the retries that replace those of its queue. */
   readonly retry?: RetryPolicy | undefined;
   /**
@@ -258,7 +258,7 @@ export class Guard {
     if (await this.calls.mayRunElsewhere(stored.receipt.runners, stored.receipt.backoff?.at))
       throw this.#postponed(guarded);
     if (guarded.permit) return void (await this.#execute(guarded, stored, fresh));
-    guarded.permit = await limited.limiter.acquire(limited.keyOf(command));
+    guarded.permit = await limited.limiter.acquire(limited.keyOf(command, guarded.lineage));
     if (!guarded.permit) throw this.#postponed(guarded);
     return this.#attempt(guarded, await this.#receipts.find(receiptId), fresh);
   }

@@ -1,5 +1,6 @@
 import type { EventStore, StreamWrite } from '@tradewind/event-store/port.ts';
 import type { WireMessage } from '@tradewind/messages/codec.ts';
+import { tenantField } from '@tradewind/messages/tenant.ts';
 import { z } from 'zod';
 import { settings } from '../parts/settings.ts';
 import type { Answer, Receipt, RecordedAnswer } from './receipt.ts';
@@ -24,8 +25,9 @@ export function receiptName(commandId: string): string {
   return `receipt:${commandId}`;
 }
 
-export function toWire({ type, data }: WireMessage): WireMessage {
-  return { type, data };
+/** Returns a message as a receipt embeds it. It keeps its tenant, whose keys seal its personal fields. */
+export function toWire({ type, data, tenant }: WireMessage): WireMessage {
+  return { type, data, ...tenantField(tenant) };
 }
 
 /** Keeps the receipts of a service, as levels of its event store. */

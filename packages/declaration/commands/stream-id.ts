@@ -1,4 +1,5 @@
 import { Refusal } from '@tradewind/messages/decider.ts';
+import { scopedId } from '@tradewind/messages/tenant.ts';
 
 /**
  * Maximum size of an id. Ids become part of the names of streams, commands and receipts, which brokers and stores
@@ -15,13 +16,20 @@ export function isStreamId(id: unknown): id is string {
   return typeof id === 'string' && FITS_A_PATH.test(id) && id.isWellFormed() && Buffer.byteLength(id) <= MAX_ID_BYTES;
 }
 
+/** Returns the scoped id of a tenant's thing; undefined if `id` is no id. The tenant's name counts towards the size. */
+export function toStreamId(tenant: string | undefined, id: unknown): string | undefined {
+  const fits = isStreamId(id) && Buffer.byteLength(id) + (tenant?.length ?? 0) <= MAX_ID_BYTES;
+  return fits ? scopedId(tenant, id) : undefined;
+}
+
 /**
  * Reads and validates the stream id in a field of a message.
+ * @returns the id, scoped by the tenant.
  * @throws Refusal `id-invalid`
  */
-export function readStreamId(data: unknown, field: string): string {
-  const id = (data as Record<string, unknown>)[field];
-  if (!isStreamId(id)) throw new Refusal('id-invalid', `${field} is no id. ${ID_RULE}`);
+export function readStreamId(data: unknown, field: string, tenant?: string): string {
+  const id = toStreamId(tenant, (data as Record<string, unknown>)[field]);
+  if (id === undefined) throw new Refusal('id-invalid', `${field} is no id. ${ID_RULE}`);
   return id;
 }
 

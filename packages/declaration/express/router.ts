@@ -13,6 +13,8 @@ const METHODS = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE'] as const;
 
 interface RouterOptions extends Omit<RouteOptions, 'owner' | 'shared'>, Needs {
   uses?: readonly Part[];
+  /** Says that the router keeps tenants apart, by the `tenant` of `callerOf(request)`. Views and aggregates do so by themselves. */
+  tenanted?: boolean;
   /** The codes of the `Problem`s and `Refusal`s that the router throws, besides the general ones. */
   problems?: ProblemKinds;
 }
@@ -26,7 +28,7 @@ type CreateRouter = (context: PartContext) => RequestHandler;
 export function router(path: string, create: CreateRouter, options: RouterOptions & { store: true }): Part<undefined>;
 export function router(path: string, create: CreateRouter, options?: RouterOptions): Part<undefined, never>;
 export function router(path: string, create: CreateRouter, options: RouterOptions = {}): Part<undefined> {
-  const { uses = [], problems = {}, summary = 'Answered by an Express router.', roles: given, ...needs } = options;
+  const { uses = [], problems = {}, summary = 'Answered by an Express router.', roles: given, tenanted = false, ...needs } = options;
   const { params, roles } = toRouteSpec('get', path, given ? { roles: given } : {});
   if (params.length > 0) refuseDeclaration(`the path of the router ${path} has a parameter: move it into the router`);
   if ('owner' in options) refuseDeclaration(`the router ${path} can have no owner: check callerOf(request) in it`);
@@ -47,6 +49,7 @@ export function router(path: string, create: CreateRouter, options: RouterOption
         tag: context.contract.service,
         audience: 'public',
         roles,
+        tenanted,
         raw: true,
         responses: { 200: { description: 'What the router answers.' } },
         problems: Object.keys(problems),

@@ -1,9 +1,11 @@
 import { count } from '@tradewind/chassis/config.ts';
+import { inTenant } from '@tradewind/chassis/tenant.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import type { CommandType } from '@tradewind/messages/contract.ts';
 import type { Envelope, Lineage } from '@tradewind/messages/envelope.ts';
 import { commandHandler } from '@tradewind/tasks/command-handler.ts';
 import type { Consumer, Delivery } from '@tradewind/tasks/port.ts';
+import { tenantField } from '@tradewind/messages/tenant.ts';
 import type { ConvertedAttribute } from '../commands/engine-events.ts';
 import type { Part, PartContext } from '../part.ts';
 import { settings } from './settings.ts';
@@ -72,7 +74,7 @@ export function consumeCommands<Command extends CommandType>(
   const consume = (delivery: Delivery) =>
     commandHandler(
       decode,
-      async (command, envelope) => void (await handle(command, contextOf(delivery, envelope), envelope)),
+      async (command, envelope) => void (await inTenant(envelope.tenant, () => handle(command, contextOf(delivery, envelope), envelope))),
       runtime.logger,
       tracing,
     )(delivery);
@@ -80,9 +82,9 @@ export function consumeCommands<Command extends CommandType>(
 }
 
 function contextOf({ queue, attempt, redelivered }: Delivery, envelope: Envelope): CommandContext {
-  const { id, correlationid, traceparent } = envelope;
+  const { id, correlationid, traceparent, tenant } = envelope;
   return {
-    lineage: { correlationid, causationid: id, ...(traceparent !== undefined && { traceparent }) },
+    lineage: { correlationid, causationid: id, ...(traceparent !== undefined && { traceparent }), ...tenantField(tenant) },
     inbox: { consumer: queue, messageId: id },
     redelivered: redelivered || attempt > 1,
   };

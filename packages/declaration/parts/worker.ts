@@ -1,11 +1,14 @@
+import { inTenant } from '@tradewind/chassis/tenant.ts';
 import type { CommandType, DataOf, Named } from '@tradewind/messages/contract.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { toMilliseconds, type Duration } from '@tradewind/messages/duration.ts';
+import type { Lineage } from '@tradewind/messages/envelope.ts';
 import { kebabCase } from '@tradewind/messages/names.ts';
 import { guard, type Executor } from '../commands/guard.ts';
 import { checkEvents, EventWriter, type Decided, type NamesIn } from '../commands/own-events.ts';
 import type { Part, PartContext } from '../part.ts';
+import { firstOf } from '../tenants/tenants.ts';
 import { Limiter } from '../workers/limiter.ts';
 import { checkLimits, type Limits } from '../workers/limits.ts';
 import { toRetryPolicy, type Retries } from '../workers/retries.ts';
@@ -14,6 +17,8 @@ import { commandSettings } from './handler.ts';
 export interface WorkContext extends Pick<PartContext, 'use' | 'runtime' | 'http'> {
   /** An idempotency key that is the same for every attempt at this command. Pass it to the external system. */
   key: string;
+  /** The tenant that the command belongs to, in a system that has tenants. */
+  tenant: string | undefined;
   /** For a compensation, the `key` of the command that it undoes. */
   undoes: string | undefined;
   /** Aborts when the runtime stops waiting for this call: at its deadline, or when the process stops. */
@@ -66,7 +71,7 @@ export function worker<Command extends CommandType, Result extends Worked | Prom
       calls.add(command.queue);
       const limited = keyOf && {
         limiter: new Limiter(context, { worker: command.queue, limits, prefetch: use(commandSettings).PREFETCH }),
-        keyOf: ({ data }: Named) => keyOf(data),
+        keyOf: ({ data }: Named, { tenant }: Lineage) => keyOf(data, tenant),
       };
       const executor: Executor = {
         actsOutside: true,
@@ -74,12 +79,12 @@ export function worker<Command extends CommandType, Result extends Worked | Prom
         retry,
         inTurn: (_command, _lineage, work) => work(),
         async execute({ data }, { lineage, undoes, onLateEnd }) {
-          const { correlationid, causationid: key } = lineage;
-          const noteEnd = keyOf && context.watchCall?.({ worker: command.queue, limits, key: keyOf(data) });
+          const { correlationid, causationid: key, tenant = firstOf(context.tenants) } = lineage;
+          const noteEnd = keyOf && context.watchCall?.({ worker: command.queue, limits, key: keyOf(data, lineage.tenant) });
           try {
             const decided = await calls.run(
               { worker: command.queue, lineage, deadlineMs, onLateEnd },
-              async (signal): Promise<Worked> => await run(data, { key, undoes, signal, use, runtime, http }),
+              async (signal): Promise<Worked> => await inTenant(lineage.tenant, () => run(data, { key, tenant, undoes, signal, use, runtime, http })),
             );
             const events = new EventWriter(context, correlationid, lineage).events(
               checkEvents(contract, decided ?? undefined),

@@ -3,6 +3,7 @@ import { Decoder } from '@tradewind/messages/codec.ts';
 import { nameOf, type CommandType, type Contract, type EventType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
+import { tenantField } from '@tradewind/messages/tenant.ts';
 import { checkMadeData } from '../commands/own-events.ts';
 import type { ReactionOutline } from '../outline-types.ts';
 import type { CreatedPart, Needs, Part, PartContext } from '../part.ts';
@@ -67,10 +68,10 @@ export class Reaction<Emits extends string = string> implements Part<undefined, 
     const decoder = new Decoder([event]);
     let since = -Infinity;
     const handle = async (envelope: Envelope): Promise<void> => {
-      const { id, time, correlationid, traceparent } = envelope;
+      const { id, time, correlationid, traceparent, tenant } = envelope;
       const made = toData(decoder.check(envelope).data, { time });
       if (made === undefined) return;
-      const address = { id: `${group}:${id}`, correlationid, causationid: id, ...(traceparent && { traceparent }) };
+      const address = { id: `${group}:${id}`, correlationid, causationid: id, ...(traceparent && { traceparent }), ...tenantField(tenant) };
       await context.tasks.publish([commandTask(context, command, checkMadeData(command, made, [event]), address)]);
     };
     const wants = (record: LogRecord) => isSince(record, since);

@@ -8,6 +8,7 @@ import { Decoder } from '@tradewind/messages/codec.ts';
 import { nameOf, type CommandType } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { pascalCase } from '@tradewind/messages/names.ts';
+import { unscopedId } from '@tradewind/messages/tenant.ts';
 import { z } from 'zod';
 import type { AggregateExecutor, AggregateRules } from '../commands/aggregate-executor.ts';
 import { dependOn, toLiveRoute } from '../live/live-route.ts';
@@ -15,7 +16,7 @@ import { STREAMS } from '../live/protocol.ts';
 import type { Part, PartContext } from '../part.ts';
 import { toShownState } from '../state/snapshot.ts';
 import { warnOfSharedData, type RouteSpec } from './route.ts';
-import { answerRefusals, idParam, isOwnedBy, toLineage, WriteRequest, writtenSchema } from './write-request.ts';
+import { answerRefusals, checkAllowed, idParam, isAllowed, isOwnedBy, toLineage, WriteRequest, writtenSchema } from './write-request.ts';
 import { encodeWrite } from './write-token.ts';
 
 interface AggregatePart extends Part<AggregateExecutor> {
@@ -53,6 +54,7 @@ export function readAggregateRoute(aggregate: AggregatePart, route: RouteSpec): 
         const { stream, version, state } = await context.use(aggregate).load(id);
         dependOn(() => [stream]);
         if (version === 0 || !isOwnedBy(caller, route, { ...Object(state), [idField]: id })) throw unknown(name);
+        if (!isAllowed(caller, route, state)) throw unknown(name);
         return { status: 200, body: { id, version, state: toShownState(state) } };
       },
     });
@@ -120,15 +122,16 @@ async function decideAndAppend(
   const lineage = toLineage(id, request);
   const attempt = async (): Promise<RouteResponse> => {
     const { before, write, events, refusal, committed } = await executor.execute(command, { lineage, fresh: true });
-    const owned = { ...Object(before?.state), [aggregate.rules.id]: id };
+    const owned = { ...Object(before?.state), [aggregate.rules.id]: unscopedId(id) };
     if (before?.version && !isOwnedBy(request.caller, route, owned)) throw unknown(aggregate.rules.name);
+    if (before) checkAllowed(request.caller, route, command.data, before.state);
     if (refusal || !write || !before) throw refusal ?? new Error('a command that is not refused has a write');
     const after = encodeWrite({
       ...before,
       service: context.contract.service,
       version: before.version + events.length,
     });
-    const response = { status: 200, body: { id, after, events } };
+    const response = { status: 200, body: { id: unscopedId(id), after, events } };
     await context.store.append([write], { response: keep(response) });
     committed?.();
     return response;
@@ -143,7 +146,7 @@ function remakeResponse({ contract }: PartContext): RemakeResponse {
   return ({ events, ...written }) => ({
     status: 200,
     body: {
-      id: events[0].partitionkey,
+      id: unscopedId(events[0].partitionkey),
       after: encodeWrite({ service: contract.service, ...written }),
       events: events.map((event) => decoder.decode(event)),
     },
@@ -167,9 +170,9 @@ export function findAggregate({ parts }: PartContext, command: CommandType, { pa
 
 /** Builds the fields of a route definition that all declared routes share. */
 export function describeRoute({ contract }: PartContext, route: RouteSpec, summary: string) {
-  const { path, operationId, roles } = route;
+  const { path, operationId, roles, tenanted = false } = route;
   const tag = pascalCase(contract.service);
-  return { path, operationId, roles, tag, summary: route.summary ?? summary, audience: 'public' as const };
+  return { path, operationId, roles, tenanted, tag, summary: route.summary ?? summary, audience: 'public' as const };
 }
 
 function unknown(name: string): Problem {

@@ -3,13 +3,14 @@ import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { formatPrincipal } from '@tradewind/messages/principal.ts';
+import { scopedId } from '@tradewind/messages/tenant.ts';
 import { z } from 'zod';
 import { foldOf, type AggregateRules } from '../commands/aggregate-executor.ts';
 import type { PartContext } from '../part.ts';
 import { toShownState } from '../state/snapshot.ts';
 import { storedNameOf } from '../stored-names.ts';
 import { describeRoute } from './aggregate-routes.ts';
-import { toRouteSpec } from './route.ts';
+import { toTenantedSpec } from './route.ts';
 import { streamId } from './write-request.ts';
 
 const SHOWN_EVENTS = 20;
@@ -44,7 +45,7 @@ export function pastStateRoute(rules: AggregateRules, context: PartContext): Rou
   const { service, events: types } = context.contract;
   const decoder = new Decoder(Object.values(types));
   const { initial, evolve } = foldOf(rules);
-  const spec = toRouteSpec('get', `/aggregates/${service}.${rules.name}/{id}`, {});
+  const spec = toTenantedSpec('get', `/aggregates/${service}.${rules.name}/{id}`, {});
   return defineRoute({
     ...describeRoute(context, spec, `The state of one ${rules.name} at a version or a time.`),
     tag: 'Aggregates',
@@ -53,8 +54,8 @@ export function pastStateRoute(rules: AggregateRules, context: PartContext): Rou
     query,
     responses: { 200: { description: 'Its state then.', schema: pastStateSchema } },
     problems: ['aggregate-unknown'],
-    async handle({ params: { id }, query: { at } }) {
-      const [{ events: all = [] } = {}] = await context.store.load([{ stream: `${storedNameOf(rules)}-${id}` }]);
+    async handle({ params: { id }, query: { at }, tenant }) {
+      const [{ events: all = [] } = {}] = await context.store.load([{ stream: `${storedNameOf(rules)}-${scopedId(tenant, id)}` }]);
       if (all.length === 0) throw new Problem('aggregate-unknown', `There is no such ${rules.name}.`);
       const past = all.slice(0, versionAt(all, at));
       const state = past.reduce((before, event) => evolve(before, decoder.decode(event)), initial);

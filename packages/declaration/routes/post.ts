@@ -1,7 +1,7 @@
 import type { CommandType } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { commandRoute } from './aggregate-routes.ts';
-import { toRouteSpec, type Emitting, type RouteTo, type RouteOptions, type Writable } from './route.ts';
+import { toTenantedSpec, type Emitting, type RouteTo, type RouteOptions, type Writable } from './route.ts';
 
 /** Declares a `POST` that hands a command to an aggregate of this service, starts a saga, or cancels one. */
 export function post<Emits extends string = never>(
@@ -9,7 +9,7 @@ export function post<Emits extends string = never>(
   target: CommandType | (Writable & Emitting<Emits>),
   options: RouteOptions = {},
 ): RouteTo<Emits> {
-  const route = toRouteSpec('post', path, options);
+  const route = toTenantedSpec('post', path, options);
   if (typeof target === 'function' && target.kind === 'command') return commandRoute(target, route);
   if (target && 'post' in target) return target.post(route);
   return refuseDeclaration(`POST ${path} needs a command or a saga`);

@@ -1,6 +1,7 @@
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { pascalCase } from '@tradewind/messages/names.ts';
 import type { Part } from '../part.ts';
+import { BUILT_IN_ROLES } from './roles.ts';
 import type { RouteOptions, RouteSpec } from './spec.ts';
 
 export type { RouteOptions, RouteSpec };
@@ -27,26 +28,31 @@ export function get<Emits extends string = never>(
   options: RouteOptions = {},
 ): RouteTo<Emits> {
   if (typeof target?.get !== 'function') refuseDeclaration(`GET ${path} needs a view, an aggregate or a saga to show`);
-  return target.get(toRouteSpec('get', path, options));
+  return target.get(toTenantedSpec('get', path, options));
 }
 
 /**
  * Warns of a route that asks for a customer's token, and then shows or changes what any customer owns.
  * @param reach what a customer reaches, such as `every row of the view status`.
  */
-export function warnOfSharedData({ path, roles, owner, shared }: RouteSpec, reach: string, method = 'GET'): string[] {
-  if (!roles.includes('customer') || owner !== undefined || shared) return [];
+export function warnOfSharedData({ path, roles, owner, shared, allow }: RouteSpec, reach: string, method = 'GET'): string[] {
+  if (!roles.includes('customer') || owner !== undefined || shared || allow) return [];
   return [
     `${method} ${path} lets every customer reach ${reach}: name its "owner", or say "shared: true" if that is meant`,
   ];
+}
+
+/** Describes a route that reaches the data of one tenant only, in a system that has tenants. */
+export function toTenantedSpec(verb: 'get' | 'post', path: string, options: RouteOptions): RouteSpec {
+  return { ...toRouteSpec(verb, path, options), tenanted: true };
 }
 
 export function toRouteSpec(verb: 'get' | 'post', path: string, options: RouteOptions): RouteSpec {
   if (!/^(\/([\w.~-]+|\{[A-Za-z_]\w*\}))+$/.test(path))
     refuseDeclaration(`${JSON.stringify(path)} is no path of a route: write it like /rooms/{roomId}`);
   const { owner, roles = owner === undefined ? ['operator'] : ['customer', 'operator'] } = options;
-  const unknown = roles.find((role) => role !== 'customer' && role !== 'operator');
-  if (unknown) refuseDeclaration(`${path} has the role ${String(unknown)}: there are customer and operator`);
+  const unusable = roles.find((role) => role !== 'customer' && role !== 'operator' && BUILT_IN_ROLES.includes(role));
+  if (unusable) refuseDeclaration(`${path} has the role ${unusable}: there are customer, operator and the system's own`);
   if (owner !== undefined && roles.length === 0) refuseDeclaration(`${path} has an owner, so it needs roles`);
   if (owner !== undefined && options.shared) refuseDeclaration(`${path} has an owner and is shared: choose one`);
   const params = [...path.matchAll(/\{(\w+)\}/g)].map(([, name = '']) => name);

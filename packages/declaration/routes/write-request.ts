@@ -1,3 +1,4 @@
+import { rolesOf, toPrincipal } from '@tradewind/chassis/http/caller.ts';
 import { mapErrorToProblem } from '@tradewind/chassis/http/map-error.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { Caller, RouteRequest, RouteResponse } from '@tradewind/chassis/http/route.ts';
@@ -6,8 +7,10 @@ import type { Random } from '@tradewind/chassis/random.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
+import { tenantField } from '@tradewind/messages/tenant.ts';
 import { z } from 'zod';
-import { ID_RULE, isStreamId } from '../commands/stream-id.ts';
+import { ID_RULE, isStreamId, toStreamId } from '../commands/stream-id.ts';
+import { isolate } from '../state/isolation.ts';
 import type { RouteSpec } from './route.ts';
 
 export const streamId = z.string().refine(isStreamId, ID_RULE);
@@ -54,10 +57,10 @@ export class WriteRequest {
   }
 
   /**
-   * Reads the id and data from a request. If the request has no id, one is generated.
+   * Reads the scoped id and the data from a request. If the request has no id, one is generated.
    * @throws Problem `request-invalid` · `forbidden`
    */
-  read({ params, body, caller }: RouteRequest, random: Random): { id: string; data: unknown } {
+  read({ params, body, caller, tenant }: RouteRequest, random: Random): { id: string; data: unknown } {
     const { owner } = this.#route;
     // An absent body still gets the defaults of its fields.
     const sent = body ?? validate(this.schemas.body, {}, 'body');
@@ -69,8 +72,9 @@ export class WriteRequest {
     if (!isOwnedBy(caller, this.#route, data)) throw new Problem('forbidden', 'A customer acts for themselves only.');
     const id = data[this.#idField];
     const place = this.#route.params.includes(this.#idField) ? 'path' : 'body';
-    if (!isStreamId(id)) throw requestInvalid([{ pointer: `/${place}/${this.#idField}`, detail: ID_RULE }]);
-    return { id, data };
+    const scoped = toStreamId(tenant, id);
+    if (!scoped) throw requestInvalid([{ pointer: `/${place}/${this.#idField}`, detail: ID_RULE }]);
+    return { id: scoped, data };
   }
 
   /** Parses a value that the route fills in, such as the caller's id, as if the body had it. */
@@ -86,6 +90,26 @@ export function isOwnedBy(caller: Caller, { owner }: Pick<RouteSpec, 'owner'>, f
 }
 
 /**
+ * Whether a route's own rule lets the caller reach a thing. Only `true` allows, so that a promise does not.
+ * @param state for a command: the state of its aggregate.
+ */
+export function isAllowed(caller: Caller, route: Pick<RouteSpec, 'allow'>, thing: unknown, state?: unknown): boolean {
+  if (!route.allow) return true;
+  const seen = { id: toPrincipal(caller).authid, roles: rolesOf(caller), tenant: caller.tenant };
+  return route.allow(seen, isolate(thing) as never, isolate(state) as never) === true;
+}
+
+/** Whether the caller may see a thing, by the route's `owner` and its own rule. */
+export function isVisible(caller: Caller, route: Pick<RouteSpec, 'owner' | 'allow'>, thing: unknown): boolean {
+  return isOwnedBy(caller, route, thing) && isAllowed(caller, route, thing);
+}
+
+/** @throws Problem `forbidden` unless the route's own rule allows a write. */
+export function checkAllowed(...asked: Parameters<typeof isAllowed>): void {
+  if (!isAllowed(...asked)) throw new Problem('forbidden', 'The rule of this route does not allow that.');
+}
+
+/**
  * Returns the schema of a path whose only parameter is an id.
  * @throws CodedError `declaration-invalid`
  */
@@ -95,8 +119,8 @@ export function idParam({ path, params }: RouteSpec): { schema: z.ZodType; read(
   return { schema: z.strictObject({ [name]: streamId }), read: (given) => String(Object(given)[name]) };
 }
 
-export function toLineage(correlationid: string, { requestId, traceparent }: RouteRequest): Lineage {
-  return { correlationid, causationid: requestId, ...(traceparent !== undefined && { traceparent }) };
+export function toLineage(correlationid: string, { requestId, traceparent, tenant }: RouteRequest): Lineage {
+  return { correlationid, causationid: requestId, ...(traceparent !== undefined && { traceparent }), ...tenantField(tenant) };
 }
 
 const REFUSED = { status: 409, title: 'The state does not allow this', help: '`code` and `detail` say why.' };

@@ -26,6 +26,8 @@ import type { CreatedPart, Part, PartContext, Port } from '../part.ts';
 import { isPort } from '../parts/port.ts';
 import { isSettings } from '../parts/settings.ts';
 import { warningsIn, type DeclaredService } from '../service.ts';
+import { scopeRoute } from '../tenants/scope-route.ts';
+import { checkStoredData } from '../tenants/stored-data.ts';
 import { attributePorts, attributeRoute } from './attribution.ts';
 import { guardPorts, type GuardedService } from './guarded-service.ts';
 
@@ -88,7 +90,7 @@ export function createService(
   const { queues } = taskTopologyOf(declared);
   if (tasks && queues.length > 0) registerQueueMetrics(queues, { tasks, ...runtime });
   const partsOf = derivedEventsOf(created);
-  const routes = created.flatMap((each) => each.routes ?? []).map(attributeRoute);
+  const routes = created.flatMap((each) => each.routes ?? []).map((route) => scopeRoute(attributeRoute(route), declared.tenants));
   const running: Stoppable[] = [];
   return {
     name: declared.name,
@@ -98,6 +100,7 @@ export function createService(
     problems: Object.assign({}, ...created.map(({ problems }) => problems)) as Service['problems'],
     async start() {
       for (const warning of warningsIn(declared)) runtime.logger.warn({ code: 'declaration-doubtful' }, warning);
+      if (declared.tenants && given.store) await checkStoredData(declared.name, declared.tenants, given.store);
       await declareBrokers(declared, ports);
       if (guarded) running.push(await guarded.start());
       running.push(...startWorkers(declared, ports, { ...runtime, ...(partsOf && { partsOf }), guarded }, pruning));
@@ -189,6 +192,7 @@ export function createParts(
     parts,
     http: ports.http,
     personal,
+    tenants: declared.tenants,
     watchCall: unsealed.watchCall,
     get store() {
       return given(store, 'the event store (store)');

@@ -3,6 +3,7 @@ import type { RouteRequest } from '@tradewind/chassis/http/route.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
+import { scopedId } from '@tradewind/messages/tenant.ts';
 import type { Executor } from '../commands/guard.ts';
 import { checkEvents, checkMadeData, EventWriter } from '../commands/own-events.ts';
 import { NO_RECEIPT, receiptSettings, ReceiptStore } from '../commands/receipt-store.ts';
@@ -50,9 +51,9 @@ export class Deliveries {
    * @throws Refusal of the aggregate. It leaves no receipt, so the provider's retry is decided again.
    */
   async takeOnce(deliveryId: string, made: Named, request: RouteRequest): Promise<'done' | 'repeated'> {
-    const causationid = this.#receiptIdOf(deliveryId);
+    const causationid = this.#receiptIdOf(deliveryId, request.tenant);
     const isTaken = async () => (await this.#receipts.find(causationid)).revision > 0;
-    const { message, id, executor } = this.#address(made);
+    const { message, id, executor } = this.#address(made, request.tenant);
     const lineage: Lineage = { ...toLineage(id, request), causationid };
     const attempt = async () => {
       if (await isTaken()) return false;
@@ -70,28 +71,28 @@ export class Deliveries {
   }
 
   /** An id that does not fit into a name is hashed. The slash keeps its digest apart from the ids that fit. */
-  #receiptIdOf(deliveryId: string): string {
+  #receiptIdOf(deliveryId: string, tenant: string | undefined): string {
     const { storedAs, route } = this.#source;
     if (typeof deliveryId !== 'string' || deliveryId === '')
       throw new TypeError(`the function id of the webhook ${route.path} must return a text that is not empty`);
     const digest = () => `sha256/${hash('sha256', deliveryId, 'base64url')}`;
-    return `webhook:${storedAs}:${isStreamId(deliveryId) ? deliveryId : digest()}`;
+    return `webhook:${scopedId(tenant, storedAs)}:${isStreamId(deliveryId) ? deliveryId : digest()}`;
   }
 
-  #address(made: Named): Addressed {
+  #address(made: Named, tenant: string | undefined): Addressed {
     const { commands } = this.#context.contract;
     const command = Object.hasOwn(commands, made.type) ? commands[made.type] : undefined;
-    if (!command) return this.#addressEvent(made);
+    if (!command) return this.#addressEvent(made, tenant);
     const aggregate = findAggregate(this.#context, command, this.#source.route);
     const message = { type: command.type, data: checkMadeData(command, made.data, []) };
-    return { message, id: readStreamId(message.data, aggregate.rules.id), executor: this.#context.use(aggregate) };
+    return { message, id: readStreamId(message.data, aggregate.rules.id, tenant), executor: this.#context.use(aggregate) };
   }
 
-  #addressEvent(made: Named): Addressed {
+  #addressEvent(made: Named, tenant: string | undefined): Addressed {
     const { storedAs, key, route } = this.#source;
     const [message = made] = checkEvents(this.#context.contract, made);
     if (key === undefined) throw new TypeError(`the webhook ${route.path} returns an event, so it needs a key`);
-    const id = readStreamId(message.data, key);
+    const id = readStreamId(message.data, key, tenant);
     const executor: Addressed['executor'] = {
       inTurn: (_message, _lineage, work) => work(),
       execute: async (event, { lineage }) => {

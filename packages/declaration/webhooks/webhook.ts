@@ -1,10 +1,12 @@
 import { actAs } from '@tradewind/chassis/acting.ts';
+import { subjectToId } from '@tradewind/chassis/auth/subject.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute, type RouteRequest } from '@tradewind/chassis/http/route.ts';
 import { withoutTexts } from '@tradewind/chassis/private-texts.ts';
 import type { Contract, EventIn, Named } from '@tradewind/messages/contract.ts';
 import { checkName, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
+import { tenantField } from '@tradewind/messages/tenant.ts';
 import { z } from 'zod';
 import { guard } from '../commands/guard.ts';
 import type { NamesIn } from '../commands/own-events.ts';
@@ -13,6 +15,7 @@ import { describeRoute } from '../routes/aggregate-routes.ts';
 import { toRouteSpec } from '../routes/route.ts';
 import { answerRefusals } from '../routes/write-request.ts';
 import { toStoredName, type Renamable } from '../stored-names.ts';
+import { toStoredTenant } from '../tenants/tenants.ts';
 import { Deliveries, OUTCOMES } from './deliveries.ts';
 
 /** A webhook's request, as its sender has sent it. */
@@ -47,6 +50,8 @@ interface WebhookDefinition<Header extends string, Delivery, Key, Result> extend
   ): Delivery | Unverified | Promise<Delivery | Unverified>;
   /** Returns the provider's id of the delivery, which its retries keep. */
   id(delivery: NoInfer<Delivery>): string;
+  /** In a system with tenants: returns the tenant that a delivery is for. Take it from what the provider has signed. */
+  tenant?(delivery: NoInfer<Delivery>): string;
   /** Returns a command of an aggregate, an event, or `undefined` to ignore the delivery. It must be pure. */
   handle(delivery: NoInfer<Delivery>): Result;
   /** If `handle` returns events: their field with the id of the saga, or other thing, that they are about. */
@@ -90,8 +95,12 @@ export function webhook<
         ? {}
         : refuseDeclaration(`${service} lists the webhook ${name}, which belongs to ${contract.service}`),
     create(context) {
+      if (context.tenants && !definition.tenant)
+        refuseDeclaration(`the webhook ${name} needs the function tenant, since ${contract.service} has tenants`);
       const deliveries = new Deliveries(context, { storedAs, key, route });
       const verify = createVerifier(context, name, definition);
+      const tenantOf = (delivery: Delivery) =>
+        context.tenants && toStoredTenant(context.tenants, readTenant(name, definition.tenant?.(delivery)));
       const take = async (request: RouteRequest) => {
         const delivery = await verify(request);
         // With `true` for a delivery, `handle` would ignore every request, and the provider would not retry.
@@ -100,7 +109,7 @@ export function webhook<
         const message: Named | undefined = definition.handle(delivery);
         const outcome = message
           ? await actAs({ authtype: 'service_account', authid: name }, () =>
-              deliveries.takeOnce(definition.id(delivery), message, request),
+              deliveries.takeOnce(definition.id(delivery), message, { ...request, ...tenantField(tenantOf(delivery)) }),
             )
           : 'ignored';
         return { status: 200, body: { outcome } };
@@ -109,6 +118,7 @@ export function webhook<
         ...describeRoute(context, route, summary),
         method: 'POST',
         raw: true,
+        tenanted: 'by-content',
         rawBody: 'The delivery as its provider has signed it, of at most 100 KB.',
         headers,
         responses: {
@@ -121,6 +131,12 @@ export function webhook<
       return { routes: [post] };
     },
   };
+}
+
+/** Reads a tenant as that of a token is read. */
+function readTenant(webhook: string, tenant: unknown): string {
+  if (typeof tenant === 'string' && tenant !== '' && tenant.isWellFormed()) return subjectToId(tenant);
+  throw new TypeError(`the function tenant of the webhook ${webhook} must return a text that is not empty`);
 }
 
 /** Creates the function that returns a request's delivery, or throws Problem `webhook-unverified`. */

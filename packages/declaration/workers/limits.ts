@@ -1,4 +1,5 @@
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { scopedId } from '@tradewind/messages/tenant.ts';
 
 /** Upper bounds on the calls of a worker, over all processes of its service. */
 export interface Bounds {
@@ -12,8 +13,8 @@ type KeyField<Data> = { [Field in keyof Data]-?: Data[Field] extends string | nu
 
 /** The limits of a worker as they are declared. */
 export interface Limits<Data> extends Bounds {
-  /** The bounds for each key, such as a tenant. `by` is a field of the command, or a function of its data. */
-  each?: Bounds & { by: KeyField<Data> | ((command: Data) => string | number) };
+  /** The bounds for each key of each tenant. `by` is a field of the command, or a function of its data. */
+  each?: Bounds & { by: KeyField<Data> | 'tenant' | ((command: Data) => string | number) };
 }
 
 /** The limits of a worker without the means to find a key. */
@@ -43,17 +44,18 @@ export const WINDOW_MS = 1_000;
  * @returns the function that finds the key in a command's data.
  * @throws CodedError `declaration-invalid`
  */
-export function checkLimits<Data>(limits: Limits<Data>, worker: string): (command: Data) => string {
+export function checkLimits<Data>(limits: Limits<Data>, worker: string): (command: Data, tenant?: string) => string {
   const { each } = limits;
   const given = [limits.atOnce, limits.perSecond, each?.atOnce, each?.perSecond].filter((n) => n !== undefined);
   if (given.length === 0 || given.some((n) => !Number.isInteger(n) || n < 1))
     refuseDeclaration(`the limits of the worker ${worker} need atOnce or perSecond, as whole numbers from 1 on`);
   if (!each) return () => '';
   const { by } = each;
-  if (typeof by === 'function') return (command) => String(by(command));
+  if (typeof by === 'function') return (command, tenant) => scopedId(tenant, String(by(command)));
   if (typeof by !== 'string')
     refuseDeclaration(`limits.each of the worker ${worker} needs by: a field of its command, or a function`);
-  return (command) => String(command[by]);
+  // A command without the field `tenant` has one key for each tenant.
+  return (command, tenant) => scopedId(tenant, String(command[by as keyof Data]));
 }
 
 /**

@@ -2,6 +2,7 @@ import type { Aggregate } from '@tradewind/declaration/parts/aggregate.ts';
 import { abandonPart, storedNameOf } from '@tradewind/declaration/stored-names.ts';
 import { Decoder, parseWireType } from '@tradewind/messages/codec.ts';
 import type { Saga } from '@tradewind/sagas/saga.ts';
+import { unscopedId } from '@tradewind/messages/tenant.ts';
 import { aggregatesOf, evolvedBy, findPart, sagasOf, takesField } from '../part-record.ts';
 import { isOfEngine, ownerOf, startOf, type Evidence, type Orphan, type SampledEvent } from './orphan.ts';
 
@@ -51,7 +52,7 @@ function judgeStray({ declared, last }: Evidence, name: string, sample: SampledE
  * @param isKnownAsNew whether a record shows that the part is new. Otherwise a shared id field says too little.
  */
 function suits(part: Owner, event: SampledEvent, isKnownAsNew: boolean): boolean {
-  if (isKnownAsNew && Object(fieldsOf(part, event))[idOf(part)] === event.partitionkey) return true;
+  if (isKnownAsNew && Object(fieldsOf(part, event))[idOf(part)] === unscopedId(event.partitionkey)) return true;
   if (part.kind === 'aggregate') return evolvedBy(part).includes(parseWireType(event.type).type);
   return (
     startOf(event)
@@ -66,7 +67,7 @@ function judgeId({ last }: Evidence, part: Owner, sample: SampledEvent[]): Orpha
   const recorded = findPart(last?.parts, part.kind, storedNameOf(part))?.id;
   if (recorded === id) return [];
   const shown = sample
-    .map((event) => ({ key: event.partitionkey, fields: fieldsOf(part, event) }))
+    .map((event) => ({ key: unscopedId(event.partitionkey), fields: fieldsOf(part, event) }))
     .filter(({ fields }) => fields && id in fields);
   const names = (field: string) => shown.length > 0 && shown.every(({ key, fields }) => fields?.[field] === key);
   if (names(id)) return [];

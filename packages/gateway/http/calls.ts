@@ -14,9 +14,9 @@ export async function describeCalls(
   tokens: TokenVerifier,
   { metrics, id }: { metrics: Registry; id: string },
 ): Promise<RawResponse> {
-  const { role } = await authenticate(headers['authorization'], tokens);
+  const { role, tenant } = await authenticate(headers['authorization'], tokens);
   if (role === 'anonymous') throw new Problem('token-missing', 'This needs a bearer token.');
-  if (role !== 'operator') throw new Problem('forbidden', 'This is for operators.');
+  if (role !== 'operator' || tenant !== undefined) throw new Problem('forbidden', 'This is for operators.');
   const names = metrics.getMetricsAsArray().flatMap(({ name }) => (name.startsWith('balancer_') ? [name] : []));
   const texts = await Promise.all(names.map((name) => metrics.getSingleMetricAsString(name)));
   return {

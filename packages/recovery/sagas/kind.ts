@@ -12,6 +12,7 @@ import { qualifiedName } from '@tradewind/sagas/needs.ts';
 import { parseCommandId } from '@tradewind/sagas/runtime/commands.ts';
 import type { Addressed } from '@tradewind/sagas/runtime/inputs.ts';
 import type { Sagas } from '@tradewind/sagas/runtime/sagas.ts';
+import { aboutScoped, scopedId } from '@tradewind/messages/tenant.ts';
 import type { Loss, SagaRepair } from '../report.ts';
 import type { Run, StoringService } from '../run.ts';
 import type { Trace } from './trace.ts';
@@ -123,7 +124,7 @@ export class SagaKind {
   startsIn(envelope: Envelope): { id: string; input: unknown }[] {
     return this.#read(envelope).flatMap((each) => {
       const id: unknown = 'start' in each ? Object(each.start)[this.definition.id] : undefined;
-      return 'start' in each && typeof id === 'string' ? [{ id, input: each.start }] : [];
+      return 'start' in each && typeof id === 'string' ? [{ id: scopedId(envelope.tenant, id), input: each.start }] : [];
     });
   }
 
@@ -147,7 +148,7 @@ export class SagaKind {
   }
 
   writer(id: string, causationid = RECOVERY): EventWriter {
-    return new EventWriter(this.parts.context, id, { correlationid: id, causationid });
+    return new EventWriter(this.parts.context, id, { ...aboutScoped(id), causationid });
   }
 
   /**

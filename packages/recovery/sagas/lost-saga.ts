@@ -3,6 +3,7 @@ import type { SagaDefinition } from '@tradewind/sagas/definition.ts';
 import type { Plan } from '@tradewind/sagas/domain/events.ts';
 import { baseOf, positionOf } from '@tradewind/sagas/domain/instance.ts';
 import { answersTo } from '@tradewind/sagas/needs.ts';
+import { unscopedId } from '@tradewind/messages/tenant.ts';
 import { wasSent, type Trace } from './trace.ts';
 
 /** The plan for a lost saga: one that has sent commands, and is missing from its store. */
@@ -91,5 +92,5 @@ export function guessInput(definition: SagaDefinition, id: string, all: Trace[])
   const { schema } = definition.input.definition;
   const fields = 'shape' in schema ? Object.keys(Object(schema.shape)) : [...known.keys()];
   const values = fields.map((field) => [field, known.get(definition.inputAliases?.[field] ?? field)] as const);
-  return { ...Object.fromEntries(values.filter(([, value]) => value !== undefined)), [definition.id]: id };
+  return { ...Object.fromEntries(values.filter(([, value]) => value !== undefined)), [definition.id]: unscopedId(id) };
 }

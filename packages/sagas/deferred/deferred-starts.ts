@@ -2,9 +2,10 @@ import { requireIdempotencyKey } from '@tradewind/chassis/http/idempotency.ts';
 import type { IdempotencyKey, Route, RouteRequest, RouteResponse } from '@tradewind/chassis/http/route.ts';
 import type { Part, PartContext } from '@tradewind/declaration/part.ts';
 import type { RouteSpec } from '@tradewind/declaration/routes/route.ts';
-import { toLineage, WriteRequest } from '@tradewind/declaration/routes/write-request.ts';
+import { checkAllowed, toLineage, WriteRequest } from '@tradewind/declaration/routes/write-request.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { unscopedId } from '@tradewind/messages/tenant.ts';
 import { acceptOnce, checkAbsent } from '../routes/accept.ts';
 import { isSaga, type Saga } from '../saga.ts';
 import { startsConsumer } from './consumer.ts';
@@ -71,13 +72,14 @@ function createDeferrals(context: PartContext, saga: Saga, route: RouteSpec): Re
     async prepare(request: RouteRequest) {
       const key = requireIdempotencyKey(request);
       const { id, data } = reader.read(request, context.runtime.random);
+      checkAllowed(request.caller, route, data);
       // The saga is loaded first: one that this key starts between the two reads must not count as another's.
       const state = await sagas.load(id);
       const first = await findResponse(key);
       if (first) return first;
       checkAbsent(sagas, state);
       const envelope = await encodeStart(context, definition, { key, id, data, cause: toLineage(id, request) });
-      const body: PreparedStart = { id, queue: startsQueueOf(context.contract.service), envelope };
+      const body: PreparedStart = { id: unscopedId(id), queue: startsQueueOf(context.contract.service), envelope };
       return { status: 200, body };
     },
   };

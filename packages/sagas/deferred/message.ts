@@ -3,6 +3,7 @@ import type { PartContext } from '@tradewind/declaration/part.ts';
 import { Decoder, wireType, type WireMessage } from '@tradewind/messages/codec.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { sourceOf } from '@tradewind/messages/names.ts';
+import { tenantField } from '@tradewind/messages/tenant.ts';
 import type { SagaDefinition } from '../definition.ts';
 import type { StartRequest } from '../routes/accept.ts';
 
@@ -63,7 +64,7 @@ export function sagaOf({ type, data }: Envelope): string | undefined {
 export async function decodeStart(
   { personal }: PartContext,
   definition: SagaDefinition,
-  { partitionkey: id, causationid, traceparent, data }: Envelope,
+  { partitionkey: id, causationid, traceparent, tenant, data }: Envelope,
 ): Promise<StartRequest> {
   const { scope, key, input, fingerprint } = data as StartData;
   const opened = personal ? await personal.openNote(fingerprint) : fingerprint;
@@ -72,6 +73,6 @@ export async function decodeStart(
     key: { scope, key, fingerprint: typeof opened === 'string' ? opened : 'erased' },
     id,
     data: new Decoder([definition.input]).decode(input).data,
-    cause: { causationid, ...(traceparent !== undefined && { traceparent }) },
+    cause: { causationid, ...(traceparent !== undefined && { traceparent }), ...tenantField(tenant) },
   };
 }

@@ -3,6 +3,7 @@ import type { IdempotencyKey, RouteResponse } from '@tradewind/chassis/http/rout
 import type { PartContext } from '@tradewind/declaration/part.ts';
 import { encodeWrite } from '@tradewind/declaration/routes/write-token.ts';
 import { IdempotentResponses, type RemakeResponse } from '@tradewind/event-store/idempotent-responses.ts';
+import { unscopedId } from '@tradewind/messages/tenant.ts';
 import type { SagaState } from '../domain/state.ts';
 import type { Cause } from '../runtime/changes.ts';
 import type { InputOptions, Sagas } from '../runtime/sagas.ts';
@@ -14,7 +15,7 @@ export function acceptOnce({ contract: { service }, store, runtime }: PartContex
   const responses = new IdempotentResponses(store);
   const accepted = (id: string, { stream, version }: { stream: string; version: number }): RouteResponse => ({
     status: 202,
-    body: { id, after: encodeWrite({ service, stream, version }) },
+    body: { id: unscopedId(id), after: encodeWrite({ service, stream, version }) },
   });
   const remake: RemakeResponse = (written) => accepted(written.events[0].partitionkey, written);
   return (key: IdempotencyKey, id: string, write: Write): Promise<RouteResponse> =>

@@ -2,10 +2,12 @@ import { formatCaller } from '@tradewind/chassis/http/caller.ts';
 import { createCursorCodec } from '@tradewind/chassis/http/cursor.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
+import { ID_RULE, isStreamId } from '@tradewind/declaration/commands/stream-id.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
 import { describeRoute } from '@tradewind/declaration/routes/aggregate-routes.ts';
 import { toRouteSpec } from '@tradewind/declaration/routes/route.ts';
 import { streamId, toLineage } from '@tradewind/declaration/routes/write-request.ts';
+import { scopedId, unscopedId } from '@tradewind/messages/tenant.ts';
 import { z } from 'zod';
 import type { SagaState } from '../domain/state.ts';
 import { SagaInspector, type Place } from '../inspection/inspector.ts';
@@ -15,6 +17,7 @@ import { filterSchema, interventionResultSchema, listSchema, sagaStates, storySc
 import type { Sagas } from '../runtime/sagas.ts';
 
 const params = z.strictObject({ id: streamId });
+const scopedStreamId = z.string().refine((id) => isStreamId(unscopedId(id)), ID_RULE);
 const listQuery = filterSchema.extend({
   state: z
     .enum(['open', 'all', ...sagaStates])
@@ -32,7 +35,7 @@ const listQuery = filterSchema.extend({
 
 const interventionBody = filterSchema.extend({
   dryRun: z.boolean().meta({ description: 'With `true`, nothing is changed.' }),
-  ids: z.array(streamId).max(MAX_IDS).optional().meta({ description: 'Only these sagas.' }),
+  ids: z.array(scopedStreamId).max(MAX_IDS).optional().meta({ description: 'Only these sagas.' }),
   cursor: z.string().optional().meta({ description: '`nextCursor` of the previous answer.' }),
 });
 
@@ -54,6 +57,8 @@ export function operatorRoutes(context: PartContext, sagas: Sagas): Route[] {
   const describe = (verb: 'get' | 'post', tail: string, summary: string) => ({
     ...describeRoute(context, toRouteSpec(verb, `/sagas/${name}${tail}`, {}), summary),
     tag: 'Sagas',
+    // A list has the sagas of all tenants, with scoped ids.
+    tenanted: tail.startsWith('/{id}'),
   });
   const unknown = () => new Problem('saga-unknown', `There is no such ${name}.`);
   const check = ({ status }: SagaState): void => {
@@ -102,8 +107,8 @@ export function operatorRoutes(context: PartContext, sagas: Sagas): Route[] {
       params,
       responses: { 200: { description: 'As its store holds it now.', schema: storySchema } },
       problems: ['saga-unknown'],
-      async handle({ params: { id } }) {
-        const story = await inspector.story(id);
+      async handle({ params: { id }, tenant }) {
+        const story = await inspector.story(scopedId(tenant, id));
         if (!story) throw unknown();
         return { status: 200, body: story };
       },
@@ -115,9 +120,9 @@ export function operatorRoutes(context: PartContext, sagas: Sagas): Route[] {
       responses: { 202: { description: 'Resumed.', schema: z.strictObject({ id: z.string() }) } },
       problems: ['saga-unknown', 'saga-not-failed'],
       async handle(request) {
-        const { id } = request.params;
+        const id = scopedId(request.tenant, request.params.id);
         await sagas.resume(id, formatCaller(request.caller), { cause: toLineage(id, request), check });
-        return { status: 202, body: { id } };
+        return { status: 202, body: { id: request.params.id } };
       },
     }),
     interventionRoute('resume', `Resume every ${name} that waits for an operator and matches.`),

@@ -2,6 +2,7 @@ import type { RouteResponse } from '@tradewind/chassis/http/route.ts';
 import { MAX_WAIT_SECONDS, OUTCOME_PENDING } from '@tradewind/declaration/routes/prefer-wait.ts';
 import { writtenSchema } from '@tradewind/declaration/routes/write-request.ts';
 import { encodeWrite } from '@tradewind/declaration/routes/write-token.ts';
+import { scopedId } from '@tradewind/messages/tenant.ts';
 import { z } from 'zod';
 import { cancellationOf, outcomeOf } from '../domain/state.ts';
 import type { Sagas } from '../runtime/sagas.ts';
@@ -16,11 +17,11 @@ export const decidedResponse = {
 };
 
 /** Answers a start that prefers to wait: with the saga's outcome, or with a 202 that tells the gateway to ask again. */
-export async function withOutcome(sagas: Sagas, accepted: RouteResponse, seconds: number): Promise<RouteResponse> {
+export async function withOutcome(sagas: Sagas, accepted: RouteResponse, seconds: number, tenant?: string): Promise<RouteResponse> {
   const written = writtenSchema.safeParse(accepted.body).data;
   if (!written) return accepted;
   // The stored response has the id, since each repetition of a request without one makes another.
-  const { stream, version, state } = await sagas.loadVersioned(written.id);
+  const { stream, version, state } = await sagas.loadVersioned(scopedId(tenant, written.id));
   const outcome = outcomeOf(state);
   if (!outcome) return { ...accepted, headers: { ...accepted.headers, [OUTCOME_PENDING]: '1' } };
   const after = encodeWrite({ service: sagas.definition.contract.service, stream, version });

@@ -9,13 +9,15 @@ import { preferredWait } from '@tradewind/declaration/routes/prefer-wait.ts';
 import { warnOfSharedData, type RouteSpec } from '@tradewind/declaration/routes/route.ts';
 import type { Served } from '@tradewind/declaration/routes/served.ts';
 import {
+  checkAllowed,
   idParam,
-  isOwnedBy,
+  isVisible,
   toLineage,
   WriteRequest,
   writtenSchema,
 } from '@tradewind/declaration/routes/write-request.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { scopedId } from '@tradewind/messages/tenant.ts';
 import { z } from 'zod';
 import type { SagaDefinition } from '../definition.ts';
 import { cancellationOf, isHeld, outcomeOf, stepsAt, type SagaState } from '../domain/state.ts';
@@ -56,10 +58,11 @@ export function startRoute(saga: SagaPart, route: RouteSpec): Part<undefined, ne
       async handle(request) {
         const key = requireIdempotencyKey(request);
         const { id, data } = reader.read(request, context.runtime.random);
+        checkAllowed(request.caller, route, data);
         const accepted = await start({ key, id, data, cause: toLineage(id, request) });
         const seconds = preferredWait(request.headers);
         // The saga has started, so a failed read must not look like a failed start.
-        return seconds > 0 ? withOutcome(sagas, accepted, seconds).catch(() => accepted) : accepted;
+        return seconds > 0 ? withOutcome(sagas, accepted, seconds, request.tenant).catch(() => accepted) : accepted;
       },
     });
   });
@@ -81,7 +84,7 @@ export function cancelRoute(saga: SagaPart, route: RouteSpec): Part<undefined, n
       problems: ['saga-unknown', 'saga-confirmed'],
       handle(request) {
         const key = requireIdempotencyKey(request);
-        const id = param.read(request.params);
+        const id = scopedId(request.tenant, param.read(request.params));
         const check = (state: SagaState): void => {
           checkVisible(sagas, state, request.caller, route);
           if (outcomeOf(state) === 'confirmed') throw new Problem('saga-confirmed', `This ${name} is confirmed.`);
@@ -113,9 +116,9 @@ function createReadRoute(context: PartContext, sagas: Sagas, route: RouteSpec): 
     params: param.schema,
     responses: { 200: { description: 'Its progress.', schema: progressSchema } },
     problems: ['saga-unknown'],
-    async handle({ params, caller }) {
+    async handle({ params, caller, tenant }) {
       const id = param.read(params);
-      const { stream, state } = await sagas.loadVersioned(id);
+      const { stream, state } = await sagas.loadVersioned(scopedId(tenant, id));
       dependOn(() => [stream]);
       checkVisible(sagas, state, caller, route);
       const body = {
@@ -150,6 +153,6 @@ function checkOwner({ title: name, input }: SagaDefinition, { path, owner }: Rou
 }
 
 function checkVisible(sagas: Sagas, state: SagaState, caller: Caller, route: RouteSpec): void {
-  if (state.status === 'absent' || !isOwnedBy(caller, route, sagas.inputOf(state)))
+  if (state.status === 'absent' || !isVisible(caller, route, sagas.inputOf(state)))
     throw new Problem('saga-unknown', `There is no such ${sagas.definition.title}.`);
 }

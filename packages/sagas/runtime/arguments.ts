@@ -1,6 +1,7 @@
 import { asStored } from '@tradewind/declaration/commands/own-events.ts';
 import { Decoder, type KnownMessage, type WireMessage } from '@tradewind/messages/codec.ts';
 import { messageErrors } from '@tradewind/messages/errors.ts';
+import { unscopedId } from '@tradewind/messages/tenant.ts';
 import type { SagaDefinition, StepDefinition } from '../definition.ts';
 import { flowOf, hasTrait } from '../domain/flow.ts';
 import { baseOf, positionOf, roundOf, suffixOf, withoutItem } from '../domain/instance.ts';
@@ -112,7 +113,7 @@ export class SagaArguments {
   }
 
   #valueOf(saga: Underway, { step, answer, reason }: DoneStep, sources: KnownMessage[]): unknown {
-    if (!answer) return { id: childOf(saga, step), ...(reason !== undefined && { cancelledFor: reason }) };
+    if (!answer) return { id: unscopedId(childOf(saga, step)), ...(reason !== undefined && { cancelledFor: reason }) };
     const known = this.#decoder.find(answer);
     if (known && !sources.includes(known)) sources.push(known);
     return this.copyOf(answer);

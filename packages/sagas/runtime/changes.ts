@@ -5,6 +5,7 @@ import type { Aggregates, VersionedState } from '@tradewind/event-store/aggregat
 import type { AppendEffects, OutgoingTask, StreamWrite } from '@tradewind/event-store/port.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
 import { SYSTEM } from '@tradewind/messages/principal.ts';
+import { aboutScoped } from '@tradewind/messages/tenant.ts';
 import type { SagaDefinition, SagaSubject } from '../definition.ts';
 import type { EngineEvent } from '../domain/events.ts';
 import type { SagaState } from '../domain/state.ts';
@@ -65,7 +66,7 @@ export class SagaChanges {
     const { context, states, timers, count } = this.#parts;
     const { id, cause } = occasion;
     const { result, subject } = await this.#decide(input, before.state, occasion);
-    const lineage = { ...cause, correlationid: id };
+    const lineage = { ...cause, ...aboutScoped(id) };
     const writer = new EventWriter(context, id, lineage);
     const entries = this.#entriesOf(id, before.state, result);
     const events = entries.map(({ message, event }) => writer.message(message, event.data));
@@ -114,7 +115,7 @@ export class SagaChanges {
    */
   #commandsOf({ after, asked }: Transition, { correlationid, causationid, traceparent }: Lineage): OutgoingTask[] {
     if (!('pending' in after) || asked.length === 0) return [];
-    const lineage = { causationid, ...(traceparent !== undefined && { traceparent }), correlationid, ...SYSTEM };
+    const lineage = { causationid, ...(traceparent !== undefined && { traceparent }), ...aboutScoped(correlationid), ...SYSTEM };
     const writer = new EventWriter(this.#parts.context, correlationid, lineage);
     return this.#parts.commands.tasksFor(correlationid, after, asked, writer);
   }

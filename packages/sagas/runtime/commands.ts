@@ -3,6 +3,7 @@ import { checkMadeData, type EventWriter } from '@tradewind/declaration/commands
 import type { OutgoingTask } from '@tradewind/event-store/port.ts';
 import { wireType, type WireMessage } from '@tradewind/messages/codec.ts';
 import { conversionsIn } from '@tradewind/messages/conversions.ts';
+import { tenantOf, unscopedId } from '@tradewind/messages/tenant.ts';
 import type { ChildStep, CommandStep, SagaDefinition, StepDefinition } from '../definition.ts';
 import { PARENT_STEP } from '../domain/flow.ts';
 import { baseOf, suffixOf, withoutItem } from '../domain/instance.ts';
@@ -68,7 +69,7 @@ export class SagaCommands {
       ruleOf: (step) => this.stepOf(step),
       decide: (saga, instance) => {
         const owner = `${qualifiedName(this.#definition)} ${id}`;
-        return decideStep({ owner, saga, step: this.stepOf(instance), instance, now }, this.#arguments.of(saga));
+        return decideStep({ owner, tenant: tenantOf(id), saga, step: this.stepOf(instance), instance, now }, this.#arguments.of(saga));
       },
     };
   }
@@ -78,7 +79,7 @@ export class SagaCommands {
     const { saga: child, data } = this.stepOf(instance) as ChildStep;
     const then = { ...saga, done: saga.done.slice(0, decisionOf(saga, withoutItem(instance))?.known) };
     const { input, answers, occasion, sources } = this.#arguments.forData(then, instance);
-    const made = { ...(data(input, answers, occasion) as object), [child.definition.id]: childOf(saga, instance) };
+    const made = { ...(data(input, answers, occasion) as object), [child.definition.id]: unscopedId(childOf(saga, instance)) };
     const { input: known } = child.definition;
     return { type: wireType(known.definition), data: checkMadeData(known, made, sources) };
   }

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { checkMadeData } from '@tradewind/declaration/commands/own-events.ts';
 import { toDetail } from '@tradewind/declaration/commands/engine-events.ts';
-import { ID_RULE, isStreamId, MAX_ID_BYTES } from '@tradewind/declaration/commands/stream-id.ts';
+import { ID_RULE, MAX_ID_BYTES, toStreamId } from '@tradewind/declaration/commands/stream-id.ts';
 import { findRepeated } from '@tradewind/messages/declaration-error.ts';
 import { readDuration } from '@tradewind/messages/duration.ts';
 import { messageErrors } from '@tradewind/messages/errors.ts';
@@ -34,6 +34,7 @@ const pointInTime = z.union([
 export interface Reached {
   /** The saga's qualified name and its id. */
   owner: string;
+  tenant?: string | undefined;
   saga: Underway;
   step: StepDefinition;
   instance: string;
@@ -110,15 +111,16 @@ function keysOf(items: unknown[], by: string | undefined): string[] {
   return keys;
 }
 
-/** Returns the id of each child: the one in its input, or else one that follows from its place in the parent. */
-function childIdsOf(step: ChildStep, { owner, instance }: Reached, found: Arguments, items: unknown[]): string[] {
+/** Returns the scoped id of each child: the one in its input, or else one that follows from its place in the parent. */
+function childIdsOf(step: ChildStep, { owner, instance, tenant }: Reached, found: Arguments, items: unknown[]): string[] {
   const { id: field, input } = step.saga.definition;
   const ids = items.map((item, at) => {
     const data = step.data(found.input, found.answers, { round: roundOf(instance), item }) as Record<string, unknown>;
     const id = data[field] ?? uuidOf(`${instance}.${at} ${owner}`);
-    if (!isStreamId(id)) throw new Unusable(`got no id for its child. ${ID_RULE}`);
+    const scoped = toStreamId(tenant, id);
+    if (!scoped) throw new Unusable(`got no id for its child. ${ID_RULE}`);
     checkMadeData(input, { ...data, [field]: id }, found.sources);
-    return id;
+    return scoped;
   });
   const repeated = findRepeated(ids);
   if (repeated !== undefined) throw new Unusable(`gives two children the id ${repeated}`);

@@ -1,10 +1,11 @@
 import { CommandAnswered, toDetail } from '@tradewind/declaration/commands/engine-events.ts';
-import { isStreamId } from '@tradewind/declaration/commands/stream-id.ts';
+import { toStreamId } from '@tradewind/declaration/commands/stream-id.ts';
 import { checkMadeData } from '@tradewind/declaration/commands/own-events.ts';
 import { Decoder, wireType, type WireMessage } from '@tradewind/messages/codec.ts';
 import type { DataOf, EventType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
+import { unscopedId } from '@tradewind/messages/tenant.ts';
 import type { CommandStep, SagaDefinition, StepDefinition, Trigger } from '../definition.ts';
 import type { StepInput } from '../domain/choose-step.ts';
 import { baseOf } from '../domain/instance.ts';
@@ -70,7 +71,7 @@ export class SagaInputs {
     try {
       const found = this.#address(message, envelope);
       if (found.some((each) => 'id' in each && each.id !== envelope.correlationid)) this.#decoder.check(envelope);
-      return found.filter((each) => !('id' in each) || isStreamId(each.id));
+      return found.filter((each) => !('id' in each) || isIdOf(envelope.tenant, each.id));
     } catch (error) {
       if (!(error instanceof CodedError)) this.#decoder.check(envelope);
       throw error;
@@ -86,7 +87,7 @@ export class SagaInputs {
     const keyed = (this.#keyed.get(type) ?? []).filter((step) => step.kind === 'event' || !cause);
     const answers = cause ? this.#answers(cause, envelope) : [];
     const awaited = keyed.flatMap((step) =>
-      this.#toInputs(step, envelope).map((input) => ({ id: Object(data)[step.key] as string, input })),
+      this.#toInputs(step, envelope).map((input) => ({ id: toStreamId(envelope.tenant, Object(data)[step.key]) ?? '', input })),
     );
     return [
       ...(awaited.length > 0 ? oneForEachSaga([...answers, ...awaited]).map((each) => this.#inRounds(each)) : answers),
@@ -148,6 +149,11 @@ export class SagaInputs {
   }
 }
 
+/** Whether a scoped id is valid, and the tenant's. An event never reaches a saga of another tenant. */
+function isIdOf(tenant: string | undefined, id: string): boolean {
+  return toStreamId(tenant, unscopedId(id)) === id;
+}
+
 export function hasKey(step: StepDefinition): step is StepDefinition & { key: string } {
   return 'key' in step && step.key !== undefined;
 }
@@ -161,13 +167,13 @@ function oneForEachSaga(awaited: StepAddressed[]): StepAddressed[] {
   });
 }
 
-function fire({ input }: SagaDefinition, trigger: Trigger, data: unknown, { time }: Envelope): Addressed[] {
+function fire({ input }: SagaDefinition, trigger: Trigger, data: unknown, { time, tenant }: Envelope): Addressed[] {
   if (trigger.type === 'start') {
     const start = trigger.read(data, { time });
     return start === undefined ? [] : [{ start: checkMadeData(input, start, [trigger.event]) }];
   }
   const { id, ...why } = trigger.read(data) ?? {};
-  return id !== undefined && 'reason' in why ? [{ id, input: { type: 'cancel', ...why } }] : [];
+  return id !== undefined && 'reason' in why ? [{ id: toStreamId(tenant, id) ?? '', input: { type: 'cancel', ...why } }] : [];
 }
 
 function detailOf(step: CommandStep, { type, data }: { type: string; data: unknown }): string {

@@ -52,7 +52,7 @@ function confirming({ commands, before, result }: Changed): Nudge[] {
   });
 }
 
-/** @param id is unique to the commit. No saga's own timer has such an id, since it contains a slash. */
+/** @param id is unique to the commit. No saga's own timer has such an id, since it contains two slashes or more. */
 export function toTimer(
   { saga, ...nudge }: Nudge,
   id: string,

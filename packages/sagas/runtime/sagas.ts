@@ -74,7 +74,10 @@ const MAX_TIMERS = 10_000;
 /** The most sagas of one nudge that are visited at a time. */
 const VISITS_AT_ONCE = 50;
 
-/** Runs the sagas of one kind. The events, commands and timer of a transition are one commit, with its inbox row or response. */
+/**
+ * Runs the sagas of one kind. The events, commands and timer of a transition are one commit, with its inbox row or
+ * response. Each id here is scoped by its tenant.
+ */
 export class Sagas implements Kin {
   readonly definition: SagaDefinition;
   readonly #options: SagasOptions;
@@ -131,7 +134,7 @@ export class Sagas implements Kin {
 
   /** Like `start`, for an input that the saga's schema has already parsed. */
   async startParsed(input: unknown, options: InputOptions): Promise<void> {
-    const { id, toInput } = this.#toStart(input);
+    const { id, toInput } = this.#toStart(input, options.cause.tenant);
     return this.#handle(id, { ...options, toInput, begins: true });
   }
 
@@ -203,7 +206,7 @@ export class Sagas implements Kin {
     for (const [at, addressed] of this.#inputs.read(envelope).entries()) {
       const inbox = { consumer, messageId: at === 0 ? envelope.id : `${envelope.id}#${at}` };
       if ('start' in addressed) {
-        const { id, toInput } = this.#toStart(addressed.start);
+        const { id, toInput } = this.#toStart(addressed.start, envelope.tenant);
         await this.#handle(id, { cause, inbox, toInput, begins: startedEarly === false });
       } else {
         if ('step' in addressed.input) this.#earlyStart.noteAnswer(envelope);
@@ -260,9 +263,9 @@ export class Sagas implements Kin {
     return isUsed ? NO_STEP : chooseStep(rivals, saga, (step) => this.#commands.stepOf(step));
   }
 
-  #toStart(data: unknown): { id: string; toInput(): SagaInput } {
+  #toStart(data: unknown, tenant: string | undefined): { id: string; toInput(): SagaInput } {
     const input = { type: wireType(this.definition.input.definition), data };
-    const id = readStreamId(data, this.definition.id);
+    const id = readStreamId(data, this.definition.id, tenant);
     return { id, toInput: () => ({ type: 'start', input, plan: this.#options.choosePlan() }) };
   }
 
@@ -270,7 +273,7 @@ export class Sagas implements Kin {
     // The user's code gets a copy, as it does from the log: the event is not stored yet, and must not change.
     const [addressed, ...more] = this.#inputs.read(JSON.parse(JSON.stringify(event)) as Envelope);
     if (!addressed || !('start' in addressed) || more.length > 0) return undefined;
-    const { id, toInput } = this.#toStart(addressed.start);
+    const { id, toInput } = this.#toStart(addressed.start, event.tenant);
     const before = this.#states.cachedOrInitial(this.#streamOf(id));
     if (before.version > 0) return undefined;
     // The start's principal is `system`, as for a start from the log, although it commits with a user's request.

@@ -6,6 +6,7 @@ import { createEventConsumer } from '@tradewind/declaration/reactions/consumer.t
 import { findFirstStart, PartAdded } from '@tradewind/declaration/reactions/first-start.ts';
 import type { Implied } from '@tradewind/declaration/recovery.ts';
 import { nameOf, type Contract, type EventType } from '@tradewind/messages/contract.ts';
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { sagaHost } from '../runtime/host.ts';
 import type { ScheduleDefinition } from './definition.ts';
@@ -66,6 +67,8 @@ export class Schedule<Emits extends string = string> implements Part<undefined, 
 
   create(context: PartContext): CreatedPart<undefined> {
     const { name, each, retired } = this.definition;
+    if (context.tenants && !each && !retired)
+      refuseDeclaration(`the schedule ${name} would run for no tenant: give it key and startOn, so that an event of each tenant starts it`);
     const runs = new ScheduleRuns(this.definition, context);
     const { readUntil, start, ...served } = each ? this.#forEachId(context, runs) : this.#forSystem(context, runs);
     context.use(sagaHost).addSchedule(name, async (id) => {

@@ -9,6 +9,7 @@ import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { aboutScoped, scopedId, tenantOf, unscopedId } from '@tradewind/messages/tenant.ts';
 import type { ScheduleDefinition } from './definition.ts';
 import { isNews, scheduleEvents, scheduleFold } from './events.ts';
 import type { Running, ScheduleEvent, ScheduleState } from './events.ts';
@@ -102,7 +103,7 @@ export class ScheduleRuns {
     const { rule, each } = this.#definition;
     if (!each) return;
     const { id: causationid, source, subject, streamversion: version = 1, partitionkey, type, data } = envelope;
-    const id = readStreamId(this.#triggers.check(envelope).data, each.key);
+    const id = readStreamId(this.#triggers.check(envelope).data, each.key, envelope.tenant);
     const at = Date.parse(envelope.time);
     const trigger = { stream: `${source}/${subject}`, version, key: `${source}/${partitionkey}`, at };
     const firstTick = () => (each.atStart && at >= since ? at : ticksOf(rule, at)(Math.max(at, since)));
@@ -150,26 +151,27 @@ export class ScheduleRuns {
    */
   async #run(id: string, { event }: Running, at: number): Promise<OutgoingTask[]> {
     const { name, each, target, data } = this.#definition;
-    const runId = runIdOf(name, each && id, at);
+    const runId = runIdOf(name, each && unscopedId(id), at);
+    const about = aboutScoped(scopedId(tenantOf(id), runId));
     const cause = event && this.#triggers.decode(structuredClone(event)).data;
     const made = data({ runId, at: new Date(at).toISOString() }, cause);
     const sources = each ? [each.startOn] : [];
-    const causationid = `schedule:${this.#context.contract.service}:${runId}`;
+    const causationid = `schedule:${this.#context.contract.service}:${about.correlationid}`;
     if ('send' in target) {
-      const address = { id: causationid, correlationid: runId, causationid };
+      const address = { id: causationid, ...about, causationid };
       return [commandTask(this.#context, target.send, checkMadeData(target.send, made, sources), address)];
     }
     const { input, id: field } = target.start.definition;
     if (Object(made)[field] !== runId)
       throw new Error(`data of the schedule ${name} must give runId as ${field}, so that each tick has its own saga`);
-    await this.#context.use(target.start).startParsed(checkMadeData(input, made, sources), { cause: { causationid } });
+    await this.#context.use(target.start).startParsed(checkMadeData(input, made, sources), { cause: { causationid, ...about } });
     return [];
   }
 
   async #commit(id: string, before: Loaded, { events = [], tasks, causationid, dueAt }: Commit): Promise<Loaded> {
     const { stream, version: expected } = before;
     const after = this.#states.evolve(before, events);
-    const writer = new EventWriter(this.#context, id, { correlationid: id, causationid: causationid ?? stream });
+    const writer = new EventWriter(this.#context, id, { ...aboutScoped(id), causationid: causationid ?? stream });
     const written = events.map(({ type, data }) => writer.message(scheduleEvents[type], data));
     const timers = this.#timerOf(id, after, dueAt);
     await this.#context.store.append([{ stream, expected, events: written }], { timers, tasks });

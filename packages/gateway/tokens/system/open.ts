@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import type { DeclaredCallers } from '@tradewind/chassis/auth/claims.ts';
 import type { TokenVerifier } from '@tradewind/chassis/auth/token-verifier.ts';
 import { configErrors } from '@tradewind/chassis/config.ts';
 import { createMultiIssuerVerifier } from '@tradewind/chassis/jose/multi-issuer.ts';
@@ -15,6 +16,7 @@ import type { IdentityConfig } from '../../config.ts';
 export function createTokenVerifier(
   settings: IdentityConfig,
   { clock, logger }: Pick<ServiceRuntime, 'clock' | 'logger'>,
+  declared?: DeclaredCallers,
 ): TokenVerifier {
   const published = { maxStaleMs: settings.TOKENS_JWKS_KEPT_MS, logger };
   const claims = {
@@ -23,6 +25,7 @@ export function createTokenVerifier(
     customer: settings.TOKENS_CUSTOMER_ROLE,
     operator: settings.TOKENS_OPERATOR_ROLE,
     listener: settings.TOKENS_LISTENER_ROLE,
+    tenant: settings.TOKENS_TENANT_CLAIM,
   };
   const own = createJoseTokenVerifier({
     keys: readKeysOption(settings, published),
@@ -30,12 +33,13 @@ export function createTokenVerifier(
     audience: settings.TOKENS_AUDIENCE,
     audienceClaim: settings.TOKENS_AUDIENCE_CLAIM,
     claims,
+    declared,
     clock,
   });
   if (!acceptsPlatformTokens(settings)) return own;
   const { OPERATIONS_JWKS_URL: url, OPERATIONS_ISSUER: issuer, OPERATIONS_AUDIENCE: audience } = settings;
   return createMultiIssuerVerifier(own, {
-    [issuer]: createJoseTokenVerifier({ keys: { url, ...published }, issuer, audience, clock }),
+    [issuer]: createJoseTokenVerifier({ keys: { url, ...published }, issuer, audience, declared, clock }),
   });
 }
 

@@ -57,8 +57,8 @@ export const requestBugs: Mutant[] = [
     patches: [
       {
         file: 'packages/chassis/http/idempotency.ts',
-        find: "scope: `${encodeCaller(caller) ?? 'anonymous'} ${route.operationId}`",
-        replace: 'scope: `${encodeCaller(caller) ? route.operationId : route.operationId}`',
+        find: "scope: `${identityOf(caller) ?? 'anonymous'} ${route.operationId}`",
+        replace: 'scope: `${identityOf(caller) ? route.operationId : route.operationId}`',
       },
     ],
   },

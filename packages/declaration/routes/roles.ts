@@ -1,0 +1,22 @@
+import { ROLE_NAME } from '@tradewind/chassis/http/caller.ts';
+import type { Role, Route } from '@tradewind/chassis/http/route.ts';
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+
+export const BUILT_IN_ROLES: readonly string[] = ['anonymous', 'customer', 'operator', 'listener', 'service'] satisfies Role[];
+
+/**
+ * Checks the roles that a system declares, and that its routes name no others.
+ * @throws CodedError `declaration-invalid`
+ */
+export function checkRoles(system: string, own: readonly string[], routes: readonly Route[]): void {
+  if (!Array.isArray(own) || own.some((role: unknown) => typeof role !== 'string' || !ROLE_NAME.test(role)))
+    refuseDeclaration(`the roles of ${system} must be a list of names, each of up to 64 letters, digits and _ . : / -`);
+  const taken = own.find((role: string) => BUILT_IN_ROLES.includes(role));
+  if (taken) refuseDeclaration(`every system has the role ${taken}: leave it out of the roles of ${system}`);
+  for (const { path, roles } of routes) {
+    const unknown = roles.find((role) => !BUILT_IN_ROLES.includes(role) && !own.includes(role));
+    if (unknown === undefined) continue;
+    const known = ['customer', 'operator', ...own].join(', ');
+    refuseDeclaration(`${path} has the role ${unknown}, and there are ${known}: add it to the roles of ${system}`);
+  }
+}
