@@ -12,7 +12,9 @@ interface SagaList {
   ended: { confirmed: number; cancelled: number };
 }
 
-/** The clients of examples/tickets. They retry each request with its key. */
+const VENUES = ['north', 'south'];
+
+/** The clients of examples/tickets. Two venues get the same ids and keys. They retry each request with its key. */
 export class Buyers {
   /** The ids of the accepted orders. */
   readonly orders: string[] = [];
@@ -65,20 +67,22 @@ export class Buyers {
   }
 
   /** Announces two shows, and orders three seats in them. Each fifth order asks for a seat twice, and each third buyer subscribes. */
-  async #visit(number: number): Promise<void> {
+  async #visit(turn: number): Promise<void> {
+    const [number, venue] = [Math.floor(turn / VENUES.length), VENUES[turn % VENUES.length]];
+    const post = (path: string, key: string, body: object) => this.#post(`${path}?tenant=${venue}`, key, body);
     const [first, second, customerId] = [`opera-${number}`, `jazz-${number}`, `customer-${number}`];
     const startsAt = new Date(Date.now() + 86_400_000 + REMINDED_AFTER_MS).toISOString();
-    await this.#post('/shows', first, { showId: first, startsAt, price: number % 2 === 0 ? 0 : 4_000 });
-    await this.#post('/shows', second, { showId: second, startsAt, price: number % 6 === 0 ? 0 : 1_500 });
+    await post('/shows', first, { showId: first, startsAt, price: number % 2 === 0 ? 0 : 4_000 });
+    await post('/shows', second, { showId: second, startsAt, price: number % 6 === 0 ? 0 : 1_500 });
     const seats = [
       { showId: first, seat: 1 },
       { showId: second, seat: 1 },
       { showId: second, seat: number % 5 === 0 ? 1 : 2 },
     ];
     const orderId = `order-${number}`;
-    if (await this.#post('/orders', orderId, { orderId, customerId, seats, card: CARDS[number % CARDS.length] }))
-      this.orders.push(orderId);
-    if (number % 3 === 0 && (await this.#post('/subscriptions', customerId, { customerId, card: 'visa' })))
+    if (await post('/orders', orderId, { orderId, customerId, seats, card: CARDS[number % CARDS.length] }))
+      this.orders.push(`${venue}/${orderId}`);
+    if (number % 3 === 0 && (await post('/subscriptions', customerId, { customerId, card: 'visa' })))
       this.#members += 1;
   }
 

@@ -1,12 +1,12 @@
 import { aggregate, id, saga, schedule, service, worker, z } from 'tradewind';
-import { billing } from './contracts.ts';
+import { billing, venues } from './contracts.ts';
 import { bank } from './ports.ts';
 
 const charge = worker(billing.Charge, {
   uses: [bank],
   limits: { perSecond: 50, each: { by: 'customerId', atOnce: 1 } },
-  run: async (payment, { use, key }) =>
-    (await use(bank).charge(key, payment)) ? billing.Charged(payment) : billing.Declined(payment),
+  run: async (payment, { use, key, tenant }) =>
+    (await use(bank).charge(key, tenant, payment)) ? billing.Charged(payment) : billing.Declined(payment),
 });
 
 const refund = worker(billing.Refund, {
@@ -19,25 +19,28 @@ const refund = worker(billing.Refund, {
 
 const transfer = worker(billing.Transfer, {
   uses: [bank],
-  run: (share, { use, key }) =>
+  run: (share, { use, key, tenant }) =>
     use(bank)
-      .transfer(key, share)
+      .transfer(key, tenant, share)
       .then(() => billing.Transferred(share)),
 });
 
-/** What each show has earned since the last payout. */
+/** What each show of a venue has earned since the last payout. */
 const till = aggregate(billing, 'till', {
   id: 'tillId',
-  initial: new Map<string, number>(),
-  snapshots: 'by-show',
+  initial: { isOpen: false, earned: new Map<string, number>() },
+  snapshots: 'opened',
   decide: {
-    Credit: billing.Credited,
-    Empty: (_, earned) =>
+    Credit: (credit, { isOpen }) => [...(isOpen ? [] : [billing.Opened(credit)]), billing.Credited(credit)],
+    Empty: (_, { earned }) =>
       earned.size > 0 ? billing.Emptied({ shares: [...earned].map(([showId, amount]) => ({ showId, amount })) }) : [],
   },
   evolve: {
-    Credited: (earned, { showId, amount }) => earned.set(showId, (earned.get(showId) ?? 0) + amount),
-    Emptied: () => new Map(),
+    Credited: ({ earned }, { showId, amount }) => ({
+      isOpen: true,
+      earned: new Map(earned).set(showId, (earned.get(showId) ?? 0) + amount),
+    }),
+    Emptied: () => ({ isOpen: true, earned: new Map() }),
   },
 });
 
@@ -52,6 +55,13 @@ const payout = saga(billing, 'payout', { input: z.object({ runId: id }), id: 'ru
     done: billing.Transferred,
   });
 
-const nightly = schedule('nightly', { cron: '0 3 * * *', zone: 'Europe/Berlin', missed: 'latest', start: payout });
+const nightly = schedule('nightly', {
+  key: 'tillId',
+  startOn: billing.Opened,
+  cron: '0 3 * * *',
+  zone: 'Europe/Berlin',
+  missed: 'latest',
+  start: payout,
+});
 
-export default service(billing, [charge, refund, transfer, till, nightly]);
+export default service(billing, [charge, refund, transfer, till, nightly], venues);

@@ -1,5 +1,8 @@
 import { contract, id, z } from 'tradewind';
 
+/** Each venue is a tenant, which has its own shows, customers and money. */
+export const venues = { tenants: true } as const;
+
 const cents = z.int().min(0);
 const show = z.object({ showId: id, startsAt: z.iso.datetime(), price: cents });
 export const seat = z.object({ showId: id, seat: z.int().min(1) });
@@ -30,6 +33,7 @@ export const billing = contract('billing', {
     Charged: payment,
     Declined: payment,
     Refunded: payment,
+    Opened: till,
     Credited: share,
     Emptied: z.object({ shares: z.array(share) }),
     Transferred: share,

@@ -1,19 +1,24 @@
 import { port } from 'tradewind';
 
-type Booked = Map<string, { account: string; amount: number; isDeclined?: boolean }>;
+type Venue = string | undefined;
+type Booked = Map<string, { venue: Venue; account: string; amount: number; isDeclined?: boolean }>;
 
 /** A fake bank that acts once for each key. It always declines the card `expired`, and `low` once for each payment. */
 const pretendBank = (booked: Booked) => ({
-  async charge(key: string, { paymentId: account, amount, card }: { paymentId: string; amount: number; card: string }) {
-    const isDeclined =
-      card === 'expired' || (card === 'low' && ![...booked.values()].some((each) => each.account === account));
-    if (!booked.has(key)) booked.set(key, { account, amount: isDeclined ? 0 : amount, isDeclined });
+  async charge(
+    key: string,
+    venue: Venue,
+    { paymentId: account, amount, card }: { paymentId: string; amount: number; card: string },
+  ) {
+    const wasTried = [...booked.values()].some((each) => each.venue === venue && each.account === account);
+    const isDeclined = card === 'expired' || (card === 'low' && !wasTried);
+    if (!booked.has(key)) booked.set(key, { venue, account, amount: isDeclined ? 0 : amount, isDeclined });
     return !booked.get(key)?.isDeclined;
   },
   refund: async (key: string) => void booked.delete(key),
-  transfer: async (key: string, { showId, amount }: { showId: string; amount: number }) =>
-    void booked.set(key, { account: showId, amount }),
-  statement: async () => [...booked.values()],
+  transfer: async (key: string, venue: Venue, { showId, amount }: { showId: string; amount: number }) =>
+    void booked.set(key, { venue, account: showId, amount }),
+  statement: async (venue: Venue) => [...booked.values()].filter((each) => each.venue === venue),
 });
 
 export const bank = port('bank', {

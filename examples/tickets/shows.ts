@@ -1,5 +1,5 @@
 import { aggregate, post, service } from 'tradewind';
-import { shows } from './contracts.ts';
+import { shows, venues } from './contracts.ts';
 
 const show = aggregate(shows, 'show', {
   id: 'showId',
@@ -19,4 +19,4 @@ const show = aggregate(shows, 'show', {
   },
 });
 
-export default service(shows, [show, post('/shows', shows.Announce)]);
+export default service(shows, [show, post('/shows', shows.Announce, { roles: ['organiser', 'operator'] })], venues);

@@ -1,5 +1,5 @@
 import { invariant, system } from 'tradewind';
-import { billing, sales, shows } from './contracts.ts';
+import { billing, sales, shows, venues } from './contracts.ts';
 
 const soldOnce = invariant('a seat is held by one order at a time', {
   from: [shows],
@@ -36,6 +36,8 @@ const chargedOnce = invariant('a payment is charged once at most', {
 
 export default system('tickets', {
   services: ['./shows.ts', './sales.ts', './billing.ts'],
+  ...venues,
+  roles: ['organiser'],
   invariants: [soldOnce, heldIfConfirmed, chargedOnce],
   workload: './workload.ts',
 });

@@ -10,7 +10,9 @@ const SHOWS = [
 ];
 const CARDS = ['visa', 'visa', 'visa', 'low', 'expired'];
 
-type Get = (path: string) => Promise<{ body: ReturnType<typeof JSON.parse> }>;
+const ORGANISER = { customer: 'olga', roles: ['organiser'] };
+
+type Get = (path: string, as?: typeof ORGANISER) => Promise<{ body: ReturnType<typeof JSON.parse> }>;
 
 const sum = (amounts: number[]) => amounts.reduce((total, each) => total + each, 0);
 
@@ -19,7 +21,7 @@ async function ordersOf(get: Get) {
   const orders = [];
   for (const { orderId, status } of (await get('/orders')).body.items) {
     const seats: { showId: string }[] =
-      status === 'confirmed' ? (await get(`/orders/${orderId}`)).body.input.seats : [];
+      status === 'confirmed' ? (await get(`/orders/${orderId}`, ORGANISER)).body.input.seats : [];
     orders.push({ orderId, bought: seats.flatMap((seat) => SHOWS.filter(({ showId }) => showId === seat.showId)) });
   }
   return orders;
@@ -27,7 +29,7 @@ async function ordersOf(get: Get) {
 
 export default workload({
   async setUp({ post }) {
-    for (const show of SHOWS) await post('/shows', show);
+    for (const show of SHOWS) await post('/shows', show, ORGANISER);
   },
   visits: {
     async buyer({ id, post, random, sleep }) {
@@ -49,8 +51,12 @@ export default workload({
     },
   },
   checks: {
-    'an order pays for its seats if it is confirmed, and each show gets what it has earned': async ({ get, use }) => {
-      const [orders, statement] = [await ordersOf(get), await use(bank).statement()];
+    'an order pays for its seats if it is confirmed, and each show gets what it has earned': async ({
+      get,
+      use,
+      tenant,
+    }) => {
+      const [orders, statement] = [await ordersOf(get), await use(bank).statement(tenant)];
       const booked = (id: string) => sum(statement.filter(({ account }) => account === id).map(({ amount }) => amount));
       const sold = orders.flatMap(({ bought }) => bought);
       const owed = [
@@ -60,10 +66,10 @@ export default workload({
       const wrong = owed.find(({ id, amount }) => booked(id) !== amount);
       return !wrong || `${wrong.id} has ${booked(wrong.id)} at the bank, and not ${wrong.amount}`;
     },
-    'a buyer gets one receipt, and one reminder a day before each show': async ({ get, use }) => {
+    'a buyer gets one receipt, and one reminder a day before each show': async ({ get, use, tenant }) => {
       const sent = await use(mail).sent();
       for (const { orderId, bought } of await ordersOf(get)) {
-        const own = sent.filter(({ to }) => to === orderId);
+        const own = sent.filter(({ to }) => to === `${orderId}@${tenant}`);
         const shows = [...new Set(bought)];
         const isReminded = ({ showId, startsAt }: (typeof SHOWS)[number]) =>
           own.some(
@@ -75,8 +81,8 @@ export default workload({
       }
       return true;
     },
-    'a member pays once for each month begun, and an expired card is tried three times': async ({ use }) => {
-      const fees = (await use(bank).statement()).filter(({ account }) => account.includes('-owes-'));
+    'a member pays once for each month begun, and an expired card is tried three times': async ({ use, tenant }) => {
+      const fees = (await use(bank).statement(tenant)).filter(({ account }) => account.includes('-owes-'));
       for (const [customer, own] of Map.groupBy(fees, ({ account }) => account.split('.')[1] ?? '')) {
         const [owed, paid] = [Number(customer.split('-').at(-1)), own.filter(({ isDeclined }) => !isDeclined).length];
         if (paid !== owed || (owed === 0 && own.length !== 3))

@@ -47,7 +47,11 @@ export function manifestOf({ name, title, version, description, counts, roles, t
   const routes = services.flatMap((each) => inspect(each).routes.map((route) => ({ service: each.name, route })));
   checkRoutes(routes);
   checkTails(routes);
-  checkRoles(name, roles ?? [], routes.map(({ route }) => route));
+  checkRoles(
+    name,
+    roles ?? [],
+    routes.map(({ route }) => route),
+  );
   const offered = routes.filter(({ route }) => route.audience === 'public').map(toPublicRoute);
   if (counts !== undefined && !offered.some(({ method, path }) => method === 'GET' && path === counts))
     refuseDeclaration(`${name} has its counts at ${counts}, but no service has a public GET of that path`);

@@ -5,6 +5,7 @@
 export interface Outline {
   name: string;
   description?: string;
+  hasTenants?: true;
   routes: { method: string; path: string; service: string }[];
   services: ServiceOutline[];
   links: Link[];

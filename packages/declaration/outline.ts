@@ -16,6 +16,7 @@ export function outlineOf(system: System, { routes }: Pick<Manifest, 'routes'> =
   return {
     name,
     ...(description !== undefined && { description }),
+    ...(system.tenants && { hasTenants: true }),
     routes,
     services: services.map(toServiceOutline),
     links: services.flatMap((from) => services.flatMap((to) => linksBetween(from, to))),

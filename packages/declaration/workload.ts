@@ -15,6 +15,8 @@ export interface Answer {
 export interface RequestOptions {
   /** Sends the request as the customer with this id. Default: as an operator. */
   customer?: string;
+  /** The roles of that user. Default: `customer`. */
+  roles?: readonly string[];
   /** The `Idempotency-Key`. Default: a new one for each request, which its retries keep. */
   key?: string;
 }
@@ -33,6 +35,8 @@ export interface Choices {
 export interface Visitor {
   /** An id that is unique in a run, such as `guest-3`. Ids derived from it make a failure report easy to read. */
   readonly id: string;
+  /** In a system with tenants: the one that all requests of this visitor are for. */
+  readonly tenant: string | undefined;
   readonly random: Choices;
   get(path: string, options?: RequestOptions): Promise<Answer>;
   post(path: string, body?: object, options?: RequestOptions): Promise<Answer>;
@@ -46,7 +50,7 @@ export interface Visitor {
 }
 
 /** The read access that a check gets once the system has settled. */
-export interface Inspector extends Pick<Visitor, 'get'> {
+export interface Inspector extends Pick<Visitor, 'get' | 'tenant'> {
   /** Returns the simulated adapter of a port, without injected faults. */
   use<Adapter>(port: Port<Adapter>): Adapter;
 }
@@ -54,6 +58,7 @@ export interface Inspector extends Pick<Visitor, 'get'> {
 export interface WorkloadDefinition {
   /**
    * Prepares data before the visits and the faults begin. A response with a status of 400 or more ends the simulation.
+   * In a system with tenants it runs for each of them, as the checks do.
    */
   setUp?(visitor: Visitor): Promise<unknown>;
   /**

@@ -30,7 +30,8 @@ import { prefersEventStream } from './live/request.ts';
 import type { StreamLimits } from './live/stream-places.ts';
 
 /** The parts of a system's manifest that the gateway reads. */
-export type GatewayManifest = PublicApi & Pick<Manifest, 'roles' | 'tenants'> & { services: Pick<ServiceManifest, 'name' | 'correlatedBy'>[] };
+export type GatewayManifest = PublicApi &
+  Pick<Manifest, 'roles' | 'tenants'> & { services: Pick<ServiceManifest, 'name' | 'correlatedBy'>[] };
 
 export interface GatewayPorts {
   http: HttpClient;

@@ -27,3 +27,17 @@ export function tenantField(tenant: string | undefined): { tenant?: string } {
 export function aboutScoped(scoped: string): { correlationid: string; tenant?: string } {
   return { correlationid: scoped, ...tenantField(tenantOf(scoped)) };
 }
+
+/**
+ * Returns the target of an operator's request about a scoped id. A path can hold no slash, so the query names the tenant.
+ * @param path makes the path from the encoded id.
+ */
+export function scopedTarget(
+  scoped: string,
+  path: (id: string) => string,
+  query: { at?: string | undefined } = {},
+): string {
+  const fields = Object.entries({ ...query, tenant: tenantOf(scoped) }).filter(([, value]) => value !== undefined);
+  const tail = fields.map(([name, value = '']) => `${name}=${encodeURIComponent(value)}`).join('&');
+  return path(encodeURIComponent(unscopedId(scoped))) + (tail && `?${tail}`);
+}

@@ -57,7 +57,7 @@ export interface Personal {
   sealWithNote(message: WireMessage, note: unknown): Promise<{ message: WireMessage; note: unknown }>;
   /** Decrypts a note of `sealWithNote`. The result is undefined if one of its people is erased. */
   openNote(note: unknown): Promise<unknown>;
-  /** Seals or opens rows that are JSON texts with these personal fields. */
+  /** Seals or opens rows of the current tenant that are JSON texts with these personal fields. */
   rows(verb: 'seal' | 'open', fields: readonly PersonalField[], rows: string[]): Promise<string[]>;
 }
 
@@ -142,8 +142,9 @@ function createPersonal(messages: PersonalMessages, sealer: Sealer, raw: EventSt
     },
     openNote: async (note) => (isSealedBox(note) ? sealer.openBox(note, NOTE) : note),
     async rows(verb, fields, rows) {
+      const tenant = currentTenant();
       const parsed = rows.map((row): unknown => JSON.parse(row));
-      const after = await sealer[verb]((replace) => parsed.map((row) => replacePersonal(fields, row, replace)));
+      const after = await sealer[verb]((replace) => parsed.map((row) => replacePersonal(fields, row, replace, tenant)));
       return after.map((row) => JSON.stringify(row));
     },
   };

@@ -60,7 +60,9 @@ export class PersonalMessages {
     const fields = this.#byType.get(type);
     if (!fields && !type?.startsWith(ENGINE)) return message;
     const own = fields ?? this.#inputs.find(({ prefix }) => subject?.startsWith(prefix))?.byType.get(type);
-    const after = own ? replacePersonal(own, data, replace, tenant) : this.replaceEmbedded(data, replace, subject, tenant);
+    const after = own
+      ? replacePersonal(own, data, replace, tenant)
+      : this.replaceEmbedded(data, replace, subject, tenant);
     return after === data ? message : { ...message, data: after };
   }
 

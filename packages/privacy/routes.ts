@@ -109,13 +109,16 @@ async function keyStateOf({ hasKeys, sealer }: RouteParts, person: string) {
   return hasKeys ? sealer.keyring.stateOf(person) : 'none';
 }
 
-async function scan({ store, messages }: RouteParts, asked: { subject: string; after: number; tenant: string | undefined }) {
+async function scan(
+  { store, messages }: RouteParts,
+  asked: { subject: string; after: number; tenant: string | undefined },
+) {
   const { subject: id, after, tenant } = asked;
   const person = scopedId(tenant, id);
   const concerns = (event: Envelope) =>
     event.tenant === tenant &&
     (mentions(event.data, id) ||
-    valuesOf((replace) => messages.replace(event, replace)).some((found) => found.subject === person));
+      valuesOf((replace) => messages.replace(event, replace)).some((found) => found.subject === person));
   const events: Envelope[] = [];
   let [next, read] = [after, 0];
   for (let pages = 0; pages < SCAN.pages && events.length < SCAN.enough; pages += 1) {

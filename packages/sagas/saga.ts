@@ -104,6 +104,7 @@ export class Saga<
   readonly uses: readonly Part[];
   readonly definition: Draft;
   declare readonly emits?: Emits;
+  declare readonly thing?: Input;
   /** These types exist for the saga's parent and its blocks, and have no value. */
   declare readonly types?: { input: Input; answers: Answers; names: Names };
 
@@ -259,7 +260,7 @@ export class Saga<
   }
 
   /** The target for a route that cancels the saga, as in `post('/bookings/{id}/cancel', booking.cancel)`. */
-  get cancel(): Writable {
+  get cancel(): Writable<Input> {
     return { post: (route) => cancelRoute(this, route) };
   }
 

@@ -18,7 +18,7 @@ export interface Queries {
 
 /** A declared view. It is a part of a service, and a target for `get`. */
 export interface View<Row = AnyRow, By extends string = string, Q extends Queries = Queries>
-  extends Part<ViewReader<Row, By, Q>, never>, Readable {
+  extends Part<ViewReader<Row, By, Q>, never>, Readable<Row> {
   readonly kind: 'view';
   readonly name: string;
   readonly storedAs: string;

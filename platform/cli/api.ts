@@ -55,6 +55,8 @@ interface ApiOptions {
    * The caller whose token is sent. Default: the operator `cli`, with the name of the person at the shell as its actor.
    */
   caller?: TokenSubject;
+  /** The tenant of that caller. */
+  tenant?: string | undefined;
 }
 
 /**
@@ -65,13 +67,14 @@ export async function withApi<T>(
   command: Command,
   terminal: CommandContext,
   work: (api: OperatorApi) => Promise<T>,
-  { retryWindowMs = RETRY_WINDOW_MS, key, resumable, caller }: ApiOptions = {},
+  { retryWindowMs = RETRY_WINDOW_MS, key, resumable, caller, tenant }: ApiOptions = {},
 ): Promise<T> {
   const place = resolveTarget(command, terminal);
   const issuer = await openIssuer(place, terminal);
   const gateway = await openGateway(place, terminal.env);
   // All users call as `cli`, and so share idempotency keys: a colleague can repeat a command without a second effect.
-  const token = cacheToken(() => issuer.issue(caller ?? { operator: 'cli', actor: operatorName(terminal.env) }));
+  const subject = caller ?? { operator: 'cli', actor: operatorName(terminal.env) };
+  const token = cacheToken(() => issuer.issue({ ...subject, tenant }));
   const client = new RetryingClient({ origin: () => gateway.origin, token, retryWindowMs });
   const hint = place.type === 'database' && !terminal.env.GATEWAY_URL ? '; set GATEWAY_URL to its address' : '';
   const outcome = new ChangeOutcome(key);
@@ -112,6 +115,9 @@ export async function withApi<T>(
   }
 }
 
+const NAME_THE_TENANT =
+  'this system has tenants: give --tenant, or write the id of a saga or an aggregate as TENANT/ID';
+
 /**
  * Turns a problem response into an error with a one-line reason.
  * @param name gives the name of a field by its JSON pointer.
@@ -131,7 +137,9 @@ export function refusalFrom({ status, body }: ClientReply, name = (pointer: stri
   const said =
     errors.length > 0
       ? errors.map((each) => `${name(each.pointer)}: ${each.detail}`).join('; ')
-      : (detail ?? title ?? `status ${status}`);
+      : code === 'tenant-missing'
+        ? NAME_THE_TENANT
+        : (detail ?? title ?? `status ${status}`);
   return new Refused(code, status, `${said.replaceAll('\n', ' ').replace(/\.$/, '')} (${code})`);
 }
 

@@ -72,3 +72,14 @@ function exampleLines(examples: string[]): string {
 function sentence(summary: string): string {
   return `${summary.charAt(0).toUpperCase()}${summary.slice(1)}.`;
 }
+
+/** Creates the option that names a tenant. @param what what the command does for that tenant. */
+export function tenantOption(what: string): Option {
+  return new Option('--tenant <id>', `in a system with tenants, ${what}`);
+}
+
+/** Creates the option that gives a customer's token roles of the system's own. */
+export function rolesOption(): Option {
+  const about = 'the roles of the user that --customer names, separated by commas. Default: customer';
+  return new Option('--roles <names>', about).argParser((text) => text.split(',').map((role) => role.trim()));
+}

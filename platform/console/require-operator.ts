@@ -24,7 +24,8 @@ export function requireOperator(tokens: TokenVerifier): RequestHandler {
     try {
       const caller = await tokens.verify(token);
       if (caller.role !== 'operator') return refuse("The token is not an operator's.");
-      if (caller.tenant !== undefined) return refuse('The console shows all tenants, so it needs a token without a tenant.');
+      if (caller.tenant !== undefined)
+        return refuse('The console shows all tenants, so it needs a token without a tenant.');
       response.locals['session'] = { token, operator: caller.actor ?? caller.name } satisfies OperatorSession;
     } catch (error) {
       if (tokenErrors.is(error, 'token-invalid')) return refuse(error.message);

@@ -1,5 +1,6 @@
 import { once } from 'node:events';
-import { createServer } from 'node:net';
+import { createServer, type AddressInfo } from 'node:net';
+import { expect, test } from '@jest/globals';
 import { assertPortAvailable, findFreePorts } from './ports.ts';
 
 test('free ports are distinct, and below those that the system gives to outgoing connections', async () => {
@@ -11,6 +12,8 @@ test('free ports are distinct, and below those that the system gives to outgoing
 test('a port on which a server listens is refused in one line', async () => {
   const server = createServer();
   await once(server.listen(0, '127.0.0.1'), 'listening');
-  await expect(assertPortAvailable(server.address().port)).rejects.toThrow('choose another with PORT=');
+  await expect(assertPortAvailable((server.address() as AddressInfo).port)).rejects.toThrow(
+    'choose another with PORT=',
+  );
   server.close();
 });

@@ -84,7 +84,7 @@ export async function runSystem(options: RunSystemOptions): Promise<RunningSyste
   const opening = { ...settings, retryWindow: openWindow(), watch: watchConnections(metrics) };
   const database = await openForServing(system, opening);
   const watch = new Watch(database, logger);
-  const tokens = acceptDatabaseTokens(database, options.tokens);
+  const tokens = acceptDatabaseTokens(database, options.system, options.tokens);
   const start = () => startServices({ ...options, metrics, database, watch, tokens, retryWindow: openWindow() });
   const supervisor = new Supervisor(watch, start, logger);
   const refuse = async (): Promise<RawResponse> => {

@@ -47,7 +47,7 @@ export async function serveSystem(system: System, env: Environment, options: Ser
   const config = readConfig(serveSchema, env);
   readSystemConfig(system, env);
   const logger = systemLogger({ level: config.LOG_LEVEL });
-  const tokens = openTokens(env, logger);
+  const tokens = openTokens(system, env, logger);
   const console = config.CONSOLE === 'on' ? await (await import('./console.ts')).prepareConsole(system) : undefined;
   const stopRequested = new Promise((resolve) =>
     signal.aborted ? resolve(true) : signal.addEventListener('abort', resolve),
@@ -84,9 +84,9 @@ export async function serveSystem(system: System, env: Environment, options: Ser
 }
 
 /** Without any of the identity provider's variables, only the command line's tokens count. */
-function openTokens(env: Environment, logger: Logger): TokenVerifier | undefined {
+function openTokens(system: System, env: Environment, logger: Logger): TokenVerifier | undefined {
   if (Object.keys(identityConfig).some((name) => env[name]))
-    return createTokenVerifier(readConfig(z.object(identityConfig), env), { clock, logger });
+    return createTokenVerifier(readConfig(z.object(identityConfig), env), { clock, logger }, system);
   logger.warn('TOKENS_ISSUER is not set: only public routes, and tokens of `tradewind token`, are served');
   return undefined;
 }

@@ -7,13 +7,15 @@ import type { RawRequest } from './raw.ts';
  * the log.
  */
 export type Caller = Membership &
-  ( { role: 'anonymous' }
-  /** A customer is any user of the product, also one who has only roles of the system's own. */
-  | { role: 'customer'; customerId: string }
-  /** `actor` names the person when several people share one operator account, such as that of the command line. */
-  | { role: 'operator'; name: string; actor?: string }
-  | { role: 'listener'; name: string }
-  | { role: 'service'; name: string });
+  (
+    | { role: 'anonymous' }
+    /** A customer is any user of the product, also one who has only roles of the system's own. */
+    | { role: 'customer'; customerId: string }
+    /** `actor` names the person when several people share one operator account, such as that of the command line. */
+    | { role: 'operator'; name: string; actor?: string }
+    | { role: 'listener'; name: string }
+    | { role: 'service'; name: string }
+  );
 
 /** What a token says of its bearer in a system that declares roles or tenants. */
 export interface Membership {

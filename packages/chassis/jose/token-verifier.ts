@@ -1,6 +1,12 @@
 import { hash as digest } from 'node:crypto';
 import { createLocalJWKSet, errors, jwtVerify, type JSONWebKeySet, type JWTPayload, type JWTVerifyGetKey } from 'jose';
-import { callerFromClaims, defaultClaims, isForAudience, type ClaimMapping, type DeclaredCallers } from '../auth/claims.ts';
+import {
+  callerFromClaims,
+  defaultClaims,
+  isForAudience,
+  type ClaimMapping,
+  type DeclaredCallers,
+} from '../auth/claims.ts';
 import { tokenErrors, type KeysState, type TokenRejectionReason, type TokenVerifier } from '../auth/token-verifier.ts';
 import type { Clock } from '../clock.ts';
 import type { Caller } from '../http/route.ts';

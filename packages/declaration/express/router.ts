@@ -28,7 +28,14 @@ type CreateRouter = (context: PartContext) => RequestHandler;
 export function router(path: string, create: CreateRouter, options: RouterOptions & { store: true }): Part<undefined>;
 export function router(path: string, create: CreateRouter, options?: RouterOptions): Part<undefined, never>;
 export function router(path: string, create: CreateRouter, options: RouterOptions = {}): Part<undefined> {
-  const { uses = [], problems = {}, summary = 'Answered by an Express router.', roles: given, tenanted = false, ...needs } = options;
+  const {
+    uses = [],
+    problems = {},
+    summary = 'Answered by an Express router.',
+    roles: given,
+    tenanted = false,
+    ...needs
+  } = options;
   const { params, roles } = toRouteSpec('get', path, given ? { roles: given } : {});
   if (params.length > 0) refuseDeclaration(`the path of the router ${path} has a parameter: move it into the router`);
   if ('owner' in options) refuseDeclaration(`the router ${path} can have no owner: check callerOf(request) in it`);

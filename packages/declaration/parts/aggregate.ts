@@ -69,7 +69,7 @@ export interface Aggregate<
   State = unknown,
   Decides = string,
 >
-  extends Part<AggregateExecutor, Emits>, Readable {
+  extends Part<AggregateExecutor, Emits>, Readable<State> {
   readonly kind: 'aggregate';
   readonly name: string;
   readonly contract: C;

@@ -74,7 +74,8 @@ export function consumeCommands<Command extends CommandType>(
   const consume = (delivery: Delivery) =>
     commandHandler(
       decode,
-      async (command, envelope) => void (await inTenant(envelope.tenant, () => handle(command, contextOf(delivery, envelope), envelope))),
+      async (command, envelope) =>
+        void (await inTenant(envelope.tenant, () => handle(command, contextOf(delivery, envelope), envelope))),
       runtime.logger,
       tracing,
     )(delivery);
@@ -84,7 +85,12 @@ export function consumeCommands<Command extends CommandType>(
 function contextOf({ queue, attempt, redelivered }: Delivery, envelope: Envelope): CommandContext {
   const { id, correlationid, traceparent, tenant } = envelope;
   return {
-    lineage: { correlationid, causationid: id, ...(traceparent !== undefined && { traceparent }), ...tenantField(tenant) },
+    lineage: {
+      correlationid,
+      causationid: id,
+      ...(traceparent !== undefined && { traceparent }),
+      ...tenantField(tenant),
+    },
     inbox: { consumer: queue, messageId: id },
     redelivered: redelivered || attempt > 1,
   };

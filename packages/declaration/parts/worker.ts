@@ -80,11 +80,13 @@ export function worker<Command extends CommandType, Result extends Worked | Prom
         inTurn: (_command, _lineage, work) => work(),
         async execute({ data }, { lineage, undoes, onLateEnd }) {
           const { correlationid, causationid: key, tenant = firstOf(context.tenants) } = lineage;
-          const noteEnd = keyOf && context.watchCall?.({ worker: command.queue, limits, key: keyOf(data, lineage.tenant) });
+          const noteEnd =
+            keyOf && context.watchCall?.({ worker: command.queue, limits, key: keyOf(data, lineage.tenant) });
           try {
             const decided = await calls.run(
               { worker: command.queue, lineage, deadlineMs, onLateEnd },
-              async (signal): Promise<Worked> => await inTenant(lineage.tenant, () => run(data, { key, tenant, undoes, signal, use, runtime, http })),
+              async (signal): Promise<Worked> =>
+                await inTenant(lineage.tenant, () => run(data, { key, tenant, undoes, signal, use, runtime, http })),
             );
             const events = new EventWriter(context, correlationid, lineage).events(
               checkEvents(contract, decided ?? undefined),

@@ -71,7 +71,13 @@ export class Reaction<Emits extends string = string> implements Part<undefined, 
       const { id, time, correlationid, traceparent, tenant } = envelope;
       const made = toData(decoder.check(envelope).data, { time });
       if (made === undefined) return;
-      const address = { id: `${group}:${id}`, correlationid, causationid: id, ...(traceparent && { traceparent }), ...tenantField(tenant) };
+      const address = {
+        id: `${group}:${id}`,
+        correlationid,
+        causationid: id,
+        ...(traceparent && { traceparent }),
+        ...tenantField(tenant),
+      };
       await context.tasks.publish([commandTask(context, command, checkMadeData(command, made, [event]), address)]);
     };
     const wants = (record: LogRecord) => isSince(record, since);

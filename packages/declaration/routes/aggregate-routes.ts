@@ -16,7 +16,16 @@ import { STREAMS } from '../live/protocol.ts';
 import type { Part, PartContext } from '../part.ts';
 import { toShownState } from '../state/snapshot.ts';
 import { warnOfSharedData, type RouteSpec } from './route.ts';
-import { answerRefusals, checkAllowed, idParam, isAllowed, isOwnedBy, toLineage, WriteRequest, writtenSchema } from './write-request.ts';
+import {
+  answerRefusals,
+  checkAllowed,
+  idParam,
+  isAllowed,
+  isOwnedBy,
+  toLineage,
+  WriteRequest,
+  writtenSchema,
+} from './write-request.ts';
 import { encodeWrite } from './write-token.ts';
 
 interface AggregatePart extends Part<AggregateExecutor> {

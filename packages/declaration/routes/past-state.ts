@@ -55,7 +55,9 @@ export function pastStateRoute(rules: AggregateRules, context: PartContext): Rou
     responses: { 200: { description: 'Its state then.', schema: pastStateSchema } },
     problems: ['aggregate-unknown'],
     async handle({ params: { id }, query: { at }, tenant }) {
-      const [{ events: all = [] } = {}] = await context.store.load([{ stream: `${storedNameOf(rules)}-${scopedId(tenant, id)}` }]);
+      const [{ events: all = [] } = {}] = await context.store.load([
+        { stream: `${storedNameOf(rules)}-${scopedId(tenant, id)}` },
+      ]);
       if (all.length === 0) throw new Problem('aggregate-unknown', `There is no such ${rules.name}.`);
       const past = all.slice(0, versionAt(all, at));
       const state = past.reduce((before, event) => evolve(before, decoder.decode(event)), initial);

@@ -1,13 +1,14 @@
 import type { CommandType } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { commandRoute } from './aggregate-routes.ts';
-import { toTenantedSpec, type Emitting, type RouteTo, type RouteOptions, type Writable } from './route.ts';
+import { toTenantedSpec, type Emitting, type RouteTo, type Writable } from './route.ts';
+import type { RuledOptions } from './spec.ts';
 
 /** Declares a `POST` that hands a command to an aggregate of this service, starts a saga, or cancels one. */
-export function post<Emits extends string = never>(
+export function post<Emits extends string = never, Thing = unknown, State = unknown>(
   path: string,
-  target: CommandType | (Writable & Emitting<Emits>),
-  options: RouteOptions = {},
+  target: (CommandType & ((data: never) => { data: Thing })) | (Writable<Thing> & Emitting<Emits>),
+  options: RuledOptions<NoInfer<Thing>, State> = {},
 ): RouteTo<Emits> {
   const route = toTenantedSpec('post', path, options);
   if (typeof target === 'function' && target.kind === 'command') return commandRoute(target, route);

@@ -2,7 +2,13 @@ import { ROLE_NAME } from '@tradewind/chassis/http/caller.ts';
 import type { Role, Route } from '@tradewind/chassis/http/route.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 
-export const BUILT_IN_ROLES: readonly string[] = ['anonymous', 'customer', 'operator', 'listener', 'service'] satisfies Role[];
+export const BUILT_IN_ROLES: readonly string[] = [
+  'anonymous',
+  'customer',
+  'operator',
+  'listener',
+  'service',
+] satisfies Role[];
 
 /**
  * Checks the roles that a system declares, and that its routes name no others.

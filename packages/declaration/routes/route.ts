@@ -2,17 +2,19 @@ import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { pascalCase } from '@tradewind/messages/names.ts';
 import type { Part } from '../part.ts';
 import { BUILT_IN_ROLES } from './roles.ts';
-import type { RouteOptions, RouteSpec } from './spec.ts';
+import type { RouteOptions, RouteSpec, RuledOptions } from './spec.ts';
 
 export type { RouteOptions, RouteSpec };
 
 /** A part that can serve a `GET` route: a view, an aggregate or a saga. */
-export interface Readable {
+export interface Readable<Thing = unknown> {
+  /** A phantom field that is never set. It only carries the type of what a route's rule sees. */
+  readonly thing?: Thing;
   get(route: RouteSpec): Part<unknown, never>;
 }
 
 /** A part that can serve a `POST` route, such as a saga. */
-export interface Writable {
+export interface Writable<Thing = unknown> extends Pick<Readable<Thing>, 'thing'> {
   post(route: RouteSpec): Part<unknown, never>;
 }
 
@@ -22,10 +24,10 @@ export type Emitting<Emits extends string> = Pick<Part<unknown, Emits>, 'emits'>
 export type RouteTo<Emits extends string> = Part<unknown, string extends Emits ? never : Emits>;
 
 /** Declares a `GET` of a view, an aggregate or a saga. */
-export function get<Emits extends string = never>(
+export function get<Emits extends string = never, Thing = unknown>(
   path: string,
-  target: Readable & Emitting<Emits>,
-  options: RouteOptions = {},
+  target: Readable<Thing> & Emitting<Emits>,
+  options: RuledOptions<NoInfer<Thing>, undefined> = {},
 ): RouteTo<Emits> {
   if (typeof target?.get !== 'function') refuseDeclaration(`GET ${path} needs a view, an aggregate or a saga to show`);
   return target.get(toTenantedSpec('get', path, options));
@@ -35,7 +37,11 @@ export function get<Emits extends string = never>(
  * Warns of a route that asks for a customer's token, and then shows or changes what any customer owns.
  * @param reach what a customer reaches, such as `every row of the view status`.
  */
-export function warnOfSharedData({ path, roles, owner, shared, allow }: RouteSpec, reach: string, method = 'GET'): string[] {
+export function warnOfSharedData(
+  { path, roles, owner, shared, allow }: RouteSpec,
+  reach: string,
+  method = 'GET',
+): string[] {
   if (!roles.includes('customer') || owner !== undefined || shared || allow) return [];
   return [
     `${method} ${path} lets every customer reach ${reach}: name its "owner", or say "shared: true" if that is meant`,
@@ -52,7 +58,10 @@ export function toRouteSpec(verb: 'get' | 'post', path: string, options: RouteOp
     refuseDeclaration(`${JSON.stringify(path)} is no path of a route: write it like /rooms/{roomId}`);
   const { owner, roles = owner === undefined ? ['operator'] : ['customer', 'operator'] } = options;
   const unusable = roles.find((role) => role !== 'customer' && role !== 'operator' && BUILT_IN_ROLES.includes(role));
-  if (unusable) refuseDeclaration(`${path} has the role ${unusable}: there are customer, operator and the system's own`);
+  if (unusable)
+    refuseDeclaration(`${path} has the role ${unusable}: there are customer, operator and the system's own`);
+  if ('allow' in options && typeof options.allow !== 'function')
+    refuseDeclaration(`the option allow of ${path} must be a function`);
   if (owner !== undefined && roles.length === 0) refuseDeclaration(`${path} has an owner, so it needs roles`);
   if (owner !== undefined && options.shared) refuseDeclaration(`${path} has an owner and is shared: choose one`);
   const params = [...path.matchAll(/\{(\w+)\}/g)].map(([, name = '']) => name);

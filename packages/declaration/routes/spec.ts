@@ -22,15 +22,23 @@ export interface RouteOptions {
   summary?: string;
 }
 
+/** The options of a route whose target shows or takes a `Thing`. */
+export interface RuledOptions<Thing, State = unknown> extends RouteOptions {
+  /**
+   * A rule that a caller must pass besides `roles` and `owner`, operators too. It must be pure.
+   * @param thing the row, the aggregate's state, the saga's input or the command's data.
+   * @param state for a command: the state of its aggregate.
+   */
+  allow?(caller: RuleCaller, thing: Thing, state: State): boolean;
+}
+
 /** A route's options together with its parsed path, as passed to the aggregate, saga or view that serves it. */
-export interface RouteSpec extends RouteOptions {
+export interface RouteSpec extends RuledOptions<never, never> {
   path: string;
   /** Names of the path's parameters. */
   params: string[];
   operationId: string;
   /** Whether the route runs for the tenant of each request. */
-  tenanted?: true;
-  /** The route's own rule: see `isAllowed`. */
-  allow?(caller: RuleCaller, thing: never, state: never): boolean;
+  tenanted?: boolean;
   roles: NonNullable<RouteOptions['roles']>;
 }

@@ -120,7 +120,12 @@ export function idParam({ path, params }: RouteSpec): { schema: z.ZodType; read(
 }
 
 export function toLineage(correlationid: string, { requestId, traceparent, tenant }: RouteRequest): Lineage {
-  return { correlationid, causationid: requestId, ...(traceparent !== undefined && { traceparent }), ...tenantField(tenant) };
+  return {
+    correlationid,
+    causationid: requestId,
+    ...(traceparent !== undefined && { traceparent }),
+    ...tenantField(tenant),
+  };
 }
 
 const REFUSED = { status: 409, title: 'The state does not allow this', help: '`code` and `detail` say why.' };

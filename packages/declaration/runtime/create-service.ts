@@ -90,7 +90,9 @@ export function createService(
   const { queues } = taskTopologyOf(declared);
   if (tasks && queues.length > 0) registerQueueMetrics(queues, { tasks, ...runtime });
   const partsOf = derivedEventsOf(created);
-  const routes = created.flatMap((each) => each.routes ?? []).map((route) => scopeRoute(attributeRoute(route), declared.tenants));
+  const routes = created
+    .flatMap((each) => each.routes ?? [])
+    .map((route) => scopeRoute(attributeRoute(route), declared.tenants));
   const running: Stoppable[] = [];
   return {
     name: declared.name,

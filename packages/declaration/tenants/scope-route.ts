@@ -34,7 +34,9 @@ export function scopeRoute(route: Route, tenants: Tenants | undefined): Route {
 function withTenantQuery(route: Route): Route {
   const { method, path, query = z.looseObject({}), problems } = route;
   if (!(query instanceof z.ZodObject) || 'tenant' in query.shape)
-    refuseDeclaration(`the query of ${method} ${path} must be a z.object without the field tenant, which names the tenant`);
+    refuseDeclaration(
+      `the query of ${method} ${path} must be a z.object without the field tenant, which names the tenant`,
+    );
   return { ...route, query: query.safeExtend({ tenant: namedTenant }), problems: [...problems, 'tenant-missing'] };
 }
 

@@ -85,7 +85,11 @@ export class Deliveries {
     if (!command) return this.#addressEvent(made, tenant);
     const aggregate = findAggregate(this.#context, command, this.#source.route);
     const message = { type: command.type, data: checkMadeData(command, made.data, []) };
-    return { message, id: readStreamId(message.data, aggregate.rules.id, tenant), executor: this.#context.use(aggregate) };
+    return {
+      message,
+      id: readStreamId(message.data, aggregate.rules.id, tenant),
+      executor: this.#context.use(aggregate),
+    };
   }
 
   #addressEvent(made: Named, tenant: string | undefined): Addressed {

@@ -124,7 +124,9 @@ export class SagaKind {
   startsIn(envelope: Envelope): { id: string; input: unknown }[] {
     return this.#read(envelope).flatMap((each) => {
       const id: unknown = 'start' in each ? Object(each.start)[this.definition.id] : undefined;
-      return 'start' in each && typeof id === 'string' ? [{ id: scopedId(envelope.tenant, id), input: each.start }] : [];
+      return 'start' in each && typeof id === 'string'
+        ? [{ id: scopedId(envelope.tenant, id), input: each.start }]
+        : [];
     });
   }
 

@@ -105,9 +105,12 @@ export function operatorRoutes(context: PartContext, sagas: Sagas): Route[] {
       ...describe('get', '/{id}', `One ${name} with its steps, its events and its trace.`),
       method: 'GET',
       params,
+      query: z.looseObject({}),
       responses: { 200: { description: 'As its store holds it now.', schema: storySchema } },
       problems: ['saga-unknown'],
-      async handle({ params: { id }, tenant }) {
+      async handle({ params: { id }, query, tenant }) {
+        // The query keeps its tenant only in a system that has none.
+        if ('tenant' in query) throw unknown();
         const story = await inspector.story(scopedId(tenant, id));
         if (!story) throw unknown();
         return { status: 200, body: story };

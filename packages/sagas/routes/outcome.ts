@@ -17,7 +17,12 @@ export const decidedResponse = {
 };
 
 /** Answers a start that prefers to wait: with the saga's outcome, or with a 202 that tells the gateway to ask again. */
-export async function withOutcome(sagas: Sagas, accepted: RouteResponse, seconds: number, tenant?: string): Promise<RouteResponse> {
+export async function withOutcome(
+  sagas: Sagas,
+  accepted: RouteResponse,
+  seconds: number,
+  tenant?: string,
+): Promise<RouteResponse> {
   const written = writtenSchema.safeParse(accepted.body).data;
   if (!written) return accepted;
   // The stored response has the id, since each repetition of a request without one makes another.

@@ -115,7 +115,12 @@ export class SagaChanges {
    */
   #commandsOf({ after, asked }: Transition, { correlationid, causationid, traceparent }: Lineage): OutgoingTask[] {
     if (!('pending' in after) || asked.length === 0) return [];
-    const lineage = { causationid, ...(traceparent !== undefined && { traceparent }), ...aboutScoped(correlationid), ...SYSTEM };
+    const lineage = {
+      causationid,
+      ...(traceparent !== undefined && { traceparent }),
+      ...aboutScoped(correlationid),
+      ...SYSTEM,
+    };
     const writer = new EventWriter(this.#parts.context, correlationid, lineage);
     return this.#parts.commands.tasksFor(correlationid, after, asked, writer);
   }

@@ -69,7 +69,10 @@ export class SagaCommands {
       ruleOf: (step) => this.stepOf(step),
       decide: (saga, instance) => {
         const owner = `${qualifiedName(this.#definition)} ${id}`;
-        return decideStep({ owner, tenant: tenantOf(id), saga, step: this.stepOf(instance), instance, now }, this.#arguments.of(saga));
+        return decideStep(
+          { owner, tenant: tenantOf(id), saga, step: this.stepOf(instance), instance, now },
+          this.#arguments.of(saga),
+        );
       },
     };
   }
@@ -79,7 +82,10 @@ export class SagaCommands {
     const { saga: child, data } = this.stepOf(instance) as ChildStep;
     const then = { ...saga, done: saga.done.slice(0, decisionOf(saga, withoutItem(instance))?.known) };
     const { input, answers, occasion, sources } = this.#arguments.forData(then, instance);
-    const made = { ...(data(input, answers, occasion) as object), [child.definition.id]: unscopedId(childOf(saga, instance)) };
+    const made = {
+      ...(data(input, answers, occasion) as object),
+      [child.definition.id]: unscopedId(childOf(saga, instance)),
+    };
     const { input: known } = child.definition;
     return { type: wireType(known.definition), data: checkMadeData(known, made, sources) };
   }

@@ -112,7 +112,12 @@ function keysOf(items: unknown[], by: string | undefined): string[] {
 }
 
 /** Returns the scoped id of each child: the one in its input, or else one that follows from its place in the parent. */
-function childIdsOf(step: ChildStep, { owner, instance, tenant }: Reached, found: Arguments, items: unknown[]): string[] {
+function childIdsOf(
+  step: ChildStep,
+  { owner, instance, tenant }: Reached,
+  found: Arguments,
+  items: unknown[],
+): string[] {
   const { id: field, input } = step.saga.definition;
   const ids = items.map((item, at) => {
     const data = step.data(found.input, found.answers, { round: roundOf(instance), item }) as Record<string, unknown>;

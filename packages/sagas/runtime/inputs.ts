@@ -87,7 +87,10 @@ export class SagaInputs {
     const keyed = (this.#keyed.get(type) ?? []).filter((step) => step.kind === 'event' || !cause);
     const answers = cause ? this.#answers(cause, envelope) : [];
     const awaited = keyed.flatMap((step) =>
-      this.#toInputs(step, envelope).map((input) => ({ id: toStreamId(envelope.tenant, Object(data)[step.key]) ?? '', input })),
+      this.#toInputs(step, envelope).map((input) => ({
+        id: toStreamId(envelope.tenant, Object(data)[step.key]) ?? '',
+        input,
+      })),
     );
     return [
       ...(awaited.length > 0 ? oneForEachSaga([...answers, ...awaited]).map((each) => this.#inRounds(each)) : answers),
@@ -173,7 +176,9 @@ function fire({ input }: SagaDefinition, trigger: Trigger, data: unknown, { time
     return start === undefined ? [] : [{ start: checkMadeData(input, start, [trigger.event]) }];
   }
   const { id, ...why } = trigger.read(data) ?? {};
-  return id !== undefined && 'reason' in why ? [{ id: toStreamId(tenant, id) ?? '', input: { type: 'cancel', ...why } }] : [];
+  return id !== undefined && 'reason' in why
+    ? [{ id: toStreamId(tenant, id) ?? '', input: { type: 'cancel', ...why } }]
+    : [];
 }
 
 function detailOf(step: CommandStep, { type, data }: { type: string; data: unknown }): string {

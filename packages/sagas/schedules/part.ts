@@ -68,7 +68,9 @@ export class Schedule<Emits extends string = string> implements Part<undefined, 
   create(context: PartContext): CreatedPart<undefined> {
     const { name, each, retired } = this.definition;
     if (context.tenants && !each && !retired)
-      refuseDeclaration(`the schedule ${name} would run for no tenant: give it key and startOn, so that an event of each tenant starts it`);
+      refuseDeclaration(
+        `the schedule ${name} would run for no tenant: give it key and startOn, so that an event of each tenant starts it`,
+      );
     const runs = new ScheduleRuns(this.definition, context);
     const { readUntil, start, ...served } = each ? this.#forEachId(context, runs) : this.#forSystem(context, runs);
     context.use(sagaHost).addSchedule(name, async (id) => {

@@ -164,7 +164,9 @@ export class ScheduleRuns {
     const { input, id: field } = target.start.definition;
     if (Object(made)[field] !== runId)
       throw new Error(`data of the schedule ${name} must give runId as ${field}, so that each tick has its own saga`);
-    await this.#context.use(target.start).startParsed(checkMadeData(input, made, sources), { cause: { causationid, ...about } });
+    await this.#context
+      .use(target.start)
+      .startParsed(checkMadeData(input, made, sources), { cause: { causationid, ...about } });
     return [];
   }
 

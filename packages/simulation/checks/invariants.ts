@@ -11,6 +11,7 @@ const INVARIANTS: Record<string, string> = {
   'no-dead-letters': 'each command is handled in the end',
   'only-poison-is-parked': 'each event can be handled by those who read it',
   'views-ignore-the-order-of-keys': 'a view gives the same row in each order of events that have different keys',
+  'tenants-stay-apart': "no tenant gets to see or change another tenant's data",
   'comes-to-rest': 'once the faults are over, all work ends',
   'the-recovery-works': 'the recovery comes to its end',
   'no-write-behind-the-log': 'a service whose database is behind its log takes no write',

@@ -1,3 +1,4 @@
+import { scopedTarget } from '@tradewind/messages/tenant.ts';
 import type { RebuildAction } from '../plan/faults.ts';
 import { OPERATOR, type Clients } from './clients.ts';
 import type { GatewayRequest } from './gateway-client.ts';
@@ -35,7 +36,10 @@ export class Operators {
 
   /** Resumes a saga whose compensation has failed. */
   resume(saga: string, id: string): void {
-    this.#post(`/sagas/${saga}/${encodeURIComponent(id)}/resume`, [202, 409]);
+    this.#post(
+      scopedTarget(id, (own) => `/sagas/${saga}/${own}/resume`),
+      [202, 409],
+    );
   }
 
   #post(path: string, statuses: number[]): void {

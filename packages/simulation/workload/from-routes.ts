@@ -90,8 +90,11 @@ class GuessedRequest {
       encodeURIComponent(known.shift() ?? String(params[name] ?? numberOf(name))),
     );
     const body = this.#body?.(options) as object | undefined;
+    const own = roles.includes('customer') ? {} : { roles };
     const caller =
-      roles.length === 0 || roles.includes('operator') ? {} : { customer: `customer-${numberOf('customerId')}` };
+      roles.length === 0 || roles.includes('operator')
+        ? {}
+        : { customer: `customer-${numberOf('customerId')}`, ...own };
     if (method === 'GET') return visitor.get(path, caller);
     return method === 'POST' ? visitor.post(path, body, caller) : visitor.send(method, path, body, caller);
   }

@@ -3,10 +3,12 @@ import type { Port } from '@tradewind/declaration/part.ts';
 import type { Answer, Inspector, RequestOptions, Visitor, Workload } from '@tradewind/declaration/workload.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { toMilliseconds } from '@tradewind/messages/duration.ts';
+import { scopedId } from '@tradewind/messages/tenant.ts';
 import { Registry } from 'prom-client';
 import type { Breach } from '../checks/breach.ts';
+import { playedTenants, TenantWatch } from '../checks/tenants.ts';
 import { OPERATOR, type Clients } from '../client/clients.ts';
-import type { GatewayRequest } from '../client/gateway-client.ts';
+import type { GatewayReply, GatewayRequest } from '../client/gateway-client.ts';
 import type { Driver } from '../driver.ts';
 import { between, drawInstant, oneOf } from '../plan/draw.ts';
 import type { Step } from '../plan/plan.ts';
@@ -21,6 +23,7 @@ interface Visit extends Step {
   id: string;
 }
 
+type Who = Pick<Visitor, 'id' | 'tenant'>;
 type Content = Pick<GatewayRequest, 'as' | 'key' | 'body' | 'raw'>;
 
 /** A workload to run. If it `isGuessed` from schemas, requests of its set-up may be refused. */
@@ -65,19 +68,27 @@ class WorkloadRun implements DriverRun<Visit> {
   readonly #workload: PlayedWorkload;
   readonly #simulation: Simulation;
   readonly #clients: Clients;
+  readonly #tenants: (string | undefined)[];
+  readonly #watch: TenantWatch | undefined;
 
   constructor(workload: PlayedWorkload, simulation: Simulation, clients: Clients) {
     this.#workload = workload;
     this.#simulation = simulation;
     this.#clients = clients;
+    const { tenants } = simulation.system;
+    this.#tenants = playedTenants(tenants);
+    this.#watch = tenants && new TenantWatch(simulation, tenants);
   }
 
   setUp(): void {
-    this.#play(SET_UP, 'the-set-up-works', async (visitor) => this.#workload.setUp?.(visitor));
+    for (const tenant of this.#tenants)
+      this.#play({ id: SET_UP, tenant }, 'the-set-up-works', async (visitor) => this.#workload.setUp?.(visitor));
   }
 
   perform({ name, id }: Visit): void {
-    this.#play(id, 'visits-succeed', async (visitor) => this.#workload.visits[name]?.(visitor));
+    const tenant = this.#tenants[Number(/\d+$/.exec(id)) % this.#tenants.length];
+    if (tenant) this.#watch?.noteVisit(id, tenant);
+    this.#play({ id, tenant }, 'visits-succeed', async (visitor) => this.#workload.visits[name]?.(visitor));
   }
 
   counts(): Record<string, number> {
@@ -85,8 +96,16 @@ class WorkloadRun implements DriverRun<Visit> {
   }
 
   async findBreaches(): Promise<Breach[]> {
+    const checked: Breach[] = [];
+    for (const tenant of this.#tenants) checked.push(...(await this.#check(tenant)));
+    const leaks = await this.#watch?.findBreaches((request) => this.#clients.gateway.send(request));
+    return [...(leaks ?? []), ...checked];
+  }
+
+  async #check(tenant: string | undefined): Promise<Breach[]> {
     const inspector: Inspector = {
-      get: (path, options) => this.#clients.gateway.send({ method: 'GET', path, as: callerOf(options) }),
+      tenant,
+      get: (path, options) => this.#send({ method: 'GET', path, as: callerOf(tenant, options) }, tenant),
       use: (port) => this.#adapterOf(port),
     };
     const breaches: Breach[] = [];
@@ -94,7 +113,8 @@ class WorkloadRun implements DriverRun<Visit> {
       try {
         const verdict = await check(inspector);
         const detail = verdict && typeof verdict === 'string' ? verdict : `the check returns ${String(verdict)}`;
-        if (verdict !== true) breaches.push({ invariant: says, says, subject: '', detail, needsWorkload: true });
+        if (verdict !== true)
+          breaches.push({ invariant: says, says, subject: tenant ?? '', detail, needsWorkload: true });
       } catch (error) {
         this.#simulation.trace.tell(() => ({ kind: 'error', who: 'check', error }));
         breaches.push({ invariant: 'checks-succeed', subject: says, detail: firstLineOf(error), needsWorkload: true });
@@ -103,9 +123,15 @@ class WorkloadRun implements DriverRun<Visit> {
     return breaches;
   }
 
-  #play(id: string, invariant: string, visit: (visitor: Visitor) => Promise<unknown>): void {
+  async #send(request: GatewayRequest, tenant: string | undefined): Promise<GatewayReply> {
+    const reply = await this.#clients.gateway.send(request);
+    if (tenant) this.#watch?.noteExchange({ tenant, request, reply });
+    return reply;
+  }
+
+  #play({ id, tenant }: Who, invariant: string, visit: (visitor: Visitor) => Promise<unknown>): void {
     this.#clients.start(
-      () => visit(this.#visitorOf(id)),
+      () => visit(this.#visitorOf({ id, tenant })),
       (error) => {
         if (error === OMITTED) return;
         this.#simulation.trace.tell(() => ({ kind: 'error', who: id, error }));
@@ -114,26 +140,27 @@ class WorkloadRun implements DriverRun<Visit> {
     );
   }
 
-  #visitorOf(id: string): Visitor {
+  #visitorOf({ id, tenant }: Who): Visitor {
     let sent = 0;
     const lateness = seededRandom(`${this.#simulation.plan.seed}:${id}:lateness`);
     const ask = async (method: GatewayRequest['method'], path: string, content: (name: string) => Content) => {
       const name = `${id}.${(sent += 1)}`;
-      if (this.#clients.omits(name)) return id === SET_UP ? NOT_SENT : Promise.reject(OMITTED);
-      const request = { method, path: encodePath(path), who: id, ...content(name) };
-      const { status, headers, body: answered, text } = await this.#clients.gateway.send(request);
+      if (this.#clients.omits(scopedId(tenant, name))) return id === SET_UP ? NOT_SENT : Promise.reject(OMITTED);
+      const request = { method, path: encodePath(path), who: scopedId(tenant, id), ...content(name) };
+      const { status, headers, body: answered, text } = await this.#send(request, tenant);
       if (id === SET_UP && status >= 400 && !this.#workload.isGuessed)
         throw new Error(`${method} ${path} is answered with ${status}: ${describeProblem(Object(answered), text)}`);
       return { status, headers, body: answered, text };
     };
     const send = (method: GatewayRequest['method'], path: string, body?: object, options?: RequestOptions) =>
       ask(method, path, (name) => ({
-        as: callerOf(options),
+        as: callerOf(tenant, options),
         ...(method !== 'GET' && { key: options?.key ?? toKey(name) }),
         ...(body && { body }),
       }));
     return {
       id,
+      tenant,
       random: choicesOf(seededRandom(`${this.#simulation.plan.seed}:${id}`)),
       get: (path, options) => send('GET', path, undefined, options),
       post: (path, body, options) => send('POST', path, body, options),
@@ -161,8 +188,10 @@ class WorkloadRun implements DriverRun<Visit> {
 /** The placeholder response that the set-up gets for a request that shrinking has left out. */
 const NOT_SENT: Answer = { status: 200, headers: {}, body: {}, text: '' };
 
-function callerOf({ customer }: RequestOptions = {}): string {
-  return customer === undefined ? OPERATOR : `customer:${customer}`;
+function callerOf(tenant: string | undefined, { customer, roles }: RequestOptions = {}): string {
+  if (roles && customer === undefined) throw new TypeError('a request with roles needs customer, the id of the user');
+  const user = customer === undefined ? OPERATOR : `customer:${customer}`;
+  return user + (tenant ? `;tenant=${tenant}` : '') + (roles ? `;roles=${roles.join(',')}` : '');
 }
 
 function inLowerCase(headers: Record<string, string>): Record<string, string> {

@@ -2,7 +2,8 @@ import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute, type Caller, type Route } from '@tradewind/chassis/http/route.ts';
 import { jsonPointer, requestInvalid } from '@tradewind/chassis/http/validation.ts';
 import type { Part } from '@tradewind/declaration/part.ts';
-import { toRouteSpec, warnOfSharedData, type RouteSpec } from '@tradewind/declaration/routes/route.ts';
+import { toTenantedSpec, warnOfSharedData, type RouteSpec } from '@tradewind/declaration/routes/route.ts';
+import { isAllowed } from '@tradewind/declaration/routes/write-request.ts';
 import { findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { pascalCase } from '@tradewind/messages/names.ts';
 import { z } from 'zod';
@@ -77,7 +78,7 @@ export function declareTotals(view: View, grouping: Grouping): View['totals'][st
 
 /** Creates the route by which the role `operator` reads a view's rows. It exists even if the service declares none. */
 export function operatorRowsRoute(view: View, service: string, reader: ViewReader): Route {
-  return { ...listRoute(view, toRouteSpec('get', `/views/${service}.${view.name}/rows`, {}), reader), tag: 'Views' };
+  return { ...listRoute(view, toTenantedSpec('get', `/views/${service}.${view.name}/rows`, {}), reader), tag: 'Views' };
 }
 
 function findKeyParam({ name, by, keyField, row }: View, { path, params }: RouteSpec): string | undefined {
@@ -91,7 +92,8 @@ function findKeyParam({ name, by, keyField, row }: View, { path, params }: Route
   return keys[0];
 }
 
-function checkOwner({ name, by, row }: View, { path, owner }: RouteSpec, lists: boolean): void {
+function checkOwner({ name, by, row }: View, { path, owner, allow }: RouteSpec, lists: boolean): void {
+  if (lists && allow) refuseDeclaration(`GET ${path} reads many rows, so it can have no rule: use owner or roles`);
   if (owner === undefined) return;
   if (!Object.hasOwn(row.shape, owner))
     refuseDeclaration(`GET ${path} has the owner ${owner}, which is no field of the view ${name}`);
@@ -108,7 +110,8 @@ function rowRoute(view: View, spec: RouteSpec, reader: ViewReader, keyParam: str
     async handle({ params: { [keyParam]: key = '', ...fields }, query, caller, deadline }) {
       const where = restrict(fields, spec, caller);
       const row = where && (await reader.get(key, { where, after: query.after, deadline }));
-      if (!row) throw new Problem('row-unknown', `The view ${view.name} has no such row.`);
+      if (!row || !isAllowed(caller, spec, row))
+        throw new Problem('row-unknown', `The view ${view.name} has no such row.`);
       return { status: 200, body: row };
     },
   });
@@ -172,13 +175,18 @@ function refuseQuery(error: unknown): never {
   throw requestInvalid([{ pointer: jsonPointer(['query', error.parameter]), detail }]);
 }
 
-function describe({ name }: View, { path, params, operationId, roles, summary }: RouteSpec, otherwise: string) {
+function describe(
+  { name }: View,
+  { path, params, operationId, roles, summary, tenanted = false }: RouteSpec,
+  otherwise: string,
+) {
   return {
     method: 'GET' as const,
     audience: 'public' as const,
     path,
     operationId,
     roles,
+    tenanted,
     summary: summary ?? otherwise,
     tag: pascalCase(name),
     ...(params.length > 0 && { params: z.strictObject(shapeOf(params, z.string())) }),

@@ -1,4 +1,5 @@
 import { generateKeyPairSync } from 'node:crypto';
+import type { DeclaredCallers } from '@tradewind/chassis/auth/claims.ts';
 import { tokenErrors, type TokenVerifier } from '@tradewind/chassis/auth/token-verifier.ts';
 import { createIssuerFromPem, type LocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
 import { createMultiIssuerVerifier } from '@tradewind/chassis/jose/multi-issuer.ts';
@@ -38,7 +39,12 @@ export async function openDatabaseIssuer(url: string): Promise<LocalIssuer> {
 }
 
 /** Returns a verifier of the tokens of `openDatabaseIssuer`, and of those that `others` accepts. */
-export function acceptDatabaseTokens({ session }: Pick<OneDatabase, 'session'>, others?: TokenVerifier): TokenVerifier {
+export function acceptDatabaseTokens(
+  { session }: Pick<OneDatabase, 'session'>,
+  declared: DeclaredCallers,
+  others?: TokenVerifier,
+): TokenVerifier {
+  const verifierOf = (keys: object[]) => createJoseTokenVerifier({ keys: { jwks: { keys } }, declared, ...IDENTITY });
   let known = { verifier: verifierOf([]), at: -Infinity };
   let next: Promise<TokenVerifier> | undefined;
   const read = async () => {
@@ -64,8 +70,4 @@ export function acceptDatabaseTokens({ session }: Pick<OneDatabase, 'session'>, 
     },
   };
   return createMultiIssuerVerifier(others ?? verifierOf([]), { [IDENTITY.issuer]: own });
-}
-
-function verifierOf(keys: object[]): TokenVerifier {
-  return createJoseTokenVerifier({ keys: { jwks: { keys } }, ...IDENTITY });
 }

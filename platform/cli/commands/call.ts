@@ -4,14 +4,16 @@ import { createRouter, splitTarget } from '@tradewind/chassis/http/router.ts';
 import type { ClientReply, ClientRequest } from '@tradewind/client/client.ts';
 import { InvalidArgumentError, type Command } from 'commander';
 import { refusalFrom, withApi, type OperatorApi } from '../api.ts';
-import { addCommand, idempotencyKeyOption } from '../command-help.ts';
+import { addCommand, idempotencyKeyOption, rolesOption, tenantOption } from '../command-help.ts';
 import { toRequest } from '../request-words.ts';
 import { fetchRoutes } from '../served-routes.ts';
 import type { SystemNames } from '../system-names.ts';
-import type { CommandContext } from '../terminal.ts';
+import { UserError, type CommandContext } from '../terminal.ts';
 
 interface Options {
   customer?: string;
+  roles?: string[];
+  tenant?: string;
   key?: string;
   json?: true;
 }
@@ -31,16 +33,20 @@ export function call(program: Command, context: CommandContext): void {
     .argument('<path>', 'path of the route, with its parameters filled in')
     .argument('[data...]', 'NAME=TEXT or NAME:=JSON for each field; or the whole body as JSON, or as @FILE')
     .option('--customer <id>', 'call as this customer instead of as an operator')
+    .addOption(rolesOption())
+    .addOption(tenantOption('call for this tenant'))
     .addOption(idempotencyKeyOption('each call gets a new key').argParser(parseKey))
     .action(async (method: string, path: string, data: string[], options: Options) => {
-      const { customer, key = randomUUID() } = options;
+      const { customer, roles, tenant, key = randomUUID() } = options;
+      if (roles && customer === undefined) throw new UserError('--roles needs --customer, the id of the user');
       const request = toRequest(method, path, data);
       const isRead = request.method === 'GET';
       const isKeyed = !isRead && (await withApi(program, context, (api) => takesKey(api, request)));
       const sent = isKeyed || options.key !== undefined ? { ...request, key } : request;
       await withApi(program, context, async (api) => print(context, options, await api.send(sent)), {
         ...(isKeyed && { key }),
-        ...(customer !== undefined && { caller: { customer } }),
+        ...(customer !== undefined && { caller: { customer, roles } }),
+        tenant,
         // A write to a route without idempotency keys is not retried, since it could take effect twice.
         ...(!isRead && !isKeyed && { retryWindowMs: 0 }),
       });

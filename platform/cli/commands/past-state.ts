@@ -1,5 +1,6 @@
 import { escapeControlsInLines } from '@tradewind/access/escape-controls.ts';
 import type { PastState } from '@tradewind/declaration/routes/past-state.ts';
+import { scopedTarget } from '@tradewind/messages/tenant.ts';
 import type { Command } from 'commander';
 import { apiPath, withApi } from '../api.ts';
 import { addCommand } from '../command-help.ts';
@@ -24,8 +25,8 @@ export function pastState(parent: Command, context: CommandContext): void {
     .action((given: string, id: string, { at, json }: { at?: string; json?: true }, command: Command) =>
       withApi(command, context, async (api) => {
         const name = chooseAggregate(given, partsIn(await fetchRoutes(api)).aggregates);
-        const query = at === undefined ? '' : `?${new URLSearchParams({ at }).toString()}`;
-        const past = await api.request<PastState>({ method: 'GET', path: apiPath`/aggregates/${name}/${id}` + query });
+        const path = scopedTarget(id, (own) => apiPath`/aggregates/${name}/` + own, { at });
+        const past = await api.request<PastState>({ method: 'GET', path });
         writeResult(context, json, past, () => formatPastState(past));
       }),
     );

@@ -2,13 +2,15 @@ import type { TokenSubject } from '@tradewind/chassis/jose/issuer.ts';
 import { operatorName } from '@tradewind/host/operator-name.ts';
 import { Option, type Command } from 'commander';
 import { parseDuration } from '../duration.ts';
-import { addCommand } from '../command-help.ts';
+import { addCommand, rolesOption, tenantOption } from '../command-help.ts';
 import { openIssuer } from '../gateway.ts';
 import { resolveTarget } from '../target.ts';
 import { UserError, writeResult, type CommandContext } from '../terminal.ts';
 
 interface Options {
   customer?: string;
+  roles?: string[];
+  tenant?: string;
   role?: 'operator' | 'listener';
   name: string;
   ttl: number;
@@ -22,6 +24,7 @@ export function token(program: Command, context: CommandContext): void {
     description: "Prints a token signed by the platform's own issuer, alone on its line.",
     examples: [
       'token --customer c-17',
+      'token --customer olga --roles organiser --tenant acme',
       'token --role operator --name olga --ttl 8h',
       'token --role listener --name billing --ttl 24h',
       'token --role operator --json | jq -r .token',
@@ -29,6 +32,8 @@ export function token(program: Command, context: CommandContext): void {
     exits: { 0: 'printed' },
   })
     .option('--customer <id>', 'issue the token for this customer, who can reach only their own data')
+    .addOption(rolesOption().conflicts('role'))
+    .addOption(tenantOption('issue the token for this tenant'))
     .addOption(
       new Option(
         '--role <role>',
@@ -48,19 +53,19 @@ export function token(program: Command, context: CommandContext): void {
     .addOption(
       new Option('--ttl <duration>', 'how long the token is valid').argParser(parseDuration).default(3_600_000, '1h'),
     )
-    .action(async ({ ttl, json, ...bearer }: Options, command: Command) => {
+    .action(async ({ ttl, json, tenant, ...bearer }: Options, command: Command) => {
       const issuer = await openIssuer(resolveTarget(command, context), context);
       const actor = command.getOptionValueSource('name') === 'default' ? operatorName(context.env) : undefined;
-      const issued = await issuer.issue(subjectOf(bearer, actor), ttl);
+      const issued = await issuer.issue({ ...subjectOf(bearer, actor), tenant }, ttl);
       writeResult(context, json, { token: issued }, () => issued);
     });
 }
 
 function subjectOf(
-  { customer, role, name }: Pick<Options, 'customer' | 'role' | 'name'>,
+  { customer, roles, role, name }: Pick<Options, 'customer' | 'roles' | 'role' | 'name'>,
   actor?: string,
 ): TokenSubject {
-  if (customer !== undefined) return { customer };
+  if (customer !== undefined) return { customer, roles };
   if (name === '') throw new UserError('--name must not be empty');
   if (role === 'operator') return { operator: name, actor };
   if (role === 'listener') return { listener: name };

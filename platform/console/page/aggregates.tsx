@@ -1,5 +1,6 @@
 import type { PastState } from '@tradewind/declaration/routes/past-state.ts';
-import { href, toQuery } from './address.ts';
+import { scopedTarget } from '@tradewind/messages/tenant.ts';
+import { href } from './address.ts';
 import { call } from './api.ts';
 import type { PageProps } from './extension.d.ts';
 import { formatExactTime } from './format.ts';
@@ -14,14 +15,17 @@ export const AGGREGATES_PATH = 'time.travel';
 const AT = 'version or ISO time';
 
 export function AggregatesPage({ rest: [chosen, id], query }: PageProps) {
-  const all = usePlatform().system.services.flatMap(({ name: service, parts }) =>
+  const { services, hasTenants } = usePlatform().system;
+  const all = services.flatMap(({ name: service, parts }) =>
     parts.filter(({ kind }) => kind === 'aggregate').map(({ name }) => `${service}.${name}`),
   );
   const name = chosen ?? all[0];
   if (name === undefined) return <Empty>This system declares no aggregate.</Empty>;
   if (!all.includes(name)) return <Unknown what="aggregate" name={name} />;
   const tabs = all.map((each) => ({ title: each, href: href([AGGREGATES_PATH, each]), current: each === name }));
-  const lookup = <Lookup label="id" at={(wanted) => href([AGGREGATES_PATH, name, wanted])} />;
+  const lookup = (
+    <Lookup label={hasTenants ? 'tenant/id' : 'id'} at={(wanted) => href([AGGREGATES_PATH, name, wanted])} />
+  );
   return (
     <>
       <Tabs label="Aggregates" tabs={tabs} />
@@ -37,7 +41,7 @@ export function AggregatesPage({ rest: [chosen, id], query }: PageProps) {
 }
 
 function Past({ name, id, at }: { name: string; id: string; at: string | undefined }) {
-  const path = `/aggregates/${name}/${encodeURIComponent(id)}${toQuery({ at })}`;
+  const path = scopedTarget(id, (own) => `/aggregates/${name}/${own}`, { at });
   const { value: past, error } = usePolled(() => call<PastState>('GET', path), 5_000, path);
   const hrefAt = (moment: number | string | undefined) => href([AGGREGATES_PATH, name, id], { at: moment?.toString() });
   return (

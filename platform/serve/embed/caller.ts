@@ -1,4 +1,4 @@
-import { subjectToId } from '@tradewind/chassis/auth/subject.ts';
+import { callerFromClaims, defaultClaims, type DeclaredCallers } from '@tradewind/chassis/auth/claims.ts';
 import type { TokenVerifier } from '@tradewind/chassis/auth/token-verifier.ts';
 import type { Handler, RawRequest, RawResponse } from '@tradewind/chassis/http/raw.ts';
 import type { Caller } from '@tradewind/chassis/http/route.ts';
@@ -24,22 +24,24 @@ export function askAs(gateway: Handler): Ask {
 }
 
 /**
- * Converts the application's caller. Its id is encoded as the subject of a token is.
+ * Converts the application's caller. It is read as the claims of a token are.
  * @throws CodedError `caller-invalid`
  */
-export function toCaller(given: AppCaller): Caller {
+export function toCaller(given: AppCaller, declared: DeclaredCallers): Caller {
   if (given === undefined || given === null) return { role: 'anonymous' };
-  const [[role, subject] = [], ...more] = Object.entries(given);
-  if (more.length === 0 && isSubject(subject)) {
-    if (role === 'customer') return { role, customerId: subjectToId(subject) };
-    if (role === 'operator') return { role, name: subjectToId(subject) };
-  }
+  const { tenant, roles = [], ...named } = given;
+  const [[role = '', sub] = [], ...more] = Object.entries(named);
+  const isKnown = (each: string) => each === role || declared.roles?.includes(each);
+  if (!Array.isArray(roles) || !roles.every(isKnown))
+    throw embedErrors.error('caller-invalid', `a caller's roles must be a list of roles that the system declares`);
+  if (tenant !== undefined && !declared.tenants)
+    throw embedErrors.error('caller-invalid', 'a caller has a tenant, and the system declares no tenants');
+  const claims = { sub, tenant, role: role === 'customer' && given.roles ? roles : [role, ...roles] };
+  const isNamed = more.length === 0 && ['customer', 'operator'].includes(role);
+  const caller = isNamed && callerFromClaims(claims, defaultClaims, declared);
+  if (caller) return caller;
   throw embedErrors.error(
     'caller-invalid',
     'a caller is { customer: id } or { operator: id }, with a text as id, or undefined',
   );
-}
-
-function isSubject(subject: unknown): subject is string {
-  return typeof subject === 'string' && subject !== '' && subject.isWellFormed();
 }

@@ -1,4 +1,5 @@
 import type { IncomingMessage, OutgoingHttpHeader, ServerResponse } from 'node:http';
+import type { DeclaredCallers } from '@tradewind/chassis/auth/claims.ts';
 import type { TokenVerifier } from '@tradewind/chassis/auth/token-verifier.ts';
 import { configErrors } from '@tradewind/chassis/config.ts';
 import { exchange } from '@tradewind/chassis/http/node/exchange.ts';
@@ -21,6 +22,7 @@ interface HandlerContext {
   /** Verifies the tokens that the command line issues, which takes the right to write to the database. */
   commandLine: TokenVerifier;
   logger: Logger;
+  declared: DeclaredCallers;
 }
 
 /**
@@ -28,7 +30,7 @@ interface HandlerContext {
  * @throws CodedError `config-invalid`
  */
 export function createRequestHandler<Request extends AppRequest>(
-  { ask, commandLine, logger }: HandlerContext,
+  { ask, commandLine, logger, declared }: HandlerContext,
   options: HandlerOptions<Request>,
 ): (request: Request, response: AppResponse) => Promise<void> {
   const prefix = readOptions(options);
@@ -40,7 +42,7 @@ export function createRequestHandler<Request extends AppRequest>(
     const isRead = incoming.readableEnded;
     const handler: Handler = async (raw) => {
       try {
-        const found = toCaller(await options.caller(request));
+        const found = toCaller(await options.caller(request), declared);
         // Any other token is the application's business, and leaves the caller anonymous.
         const caller =
           found.role === 'anonymous'

@@ -27,12 +27,12 @@ export async function startEmbedded(file: string | URL, options: EmbedOptions): 
   const running = await runSystem({ system, env, logger, tokens: trustingTokens, deferralSecret: secret });
   const gate = createGate(running.handler);
   const ask = askAs(gate.handler);
-  const commandLine = acceptDatabaseTokens(running.database);
+  const commandLine = acceptDatabaseTokens(running.database, system);
   const findRoute = createRouteFinder(system.services);
   const context = { ask, findRoute, enqueue: createEnqueue(running.database), secret, clock, random };
   return {
-    as: (caller) => createHandle(context, toCaller(caller)),
-    handler: (settings) => createRequestHandler({ ask, commandLine, logger }, settings),
+    as: (caller) => createHandle(context, toCaller(caller, system)),
+    handler: (settings) => createRequestHandler({ ask, commandLine, logger, declared: system }, settings),
     unreadyReasons: () => running.health.unreadyReasons(),
     metrics: async () => (await running.current()?.readMetrics()) ?? '',
     async stop() {

@@ -38,7 +38,13 @@ export interface Embedded {
 }
 
 /** Whom the application's login has found. Nobody is an anonymous caller. */
-export type AppCaller = { customer: string } | { operator: string } | undefined | null;
+export type AppCaller = (({ customer: string } | { operator: string }) & AppMembership) | undefined | null;
+
+interface AppMembership {
+  tenant?: string | undefined;
+  /** Roles of the system's own. A customer who is given a list has the role `customer` only if it is in that list. */
+  roles?: readonly string[] | undefined;
+}
 
 /** A request of node:http or Express, or one of Fastify. */
 export type AppRequest = IncomingMessage | { raw: IncomingMessage };

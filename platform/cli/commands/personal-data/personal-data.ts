@@ -2,12 +2,12 @@ import { createProgress } from '@tradewind/client/progress.ts';
 import type { Erasure } from '@tradewind/privacy/keys/port.ts';
 import type { Command } from 'commander';
 import { Refused, withApi, type OperatorApi } from '../../api.ts';
-import { addCommand, addCommandGroup } from '../../command-help.ts';
+import { addCommand, addCommandGroup, tenantOption } from '../../command-help.ts';
 import { formatNumber } from '../../number-format.ts';
 import { UserError, writeResult, type CommandContext } from '../../terminal.ts';
 import { assess, formatReport, type ErasureReport } from './erasure-report.ts';
 import { backupKeys, restoreKeys } from './keys.ts';
-import { PersonSearch, type Holding } from './search.ts';
+import { PersonSearch, type Holding, type Person } from './search.ts';
 
 /** `tradewind personal-data`: exports and erases a person, and saves and restores the keys. */
 export function personalData(program: Command, context: CommandContext): void {
@@ -29,21 +29,23 @@ function exportPerson(parent: Command, context: CommandContext): void {
       "Prints each event and each row of a view in which some field has the person's id, with the sealed values opened. It reads all events and rows, so its time grows with the data.",
     examples: ['personal-data export c-17 >c-17.json'],
     exits: { 0: 'the export was printed, even if it is empty' },
-  }).action((subject: string, _: unknown, command: Command) =>
-    withApi(command, context, async (api) => {
-      const held = await withSearch(api, subject, context, async (search) => {
-        const { personal, others, views } = await search.places();
-        const holdings = await inTurn(personal, (service) => search.inStore(service));
-        const events = [
-          ...holdings.map(({ service, found }) => [service, found.map(({ event }) => event)] as const),
-          ...(await inTurn(others, async (service) => [service, await search.inTopic(service)] as const)),
-        ];
-        const rows = await inTurn(views, async (view) => [view, await search.inView(view)] as const);
-        return { erasure: erasureIn(holdings), events: withoutEmpty(events), views: withoutEmpty(rows) };
-      });
-      writeResult(context, true, { subject, exportedAt: new Date().toISOString(), ...held }, () => '');
-    }),
-  );
+  })
+    .addOption(tenantOption('the tenant of the person'))
+    .action((id: string, { tenant }: { tenant?: string }, command: Command) =>
+      withApi(command, context, async (api) => {
+        const held = await withSearch(api, { id, tenant }, context, async (search) => {
+          const { personal, others, views } = await search.places();
+          const holdings = await inTurn(personal, (service) => search.inStore(service));
+          const events = [
+            ...holdings.map(({ service, found }) => [service, found.map(({ event }) => event)] as const),
+            ...(await inTurn(others, async (service) => [service, await search.inTopic(service)] as const)),
+          ];
+          const rows = await inTurn(views, async (view) => [view, await search.inView(view)] as const);
+          return { erasure: erasureIn(holdings), events: withoutEmpty(events), views: withoutEmpty(rows) };
+        });
+        writeResult(context, true, { subject: id, tenant, exportedAt: new Date().toISOString(), ...held }, () => '');
+      }),
+    );
 }
 
 function erasePerson(parent: Command, context: CommandContext): void {
@@ -60,17 +62,25 @@ function erasePerson(parent: Command, context: CommandContext): void {
   })
     .option('--dry-run', 'say what would be erased and what would stay, and change nothing')
     .option('--confirm <id>', 'the same id again: an erasure cannot be undone')
-    .action((subject: string, options: { dryRun?: true; confirm?: string; json?: true }, command: Command) => {
-      const { dryRun = false, confirm, json } = options;
-      if (!dryRun) requireConfirmation(subject, confirm);
-      return withApi(command, context, async (api) => {
-        const holdings = await findHoldings(api, subject, context);
-        const erasure = dryRun ? erasureIn(holdings) : await erase(api, subject, holdings);
-        const report: ErasureReport = { ...assess(subject, holdings), dryRun, ...(erasure && { erasure }) };
-        writeResult(context, json, report, () => formatReport(report));
-        if (report.notErased.length > 0) context.exit(1);
-      });
-    });
+    .addOption(tenantOption('the tenant of the person'))
+    .action(
+      (
+        subject: string,
+        options: { dryRun?: true; confirm?: string; tenant?: string; json?: true },
+        command: Command,
+      ) => {
+        const { dryRun = false, confirm, tenant, json } = options;
+        const person = { id: subject, tenant };
+        if (!dryRun) requireConfirmation(subject, confirm);
+        return withApi(command, context, async (api) => {
+          const holdings = await findHoldings(api, person, context);
+          const erasure = dryRun ? erasureIn(holdings) : await erase(api, person, holdings);
+          const report: ErasureReport = { ...assess(subject, holdings), dryRun, ...(erasure && { erasure }) };
+          writeResult(context, json, report, () => formatReport(report));
+          if (report.notErased.length > 0) context.exit(1);
+        });
+      },
+    );
 }
 
 function requireConfirmation(subject: string, confirm: string | undefined): void {
@@ -86,14 +96,14 @@ function requireConfirmation(subject: string, confirm: string | undefined): void
  * Fetches what each service holds about a person.
  * @throws UserError if no service has a key or data for this id, so that a mistyped id is not erased for ever.
  */
-async function findHoldings(api: OperatorApi, subject: string, context: CommandContext): Promise<Holding[]> {
-  const holdings = await withSearch(api, subject, context, async (search) =>
+async function findHoldings(api: OperatorApi, person: Person, context: CommandContext): Promise<Holding[]> {
+  const holdings = await withSearch(api, person, context, async (search) =>
     inTurn((await search.places()).personal, (service) => search.inStore(service)),
   );
   if (holdings.length === 0)
     throw new UserError('no field of this system is marked as personal; docs/personal-data.md says how to mark one');
   if (holdings.every(({ key, found }) => key === 'none' && found.length === 0))
-    throw new UserError(`there is no key and no personal data of ${JSON.stringify(subject)}`);
+    throw new UserError(`there is no key and no personal data of ${JSON.stringify(person.id)}`);
   return holdings;
 }
 
@@ -101,10 +111,15 @@ async function findHoldings(api: OperatorApi, subject: string, context: CommandC
  * Sends the erasure to every service with personal data, so that each has recorded it and dropped its caches when the
  * command ends.
  */
-async function erase(api: OperatorApi, subject: string, holdings: Holding[]): Promise<Erasure | undefined> {
+async function erase(
+  api: OperatorApi,
+  { id: subject, tenant }: Person,
+  holdings: Holding[],
+): Promise<Erasure | undefined> {
+  const query = tenant === undefined ? '' : `?tenant=${encodeURIComponent(tenant)}`;
   const answers = await inTurn(holdings, ({ service }) =>
     api
-      .request<Erasure>({ method: 'POST', path: `/personal-data/${service}/erasures`, body: { subject } })
+      .request<Erasure>({ method: 'POST', path: `/personal-data/${service}/erasures${query}`, body: { subject } })
       .catch((error: unknown) => {
         if (!(error instanceof Refused && error.code === 'sealing-off')) throw error;
         return undefined;
@@ -115,15 +130,13 @@ async function erase(api: OperatorApi, subject: string, holdings: Holding[]): Pr
 
 function withSearch<Result>(
   api: OperatorApi,
-  subject: string,
+  person: Person,
   { screen }: CommandContext,
   work: (search: PersonSearch) => Promise<Result>,
 ): Promise<Result> {
-  if (subject === '') throw new UserError("name the person's id");
+  if (person.id === '') throw new UserError("name the person's id");
   const shown = createProgress(screen);
-  const search = new PersonSearch(api, subject, (where, read) =>
-    shown.show(`${where}: ${formatNumber(read)} searched`),
-  );
+  const search = new PersonSearch(api, person, (where, read) => shown.show(`${where}: ${formatNumber(read)} searched`));
   return work(search).finally(() => shown.end());
 }
 

@@ -1,6 +1,7 @@
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { mentions } from '@tradewind/privacy/mentions.ts';
 import type { FoundEvent, FoundPage } from '@tradewind/privacy/routes.ts';
+import { tenantField } from '@tradewind/messages/tenant.ts';
 import type { OperatorApi } from '../../api.ts';
 import { fetchRoutes } from '../../served-routes.ts';
 import { partsIn } from '../../system-names.ts';
@@ -11,15 +12,22 @@ export interface Holding extends Pick<FoundPage, 'key' | 'erasure'> {
   found: FoundEvent[];
 }
 
+export interface Person {
+  id: string;
+  tenant: string | undefined;
+}
+
 /** Searches a running platform for a person's data, through the API routes that need an operator's token. */
 export class PersonSearch {
   readonly #api: OperatorApi;
   readonly #subject: string;
+  readonly #tenant: { tenant?: string };
   readonly #onProgress: (where: string, read: number) => void;
 
-  constructor(api: OperatorApi, subject: string, onProgress: (where: string, read: number) => void) {
+  constructor(api: OperatorApi, { id, tenant }: Person, onProgress: (where: string, read: number) => void) {
     this.#api = api;
-    this.#subject = subject;
+    this.#subject = id;
+    this.#tenant = tenantField(tenant);
     this.#onProgress = onProgress;
   }
 
@@ -35,7 +43,7 @@ export class PersonSearch {
   async inStore(service: string): Promise<Holding> {
     const found: FoundEvent[] = [];
     for (let after = 0, read = 0; ;) {
-      const query = { subject: this.#subject, after: String(after) };
+      const query = { subject: this.#subject, after: String(after), ...this.#tenant };
       const { key, erasure, next, ...page } = await this.#get<FoundPage>(`/personal-data/${service}/events`, query);
       found.push(...page.found);
       this.#onProgress(service, (read += page.read));
@@ -50,7 +58,8 @@ export class PersonSearch {
     for (let cursor = {}, read = 0, more = true; more;) {
       const query = { ...cursor, limit: '500', upcast: 'false' };
       const page = await this.#get<{ events: Envelope[]; nextCursor: string; more: boolean }>(`/log/${service}`, query);
-      for (const event of page.events) if (mentions(event.data, this.#subject)) found.set(event.id, event);
+      for (const event of page.events)
+        if (event.tenant === this.#tenant.tenant && mentions(event.data, this.#subject)) found.set(event.id, event);
       this.#onProgress(service, (read += page.events.length));
       [cursor, more] = [{ cursor: page.nextCursor }, page.more];
     }
@@ -60,7 +69,7 @@ export class PersonSearch {
   async inView(view: string): Promise<unknown[]> {
     const found: unknown[] = [];
     for (let cursor = {}, read = 0; ;) {
-      const query = { ...cursor, limit: '200' };
+      const query = { ...cursor, limit: '200', ...this.#tenant };
       const { items, nextCursor } = await this.#get<{ items: unknown[]; nextCursor?: string }>(
         `/views/${view}/rows`,
         query,

@@ -10,8 +10,9 @@ import {
   type SagaList,
   type SagaStory,
 } from '@tradewind/sagas/inspection/schemas.ts';
+import { scopedTarget } from '@tradewind/messages/tenant.ts';
 import { Option, type Command } from 'commander';
-import { apiPath, Refused, withApi, type OperatorApi } from '../../api.ts';
+import { Refused, withApi, type OperatorApi } from '../../api.ts';
 import { colourStates } from '../../colour-states.ts';
 import { addCommand, addCommandGroup } from '../../command-help.ts';
 import { suggest } from '../../completion/suggest.ts';
@@ -134,7 +135,7 @@ function resume(parent: Command, context: CommandContext, own: OwnSagas | undefi
       const kinds = await chooseKinds(api, options, own);
       if (!Array.isArray(kinds)) return kinds.resume(api, context, { id, ...options });
       const { name } = await findStory(api, kinds, id);
-      await api.request({ method: 'POST', path: apiPath`/sagas/${name}/${id}/resume` });
+      await api.request({ method: 'POST', path: scopedTarget(id, (own) => `/sagas/${name}/${own}/resume`) });
       writeResult(context, options.json, { name, id }, () => `The ${name} ${id} goes on.`);
     });
   });
@@ -247,10 +248,12 @@ async function fetchList(
  */
 async function findStory(api: OperatorApi, kinds: string[], id: string): Promise<SagaStory> {
   const asked = kinds.map((kind) =>
-    api.request<SagaStory>({ method: 'GET', path: apiPath`/sagas/${kind}/${id}` }).catch((error: unknown) => {
-      if (error instanceof Refused && error.status === 404) return [];
-      throw error;
-    }),
+    api
+      .request<SagaStory>({ method: 'GET', path: scopedTarget(id, (own) => `/sagas/${kind}/${own}`) })
+      .catch((error: unknown) => {
+        if (error instanceof Refused && error.status === 404) return [];
+        throw error;
+      }),
   );
   const [story, ...others] = (await Promise.all(asked)).flat();
   if (!story) throw new UserError(`there is no ${kinds.join(' or ') || 'saga'} ${JSON.stringify(id)} (saga-unknown)`);

@@ -1,6 +1,7 @@
 import type { SagaOutline } from '@tradewind/declaration/outline-types.ts';
 import { PARENT_STEP } from '@tradewind/sagas/domain/flow.ts';
 import type { SagaStory } from '@tradewind/sagas/inspection/schemas.ts';
+import { scopedTarget } from '@tradewind/messages/tenant.ts';
 import { href } from '../address.ts';
 import { call } from '../api.ts';
 import { formatDuration, formatExactTime } from '../format.ts';
@@ -24,8 +25,8 @@ const MARKS: Record<SagaStory['progress'][number]['state'] | 'skipped' | 'tolera
   failed: { tone: 'bad', text: 'failed' },
 };
 
-export function sagaPath(name: string, id: string): string {
-  return `/sagas/${name}/${encodeURIComponent(id)}`;
+export function sagaPath(name: string, id: string, tail = ''): string {
+  return scopedTarget(id, (own) => `/sagas/${name}/${own}${tail}`);
 }
 
 /** Shows one saga: its position in the flow, its events, and its trace. */
@@ -70,7 +71,7 @@ export function OneSaga({ saga, id }: { saga: SagaOutline; id: string }) {
 }
 
 function Actions({ story: { name, id, state, failure }, onChange }: { story: SagaStory; onChange(): void }) {
-  const resume = () => call('POST', `${sagaPath(name, id)}/resume`).then(onChange);
+  const resume = () => call('POST', sagaPath(name, id, '/resume')).then(onChange);
   const cancel = async () => {
     const {
       skipped: [refused],

@@ -60,7 +60,8 @@ function Summary({ view: { name, service, version, key, reads, group } }: { view
 }
 
 function Rows({ view, query }: { view: ViewOutline; query: URLSearchParams }) {
-  const { fields, by } = view;
+  const { fields } = view;
+  const by = usePlatform().system.hasTenants ? ['tenant', ...view.by] : view.by;
   const filters = Object.fromEntries(by.map((field) => [field, query.get(field) ?? undefined]));
   const cursor = query.get('cursor') ?? undefined;
   const path = `/views/${idOf(view)}/rows${toQuery({ ...filters, cursor, limit: PAGE_SIZE })}`;
