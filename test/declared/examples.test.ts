@@ -26,3 +26,19 @@ test.each([
   },
   120_000,
 );
+
+test.each(['platform', 'restores'] as const)(
+  'tenants with the same ids stay apart in some seeds of %s',
+  async (scenario) => {
+    const { lines } = await runCommand({
+      file: path.join(ROOT, 'test/declared/clinic/system.ts'),
+      scenarios: [scenario],
+      seeds: { from: 1, count: 3 },
+      threads: 1,
+      progress: createProgress({ write: () => undefined }),
+      replayCommand: (seed) => `replay ${seed}`,
+    });
+    expect(lines.at(-1)).toBe('3 seeds, no breach');
+  },
+  120_000,
+);

@@ -13,6 +13,7 @@ import { rebuildBugs } from './rebuild.ts';
 import { requestBugs } from './requests.ts';
 import { restoreBugs } from './restores.ts';
 import { sagaBugs } from './saga.ts';
+import { tenantBugs } from './tenants.ts';
 import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
 
 /** Every planted bug. */
@@ -32,4 +33,5 @@ export const mutants: Mutant[] = [
   ...flowBugs,
   ...limitBugs,
   ...automationBugs,
+  ...tenantBugs,
 ];
