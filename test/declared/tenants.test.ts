@@ -157,7 +157,8 @@ describe('the tenant of a request', () => {
     const { north, south, platform } = await open();
     for (const tenant of [north, south]) await tenant('POST /visits', { ...ada, visitId: 'v1' });
     expect((await platform('GET /sagas/visit')).body.sagas).toMatchObject([{ id: 'north/v1' }, { id: 'south/v1' }]);
-    await platform('POST /sagas/visit/cancel-all', { dryRun: false, ids: ['south/v1'] });
+    await bed.clock.sleep(3_000);
+    await platform('POST /sagas/visit/cancellations', { dryRun: false, ids: ['south/v1'] });
     const outcomes = [north, south].map(async (tenant) => (await tenant('GET /visits/v1')).body.outcome);
     expect(await Promise.all(outcomes)).toEqual([undefined, 'cancelled']);
     expect((await platform('GET /sagas/visit/v1?tenant=south')).body.id).toBe('south/v1');

@@ -64,7 +64,8 @@ export class AggregateExecutor implements Executor {
   /** Reads the state of an aggregate as the store holds it now, for the current tenant; version 0 if it has no events. */
   load(id: string): Promise<VersionedState<unknown>> {
     // A text with a slash would name another tenant's aggregate, so it names one that cannot exist.
-    return this.#states.loadOne(this.#streamOf(scopedId(String(id).includes('/') ? '' : currentTenant(), id)), true);
+    const scoped = scopedId(String(id).includes('/') ? '' : currentTenant(), id);
+    return this.#states.loadOne(this.#streamOf(scoped), true);
   }
 
   inTurn<T>({ data }: Named, { tenant }: Lineage, work: () => Promise<T>): Promise<T> {

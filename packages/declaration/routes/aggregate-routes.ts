@@ -129,11 +129,14 @@ async function decideAndAppend(
 ): Promise<RouteResponse> {
   const executor = context.use(aggregate);
   const lineage = toLineage(id, request);
+  const checkRights = ({ version, state }: { version: number; state: unknown }): void => {
+    const owned = { ...Object(state), [aggregate.rules.id]: unscopedId(id) };
+    if (version > 0 && !isOwnedBy(request.caller, route, owned)) throw unknown(aggregate.rules.name);
+    checkAllowed(request.caller, route, command.data, state);
+  };
   const attempt = async (): Promise<RouteResponse> => {
     const { before, write, events, refusal, committed } = await executor.execute(command, { lineage, fresh: true });
-    const owned = { ...Object(before?.state), [aggregate.rules.id]: unscopedId(id) };
-    if (before?.version && !isOwnedBy(request.caller, route, owned)) throw unknown(aggregate.rules.name);
-    if (before) checkAllowed(request.caller, route, command.data, before.state);
+    if (before) checkRights(before);
     if (refusal || !write || !before) throw refusal ?? new Error('a command that is not refused has a write');
     const after = encodeWrite({
       ...before,

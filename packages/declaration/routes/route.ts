@@ -50,6 +50,8 @@ export function warnOfSharedData(
 
 /** Describes a route that reaches the data of one tenant only, in a system that has tenants. */
 export function toTenantedSpec(verb: 'get' | 'post', path: string, options: RouteOptions): RouteSpec {
+  if ('allow' in options && typeof options.allow !== 'function')
+    refuseDeclaration(`the option allow of ${path} must be a function`);
   return { ...toRouteSpec(verb, path, options), tenanted: true };
 }
 
@@ -60,8 +62,6 @@ export function toRouteSpec(verb: 'get' | 'post', path: string, options: RouteOp
   const unusable = roles.find((role) => role !== 'customer' && role !== 'operator' && BUILT_IN_ROLES.includes(role));
   if (unusable)
     refuseDeclaration(`${path} has the role ${unusable}: there are customer, operator and the system's own`);
-  if ('allow' in options && typeof options.allow !== 'function')
-    refuseDeclaration(`the option allow of ${path} must be a function`);
   if (owner !== undefined && roles.length === 0) refuseDeclaration(`${path} has an owner, so it needs roles`);
   if (owner !== undefined && options.shared) refuseDeclaration(`${path} has an owner and is shared: choose one`);
   const params = [...path.matchAll(/\{(\w+)\}/g)].map(([, name = '']) => name);

@@ -37,20 +37,25 @@ export function call(program: Command, context: CommandContext): void {
     .addOption(tenantOption('call for this tenant'))
     .addOption(idempotencyKeyOption('each call gets a new key').argParser(parseKey))
     .action(async (method: string, path: string, data: string[], options: Options) => {
-      const { customer, roles, tenant, key = randomUUID() } = options;
-      if (roles && customer === undefined) throw new UserError('--roles needs --customer, the id of the user');
+      const { tenant, key = randomUUID() } = options;
+      const caller = callerOf(options);
       const request = toRequest(method, path, data);
       const isRead = request.method === 'GET';
       const isKeyed = !isRead && (await withApi(program, context, (api) => takesKey(api, request)));
       const sent = isKeyed || options.key !== undefined ? { ...request, key } : request;
       await withApi(program, context, async (api) => print(context, options, await api.send(sent)), {
         ...(isKeyed && { key }),
-        ...(customer !== undefined && { caller: { customer, roles } }),
+        ...(caller && { caller }),
         tenant,
         // A write to a route without idempotency keys is not retried, since it could take effect twice.
         ...(!isRead && !isKeyed && { retryWindowMs: 0 }),
       });
     });
+}
+
+function callerOf({ customer, roles }: Options) {
+  if (roles && customer === undefined) throw new UserError('--roles needs --customer, the id of the user');
+  return customer === undefined ? undefined : { customer, roles };
 }
 
 function examplesOf({ routes }: SystemNames): string[] {

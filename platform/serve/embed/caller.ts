@@ -29,14 +29,10 @@ export function askAs(gateway: Handler): Ask {
  */
 export function toCaller(given: AppCaller, declared: DeclaredCallers): Caller {
   if (given === undefined || given === null) return { role: 'anonymous' };
-  const { tenant, roles = [], ...named } = given;
+  const { tenant, roles, ...named } = given;
   const [[role = '', sub] = [], ...more] = Object.entries(named);
-  const isKnown = (each: string) => each === role || declared.roles?.includes(each);
-  if (!Array.isArray(roles) || !roles.every(isKnown))
-    throw embedErrors.error('caller-invalid', `a caller's roles must be a list of roles that the system declares`);
-  if (tenant !== undefined && !declared.tenants)
-    throw embedErrors.error('caller-invalid', 'a caller has a tenant, and the system declares no tenants');
-  const claims = { sub, tenant, role: role === 'customer' && given.roles ? roles : [role, ...roles] };
+  checkMembership(given, role, declared);
+  const claims = { sub, tenant, role: role === 'customer' ? (roles ?? role) : [role, roles].flat() };
   const isNamed = more.length === 0 && ['customer', 'operator'].includes(role);
   const caller = isNamed && callerFromClaims(claims, defaultClaims, declared);
   if (caller) return caller;
@@ -44,4 +40,11 @@ export function toCaller(given: AppCaller, declared: DeclaredCallers): Caller {
     'caller-invalid',
     'a caller is { customer: id } or { operator: id }, with a text as id, or undefined',
   );
+}
+
+function checkMembership({ tenant, roles = [] }: NonNullable<AppCaller>, role: string, declared: DeclaredCallers): void {
+  if (!Array.isArray(roles) || !roles.every((each: string) => each === role || declared.roles?.includes(each)))
+    throw embedErrors.error('caller-invalid', "a caller's roles must be a list of roles that the system declares");
+  if (tenant !== undefined && !declared.tenants)
+    throw embedErrors.error('caller-invalid', 'a caller has a tenant, and the system declares no tenants');
 }

@@ -1,3 +1,4 @@
+import { rolesOf } from '@tradewind/chassis/http/caller.ts';
 import type { Caller } from '@tradewind/chassis/http/route.ts';
 import type { RouteAction, Served } from '@tradewind/declaration/routes/served.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
@@ -58,7 +59,7 @@ export function createRouteFinder(services: readonly DeclaredService[]): (caller
         `${label} has no route to ${call.action}: declare ${DECLARATIONS[call.action]}`,
       );
     const allowed = declared.filter(
-      ({ route: { roles } }) => roles.length === 0 || roles.some((role) => role === caller.role),
+      ({ route: { roles } }) => roles.length === 0 || roles.some((role) => rolesOf(caller).includes(role)),
     );
     const candidates = allowed.length > 0 ? allowed : declared;
     return candidates.map((served) => address(served, call)).find(Boolean) ?? refusePaths(candidates);

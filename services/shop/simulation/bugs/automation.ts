@@ -11,8 +11,8 @@ export const automationBugs: Mutant[] = [
     patches: [
       {
         file: 'packages/sagas/schedules/runs.ts',
-        find: 'runIdOf(name, each && id, at)',
-        replace: 'runIdOf(name, each && id, this.#now)',
+        find: 'runIdOf(name, each && unscopedId(id), at)',
+        replace: 'runIdOf(name, each && unscopedId(id), this.#now)',
       },
     ],
   },

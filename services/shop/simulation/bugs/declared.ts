@@ -104,8 +104,8 @@ export const declaredBugs: Mutant[] = [
   inExecutor(
     'route-reads-the-cache',
     'a `GET` shows an aggregate as this process last saw it',
-    'this.#states.loadOne(this.#streamOf(id), true)',
-    'this.#states.loadOne(this.#streamOf(id))',
+    'this.#states.loadOne(this.#streamOf(scoped), true)',
+    'this.#states.loadOne(this.#streamOf(scoped))',
   ),
   inFile('views/reading/routes.ts')(
     'view-lists-any-owner',
