@@ -10,6 +10,8 @@ import type { ViewStore } from './store/port.ts';
 export interface RunningView extends WriterParts {
   view: Pick<View, 'name' | 'storedAs' | 'version' | 'by' | 'indexes' | 'columns' | 'fold' | 'row'>;
   service: string;
+  /** The tenant that owns the rows without a tenant. */
+  firstTenant?: string | undefined;
   store: ViewStore;
   catalogues: Catalogues;
   log: Log;

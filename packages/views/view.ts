@@ -10,6 +10,7 @@ import { parkingRoutes } from '@tradewind/log/parking/routes.ts';
 import type { Contract } from '@tradewind/messages/contract.ts';
 import { withoutConversions } from '@tradewind/messages/conversions.ts';
 import { pascalCase } from '@tradewind/messages/names.ts';
+import { firstOf } from '@tradewind/declaration/tenants/tenants.ts';
 import type { z } from 'zod';
 import { checkDefinition } from './check-definition.ts';
 import { parkingKey } from './consumer/fold-or-park.ts';
@@ -101,6 +102,7 @@ function createView(declared: View, context: PartContext): CreatedPart<ViewReade
   const group = groupOf(service, declared);
   const arrivals = new Arrivals(runtime.clock);
   const running: RunningView = {
+    firstTenant: firstOf(context.tenants),
     view: declared,
     service,
     store,

@@ -188,9 +188,9 @@ const MISTAKES: Record<string, [source: string, says: string]> = {
     ),
     'the field that the option key names',
   ],
-  'a role that does not exist': [
-    shedWith(`\nget('/bikes/{id}', bikes, { roles: ['admin'] }) // mistake\n`),
-    `'"customer" | "operator"'`,
+  'a rule that reads a field which its command lacks': [
+    shedWith(`\npost('/bikes', shed.Lend, { allow: (caller, data) => caller.id === data.riderId }) // mistake\n`),
+    `Property 'riderId' does not exist`,
   ],
 };
 

@@ -38,6 +38,7 @@ export const RESERVED_FIELDS = Object.keys(paging);
 export function readRoute(view: View, spec: RouteSpec): Part<unknown, never> {
   const keyParam = findKeyParam(view, spec);
   checkOwner(view, spec, keyParam === undefined);
+  if (keyParam === undefined) refuseRule(spec);
   return {
     kind: 'route',
     uses: [view],
@@ -59,6 +60,7 @@ export function declareTotals(view: View, grouping: Grouping): View['totals'][st
     by: grouping.by.map(({ field }) => field),
     item: totalSchema(view, grouping),
     get(spec) {
+      refuseRule(spec);
       const fixed = [...new Set([...(spec.owner === undefined ? [] : [spec.owner]), ...spec.params])];
       if (!fixed.every((field) => totals.by.slice(0, fixed.length).includes(field)))
         refuseDeclaration(
@@ -92,8 +94,11 @@ function findKeyParam({ name, by, keyField, row }: View, { path, params }: Route
   return keys[0];
 }
 
-function checkOwner({ name, by, row }: View, { path, owner, allow }: RouteSpec, lists: boolean): void {
-  if (lists && allow) refuseDeclaration(`GET ${path} reads many rows, so it can have no rule: use owner or roles`);
+function refuseRule({ path, allow }: RouteSpec): void {
+  if (allow) refuseDeclaration(`GET ${path} reads many rows, so it can have no rule: use owner or roles`);
+}
+
+function checkOwner({ name, by, row }: View, { path, owner }: RouteSpec, lists: boolean): void {
   if (owner === undefined) return;
   if (!Object.hasOwn(row.shape, owner))
     refuseDeclaration(`GET ${path} has the owner ${owner}, which is no field of the view ${name}`);

@@ -18,7 +18,7 @@ export async function reconcileSqlView(running: RunningView, all: Map<number, Ge
   const of = { view: view.storedAs, version: view.version };
   if (view.columns) {
     if (!all.get(view.version)?.published) await catalogues.change((is) => ({ ...is, published: true }));
-    return store.publish(of, view.columns);
+    return store.publish(of, view.columns, running.firstTenant);
   }
   for (const [version] of [...all].filter(([, { published }]) => published)) {
     await store.publish(of, undefined);

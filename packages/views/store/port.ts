@@ -64,8 +64,9 @@ export interface ViewStore {
   /**
    * Makes a version's live rows readable by SQL under the view's name, or with `undefined` ends that. A store without SQL
    * does nothing.
+   * @param first the tenant that owns the rows without a tenant.
    */
-  publish(of: ViewVersion, columns: Column[] | undefined): Promise<void>;
+  publish(of: ViewVersion, columns: Column[] | undefined, first?: string): Promise<void>;
 
   ping(): Promise<void>;
   close(): Promise<void>;

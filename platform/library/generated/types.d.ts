@@ -107,11 +107,17 @@ declare module 'tradewind/chassis/connections.ts' {
 declare module 'tradewind/chassis/http/caller.ts' {
   import type { Principal } from 'tradewind/messages/envelope.ts';
   import type { Caller, Route } from 'tradewind/chassis/http/route.ts';
+  /** The name of a role that a system declares. */
+  export const ROLE_NAME: RegExp;
   /**
-   * Returns the value of `x-caller`: `customer:ID`, `operator:NAME`, `listener:NAME` or `service:NAME`; undefined for an
-   * anonymous caller.
+   * Returns the value of `x-caller`, such as `customer:ada` or `customer:ada;tenant=acme;roles=customer,staff`; undefined
+   * for an anonymous caller. A service that calls for a tenant names it here too, so that the callers' proof covers it.
    */
   export function encodeCaller(caller: Caller): string | undefined;
+  /** Lists all roles of a caller. */
+  export function rolesOf({ role, roles }: Caller): readonly string[];
+  /** Returns `customer:ID`, `operator:NAME`, `listener:NAME` or `service:NAME`; undefined for an anonymous caller. */
+  export function identityOf(caller: Caller): string | undefined;
   /** Converts a request's caller into the principal that is recorded on the events that the request causes. */
   export function toPrincipal(caller: Caller): Principal;
   /** Formats a caller as the audit trail names them, such as `operator:olga`. */
@@ -123,10 +129,10 @@ declare module 'tradewind/chassis/http/caller.ts' {
    */
   export function decodeCaller(header: string | undefined, actor?: string): Caller;
   /**
-   * Checks that the caller has one of the route's roles.
+   * Checks that the caller has one of the route's roles, and no tenant unless the route keeps tenants apart.
    * @throws Problem `token-missing` · `forbidden`
    */
-  export function authorize(caller: Caller, route: Pick<Route, 'roles'>): void;
+  export function authorize(caller: Caller, route: Pick<Route, 'roles' | 'tenanted'>): void;
 }
 
 declare module 'tradewind/chassis/http/client.ts' {
@@ -355,9 +361,11 @@ declare module 'tradewind/chassis/http/route.ts' {
    * The identity of a request's sender. `service` is another service of the platform; `listener` is a program that reads
    * the log.
    */
-  export type Caller = {
+  export type Caller = Membership & ({
     role: 'anonymous';
-  } | {
+  }
+  /** A customer is any user of the product, also one who has only roles of the system's own. */
+   | {
     role: 'customer';
     customerId: string;
   }
@@ -372,7 +380,13 @@ declare module 'tradewind/chassis/http/route.ts' {
   } | {
     role: 'service';
     name: string;
-  };
+  });
+  /** What a token says of its bearer in a system that declares roles or tenants. */
+  export interface Membership {
+    tenant?: string;
+    /** All roles of a caller who has some of the system's own. Other callers have their `role` alone. */
+    roles?: readonly string[];
+  }
   export type Role = Caller['role'];
   export interface RouteRequest<Params = unknown, Query = unknown, Body = unknown> {
     params: Params;
@@ -381,6 +395,8 @@ declare module 'tradewind/chassis/http/route.ts' {
     /** The request headers, with lower-case names. */
     headers: Record<string, string>;
     caller: Caller;
+    /** On a `tenanted` route: the tenant that the request acts for, as messages name it. */
+    tenant?: string;
     /** The time at which the caller stops waiting, in epoch milliseconds. */
     deadline: number;
     /** Set on routes with `idempotent: true`: key, scope and fingerprint of the request. */
@@ -431,7 +447,12 @@ declare module 'tradewind/chassis/http/route.ts' {
     /** `internal` routes are not offered by the gateway. */
     audience: 'public' | 'internal';
     /** The roles that may call the route; if empty, everyone may, without a token. Other services always may. */
-    roles: Role[];
+    roles: (Role | (string & {}))[];
+    /**
+     * Says that the route keeps tenants apart. With `true` it runs for the request's tenant; with `'by-content'` it finds
+     * the tenant itself, as a webhook does. No other route takes a caller who has a tenant.
+     */
+    tenanted?: boolean | 'by-content';
     /** Makes the gateway require a token even though `roles` is empty. */
     needsToken?: boolean;
     /** The route's priority for load shedding: the gateway refuses lower priorities first. Default 0. */
@@ -546,13 +567,16 @@ declare module 'tradewind/chassis/jose/issuer.ts' {
   }
   /** Whom a token is for. `actor` names the person when several people share one operator account. */
   export type TokenSubject = {
-    customer: string;
+    tenant?: string | undefined;
+  } & ({
+    customer: string; /** The roles in the place of `customer`. */
+    roles?: string[] | undefined;
   } | {
     operator: string;
     actor?: string | undefined;
   } | {
     listener: string;
-  };
+  });
   /** Issues tokens for local use; in production an identity provider does. */
   export interface LocalIssuer {
     /** Public keys that verify the tokens. */
@@ -1043,6 +1067,7 @@ declare module 'tradewind/declaration/access.ts' {
 declare module 'tradewind/declaration/commands/aggregate-executor.ts' {
   import { type VersionedState } from 'tradewind/event-store/aggregates.ts';
   import type { Named } from 'tradewind/messages/contract.ts';
+  import type { Lineage } from 'tradewind/messages/envelope.ts';
   import type { PartContext } from 'tradewind/declaration/part.ts';
   import type { Execution, ExecutionContext, Executor } from 'tradewind/declaration/commands/guard.ts';
   import { type Decided } from 'tradewind/declaration/commands/own-events.ts';
@@ -1069,9 +1094,9 @@ declare module 'tradewind/declaration/commands/aggregate-executor.ts' {
     #private;
     readonly actsOutside = false;
     constructor(rules: AggregateRules, context: PartContext);
-    /** Reads the state of an aggregate as the store holds it now; version 0 if it has no events. */
+    /** Reads the state of an aggregate as the store holds it now, for the current tenant; version 0 if it has no events. */
     load(id: string): Promise<VersionedState<unknown>>;
-    inTurn<T>({ data }: Named, _: unknown, work: () => Promise<T>): Promise<T>;
+    inTurn<T>({ data }: Named, { tenant }: Lineage, work: () => Promise<T>): Promise<T>;
     execute({ type, data }: Named, { lineage, fresh }: ExecutionContext): Promise<AggregateExecution>;
   }
   /** Builds the fold that turns an aggregate's events into its state, and changes no state that it is given. */
@@ -1158,7 +1183,7 @@ declare module 'tradewind/declaration/commands/guard.ts' {
     /** For a worker with limits: its limiter, and the function that finds a command's key. */
     readonly limited?: {
       limiter: Limiter;
-      keyOf(command: Named): string;
+      keyOf(command: Named, lineage: Lineage): string;
     } | undefined;
     /** For a worker: the retries that replace those of its queue. */
     readonly retry?: RetryPolicy | undefined;
@@ -1265,11 +1290,14 @@ declare module 'tradewind/declaration/commands/stream-id.ts' {
   export const MAX_ID_BYTES = 128;
   export const ID_RULE = "An id is a text of 1 to 128 bytes without slashes and control characters.";
   export function isStreamId(id: unknown): id is string;
+  /** Returns the scoped id of a tenant's thing; undefined if `id` is no id. The tenant's name counts towards the size. */
+  export function toStreamId(tenant: string | undefined, id: unknown): string | undefined;
   /**
    * Reads and validates the stream id in a field of a message.
+   * @returns the id, scoped by the tenant.
    * @throws Refusal `id-invalid`
    */
-  export function readStreamId(data: unknown, field: string): string;
+  export function readStreamId(data: unknown, field: string, tenant?: string): string;
   /** The names of the fields of `Data` that hold a string. One may be optional, since a route makes an id that is left out. */
   export type TextField<Data> = {
     [Field in keyof Data & string]: NonNullable<Data[Field]> extends string ? Field : never;
@@ -1284,6 +1312,8 @@ declare module 'tradewind/declaration/express/router.ts' {
   export { callerOf } from 'tradewind/chassis/http/express/serve-in-memory.ts';
   interface RouterOptions extends Omit<RouteOptions, 'owner' | 'shared'>, Needs {
     uses?: readonly Part[];
+    /** Says that the router keeps tenants apart, by the `tenant` of `callerOf(request)`. Views and aggregates do so by themselves. */
+    tenanted?: boolean;
     /** The codes of the `Problem`s and `Refusal`s that the router throws, besides the general ones. */
     problems?: ProblemKinds;
   }
@@ -1342,7 +1372,9 @@ declare module 'tradewind/declaration/manifest.ts' {
   import type { DeclaredService } from 'tradewind/declaration/service.ts';
   import type { System } from 'tradewind/declaration/system.ts';
   /** A system described as JSON, so that the gateway, the charts and tools can use it without loading its code. */
-  export interface Manifest extends Pick<System, 'name' | 'title' | 'version' | 'description' | 'counts'> {
+  export interface Manifest extends Pick<System, 'name' | 'title' | 'version' | 'description' | 'counts' | 'roles'> {
+    /** Whether the system has tenants. */
+    tenants?: true;
     services: ServiceManifest[];
     routes: PublicRoute[];
   }
@@ -1364,7 +1396,7 @@ declare module 'tradewind/declaration/manifest.ts' {
    * Builds a system's manifest.
    * @throws CodedError `declaration-invalid` for routes that cannot all be served
    */
-  export function manifestOf({ name, title, version, description, counts, services }: System): Manifest;
+  export function manifestOf({ name, title, version, description, counts, roles, tenants, services }: System): Manifest;
   /**
    * Creates a service on simulated ports without starting it, to list its routes and problems, hand-written ones
    * included.
@@ -1415,6 +1447,7 @@ declare module 'tradewind/declaration/outline-types.ts' {
   export interface Outline {
     name: string;
     description?: string;
+    hasTenants?: true;
     routes: {
       method: string;
       path: string;
@@ -1559,6 +1592,7 @@ declare module 'tradewind/declaration/part.ts' {
   import type { PartRecovery } from 'tradewind/declaration/recovery.ts';
   import type { Served } from 'tradewind/internal/declaration/routes/served.ts';
   import type { Renamable } from 'tradewind/internal/declaration/stored-names.ts';
+  import type { Tenants } from 'tradewind/internal/declaration/tenants/tenants.ts';
   import type { WatchCall } from 'tradewind/internal/declaration/workers/limits.ts';
   /**
    * The platform resources that a part needs, as data. Topics, queues, databases and permissions are derived from them,
@@ -1698,6 +1732,8 @@ declare module 'tradewind/declaration/part.ts' {
     readonly http: HttpClient | undefined;
     /** Encrypts and decrypts personal data explicitly; undefined if the service has no personal field. */
     readonly personal?: Personal | undefined;
+    /** The tenants that the service declares, if any. */
+    readonly tenants?: Tenants | undefined;
     /** Set by a simulation, which checks the limits of workers. */
     readonly watchCall?: WatchCall | undefined;
     /** All parts of the service, for a part that serves others. */
@@ -1804,7 +1840,7 @@ declare module 'tradewind/declaration/parts/aggregate.ts' {
      */
     snapshots?: string;
   }
-  export interface Aggregate<Emits extends string = string, C extends Contract = Contract, State = unknown, Decides = string> extends Part<AggregateExecutor, Emits>, Readable {
+  export interface Aggregate<Emits extends string = string, C extends Contract = Contract, State = unknown, Decides = string> extends Part<AggregateExecutor, Emits>, Readable<State> {
     readonly kind: 'aggregate';
     readonly name: string;
     readonly contract: C;
@@ -1907,6 +1943,8 @@ declare module 'tradewind/declaration/parts/worker.ts' {
   export interface WorkContext extends Pick<PartContext, 'use' | 'runtime' | 'http'> {
     /** An idempotency key that is the same for every attempt at this command. Pass it to the external system. */
     key: string;
+    /** The tenant that the command belongs to, in a system that has tenants. */
+    tenant: string | undefined;
     /** For a compensation, the `key` of the command that it undoes. */
     undoes: string | undefined;
     /** Aborts when the runtime stops waiting for this call: at its deadline, or when the process stops. */
@@ -2057,33 +2095,40 @@ declare module 'tradewind/declaration/routes/keep-refusal.ts' {
 
 declare module 'tradewind/declaration/routes/post.ts' {
   import type { CommandType } from 'tradewind/messages/contract.ts';
-  import { type Emitting, type RouteTo, type RouteOptions, type Writable } from 'tradewind/declaration/routes/route.ts';
+  import { type Emitting, type RouteTo, type Writable } from 'tradewind/declaration/routes/route.ts';
+  import type { RuledOptions } from 'tradewind/internal/declaration/routes/spec.ts';
   /** Declares a `POST` that hands a command to an aggregate of this service, starts a saga, or cancels one. */
-  export function post<Emits extends string = never>(path: string, target: CommandType | (Writable & Emitting<Emits>), options?: RouteOptions): RouteTo<Emits>;
+  export function post<Emits extends string = never, Thing = unknown, State = unknown>(path: string, target: (CommandType & ((data: never) => {
+    data: Thing;
+  })) | (Writable<Thing> & Emitting<Emits>), options?: RuledOptions<NoInfer<Thing>, State>): RouteTo<Emits>;
 }
 
 declare module 'tradewind/declaration/routes/route.ts' {
   import type { Part } from 'tradewind/declaration/part.ts';
-  import type { RouteOptions, RouteSpec } from 'tradewind/internal/declaration/routes/spec.ts';
+  import type { RouteOptions, RouteSpec, RuledOptions } from 'tradewind/internal/declaration/routes/spec.ts';
   export type { RouteOptions, RouteSpec };
   /** A part that can serve a `GET` route: a view, an aggregate or a saga. */
-  export interface Readable {
+  export interface Readable<Thing = unknown> {
+    /** A phantom field that is never set. It only carries the type of what a route's rule sees. */
+    readonly thing?: Thing;
     get(route: RouteSpec): Part<unknown, never>;
   }
   /** A part that can serve a `POST` route, such as a saga. */
-  export interface Writable {
+  export interface Writable<Thing = unknown> extends Pick<Readable<Thing>, 'thing'> {
     post(route: RouteSpec): Part<unknown, never>;
   }
   export type Emitting<Emits extends string> = Pick<Part<unknown, Emits>, 'emits'>;
   /** A route brings its target into the service, so the events that the target is known to emit count as published. */
   export type RouteTo<Emits extends string> = Part<unknown, string extends Emits ? never : Emits>;
   /** Declares a `GET` of a view, an aggregate or a saga. */
-  export function get<Emits extends string = never>(path: string, target: Readable & Emitting<Emits>, options?: RouteOptions): RouteTo<Emits>;
+  export function get<Emits extends string = never, Thing = unknown>(path: string, target: Readable<Thing> & Emitting<Emits>, options?: RuledOptions<NoInfer<Thing>, undefined>): RouteTo<Emits>;
   /**
    * Warns of a route that asks for a customer's token, and then shows or changes what any customer owns.
    * @param reach what a customer reaches, such as `every row of the view status`.
    */
-  export function warnOfSharedData({ path, roles, owner, shared }: RouteSpec, reach: string, method?: string): string[];
+  export function warnOfSharedData({ path, roles, owner, shared, allow }: RouteSpec, reach: string, method?: string): string[];
+  /** Describes a route that reaches the data of one tenant only, in a system that has tenants. */
+  export function toTenantedSpec(verb: 'get' | 'post', path: string, options: RouteOptions): RouteSpec;
   export function toRouteSpec(verb: 'get' | 'post', path: string, options: RouteOptions): RouteSpec;
 }
 
@@ -2110,16 +2155,25 @@ declare module 'tradewind/declaration/routes/write-request.ts' {
     /** @throws CodedError `declaration-invalid` */
     constructor(schema: z.ZodType, route: RouteSpec, idField: string);
     /**
-     * Reads the id and data from a request. If the request has no id, one is generated.
+     * Reads the scoped id and the data from a request. If the request has no id, one is generated.
      * @throws Problem `request-invalid` · `forbidden`
      */
-    read({ params, body, caller }: RouteRequest, random: Random): {
+    read({ params, body, caller, tenant }: RouteRequest, random: Random): {
       id: string;
       data: unknown;
     };
   }
   /** Whether the caller may read or change a record with these fields, by the route's `owner` option. */
   export function isOwnedBy(caller: Caller, { owner }: Pick<RouteSpec, 'owner'>, fields: unknown): boolean;
+  /**
+   * Whether a route's own rule lets the caller reach a thing. Only `true` allows, so that a promise does not.
+   * @param state for a command: the state of its aggregate.
+   */
+  export function isAllowed(caller: Caller, route: Pick<RouteSpec, 'allow'>, thing: unknown, state?: unknown): boolean;
+  /** Whether the caller may see a thing, by the route's `owner` and its own rule. */
+  export function isVisible(caller: Caller, route: Pick<RouteSpec, 'owner' | 'allow'>, thing: unknown): boolean;
+  /** @throws Problem `forbidden` unless the route's own rule allows a write. */
+  export function checkAllowed(...asked: Parameters<typeof isAllowed>): void;
   /**
    * Returns the schema of a path whose only parameter is an id.
    * @throws CodedError `declaration-invalid`
@@ -2128,7 +2182,7 @@ declare module 'tradewind/declaration/routes/write-request.ts' {
     schema: z.ZodType;
     read(params: unknown): string;
   };
-  export function toLineage(correlationid: string, { requestId, traceparent }: RouteRequest): Lineage;
+  export function toLineage(correlationid: string, { requestId, traceparent, tenant }: RouteRequest): Lineage;
   /** Turns a `Refusal` from the user's code into a 409 response with the refusal's code. */
   export function answerRefusals(request: RouteRequest, work: Promise<RouteResponse>): Promise<RouteResponse>;
 }
@@ -2232,6 +2286,7 @@ declare module 'tradewind/declaration/service.ts' {
   import { PersonalMessages } from 'tradewind/privacy/personal-messages.ts';
   import type { z } from 'zod';
   import type { Needs, Part, Port } from 'tradewind/declaration/part.ts';
+  import { type Tenants } from 'tradewind/internal/declaration/tenants/tenants.ts';
   /** The needs of all parts of a service, merged without duplicates. */
   export type ServiceNeeds = Required<Omit<Needs, 'storeMigration' | 'streams' | 'leavesSealed' | 'input' | 'personalRows'>> & Pick<Needs, 'storeMigration'>;
   export interface ServiceOptions {
@@ -2239,6 +2294,8 @@ declare module 'tradewind/declaration/service.ts' {
     readonly correlatedBy?: string;
     /** The names of aggregates, sagas, views, ports and messages that are gone, and whose stored data is given up. */
     readonly abandoned?: readonly string[];
+    /** The `tenants` of the service's system. */
+    readonly tenants?: Tenants;
   }
   /** A service as data and pure functions. `createService` runs it on the ports of a topology. */
   export interface DeclaredService extends ServiceOptions {
@@ -2283,6 +2340,7 @@ declare module 'tradewind/declaration/system.ts' {
   import { type Contract } from 'tradewind/messages/contract.ts';
   import type { Objective } from 'tradewind/declaration/objective.ts';
   import { type DeclaredService } from 'tradewind/declaration/service.ts';
+  import { type Tenants } from 'tradewind/internal/declaration/tenants/tenants.ts';
   import type { Workload } from 'tradewind/declaration/workload.ts';
   /** An invariant that must hold for a whole system. The ledger package defines and checks invariants. */
   export interface SystemInvariant {
@@ -2296,6 +2354,10 @@ declare module 'tradewind/declaration/system.ts' {
      */
     services: readonly (string | DeclaredService)[];
     invariants?: readonly SystemInvariant[];
+    /** The roles that routes may name besides `customer` and `operator`, spelled as tokens spell them. */
+    roles?: readonly string[];
+    /** Gives all data to tenants, and keeps them apart. Each service needs the same option. */
+    tenants?: Tenants;
     /**
      * The users' behaviour in the simulation, or the path of a file that default-exports it. Default: requests generated
      * from the routes' schemas.
@@ -2362,6 +2424,8 @@ declare module 'tradewind/declaration/workload.ts' {
   export interface RequestOptions {
     /** Sends the request as the customer with this id. Default: as an operator. */
     customer?: string;
+    /** The roles of that user. Default: `customer`. */
+    roles?: readonly string[];
     /** The `Idempotency-Key`. Default: a new one for each request, which its retries keep. */
     key?: string;
   }
@@ -2378,6 +2442,8 @@ declare module 'tradewind/declaration/workload.ts' {
   export interface Visitor {
     /** An id that is unique in a run, such as `guest-3`. Ids derived from it make a failure report easy to read. */
     readonly id: string;
+    /** In a system with tenants: the one that all requests of this visitor are for. */
+    readonly tenant: string | undefined;
     readonly random: Choices;
     get(path: string, options?: RequestOptions): Promise<Answer>;
     post(path: string, body?: object, options?: RequestOptions): Promise<Answer>;
@@ -2390,13 +2456,14 @@ declare module 'tradewind/declaration/workload.ts' {
     sleep(duration: Duration | number): Promise<void>;
   }
   /** The read access that a check gets once the system has settled. */
-  export interface Inspector extends Pick<Visitor, 'get'> {
+  export interface Inspector extends Pick<Visitor, 'get' | 'tenant'> {
     /** Returns the simulated adapter of a port, without injected faults. */
     use<Adapter>(port: Port<Adapter>): Adapter;
   }
   export interface WorkloadDefinition {
     /**
      * Prepares data before the visits and the faults begin. A response with a status of 400 or more ends the simulation.
+     * In a system with tenants it runs for each of them, as the checks do.
      */
     setUp?(visitor: Visitor): Promise<unknown>;
     /**
@@ -3138,15 +3205,21 @@ declare module 'tradewind/internal/declaration/routes/served.ts' {
 }
 
 declare module 'tradewind/internal/declaration/routes/spec.ts' {
-  import type { Role } from 'tradewind/chassis/http/route.ts';
+  /** A caller as a route's rule sees them. */
+  export interface RuleCaller {
+    /** The id of the user, as `owner` compares it; undefined without a token. */
+    id: string | undefined;
+    roles: readonly string[];
+    tenant: string | undefined;
+  }
   export interface RouteOptions {
     /**
      * The roles that may call the route; if empty, everyone may, without a token. Default: `operator`, and also
-     * `customer` if `owner` is set.
+     * `customer` if `owner` is set. The system lists any other role in its `roles`.
      */
-    roles?: Extract<Role, 'customer' | 'operator'>[];
+    roles?: ('customer' | 'operator' | (string & {}))[];
     /**
-     * The field that holds the owning customer's id. Customers can read and write only data that has their own id there.
+     * The field that holds the owner's id. All but operators can read and write only data that has their own id there.
      */
     owner?: string;
     /** Says that every customer is meant to reach everybody's data here, so that the start does not warn of it. */
@@ -3154,12 +3227,23 @@ declare module 'tradewind/internal/declaration/routes/spec.ts' {
     /** The route's summary in the OpenAPI document. */
     summary?: string;
   }
+  /** The options of a route whose target shows or takes a `Thing`. */
+  export interface RuledOptions<Thing, State = unknown> extends RouteOptions {
+    /**
+     * A rule that a caller must pass besides `roles` and `owner`, operators too. It must be pure.
+     * @param thing the row, the aggregate's state, the saga's input or the command's data.
+     * @param state for a command: the state of its aggregate.
+     */
+    allow?(caller: RuleCaller, thing: Thing, state: State): boolean;
+  }
   /** A route's options together with its parsed path, as passed to the aggregate, saga or view that serves it. */
-  export interface RouteSpec extends RouteOptions {
+  export interface RouteSpec extends RuledOptions<never, never> {
     path: string;
     /** Names of the path's parameters. */
     params: string[];
     operationId: string;
+    /** Whether the route runs for the tenant of each request. */
+    tenanted?: boolean;
     roles: NonNullable<RouteOptions['roles']>;
   }
 }
@@ -3199,6 +3283,32 @@ declare module 'tradewind/internal/declaration/stored-names.ts' {
   export function abandonService(name: string): string;
 }
 
+declare module 'tradewind/internal/declaration/tenants/tenants.ts' {
+  /**
+   * Declares that all data belongs to tenants. `first` is the tenant that owns what was stored before. Its data stays
+   * where it is, so its ids and messages have no tenant in them.
+   */
+  export type Tenants = true | {
+    readonly first: string;
+  };
+  /** Returns a tenant as ids and messages name it. */
+  export function toStoredTenant(tenants: Tenants | undefined, tenant: string | undefined): string | undefined;
+  /** Returns the tenant that owns the data without a tenant, if there is one. */
+  export function firstOf(tenants: Tenants | undefined): string | undefined;
+  /** @throws CodedError `declaration-invalid` */
+  export function checkTenants(owner: string, tenants: Tenants | undefined): void;
+  /**
+   * Checks that each service declares the tenants of its system. A pod loads its own service only, so it must know them.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function checkSameTenants(system: HasTenants, services: readonly HasTenants[]): void;
+  interface HasTenants {
+    readonly name: string;
+    readonly tenants?: Tenants | undefined;
+  }
+  export {};
+}
+
 declare module 'tradewind/internal/declaration/webhooks/webhook.ts' {
   import type { Contract, EventIn } from 'tradewind/messages/contract.ts';
   import type { NamesIn } from 'tradewind/declaration/commands/own-events.ts';
@@ -3230,6 +3340,8 @@ declare module 'tradewind/internal/declaration/webhooks/webhook.ts' {
     verify(request: WebhookRequest<Header>, context: VerifyContext): Delivery | Unverified | Promise<Delivery | Unverified>;
     /** Returns the provider's id of the delivery, which its retries keep. */
     id(delivery: NoInfer<Delivery>): string;
+    /** In a system with tenants: returns the tenant that a delivery is for. Take it from what the provider has signed. */
+    tenant?(delivery: NoInfer<Delivery>): string;
     /** Returns a command of an aggregate, an event, or `undefined` to ignore the delivery. It must be pure. */
     handle(delivery: NoInfer<Delivery>): Result;
     /** If `handle` returns events: their field with the id of the saga, or other thing, that they are about. */
@@ -3343,9 +3455,9 @@ declare module 'tradewind/internal/declaration/workers/limits.ts' {
   }[keyof Data];
   /** The limits of a worker as they are declared. */
   export interface Limits<Data> extends Bounds {
-    /** The bounds for each key, such as a tenant. `by` is a field of the command, or a function of its data. */
+    /** The bounds for each key of each tenant. `by` is a field of the command, or a function of its data. */
     each?: Bounds & {
-      by: KeyField<Data> | ((command: Data) => string | number);
+      by: KeyField<Data> | 'tenant' | ((command: Data) => string | number);
     };
   }
   /** The limits of a worker without the means to find a key. */
@@ -3375,7 +3487,7 @@ declare module 'tradewind/internal/declaration/workers/limits.ts' {
    * @returns the function that finds the key in a command's data.
    * @throws CodedError `declaration-invalid`
    */
-  export function checkLimits<Data>(limits: Limits<Data>, worker: string): (command: Data) => string;
+  export function checkLimits<Data>(limits: Limits<Data>, worker: string): (command: Data, tenant?: string) => string;
   /**
    * Deals the free capacity to the lines of all processes, one call for each line in turn. Every process computes this
    * and takes only its own part, so the process that frees a slot has no advantage.
@@ -3723,11 +3835,16 @@ declare module 'tradewind/internal/platform/serve/embed/types.ts' {
     stop(): Promise<void>;
   }
   /** Whom the application's login has found. Nobody is an anonymous caller. */
-  export type AppCaller = {
+  export type AppCaller = (({
     customer: string;
   } | {
     operator: string;
-  } | undefined | null;
+  }) & AppMembership) | undefined | null;
+  interface AppMembership {
+    tenant?: string | undefined;
+    /** Roles of the system's own. A customer who is given a list has the role `customer` only if it is in that list. */
+    roles?: readonly string[] | undefined;
+  }
   /** A request of node:http or Express, or one of Fastify. */
   export type AppRequest = IncomingMessage | {
     raw: IncomingMessage;
@@ -3798,6 +3915,7 @@ declare module 'tradewind/internal/platform/serve/embed/types.ts' {
     list<Row, By extends string, Q extends Queries = Queries>(view: View<Row, By, Q>, options?: NoInfer<Omit<ListOptions<By, Row, Q>, 'deadline'>>): Promise<Page<Row>>;
     totals<Item, By extends string>(totals: ViewTotals<Item, By>, options?: Omit<PageOptions<NoInfer<By>>, 'deadline'>): Promise<Page<Item>>;
   }
+  export {};
 }
 
 declare module 'tradewind/internal/sagas/domain/choose-step.ts' {
@@ -5453,7 +5571,7 @@ declare module 'tradewind/messages/codec.ts' {
     now: number;
   }
   /** A message as it is stored and sent, without the rest of its envelope. */
-  export type WireMessage = Pick<Envelope, 'type' | 'data'>;
+  export type WireMessage = Pick<Envelope, 'type' | 'data' | 'tenant'>;
   /** The description of a message type that a codec works with. */
   export interface KnownMessage {
     /** The message's name in the domain, such as `Held`. */
@@ -5874,8 +5992,11 @@ declare module 'tradewind/messages/personal.ts' {
    * @throws CodedError `declaration-invalid`
    */
   export function personalFieldsOf(owner: string, schema: z.ZodType): PersonalField[];
-  /** Replaces each personal value in some data. It copies only what changes. Absent values and `null` stay. */
-  export function replacePersonal<Data>(fields: readonly PersonalField[], data: Data, replace: Replace): Data;
+  /**
+   * Replaces each personal value in some data. It copies only what changes. Absent values and `null` stay.
+   * @param tenant scopes the people in the data, so that one id in two tenants has two keys.
+   */
+  export function replacePersonal<Data>(fields: readonly PersonalField[], data: Data, replace: Replace, tenant?: string): Data;
   /** Maps the values of an object or a list. @returns the same object if no value has changed */
   export function mapEntries<Value extends object>(value: Value, map: (key: string, inner: unknown) => unknown): Value;
   /** Replaces a personal value by its placeholder. */
@@ -5959,12 +6080,14 @@ declare module 'tradewind/platform/cli/api.ts' {
      * The caller whose token is sent. Default: the operator `cli`, with the name of the person at the shell as its actor.
      */
     caller?: TokenSubject;
+    /** The tenant of that caller. */
+    tenant?: string | undefined;
   }
   /**
    * Runs `work` with a client for the platform that the command names.
    * @throws UncertainOutcome if a change may have been made, or was made in part.
    */
-  export function withApi<T>(command: Command, terminal: CommandContext, work: (api: OperatorApi) => Promise<T>, { retryWindowMs, key, resumable, caller }?: ApiOptions): Promise<T>;
+  export function withApi<T>(command: Command, terminal: CommandContext, work: (api: OperatorApi) => Promise<T>, { retryWindowMs, key, resumable, caller, tenant }?: ApiOptions): Promise<T>;
   /**
    * Turns a problem response into an error with a one-line reason.
    * @param name gives the name of a field by its JSON pointer.
@@ -6007,6 +6130,10 @@ declare module 'tradewind/platform/cli/command-help.ts' {
   export function idempotencyKeyOption(without: string): Option;
   /** Adds a command that only groups subcommands. */
   export function addCommandGroup(parent: Command, name: string, { summary, description, examples }: Omit<CommandHelp, 'exits' | 'changes'>): Command;
+  /** Creates the option that names a tenant. @param what what the command does for that tenant. */
+  export function tenantOption(what: string): Option;
+  /** Creates the option that gives a customer's token roles of the system's own. */
+  export function rolesOption(): Option;
 }
 
 declare module 'tradewind/platform/cli/duration.ts' {
@@ -6451,7 +6578,7 @@ declare module 'tradewind/privacy/personal-data.ts' {
     }>;
     /** Decrypts a note of `sealWithNote`. The result is undefined if one of its people is erased. */
     openNote(note: unknown): Promise<unknown>;
-    /** Seals or opens rows that are JSON texts with these personal fields. */
+    /** Seals or opens rows of the current tenant that are JSON texts with these personal fields. */
     rows(verb: 'seal' | 'open', fields: readonly PersonalField[], rows: string[]): Promise<string[]>;
   }
   /** Returns the environment variables of a service with these personal fields. */
@@ -6516,13 +6643,14 @@ declare module 'tradewind/privacy/personal-messages.ts' {
     /**
      * Replaces the personal values of a message, also of the messages that it embeds.
      * @param stream the stream of an event that is not stored yet.
+     * @param around the tenant of the message that embeds this one.
      */
-    replace<Message extends WireMessage>(message: Message, replace: Replace, stream?: string): Message;
+    replace<Message extends WireMessage>(message: Message, replace: Replace, stream?: string, around?: string): Message;
     /**
      * Replaces the personal values of messages that are embedded in the runtime's own data, such as a stored command with
      * its answer.
      */
-    replaceEmbedded(data: unknown, replace: Replace, stream?: string): unknown;
+    replaceEmbedded(data: unknown, replace: Replace, stream?: string, tenant?: string): unknown;
     /** Returns a message with the placeholder in the place of each personal value, sealed or not. */
     blank<Message extends WireMessage>(message: Message): Message;
     /** Lists the keys that a stored message needs. */
@@ -7506,7 +7634,10 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
       version: number;
     }): StoredResponse;
   }
-  /** Runs the sagas of one kind. The events, commands and timer of a transition are one commit, with its inbox row or response. */
+  /**
+   * Runs the sagas of one kind. The events, commands and timer of a transition are one commit, with its inbox row or
+   * response. Each id here is scoped by its tenant.
+   */
   export class Sagas implements Kin {
     #private;
     readonly definition: SagaDefinition;
@@ -7701,6 +7832,7 @@ declare module 'tradewind/sagas/saga.ts' {
     readonly uses: readonly Part[];
     readonly definition: Draft;
     readonly emits?: Emits;
+    readonly thing?: Input;
     /** These types exist for the saga's parent and its blocks, and have no value. */
     readonly types?: {
       input: Input;
@@ -7756,7 +7888,7 @@ declare module 'tradewind/sagas/saga.ts' {
       id: string;
     } & Cancellation) | undefined): this;
     /** The target for a route that cancels the saga, as in `post('/bookings/{id}/cancel', booking.cancel)`. */
-    get cancel(): Writable;
+    get cancel(): Writable<Input>;
     post(route: RouteSpec): Part<unknown, never>;
     get(route: RouteSpec): Part<unknown, never>;
     /** Returns the id of the timer that a saga has until it ends. */
@@ -9462,7 +9594,7 @@ declare module 'tradewind/views/declared-view.ts' {
     totals: Record<string, TotalsDefinition>;
   }
   /** A declared view. It is a part of a service, and a target for `get`. */
-  export interface View<Row = AnyRow, By extends string = string, Q extends Queries = Queries> extends Part<ViewReader<Row, By, Q>, never>, Readable {
+  export interface View<Row = AnyRow, By extends string = string, Q extends Queries = Queries> extends Part<ViewReader<Row, By, Q>, never>, Readable<Row> {
     readonly kind: 'view';
     readonly name: string;
     readonly storedAs: string;

@@ -42,7 +42,11 @@ export function toCaller(given: AppCaller, declared: DeclaredCallers): Caller {
   );
 }
 
-function checkMembership({ tenant, roles = [] }: NonNullable<AppCaller>, role: string, declared: DeclaredCallers): void {
+function checkMembership(
+  { tenant, roles = [] }: NonNullable<AppCaller>,
+  role: string,
+  declared: DeclaredCallers,
+): void {
   if (!Array.isArray(roles) || !roles.every((each: string) => each === role || declared.roles?.includes(each)))
     throw embedErrors.error('caller-invalid', "a caller's roles must be a list of roles that the system declares");
   if (tenant !== undefined && !declared.tenants)

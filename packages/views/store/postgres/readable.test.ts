@@ -78,6 +78,18 @@ describe.each([
     expect(await rowsOf(`select _key, "soldAt" from ${name}`)).toEqual([{ _key: 'b', soldAt: null }]);
     await admin.query('commit');
     expect(await rowsOf(`select _key from ${name}`)).toEqual([{ _key: 'a' }]);
+
+    await bed.stop();
+    await store.publish({ view: 'all-sales', version: 1 }, [], 'north');
+    const keysOf = async (tenant: string) => {
+      await admin.query(`begin; set local tradewind.tenant = '${tenant}'`);
+      return rowsOf(`select _key from ${name}`).finally(() => admin.query('commit'));
+    };
+    expect([await keysOf('north'), await keysOf('acme'), await keysOf('')]).toEqual([
+      [{ _key: 'a' }],
+      [{ _key: 'b' }],
+      [],
+    ]);
   });
 
   test('the name and its grants outlast a rebuild and new versions, and go with the option', async () => {

@@ -42,7 +42,7 @@ export const LOAD = statement(
 
 export const COMMIT = statement('commit', 'select views.commit_scoped($1, $2, $3, $4, $5, $6, $7, $8)');
 
-export const PUBLISH = statement('publish', 'select views.publish($1, $2, $3, $4, $5)');
+export const PUBLISH = statement('publish', 'select views.publish($1, $2, $3, $4, $5, $6)');
 
 export const POSITIONS = statement(
   'positions',

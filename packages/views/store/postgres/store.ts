@@ -88,7 +88,8 @@ export async function openPostgresViewStore({
     streamVersion: async ({ view, version }, stream) =>
       (await query<{ version: number }>(sql.STREAM_VERSION, [view, version, stream]))[0]?.version ?? 0,
     snapshot: (generation) => openSnapshot(url, generation),
-    publish: async (of, columns) => void (await query(sql.PUBLISH, toPublishArguments(url, of, columns))),
+    publish: async (of, columns, first) =>
+      void (await query(sql.PUBLISH, [...toPublishArguments(url, of, columns), first ?? null])),
     ping: () => pool.ping().catch(rethrow),
     close: () => pool.close(),
   };

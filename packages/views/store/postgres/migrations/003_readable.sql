@@ -8,11 +8,12 @@ $$;
 
 -- Makes p_schema.p_name show the live rows of one version of a view, for the tenant in the setting `tradewind.tenant`.
 -- p_columns is a list of { name, expression }, or null to drop the SQL view. The comment notes what was asked for last.
-create function views.publish(p_schema text, p_name text, p_view text, p_version int, p_columns json)
+-- p_first is the tenant that owns the rows without a tenant. If there is one, a reader who names no tenant gets no rows.
+create function views.publish(p_schema text, p_name text, p_view text, p_version int, p_columns json, p_first text)
 returns void language plpgsql set lock_timeout = '1s' as $$
 declare
   target text := format('%I.%I', p_schema, p_name);
-  note text := format('Version %s of the view %s (%s)', p_version, p_view, md5(p_columns::text));
+  note text := format('Version %s of the view %s (%s)', p_version, p_view, md5(concat(p_columns, p_first)));
   definition text;
   grants text[];
   each_grant text;
@@ -30,10 +31,11 @@ begin
       view %s with (security_barrier) as select r.key as _key %s
       from views.rows r, lateral (select views.to_document(r.data) offset 0) as parsed(document)
       where r.generation = (
-        select live || coalesce('/' || nullif(current_setting('tradewind.tenant', true), ''), '')
-        from views.catalogues where view = %L and version = %s
+        select live || case tenant when %L then '' when '' then null else '/' || tenant end
+        from views.catalogues, coalesce(current_setting('tradewind.tenant', true), '') as tenant where view = %L and version = %s
       )$view$,
-      target, string_agg(format(', %s as %I', c.expression, c.name), '' order by a.attnum, c.place), p_view, p_version)
+      target, string_agg(format(', %s as %I', c.expression, c.name), '' order by a.attnum, c.place),
+      coalesce(p_first, ''), p_view, p_version)
   into definition
   from rows from (json_to_recordset(p_columns) as (name text, expression text)) with ordinality as c(name, expression, place)
     left join pg_attribute a on a.attrelid = to_regclass(target) and a.attname = c.name;
