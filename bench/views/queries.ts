@@ -94,6 +94,6 @@ const method =
   'The databases take turns with each query, and a run is the median of 100. The goal is at most twice the time.';
 
 const limits =
-  "PostgreSQL has 32 MB of buffers, and the operating system's cache holds the rest, so no query waits for a disk. Totals are stored with each commit: " +
+  "PostgreSQL has 32 MB of buffers, so most pages of the larger view come from the operating system's cache. Totals are stored with each commit: " +
   'reading them takes time for each group, and none for its rows. A search walks the entries of its rarest word until the page is full, so two common ' +
   'words that are seldom in one row take as long as the rarer one has rows.';
