@@ -62,9 +62,10 @@ function linksBetween(from: DeclaredService, to: DeclaredService): Link[] {
     { kind: 'events', ...ends, messages: events.map(({ type }) => type), countedBy: wireTypesOf(events), queues: [] },
   ];
   const calls = from.needs.calls.some(({ service }) => service === to.name);
+  const questions = (from.needs.asks ?? []).flatMap(({ service, type }) => (service === to.name ? [type] : []));
   return [
     ...links.filter(({ messages }) => messages.length > 0),
-    ...(calls ? [{ kind: 'calls' as const, ...ends, messages: [], countedBy: [], queues: [] }] : []),
+    ...(calls ? [{ kind: 'calls' as const, ...ends, messages: questions, countedBy: [], queues: [] }] : []),
   ];
 }
 

@@ -9,6 +9,7 @@ import type { ParkingLot } from '@tradewind/log/parking/port.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import type { CommandType, Contract, EventType } from '@tradewind/messages/contract.ts';
 import type { PersonalField } from '@tradewind/messages/personal.ts';
+import type { QuestionType } from '@tradewind/messages/question.ts';
 import type { Personal } from '@tradewind/privacy/personal-data.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
 import type { z } from 'zod';
@@ -59,6 +60,10 @@ export interface Needs {
   personalRows?: readonly PersonalField[];
   /** Services that the part calls over HTTP. With `optional`, a process also starts without their addresses. */
   calls?: readonly { service: string; optional?: boolean }[];
+  /** Questions that the part asks. Their services must be among its `calls`. */
+  asks?: readonly QuestionType[];
+  /** Questions of the service's contract that the part answers. */
+  answers?: readonly QuestionType[];
 }
 
 /**

@@ -15,9 +15,9 @@ import { checkTenants, type Tenants } from './tenants/tenants.ts';
 
 /** The needs of all parts of a service, merged without duplicates. */
 export type ServiceNeeds = Required<
-  Omit<Needs, 'storeMigration' | 'streams' | 'leavesSealed' | 'input' | 'personalRows'>
+  Omit<Needs, 'storeMigration' | 'streams' | 'leavesSealed' | 'input' | 'personalRows' | 'asks' | 'answers'>
 > &
-  Pick<Needs, 'storeMigration'>;
+  Pick<Needs, 'storeMigration' | 'asks'>;
 
 export interface ServiceOptions {
   /** The path parameter, such as `bookingId`, whose value is logged as a request's `correlation_id`. */
@@ -70,6 +70,7 @@ export function service<C extends Contract, P extends Part>(
   checkTenants(name, options.tenants);
   const ofParts = parts.map((each) => each.needs?.(contract) ?? {});
   checkHandlers(contract, ofParts);
+  checkAnswers(contract, ofParts);
   checkStreams(name, ofParts);
   const personal = findPersonal(contract, ofParts);
   const needs = mergeNeeds(contract, personal ? [...ofParts, erasureNeeds(contract, ofParts)] : ofParts);
@@ -144,6 +145,18 @@ function checkHandlers({ service: name, commands }: Contract, ofParts: Needs[]):
     refuseDeclaration(`nobody handles the command ${nameOf(unhandled)}: add it to an aggregate or a worker`);
 }
 
+/** Checks that each question has exactly one answer, in the service that owns the question. */
+function checkAnswers({ service: name, questions = {} }: Contract, ofParts: Needs[]): void {
+  const answered = ofParts.flatMap(({ answers = [] }) => answers);
+  const foreign = answered.find(({ service, type }) => service !== name || !questions[type]);
+  if (foreign) refuseDeclaration(`${name} answers ${nameOf(foreign)}, which is no question of its contract`);
+  const repeated = findRepeated(answered.map(nameOf));
+  if (repeated) refuseDeclaration(`${repeated} has two answers`);
+  const open = Object.values(questions).find(({ type }) => !answered.some((each) => each.type === type));
+  if (open)
+    refuseDeclaration(`nobody answers the question ${nameOf(open)}: add answer(${nameOf(open)}, …) to its service`);
+}
+
 /** Refuses overlapping stream names: `room-type-1` could be the room `type-1`, or the room type `1`. */
 function checkStreams(name: string, ofParts: Needs[]): void {
   const owners = ofParts.flatMap(({ streams }) => streams ?? []);
@@ -180,6 +193,7 @@ function mergeNeeds({ events }: Pick<Contract, 'events'>, ofParts: Needs[]): Ser
     sends: all(({ sends }) => sends, nameOf),
     publishes: all(({ publishes }) => publishes, nameOf),
     reads: all(({ reads }) => reads, nameOf),
+    asks: all(({ asks }) => asks, nameOf),
     awaits: ofParts.flatMap(({ awaits = [] }) => awaits),
     groups: all(
       ({ groups }) => groups,

@@ -135,6 +135,8 @@ function checkPartners(
     refuseDeclaration(
       `${name} waits for ${nameOf(stray.answer)} in answer to ${nameOf(stray.command)}, which ${stray.command.service} cannot send`,
     );
+  const open = needs.asks?.find(({ service, type }) => !contractOf(service)?.questions?.[type]);
+  if (open) refuseDeclaration(`${name} asks ${nameOf(open)}, which nobody answers: ${ADD_IT}`);
   const absent = needs.calls.find(({ service }) => !contractOf(service));
   if (absent) refuseDeclaration(`${name} calls ${absent.service}, which is not in the system`);
 }

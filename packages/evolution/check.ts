@@ -5,6 +5,7 @@ import type { Finding } from './finding.ts';
 import { planDeployment, precedencesOf, type Precedence } from './order.ts';
 import { labelOf, partiesOf, servicesThat, type Parties } from './parties.ts';
 import { judgeParts } from './parts.ts';
+import { judgeQuestions } from './questions.ts';
 import { keyOf, keyOfMessage, messagesKnownTo, recordOf, type MessageRecord, type ServiceRecord } from './record.ts';
 import { judgeServices } from './services.ts';
 import { tryUpcasters } from './upcasters.ts';
@@ -41,10 +42,12 @@ export function checkContracts(
   const isAbandoned = ({ owner, name, formerly = name }: MessageRecord) =>
     ofServices.some(({ message, code }) => message === owner && code !== 'service-gone') ||
     current.some((each) => each.service === owner && [name, formerly].some((one) => each.abandoned?.includes(one)));
-  const precedences = precedencesOf(everything);
+  const ofQuestions = judgeQuestions({ current: [...current, ...gone], recorded });
+  const precedences = [...precedencesOf(everything), ...ofQuestions.precedences];
   const { stages, breaks } = planDeployment(precedences);
   const findings = merge([
     ...everything.flatMap((parties) => judgeChanges(parties, everything, isAbandoned)),
+    ...ofQuestions.findings,
     ...ofServices,
     ...services.flatMap((declared) => judgeParts(declared, recorded, current)),
     ...judgeUpcasters(services, everything),

@@ -42,6 +42,7 @@ export type FindingCode =
   | 'event-moved'
   | 'event-ignored'
   | 'view-edited'
+  | 'question-edited'
   | 'service-gone'
   | 'service-renamed'
   | 'parts-unrecorded'

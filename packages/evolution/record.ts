@@ -1,5 +1,6 @@
+import { bodiesOf } from '@tradewind/declaration/questions/protocol.ts';
 import { hasOwnQueue, type DeclaredService } from '@tradewind/declaration/service.ts';
-import type { CommandType, EventType } from '@tradewind/messages/contract.ts';
+import { nameOf, type CommandType, type EventType } from '@tradewind/messages/contract.ts';
 import type { Saga } from '@tradewind/sagas/saga.ts';
 import { z } from 'zod';
 import { partRecord, partRecordsOf, sagasOf } from './part-record.ts';
@@ -30,6 +31,14 @@ const messageRecord = z.object({
   versions: z.array(recordedSchema).min(1),
 });
 
+/** A question that a service answers or asks, with the schemas of both bodies. */
+const questionRecord = z.object({
+  owner: z.string(),
+  name: z.string(),
+  request: recordedSchema,
+  response: recordedSchema,
+});
+
 /**
  * The schema of a service's deployment record. It lists the messages that one release knows: those of the service's own
  * contract, and its copies of the messages that it uses from other contracts.
@@ -38,6 +47,7 @@ export const serviceRecord = z.object({
   format: z.literal(1),
   service: z.string(),
   messages: z.array(messageRecord),
+  questions: z.array(questionRecord).optional(),
   /** The parts that store data under their names. A record of 0.3.0 has none. */
   parts: z.array(partRecord).optional(),
   /** The names whose data the release has given up. */
@@ -45,6 +55,7 @@ export const serviceRecord = z.object({
 });
 
 export type MessageRecord = z.infer<typeof messageRecord>;
+export type QuestionRecord = z.infer<typeof questionRecord>;
 export type ServiceRecord = z.infer<typeof serviceRecord>;
 type Message = EventType | CommandType;
 
@@ -71,13 +82,29 @@ export function recordOf(declared: DeclaredService): ServiceRecord {
       versions: definition.versions.map(describeSchema),
     };
   });
+  const questions = questionRecordsOf(declared);
   return {
     format: 1,
     service,
     messages: messages.sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1)),
+    ...(questions.length > 0 && { questions }),
     parts: partRecordsOf(declared),
     ...(abandoned.length > 0 && { abandoned: abandoned.toSorted() }),
   };
+}
+
+function questionRecordsOf({ contract, needs }: DeclaredService): QuestionRecord[] {
+  return [...Object.values(contract.questions ?? {}), ...(needs.asks ?? [])]
+    .sort((a, b) => (nameOf(a) < nameOf(b) ? -1 : 1))
+    .map((each) => {
+      const { request, response } = bodiesOf(each);
+      return {
+        owner: each.service,
+        name: each.type,
+        request: describeSchema(request),
+        response: describeSchema(response),
+      };
+    });
 }
 
 /**

@@ -1,7 +1,9 @@
 import { z } from 'zod';
+import { withoutConversions } from './conversions.ts';
 import { checkName, declarationErrors, findRepeated, refuseDeclaration } from './declaration-error.ts';
 import { defineMessage, type MessageDefinition } from './define-message.ts';
 import { commandExchange, kebabCase, type Exchange } from './names.ts';
+import type { Questions, QuestionSpec, QuestionType } from './question.ts';
 import type { Versioned } from './versions.ts';
 
 /** A message as a contract lists it: its schema, or its schema with details. */
@@ -72,11 +74,12 @@ export interface CommandType<
 /** The data of a message, at its current version. */
 export type DataOf<Message extends (data: never) => Named> = ReturnType<Message>['data'];
 
-/** A service's commands and events, which are all that other services know of it. */
+/** A service's commands, events and questions, which are all that other services know of it. */
 export interface Contract<Service extends string = string> {
   readonly service: Service;
   readonly commands: Readonly<Record<string, CommandType>>;
   readonly events: Readonly<Record<string, EventType>>;
+  readonly questions?: Readonly<Record<string, QuestionType>>;
 }
 
 /** Any event of a contract, as the domain sees it. */
@@ -95,17 +98,25 @@ type Events<S extends string, E> = {
 type None = Record<never, never>;
 
 /** A contract with each of its messages under its name: `rooms.Hold`. */
-export type ContractOf<S extends string, C, E> = Commands<S, C> &
-  Events<S, E> & { readonly service: S; readonly commands: Commands<S, C>; readonly events: Events<S, E> };
+export type ContractOf<S extends string, C, E, Q extends Record<string, QuestionSpec> = None> = Commands<S, C> &
+  Events<S, E> &
+  Questions<Q> & {
+    readonly service: S;
+    readonly commands: Commands<S, C>;
+    readonly events: Events<S, E>;
+    readonly questions: Questions<Q>;
+  };
 
 /**
- * Declares the commands that a service takes, and the events that it publishes.
+ * Declares the commands that a service takes, the events that it publishes, and the questions that it answers.
  * @throws CodedError `declaration-invalid`
  */
-export function contract<const S extends string, C extends Specs = None, E extends Specs = None>(
-  service: S,
-  messages: { commands?: C; events?: E } = {},
-): ContractOf<S, C, E> {
+export function contract<
+  const S extends string,
+  C extends Specs = None,
+  E extends Specs = None,
+  Q extends Record<string, QuestionSpec> = None,
+>(service: S, messages: { commands?: C; events?: E; questions?: Q } = {}): ContractOf<S, C, E, Q> {
   checkName('a service', service);
   if ('formerly' in messages)
     refuseDeclaration(
@@ -115,10 +126,19 @@ export function contract<const S extends string, C extends Specs = None, E exten
   const events = Object.entries(messages.events ?? {}).map(([name, spec]) => toEvent(service, name, spec));
   for (const { definition } of events) definition.passed = commands.map((each) => each.definition.schema);
   const all = [...commands, ...events];
-  const repeated = findRepeated(all.map(({ type }) => type)) ?? findRepeated(all.map((each) => each.definition.type));
+  const questions = Object.entries(messages.questions ?? {}).map(([name, spec]) => toQuestion(service, name, spec));
+  const repeated =
+    findRepeated([...all, ...questions].map(({ type }) => type)) ??
+    findRepeated(all.map((each) => each.definition.type));
   if (repeated) refuseDeclaration(`${service} has two messages that are called ${repeated}`);
-  const declared: Contract = { ...byName(all), service, commands: byName(commands), events: byName(events) };
-  return declared as ContractOf<S, C, E>;
+  const declared: Contract = {
+    ...byName([...all, ...questions]),
+    service,
+    commands: byName(commands),
+    events: byName(events),
+    questions: byName(questions),
+  };
+  return declared as ContractOf<S, C, E, Q>;
 }
 
 function byName<Message extends { type: string }>(messages: Message[]): Record<string, Message> {
@@ -135,6 +155,22 @@ function toCommand(service: string, name: string, spec: MessageSpec): CommandTyp
   const message = toMessage(service, name, spec);
   const queue = `${service}.${kebabCase(formerly)}`;
   return Object.assign(message, { kind: 'command' as const, exchange, queue, routingKey });
+}
+
+function toQuestion(service: string, name: string, spec: QuestionSpec): QuestionType {
+  checkMessageName(service, name);
+  const { question, answer, summary = '' } = { ...spec };
+  if (!isSchema(question) || !isSchema(answer))
+    refuseDeclaration(`${service}.${name} needs two schemas: { question, answer }`);
+  for (const schema of [question, answer]) checkIsJson(`${service}.${name}`, schema);
+  return {
+    kind: 'question',
+    type: name,
+    service,
+    summary,
+    question: withoutConversions(question),
+    answer: withoutConversions(answer),
+  };
 }
 
 function toMessage(service: string, name: string, spec: MessageSpec): MessageType<string, unknown, string> {

@@ -24,6 +24,8 @@ export { worker } from '@tradewind/declaration/parts/worker.ts';
 export { saga } from '@tradewind/sagas/saga.ts';
 export { schedule } from '@tradewind/sagas/schedules/schedule.ts';
 export { on } from '@tradewind/declaration/reactions/on.ts';
+export { ask } from '@tradewind/declaration/questions/ask.ts';
+export { answer } from '@tradewind/declaration/questions/answer.ts';
 export type { QueryOf } from '@tradewind/views/declared-view.ts';
 export { view } from '@tradewind/views/view.ts';
 export { post } from '@tradewind/declaration/routes/post.ts';

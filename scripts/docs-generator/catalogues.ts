@@ -14,6 +14,7 @@ import { readModelErrors } from '@tradewind/order-history/read-model/errors.ts';
 import { providerErrors } from '@tradewind/payments/provider/port.ts';
 import { privacyErrors } from '@tradewind/privacy/errors.ts';
 import { policyErrors } from '@tradewind/resilience/errors.ts';
+import { questionErrors } from '@tradewind/declaration/questions/errors.ts';
 import { workerErrors } from '@tradewind/declaration/workers/errors.ts';
 import { sagaErrors } from '@tradewind/sagas/errors.ts';
 import { embedErrors } from '@tradewind/serve/embed/errors.ts';
@@ -40,6 +41,7 @@ export const catalogues: ErrorCatalogue<string>[] = [
   declarationErrors,
   sagaErrors,
   workerErrors,
+  questionErrors,
   storeErrors,
   logErrors,
   parkingErrors,

@@ -212,6 +212,23 @@ export function drawPortFaults(random: Random, replicas: Replicas, { ports }: Fa
     });
 }
 
+/** Draws a fault for each service that is asked questions, during a burst: its answers are slow, get lost, or do not come. */
+export function drawQuestionFaults(random: Random, replicas: Replicas, { asked }: FaultTargets): Fault[] {
+  return asked.map((service) => {
+    const [at, ms, replica] = [
+      oneOf(random, BURSTS_AT_MS),
+      between(random, 500, 6_000),
+      drawReplica(random, service, replicas),
+    ];
+    return oneOf<Fault>(random, [
+      { kind: 'slow', at, replica, ms, factor: between(random, 20, 200) },
+      { kind: 'network-cut', at, replica, ms },
+      { kind: 'lost-answers', at, target: 'http', ms, every: between(random, 1, 3) },
+      { kind: 'outage', at, target: 'http', ms },
+    ]);
+  });
+}
+
 /** Draws the poison records of a plan. About half of the seeds have none. */
 export function drawPoisonRecords(random: Random, { groups }: FaultTargets): Fault[] {
   const parking = groups.filter(({ parks }) => parks);

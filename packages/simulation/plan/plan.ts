@@ -1,5 +1,5 @@
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
-import { drawFaults, drawPoisonRecords, drawPortFaults, drawRebuilds } from './draw-faults.ts';
+import { drawFaults, drawPoisonRecords, drawPortFaults, drawQuestionFaults, drawRebuilds } from './draw-faults.ts';
 import { drawDisasters } from './draw-disasters.ts';
 import { oneOf } from './draw.ts';
 import type { Fault } from './faults.ts';
@@ -58,6 +58,7 @@ export function createPlan(seed: number, { targets, driver }: { targets: FaultTa
     ...drawFaults(seededRandom(`${seed}:faults`), replicas, targets),
     ...(poisonRecords ?? drawPoisonRecords(seededRandom(`${seed}:poison-records`), targets)),
     ...drawPortFaults(seededRandom(`${seed}:ports`), replicas, targets),
+    ...drawQuestionFaults(seededRandom(`${seed}:questions`), replicas, targets),
     ...drawRebuilds(seededRandom(`${seed}:rebuilds`), replicas, targets),
   ];
   return {

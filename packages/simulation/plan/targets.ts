@@ -22,6 +22,8 @@ export interface FaultTargets {
   databases: Database[];
   /** The user-defined ports that lead outside of their service's database. */
   ports: { target: Dependency; service: string }[];
+  /** The services that others ask questions. */
+  asked: string[];
   queues: string[];
   groups: { name: string; service: string; parks: boolean; ofSaga: boolean }[];
   /** Views and read models, by the path of their rebuild routes. */
@@ -40,6 +42,9 @@ export function faultTargetsOf({ services }: System, manifest: Manifest): FaultT
       .map(({ name, store }) => databaseOf(name, store)),
     ports: services.flatMap(({ name: service, ports }) =>
       ports.filter(leadsOutside).map(({ name }) => ({ target: `port:${name}` as const, service })),
+    ),
+    asked: [...new Set(services.flatMap(({ needs: { asks = [] } }) => asks.map(({ service }) => service)))].filter(
+      (name) => services.some((each) => each.name === name),
     ),
     queues: manifest.services.flatMap(({ queues }) => queues),
     groups: services.flatMap(({ name: service, needs, parts }) =>

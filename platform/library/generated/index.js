@@ -8,6 +8,8 @@ export const {
   RequestFailed,
   RetryAfter,
   aggregate,
+  answer,
+  ask,
   audit,
   callerOf,
   contract,

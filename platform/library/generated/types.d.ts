@@ -16,6 +16,8 @@ declare module 'tradewind' {
   export { saga } from 'tradewind/sagas/saga.ts';
   export { schedule } from 'tradewind/internal/sagas/schedules/schedule.ts';
   export { on } from 'tradewind/internal/declaration/reactions/on.ts';
+  export { ask } from 'tradewind/internal/declaration/questions/ask.ts';
+  export { answer } from 'tradewind/internal/declaration/questions/answer.ts';
   export type { QueryOf } from 'tradewind/views/declared-view.ts';
   export { view } from 'tradewind/views/view.ts';
   export { post } from 'tradewind/declaration/routes/post.ts';
@@ -1584,6 +1586,7 @@ declare module 'tradewind/declaration/part.ts' {
   import type { Log } from 'tradewind/log/port.ts';
   import type { CommandType, Contract, EventType } from 'tradewind/messages/contract.ts';
   import type { PersonalField } from 'tradewind/messages/personal.ts';
+  import type { QuestionType } from 'tradewind/internal/messages/question.ts';
   import type { Personal } from 'tradewind/privacy/personal-data.ts';
   import type { Tasks } from 'tradewind/tasks/port.ts';
   import type { z } from 'zod';
@@ -1646,6 +1649,10 @@ declare module 'tradewind/declaration/part.ts' {
       service: string;
       optional?: boolean;
     }[];
+    /** Questions that the part asks. Their services must be among its `calls`. */
+    asks?: readonly QuestionType[];
+    /** Questions of the service's contract that the part answers. */
+    answers?: readonly QuestionType[];
   }
   /**
    * A piece of a service: an aggregate, a saga, a view, some routes, or anything written by hand on the ports.
@@ -2288,7 +2295,7 @@ declare module 'tradewind/declaration/service.ts' {
   import type { Needs, Part, Port } from 'tradewind/declaration/part.ts';
   import { type Tenants } from 'tradewind/internal/declaration/tenants/tenants.ts';
   /** The needs of all parts of a service, merged without duplicates. */
-  export type ServiceNeeds = Required<Omit<Needs, 'storeMigration' | 'streams' | 'leavesSealed' | 'input' | 'personalRows'>> & Pick<Needs, 'storeMigration'>;
+  export type ServiceNeeds = Required<Omit<Needs, 'storeMigration' | 'streams' | 'leavesSealed' | 'input' | 'personalRows' | 'asks' | 'answers'>> & Pick<Needs, 'storeMigration' | 'asks'>;
   export interface ServiceOptions {
     /** The path parameter, such as `bookingId`, whose value is logged as a request's `correlation_id`. */
     readonly correlatedBy?: string;
@@ -3153,6 +3160,43 @@ declare module 'tradewind/internal/declaration/live/change-source.ts' {
   export function streamsOf(log: Pick<Log, 'ends'>, topic: string): ChangeSource;
 }
 
+declare module 'tradewind/internal/declaration/questions/answer.ts' {
+  import { type Contract } from 'tradewind/messages/contract.ts';
+  import type { QuestionType } from 'tradewind/internal/messages/question.ts';
+  import type { Part, PartContext } from 'tradewind/declaration/part.ts';
+  import { type Aggregate } from 'tradewind/declaration/parts/aggregate.ts';
+  interface AnswerDefinition<Question, Answer> {
+    /** The views, ports and settings that `run` gets from `use`. */
+    uses?: readonly Part[];
+    /** Returns the answer, or throws a `Refusal`. It may run several times for one question, so it must change nothing. */
+    run(question: Question, context: Pick<PartContext, 'use' | 'runtime'>): Answer | Promise<Answer>;
+  }
+  /**
+   * Declares how a service answers a question of its contract: by a function, or from the current state of an aggregate,
+   * whose id is a field of the question.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function answer<Question, Answer>(asked: QuestionType<Question, Answer>, definition: NoInfer<AnswerDefinition<Question, Answer>>): Part<undefined, never>;
+  export function answer<Question, Answer, Emits extends string, C extends Contract, State, Decides>(asked: QuestionType<Question, Answer>, aggregate: Aggregate<Emits, C, State, Decides>, fromState: NoInfer<(state: State, question: Question) => Answer>): Part<undefined, Emits>;
+  export {};
+}
+
+declare module 'tradewind/internal/declaration/questions/ask.ts' {
+  import { type Duration } from 'tradewind/messages/duration.ts';
+  import type { QuestionType } from 'tradewind/internal/messages/question.ts';
+  import type { Part } from 'tradewind/declaration/part.ts';
+  /**
+   * Declares that a service asks a question of another. A part that `uses` the result gets the function that asks. That
+   * function throws the `Refusal` of the answering code, or CodedError `answer-unavailable` (canRetry) · `answer-failed` ·
+   * `answer-invalid` · `question-invalid`.
+   * @param options.timeout how long one question may take, with the balancer's retries. Default `5s`.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function ask<Question, Answer>(asked: QuestionType<Question, Answer>, { timeout }?: {
+    timeout?: Duration;
+  }): Part<(question: Question) => Promise<Answer>, never>;
+}
+
 declare module 'tradewind/internal/declaration/reactions/on.ts' {
   import { type CommandType, type DataOf, type EventType, type Named } from 'tradewind/messages/contract.ts';
   import type { Decided, NamesIn } from 'tradewind/declaration/commands/own-events.ts';
@@ -3776,6 +3820,32 @@ declare module 'tradewind/internal/event-store/relay/worker.ts' {
   export {};
 }
 
+declare module 'tradewind/internal/messages/question.ts' {
+  import type { z } from 'zod';
+  /** A question as a contract lists it. */
+  export interface QuestionSpec {
+    /** The schema of what the asker sends. */
+    question: z.ZodType;
+    /** The schema of what it gets back. */
+    answer: z.ZodType;
+    summary?: string;
+  }
+  /** A question that other services may ask a service. Answering changes nothing, and neither side stores it. */
+  export interface QuestionType<Question = unknown, Answer = unknown> {
+    readonly kind: 'question';
+    readonly type: string;
+    readonly service: string;
+    readonly summary: string;
+    /** The schemas check values that code has made, so their conversions do not run. */
+    readonly question: z.ZodType<Question>;
+    readonly answer: z.ZodType<Answer>;
+  }
+  /** The questions of a contract by their names. */
+  export type Questions<Specs extends Record<string, QuestionSpec>> = {
+    readonly [Name in keyof Specs & string]: QuestionType<z.output<Specs[Name]['question']>, z.output<Specs[Name]['answer']>>;
+  };
+}
+
 declare module 'tradewind/internal/platform/serve/embed/embed.ts' {
   import type { Embedded, EmbedOptions } from 'tradewind/internal/platform/serve/embed/types.ts';
   /**
@@ -4092,7 +4162,7 @@ declare module 'tradewind/internal/sagas/schedules/events.ts' {
         }, z.core.$strip>>;
       }, z.core.$strip>;
     };
-  }>;
+  }, {}>;
   export type ScheduleEvent = EventIn<typeof scheduleEvents>;
   export interface Running {
     rule: Rule;
@@ -5626,6 +5696,7 @@ declare module 'tradewind/messages/contract.ts' {
   import { z } from 'zod';
   import { type MessageDefinition } from 'tradewind/messages/define-message.ts';
   import { type Exchange } from 'tradewind/messages/names.ts';
+  import type { Questions, QuestionSpec, QuestionType } from 'tradewind/internal/messages/question.ts';
   import type { Versioned } from 'tradewind/messages/versions.ts';
   /** A message as a contract lists it: its schema, or its schema with details. */
   export type MessageSpec = z.ZodType | DetailedSpec;
@@ -5680,11 +5751,12 @@ declare module 'tradewind/messages/contract.ts' {
   }
   /** The data of a message, at its current version. */
   export type DataOf<Message extends (data: never) => Named> = ReturnType<Message>['data'];
-  /** A service's commands and events, which are all that other services know of it. */
+  /** A service's commands, events and questions, which are all that other services know of it. */
   export interface Contract<Service extends string = string> {
     readonly service: Service;
     readonly commands: Readonly<Record<string, CommandType>>;
     readonly events: Readonly<Record<string, EventType>>;
+    readonly questions?: Readonly<Record<string, QuestionType>>;
   }
   /** Any event of a contract, as the domain sees it. */
   export type EventIn<C extends Contract> = ReturnType<C['events'][keyof C['events']]>;
@@ -5708,19 +5780,21 @@ declare module 'tradewind/messages/contract.ts' {
   };
   type None = Record<never, never>;
   /** A contract with each of its messages under its name: `rooms.Hold`. */
-  export type ContractOf<S extends string, C, E> = Commands<S, C> & Events<S, E> & {
+  export type ContractOf<S extends string, C, E, Q extends Record<string, QuestionSpec> = None> = Commands<S, C> & Events<S, E> & Questions<Q> & {
     readonly service: S;
     readonly commands: Commands<S, C>;
     readonly events: Events<S, E>;
+    readonly questions: Questions<Q>;
   };
   /**
-   * Declares the commands that a service takes, and the events that it publishes.
+   * Declares the commands that a service takes, the events that it publishes, and the questions that it answers.
    * @throws CodedError `declaration-invalid`
    */
-  export function contract<const S extends string, C extends Specs = None, E extends Specs = None>(service: S, messages?: {
+  export function contract<const S extends string, C extends Specs = None, E extends Specs = None, Q extends Record<string, QuestionSpec> = None>(service: S, messages?: {
     commands?: C;
     events?: E;
-  }): ContractOf<S, C, E>;
+    questions?: Q;
+  }): ContractOf<S, C, E, Q>;
   /** A version of a message that has no upcaster from the version before it. */
   export interface MissingUpcaster {
     service: string;
@@ -7139,7 +7213,7 @@ declare module 'tradewind/sagas/domain/events.ts' {
       }, z.core.$strip>;
       summary: string;
     };
-  }>;
+  }, {}>;
   export type EngineEvent = EventIn<typeof engine>;
   /** The events of a saga that is no straight line. */
   export type FlowEvent = Extract<EngineEvent, {
@@ -8626,6 +8700,8 @@ declare module 'tradewind/simulation/plan/targets.ts' {
       target: Dependency;
       service: string;
     }[];
+    /** The services that others ask questions. */
+    asked: string[];
     queues: string[];
     groups: {
       name: string;

@@ -1,0 +1,3 @@
+import { system } from 'tradewind';
+
+export default system('cinema', { services: ['./shows.ts', './tickets.ts'] });
