@@ -12,7 +12,8 @@ import { shows } from './cinema/contracts.ts';
 import showsService, { show } from './cinema/shows.ts';
 import ticketsService from './cinema/tickets.ts';
 
-const assemble = (...services: DeclaredService[]) => assembleSystem(system('cinema', { services }), services);
+const assemble = (...services: DeclaredService[]) =>
+  assembleSystem(system('cinema', { services, tenants: true }), services);
 
 describe('declaring', () => {
   const plain = contract('shows', { questions: { Price: shows.Price } });
@@ -24,7 +25,10 @@ describe('declaring', () => {
     [() => service(contract('desk'), [free]), 'desk answers shows.Price, which is no question of its contract'],
     [() => service(plain, [free, ask(plain.Price)]), 'shows asks its own Price'],
     [() => assemble(ticketsService), 'tickets asks shows.Price, which nobody answers'],
-    [() => assemble(ticketsService, service(plain, [free])), 'tickets asks shows.IsPlanned, which nobody answers'],
+    [
+      () => assemble(ticketsService, service(plain, [free], { tenants: true })),
+      'tickets asks shows.IsPlanned, which nobody answers',
+    ],
     [() => answer({ ...shows.IsPlanned, question: z.object({}) }, show, () => true), 'lacks the field showId'],
   ])('refusal %#', (declare, line) => expect(declare).toThrow(line));
 
@@ -78,8 +82,8 @@ describe('asking', () => {
   test('a worker with one attempt waits while the owner is away or too old, and then gets its answers', async () => {
     const asker = await start(ticketsService);
     const planner = await start(showsService);
-    await bed.request(planner, 'POST /shows', { body: { showId: 's1', cents: 900 } });
-    await bed.request(asker, 'POST /tickets', { body: { ticketId: 't1', showId: 's1' } });
+    await bed.request(planner, 'POST /shows?tenant=acme', { body: { showId: 's1', cents: 900 } });
+    await bed.request(asker, 'POST /tickets?tenant=acme', { body: { ticketId: 't1', showId: 's1' } });
     await bed.clock.sleep(300_000);
     owner = await start(service(contract('shows'), []));
     await bed.clock.sleep(300_000);
@@ -92,21 +96,21 @@ describe('asking', () => {
     });
   });
 
-  test('only the fields of the contract travel, with the asker and its tenant', async () => {
+  test('only the fields of the contract travel, and each tenant gets its own answer', async () => {
     owner = await start(showsService);
-    await bed.request(owner, 'POST /shows', { body: { showId: 's1', cents: 900 } });
+    await bed.request(owner, 'POST /shows?tenant=acme', { body: { showId: 's1', cents: 900 } });
     await bed.clock.sleep(5_000);
     const price = await startAsker(ask(shows.Price));
     const wider = { showId: 's1', secret: 1 };
-    expect(await price(wider)).toEqual({ cents: 900 });
-    expect(await inTenant('acme', () => price({ showId: 'other' }))).toBeUndefined();
-    expect(sent.map(({ headers, body }) => [headers['x-caller'], headers['x-caller-tenant'], body])).toEqual([
-      ['service:desk', undefined, '{"question":{"showId":"s1"}}'],
-      ['service:desk', 'acme', '{"question":{"showId":"other"}}'],
-    ]);
+    const isPlanned = await startAsker(ask(shows.IsPlanned));
+    const askFor = (tenant: string | undefined) =>
+      inTenant(tenant, () => Promise.all([price(wider), isPlanned(wider)]));
+    expect(await askFor('acme')).toEqual([{ cents: 900 }, true]);
+    for (const other of ['globex', undefined]) expect(await askFor(other)).toEqual([undefined, false]);
+    expect(sent[0]?.body).toBe('{"question":{"showId":"s1"}}');
     const post = (caller: string) =>
       bed.request(owner!, 'POST /questions/shows.Price', { caller, body: { question: wider } });
-    expect((await post('service:desk')).body).toEqual({ answer: { cents: 900 } });
+    expect((await post('service:desk;tenant=acme')).body).toEqual({ answer: { cents: 900 } });
     expect([(await post('operator:olga')).status, (await post('')).status]).toEqual([403, 401]);
   });
 

@@ -5,6 +5,7 @@ import { nameOf } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { toMilliseconds, type Duration } from '@tradewind/messages/duration.ts';
 import type { QuestionType } from '@tradewind/messages/question.ts';
+import { tenantField } from '@tradewind/messages/tenant.ts';
 import { z } from 'zod';
 import type { Part, PartContext } from '../part.ts';
 import { questionErrors } from './errors.ts';
@@ -46,16 +47,12 @@ async function send<Answer>(
     throw questionErrors.error('answer-unavailable', `${nameOf(asked)}: ${errorMessage(cause)}`, { cause });
   };
   if (!http) return unavailable(`${asked.service} has no address`);
-  const tenant = currentTenant();
+  const caller = encodeCaller({ role: 'service', name: contract.service, ...tenantField(currentTenant()) }) ?? '';
   const sent = http.send({
     service: asked.service,
     method: 'POST',
     path: pathOf(asked),
-    headers: {
-      'content-type': 'application/json',
-      'x-caller': encodeCaller({ role: 'service', name: contract.service }) ?? '',
-      ...(tenant !== undefined && { 'x-caller-tenant': tenant }),
-    },
+    headers: { 'content-type': 'application/json', 'x-caller': caller },
     body: JSON.stringify({ question: parsed.data }),
     deadline: runtime.clock.now() + timeoutMs,
     repeatable: true,

@@ -15,8 +15,12 @@ const prices = view('prices', {
   on: { Planned: (_, planned) => planned },
 });
 
-export default service(shows, [
-  post('/shows', shows.Plan),
-  answer(shows.Price, { uses: [prices], run: ({ showId }, { use }) => use(prices).get(showId) }),
-  answer(shows.IsPlanned, show, (state) => state.isPlanned),
-]);
+export default service(
+  shows,
+  [
+    post('/shows', shows.Plan),
+    answer(shows.Price, { uses: [prices], run: ({ showId }, { use }) => use(prices).get(showId) }),
+    answer(shows.IsPlanned, show, (state) => state.isPlanned),
+  ],
+  { tenants: true },
+);

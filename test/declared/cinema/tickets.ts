@@ -18,4 +18,4 @@ const pricing = on(tickets.Ordered, { from: 'beginning' }).run(
   { uses: [price, isPlanned], retries: { attempts: 1 } },
 );
 
-export default service(tickets, [ticket, pricing, post('/tickets', tickets.Order)]);
+export default service(tickets, [ticket, pricing, post('/tickets', tickets.Order)], { tenants: true });
