@@ -40,7 +40,7 @@ up: cluster addons images install ## run the example shop and its operator on Ku
 	  '  npx tradewind --topology kind status' '  make demo TOPOLOGY=kind'
 	@./scripts/grafana-login $(KUBE_CONTEXT)
 
-tour: ## show load balancing, a failure and scaling in Grafana, after `make up` or `skaffold dev`: docs/tour.md (STEP=balancing|failure|scaling CLUSTER=name)
+tour: ## show load balancing, a failure and scaling in Grafana, after `make up` or `skaffold dev`: services/shop/docs/tour.md (STEP=balancing|failure|scaling CLUSTER=name)
 	@./scripts/install production
 	@$(NODE) services/shop/tour/main.ts $(STEP)
 
@@ -75,11 +75,11 @@ install: ## load the images into the kind cluster, unless LOAD_IMAGES=0, and ins
 	helm --kube-context $(KUBE_CONTEXT) upgrade --install tradewind $(CHART) --namespace tradewind --create-namespace --wait --timeout 10m \
 	  $(if $(filter-out dev,$(TAG)),--set global.image.tag=$(TAG)) $(if $(VALUES),--values $(VALUES))
 
-run-operator: ## run the operator on this machine, against a cluster of your kubeconfig: docs/operator.md (CONTEXT=name NAMESPACE=name)
+run-operator: ## run the operator on this machine, against a cluster of your kubeconfig: operator/docs/resilient-service.md (CONTEXT=name NAMESPACE=name)
 	@./scripts/install production
 	@ADMIN_PORT=$${ADMIN_PORT:-9091} $(NODE) operator/main.ts
 
-up-compose: ## start Kafka, RabbitMQ and PostgreSQL in containers, and each service as a process: docs/compose.md (needs Docker; DATA=folder PORT=n PROJECT=name)
+up-compose: ## start Kafka, RabbitMQ and PostgreSQL in containers, and each service as a process: docs/operate/compose.md (needs Docker; DATA=folder PORT=n PROJECT=name)
 	@./scripts/install production
 	@$(NODE) $(SMALL) services/shop/up-compose.ts
 
@@ -91,7 +91,7 @@ demo-crash: ## kill -9 the platform at random moments under load, and check the 
 	@./scripts/install production
 	@$(NODE) $(SMALL) services/shop/demo/crash/main.ts
 
-simulate: ## run all services on virtual time, with faults chosen by a seed: docs/simulation.md (SEEDS=n, SEED=n replays one, MUTANTS=1 for planted bugs, COVERAGE=1)
+simulate: ## run all services on virtual time, with faults chosen by a seed: docs/build/simulation.md (SEEDS=n, SEED=n replays one, MUTANTS=1 for planted bugs, COVERAGE=1)
 	@./scripts/install $(if $(COVERAGE),complete,production)
 	@$(if $(COVERAGE),node_modules/.bin/c8) $(NODE) services/shop/simulation/main.ts
 
@@ -125,7 +125,7 @@ examples/insights/.venv/installed: examples/insights/requirements.txt examples/i
 	@cd examples/insights && python3 -m venv --clear .venv && .venv/bin/pip install --quiet --no-compile --disable-pip-version-check --requirement requirements-dev.txt
 	@touch $@
 
-compat: compat-surface compat-behaviour ## check that programs written for earlier releases still work: docs/compatibility.md
+compat: compat-surface compat-behaviour ## check that programs written for earlier releases still work: docs/reference/compatibility.md
 
 compat-surface: compat/node_modules/.installed ## check that each release's APIs, messages, commands, variables, metrics, charts and exports are still supported (alerts need helm)
 	@./scripts/install complete
@@ -151,7 +151,7 @@ compat-rolling: ## under load, roll from the newest release to the current code 
 	@./scripts/install complete
 	@$(NODE) compat/behaviour/main.ts --runInBand compat/behaviour/rolling/
 
-e2e: ## make each server and service fail under load, then check the ledger: docs/e2e.md (needs Docker, or TOPOLOGY=kind and `make up VALUES=charts/platform/values-failures.yaml`; ONLY=kafka-killed SYSTEM=hotel LOAD=n E2E_SHORT=1 E2E_KEEP=1)
+e2e: ## make each server and service fail under load, then check the ledger: docs/evidence/e2e.md (needs Docker, or TOPOLOGY=kind and `make up VALUES=charts/platform/values-failures.yaml`; ONLY=kafka-killed SYSTEM=hotel LOAD=n E2E_SHORT=1 E2E_KEEP=1)
 	@./scripts/install complete
 	@npm run --silent test:$(if $(filter kind,$(TOPOLOGY)),kind,e2e)
 
@@ -159,15 +159,15 @@ e2e-soak: ## inject random faults under load, one after another (needs Docker; F
 	@./scripts/install complete
 	@ONLY=random-faults FAULTS=$(or $(FAULTS),200) npm run --silent test:e2e
 
-e2e-failover: ## fail over from PostgreSQL's primary under load, to a synchronous standby in eight ways, and to a lagging one: docs/backups.md (ONLY=list-silent LOAD=n)
+e2e-failover: ## fail over from PostgreSQL's primary under load, to a synchronous standby in eight ways, and to a lagging one: docs/operate/backups.md (ONLY=list-silent LOAD=n)
 	@./scripts/install complete
 	@$(NODE) e2e/postgres-failover/main.ts
 
-e2e-serve: ## run the hotel from the tarball as two processes on one PostgreSQL, kill and roll them under load, and let them idle: docs/serve.md (needs Linux, nginx and pgbouncer; ONLY=direct LOAD=n)
+e2e-serve: ## run the hotel from the tarball as two processes on one PostgreSQL, kill and roll them under load, and let them idle: docs/operate/serve.md (needs Linux, nginx and pgbouncer; ONLY=direct LOAD=n)
 	@./scripts/install complete
 	@$(NODE) e2e/serve/main.ts
 
-e2e-live: ## measure 2,000 event streams through NGINX, on two processes from the tarball: docs/frontends.md (needs Linux, nginx and pgbouncer; STREAMS=n)
+e2e-live: ## measure 2,000 event streams through NGINX, on two processes from the tarball: docs/build/frontends.md (needs Linux, nginx and pgbouncer; STREAMS=n)
 	@./scripts/install complete
 	@$(NODE) e2e/live/main.ts
 
@@ -175,15 +175,15 @@ e2e-tickets: ## run examples/tickets from the tarball, kill it six times under l
 	@./scripts/install complete
 	@$(NODE) e2e/tickets/main.ts
 
-e2e-restore: ## under load, restore each database and then all from backups, lose the log, and recover each time: docs/recovery.md (TOPOLOGY=embedded|compose ONLY=orders,all LOAD=n)
+e2e-restore: ## under load, restore each database and then all from backups, lose the log, and recover each time: docs/operate/recovery.md (TOPOLOGY=embedded|compose ONLY=orders,all LOAD=n)
 	@./scripts/install complete
 	@$(NODE) e2e/restore/main.ts
 
-e2e-move: ## make 20,000 bookings in the hotel from the tarball under `serve`, and move it to compose under load: docs/move.md (needs Docker; BOOKINGS=n LOAD=n)
+e2e-move: ## make 20,000 bookings in the hotel from the tarball under `serve`, and move it to compose under load: docs/operate/move.md (needs Docker; BOOKINGS=n LOAD=n)
 	@./scripts/install complete
 	@$(NODE) e2e/move/main.ts
 
-e2e-own-system: ## deploy the hotel example from the tarball to a kind cluster with Strimzi, then test faults and changes under load: docs/deploy.md (CLUSTER=name ONLY=pod-killed E2E_KEEP=1)
+e2e-own-system: ## deploy the hotel example from the tarball to a kind cluster with Strimzi, then test faults and changes under load: docs/operate/deploy.md (CLUSTER=name ONLY=pod-killed E2E_KEEP=1)
 	@./scripts/install complete
 	@$(NODE) e2e/kind/own-system/main.ts
 
@@ -210,7 +210,7 @@ schemas: ## copy the JSON schemas of the charts' resource kinds from the running
 	@./scripts/install production
 	@KUBE_CONTEXT=$(KUBE_CONTEXT) $(NODE) platform/kubernetes/schemas/main.ts
 
-bench: ## run the benchmarks against comparable projects (ONLY=name; `brokers` needs Docker); writes bench/results and docs/benchmarks.md
+bench: ## run the benchmarks against comparable projects (ONLY=name; `brokers` needs Docker); writes bench/results and docs/evidence/benchmarks.md
 	@./scripts/install production
 	@cd bench && npm ci --no-audit --no-fund --loglevel=error >/dev/null && ../$(NODE) run.ts
 

@@ -1,4 +1,4 @@
-# Kafka, RabbitMQ and PostgreSQL for services that run as separate processes: `make up-compose` (docs/compose.md). Certificates,
+# Kafka, RabbitMQ and PostgreSQL for services that run as separate processes: `make up-compose` (docs/operate/compose.md). Certificates,
 # passwords and users come from the folder TRADEWIND_COMPOSE, which that command fills first.
 name: tradewind
 
@@ -60,7 +60,7 @@ services:
 
   rabbitmq:
     <<: *limits
-    # Set RABBITMQ_IMAGE to open data that a later version wrote, or to upgrade to the next version: docs/compose.md.
+    # Set RABBITMQ_IMAGE to open data that a later version wrote, or to upgrade to the next version: docs/operate/compose.md.
     image: ${RABBITMQ_IMAGE:-rabbitmq:4.2-management}
     hostname: rabbitmq
     # RabbitMQ reads users and permissions at its start. This label changes with them, so that Compose recreates the container.

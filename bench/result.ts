@@ -15,7 +15,7 @@ export interface BenchmarkRow {
   goal: Goal | null;
 }
 
-/** Puts a figure of a benchmark into the opening table of docs/benchmarks.md. */
+/** Puts a figure of a benchmark into the opening table of docs/evidence/benchmarks.md. */
 export interface Headline {
   /** The `what` of the rows to show. */
   what: string;
@@ -37,7 +37,7 @@ export interface BenchmarkResult {
   /** When the figures were measured, in RFC 3339 format. */
   at: string;
   runs: number;
-  /** One or two sentences that are computed from the figures. docs/monolith-or-services.md shows them beside the claim. */
+  /** One or two sentences that are computed from the figures. bench/reports/monolith-or-services.md shows them beside the claim. */
   finding?: string;
   rows: BenchmarkRow[];
   headlines?: Headline[];

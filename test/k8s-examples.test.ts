@@ -39,5 +39,5 @@ test.each([
 });
 
 test.each(examples)("the operator's guide links to %s", (file) => {
-  expect(read('docs/operator.md')).toContain(`(../${file})`);
+  expect(read('operator/docs/resilient-service.md')).toContain(`(../../${file})`);
 });

@@ -57,11 +57,11 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-test('the listener of docs/listeners.md prints each confirmed order once, with only the rights to read', async () => {
+test('the listener of docs/build/listeners.md prints each confirmed order once, with only the rights to read', async () => {
   await log.ensureTopics([{ name: TOPIC, partitions: 4 }]);
   const cancelled = message(orders.OrderCancelled, 'o-2', { reason: 'customer' });
   await log.publish(TOPIC, [confirmed('o-1'), confirmed('o-1'), cancelled]);
-  const [, code] = /```js\n(.*?)```/s.exec(readFileSync(path.join(root, 'docs/listeners.md'), 'utf8'))!;
+  const [, code] = /```js\n(.*?)```/s.exec(readFileSync(path.join(root, 'docs/build/listeners.md'), 'utf8'))!;
   const env = {
     KAFKA_BROKERS: kafka.mutualTlsAndPlain.join(),
     KAFKA_CA_FILE: path.join(folder, 'ca.crt'),

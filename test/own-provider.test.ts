@@ -71,7 +71,7 @@ const statusOf = async (orderId: string) => (await shop.call(`GET /orders/${orde
 const callBack = (body: string) => shop.call('POST /payments/provider-callbacks', body, { as: '' });
 
 test('the page shows the files of the example', () => {
-  const page = readFileSync(path.join(folder, '../../docs/own-provider.md'), 'utf8');
+  const page = readFileSync(path.join(folder, '../../services/shop/docs/own-provider.md'), 'utf8');
   for (const name of ['system.ts', 'commands.ts', 'payments.ts', 'notifications.ts'])
     expect(page).toContain(`// ${name}\n${readFileSync(path.join(folder, name), 'utf8')}`);
 });

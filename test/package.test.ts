@@ -41,7 +41,7 @@ test('the package holds what runs and its manual, and no tests of its own', () =
       'platform/node/hooks.js',
       'packages/log/postgres/migrations/001_log.sql',
       'services/orders/main.ts',
-      'docs/declaration.md',
+      'docs/build/declaration.md',
       'platform/library/jest/preset.js',
       'platform/starter/template/accounts.test.ts',
     ]),

@@ -7,7 +7,7 @@ const firstBlock = (language: string) =>
   new RegExp(`^\`\`\`${language}\n(.+?)^\`\`\`$`, 'ms').exec(read('README.md'))?.[1] ?? `no block of ${language}`;
 
 // test/packages/tutorial.test.ts runs the tutorial's files, and sees the simulation break the same invariant.
-const tutorial = read('docs/tutorial.md');
+const tutorial = read('docs/start/tutorial.md');
 
 test("the README's saga is the one of the tutorial", () => {
   expect(tutorial).toContain(firstBlock('ts'));

@@ -21,7 +21,7 @@ interface Limit {
 }
 
 /**
- * Calculates the section of docs/capacity.md on rates that were not measured.
+ * Calculates the section of docs/evidence/capacity.md on rates that were not measured.
  * @returns undefined while the costs of an order have not been measured
  */
 export function calculatedCapacity(results: BenchmarkResult[]): string | undefined {
@@ -48,9 +48,9 @@ export function calculatedCapacity(results: BenchmarkResult[]): string | undefin
     '## With thousands of orders a second (calculated)',
     '',
     '**These figures are calculated, not measured.** `make docs` multiplies what an order cost each part [at full load in the compose',
-    `topology](monolith-or-services.md#services-cost-more) (${cost.at.slice(0, 10)} · ${cost.machine}). A pod of Node is counted as`,
+    `topology](/bench/reports/monolith-or-services.md#services-cost-more) (${cost.at.slice(0, 10)} · ${cost.machine}). A pod of Node is counted as`,
     `one core, and every core as ${100 * UTILISATION} % busy. The cost of an order is taken as constant. Larger batches would lower it; replicas of the`,
-    'brokers, more partitions, a real network and [more pods of a service](monolith-or-services.md#parts-scale-alone) would raise it.',
+    'brokers, more partitions, a real network and [more pods of a service](/bench/reports/monolith-or-services.md#parts-scale-alone) would raise it.',
     'So each limit below assumes that four pods carry four times as much as one, which pods on two shared cores did not.',
     'Read the result as an order of magnitude.',
     '',
@@ -90,16 +90,16 @@ function findLimits(input: Input, relayed: number | undefined): Limit[] {
     remedy,
   });
   const ofRelay = (events: number): Limit => ({
-    what: 'the one relay of the busiest topic, at [its measured rate](benchmarks/storage.md#kafka-and-rabbitmq)',
+    what: 'the one relay of the busiest topic, at [its measured rate](/bench/reports/storage.md#kafka-and-rabbitmq)',
     rate: (UTILISATION * events) / input('longestTopic'),
     remedy:
-      'No setting does: [one relay at a time](adr/0004-relay-leads-by-a-lease-row.md) publishes a service’s events.',
+      'No setting does: [one relay at a time](/docs/adr/0004-relay-leads-by-a-lease-row.md) publishes a service’s events.',
   });
   return [
     ...LOG_READERS.map((name) => ({
       what: `the default of ${DEFAULT_PARTITIONS} partitions for the pods of ${name}`,
       rate: DEFAULT_PARTITIONS * carried(input(`cpu/${name}`)),
-      remedy: 'As many [partitions](partitions.md) as pods, chosen before the first start.',
+      remedy: 'As many [partitions](/docs/operate/partitions.md) as pods, chosen before the first start.',
     })),
     ofServer('postgres', 'A server for each service’s database. Tradewind does not shard one service’s database.'),
     ofServer('kafka', 'More brokers.'),

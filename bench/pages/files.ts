@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
+import { withRelativeLinks } from '../../scripts/docs-generator/links.ts';
 import { staleIn, write } from '../../scripts/docs-generator/stale.ts';
 import { capacityPage } from '../../e2e/kind/harness/capacity.ts';
 import type { BenchmarkResult } from '../result.ts';
@@ -21,32 +22,33 @@ export const stalePages = (results: BenchmarkResult[]): string[] => staleIn(ROOT
 function files(results: BenchmarkResult[]): Map<string, string> {
   const page = (lines: string[]) => [GENERATED, '', ...lines, ''].join('\n');
   const topics = byTopic(results).map(([{ file, title }, own]): [string, string] => [
-    `docs/benchmarks/${file}.md`,
+    `bench/reports/${file}.md`,
     page([
       `# ${title}`,
       '',
-      'Part of [the benchmarks](../benchmarks.md), which say [how to read the tables](../benchmarks.md#how-to-read-the-tables).',
+      'Part of [the benchmarks](/docs/evidence/benchmarks.md), which say [how to read the tables](/docs/evidence/benchmarks.md#how-to-read-the-tables).',
       ...own.flatMap(section),
     ]),
   ]);
-  return new Map([
+  const all: [string, string][] = [
     ['README.md', readme(results)],
-    ['docs/benchmarks.md', page(overview(results))],
-    ['docs/monolith-or-services.md', page(topologiesPage(results))],
+    ['docs/evidence/benchmarks.md', page(overview(results))],
+    ['bench/reports/monolith-or-services.md', page(topologiesPage(results))],
     ...capacity(results),
     ...topics,
-  ]);
+  ];
+  return new Map(all.map(([file, text]) => [file, withRelativeLinks(file, text)]));
 }
 
-/** Puts the calculated section into docs/capacity.md, and keeps those that `make e2e-rate` has measured. */
+/** Puts the calculated section into docs/evidence/capacity.md, and keeps those that `make e2e-rate` has measured. */
 function capacity(results: BenchmarkResult[]): [string, string][] {
-  const [file, calculated] = ['docs/capacity.md', calculatedCapacity(results)];
+  const [file, calculated] = ['docs/evidence/capacity.md', calculatedCapacity(results)];
   return calculated ? [[file, capacityPage(readFileSync(path.join(ROOT, file), 'utf8'), calculated)]] : [];
 }
 
 function readme(results: BenchmarkResult[]): string {
   const text = readFileSync(path.join(ROOT, 'README.md'), 'utf8');
   if (!README_FIGURES.test(text)) throw new Error('README.md has lost the comments around its table of figures.');
-  const table = headlineTable(results, { folder: 'docs/benchmarks/', readmeOnly: true });
+  const table = headlineTable(results, { folder: '/bench/reports/', readmeOnly: true });
   return text.replace(README_FIGURES, () => `\n${table.join('\n')}\n\n`);
 }

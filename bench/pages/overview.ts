@@ -3,14 +3,14 @@ import { figure, goalOf, ourFigure, ratioOf, tableRow, verdictOf } from './figur
 import { anchorOf } from './section.ts';
 import { byTopic, topicOf } from './topics.ts';
 
-/** Generates docs/benchmarks.md. */
+/** Generates docs/evidence/benchmarks.md. */
 export function overview(results: BenchmarkResult[]): string[] {
   return [
     '# Benchmarks',
     '',
     'Tradewind beside its peers, in turns on one machine. Each figure links to its method, command, date and hardware.',
     '',
-    ...headlineTable(results, { folder: 'benchmarks/' }),
+    ...headlineTable(results, { folder: '/bench/reports/' }),
     '',
     '## How to read the tables',
     '',
@@ -27,12 +27,14 @@ export function overview(results: BenchmarkResult[]): string[] {
     '| topic | benchmark | goals that hold | undecided | missed |',
     '|---|---|--:|--:|--:|',
     ...byTopic(results).flatMap(([topic, own]) =>
-      own.map((result, index) => indexLine(result, index === 0 ? `[${topic.title}](benchmarks/${topic.file}.md)` : '')),
+      own.map((result, index) =>
+        indexLine(result, index === 0 ? `[${topic.title}](/bench/reports/${topic.file}.md)` : ''),
+      ),
     ),
     '',
-    '[monolith-or-services.md](monolith-or-services.md) compares Tradewind with itself: as one process, and as services.',
+    '[monolith-or-services.md](/bench/reports/monolith-or-services.md) compares Tradewind with itself: as one process, and as services.',
     '',
-    '`make bench` measures, and writes these pages from bench/results ([bench/README.md](../bench/README.md)).',
+    '`make bench` measures, and writes these pages from bench/results ([bench/README.md](/bench/README.md)).',
   ];
 }
 
@@ -42,12 +44,12 @@ export function overview(results: BenchmarkResult[]): string[] {
  */
 function indexLine(result: BenchmarkResult, topic: string): string {
   const count = (wanted: string) => String(result.rows.filter((row) => verdict(row) === wanted).length || '');
-  const link = `<a id="${anchorOf(result)}"></a>[${result.title}](benchmarks/${addressOf(result)})`;
+  const link = `<a id="${anchorOf(result)}"></a>[${result.title}](/bench/reports/${addressOf(result)})`;
   return tableRow([topic, link, count('holds'), count('undecided'), count('missed')]);
 }
 
 interface HeadlineOptions {
-  /** The relative path from the page with the table to docs/benchmarks. */
+  /** The folder of the reports, as links name it. */
   folder: string;
   readmeOnly?: boolean;
 }

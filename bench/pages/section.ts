@@ -13,7 +13,7 @@ export function section(result: BenchmarkResult): string[] {
     '',
     method,
     ...tables(result, ['ours', 'peer']),
-    ...pictures.flatMap(({ name: file, alt }) => ['', `![${alt}](../images/${file}.svg)`]),
+    ...pictures.flatMap(({ name: file, alt }) => ['', `![${alt}](/docs/images/${file}.svg)`]),
     '',
     `**What limits it.** ${limits}`,
   ];

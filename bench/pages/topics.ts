@@ -2,7 +2,7 @@ import type { BenchmarkResult } from '../result.ts';
 import { isAboutTopologies } from './topologies.ts';
 
 export interface Topic {
-  /** The page is docs/benchmarks/FILE.md. */
+  /** The page is bench/reports/FILE.md. */
   file: string;
   title: string;
   /** Names of benchmarks, in the order of the page. A name that ends in a slash takes the rest of that folder. */

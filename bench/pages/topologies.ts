@@ -19,9 +19,9 @@ is the shop in one process, with one PostgreSQL that also serves as log and work
 six services and the gateway, with PostgreSQL, Kafka and RabbitMQ. Each experiment says where it differs from that.
 
 \`make bench ONLY=topologies\` plays the experiments and writes this page. It needs Docker, and for some of them a cluster of kind
-([bench/topologies](../bench/topologies/README.md)). A figure is the median of its turns. The brackets, and the lines in the bars, reach from
+([bench/topologies](/bench/topologies/README.md)). A figure is the median of its turns. The brackets, and the lines in the bars, reach from
 the least turn to the greatest. A ratio's brackets pair the worst turn of one side with the best of the other.
-A ratio above 1 favours the services ([how to read the tables](benchmarks.md#how-to-read-the-tables)).`;
+A ratio above 1 favours the services ([how to read the tables](/docs/evidence/benchmarks.md#how-to-read-the-tables)).`;
 
 const BY_DESIGN = `Other advantages follow from its design:
 
@@ -41,7 +41,7 @@ data does not move by itself, so decide before you have data that you must keep,
 | one team releases everything together, and one process carries the load | the monolith | there is less to run and to pay for |
 | you develop, test or show a system | the monolith | it needs no Docker and no cluster |
 | clients must go on reading and ordering while one part fails | services | an error ends only the process that it is in |
-| the load outgrows one process, or one part needs far more than the others | services | each part gets its own number of pods, though at more CPU for an order ([capacity.md](capacity.md)) |
+| the load outgrows one process, or one part needs far more than the others | services | each part gets its own number of pods, though at more CPU for an order ([capacity.md](/docs/evidence/capacity.md)) |
 | teams release at their own times | services | a release replaces only the pods of its service |
 | a part must not be able to touch another's data | services | each has its own users on the servers |
 
@@ -50,7 +50,7 @@ Neither choice removes eventual consistency: both have the same read model.`;
 export const isAboutTopologies = ({ name }: Pick<BenchmarkResult, 'name'>): boolean => name.startsWith('topologies/');
 
 /**
- * Generates docs/monolith-or-services.md. A claim without a result is left out.
+ * Generates bench/reports/monolith-or-services.md. A claim without a result is left out.
  * @throws Error if a result belongs to no claim.
  */
 export function topologiesPage(all: BenchmarkResult[]): string[] {
@@ -83,7 +83,7 @@ function experiment(result: BenchmarkResult): string[] {
   return [
     '',
     `### ${title}`,
-    ...pictures.flatMap(({ name, alt }) => ['', `![${alt}](images/${name}.svg)`]),
+    ...pictures.flatMap(({ name, alt }) => ['', `![${alt}](/docs/images/${name}.svg)`]),
     ...tables(result, ['services', 'beside']),
     '',
     provenance(result),

@@ -264,7 +264,7 @@ const scenarios: [what: string, series: GivenSeries, firing: Record<string, stri
   ],
 ];
 
-const runbooks = readFileSync(path.join(import.meta.dirname, '../../docs/alerts.md'), 'utf8');
+const runbooks = readFileSync(path.join(import.meta.dirname, '../../docs/reference/alerts.md'), 'utf8');
 
 test('each command of the platform that a runbook has exists', async () => {
   const commands = new Set(
@@ -350,7 +350,7 @@ describeWith('helm', () => {
     expect(recorded).toEqual(serviceLevelRules(objectivesOf({ objectives: shopObjectives }), 'tradewind'));
   });
 
-  test('each alert has a section in docs/alerts.md, and each section an alert', () => {
+  test('each alert has a section in docs/reference/alerts.md, and each section an alert', () => {
     const sections = [...runbooks.matchAll(/^### (Tradewind\w+)$/gm)].map(([, name]) => name);
     expect(sections).toEqual([...new Set(sections)]);
     expect(new Set(sections)).toEqual(new Set(alertsOf(readRules()).map(({ alert }) => alert)));

@@ -1,6 +1,6 @@
-# Written by `tradewind generate` (5957d13a). Once you edit it, it is left alone.
+# Written by `tradewind generate` (576b4bbf). Once you edit it, it is left alone.
 # A starting point for production: three brokers, three RabbitMQ nodes, replicas, and a gateway that hands out no operators' tokens.
-# docs/kubernetes.md lists the values that you must set yourself.
+# docs/operate/kubernetes.md lists the values that you must set yourself.
 gateway:
   replicas: 3
   resources: &a1 { requests: { cpu: 250m, memory: 192Mi }, limits: { memory: 512Mi } }
@@ -15,7 +15,7 @@ console: { replicas: 2, callers: [gateway, operator] }
 
 ledger:
   # The ledger is checked each night, in the cluster's time zone. A check continues from the last checkpoint, and reads everything once
-  # a week (docs/invariants.md).
+  # a week (docs/build/invariants.md).
   schedule: "17 3 * * *"
   scheduledArgs: [--allow-in-flight, --state, /var/lib/tradewind/ledger.state, --full-every, 7d]
   storage: { size: 20Gi }
@@ -47,7 +47,7 @@ kafka:
   replication: 3
   minInSyncReplicas: 2
   # Each partition is read by one pod of a service, and the first installation fixes the number. Choose at least the most pods that a
-  # service will ever have, and a number with many divisors, such as 12 or 24 (docs/partitions.md).
+  # service will ever have, and a number with many divisors, such as 12 or 24 (docs/operate/partitions.md).
   partitions: 4
   storage: { size: 200Gi }
   heap: 2g

@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (878f9e62). Put your changes into a file of values.
+# Written by `tradewind generate` (61a03501). Put your changes into a file of values.
 
 # -- The only entry for clients. It also serves the console, which hands an operator's token to whoever may forward a port: set `settings.CONSOLE_URL` to "" in production. This and the following services take the values of charts/service.
 # @default -- its dependencies
@@ -234,7 +234,7 @@ oneDatabaseLedger:
   resources: { requests: { cpu: 250m, memory: 256Mi }, limits: { memory: 1Gi } }
 
 resilience:
-  # -- Whether an operator manages services: it scales them and replaces pods that do not answer (docs/operator.md).
+  # -- Whether an operator manages services: it scales them and replaces pods that do not answer (operator/docs/resilient-service.md).
   enabled: false
   # -- The managed services, by name. Each has the `spec` of a ResilientService without `deployment`; a service with signals needs the value `replicas: null`.
   services: {}
@@ -325,7 +325,7 @@ kafka:
     resources:
       requests: { cpu: 100m, memory: 224Mi }
       limits: { memory: 384Mi }
-  # -- Partitions of each topic, which limit how many pods of one service can share its reading (docs/partitions.md). Existing topics keep their number: choose
+  # -- Partitions of each topic, which limit how many pods of one service can share its reading (docs/operate/partitions.md). Existing topics keep their number: choose
   # it before the first installation.
   partitions: 4
   # -- Replication factor of each topic. Existing topics keep theirs: choose it before the first installation.
@@ -383,7 +383,7 @@ certificates:
 alerts:
   # -- Whether there is a PrometheusRule, provided that `global.monitoring.enabled` is set.
   enabled: true
-  # -- Where docs/alerts.md can be read, such as `https://git.example.org/shop/blob/main/docs/alerts.md`: the `runbook_url` of each alert leads to its section.
+  # -- Where docs/reference/alerts.md can be read, such as `https://git.example.org/shop/blob/main/docs/reference/alerts.md`: the `runbook_url` of each alert leads to its section.
   runbooks: docs/alerts.md
   # -- Minimum number of failed requests or other events before an alert fires, so that a few failures at night wake nobody.
   minimumFailures: 10
@@ -413,7 +413,7 @@ dashboards:
   # -- Annotations of the ConfigMaps, such as the one that tells the sidecar their folder.
   annotations: {}
 
-# -- Programs in any language that read the log, by name. Each has `topics`, and may have `image`, `port`, `storage`, `route` and more (docs/deploy.md).
+# -- Programs in any language that read the log, by name. Each has `topics`, and may have `image`, `port`, `storage`, `route` and more (docs/operate/deploy.md).
 listeners: {}
 
 # -- Defaults for all services: see charts/service.

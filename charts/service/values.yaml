@@ -32,7 +32,7 @@ args: []
 # -- Number of pods. With two or more there is a PodDisruptionBudget, and the pods are spread over nodes. `null` leaves the number to an autoscaler of yours.
 replicas: 1
 
-# -- Whether one pod serves and the others stand by. Needs Tradewind's operator, which chooses the active pod (docs/operator.md).
+# -- Whether one pod serves and the others stand by. Needs Tradewind's operator, which chooses the active pod (operator/docs/resilient-service.md).
 activePassive: false
 
 autoscaling:
@@ -83,9 +83,9 @@ reaches: []
 # -- Whether the collector of the platform's own chart, if there is one, sends traces to this service. They arrive at a separate port, 4318.
 showsTraces: false
 
-# -- For the gateway: whether it also serves the routes of listeners, and of services in other releases (docs/deploy.md).
+# -- For the gateway: whether it also serves the routes of listeners, and of services in other releases (docs/operate/deploy.md).
 findsRoutes: false
-# -- Whether the pods read the acknowledged breaches of the ledger, from the ConfigMap `ledger-acknowledgements` (docs/invariants.md).
+# -- Whether the pods read the acknowledged breaches of the ledger, from the ConfigMap `ledger-acknowledgements` (docs/build/invariants.md).
 checksLedger: false
 
 # -- Clients that may reach the HTTP port: values of `app.kubernetes.io/name` in the same namespace.
@@ -153,7 +153,7 @@ network:
   # -- Further rules of the NetworkPolicy, in Kubernetes' format.
   egress: []
 
-# -- Environment variables (docs/configuration.md). They take precedence over those that the chart sets, and an empty value removes such a variable.
+# -- Environment variables (docs/reference/configuration.md). They take precedence over those that the chart sets, and an empty value removes such a variable.
 settings: {}
 
 # -- Environment variables from Secrets: `NAME: { secret: …, key: … }`, with `optional: true` if the key may be missing. They take precedence over those that the chart sets.

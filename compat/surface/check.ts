@@ -16,7 +16,10 @@ export type Outcome = Verdict & Omit<Reading, 'surface'>;
 /** Compares the surface of a tree with that of each release, and takes the listed exceptions out of the breaks. */
 export async function checkSurface(tree: Tree, say: (line: string) => void): Promise<Outcome> {
   const versions = releases.map(({ version }) => version);
-  const exceptions = parseExceptions(readFileSync(path.join(ROOT, 'docs/compatibility.md'), 'utf8'), versions);
+  const exceptions = parseExceptions(
+    readFileSync(path.join(ROOT, 'docs/reference/compatibility.md'), 'utf8'),
+    versions,
+  );
   const recorded = versions.map((version) => ({ version, surface: readRecorded(version) }));
 
   const { surface: today, ...rest } = await readSurface(tree, (kind) => say(`  read ${kind}`));

@@ -17,8 +17,8 @@ export function report({ breaks, excepted, stale, failures, skipped }: Outcome, 
     ...breaks.map((each) => `${each.release} ${describeBreak(each)}`),
     ...stale.map(({ release, pattern }) => `${release} stale exception, which matches no break: ${pattern}`),
     breaks.length > 0
-      ? `Breaks: ${breaks.length}. Keep the old way working, or add an exception to docs/compatibility.md.`
-      : `No break in what was checked. Differences that docs/compatibility.md lists: ${excepted.length}.`,
+      ? `Breaks: ${breaks.length}. Keep the old way working, or add an exception to docs/reference/compatibility.md.`
+      : `No break in what was checked. Differences that docs/reference/compatibility.md lists: ${excepted.length}.`,
     ...failures,
     ...unchecked,
   ];

@@ -12,7 +12,7 @@ export interface E2eConfig {
   reads: number;
   /** Whether to run the short form, with only one test of each kind in a file. */
   short: boolean;
-  /** Whether to save the rows in e2e/results, and write docs/e2e.md. */
+  /** Whether to save the rows in e2e/results, and write docs/evidence/e2e.md. */
   keep: boolean;
   /** Runs only the faults of this mode, as in `ONLY=kafka-killed`. */
   only: FaultMode | undefined;

@@ -48,7 +48,7 @@ export interface FaultTimes {
   recovered: number;
 }
 
-/** The impact of a fault on clients, in ms. docs/e2e.md explains each figure. */
+/** The impact of a fault on clients, in ms. docs/evidence/e2e.md explains each figure. */
 export interface ClientImpact {
   /** Duration of the fault itself. */
   lasted: number;

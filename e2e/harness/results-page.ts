@@ -1,12 +1,13 @@
+import { withRelativeLinks } from '../../scripts/docs-generator/links.ts';
 import type { FaultResults, FaultRow } from './row.ts';
 
 const INTRODUCTION = `# Failures, end to end
 
 Each server, service and node fails while orders come in. This page shows how long clients noticed, and what became of
-their orders. \`make e2e\` with \`E2E_KEEP=1\` writes it; [e2e](../e2e/README.md) says how to run and extend the tests.
+their orders. \`make e2e\` with \`E2E_KEEP=1\` writes it; [e2e](/e2e/README.md) says how to run and extend the tests.
 
 **No acknowledged order was lost, and none was placed or charged twice.** A fault is listed only if that holds, every
-order has settled, and the [ledger](../packages/ledger/README.md) holds.
+order has settled, and the [ledger](/packages/ledger/README.md) holds.
 
 ## Method
 
@@ -36,7 +37,7 @@ const SECTIONS = {
 Kafka, RabbitMQ and PostgreSQL run in a container each, and each service is a process.`,
   hotel: `## The hotel on compose
 
-\`make e2e SYSTEM=hotel\` installs [the hotel](../examples/hotel/README.md) from the tarball outside of the checkout, and runs it by
+\`make e2e SYSTEM=hotel\` installs [the hotel](/examples/hotel/README.md) from the tarball outside of the checkout, and runs it by
 \`tradewind deploy --topology compose\`. It has only declared parts: an aggregate, a saga, two workers and a view. An order is a
 booking here, and every fourth asks for the room of the one before. The installed command checks the ledger.`,
   kind: `## kind
@@ -54,7 +55,7 @@ A cluster with two pods a service, three brokers of Kafka, three nodes of Rabbit
 
 const describeSingleTries = (readsPerSecond: string) => `### Clients that do not try again
 
-The gateway and the services [choose among the pods](patterns/load-balancing.md) that they call, and leave one that fails.
+The gateway and the services [choose among the pods](/packages/balancer/docs/load-balancing.md) that they call, and leave one that fails.
 Beside the orders, ${readsPerSecond} reads a second go to the services in turn, and each is sent once.
 
 | column | meaning |
@@ -69,14 +70,15 @@ On two cores, pods that start take the CPU from those that serve, until probes t
 That was seen where goals are missed, but no machine with more cores was measured to show that it is the only cause.
 `;
 
-/** Renders docs/e2e.md from the saved results. */
+/** Renders docs/evidence/e2e.md from the saved results. */
 export function renderResultsPage(results: FaultResults[]): string {
   const byTopology = Map.groupBy(
     results,
     ({ name }) => (['kind', 'hotel'] as const).find((each) => name.startsWith(each)) ?? 'compose',
   );
   const sections = [...byTopology].map(([topology, all]) => `${SECTIONS[topology]}\n\n${tables(all)}`);
-  return [INTRODUCTION, ...sections, ...singleTries(results.flatMap(({ rows }) => rows))].join('\n');
+  const parts = [INTRODUCTION, ...sections, ...singleTries(results.flatMap(({ rows }) => rows))];
+  return withRelativeLinks('docs/evidence/e2e.md', parts.join('\n'));
 }
 
 /** Renders the section on reads without retries, for the faults during which there were reads. */

@@ -5,9 +5,9 @@ import { renderResultsPage } from './results-page.ts';
 import type { FaultResults, FaultRow } from './row.ts';
 
 const FOLDER = path.join(import.meta.dirname, '../results');
-export const PAGE = path.join(import.meta.dirname, '../../docs/e2e.md');
+export const PAGE = path.join(import.meta.dirname, '../../docs/evidence/e2e.md');
 
-/** Saves the results of a file, and writes docs/e2e.md. */
+/** Saves the results of a file, and writes docs/evidence/e2e.md. */
 export function saveResult(name: string, load: number, rows: FaultRow[]): void {
   mkdirSync(FOLDER, { recursive: true });
   const result: FaultResults = { name, machine: machine(), at: today(), load, rows };

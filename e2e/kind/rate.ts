@@ -9,15 +9,16 @@ import { connectWithKubectl } from '@tradewind/kubernetes/connect-with-kubectl.t
 import { acknowledgedOrders, countInFlight } from '@tradewind/shop/load/load-run.ts';
 import { machine, today } from '../harness/results.ts';
 import { highestRate } from '../harness/highest-rate.ts';
+import { withRelativeLinks } from '../../scripts/docs-generator/links.ts';
 import { capacityPage, capacitySection, type RateMeasurement } from './harness/capacity.ts';
 import { openKindTestBed, type KindTestBed } from './harness/kind-test-bed.ts';
 import { usageByWorkload, usageByPod } from './harness/usage.ts';
 
 /**
  * The script of `make e2e-rate TOPOLOGY=kind`. Starting at LOAD, it finds the highest rate of orders that the cluster
- * sustains, and the pods' resource usage, and writes docs/capacity.md. It exits with 0, or with 1 if it could not run.
+ * sustains, and the pods' resource usage, and writes docs/evidence/capacity.md. It exits with 0, or with 1 if it could not run.
  */
-const PAGE = path.join(import.meta.dirname, '../../docs/capacity.md');
+const PAGE = path.join(import.meta.dirname, '../../docs/evidence/capacity.md');
 const WARM_MS = 20_000;
 /** The length of a measurement. Kubelets sample only about every ten seconds. */
 const MEASURE_MS = 40_000;
@@ -94,7 +95,10 @@ try {
       processors: cpus().length,
       at: today(),
     });
-    writeFileSync(PAGE, capacityPage(readFileSync(PAGE, 'utf8'), section));
+    writeFileSync(
+      PAGE,
+      withRelativeLinks('docs/evidence/capacity.md', capacityPage(readFileSync(PAGE, 'utf8'), section)),
+    );
     say(`written to ${PAGE}`);
   } finally {
     await client.close();

@@ -21,11 +21,11 @@ import { podsOf } from './harness/pods.ts';
 import { build, deploy, loadArtifacts, pipelineFor, type SkaffoldTarget } from './harness/skaffold.ts';
 
 /**
- * These tests follow docs/tour.md with the values that skaffold.yaml names. If a release was installed before, they
+ * These tests follow services/shop/docs/tour.md with the values that skaffold.yaml names. If a release was installed before, they
  * roll back to it at the end.
  */
 const target: SkaffoldTarget = { context: 'kind-tradewind', ...resolveCluster('kind', process.env) };
-const page = readFileSync(path.join(ROOT, 'docs/tour.md'), 'utf8');
+const page = readFileSync(path.join(ROOT, 'services/shop/docs/tour.md'), 'utf8');
 const ADDON_VALUES = new URL('../../k8s/addons/kube-prometheus-stack.yaml', import.meta.url);
 const STEP_WITHIN_MS = 900_000;
 
@@ -51,7 +51,7 @@ afterAll(async () => {
 });
 
 /**
- * Runs the command in a section of docs/tour.md.
+ * Runs the command in a section of services/shop/docs/tour.md.
  * @returns the command's output, and access to what the section's Grafana panels have shown since the command began.
  */
 async function follow(heading: string) {

@@ -13,7 +13,7 @@ import { ServingProcess } from '../serve/process.ts';
 import { ManagedPostgres, startNginx } from '../serve/servers.ts';
 import { openReaders, type Reader } from './readers.ts';
 
-// Measures event streams through NGINX, on two processes of `tradewind serve` behind PgBouncer: docs/frontends.md.
+// Measures event streams through NGINX, on two processes of `tradewind serve` behind PgBouncer: docs/build/frontends.md.
 
 const STREAMS = Number(process.env.STREAMS) || 2_000;
 const IDLE_MS = 20_000;

@@ -14,7 +14,7 @@ import { Guests } from './guests.ts';
 import { ServingProcess } from './process.ts';
 import { ManagedPostgres, startNginx } from './servers.ts';
 
-// Runs the hotel from the tarball as two processes of `tradewind serve`: docs/serve.md.
+// Runs the hotel from the tarball as two processes of `tradewind serve`: docs/operate/serve.md.
 
 /** The ways to the database. `prepared` is PgBouncer's `max_prepared_statements`. */
 const WAYS = [

@@ -1,5 +1,5 @@
 # PostgreSQL for the shop, run by CloudNativePG: a primary and two standbys. A commit is acknowledged once one standby has it.
-# k8s/values/cloudnative-pg.yaml points the services at this cluster. docs/backups.md has the steps, also for a system of your own.
+# k8s/values/cloudnative-pg.yaml points the services at this cluster. docs/operate/backups.md has the steps, also for a system of your own.
 apiVersion: postgresql.cnpg.io/v1
 kind: Cluster
 metadata: { name: database, namespace: tradewind }

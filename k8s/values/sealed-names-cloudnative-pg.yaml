@@ -1,5 +1,5 @@
 # Values of charts/platform that seal customers' names, with the keys in k8s/cloudnative-pg/personal-keys.
-# They go with cloudnative-pg.yaml: docs/personal-data.md.
+# They go with cloudnative-pg.yaml: docs/build/personal-data.md.
 customers:
   settings: { SEAL_NAMES: "true" }
   env:

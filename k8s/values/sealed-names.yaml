@@ -1,4 +1,4 @@
-# Values of charts/platform that seal customers' names, with the keys in the chart's PostgreSQL: docs/personal-data.md.
+# Values of charts/platform that seal customers' names, with the keys in the chart's PostgreSQL: docs/build/personal-data.md.
 customers:
   settings: { SEAL_NAMES: "true" }
   databases: { PERSONAL_KEYS_URL: personal_keys }

@@ -1,4 +1,4 @@
-# What `make up` and `skaffold dev` add to the values of charts/platform, for docs/tour.md: the operator, replicas and traces.
+# What `make up` and `skaffold dev` add to the values of charts/platform, for services/shop/docs/tour.md: the operator, replicas and traces.
 global: { traces: { enabled: true } }
 
 resilience:

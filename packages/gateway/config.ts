@@ -128,19 +128,21 @@ export const admissionConfig = {
     .enum(['private', 'open'])
     .default('private')
     .describe(
-      "Who may use [the console](console.md#who-may-open-it). `private`: on one machine whoever has its secret, in a cluster whoever may forward a port. `open`: everybody who reaches it gets an operator's token",
+      "Who may use [the console](/docs/operate/console.md#who-may-open-it). `private`: on one machine whoever has its secret, in a cluster whoever may forward a port. `open`: everybody who reaches it gets an operator's token",
     ),
   KEEP_ALIVE_TIMEOUT_MS: processConfig.KEEP_ALIVE_TIMEOUT_MS,
   PATH_PREFIX: pathPrefix
     .optional()
     .describe(
-      'Path under which clients reach the gateway, such as `/shop`, whether a proxy removes it or not. `X-Forwarded-Prefix` from `TRUSTED_PROXIES` goes before it. See [under a path prefix](patterns/gateway.md#under-a-path-prefix)',
+      'Path under which clients reach the gateway, such as `/shop`, whether a proxy removes it or not. `X-Forwarded-Prefix` from `TRUSTED_PROXIES` goes before it. See [under a path prefix](/packages/gateway/docs/gateway.md#under-a-path-prefix)',
     ),
   DEADLINE_MS: count.default(10_000).describe('Deadline of each request, from its arrival'),
   RATE_PER_SECOND: count.default(2_000).describe('Requests per second of one caller'),
   RATE_BURST: count.default(4_000).describe('Burst of requests that one caller may send'),
   IN_FLIGHT: count.default(1_000).describe('Concurrent requests of all callers'),
-  EVENT_STREAMS: count.default(10_000).describe('Open [event streams](frontends.md#live-changes) of all callers'),
+  EVENT_STREAMS: count
+    .default(10_000)
+    .describe('Open [event streams](/docs/build/frontends.md#live-changes) of all callers'),
   EVENT_STREAMS_PER_CALLER: count.default(100).describe('Open event streams of one caller'),
 };
 
@@ -148,13 +150,13 @@ const directoryConfig = {
   ROUTES_FILE: z
     .string()
     .optional()
-    .describe('File with the routes of [listeners](deploy.md#listeners). It is read again every 2 s'),
+    .describe('File with the routes of [listeners](/docs/operate/deploy.md#listeners). It is read again every 2 s'),
   ROUTES_PODS: z
     .string()
     .regex(/^[^:/]+:\d+$/, 'must be host:port')
     .optional()
     .describe(
-      '`host:port` of a name with the addresses of [services of other releases](deploy.md#a-release-of-its-own), each of which tells its routes',
+      '`host:port` of a name with the addresses of [services of other releases](/docs/operate/deploy.md#a-release-of-its-own), each of which tells its routes',
     ),
   ROUTES_SERVICE_URL: z
     .string()

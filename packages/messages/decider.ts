@@ -10,7 +10,7 @@ export interface Decider<Command, Event, State> {
   initial: State;
 }
 
-/** A command that the state does not allow. `code` is stable and listed in docs/errors.md. */
+/** A command that the state does not allow. `code` is stable and listed in docs/reference/errors.md. */
 export class Refusal extends Error {
   override readonly name = 'Refusal';
   readonly code: string;

@@ -30,7 +30,7 @@ export interface ErrorCatalogue<Code extends string> {
   is(error: unknown, code: Code): error is CodedError;
 }
 
-/** Defines the errors of one package or service. docs/errors.md is generated from all catalogues. */
+/** Defines the errors of one package or service. docs/reference/errors.md is generated from all catalogues. */
 export function errorCatalogue<Code extends string>(
   owner: string,
   kinds: Record<Code, ErrorKind>,

@@ -16,6 +16,6 @@ export const privacyProblems: ProblemKinds = {
   'sealing-off': {
     status: 409,
     title: 'Nothing of this person is sealed',
-    help: 'Sealing is switched off, so there is no key to destroy. See docs/personal-data.md.',
+    help: 'Sealing is switched off, so there is no key to destroy. See docs/build/personal-data.md.',
   },
 };

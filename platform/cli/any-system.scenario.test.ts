@@ -277,7 +277,7 @@ test('recover leaves a healthy platform alone, and fills a lost log while it has
 });
 
 test('the commands.ts of the manual adds its command, and help and completion know nothing of the shop', async () => {
-  const manual = readFileSync(path.join(import.meta.dirname, '../../docs/commands.md'), 'utf8');
+  const manual = readFileSync(path.join(import.meta.dirname, '../../docs/build/commands.md'), 'utf8');
   save('commands.ts', /```ts\n([^]*?)```/.exec(manual)![1]!);
   const [booked, help, parked, completion] = await Promise.all(
     ['book 7', '--help', 'parked redrive --help', 'completion bash'].map(inProject),

@@ -24,10 +24,11 @@ Of the variables that PostgreSQL's own programs read, only \`PGUSER\`, \`PGPASSW
 \`?options=-c%20search_path%3DNAME\` and the like are passed on; what a service relies on, such as \`synchronous_commit\`, is set on each connection
 after that, and wins.
 
-[\`serve\`](serve.md#the-database) works behind a pooler in transaction mode. For a service of its own, PgBouncer must run with \`pool_mode = session\`: services set parameters, prepare statements, LISTEN, and hold advisory locks beyond a
+[\`serve\`](/docs/operate/serve.md#the-database) works behind a pooler in transaction mode. For a service of its own, PgBouncer must run with \`pool_mode = session\`: services set parameters, prepare statements, LISTEN, and hold advisory locks beyond a
 transaction. It needs no \`ignore_startup_parameters\`, unless the URL has \`options\`; those that it ignores have no effect.`;
 /** The text about OpenTelemetry's variables, which its SDK reads. */
-const TRACES = '\nThe variables of OpenTelemetry, such as `OTEL_EXPORTER_OTLP_ENDPOINT`, turn on [traces](tracing.md).';
+const TRACES =
+  '\nThe variables of OpenTelemetry, such as `OTEL_EXPORTER_OTLP_ENDPOINT`, turn on [traces](/docs/operate/tracing.md).';
 const NOTES: Record<string, string[]> = {
   'Every service': TRACES.split('\n'),
   'A database': CONNECTIONS.split('\n'),
@@ -39,7 +40,7 @@ interface Property {
   enum?: unknown[];
 }
 
-/** Renders docs/configuration.md: every environment variable of every service's process. */
+/** Renders docs/reference/configuration.md: every environment variable of every service's process. */
 export function configurationPage(configurations: Record<string, z.ZodObject>): string {
   const common = new Set(Object.values(SHARED).flatMap((shape) => Object.keys(shape)));
   return [
@@ -65,7 +66,7 @@ export function configurationPage(configurations: Record<string, z.ZodObject>): 
     '',
     ...rows(z.object({ ...oneDatabaseConfig, ...serveConfig })),
     '',
-    "[`tradewind serve`](serve.md) also reads each service's own settings, `KAFKA_PARTITIONS`, and [the gateway's](#gateway) for tokens and admission.",
+    "[`tradewind serve`](/docs/operate/serve.md) also reads each service's own settings, `KAFKA_PARTITIONS`, and [the gateway's](#gateway) for tokens and admission.",
     '',
     '## Of one service',
     ...Object.entries(configurations).flatMap(([name, config]) => [

@@ -8,6 +8,8 @@ import { featuresPage } from './features.ts';
 import { configurations } from './configurations.ts';
 import type { KeptResults } from '@tradewind/simulator/mutants/results.ts';
 import { mutants } from '@tradewind/shop/simulation/bugs/list.ts';
+import { runbooksAtFormerPath } from './former-paths.ts';
+import { withRelativeLinks } from './links.ts';
 import { json } from './json.ts';
 import { plantedBugsPage } from './planted-bugs.ts';
 import { shop } from './shop.ts';
@@ -19,11 +21,16 @@ export function documents(): Map<string, string> {
   return new Map([
     ...[...messageSchemasOf(shop)].map(([name, schema]) => [`schemas/${name}`, json(schema)] as const),
     ['asyncapi.json', json(asyncApiOf(shop, { title: 'Tradewind messages', version: ownVersion(), license: LICENSE }))],
-    ['errors.md', errorsPage(problems, catalogues)],
-    ['features.md', featuresPage()],
-    ['configuration.md', configurationPage(configurations)],
-    ['planted-bugs.md', plantedBugsPage(mutants, keptResults())],
+    page('reference/errors.md', errorsPage(problems, catalogues)),
+    page('reference/features.md', featuresPage()),
+    page('reference/configuration.md', configurationPage(configurations)),
+    page('evidence/planted-bugs.md', plantedBugsPage(mutants, keptResults())),
+    page('alerts.md', runbooksAtFormerPath()),
   ]);
+}
+
+function page(name: string, text: string): [string, string] {
+  return [name, withRelativeLinks(`docs/${name}`, text)];
 }
 
 function keptResults(): KeptResults {

@@ -5,7 +5,7 @@ import { table } from './table.ts';
 /** Statuses after which the same request, under the same key, may succeed. */
 const AGAIN = new Set([429, 503, 504]);
 
-/** Renders docs/errors.md: every stable code, what it means, and what to do about it. */
+/** Renders docs/reference/errors.md: every stable code, what it means, and what to do about it. */
 export function errorsPage(problems: Record<string, ProblemKinds>, catalogues: ErrorCatalogue<string>[]): string {
   return [
     '# Errors',

@@ -20,3 +20,13 @@ export function copiesAtFormerPaths(): Map<string, string> {
     ]),
   );
 }
+
+/** Returns the page that the `runbook_url` of each alert leads to. It has each alert's anchor, and a link to its runbook. */
+export function runbooksAtFormerPath(): string {
+  const runbooks = readFileSync(new URL('../../docs/reference/alerts.md', import.meta.url), 'utf8');
+  const links = [...runbooks.matchAll(/^#+ (Tradewind\w+)$/gm)].map(([, name = '']) => {
+    const anchor = name.toLowerCase();
+    return `- <a id="${anchor}"></a>[${name}](/docs/reference/alerts.md#${anchor})`;
+  });
+  return ['<!-- Written by `make docs`. Alerts link to this path. -->', '', '# Runbooks', '', ...links, ''].join('\n');
+}

@@ -80,7 +80,7 @@ test('a name that links to source code is declared there', () => {
 
 test('the page about one order names events and commands of the catalogue', () => {
   const messages = { ...eventDefinitions, ...commandDefinitions };
-  const withoutLinks = proseOf('docs/one-order.md').replace(/\[[^\]]*\]\([^)]*\)/g, '');
+  const withoutLinks = proseOf('services/shop/docs/one-order.md').replace(/\[[^\]]*\]\([^)]*\)/g, '');
   const named = codeSpansIn(withoutLinks).filter((code) => /^([A-Z][a-z]+){2,}$/.test(code));
   expect(named.length).toBeGreaterThan(20);
   expect(named.filter((name) => !(name in messages))).toEqual([]);

@@ -7,7 +7,7 @@ import { describeLimit, RELEASED_MAX_AMOUNT } from './amounts.ts';
 const off = z.enum(['true', 'false']).default('false');
 const shape = {
   CORRECTIONS: off.describe(
-    'Allows [refunds, changes of products, write-offs and revolving credit](corrections.md). Release 0.2.0 cannot read their events: set it when none of its processes runs, and you will not go back to it',
+    'Allows [refunds, changes of products, write-offs and revolving credit](/services/shop/docs/corrections.md). Release 0.2.0 cannot read their events: set it when none of its processes runs, and you will not go back to it',
   ),
   LARGE_AMOUNTS: off.describe(
     'Allows amounts of up to 10^15 minor units in the place of 9,000,000,000. Release 0.2.0 refuses them in messages: set it when none of its processes runs, and you will not go back to it',

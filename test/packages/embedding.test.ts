@@ -34,7 +34,7 @@ async function startApp(databaseUrl: string): Promise<string> {
 test('an Express application of 30 lines books a room; rolled back, its transaction starts nothing', async () => {
   cpSync(path.join(project.folder, 'node_modules/tradewind/examples/express-app'), project.folder, { recursive: true });
   expect(project.read('app.ts').trimEnd().split('\n')).toHaveLength(30);
-  expect(project.read('node_modules/tradewind/docs/embedding.md')).toContain(project.read('app.ts'));
+  expect(project.read('node_modules/tradewind/docs/build/embedding.md')).toContain(project.read('app.ts'));
   server = await startPostgres({ folder: path.join(project.folder, 'postgres'), say: () => undefined });
   const origin = await startApp(server.url('postgres'));
   const database = new pg.Client({ connectionString: server.url('postgres') });

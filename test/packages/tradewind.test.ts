@@ -12,13 +12,13 @@ beforeAll(() => {
   elsewhere = new InstallFolder().useSharedInstall();
   copyHotel(elsewhere);
   cpSync(path.join(ROOT, 'examples/express-app'), path.join(elsewhere.folder, 'express-app'), { recursive: true });
-  writeFilesOf('docs/parts.md', elsewhere);
+  writeFilesOf('docs/build/parts.md', elsewhere);
   elsewhere.write('by-hand.ts', BY_HAND);
 });
 afterAll(() => elsewhere.remove());
 
 /**
- * A user's system with the hand-written parts of docs/parts.md, and a router that throws a `Problem`. It also checks
+ * A user's system with the hand-written parts of docs/build/parts.md, and a router that throws a `Problem`. It also checks
  * that a deep import of `tradewind/chassis` loads the same copy of Tradewind.
  */
 const BY_HAND = `

@@ -63,13 +63,13 @@ async function follow(instruction: Instruction): Promise<void> {
 }
 
 test('the tutorial leads from an empty folder to a bug that a seed finds, and fixes it', async () => {
-  for (const instruction of instructionsIn('docs/tutorial.md')) await follow(instruction);
+  for (const instruction of instructionsIn('docs/start/tutorial.md')) await follow(instruction);
   expect({ failedSeed, isFixed }).toEqual({ failedSeed: expect.any(String), isFixed: true });
   expect(project.read('story.html')).toContain(BROKEN);
 });
 
 test('the examples of the page about testing pass on that hotel, and all of it fits the types', () => {
-  const files = writeFilesOf('docs/testing.md', project);
+  const files = writeFilesOf('docs/build/testing.md', project);
   expect(project.run('npx', 'tradewind', 'test', ...files)).toMatch(/^ℹ pass 5$/m);
   project.run('npm', 'run', 'check');
 });

@@ -75,7 +75,7 @@ describe('sync', () => {
   test.each([
     'k8s/values/tour.yaml',
     'platform/kubernetes/namespace.yaml',
-    'docs/tour.md',
+    'services/shop/docs/tour.md',
     'operator/README.md',
     'operator/plan/plan.test.ts',
     'charts/operator/values.yaml',
@@ -207,7 +207,7 @@ test("the tour's page has the command for Grafana's password that make up and sk
   const [{ host }] = pipeline().deploy.helm.hooks.after as [Hook];
   const env = { ...process.env, SKAFFOLD_KUBE_CONTEXT: 'kind-tradewind' };
   const printed = execFileSync(host.command[0]!, host.command.slice(1), { cwd: ROOT, encoding: 'utf8', env });
-  expect(text('docs/tour.md')).toContain(/kubectl .*admin-password.*/.exec(printed)![0]);
+  expect(text('services/shop/docs/tour.md')).toContain(/kubectl .*admin-password.*/.exec(printed)![0]);
 });
 
 describeWith('helm', () => {

@@ -1,4 +1,4 @@
-{{/* All alerts. Each has its section in docs/alerts.md. */}}
+{{/* All alerts. Each has its section in docs/reference/alerts.md. */}}
 {{- define "platform.alerts" -}}
 {{- $here := printf "namespace=%q" .Release.Namespace }}
 {{- with include "platform.scraped" . }}

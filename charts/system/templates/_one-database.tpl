@@ -7,7 +7,7 @@
 {{- define "platform.render.formChecks" }}
 {{- if not (include "platform.runsServices" .) }}
 {{- if not .Subcharts.oneDatabase }}{{ fail "runAs: with neither services nor oneDatabase there is nothing to install" }}{{ end }}
-{{- if .Values.listeners }}{{ fail "listeners read Kafka, so they need runAs.services; on one database they read the log over HTTP (docs/listeners.md)" }}{{ end }}
+{{- if .Values.listeners }}{{ fail "listeners read Kafka, so they need runAs.services; on one database they read the log over HTTP (docs/build/listeners.md)" }}{{ end }}
 {{- if .Values.resilience.enabled }}{{ fail "resilience.enabled needs runAs.services; use oneDatabase.autoscaling" }}{{ end }}
 {{- if and .Values.global.traces.enabled (not .Values.global.traces.endpoint) }}{{ fail "global.traces.endpoint is missing: without runAs.services there is no collector" }}{{ end }}
 {{- end }}

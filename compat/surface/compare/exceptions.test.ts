@@ -37,7 +37,7 @@ test.each([
 });
 
 test('the list that users read can be parsed', () => {
-  const listed = readFileSync(new URL('../../../docs/compatibility.md', import.meta.url), 'utf8');
+  const listed = readFileSync(new URL('../../../docs/reference/compatibility.md', import.meta.url), 'utf8');
   const versions = readdirSync(new URL('../../recorded', import.meta.url));
   expect(parseExceptions(listed, versions)).toContainEqual(expect.objectContaining({ kind: 'errors' }));
 });

@@ -2,7 +2,7 @@ import { codeSpans, readTableRows } from '../markdown-tables.ts';
 import type { Facts } from '../surface.ts';
 
 /**
- * Describes the codes of docs/errors.md: those of HTTP with their statuses, the others with whether a retry may help.
+ * Describes the codes of docs/reference/errors.md: those of HTTP with their statuses, the others with whether a retry may help.
  */
 export function describeErrors(page: string): Facts {
   const facts: Facts = {};

@@ -10,3 +10,8 @@ export async function generateDocuments(tree: Tree): Promise<void> {
   if (generators.length === 0) throw new Error('`make docs` runs no generator with node_modules/.bin/node.');
   for (const generator of generators) await tree.run('sh', ['-c', generator]);
 }
+
+/** Reads a generated page of the reference. Releases up to 0.3.0 have it directly in docs/. */
+export function readReference(tree: Tree, name: string): string {
+  return tree.read(tree.find(`docs/reference/${name}`)[0] ?? `docs/${name}`);
+}

@@ -11,7 +11,7 @@ import { readCommands } from './commands.ts';
 import { readCrds } from './crd.ts';
 import { describeErrors } from './errors.ts';
 import { readExports } from './exports.ts';
-import { generateDocuments } from './generate-documents.ts';
+import { generateDocuments, readReference } from './generate-documents.ts';
 import { readMake } from './make.ts';
 import { readAsyncApi, readMessages } from './messages.ts';
 import { readMetrics } from './metrics.ts';
@@ -56,7 +56,7 @@ async function readFiles(tree: Tree, read: Read): Promise<void> {
   await generateDocuments(tree);
   await read('asyncapi', () => readAsyncApi(tree));
   await read('messages', () => readMessages(tree));
-  await read('errors', () => ({ facts: describeErrors(tree.read('docs/errors.md')) }));
+  await read('errors', () => ({ facts: describeErrors(readReference(tree, 'errors.md')) }));
   await read('variables', () => readVariables(tree));
   await read('charts', () => readCharts(tree));
   await read('crd', () => readCrds(tree));

@@ -3,6 +3,7 @@ import { codeSpans, readTableRows } from '../markdown-tables.ts';
 import type { Fact, Facts, Part } from '../surface.ts';
 import type { Tree } from '../tree/tree.ts';
 import { findVariableReads } from './variable-reads.ts';
+import { readReference } from './generate-documents.ts';
 
 const NO_PROGRAMS = /^(bench|compat|test|docs)\/|\.(test|contract)\.ts$|\/(contract|test)\//;
 const NO_MANUALS = /^(compat\/|CHANGELOG\.md|docs\/compatibility\.md)/;
@@ -14,12 +15,12 @@ const PRINT_OPERATOR_SCHEMA = `
  * Reads the variables of each service and of the operator by their schemas, and those of other programs by the source.
  */
 export async function readVariables(tree: Tree): Promise<Part> {
-  const ofServices = describeServiceVariables(tree.read('docs/configuration.md'));
+  const ofServices = describeServiceVariables(readReference(tree, 'configuration.md'));
   const ofOperator = existsSync(tree.path('operator')) ? await readOperatorVariables(tree) : {};
   return { facts: { ...ofServices, ...ofOperator, ...readProgramVariables(tree, ofServices) } };
 }
 
-/** Describes the variables of docs/configuration.md, for each service that reads them. */
+/** Describes the variables of docs/reference/configuration.md, for each service that reads them. */
 function describeServiceVariables(page: string): Facts {
   const services = [...page.matchAll(/^### (\S+)$/gm)].map(([, name = '']) => name);
   const facts: Facts = Object.fromEntries(services.map((service) => [service, {}]));

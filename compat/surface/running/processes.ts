@@ -19,7 +19,7 @@ export interface RunningProcess {
 }
 
 /**
- * Starts each service and the Kubernetes operator as docs/configuration.md describes, on the databases of a platform,
+ * Starts each service and the Kubernetes operator as docs/reference/configuration.md describes, on the databases of a platform,
  * and stops them after `use`. A stub that always answers 404 stands in for the trace collector, the issuer's keys and
  * the Kubernetes API.
  */

@@ -21,7 +21,7 @@ the end than at the start. A minute of load comes first and does not count, and 
 Kubernetes itself, Kafka, RabbitMQ, PostgreSQL and the load share the same cores. On a shared host, rates vary by a quarter or more from
 hour to hour.
 
-An order costs more here than in [the compose topology](benchmarks.md#the-order-saga-in-the-compose-topology):
+An order costs more here than in [the compose topology](/docs/evidence/benchmarks.md#the-order-saga-in-the-compose-topology):
 
 - Kubernetes takes a quarter to a third of two cores, so fewer orders come, and fewer share a commit or a request. The tables show how the
   cost falls as the rate rises.
@@ -32,12 +32,12 @@ An order costs more here than in [the compose topology](benchmarks.md#the-order-
 
 *One of everything* is the chart's \`values.yaml\`, and *With replicas* its \`values-failures.yaml\`. All nodes share two cores here, so replicas
 only add cost; more cores were not measured. For more orders, add cores first, and start from \`values-production.yaml\`. A topic has four
-[partitions](partitions.md) by default, and at most as many pods of a service read it. To lower the idle cost of a small installation, copy \`EVENT_LOOP_SAMPLE_MS\`,
+[partitions](/docs/operate/partitions.md) by default, and at most as many pods of a service read it. To lower the idle cost of a small installation, copy \`EVENT_LOOP_SAMPLE_MS\`,
 \`rabbitmq.schedulers\` and \`kafka.config\` from \`values-failures.yaml\`.
 `;
 const SECTION = /^(?=## )/m;
 
-/** Returns docs/capacity.md with this section replacing the one that has the same heading. */
+/** Returns docs/evidence/capacity.md with this section replacing the one that has the same heading. */
 export function capacityPage(before: string, section: string): string {
   const heading = section.slice(0, section.indexOf('\n') + 1);
   const others = before.split(SECTION).filter((each) => each.startsWith('## ') && !each.startsWith(heading));

@@ -1,5 +1,5 @@
 # The store of personal keys has its own cluster, so that base backups and archived WAL of the data cannot keep an erased key. Do not
-# archive this cluster's WAL. k8s/values/sealed-names-cloudnative-pg.yaml points the shop at it: docs/personal-data.md.
+# archive this cluster's WAL. k8s/values/sealed-names-cloudnative-pg.yaml points the shop at it: docs/build/personal-data.md.
 apiVersion: postgresql.cnpg.io/v1
 kind: Cluster
 metadata: { name: personal-keys, namespace: tradewind }

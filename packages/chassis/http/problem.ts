@@ -1,4 +1,4 @@
-/** Status and texts of a problem code. `help` says what the caller can do; docs/errors.md prints it. */
+/** Status and texts of a problem code. `help` says what the caller can do; docs/reference/errors.md prints it. */
 export interface ProblemKind {
   status: number;
   title: string;

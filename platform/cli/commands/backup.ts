@@ -83,10 +83,12 @@ async function withProgress(
   const isMeant = command.name() === 'backup' || (options.topology ?? context.env.TOPOLOGY);
   if (topology === 'database' && isMeant)
     throw new UserError(
-      `${command.name()} is for a data folder; for one database, use your provider's backups or pg_dump: see docs/serve.md`,
+      `${command.name()} is for a data folder; for one database, use your provider's backups or pg_dump: see docs/operate/serve.md`,
     );
   if (topology !== 'embedded' && topology !== 'database')
-    throw new UserError(`${command.name()} is for the embedded topology; docs/backups.md says what to do on others`);
+    throw new UserError(
+      `${command.name()} is for the embedded topology; docs/operate/backups.md says what to do on others`,
+    );
   if (folder === '') throw new UserError('name the folder of the backup');
   const signal = context.interrupted();
   const shown = createProgress(context.screen);

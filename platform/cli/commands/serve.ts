@@ -19,7 +19,7 @@ export function serve(program: Command, context: CommandContext): void {
     summary: 'run a system in production, on one PostgreSQL',
     description:
       'Migrates the database of DATABASE_URL, and runs every service and the gateway in this process until SIGTERM. Any number of these processes may run at once. ' +
-      'The system is the one that the file declares, or else ./system.ts (.mts, .js, .mjs). docs/serve.md lists the variables.',
+      'The system is the one that the file declares, or else ./system.ts (.mts, .js, .mjs). docs/operate/serve.md lists the variables.',
     examples: ['serve', 'serve hotel/system.ts --port 3000', 'serve --migrate-only'],
     exits: {
       0: 'the process was stopped by a signal, or has migrated',

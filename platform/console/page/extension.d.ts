@@ -1,4 +1,4 @@
-// The import `tradewind/console`, for a system's own pages. docs/console.md explains it, and kit.ts implements it.
+// The import `tradewind/console`, for a system's own pages. docs/operate/console.md explains it, and kit.ts implements it.
 import type { ComponentChildren, FunctionComponent } from 'preact';
 
 export interface PageProps {

@@ -13,9 +13,9 @@ import { NAMES_OF_THE_CHART } from './names.ts';
 const PATHS_OF_THE_GATEWAY = ['calls', 'console', 'docs', 'health', 'metrics', 'openapi.json'];
 
 /**
- * Derives the permissions on all servers, as docs/compose.md describes them, in the formats of Strimzi, RabbitMQ's
+ * Derives the permissions on all servers, as docs/operate/compose.md describes them, in the formats of Strimzi, RabbitMQ's
  * definitions and PostgreSQL. The result holds no password. Its `names` and `paths` are the names and first path
- * segments in use, which a listener (docs/listeners.md) may not take.
+ * segments in use, which a listener (docs/build/listeners.md) may not take.
  */
 export function serverRights({ system, declared }: Pick<Project, 'system' | 'declared'>): object {
   const services = system.services.map(({ name }) => name);

@@ -78,7 +78,7 @@ export function productionValues(project: Project): string {
   if (partOf !== undefined) return `# A starting point for production.\n${own}`;
   return [
     "# A starting point for production: three brokers, three RabbitMQ nodes, replicas, and a gateway that hands out no operators' tokens.",
-    '# docs/kubernetes.md lists the values that you must set yourself.',
+    '# docs/operate/kubernetes.md lists the values that you must set yourself.',
     `${own}console: { replicas: 2, callers: [gateway, operator] }\n`,
     readTemplate('production.yaml') +
       (version === undefined ? '' : `  image:\n    # registry: registry.example.org/\n    ${toYaml({ tag: version })}`),
@@ -108,7 +108,7 @@ export function scalingValues({ declared }: Project): string {
     scaled.map(({ name, signals }) => [name, { maxReplicas: MAX_REPLICAS, signals }]),
   );
   return (
-    '# An operator sets the number of pods of these services, by the records and commands that wait for them (docs/operator.md).\n' +
+    '# An operator sets the number of pods of these services, by the records and commands that wait for them (operator/docs/resilient-service.md).\n' +
     toYaml({
       resilience: { enabled: true, services },
       ...Object.fromEntries(scaled.map(({ name }) => [name, { replicas: null }])),

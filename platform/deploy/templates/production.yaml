@@ -1,6 +1,6 @@
 ledger:
   # The ledger is checked each night, in the cluster's time zone. A check continues from the last checkpoint, and reads everything once
-  # a week (docs/invariants.md).
+  # a week (docs/build/invariants.md).
   schedule: "17 3 * * *"
   scheduledArgs: [--allow-in-flight, --state, /var/lib/tradewind/ledger.state, --full-every, 7d]
   storage: { size: 20Gi }
@@ -32,7 +32,7 @@ kafka:
   replication: 3
   minInSyncReplicas: 2
   # Each partition is read by one pod of a service, and the first installation fixes the number. Choose at least the most pods that a
-  # service will ever have, and a number with many divisors, such as 12 or 24 (docs/partitions.md).
+  # service will ever have, and a number with many divisors, such as 12 or 24 (docs/operate/partitions.md).
   partitions: 4
   storage: { size: 200Gi }
   heap: 2g

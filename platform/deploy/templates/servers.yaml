@@ -1,5 +1,5 @@
 resilience:
-  # -- Whether an operator manages services: it scales them and replaces pods that do not answer (docs/operator.md).
+  # -- Whether an operator manages services: it scales them and replaces pods that do not answer (operator/docs/resilient-service.md).
   enabled: false
   # -- The managed services, by name. Each has the `spec` of a ResilientService without `deployment`; a service with signals needs the value `replicas: null`.
   services: {}
@@ -90,7 +90,7 @@ kafka:
     resources:
       requests: { cpu: 100m, memory: 224Mi }
       limits: { memory: 384Mi }
-  # -- Partitions of each topic, which limit how many pods of one service can share its reading (docs/partitions.md). Existing topics keep their number: choose
+  # -- Partitions of each topic, which limit how many pods of one service can share its reading (docs/operate/partitions.md). Existing topics keep their number: choose
   # it before the first installation.
   partitions: 4
   # -- Replication factor of each topic. Existing topics keep theirs: choose it before the first installation.
@@ -148,7 +148,7 @@ certificates:
 alerts:
   # -- Whether there is a PrometheusRule, provided that `global.monitoring.enabled` is set.
   enabled: true
-  # -- Where docs/alerts.md can be read, such as `https://git.example.org/shop/blob/main/docs/alerts.md`: the `runbook_url` of each alert leads to its section.
+  # -- Where docs/reference/alerts.md can be read, such as `https://git.example.org/shop/blob/main/docs/reference/alerts.md`: the `runbook_url` of each alert leads to its section.
   runbooks: docs/alerts.md
   # -- Minimum number of failed requests or other events before an alert fires, so that a few failures at night wake nobody.
   minimumFailures: 10

@@ -291,7 +291,7 @@ declare module 'tradewind/chassis/http/preconditions.ts' {
 }
 
 declare module 'tradewind/chassis/http/problem.ts' {
-  /** Status and texts of a problem code. `help` says what the caller can do; docs/errors.md prints it. */
+  /** Status and texts of a problem code. `help` says what the caller can do; docs/reference/errors.md prints it. */
   export interface ProblemKind {
     status: number;
     title: string;
@@ -5820,7 +5820,7 @@ declare module 'tradewind/messages/decider.ts' {
     evolve(state: State, event: Event): State;
     initial: State;
   }
-  /** A command that the state does not allow. `code` is stable and listed in docs/errors.md. */
+  /** A command that the state does not allow. `code` is stable and listed in docs/reference/errors.md. */
   export class Refusal extends Error {
     readonly name = "Refusal";
     readonly code: string;
@@ -5970,7 +5970,7 @@ declare module 'tradewind/messages/errors.ts' {
     }): CodedError;
     is(error: unknown, code: Code): error is CodedError;
   }
-  /** Defines the errors of one package or service. docs/errors.md is generated from all catalogues. */
+  /** Defines the errors of one package or service. docs/reference/errors.md is generated from all catalogues. */
   export function errorCatalogue<Code extends string>(owner: string, kinds: Record<Code, ErrorKind>): ErrorCatalogue<Code>;
   export const messageErrors: ErrorCatalogue<"message-type-unknown" | "message-from-the-future" | "message-invalid">;
 }

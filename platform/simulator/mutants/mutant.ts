@@ -12,7 +12,7 @@ export interface Patch {
 /** A plausible bug, which the simulation must find. */
 export interface Mutant {
   name: string;
-  /** A sentence that says what goes wrong. docs/planted-bugs.md shows it. */
+  /** A sentence that says what goes wrong. docs/evidence/planted-bugs.md shows it. */
   description: string;
   patches: Patch[];
   /** The file of the system that finds the bug, from the root of the repository. Default: the system that is played. */

@@ -10,7 +10,7 @@ export interface MutantResult {
   error?: string;
 }
 
-/** `results.json`, which docs/planted-bugs.md shows: how many seeds it took to find each bug, and what found it. */
+/** `results.json`, which docs/evidence/planted-bugs.md shows: how many seeds it took to find each bug, and what found it. */
 export type KeptResults = Record<string, { seeds: number; invariants: string[] }>;
 
 /**

@@ -26,7 +26,7 @@ export interface Step {
 const loadBalancing = { title: 'Load balancing', uid: 'tradewind-load-balancing' };
 const scaling = { title: 'Scaling', uid: 'tradewind-scaling' };
 
-/** The steps of docs/tour.md, by name. */
+/** The steps of services/shop/docs/tour.md, by name. */
 export const steps = new Map<string, Step>([
   ['balancing', { dashboards: [loadBalancing], needs: REPLICATED, play: spreadLoad }],
   ['failure', { dashboards: [loadBalancing, scaling], needs: REPLICATED, play: failReplica }],

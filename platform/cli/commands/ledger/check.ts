@@ -98,7 +98,7 @@ function stateOf(place: PlatformTarget, { state, fullEvery }: Options, { edition
   if (state === '') throw new UserError('--state needs the name of a file');
   if (place.type === 'kubernetes')
     throw new UserError(
-      'in a cluster only the scheduled check keeps a state: leave out --state, or see docs/invariants.md',
+      'in a cluster only the scheduled check keeps a state: leave out --state, or see docs/build/invariants.md',
     );
   const systemFile = systemFileOf(place.type === 'folder' ? place.platform : undefined, edition);
   return { file: path.resolve(state), fullEveryMs: fullEvery, code: digestSources(path.dirname(systemFile)) };

@@ -96,7 +96,7 @@ function findLocalKeys(command: Command, { env }: CommandContext, purpose: 'read
     topology?: string;
   }>();
   if (!['embedded', 'compose'].includes(topology))
-    throw new UserError(`for a cluster, set ${KEYS_VARIABLE} to its key store; docs/personal-data.md says how`);
+    throw new UserError(`for a cluster, set ${KEYS_VARIABLE} to its key store; docs/build/personal-data.md says how`);
   const folder = dataFolder(data, env);
   if (systemOf(folder) === undefined) throw new UserError(`${folder} is no data folder; name one with --data`);
   if (purpose === 'read' && !existsSync(path.join(folder, KEYS_FOLDER)))

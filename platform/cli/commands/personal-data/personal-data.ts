@@ -101,7 +101,9 @@ async function findHoldings(api: OperatorApi, person: Person, context: CommandCo
     inTurn((await search.places()).personal, (service) => search.inStore(service)),
   );
   if (holdings.length === 0)
-    throw new UserError('no field of this system is marked as personal; docs/personal-data.md says how to mark one');
+    throw new UserError(
+      'no field of this system is marked as personal; docs/build/personal-data.md says how to mark one',
+    );
   if (holdings.every(({ key, found }) => key === 'none' && found.length === 0))
     throw new UserError(`there is no key and no personal data of ${JSON.stringify(person.id)}`);
   return holdings;
