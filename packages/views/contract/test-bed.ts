@@ -89,8 +89,9 @@ export class ViewTestBed {
     const log = memoryLog({ clock, durable, wakeup: { ...wakeup, listen } });
     const running = createService(declared, { ...ports, log, adapters: new Map([[viewStore, store]]) }, runtime);
     const handler = createServiceHandler(running, runtime);
-    await running.start();
+    // A start that is refused has timers too, which `stop` must end.
     this.#running.add(running);
+    await running.start();
     const request = async (method: string, path: string, caller = 'operator:olga', body?: object) => {
       const headers = { ...(caller && { 'x-caller': caller }), 'content-type': 'application/json' };
       const answer = await handler({ method, path, headers, body: Buffer.from(body ? JSON.stringify(body) : '') });
