@@ -175,7 +175,7 @@ e2e-tickets: ## run examples/tickets from the tarball, kill it six times under l
 	@./scripts/install complete
 	@$(NODE) e2e/tickets/main.ts
 
-e2e-restore: ## under load, restore each database and then all from backups, lose the log, and recover each time: docs/operate/recovery.md (TOPOLOGY=embedded|compose ONLY=orders,all LOAD=n)
+e2e-restore: ## under load, restore each database and then all from backups, lose the log, and recover each time: docs/operate/backups.md (TOPOLOGY=embedded|compose ONLY=orders,all LOAD=n)
 	@./scripts/install complete
 	@$(NODE) e2e/restore/main.ts
 
@@ -183,7 +183,7 @@ e2e-move: ## make 20,000 bookings in the hotel from the tarball under `serve`, a
 	@./scripts/install complete
 	@$(NODE) e2e/move/main.ts
 
-e2e-own-system: ## deploy the hotel example from the tarball to a kind cluster with Strimzi, then test faults and changes under load: docs/operate/deploy.md (CLUSTER=name ONLY=pod-killed E2E_KEEP=1)
+e2e-own-system: ## deploy the hotel example from the tarball to a kind cluster with Strimzi, then test faults and changes under load: docs/operate/kubernetes.md (CLUSTER=name ONLY=pod-killed E2E_KEEP=1)
 	@./scripts/install complete
 	@$(NODE) e2e/kind/own-system/main.ts
 

@@ -47,7 +47,7 @@ kafka:
   replication: 3
   minInSyncReplicas: 2
   # Each partition is read by one pod of a service, and the first installation fixes the number. Choose at least the most pods that a
-  # service will ever have, and a number with many divisors, such as 12 or 24 (docs/operate/partitions.md).
+  # service will ever have, and a number with many divisors, such as 12 or 24 (docs/operate/scaling.md).
   partitions: 4
   storage: { size: 200Gi }
   heap: 2g

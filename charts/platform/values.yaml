@@ -325,7 +325,7 @@ kafka:
     resources:
       requests: { cpu: 100m, memory: 224Mi }
       limits: { memory: 384Mi }
-  # -- Partitions of each topic, which limit how many pods of one service can share its reading (docs/operate/partitions.md). Existing topics keep their number: choose
+  # -- Partitions of each topic, which limit how many pods of one service can share its reading (docs/operate/scaling.md). Existing topics keep their number: choose
   # it before the first installation.
   partitions: 4
   # -- Replication factor of each topic. Existing topics keep theirs: choose it before the first installation.
@@ -413,7 +413,7 @@ dashboards:
   # -- Annotations of the ConfigMaps, such as the one that tells the sidecar their folder.
   annotations: {}
 
-# -- Programs in any language that read the log, by name. Each has `topics`, and may have `image`, `port`, `storage`, `route` and more (docs/operate/deploy.md).
+# -- Programs in any language that read the log, by name. Each has `topics`, and may have `image`, `port`, `storage`, `route` and more (docs/operate/kubernetes.md).
 listeners: {}
 
 # -- Defaults for all services: see charts/service.

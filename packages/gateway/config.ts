@@ -150,13 +150,13 @@ const directoryConfig = {
   ROUTES_FILE: z
     .string()
     .optional()
-    .describe('File with the routes of [listeners](/docs/operate/deploy.md#listeners). It is read again every 2 s'),
+    .describe('File with the routes of [listeners](/charts/docs/cluster.md#listeners). It is read again every 2 s'),
   ROUTES_PODS: z
     .string()
     .regex(/^[^:/]+:\d+$/, 'must be host:port')
     .optional()
     .describe(
-      '`host:port` of a name with the addresses of [services of other releases](/docs/operate/deploy.md#a-release-of-its-own), each of which tells its routes',
+      '`host:port` of a name with the addresses of [services of other releases](/docs/operate/kubernetes.md#a-release-of-its-own), each of which tells its routes',
     ),
   ROUTES_SERVICE_URL: z
     .string()

@@ -93,7 +93,7 @@ export const processConfig = {
     .min(32, 'must have 32 characters or more')
     .optional()
     .describe(
-      'A further secret whose proofs count, while `CALLERS_SECRET` [is rotated](/docs/operate/backups.md#the-secret-of-callers)',
+      'A further secret whose proofs count, while `CALLERS_SECRET` [is rotated](/docs/operate/secrets.md#the-secret-of-callers)',
     ),
   CALLERS_EXEMPT: z
     .string()
@@ -155,7 +155,7 @@ export const topicsConfig = {
     .max(256, 'must be 256 or less')
     .default(PARTITIONS)
     .describe(
-      'Partitions of each topic that does not exist yet, up to 256, with either `LOG`. A topic that exists keeps [its number](/docs/operate/partitions.md)',
+      'Partitions of each topic that does not exist yet, up to 256, with either `LOG`. A topic that exists keeps [its number](/docs/operate/scaling.md#partitions)',
     ),
 };
 

@@ -28,7 +28,7 @@ after that, and wins.
 transaction. It needs no \`ignore_startup_parameters\`, unless the URL has \`options\`; those that it ignores have no effect.`;
 /** The text about OpenTelemetry's variables, which its SDK reads. */
 const TRACES =
-  '\nThe variables of OpenTelemetry, such as `OTEL_EXPORTER_OTLP_ENDPOINT`, turn on [traces](/docs/operate/tracing.md).';
+  '\nThe variables of OpenTelemetry, such as `OTEL_EXPORTER_OTLP_ENDPOINT`, turn on [traces](/docs/operate/monitoring.md#traces).';
 const NOTES: Record<string, string[]> = {
   'Every service': TRACES.split('\n'),
   'A database': CONNECTIONS.split('\n'),

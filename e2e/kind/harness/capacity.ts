@@ -32,7 +32,7 @@ An order costs more here than in [the compose topology](/docs/evidence/benchmark
 
 *One of everything* is the chart's \`values.yaml\`, and *With replicas* its \`values-failures.yaml\`. All nodes share two cores here, so replicas
 only add cost; more cores were not measured. For more orders, add cores first, and start from \`values-production.yaml\`. A topic has four
-[partitions](/docs/operate/partitions.md) by default, and at most as many pods of a service read it. To lower the idle cost of a small installation, copy \`EVENT_LOOP_SAMPLE_MS\`,
+[partitions](/docs/operate/scaling.md#partitions) by default, and at most as many pods of a service read it. To lower the idle cost of a small installation, copy \`EVENT_LOOP_SAMPLE_MS\`,
 \`rabbitmq.schedulers\` and \`kafka.config\` from \`values-failures.yaml\`.
 `;
 const SECTION = /^(?=## )/m;

@@ -31,7 +31,7 @@ interface CommandOptions extends Pick<RecoveryOptions, 'dryRun' | 'acceptLoss'> 
 const AGAIN_AFTER_MS = 1_000;
 
 /**
- * Runs `tradewind recover` as docs/operate/recovery.md tells a person to: a dry run, then the real command until it finishes.
+ * Runs `tradewind recover` as docs/operate/backups.md tells a person to: a dry run, then the real command until it finishes.
  * If a service still refuses to work after that, the command is run again with `acceptLoss`.
  */
 export async function recover({ interruptedAt }: Recovering, context: OperatorContext): Promise<void> {

@@ -1,4 +1,4 @@
-# The whole system as one Deployment on a PostgreSQL database of yours, without brokers (docs/operate/deploy.md). It needs a Secret:
+# The whole system as one Deployment on a PostgreSQL database of yours, without brokers (docs/operate/kubernetes.md). It needs a Secret:
 #   kubectl create secret generic database --from-literal DATABASE_URL=postgres://…
 # That Secret may also have DATABASE_DIRECT_URL and PERSONAL_KEYS_URL. Set TOKENS_ISSUER and TOKENS_JWKS_URL in `oneDatabase.settings`.
 runAs: { services: false, oneDatabase: true }

@@ -9,7 +9,7 @@ rabbitmq:
 kafka:
   # -- Whether Strimzi makes the topics and users of this release on the system's Kafka. If not, `SERVICE.credentials.kafka` names the Secrets to connect with.
   enabled: true
-  # -- Partitions of each topic of this release (docs/operate/partitions.md). Topics that are there keep theirs: choose it before the first installation.
+  # -- Partitions of each topic of this release (docs/operate/scaling.md). Topics that are there keep theirs: choose it before the first installation.
   partitions: 4
   # -- Whether the release's topics, and its users with their passwords, stay when the release is uninstalled.
   keep: true

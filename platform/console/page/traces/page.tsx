@@ -99,7 +99,7 @@ function RecentTraces({ query }: { query: URLSearchParams }) {
         empty={
           <>
             There is none. <a href={href(['routes'])}>Send a request</a> from here, and it is traced. Where services are
-            processes of their own, tracing must be switched on first: see docs/operate/tracing.md.
+            processes of their own, tracing must be switched on first: see docs/operate/monitoring.md.
           </>
         }
       />
