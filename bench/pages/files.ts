@@ -49,6 +49,6 @@ function capacity(results: BenchmarkResult[]): [string, string][] {
 function readme(results: BenchmarkResult[]): string {
   const text = readFileSync(path.join(ROOT, 'README.md'), 'utf8');
   if (!README_FIGURES.test(text)) throw new Error('README.md has lost the comments around its table of figures.');
-  const table = headlineTable(results, { folder: '/bench/reports/', readmeOnly: true });
+  const table = headlineTable(results, { readmeOnly: true });
   return text.replace(README_FIGURES, () => `\n${table.join('\n')}\n\n`);
 }

@@ -10,7 +10,7 @@ export function overview(results: BenchmarkResult[]): string[] {
     '',
     'Tradewind beside its peers, in turns on one machine. Each figure links to its method, command, date and hardware.',
     '',
-    ...headlineTable(results, { folder: '/bench/reports/' }),
+    ...headlineTable(results),
     '',
     '## How to read the tables',
     '',
@@ -44,27 +44,21 @@ export function overview(results: BenchmarkResult[]): string[] {
  */
 function indexLine(result: BenchmarkResult, topic: string): string {
   const count = (wanted: string) => String(result.rows.filter((row) => verdict(row) === wanted).length || '');
-  const link = `<a id="${anchorOf(result)}"></a>[${result.title}](/bench/reports/${addressOf(result)})`;
+  const link = `<a id="${anchorOf(result)}"></a>[${result.title}](${addressOf(result)})`;
   return tableRow([topic, link, count('holds'), count('undecided'), count('missed')]);
-}
-
-interface HeadlineOptions {
-  /** The folder of the reports, as links name it. */
-  folder: string;
-  readmeOnly?: boolean;
 }
 
 /**
  * Renders the table of headline figures.
  * @throws Error if a headline names a row that its benchmark does not have.
  */
-export function headlineTable(results: BenchmarkResult[], { folder, readmeOnly = false }: HeadlineOptions): string[] {
+export function headlineTable(results: BenchmarkResult[], { readmeOnly = false } = {}): string[] {
   const lines = byTopic(results)
     .flatMap(([, own]) => own)
     .flatMap((result) =>
       (result.headlines ?? [])
         .filter(({ readme = false }) => readme || !readmeOnly)
-        .flatMap((headline) => headlineCells(result, headline, folder)),
+        .flatMap((headline) => headlineCells(result, headline, readmeOnly ? placeInOverview(result) : addressOf(result))),
     );
   const columns = readmeOnly ? 4 : 6;
   return [
@@ -74,12 +68,12 @@ export function headlineTable(results: BenchmarkResult[], { folder, readmeOnly =
   ];
 }
 
-function headlineCells(result: BenchmarkResult, { what, label, peers }: Headline, folder: string): string[][] {
+function headlineCells(result: BenchmarkResult, { what, label, peers }: Headline, link: string): string[][] {
   const rows = result.rows.filter((row) => row.what === what);
   const [first] = rows;
   if (!first) throw new Error(`The headline "${label}" of ${result.name} names the row "${what}", which is not there.`);
   const shown = peers?.flatMap((name) => rows.filter(({ peer }) => peer?.name === name)) ?? rows;
-  const ours = [`[${label}](${folder}${addressOf(result)})`, `${ourFigure(first)}${unitOf(first)}`];
+  const ours = [`[${label}](${link})`, `${ourFigure(first)}${unitOf(first)}`];
   return (shown.length ? shown : [withoutPeer(first)]).map((row, index) => [
     ...(index === 0 ? ours : ['', '']),
     row.peer ? `${row.peer.name} ${figure(row.peer.median)}` : '',
@@ -95,4 +89,6 @@ function withoutPeer(row: BenchmarkRow): BenchmarkRow {
 
 const unitOf = ({ unit }: BenchmarkRow) => (unit === '1/s' ? ' a second' : ` ${unit}`);
 
-const addressOf = (result: BenchmarkResult) => `${topicOf(result.name).file}.md#${anchorOf(result)}`;
+const addressOf = (result: BenchmarkResult) => `/bench/reports/${topicOf(result.name).file}.md#${anchorOf(result)}`;
+
+const placeInOverview = (result: BenchmarkResult) => `/docs/evidence/benchmarks.md#${anchorOf(result)}`;

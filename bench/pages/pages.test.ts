@@ -55,9 +55,9 @@ test('a narrow miss is not rounded to its goal', () => {
 test('a headline shows the peers that it names, and is refused if it names no row', () => {
   const rows = ['A', 'B'].map((name) => latency({ peer: { name, values: [20] } }));
   const table = (what: string) =>
-    headlineTable([result({ rows, headlines: [{ what, label: 'Latency', peers: ['B'] }] })], { folder: '' });
+    headlineTable([result({ rows, headlines: [{ what, label: 'Latency', peers: ['B'] }] })]);
   expect(table('p50').slice(2)).toEqual([
-    '| [Latency](orders.md#an-order-in-one-process) | 10.0 ms | B 20.0 | 2.00× | | |',
+    '| [Latency](/bench/reports/orders.md#an-order-in-one-process) | 10.0 ms | B 20.0 | 2.00× | | |',
   ]);
   expect(() => table('p99')).toThrow('names the row "p99"');
 });
