@@ -58,7 +58,9 @@ export function headlineTable(results: BenchmarkResult[], { readmeOnly = false }
     .flatMap((result) =>
       (result.headlines ?? [])
         .filter(({ readme = false }) => readme || !readmeOnly)
-        .flatMap((headline) => headlineCells(result, headline, readmeOnly ? placeInOverview(result) : addressOf(result))),
+        .flatMap((headline) =>
+          headlineCells(result, headline, readmeOnly ? placeInOverview(result) : addressOf(result)),
+        ),
     );
   const columns = readmeOnly ? 4 : 6;
   return [

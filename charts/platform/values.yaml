@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (61a03501). Put your changes into a file of values.
+# Written by `tradewind generate` (638729ad). Put your changes into a file of values.
 
 # -- The only entry for clients. It also serves the console, which hands an operator's token to whoever may forward a port: set `settings.CONSOLE_URL` to "" in production. This and the following services take the values of charts/service.
 # @default -- its dependencies

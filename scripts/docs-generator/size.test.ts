@@ -8,7 +8,9 @@ const root = path.resolve(import.meta.dirname, '../..');
 const read = (page: string) => readFileSync(path.join(root, page), 'utf8');
 const pagesIn = (pattern: string) => globSync(pattern, { cwd: root });
 const linkedFrom = (page: string) =>
-  new Set([...read(page).matchAll(/\]\(([^)#]+\.md)/g)].map(([, target = '']) => path.join(path.dirname(page), target)));
+  new Set(
+    [...read(page).matchAll(/\]\(([^)#]+\.md)/g)].map(([, target = '']) => path.join(path.dirname(page), target)),
+  );
 
 test.each([
   ['docs/{start,build,operate}/*.md', 45_000],
