@@ -16,6 +16,7 @@ export default {
   moduleNameMapper: {
     '^tradewind$': '<rootDir>/platform/library/index.ts',
     '^tradewind/testing$': '<rootDir>/platform/library/testing.ts',
+    '^tradewind/client$': '<rootDir>/platform/library/client.ts',
     '^tradewind/shop$': '<rootDir>/services/shop/index.ts',
     '^tradewind/(.+\\.ts)$': '<rootDir>/packages/$1',
   },

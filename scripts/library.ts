@@ -1,5 +1,6 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { buildSync } from 'esbuild';
 import ts from 'typescript';
 import { createEmitter, emit, OWN_IMPORT, resolveImport, ROOT } from './emitter.ts';
 import { findListFaults, readPublicModules, readShopImports, toFile, toModuleName } from './public-modules.ts';
@@ -43,6 +44,22 @@ function describeLoader(program: ts.Program, entry: string): string {
   return `${NOTICE}\nimport '../../node/hooks.js';\n\nexport const {\n${values.sort().join('')}} = await import('../${path.basename(entry)}');\n`;
 }
 
+/** Bundles an entry as plain JavaScript. The build fails if the entry imports a module of Node.js. */
+function bundleForBrowsers(entry: string): string {
+  const { outputFiles } = buildSync({
+    entryPoints: [entry],
+    absWorkingDir: ROOT,
+    bundle: true,
+    write: false,
+    format: 'esm',
+    platform: 'browser',
+    target: 'es2022',
+    external: ['eventsource-parser'],
+    banner: { js: NOTICE },
+  });
+  return outputFiles.map(({ text }) => text).join('');
+}
+
 const listed = readPublicModules();
 const faults = findListFaults(listed, readShopImports());
 if (faults.length > 0) {
@@ -55,6 +72,7 @@ const generated = {
   'types.d.ts': describeTypes(program, roots),
   'index.js': describeLoader(program, toFile('tradewind')),
   'testing.js': describeLoader(program, toFile('tradewind/testing')),
+  'client.js': bundleForBrowsers(toFile('tradewind/client')),
 };
 for (const [name, text] of Object.entries(generated)) {
   const file = path.join(LIBRARY, 'generated', name);

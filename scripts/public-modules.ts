@@ -7,6 +7,7 @@ const LIST = 'platform/library/public-modules.txt';
 const ENTRIES = new Map([
   ['tradewind', 'platform/library/index.ts'],
   ['tradewind/testing', 'platform/library/testing.ts'],
+  ['tradewind/client', 'platform/library/client.ts'],
   ['tradewind/cli', 'platform/cli/index.ts'],
   ['tradewind/shop', 'services/shop/index.ts'],
   ['tradewind/shop/commands', 'services/shop/commands.ts'],

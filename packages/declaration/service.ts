@@ -1,6 +1,6 @@
 import { continuityConfig } from '@tradewind/event-store/continuity/finding.ts';
 import { pruningConfig } from '@tradewind/event-store/pruning.ts';
-import { nameOf, type Contract } from '@tradewind/messages/contract.ts';
+import { nameOf, type Contract, type EventIn } from '@tradewind/messages/contract.ts';
 import { findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { commandExchange } from '@tradewind/messages/names.ts';
 import { SubjectErased } from '@tradewind/privacy/erasure-journal.ts';
@@ -10,6 +10,7 @@ import type { z } from 'zod';
 import type { Needs, Part, Port } from './part.ts';
 import { isPort } from './parts/port.ts';
 import { isSettings } from './parts/settings.ts';
+import type { Endpoints } from './routes/endpoint.ts';
 import { checkAbandoned, orphansConfig, storedNameOf } from './stored-names.ts';
 import { checkTenants, type Tenants } from './tenants/tenants.ts';
 
@@ -56,11 +57,13 @@ type AllEventsSent<C extends Contract, P extends Part> = [Unsent<C, P>] extends 
  * Declares a service: its contract, and the parts that fulfil it. An event that no part publishes is a type error.
  * @throws CodedError `declaration-invalid`
  */
-export function service<C extends Contract, P extends Part>(
+export function service<C extends Contract, Parts extends readonly Part[] | []>(
   contract: C,
-  listed: readonly P[] & AllEventsSent<C, P>,
-  options: ServiceOptions = {},
-): DeclaredService {
+  // The `| []` above makes the compiler keep each part's own type, where it would merge routes into a hand-written part.
+  listed: Parts & AllEventsSent<C, Parts[number]>,
+  options?: ServiceOptions,
+): DeclaredService & Endpoints<Parts[number], EventIn<C>>;
+export function service(contract: Contract, listed: readonly Part[], options: ServiceOptions = {}): DeclaredService {
   if (typeof contract?.service !== 'string') refuseDeclaration('a service needs its contract first, then its parts');
   const { service: name } = contract;
   const parts = withUsedParts(name, listed);

@@ -329,7 +329,12 @@ export function saga<
   contract: C,
   name: Name,
   options: SagaOptions<C, Schema, Started, Confirmed, Cancelled> & { id: Id },
-): Saga<z.output<Schema>, unknown, NamesIn<Started | Confirmed | Cancelled>, { name: Name; id: Id }> {
+): Saga<
+  z.output<Schema>,
+  unknown,
+  NamesIn<Started | Confirmed | Cancelled>,
+  { name: Name; id: Id; sent: z.input<Schema> }
+> {
   checkName('a saga', name);
   const { SagaInput: input } = declareContract('engine', { events: { SagaInput: options.input } }).events;
   const { schema } = input.definition;

@@ -37,6 +37,11 @@ export interface View<Row = AnyRow, By extends string = string, Q extends Querie
   readonly fold: Fold;
 }
 
+/** A phantom field that is never set. The typed client tells by it whether a path names one row or a list. */
+export interface ViewTypes<Row, By, Key> {
+  readonly types?: { row: Row; by: By; key: Key };
+}
+
 /** One of the `totals` of a view, as a target for `get`. */
 export interface ViewTotals<Item = unknown, By extends string = string> extends Readable {
   readonly kind: 'totals';

@@ -14,7 +14,7 @@ import { firstOf } from '@tradewind/declaration/tenants/tenants.ts';
 import type { z } from 'zod';
 import { checkDefinition } from './check-definition.ts';
 import { parkingKey } from './consumer/fold-or-park.ts';
-import { groupOf, type View, type ViewReader } from './declared-view.ts';
+import { groupOf, type View, type ViewReader, type ViewTypes } from './declared-view.ts';
 import type { AnyDefinition, LookupField, SortField, TextField, TotalsOf, ViewDefinition } from './definition.ts';
 import { createFold } from './fold/fold.ts';
 import { indexesOf } from './indexes/indexes.ts';
@@ -56,10 +56,11 @@ export function view<
   Sort extends SortField<z.output<Schema>> = never,
   Search extends TextField<z.output<Schema>> = never,
   const Totals extends TotalsOf<z.output<Schema>> = Record<never, never>,
+  Key extends string = never,
 >(
   name: string,
-  definition: ViewDefinition<C, Schema, Name, By, Sort, Search, Totals>,
-): View<z.output<Schema>, By, { sort: Sort; search: Search; totals: Totals }>;
+  definition: ViewDefinition<C, Schema, Name, By, Sort, Search, Totals> & { key: Key | object },
+): View<z.output<Schema>, By, { sort: Sort; search: Search; totals: Totals }> & ViewTypes<z.output<Schema>, By, Key>;
 export function view(name: string, definition: AnyDefinition): View {
   checkDefinition(name, definition);
   const { row, key, by = [], version = 1 } = definition;

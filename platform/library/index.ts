@@ -53,5 +53,5 @@ export type { OwnSource } from '@tradewind/ledger/sources.ts';
 
 // These exports run a system inside an application.
 export { embed } from '@tradewind/serve/embed/embed.ts';
-export { RequestFailed } from '@tradewind/serve/embed/errors.ts';
+export { RequestFailed } from '@tradewind/chassis/http/request-failed.ts';
 export type { AppCaller, Embedded, Handle, Transaction } from '@tradewind/serve/embed/types.ts';

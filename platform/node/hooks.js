@@ -17,6 +17,7 @@ const workspaces = new Map(
 const entries = new Map([
   ['tradewind', 'platform/library/index.ts'],
   ['tradewind/testing', 'platform/library/testing.ts'],
+  ['tradewind/client', 'platform/library/client.ts'],
   ['tradewind/cli', 'platform/cli/index.ts'],
   ['tradewind/shop', 'services/shop/index.ts'],
   ['tradewind/shop/commands', 'services/shop/commands.ts'],

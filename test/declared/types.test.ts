@@ -7,7 +7,8 @@ import ts from 'typescript';
 
 // The files are checked against the types that the package ships, with the options that docs/build/declaration.md gives.
 const ROOT = path.resolve(import.meta.dirname, '../..');
-const HEAD = `import { aggregate, contract, get, id, invariant, post, Refusal, saga, service, system, versions, view, webhook, worker, z } from 'tradewind';\n`;
+const HEAD = `import { createClient } from 'tradewind/client';
+import { aggregate, contract, get, id, invariant, part, post, Refusal, saga, service, system, versions, view, webhook, worker, z } from 'tradewind';\n`;
 
 /** Writes a system in which each of `count` things has its own id field, five messages, and every kind of part. */
 function largeSystem(count: number): string {
@@ -47,7 +48,38 @@ const SHED = `
 const shedWith = (parts: string) =>
   `${SHED} export default system('shed', { services: [service(shed, [riders, bikes, ${parts}])] });`;
 
+const API = `${SHED}
+  const ages = view('ages', { from: [shed], row: rider, key: 'riderId', by: ['age'], sort: ['age'], totals: { perAge: { by: ['age'] } }, on: { Joined: (_, data) => data } });
+  const mine = view('mine', { from: [shed], row: rider, key: 'riderId', by: ['riderId'], on: { Joined: (_, data) => data } });
+  const made = view('made', { from: [shed], row: rider, key: (data) => data.riderId + data.age, by: ['age'], on: { Joined: (_, data) => data } });
+  const trip = saga(shed, 'trip', { input: rider.extend({ tripId: id, km: z.string().transform(Number).pipe(z.number()) }), id: 'tripId' }).wait('1s');
+  const writes = service(shed, [riders, bikes, part({ create: () => ({}) }), post('/riders', shed.Join),
+    post('/trips', trip, { owner: 'riderId' }), get('/trips/{id}', trip)]);
+  const lists = [get('/riders', ages), get('/riders/{riderId}', ages), get('/ages/{age}', made),
+    get('/counts', ages.totals.perAge), get('/mine/{riderId}', mine)];
+  const reads = service(contract('reports'), lists);
+  const api = createClient<typeof writes | typeof reads>({ url: '' });
+`;
+const callWith = (call: string) => `${API}\n${call}; // mistake`;
+
 const RUNNING: Record<string, string> = {
+  'a client of two services': `${API}
+    export async function use(): Promise<number[]> {
+      const { id, outcome } = await api.post('/trips', { age: 7, km: '12' }, { waitSeconds: 5 });
+      const { input } = await api.get('/trips/{id}', { id });
+      const [counts, sorted] = [await api.get('/counts', { age: 7 }), await api.get('/riders', { sort: '-age', 'age.gte': 1 })];
+      if (id === '') return [counts.items[0]!.count, sorted.items[0]!.age, (await api.get('/mine/{riderId}', { riderId: 'a' })).age];
+      for await (const { items } of api.watch('/ages/{age}', { age: 7, limit: 1 })) return items.map(({ age }) => age);
+      return outcome ? [input.km] : [(await api.get('/riders/{riderId}', { riderId: 'a' })).age];
+    }
+    export default system('k', { services: [writes, reads] });`,
+  'lists of routes and of services that grow, or depend on a condition': `${SHED}
+    const routes = [post('/bikes', shed.Lend)];
+    routes.push(post('/riders', shed.Join));
+    const services = [service(shed, routes.length > 1 ? [riders, bikes, ...routes] : [bikes, riders])];
+    const path: string = '/riders/{id}';
+    services.push(service(contract('other'), [get(path, view('all', { from: [shed], row: rider, key: 'age', on: { Joined: (_, data) => data } }))].slice(1)));
+    export default system('k', { services });`,
   'fifty messages whose commands share no field': largeSystem(10),
   'ids that are branded, enumerated, trimmed or defaulted': `
     const a = z.object({ aId: id.brand<'a'>() }), b = z.object({ bId: z.enum(['x', 'y']) }), c = z.object({ cId: z.string().trim().default('c') });
@@ -120,6 +152,23 @@ const hookWith = (options: string) =>
 
 /** Each mistake, with what its one error must say. The error must be on the line that is marked. */
 const MISTAKES: Record<string, [source: string, says: string]> = {
+  'a path that no service has': [callWith(`api.get('/rider')`), `'"/rider"' is not assignable`],
+  'a write to a path that is only read': [
+    callWith(`api.post('/ages/{age}', { age: 1 })`),
+    `'"/ages/{age}"' is not assignable`,
+  ],
+  'a call without the parameter of its path': [callWith(`api.get('/riders/{riderId}', {})`), `'riderId' is missing`],
+  'a filter that the view lacks': [callWith(`api.get('/riders', { riderId: 'a' })`), `'riderId' does not exist`],
+  'a body without one of its fields': [callWith(`api.post('/trips', { km: '1' })`), `'age' is missing`],
+  'a field as the schema returns it, not as it takes it': [
+    callWith(`api.post('/trips', { age: 1, km: 1 })`),
+    `'number' is not assignable`,
+  ],
+  'a wait for a command': [
+    callWith(`api.post('/riders', { riderId: 'a', age: 1 }, { waitSeconds: 1 })`),
+    `'waitSeconds' does not exist`,
+  ],
+  'a field that the answer lacks': [callWith(`(await api.get('/riders')).items[0]?.name`), `'name' does not exist`],
   'a misspelt id': [bikesWith(`id: 'bikeID', decide: { Lend: shed.Lent }`), `Did you mean '"bikeId"'`],
   'the id of another aggregate': [
     bikesWith(`id: 'riderId', decide: { Lend: (data) => shed.Lent(data) }`),

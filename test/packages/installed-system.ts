@@ -29,6 +29,11 @@ export class InstalledSystem {
     return this.#process !== undefined;
   }
 
+  /** The options with which a client calls the system as an operator. */
+  get access(): { url: string; token: string } {
+    return { url: this.#gateway, token: this.#token };
+  }
+
   get exitCode(): number | null | undefined {
     return this.#process?.exitCode;
   }

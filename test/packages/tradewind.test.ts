@@ -1,4 +1,4 @@
-import { cpSync } from 'node:fs';
+import { cpSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';
@@ -14,6 +14,7 @@ beforeAll(() => {
   cpSync(path.join(ROOT, 'examples/express-app'), path.join(elsewhere.folder, 'express-app'), { recursive: true });
   writeFilesOf('docs/build/parts.md', elsewhere);
   elsewhere.write('by-hand.ts', BY_HAND);
+  elsewhere.write('guest.ts', GUEST);
 });
 afterAll(() => elsewhere.remove());
 
@@ -34,6 +35,21 @@ const closed = router('/closed', () => () => {
 export default system('office', { services: [service(contract('office'), [greeting, reports, closed])] });
 `;
 
+/** A program on the typed client. */
+const GUEST = `
+import { createClient } from 'tradewind/client';
+import type bookings from './bookings.ts';
+import type rooms from './rooms.ts';
+
+const api = createClient<typeof bookings | typeof rooms>(JSON.parse(process.argv[2] ?? ''));
+await api.post('/rooms', { roomId: '101' });
+const { id } = await api.post('/bookings', { roomId: '101', card: 'visa' });
+for await (const { status } of api.watch('/bookings/{bookingId}', { bookingId: id })) if (status === 'confirmed') break;
+console.log((await api.post('/bookings', { roomId: '101', card: 'visa' }, { waitSeconds: 30 })).outcome);
+// @ts-expect-error -- The hotel has no such route.
+void (() => api.get('/rooms'));
+`;
+
 test('the demo runs where the package was installed, and the ledger holds', () => {
   const report = elsewhere.run('npx', 'tradewind', 'demo', '--once', '--orders', '200', '--port', '0', '--json');
   const { verdict, outcomes } = JSON.parse(report) as {
@@ -47,7 +63,15 @@ test('the demo runs where the package was installed, and the ledger holds', () =
 test("the hotel fits the package's types under strict options, and so do the package's own declarations", () => {
   const strictest = ['--exactOptionalPropertyTypes', '--noPropertyAccessFromIndexSignature', '--verbatimModuleSyntax'];
   expect(
-    typeErrorsWithHotel(elsewhere, '--module', 'nodenext', ...strictest, 'by-hand.ts', 'express-app/app.ts'),
+    typeErrorsWithHotel(
+      elsewhere,
+      '--module',
+      'nodenext',
+      ...strictest,
+      'by-hand.ts',
+      'guest.ts',
+      'express-app/app.ts',
+    ),
   ).toEqual([]);
 });
 
@@ -72,6 +96,19 @@ test('a plain node runs a test that imports tradewind and tradewind/testing', ()
   );
   expect(elsewhere.run(process.execPath, '--test', '--test-reporter=tap', 'own.test.ts')).toContain('# pass 1');
   expect(elsewhere.run(process.execPath, '--import', 'tradewind', 'by-hand.ts')).toBe('');
+});
+
+test('the typed client books a room under a plain node, and its bundle for a browser has no code of a server', async () => {
+  const hotel = new InstalledSystem(elsewhere, 'system.ts');
+  try {
+    await hotel.start();
+    expect(elsewhere.run(process.execPath, 'guest.ts', JSON.stringify(hotel.access))).toBe('cancelled\n');
+  } finally {
+    await hotel.close();
+    rmSync(path.join(elsewhere.folder, 'data-of-system'), { recursive: true, force: true });
+  }
+  const bundle = elsewhere.run('npx', 'esbuild', 'guest.ts', '--bundle', '--format=esm', '--minify');
+  expect(bundle.length).toBeLessThan(15_000);
 });
 
 test('the hotel is killed under load, starts again, and its ledger holds', () => expectHotelToSurviveKill(elsewhere));

@@ -1,6 +1,7 @@
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { pascalCase } from '@tradewind/messages/names.ts';
 import type { Part } from '../part.ts';
+import type { Offering } from './endpoint.ts';
 import { BUILT_IN_ROLES } from './roles.ts';
 import type { RouteOptions, RouteSpec, RuledOptions } from './spec.ts';
 
@@ -24,11 +25,12 @@ export type Emitting<Emits extends string> = Pick<Part<unknown, Emits>, 'emits'>
 export type RouteTo<Emits extends string> = Part<unknown, string extends Emits ? never : Emits>;
 
 /** Declares a `GET` of a view, an aggregate or a saga. */
-export function get<Emits extends string = never, Thing = unknown>(
-  path: string,
-  target: Readable<Thing> & Emitting<Emits>,
-  options: RuledOptions<NoInfer<Thing>, undefined> = {},
-): RouteTo<Emits> {
+export function get<Emits extends string = never, Thing = unknown, Path extends string = string, Target = unknown>(
+  path: Path,
+  target: Target & Readable<Thing> & Emitting<Emits>,
+  options?: RuledOptions<NoInfer<Thing>, undefined>,
+): RouteTo<Emits> & Offering<'GET', Path, Target, never>;
+export function get(path: string, target: Readable, options: RouteOptions = {}): Part {
   if (typeof target?.get !== 'function') refuseDeclaration(`GET ${path} needs a view, an aggregate or a saga to show`);
   return target.get(toTenantedSpec('get', path, options));
 }

@@ -1,3 +1,6 @@
+/** The most tokens that the `after` of one read may list, separated by commas. */
+export const MAX_AWAITED_WRITES = 20;
+
 /** Identifies a write by the stream version that it produced. A view can wait for it, which gives read-your-writes. */
 export interface Write {
   service: string;

@@ -9,7 +9,7 @@ import { Gauge } from 'prom-client';
 import type { LogReadersOptions } from '../http/log-readers.ts';
 import { ChangeFeed } from './change-feed.ts';
 import { EventStream, toEvent } from './event-stream.ts';
-import { EVENT_STREAM, expiryOf } from './request.ts';
+import { EVENT_STREAM, expiryOf, withoutAfter } from './request.ts';
 import { SharedRead } from './shared-read.ts';
 import { StreamPlaces, type StreamLimits } from './stream-places.ts';
 
@@ -116,7 +116,8 @@ export class LiveStreams {
   }
 
   /** @returns a function that takes the stream out of its shared read again */
-  #join(stream: EventStream, { request: { service, path, headers }, caller, source }: Asked): () => void {
+  #join(stream: EventStream, { request, caller, source }: Asked): () => void {
+    const [{ service, headers }, path] = [request, withoutAfter(request.path)];
     const { ask, http, runtime, timeoutMs } = this.#options;
     const { clock, logger } = runtime;
     // Only streams of the same caller share a read, since the answer depends on the caller's rights.

@@ -1,3 +1,5 @@
+import { splitTarget } from '@tradewind/chassis/http/router.ts';
+
 export const EVENT_STREAM = 'text/event-stream';
 
 /** Whether a request prefers an event stream to JSON. Generated clients list both, and get JSON. */
@@ -12,6 +14,13 @@ function weightIn(accept: string, wanted: string): number {
     if (type === wanted) return Number(parameters.find((each) => each.startsWith('q='))?.slice(2) ?? 1);
   }
   return 0;
+}
+
+/** Removes `after` from a target. The first read of a stream has waited for those writes, so later ones need not. */
+export function withoutAfter(target: string): string {
+  const { path, query } = splitTarget(target);
+  const kept = query.split('&').filter((parameter) => parameter !== '' && !parameter.startsWith('after='));
+  return kept.length > 0 ? `${path}?${kept.join('&')}` : path;
 }
 
 /** Returns when the verified token of a request expires, in epoch milliseconds; Infinity if it is no JWT. */

@@ -1,6 +1,6 @@
 import { requestInvalid } from '@tradewind/chassis/http/validation.ts';
 import { currentTenant } from '@tradewind/chassis/tenant.ts';
-import { decodeWrite } from '@tradewind/declaration/routes/write-token.ts';
+import { decodeWrite, MAX_AWAITED_WRITES } from '@tradewind/declaration/routes/write-token.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import type { AnyRow, ListOptions, Page, PageOptions, ReadOptions, Total, ViewReader } from '../declared-view.ts';
 import type { FieldValue, TotalsDefinition } from '../definition.ts';
@@ -133,24 +133,27 @@ export class Reader implements ViewReader {
   }
 
   /**
-   * Waits until the view has folded the write `after`, and returns the view version to read. The wait and the read must
+   * Waits until the view has folded the writes of `after`, and returns the view version to read. The wait and the read must
    * use the same version, since each version is at its own position in the log.
    */
   async #sourceAfter({ after, deadline = Infinity }: ReadOptions): Promise<Source> {
     const { view, store, runtime } = this.#running;
-    const write = after === undefined ? undefined : (decodeWrite(after) ?? refuseToken());
+    const writes = after?.split(',').map((token) => decodeWrite(token) ?? refuseToken()) ?? [];
+    if (writes.length > MAX_AWAITED_WRITES) refuseToken();
     const source = await this.#source();
-    if (!write || !view.fold.topics.includes(topicOf(write.service))) return source;
     const { arrivals, patienceMs } = this.#waiting;
-    const stream = streamOf(topicOf(write.service), write.stream, currentTenant());
-    const arrived = await arrivals.waitFor(
-      stream,
-      Math.min(patienceMs, deadline - DEADLINE_MARGIN_MS - runtime.clock.now()),
-      async () =>
-        (await store.streamVersion({ view: view.storedAs, version: source.version }, stream)) >= write.version,
-    );
-    this.#waiting.onWaited(arrived ? 'arrived' : 'behind');
-    if (!arrived) throw viewErrors.error('view-behind');
+    const until = Math.min(runtime.clock.now() + patienceMs, deadline - DEADLINE_MARGIN_MS);
+    for (const write of writes.filter(({ service }) => view.fold.topics.includes(topicOf(service)))) {
+      const stream = streamOf(topicOf(write.service), write.stream, currentTenant());
+      const arrived = await arrivals.waitFor(
+        stream,
+        Math.min(patienceMs, until - runtime.clock.now()),
+        async () =>
+          (await store.streamVersion({ view: view.storedAs, version: source.version }, stream)) >= write.version,
+      );
+      this.#waiting.onWaited(arrived ? 'arrived' : 'behind');
+      if (!arrived) throw viewErrors.error('view-behind');
+    }
     return source;
   }
 
@@ -243,5 +246,10 @@ function matches(row: AnyRow, conditions: [string, FieldValue][]): boolean {
 }
 
 function refuseToken(): never {
-  throw requestInvalid([{ pointer: '/query/after', detail: 'Send `after` as a write returned it.' }]);
+  throw requestInvalid([
+    {
+      pointer: '/query/after',
+      detail: `Send \`after\` as a write returned it, or up to ${MAX_AWAITED_WRITES} with commas between them.`,
+    },
+  ]);
 }

@@ -39,7 +39,7 @@ declare module 'tradewind' {
   export { Breaches } from 'tradewind/ledger/breaches.ts';
   export type { OwnSource } from 'tradewind/ledger/sources.ts';
   export { embed } from 'tradewind/internal/platform/serve/embed/embed.ts';
-  export { RequestFailed } from 'tradewind/internal/platform/serve/embed/errors.ts';
+  export { RequestFailed } from 'tradewind/internal/chassis/http/request-failed.ts';
   export type { AppCaller, Embedded, Handle, Transaction } from 'tradewind/internal/platform/serve/embed/types.ts';
 }
 
@@ -1017,6 +1017,12 @@ declare module 'tradewind/cli' {
   export { formatCount, formatNumber } from 'tradewind/platform/cli/number-format.ts';
   export { formatFields, formatTable } from 'tradewind/platform/cli/table.ts';
   export { flushOutput, INTERRUPTED, UserError, writeResult, type CommandContext, type Terminal } from 'tradewind/platform/cli/terminal.ts';
+}
+
+declare module 'tradewind/client' {
+  export { RequestFailed } from 'tradewind/internal/chassis/http/request-failed.ts';
+  export { createClient, type Client } from 'tradewind/internal/platform/client/typed/client.ts';
+  export type { ClientOptions } from 'tradewind/internal/platform/client/typed/transport.ts';
 }
 
 declare module 'tradewind/declaration/access.ts' {
@@ -2102,16 +2108,20 @@ declare module 'tradewind/declaration/routes/keep-refusal.ts' {
 
 declare module 'tradewind/declaration/routes/post.ts' {
   import type { CommandType } from 'tradewind/messages/contract.ts';
+  import type { Offering } from 'tradewind/internal/declaration/routes/endpoint.ts';
   import { type Emitting, type RouteTo, type Writable } from 'tradewind/declaration/routes/route.ts';
   import type { RuledOptions } from 'tradewind/internal/declaration/routes/spec.ts';
   /** Declares a `POST` that hands a command to an aggregate of this service, starts a saga, or cancels one. */
-  export function post<Emits extends string = never, Thing = unknown, State = unknown>(path: string, target: (CommandType & ((data: never) => {
+  export function post<Emits extends string = never, Thing = unknown, State = unknown, Path extends string = string, Target = unknown, Owner extends string = never>(path: Path, target: Target & ((CommandType & ((data: never) => {
     data: Thing;
-  })) | (Writable<Thing> & Emitting<Emits>), options?: RuledOptions<NoInfer<Thing>, State>): RouteTo<Emits>;
+  })) | (Writable<Thing> & Emitting<Emits>)), options?: RuledOptions<NoInfer<Thing>, State> & {
+    owner?: Owner;
+  }): RouteTo<Emits> & Offering<'POST', Path, Target, Owner>;
 }
 
 declare module 'tradewind/declaration/routes/route.ts' {
   import type { Part } from 'tradewind/declaration/part.ts';
+  import type { Offering } from 'tradewind/internal/declaration/routes/endpoint.ts';
   import type { RouteOptions, RouteSpec, RuledOptions } from 'tradewind/internal/declaration/routes/spec.ts';
   export type { RouteOptions, RouteSpec };
   /** A part that can serve a `GET` route: a view, an aggregate or a saga. */
@@ -2128,7 +2138,7 @@ declare module 'tradewind/declaration/routes/route.ts' {
   /** A route brings its target into the service, so the events that the target is known to emit count as published. */
   export type RouteTo<Emits extends string> = Part<unknown, string extends Emits ? never : Emits>;
   /** Declares a `GET` of a view, an aggregate or a saga. */
-  export function get<Emits extends string = never, Thing = unknown>(path: string, target: Readable<Thing> & Emitting<Emits>, options?: RuledOptions<NoInfer<Thing>, undefined>): RouteTo<Emits>;
+  export function get<Emits extends string = never, Thing = unknown, Path extends string = string, Target = unknown>(path: Path, target: Target & Readable<Thing> & Emitting<Emits>, options?: RuledOptions<NoInfer<Thing>, undefined>): RouteTo<Emits> & Offering<'GET', Path, Target, never>;
   /**
    * Warns of a route that asks for a customer's token, and then shows or changes what any customer owns.
    * @param reach what a customer reaches, such as `every row of the view status`.
@@ -2289,10 +2299,11 @@ declare module 'tradewind/declaration/runtime/memory-ports.ts' {
 }
 
 declare module 'tradewind/declaration/service.ts' {
-  import { type Contract } from 'tradewind/messages/contract.ts';
+  import { type Contract, type EventIn } from 'tradewind/messages/contract.ts';
   import { PersonalMessages } from 'tradewind/privacy/personal-messages.ts';
   import type { z } from 'zod';
   import type { Needs, Part, Port } from 'tradewind/declaration/part.ts';
+  import type { Endpoints } from 'tradewind/internal/declaration/routes/endpoint.ts';
   import { type Tenants } from 'tradewind/internal/declaration/tenants/tenants.ts';
   /** The needs of all parts of a service, merged without duplicates. */
   export type ServiceNeeds = Required<Omit<Needs, 'storeMigration' | 'streams' | 'leavesSealed' | 'input' | 'personalRows' | 'asks' | 'answers'>> & Pick<Needs, 'storeMigration' | 'asks'>;
@@ -2331,7 +2342,7 @@ declare module 'tradewind/declaration/service.ts' {
    * Declares a service: its contract, and the parts that fulfil it. An event that no part publishes is a type error.
    * @throws CodedError `declaration-invalid`
    */
-  export function service<C extends Contract, P extends Part>(contract: C, listed: readonly P[] & AllEventsSent<C, P>, options?: ServiceOptions): DeclaredService;
+  export function service<C extends Contract, Parts extends readonly Part[] | []>(contract: C, listed: Parts & AllEventsSent<C, Parts[number]>, options?: ServiceOptions): DeclaredService & Endpoints<Parts[number], EventIn<C>>;
   /** Lists what is probably a mistake in the declaration of a service, a sentence for each. */
   export function warningsIn({ parts }: Pick<DeclaredService, 'parts'>): string[];
   /** Whether a command is sent through the shared command exchange, to a queue named after the command. */
@@ -3063,6 +3074,31 @@ declare module 'tradewind/event-store/retry-on-conflict.ts' {
   }, work: (fresh: boolean) => Promise<T>): Promise<T | 'already-handled'>;
 }
 
+declare module 'tradewind/internal/chassis/http/request-failed.ts' {
+  import type { ProblemDetails } from 'tradewind/chassis/http/problem.ts';
+  /** The codes that callers most often tell apart. docs/errors.md has all, and a `Refusal` has one of your own. */
+  export type ProblemCode = `${'aggregate' | 'row' | 'route' | 'saga'}-unknown` | `saga-${'exists' | 'confirmed'}` | `token-${'missing' | 'invalid'}` | 'forbidden' | 'request-invalid' | 'idempotency-key-reused' | 'rate-limited' | 'view-behind' | 'service-unavailable' | 'deadline-exceeded' | (string & {});
+  /** The problem with which a route has answered a call of the typed client, or of an embedded system. */
+  export class RequestFailed extends Error {
+    readonly name = "RequestFailed";
+    /** The problem's stable code, such as `forbidden` or `saga-exists`, or the code of your own `Refusal`. */
+    readonly code: ProblemCode;
+    /** The HTTP status. Express and Fastify answer with it if the error reaches them. */
+    readonly status: number;
+    /** Whether the same call may succeed later. A write may have happened, so repeat it with the same key. */
+    readonly canRetry: boolean;
+    /** For `request-invalid`: each field and what is wrong with it. */
+    readonly errors: NonNullable<ProblemDetails['errors']>;
+    /** The whole problem, by RFC 9457. */
+    readonly problem: ProblemDetails;
+    /** For a write of the typed client: its idempotency key. */
+    readonly key: string | undefined;
+    constructor(problem: ProblemDetails, { key, ...options }?: ErrorOptions & {
+      key?: string | undefined;
+    });
+  }
+}
+
 declare module 'tradewind/internal/chassis/postgres/own-connections.ts' {
   import type { WatchConnections } from 'tradewind/chassis/connections.ts';
   import { PostgresClient, type PostgresClientOptions, type SessionSettings } from 'tradewind/chassis/postgres/client.ts';
@@ -3231,6 +3267,31 @@ declare module 'tradewind/internal/declaration/reactions/on.ts' {
    */
   export function on<Event extends EventType>(event: Event, options?: ReactionOptions): On<DataOf<Event>>;
   export {};
+}
+
+declare module 'tradewind/internal/declaration/routes/endpoint.ts' {
+  /** What the typed client needs to know of a declared route. */
+  export interface Endpoint<Target = unknown, Owner = unknown> {
+    target: Target;
+    /** The option `owner`; never for a route without one. */
+    owner: Owner;
+  }
+  /**
+   * A phantom field that is never set, named like `GET /rooms`. Since it is optional and has the route's own name, routes
+   * and services with different ones can still be assigned to each other.
+   */
+  export type Offering<Name extends string, Path extends string, Target, Owner> = string extends Path ? unknown : {
+    readonly [Key in `${Name} ${Path}`]?: Endpoint<Target, Owner>;
+  };
+  /** The names of the phantom fields in a union of routes or services. */
+  export type EndpointName<Of> = Of extends unknown ? Extract<keyof Of, `${'GET' | 'POST'} /${string}`> : never;
+  export type EndpointOf<Of, Name> = Of extends unknown ? (Name extends keyof Of ? NonNullable<Of[Name]> : never) : never;
+  /** The phantom fields of a service's routes, each with the events that the service can publish. */
+  export type Endpoints<Parts, Event> = {
+    readonly [Name in EndpointName<Parts>]?: EndpointOf<Parts, Name> & {
+      event: Event;
+    };
+  };
 }
 
 declare module 'tradewind/internal/declaration/routes/served.ts' {
@@ -3846,6 +3907,209 @@ declare module 'tradewind/internal/messages/question.ts' {
   };
 }
 
+declare module 'tradewind/internal/platform/client/typed/client.ts' {
+  import type { GetOf, PathOf, PostOf } from 'tradewind/internal/platform/client/typed/routes.ts';
+  import type { ClientOptions } from 'tradewind/internal/platform/client/typed/transport.ts';
+  export interface CallOptions {
+    /** Ends the call, which then throws the signal's reason. A watch just ends. */
+    signal?: AbortSignal | undefined;
+  }
+  export interface WriteOptions extends CallOptions {
+    /** The idempotency key: a repeated call with it has no second effect, and gets the first answer. Default: a new one. */
+    key?: string | undefined;
+  }
+  /** The fields may be left out if none is required. */
+  type Arguments<Given, Options> = object extends Given ? [fields?: Given, options?: Options] : [fields: Given, options?: Options];
+  type GetArguments<Services, Path> = Path extends string ? Arguments<GetOf<Services, Path>['fields'], CallOptions> : never;
+  type PostArguments<Services, Path> = Path extends string ? Arguments<PostOf<Services, Path>['fields'], WriteOptions & PostOf<Services, Path>['options']> : never;
+  /**
+   * Calls the declared routes of services. The fields of a call fill the parameters of its path; the others are its query
+   * or its body. Each method throws `RequestFailed` where the route answers with a problem.
+   */
+  export interface Client<Services> {
+    /** Reads a route. The answer shows what this client has written. */
+    get<Path extends PathOf<Services, 'GET'>>(path: Path, ...rest: GetArguments<Services, Path>): Promise<GetOf<Services, Path>['answer']>;
+    /** Gives the answer of a route at once, and again whenever it has changed. States may be skipped. */
+    watch<Path extends PathOf<Services, 'GET'>>(path: Path, ...rest: GetArguments<Services, Path>): AsyncGenerator<GetOf<Services, Path>['answer'], void>;
+    /** Sends a write, with one effect however often it has to be tried. */
+    post<Path extends PathOf<Services, 'POST'>>(path: Path, ...rest: PostArguments<Services, Path>): Promise<PostOf<Services, Path>['answer']>;
+  }
+  /**
+   * Creates the client of one user, for a browser or Node.js. `Services` is a union of the types of services, such as
+   * `typeof rooms | typeof bookings`; import them with `import type`.
+   */
+  export function createClient<Services>(options: ClientOptions): Client<Services>;
+  export {};
+}
+
+declare module 'tradewind/internal/platform/client/typed/routes.ts' {
+  import type { Aggregate } from 'tradewind/declaration/parts/aggregate.ts';
+  import type { EndpointName, EndpointOf } from 'tradewind/internal/declaration/routes/endpoint.ts';
+  import type { Contract } from 'tradewind/messages/contract.ts';
+  import type { Saga } from 'tradewind/sagas/saga.ts';
+  import type { Page, QueryOf, ViewTotals } from 'tradewind/views/declared-view.ts';
+  import type { z } from 'zod';
+  /** The paths that the services offer for a method. */
+  export type PathOf<Services, Method extends 'GET' | 'POST'> = PathIn<EndpointName<Services>, Method>;
+  type PathIn<Name, Method extends string> = Name extends `${Method} ${infer Path}` ? Path : never;
+  export type GetOf<Services, Path extends string> = EndpointOf<Services, `GET ${Path}`> extends {
+    target: infer Target;
+  } ? Reading<Target, ParamsOf<Path>> : never;
+  export type PostOf<Services, Path extends string> = EndpointOf<Services, `POST ${Path}`> extends {
+    target: infer Target;
+    owner: infer Owner;
+    event: infer Event;
+  } ? Writing<Target, ParamsOf<Path>, Owner, Event> : never;
+  type ParamsOf<Path> = Path extends `${string}{${infer Param}}${infer Rest}` ? Param | ParamsOf<Rest> : never;
+  export interface Call<Fields, Answer, Options = unknown> {
+    fields: Flat<Fields>;
+    answer: Answer;
+    options: Options;
+  }
+  type Flat<Fields> = Fields extends unknown ? {
+    [Name in keyof Fields]: Fields[Name];
+  } : never;
+  type Reading<Target, Params extends string> = Target extends {
+    kind: 'saga';
+    types?: {
+      input: infer Input;
+    };
+  } ? Call<Record<Params, string>, Progress<Input>> : Target extends Aggregate<string, Contract, infer State> ? Call<Record<Params, string>, {
+    id: string;
+    version: number;
+    state: Shown<State>;
+  }> : Target extends ViewTotals<infer Item> ? Listing<Target, Params, Item> : Target extends {
+    kind: 'view';
+    types?: {
+      row: infer Row;
+      by: infer By;
+      key: infer Key;
+    };
+  } ? [Exclude<Params, Exclude<By, string extends Key ? never : Key>>] extends [never] ? Listing<Target, Params, Row> : Call<Filled<Params, Row> & {
+    after?: string | undefined;
+  }, Row> : Call<Record<Params, string>, unknown>;
+  type Listing<Target, Params extends string, Item> = Call<Filled<Params, Item> & Omit<QueryOf<Target>, Params>, Page<Item>>;
+  /** The parameters of a path, each with the type of the row's field of that name. */
+  type Filled<Params extends string, Row> = {
+    [Name in Params]: Name extends keyof Row ? NonNullable<Row[Name]> : string | number;
+  };
+  /** A state as a `GET` shows it in JSON. */
+  type Shown<Value> = Value extends bigint | Date ? string : Value extends ReadonlyMap<infer Key, infer Item> ? [Shown<Key>, Shown<Item>][] : Value extends ReadonlySet<infer Item> ? Shown<Item>[] : Value extends object ? {
+    [Name in keyof Value]: Shown<Value[Name]>;
+  } : Value;
+  type Writing<Target, Params extends string, Owner, Event> = Target extends {
+    kind: 'command';
+    definition: {
+      schema: infer Schema;
+    };
+  } ? Call<Body<z.input<Schema>, Params, Owner, never>, Written & {
+    events: Event[];
+  }> : Target extends Pick<Saga, 'kind'> & {
+    types?: {
+      names: {
+        id: infer Id;
+        sent: infer Input;
+      };
+    };
+  } ? Call<Body<Input, Params, Owner, Id>, Written & Outcome, Waiting> : Call<Record<Params, string>, Written>;
+  /**
+   * The fields of a write. The route fills in the owner and `Made`, unless the path has them. If the compiler knows the
+   * owner only as some text, any one field of that type may be missing.
+   */
+  type Body<Input, Params, Owner, Made> = [Owner] extends [never] ? Optional<Input, Exclude<Made, Params>> : OneOptional<Input, string extends Owner ? TextField<Input> : Owner, Made, Params>;
+  type OneOptional<Input, Owner, Made, Params> = Owner extends unknown ? Optional<Input, Exclude<Owner | Made, Params>> : never;
+  type TextField<Input> = {
+    [Name in keyof Input]-?: string extends Input[Name] ? Name : never;
+  }[keyof Input];
+  type Optional<Input, Names> = Omit<Input, Names & keyof Input> & Partial<Pick<Input, Names & keyof Input>>;
+  export interface Written {
+    id: string;
+    /** Names this write for a read of another client, which passes it as `after`. */
+    after: string;
+  }
+  export interface Outcome {
+    /** Absent while the saga is not decided. A cancelled saga is an outcome, and no error. */
+    outcome?: 'confirmed' | 'cancelled';
+    reason?: string;
+    detail?: string;
+  }
+  export interface Progress<Input> extends Outcome {
+    id: string;
+    status: 'running' | 'completing' | 'compensating' | 'compensation-failed' | 'ended';
+    steps: string[];
+    input: Input;
+  }
+  export interface Waiting {
+    /** Waits up to this many seconds for the saga's outcome. */
+    waitSeconds?: number | undefined;
+  }
+  export {};
+}
+
+declare module 'tradewind/internal/platform/client/typed/target.ts' {
+  export type Fields = Record<string, unknown>;
+  /**
+   * Fills the parameters of a path from the fields of the same names.
+   * @returns the path, and the fields that are left
+   * @throws TypeError for a value that a URL cannot have as a segment
+   */
+  export function fillPath(template: string, fields: Fields): {
+    path: string;
+    rest: Fields;
+  };
+  /** Adds the fields that have a value to a path, as its query. */
+  export function withQuery(path: string, fields: Fields): string;
+}
+
+declare module 'tradewind/internal/platform/client/typed/transport.ts' {
+  import { RequestFailed } from 'tradewind/internal/chassis/http/request-failed.ts';
+  import { type Fields } from 'tradewind/internal/platform/client/typed/target.ts';
+  export interface ClientOptions {
+    /** The address of the API, such as `https://shop.example/api`. In a browser it may be a path. */
+    url: string;
+    /** A bearer token, or a function that gives the current one. The function is called for each attempt. */
+    token?: string | (() => string | undefined | Promise<string | undefined>) | undefined;
+    /** The tenant, for a caller whose token names none, or who has no token. */
+    tenant?: string | undefined;
+    /** How long a call is tried again while its failure may pass. Default 30 s. A watch is tried for ever. */
+    retryForMs?: number | undefined;
+    /** Called before each pause between attempts, for a notice such as "reconnecting". */
+    onRetry?: ((error: RequestFailed) => void) | undefined;
+    /** Replaces the global `fetch`, to add headers or to send cookies. */
+    fetch?: ((url: string, init: RequestInit) => Promise<Response>) | undefined;
+  }
+  export interface ApiRequest {
+    method: 'GET' | 'POST';
+    path: string;
+    query: Fields;
+    headers: Record<string, string>;
+    body?: string;
+    signal: AbortSignal | undefined;
+  }
+  /** One try of a request. It fails when its server is silent for too long, or when the caller's signal aborts. */
+  export class Attempt {
+    #private;
+    /** The wait that the server has asked for with its failure. */
+    retryAfterMs: number;
+    constructor(options: ClientOptions, request: ApiRequest, silenceMs: number);
+    /**
+     * Sends the request.
+     * @param type the media type that a successful answer must have.
+     * @throws RequestFailed, or what the function for the token throws
+     */
+    send(type: string): Promise<Response>;
+    /** Waits for something from the server. @throws RequestFailed `no-answer`, or the reason of the caller's signal */
+    within<Result>(coming: Promise<Result>): Promise<Result>;
+    /** Releases the connection, if the answer has not been read to its end. */
+    readonly end: () => void;
+  }
+  /** Returns the pause after a number of failures in a row. It doubles, and jitter keeps clients from returning together. */
+  export function pauseAfter(failures: number, retryAfterMs?: number): number;
+  /** @throws the reason of the signal, as soon as that aborts */
+  export function sleep(ms: number, signal: AbortSignal | undefined): Promise<void>;
+  export function mayPass(error: unknown): error is RequestFailed;
+}
+
 declare module 'tradewind/internal/platform/serve/embed/embed.ts' {
   import type { Embedded, EmbedOptions } from 'tradewind/internal/platform/serve/embed/types.ts';
   /**
@@ -3855,26 +4119,6 @@ declare module 'tradewind/internal/platform/serve/embed/embed.ts' {
    * @throws CodedError, with one line for a user
    */
   export function embed(file: string | URL, options?: EmbedOptions): Promise<Embedded>;
-}
-
-declare module 'tradewind/internal/platform/serve/embed/errors.ts' {
-  import type { ProblemDetails } from 'tradewind/chassis/http/problem.ts';
-  export const embedErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"route-missing" | "caller-invalid" | "transaction-invalid" | "start-repeated" | "start-pending">;
-  /** The problem with which a route has answered a call of an embedded system. */
-  export class RequestFailed extends Error {
-    readonly name = "RequestFailed";
-    /** The problem's stable code, such as `forbidden` or `saga-exists`, or the code of your own `Refusal`. */
-    readonly code: string;
-    /** The HTTP status. Express and Fastify answer with it if the error reaches them. */
-    readonly status: number;
-    /** Whether the same call may succeed later. A write may have happened, so repeat it with the same key. */
-    readonly canRetry: boolean;
-    /** For `request-invalid`: each field and what is wrong with it. */
-    readonly errors: NonNullable<ProblemDetails['errors']>;
-    constructor({ code, status, title, detail, errors }: ProblemDetails);
-  }
-  /** Creates the error of a call that the system cannot take at the moment. */
-  export function unavailable(detail: string, cause?: unknown): RequestFailed;
 }
 
 declare module 'tradewind/internal/platform/serve/embed/types.ts' {
@@ -7980,6 +8224,7 @@ declare module 'tradewind/sagas/saga.ts' {
   }): Saga<z.output<Schema>, unknown, NamesIn<Started | Confirmed | Cancelled>, {
     name: Name;
     id: Id;
+    sent: z.input<Schema>;
   }>;
   export function isSaga(part: {
     kind: string;
@@ -9688,6 +9933,14 @@ declare module 'tradewind/views/declared-view.ts' {
     };
     readonly fold: Fold;
   }
+  /** A phantom field that is never set. The typed client tells by it whether a path names one row or a list. */
+  export interface ViewTypes<Row, By, Key> {
+    readonly types?: {
+      row: Row;
+      by: By;
+      key: Key;
+    };
+  }
   /** One of the `totals` of a view, as a target for `get`. */
   export interface ViewTotals<Item = unknown, By extends string = string> extends Readable {
     readonly kind: 'totals';
@@ -10005,15 +10258,17 @@ declare module 'tradewind/views/view.ts' {
   import type { EventName } from 'tradewind/declaration/handled-events.ts';
   import type { Contract } from 'tradewind/messages/contract.ts';
   import type { z } from 'zod';
-  import { type View } from 'tradewind/views/declared-view.ts';
+  import { type View, type ViewTypes } from 'tradewind/views/declared-view.ts';
   import type { LookupField, SortField, TextField, TotalsOf, ViewDefinition } from 'tradewind/views/definition.ts';
   /**
    * Declares a view: rows that are folded from events, and that `get` shows by key or as a list.
    * @throws CodedError `declaration-invalid`
    */
-  export function view<C extends Contract, Schema extends z.ZodObject, Name extends EventName<C>, By extends LookupField<z.output<Schema>> = never, Sort extends SortField<z.output<Schema>> = never, Search extends TextField<z.output<Schema>> = never, const Totals extends TotalsOf<z.output<Schema>> = Record<never, never>>(name: string, definition: ViewDefinition<C, Schema, Name, By, Sort, Search, Totals>): View<z.output<Schema>, By, {
+  export function view<C extends Contract, Schema extends z.ZodObject, Name extends EventName<C>, By extends LookupField<z.output<Schema>> = never, Sort extends SortField<z.output<Schema>> = never, Search extends TextField<z.output<Schema>> = never, const Totals extends TotalsOf<z.output<Schema>> = Record<never, never>, Key extends string = never>(name: string, definition: ViewDefinition<C, Schema, Name, By, Sort, Search, Totals> & {
+    key: Key | object;
+  }): View<z.output<Schema>, By, {
     sort: Sort;
     search: Search;
     totals: Totals;
-  }>;
+  }> & ViewTypes<z.output<Schema>, By, Key>;
 }

@@ -19,6 +19,7 @@ export default {
   moduleNameMapper: {
     '^tradewind$': path.join(ROOT, 'platform/library/index.ts'),
     '^tradewind/testing$': path.join(ROOT, 'platform/library/testing.ts'),
+    '^tradewind/client$': path.join(ROOT, 'platform/library/client.ts'),
     '^tradewind/shop$': path.join(ROOT, 'services/shop/index.ts'),
     '^tradewind/(.+\\.ts)$': path.join(ROOT, 'packages/$1'),
     ...Object.fromEntries(workspaces),

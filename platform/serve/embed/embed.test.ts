@@ -4,12 +4,12 @@ import type { AddressInfo } from 'node:net';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from '@jest/globals';
 import { openDatabaseIssuer } from '@tradewind/access/one-database/issuer.ts';
+import { RequestFailed } from '@tradewind/chassis/http/request-failed.ts';
 import { inSchema } from '@tradewind/chassis/postgres/schema.ts';
 import express from 'express';
 import { waitUntil } from '../../../test/wait-until.ts';
 import { stayOf, useInn } from './contract/embedded-inn.ts';
 import { rooms, status, stay } from '../../../test/sample-inn.ts';
-import { RequestFailed } from './errors.ts';
 import type { AppCaller } from './types.ts';
 
 const world = useInn();

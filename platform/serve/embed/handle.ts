@@ -1,3 +1,4 @@
+import { RequestFailed } from '@tradewind/chassis/http/request-failed.ts';
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { ProblemDetails } from '@tradewind/chassis/http/problem.ts';
 import type { RawRequest } from '@tradewind/chassis/http/raw.ts';
@@ -7,7 +8,7 @@ import { preferDeferral, type Deferral, type PreparedStart } from '@tradewind/sa
 import type { Saga } from '@tradewind/sagas/saga.ts';
 import { toParameters } from '@tradewind/views/reading/query.ts';
 import type { Ask } from './caller.ts';
-import { embedErrors, RequestFailed } from './errors.ts';
+import { embedErrors } from './errors.ts';
 import type { Addressed, Call } from './find-route.ts';
 import type { DeferredStart, Handle, Transaction, WriteOptions, Written } from './types.ts';
 

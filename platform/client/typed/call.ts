@@ -1,0 +1,52 @@
+import { MAX_WAIT_SECONDS } from '@tradewind/declaration/routes/prefer-wait.ts';
+import type { Outcome, Written } from './routes.ts';
+import { Attempt, mayPass, pauseAfter, sleep, type ApiRequest, type ClientOptions } from './transport.ts';
+
+/** An attempt is given up after this time, which is above the gateway's default deadline. */
+const ANSWER_WITHIN_MS = 15_000;
+const RETRY_FOR_MS = 30_000;
+const MIN_WAIT_PAUSE_MS = 500;
+
+/**
+ * Sends a request until it is answered, or has failed for `retryForMs`.
+ * @param waitSeconds how long the server may hold the answer back.
+ * @throws RequestFailed
+ */
+export async function call(options: ClientOptions, request: ApiRequest, waitSeconds = 0): Promise<unknown> {
+  const { retryForMs = RETRY_FOR_MS, onRetry } = options;
+  const headers = { ...request.headers, ...(waitSeconds > 0 && { prefer: `wait=${waitSeconds}` }) };
+  let until: number | undefined;
+  for (let failures = 0; ; failures += 1) {
+    const attempt = new Attempt(options, { ...request, headers }, ANSWER_WITHIN_MS + 1_000 * waitSeconds);
+    try {
+      return await attempt.within((await attempt.send('application/json')).json());
+    } catch (error) {
+      const pauseMs = pauseAfter(failures, attempt.retryAfterMs);
+      until ??= Date.now() + retryForMs;
+      if (!mayPass(error) || Date.now() + pauseMs > until) throw error;
+      onRetry?.(error);
+      await sleep(pauseMs, request.signal);
+    } finally {
+      attempt.end();
+    }
+  }
+}
+
+/** Sends a write, and repeats it under its key until its saga has an outcome or the time is up. */
+export async function write(options: ClientOptions, request: ApiRequest, waitSeconds = 0): Promise<Written & Outcome> {
+  const until = Date.now() + 1_000 * waitSeconds;
+  const secondsLeft = () => Math.min(Math.ceil((until - Date.now()) / 1_000), MAX_WAIT_SECONDS);
+  let written = (await call(options, request, secondsLeft())) as Written & Outcome;
+  while (!written.outcome && until - Date.now() > MIN_WAIT_PAUSE_MS) {
+    // A gateway that is stopping or full answers at once.
+    await sleep(MIN_WAIT_PAUSE_MS, request.signal);
+    try {
+      written = (await call({ ...options, retryForMs: 0 }, request, secondsLeft())) as Written & Outcome;
+    } catch (error) {
+      // The saga has started, so a failure now must not look like a failed start.
+      request.signal?.throwIfAborted();
+      if (!mayPass(error)) break;
+    }
+  }
+  return written;
+}

@@ -1,0 +1,96 @@
+import { call, write } from './call.ts';
+import { OwnWrites } from './own-writes.ts';
+import type { GetOf, PathOf, PostOf, Waiting } from './routes.ts';
+import { fillPath, type Fields } from './target.ts';
+import type { ClientOptions } from './transport.ts';
+import { watch, type Read } from './watch.ts';
+
+export interface CallOptions {
+  /** Ends the call, which then throws the signal's reason. A watch just ends. */
+  signal?: AbortSignal | undefined;
+}
+
+export interface WriteOptions extends CallOptions {
+  /** The idempotency key: a repeated call with it has no second effect, and gets the first answer. Default: a new one. */
+  key?: string | undefined;
+}
+
+/** The fields may be left out if none is required. */
+type Arguments<Given, Options> = object extends Given
+  ? [fields?: Given, options?: Options]
+  : [fields: Given, options?: Options];
+
+// For a wrong path the compiler tries all paths. These types distribute over them, so that its error names the path.
+type GetArguments<Services, Path> = Path extends string
+  ? Arguments<GetOf<Services, Path>['fields'], CallOptions>
+  : never;
+type PostArguments<Services, Path> = Path extends string
+  ? Arguments<PostOf<Services, Path>['fields'], WriteOptions & PostOf<Services, Path>['options']>
+  : never;
+
+/**
+ * Calls the declared routes of services. The fields of a call fill the parameters of its path; the others are its query
+ * or its body. Each method throws `RequestFailed` where the route answers with a problem.
+ */
+export interface Client<Services> {
+  /** Reads a route. The answer shows what this client has written. */
+  get<Path extends PathOf<Services, 'GET'>>(
+    path: Path,
+    ...rest: GetArguments<Services, Path>
+  ): Promise<GetOf<Services, Path>['answer']>;
+  /** Gives the answer of a route at once, and again whenever it has changed. States may be skipped. */
+  watch<Path extends PathOf<Services, 'GET'>>(
+    path: Path,
+    ...rest: GetArguments<Services, Path>
+  ): AsyncGenerator<GetOf<Services, Path>['answer'], void>;
+  /** Sends a write, with one effect however often it has to be tried. */
+  post<Path extends PathOf<Services, 'POST'>>(
+    path: Path,
+    ...rest: PostArguments<Services, Path>
+  ): Promise<PostOf<Services, Path>['answer']>;
+}
+
+/**
+ * Creates the client of one user, for a browser or Node.js. `Services` is a union of the types of services, such as
+ * `typeof rooms | typeof bookings`; import them with `import type`.
+ */
+export function createClient<Services>(options: ClientOptions): Client<Services>;
+export function createClient(options: ClientOptions): object {
+  if (typeof options?.url !== 'string') throw new TypeError('createClient needs the option url');
+  const writes = new OwnWrites();
+
+  const prepare = (route: string, fields: Fields, signal: CallOptions['signal']): Read => {
+    const { path, rest } = fillPath(route, fields);
+    const { tokens, markShown } = writes.awaitedBy(route, Date.now());
+    const after = [...tokens, rest['after'] ?? []].flat().join() || undefined;
+    return { request: { method: 'GET', path, query: { ...rest, after }, headers: {}, signal }, markShown };
+  };
+
+  return {
+    async get(route: string, fields: Fields = {}, { signal }: CallOptions = {}) {
+      const { request, markShown } = prepare(route, fields, signal);
+      const answer = await call(options, request);
+      markShown();
+      return answer;
+    },
+    watch: (route: string, fields: Fields = {}, { signal }: CallOptions = {}) =>
+      watch(options, () => prepare(route, fields, signal), signal),
+    async post(
+      route: string,
+      fields: Fields = {},
+      { key = newKey(), signal, waitSeconds }: WriteOptions & Waiting = {},
+    ) {
+      const { path, rest } = fillPath(route, fields);
+      const headers = { 'content-type': 'application/json', 'idempotency-key': key };
+      const request = { method: 'POST' as const, path, query: {}, headers, body: JSON.stringify(rest), signal };
+      const written = await write(options, request, waitSeconds);
+      writes.add(written.after, Date.now());
+      return written;
+    },
+  };
+}
+
+/** Browsers have `randomUUID` only on HTTPS and localhost. */
+function newKey(): string {
+  return Array.from(crypto.getRandomValues(new Uint8Array(16)), (byte) => byte.toString(16).padStart(2, '0')).join('');
+}

@@ -1,0 +1,111 @@
+import type { Aggregate } from '@tradewind/declaration/parts/aggregate.ts';
+import type { EndpointName, EndpointOf } from '@tradewind/declaration/routes/endpoint.ts';
+import type { Contract } from '@tradewind/messages/contract.ts';
+import type { Saga } from '@tradewind/sagas/saga.ts';
+import type { Page, QueryOf, ViewTotals } from '@tradewind/views/declared-view.ts';
+import type { z } from 'zod';
+
+// These types derive the requests and answers of routes from the types of their services.
+
+/** The paths that the services offer for a method. */
+export type PathOf<Services, Method extends 'GET' | 'POST'> = PathIn<EndpointName<Services>, Method>;
+type PathIn<Name, Method extends string> = Name extends `${Method} ${infer Path}` ? Path : never;
+
+export type GetOf<Services, Path extends string> =
+  EndpointOf<Services, `GET ${Path}`> extends { target: infer Target } ? Reading<Target, ParamsOf<Path>> : never;
+
+export type PostOf<Services, Path extends string> =
+  EndpointOf<Services, `POST ${Path}`> extends { target: infer Target; owner: infer Owner; event: infer Event }
+    ? Writing<Target, ParamsOf<Path>, Owner, Event>
+    : never;
+
+type ParamsOf<Path> = Path extends `${string}{${infer Param}}${infer Rest}` ? Param | ParamsOf<Rest> : never;
+
+export interface Call<Fields, Answer, Options = unknown> {
+  fields: Flat<Fields>;
+  answer: Answer;
+  options: Options;
+}
+
+type Flat<Fields> = Fields extends unknown ? { [Name in keyof Fields]: Fields[Name] } : never;
+
+type Reading<Target, Params extends string> = Target extends { kind: 'saga'; types?: { input: infer Input } }
+  ? Call<Record<Params, string>, Progress<Input>>
+  : Target extends Aggregate<string, Contract, infer State>
+    ? Call<Record<Params, string>, { id: string; version: number; state: Shown<State> }>
+    : Target extends ViewTotals<infer Item>
+      ? Listing<Target, Params, Item>
+      : Target extends { kind: 'view'; types?: { row: infer Row; by: infer By; key: infer Key } }
+        ? [Exclude<Params, Exclude<By, string extends Key ? never : Key>>] extends [never]
+          ? Listing<Target, Params, Row>
+          : Call<Filled<Params, Row> & { after?: string | undefined }, Row>
+        : Call<Record<Params, string>, unknown>;
+
+type Listing<Target, Params extends string, Item> = Call<
+  Filled<Params, Item> & Omit<QueryOf<Target>, Params>,
+  Page<Item>
+>;
+
+/** The parameters of a path, each with the type of the row's field of that name. */
+type Filled<Params extends string, Row> = {
+  [Name in Params]: Name extends keyof Row ? NonNullable<Row[Name]> : string | number;
+};
+
+/** A state as a `GET` shows it in JSON. */
+type Shown<Value> = Value extends bigint | Date
+  ? string
+  : Value extends ReadonlyMap<infer Key, infer Item>
+    ? [Shown<Key>, Shown<Item>][]
+    : Value extends ReadonlySet<infer Item>
+      ? Shown<Item>[]
+      : Value extends object
+        ? { [Name in keyof Value]: Shown<Value[Name]> }
+        : Value;
+
+type Writing<Target, Params extends string, Owner, Event> = Target extends {
+  kind: 'command';
+  definition: { schema: infer Schema };
+}
+  ? Call<Body<z.input<Schema>, Params, Owner, never>, Written & { events: Event[] }>
+  : Target extends Pick<Saga, 'kind'> & { types?: { names: { id: infer Id; sent: infer Input } } }
+    ? Call<Body<Input, Params, Owner, Id>, Written & Outcome, Waiting>
+    : Call<Record<Params, string>, Written>;
+
+/**
+ * The fields of a write. The route fills in the owner and `Made`, unless the path has them. If the compiler knows the
+ * owner only as some text, any one field of that type may be missing.
+ */
+type Body<Input, Params, Owner, Made> = [Owner] extends [never]
+  ? Optional<Input, Exclude<Made, Params>>
+  : OneOptional<Input, string extends Owner ? TextField<Input> : Owner, Made, Params>;
+
+type OneOptional<Input, Owner, Made, Params> = Owner extends unknown
+  ? Optional<Input, Exclude<Owner | Made, Params>>
+  : never;
+type TextField<Input> = { [Name in keyof Input]-?: string extends Input[Name] ? Name : never }[keyof Input];
+type Optional<Input, Names> = Omit<Input, Names & keyof Input> & Partial<Pick<Input, Names & keyof Input>>;
+
+export interface Written {
+  id: string;
+  /** Names this write for a read of another client, which passes it as `after`. */
+  after: string;
+}
+
+export interface Outcome {
+  /** Absent while the saga is not decided. A cancelled saga is an outcome, and no error. */
+  outcome?: 'confirmed' | 'cancelled';
+  reason?: string;
+  detail?: string;
+}
+
+export interface Progress<Input> extends Outcome {
+  id: string;
+  status: 'running' | 'completing' | 'compensating' | 'compensation-failed' | 'ended';
+  steps: string[];
+  input: Input;
+}
+
+export interface Waiting {
+  /** Waits up to this many seconds for the saga's outcome. */
+  waitSeconds?: number | undefined;
+}

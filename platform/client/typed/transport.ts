@@ -1,0 +1,136 @@
+import type { ProblemDetails } from '@tradewind/chassis/http/problem.ts';
+import { RequestFailed } from '@tradewind/chassis/http/request-failed.ts';
+import { withQuery, type Fields } from './target.ts';
+
+export interface ClientOptions {
+  /** The address of the API, such as `https://shop.example/api`. In a browser it may be a path. */
+  url: string;
+  /** A bearer token, or a function that gives the current one. The function is called for each attempt. */
+  token?: string | (() => string | undefined | Promise<string | undefined>) | undefined;
+  /** The tenant, for a caller whose token names none, or who has no token. */
+  tenant?: string | undefined;
+  /** How long a call is tried again while its failure may pass. Default 30 s. A watch is tried for ever. */
+  retryForMs?: number | undefined;
+  /** Called before each pause between attempts, for a notice such as "reconnecting". */
+  onRetry?: ((error: RequestFailed) => void) | undefined;
+  /** Replaces the global `fetch`, to add headers or to send cookies. */
+  fetch?: ((url: string, init: RequestInit) => Promise<Response>) | undefined;
+}
+
+export interface ApiRequest {
+  method: 'GET' | 'POST';
+  path: string;
+  query: Fields;
+  headers: Record<string, string>;
+  body?: string;
+  signal: AbortSignal | undefined;
+}
+
+const PAUSE = { firstMs: 200, maxMs: 5_000 };
+
+/** One try of a request. It fails when its server is silent for too long, or when the caller's signal aborts. */
+export class Attempt {
+  /** The wait that the server has asked for with its failure. */
+  retryAfterMs = 0;
+  readonly #options: ClientOptions;
+  readonly #request: ApiRequest;
+  readonly #silenceMs: number;
+  readonly #ending = new AbortController();
+
+  constructor(options: ClientOptions, request: ApiRequest, silenceMs: number) {
+    this.#options = options;
+    this.#request = request;
+    this.#silenceMs = silenceMs;
+    request.signal?.addEventListener('abort', this.end);
+  }
+
+  /**
+   * Sends the request.
+   * @param type the media type that a successful answer must have.
+   * @throws RequestFailed, or what the function for the token throws
+   */
+  async send(type: string): Promise<Response> {
+    const { url, token: given, tenant, fetch: send = fetch } = this.#options;
+    const { method, path, query, headers, body = null, signal } = this.#request;
+    const token = typeof given === 'function' ? await given() : given;
+    signal?.throwIfAborted();
+    // A header that cannot be sent is the caller's mistake, and throws here, where it is not tried again.
+    const all = new Headers({ ...headers, accept: type, ...(token && { authorization: `Bearer ${token}` }) });
+    const target = url.replace(/\/+$/, '') + withQuery(path, { tenant, ...query });
+    const response = await this.within(send(target, { method, headers: all, body, signal: this.#ending.signal }));
+    if (response.ok && response.headers.get('content-type')?.startsWith(type)) return response;
+    this.retryAfterMs = readRetryAfter(response.headers.get('retry-after'), Date.now());
+    throw this.#failed(toProblem(response.status, await this.within(response.text())));
+  }
+
+  /** Waits for something from the server. @throws RequestFailed `no-answer`, or the reason of the caller's signal */
+  async within<Result>(coming: Promise<Result>): Promise<Result> {
+    const timer = setTimeout(this.end, this.#silenceMs);
+    try {
+      return await coming;
+    } catch (cause) {
+      this.#request.signal?.throwIfAborted();
+      const title = `${this.#options.url} cannot be reached, or its answer broke off or was late.`;
+      throw this.#failed({ type: 'about:blank', title, status: 503, code: 'no-answer' }, { cause });
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+
+  /** Releases the connection, if the answer has not been read to its end. */
+  readonly end = (): void => {
+    this.#request.signal?.removeEventListener('abort', this.end);
+    this.#ending.abort();
+  };
+
+  #failed(problem: ProblemDetails, options?: ErrorOptions): RequestFailed {
+    return new RequestFailed(problem, { ...options, key: this.#request.headers['idempotency-key'] });
+  }
+}
+
+/** Reads a problem. An answer that is none, such as the error page of a proxy, gets the code `answer-unexpected`. */
+function toProblem(status: number, text: string): ProblemDetails {
+  try {
+    const problem = JSON.parse(text) as ProblemDetails;
+    if (typeof problem.code === 'string') return { ...problem, status };
+  } catch {
+    // The answer is no JSON object.
+  }
+  return {
+    type: 'about:blank',
+    title: `The answer ${status} is not one of the API.`,
+    status,
+    code: 'answer-unexpected',
+  };
+}
+
+function readRetryAfter(header: string | null, now: number): number {
+  if (header === null) return 0;
+  return (/^\d+$/.test(header) ? 1_000 * Number(header) : Date.parse(header) - now) || 0;
+}
+
+/** Returns the pause after a number of failures in a row. It doubles, and jitter keeps clients from returning together. */
+export function pauseAfter(failures: number, retryAfterMs = 0): number {
+  const backoffMs = Math.min(PAUSE.firstMs * 2 ** failures, PAUSE.maxMs);
+  return Math.max(retryAfterMs, backoffMs / 2) + (Math.random() * backoffMs) / 2;
+}
+
+/** @throws the reason of the signal, as soon as that aborts */
+export function sleep(ms: number, signal: AbortSignal | undefined): Promise<void> {
+  return new Promise((resolve, reject) => {
+    signal?.throwIfAborted();
+    const abort = () => {
+      clearTimeout(timer);
+      reject(signal?.reason as Error);
+    };
+    const timer = setTimeout(() => {
+      signal?.removeEventListener('abort', abort);
+      resolve();
+    }, ms);
+    signal?.addEventListener('abort', abort);
+  });
+}
+
+export function mayPass(error: unknown): error is RequestFailed {
+  return error instanceof RequestFailed && error.canRetry;
+}
