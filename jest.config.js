@@ -1,7 +1,8 @@
 import { availableParallelism } from 'node:os';
 
-/** The quick tests of the whole repository: `make test`. A test file lies beside the code that it tests. */
+/** The quick tests of the whole repository: `make test`. A test file lies beside the code that it tests. test/jest has the other runs. */
 export default {
+  rootDir: import.meta.dirname,
   testEnvironment: '<rootDir>/test/environment.js',
   extensionsToTreatAsEsm: ['.ts'],
   transform: {

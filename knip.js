@@ -11,7 +11,6 @@ export default {
         'examples/**/*.ts',
         'scripts/pack-blocks.ts',
         'scripts/docs-generator/generate.ts',
-        'jest.compat.config.js',
         'compat/behaviour/**/*.compat.ts',
         'compat/behaviour/{main,clients/*.*.*,ferry/*,harness/publish-program}.ts',
         'e2e/rate.ts',

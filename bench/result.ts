@@ -1,6 +1,7 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { cpus, totalmem } from 'node:os';
 import path from 'node:path';
+import { compactJson } from '../scripts/docs-generator/json.ts';
 import type { Picture } from './picture.ts';
 import { ratio, summarize, type Better, type Spread } from './statistics.ts';
 
@@ -108,7 +109,7 @@ const folder = path.join(import.meta.dirname, 'results');
 export function write(result: BenchmarkResult): void {
   const file = path.join(folder, `${result.name}.json`);
   mkdirSync(path.dirname(file), { recursive: true });
-  writeFileSync(file, `${JSON.stringify(result, null, 2)}\n`);
+  writeFileSync(file, compactJson(result));
 }
 
 /** Returns all saved results, by name. */

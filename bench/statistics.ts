@@ -59,3 +59,13 @@ function outside(count: number): number {
   }
   return Math.max(0, left - 1);
 }
+
+/** Lists one figure of each turn. */
+export function valuesOf<Field extends string>(turns: Record<NoInfer<Field>, number>[], field: Field): number[] {
+  return turns.map((turn) => turn[field]);
+}
+
+/** Returns the median of one figure over the turns. */
+export function median<Field extends string>(turns: Record<NoInfer<Field>, number>[], field: Field): number {
+  return summarize(valuesOf(turns, field)).median;
+}

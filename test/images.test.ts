@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { ofDistinctSizes } from '@tradewind/deploy/files/images.ts';
 import { readFileSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { serviceNames } from './shop-processes.ts';
@@ -44,11 +45,10 @@ test.each(services)('the image of %s has every workspace that its code needs, an
   expect(places.filter((place) => !place.startsWith('packages/') && place !== 'services/contracts')).toEqual([]);
 });
 
-test('no recipe is as long as another', () => {
-  // The Dockerfiles must differ in length. BuildKit mistakes a Dockerfile for the previous one if both have the same
-  // size and modification time, and in a fresh checkout the times are equal.
-  const lengths = services.map((folder) => recipeOf(folder).length);
+test('no recipe is as long as another, whatever their descriptions', () => {
+  const lengths = services.map((folder) => Buffer.byteLength(recipeOf(folder)));
   expect(new Set(lengths).size).toBe(lengths.length);
+  expect(ofDistinctSizes(['ab', 'cd', 'efg', 'é'])).toEqual(['ab', 'cd\n', 'efg\n', 'é\n\n\n']);
 });
 
 test.each([...services, 'platform'])(

@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { percentile } from '@tradewind/host/percentile.ts';
 import type { Benchmark } from '../benchmark.ts';
 import { processTreeUsage } from '../embedded/process-usage.ts';
-import { Clients, failed, now, percentile, type Answer } from './load.ts';
+import { Clients, failed, now, type Answer } from './load.ts';
 import { latencyPicture, type Series } from './latency-picture.ts';
 import { startGateway } from './proxies/gateway.ts';
 import type { Proxy, ProxyOptions } from './proxies/proxy.ts';

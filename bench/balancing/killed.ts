@@ -1,5 +1,6 @@
+import { percentile } from '@tradewind/host/percentile.ts';
 import type { Benchmark } from '../benchmark.ts';
-import { failed, percentile } from './load.ts';
+import { failed } from './load.ts';
 import { latencyPicture, type Series } from './latency-picture.ts';
 import { add, compare, type Found } from './rows.ts';
 import { findSides, withScratch } from './sides.ts';

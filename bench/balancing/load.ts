@@ -113,12 +113,3 @@ class Exchange implements Dispatcher.DispatchHandler {
 }
 
 export const failed = ({ status }: Answer): boolean => status === 0 || status >= 500;
-
-/**
- * Returns a percentile of the values.
- * @param share such as 0.99
- */
-export function percentile(values: number[], share: number): number {
-  const sorted = [...values].sort((one, other) => one - other);
-  return sorted[Math.max(0, Math.ceil(share * sorted.length) - 1)] ?? NaN;
-}

@@ -1,5 +1,6 @@
+import { percentile } from '@tradewind/host/percentile.ts';
 import type { Benchmark } from '../benchmark.ts';
-import { now, percentile, type Answer } from './load.ts';
+import { now, type Answer } from './load.ts';
 import { rates, ratesPicture, type Rates } from './rates-picture.ts';
 import { add, compare, type Found } from './rows.ts';
 import { findSides, withScratch } from './sides.ts';

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { percentile } from '@tradewind/host/percentile.ts';
 import type { Benchmark } from '../benchmark.ts';
-import { failed, percentile } from './load.ts';
+import { failed } from './load.ts';
 import { add, compare, type Found } from './rows.ts';
 import { findSides, withScratch } from './sides.ts';
 import { anonymous, replace, untilActive, withStanding, type Standing } from './standing.ts';

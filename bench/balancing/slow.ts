@@ -1,6 +1,7 @@
+import { percentile } from '@tradewind/host/percentile.ts';
 import type { Benchmark } from '../benchmark.ts';
 import { latencyPicture, type Series } from './latency-picture.ts';
-import { now, percentile } from './load.ts';
+import { now } from './load.ts';
 import { add, compare, type Found } from './rows.ts';
 import { findSides, withScratch } from './sides.ts';
 import { anonymous, withStanding } from './standing.ts';

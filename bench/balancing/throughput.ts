@@ -1,7 +1,8 @@
+import { percentile } from '@tradewind/host/percentile.ts';
 import type { Benchmark } from '../benchmark.ts';
 import { processTreeUsage } from '../embedded/process-usage.ts';
 import { bars } from './bars.ts';
-import { failed, now, percentile } from './load.ts';
+import { failed, now } from './load.ts';
 import { BARE, EXPRESS, startBare, startExpress } from './proxies/node.ts';
 import { add, compare, type Found } from './rows.ts';
 import { findReleasedGateway, findSides, OURS, withScratch } from './sides.ts';

@@ -4,7 +4,7 @@ import type { Benchmark } from '../benchmark.ts';
 import { row } from '../result.ts';
 import { consumer, scaler } from './objects.ts';
 import { readCounters, readWorkingSet } from './operator-usage.ts';
-import { percentile } from './percentile.ts';
+import { percentile } from '@tradewind/host/percentile.ts';
 import type { TestCluster } from './test-cluster.ts';
 import { withTestCluster } from './with-test-cluster.ts';
 

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { percentile } from '@tradewind/shop/demo/percentiles.ts';
+import { percentile } from '@tradewind/host/percentile.ts';
 import type { Benchmark } from '../benchmark.ts';
 import { barPicture, compare, describeLedgers, middle, toBars, toRow } from './comparison.ts';
 import { signalAndSupervise } from './supervise.ts';

@@ -1,6 +1,5 @@
-import { readFileSync } from 'node:fs';
-import path from 'node:path';
 import { expect, test } from '@jest/globals';
+import { dashboards } from '../../scripts/docs-generator/dashboards.ts';
 import { describeWith } from '../../test/describe-with.ts';
 import type { DashboardModel } from '../test/grafana.ts';
 import { renderManifests } from '../test/helm.ts';
@@ -25,8 +24,9 @@ describeWith('helm', () => {
     for (const { metadata, data = {} } of found) {
       expect(metadata.labels).toMatchObject({ grafana_dashboard: '1' });
       const name = metadata.name.replace('dashboard-', '');
-      const file = readFileSync(path.join(import.meta.dirname, `dashboards/${name}.json`), 'utf8');
-      expect(JSON.parse(data[`tradewind-${name}.json`] ?? '')).toEqual(JSON.parse(file));
+      expect(JSON.parse(data[`tradewind-${name}.json`] ?? '')).toEqual(
+        JSON.parse(JSON.stringify(dashboards[name as keyof typeof dashboards])),
+      );
     }
   });
 

@@ -12,7 +12,7 @@ export interface PanelQuery {
 
 /** Returns the queries of a generated dashboard, in the order of its panels. */
 export function readQueries(dashboard: (typeof dashboards)[number] | 'scaling'): PanelQuery[] {
-  const file = path.join(import.meta.dirname, `../platform/dashboards/${dashboard}.json`);
+  const file = path.join(import.meta.dirname, `../../k8s/dashboards/${dashboard}.json`);
   const { panels } = JSON.parse(readFileSync(file, 'utf8')) as {
     panels: { title: string; targets?: { legendFormat: string; expr: string }[] }[];
   };

@@ -1,3 +1,4 @@
+import { readDuration } from '@tradewind/messages/duration.ts';
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
 
@@ -90,8 +91,7 @@ export function planQueries(dashboard: DashboardModel, dataSourceInterval: strin
 
 /** Converts a duration such as `500ms`, `15s` or `1m` to seconds. */
 export function toSeconds(duration: string): number {
-  const [, count, unit = ''] = /^(\d+)(ms|s|m)$/.exec(duration) ?? [];
-  const seconds = { ms: 0.001, s: 1, m: 60 }[unit];
-  if (seconds === undefined) throw new Error(`${duration} is no duration`);
-  return Number(count) * seconds;
+  const ms = readDuration(duration);
+  if (ms === undefined) throw new Error(`${duration} is no duration`);
+  return ms / 1_000;
 }

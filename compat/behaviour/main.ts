@@ -44,16 +44,20 @@ async function runInScratch(patterns: string[]): Promise<number> {
 
 /** Runs jest in its own process group, so that one signal ends all that a failed or interrupted test has left. */
 async function runJest(args: string[], scratch: string): Promise<number> {
-  const jest = spawn(process.execPath, ['node_modules/jest/bin/jest.js', '--config=jest.compat.config.js', ...args], {
-    cwd: today.root,
-    env: {
-      ...process.env,
-      NODE_OPTIONS: '--experimental-vm-modules --disable-warning=ExperimentalWarning',
-      [SCRATCH_VARIABLE]: scratch,
+  const jest = spawn(
+    process.execPath,
+    ['node_modules/jest/bin/jest.js', '--config=test/jest/compat.config.js', ...args],
+    {
+      cwd: today.root,
+      env: {
+        ...process.env,
+        NODE_OPTIONS: '--experimental-vm-modules --disable-warning=ExperimentalWarning',
+        [SCRATCH_VARIABLE]: scratch,
+      },
+      stdio: ['ignore', 'inherit', 'inherit'],
+      detached: true,
     },
-    stdio: ['ignore', 'inherit', 'inherit'],
-    detached: true,
-  });
+  );
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => jest.kill('SIGKILL'));
   await once(jest, 'exit');
   if (jest.pid !== undefined) killGroup(jest.pid);

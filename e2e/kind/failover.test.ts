@@ -3,6 +3,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/gl
 import { docker } from '@tradewind/compose/servers/docker.ts';
 import { resolveCluster } from '@tradewind/kubernetes/kubectl/cluster.ts';
 import { kubectl, kubectlJson } from '@tradewind/kubernetes/kubectl.ts';
+import { percentile } from '@tradewind/host/percentile.ts';
 import { e2eConfig } from '../harness/config.ts';
 import { ActivePassive } from './harness/active-passive.ts';
 import { controlPlaneOf } from './harness/nodes.ts';
@@ -88,7 +89,7 @@ async function withoutApiServer(work: () => Promise<void>): Promise<void> {
 
 function report(how: string, figures: number[]): void {
   const sorted = figures.toSorted((a, b) => a - b);
-  const median = sorted[Math.floor(sorted.length / 2)];
+  const median = percentile(sorted, 0.5);
   process.stdout.write(
     `${how}: another pod serves after ${median} ms, at worst ${sorted.at(-1)} ms (${sorted.join(', ')})\n`,
   );

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { resolveCluster } from '@tradewind/kubernetes/kubectl/cluster.ts';
 import { kubectl, kubectlJson } from '@tradewind/kubernetes/kubectl.ts';
+import { percentile } from '@tradewind/host/percentile.ts';
 import { waitUntil } from '../../test/wait-until.ts';
 import { e2eConfig } from '../harness/config.ts';
 import { assertsGoals } from './harness/inject-under-load.ts';
@@ -51,7 +52,7 @@ const failed = async () => (await readCounts(cluster)).failed;
 
 /** Prints times in ms, and asserts the goal for their median, if this run asserts goals. */
 function report(what: string, times: number[], goal = Infinity): void {
-  const median = times.toSorted((a, b) => a - b)[Math.floor(times.length / 2)] ?? 0;
+  const median = percentile(times, 0.5);
   process.stdout.write(`${what}: ${times.join(', ')} ms, median ${median}\n`);
   if (assertsGoals) expect(median).toBeLessThanOrEqual(goal);
 }

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { customResourceDefinition } from '@tradewind/operator/resource/crd.ts';
 import { withSharedValues, type ValuesSchema } from './chart-values.ts';
-import { dashboards, generalDashboards } from './dashboards.ts';
-import { json } from './json.ts';
+import { generalDashboards, shopDashboards } from './dashboards.ts';
+import { compactJson, json } from './json.ts';
 
 const OPERATOR_SCHEMA = 'operator/values.schema.json';
 const schemaOf = (file: string) =>
@@ -14,10 +14,10 @@ const schemaOf = (file: string) =>
  */
 export function chartFiles(): Map<string, string> {
   const inChart = (chart: string, all: Record<string, object>) =>
-    Object.entries(all).map(([name, each]) => [`${chart}/dashboards/${name}.json`, json(each)] as const);
+    Object.entries(all).map(([name, each]) => [`${chart}/dashboards/${name}.json`, compactJson(each)] as const);
   return new Map([
     ['operator/crds/resilientservices.json', json(customResourceDefinition())],
-    ...inChart('platform', dashboards),
+    ...inChart('platform', shopDashboards),
     ...inChart('system', generalDashboards),
     [OPERATOR_SCHEMA, json(withSharedValues(schemaOf(OPERATOR_SCHEMA), schemaOf('service/values.schema.json')))],
   ]);

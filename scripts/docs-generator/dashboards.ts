@@ -6,7 +6,7 @@ import { forImport } from '../../charts/platform/dashboards/panels.ts';
 import { readModels } from '../../charts/platform/dashboards/read-models.ts';
 import { scaling } from '../../charts/platform/dashboards/scaling.ts';
 import { generalServiceLevels, serviceLevels } from '../../charts/platform/dashboards/service-levels.ts';
-import { json } from './json.ts';
+import { compactJson } from './json.ts';
 
 /** The dashboards of any system, by the name of each file. */
 export const generalDashboards = {
@@ -17,18 +17,15 @@ export const generalDashboards = {
   'service-levels': generalServiceLevels,
 };
 
-/** Every dashboard of the shop, by the name of its file. */
-export const dashboards = {
-  orders,
-  'load-balancing': loadBalancing,
-  failover,
-  brokers,
-  'read-models': readModels,
-  scaling,
-  'service-levels': serviceLevels,
-};
+/** The dashboards that the shop's chart adds, or has in the place of a general one. */
+export const shopDashboards = { orders, failover, 'read-models': readModels, 'service-levels': serviceLevels };
+
+/** Every dashboard of the shop. */
+export const dashboards = { ...generalDashboards, ...shopDashboards };
 
 /** Returns the dashboards for an import by hand, by their path below k8s/. */
 export function dashboardsForImport(): Map<string, string> {
-  return new Map(Object.entries(dashboards).map(([name, each]) => [`dashboards/${name}.json`, json(forImport(each))]));
+  return new Map(
+    Object.entries(dashboards).map(([name, each]) => [`dashboards/${name}.json`, compactJson(forImport(each))]),
+  );
 }

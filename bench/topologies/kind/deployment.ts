@@ -12,7 +12,7 @@ import { waitUntil } from '../../../test/wait-until.ts';
 import type { Benchmark } from '../../benchmark.ts';
 import { figure } from '../../pages/figures.ts';
 import { row, type BenchmarkRow } from '../../result.ts';
-import { summarize } from '../../statistics.ts';
+import { median, valuesOf } from '../../statistics.ts';
 import { build, CHECKOUT } from './images.ts';
 import { ledgerRow, withInstallation, type Installation, type Shop } from './installation.ts';
 import { MONOLITH, MONOLITH_DOCKERFILE, startMonolith } from './monolith.ts';
@@ -209,8 +209,6 @@ async function secondsOf(work: () => Promise<void>): Promise<number> {
 }
 
 function report(ours: Turn[], theirs: Turn[], ledger: BenchmarkRow) {
-  const valuesOf = (turns: Turn[], field: Figure) => turns.map((turn) => turn[field]);
-  const median = (turns: Turn[], field: Figure) => summarize(valuesOf(turns, field)).median;
   const restartedIn = (turns: Turn[]) => [...new Set(turns.flatMap(({ restarted }) => restarted))].join(', ');
   const beside = (field: Figure, what: string, unit: string, noRatio?: string) =>
     row({

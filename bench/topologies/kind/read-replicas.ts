@@ -1,13 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { RetryingClient } from '@tradewind/client/client.ts';
-import { percentile } from '@tradewind/shop/demo/percentiles.ts';
+import { percentile } from '@tradewind/host/percentile.ts';
 import type { Attempt } from '@tradewind/shop/load/attempts.ts';
 import { acknowledgedOrders } from '@tradewind/shop/load/load-run.ts';
 import { OpenLoopLoad } from '@tradewind/shop/load/open-loop-load.ts';
 import type { Benchmark } from '../../benchmark.ts';
 import { figure, listed } from '../../pages/figures.ts';
 import { row, type BenchmarkRow, type Measured } from '../../result.ts';
-import { summarize } from '../../statistics.ts';
+import { median, valuesOf } from '../../statistics.ts';
 import { ledgerRow, withInstallation, type Installation, type Shop } from './installation.ts';
 import { barPanels, podsLabel } from './picture.ts';
 import { prepareSteadyLoad } from './steady-load.ts';
@@ -110,23 +110,22 @@ function withWrites(span: Reading, attempts: Attempt[]): Turn {
   return { ...span, writesPerSecond: (ORDERS_PER_SECOND * prompt) / times.length, writeMs: percentile(times, 0.5) };
 }
 
-const valuesOf = (size: Size | undefined, field: keyof Turn) => size?.turns.map((turn) => turn[field]) ?? [];
-const median = (size: Size | undefined, field: keyof Turn) => summarize(valuesOf(size, field)).median;
-
 function report(sizes: Size[], ledger: BenchmarkRow, { limit, timing }: { limit: number; timing: typeof FULL }) {
   const [one] = sizes;
-  const medians = (field: keyof Turn) => listed(sizes.map((size) => median(size, field)));
+  const medians = (field: keyof Turn) => listed(sizes.map((size) => median(size.turns, field)));
   const rows = (field: keyof Turn, { what, ...rest }: Pick<Measured, 'what' | 'unit' | 'better'>) =>
-    sizes.map((size) => row({ what: `${what}, ${podsLabel(size.pods)}`, ...rest, ours: valuesOf(size, field) }));
+    sizes.map((size) => row({ what: `${what}, ${podsLabel(size.pods)}`, ...rest, ours: valuesOf(size.turns, field) }));
   const bars = (field: keyof Turn) =>
-    sizes.map((size) => ({ label: podsLabel(size.pods), values: valuesOf(size, field) }));
+    sizes.map((size) => ({ label: podsLabel(size.pods), values: valuesOf(size.turns, field) }));
   const writes = `Writes acknowledged within ${PROMPT_MS / 1_000} s`;
   const changes = sizes.slice(1).map((size) =>
     row({
       what: `Change of those writes from 1 pod to ${size.pods}, up or down`,
       unit: '%',
       better: 'lower',
-      ours: valuesOf(size, 'writesPerSecond').map((each) => 100 * Math.abs(each / median(one, 'writesPerSecond') - 1)),
+      ours: valuesOf(size.turns, 'writesPerSecond').map(
+        (each) => 100 * Math.abs(each / median(one?.turns ?? [], 'writesPerSecond') - 1),
+      ),
       goal: { atMost: 5 },
     }),
   );

@@ -4,7 +4,7 @@ import type { Benchmark } from '../../benchmark.ts';
 import { prepareLoad, type ClosedLoopLoad } from '../../embedded/closed-loop-load.ts';
 import { figure, listed } from '../../pages/figures.ts';
 import { row, type BenchmarkRow } from '../../result.ts';
-import { summarize } from '../../statistics.ts';
+import { median, valuesOf } from '../../statistics.ts';
 import { startCpuMeter } from './cpu-of-pods.ts';
 import { CHECKOUT } from './images.ts';
 import { ledgerRow, withInstallation, type Installation, type Shop } from './installation.ts';
@@ -144,8 +144,6 @@ async function underLoad<Result>(load: ClosedLoopLoad, window: number, work: Pro
   return work;
 }
 
-const valuesOf = (turns: Turn[], field: keyof Turn) => turns.map((turn) => turn[field]);
-const median = (turns: Turn[], field: keyof Turn) => summarize(valuesOf(turns, field)).median;
 const describe = (turns: Turn[]) =>
   `${turns.map(({ perSecond }) => figure(perSecond)).join(', ')} orders/s with ${figure(median(turns, 'millicores'))}m`;
 

@@ -1,13 +1,16 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
+import { shopDashboards } from '../../../scripts/docs-generator/dashboards.ts';
 import { dashboards } from '../../test/dashboard.ts';
 import type { DashboardModel } from '../../test/grafana.ts';
 
 const names = [...dashboards, 'scaling'];
 const read = (file: string) => readFileSync(new URL(file, import.meta.url), 'utf8');
+const inChart = (name: string) =>
+  JSON.parse(read(name in shopDashboards ? `${name}.json` : `../../system/dashboards/${name}.json`)) as DashboardModel;
 
 test.each(names)('no axis of %s cuts a line off, or reaches up to 100 for a line at 0', (name) => {
-  const { panels } = JSON.parse(read(`${name}.json`)) as DashboardModel;
+  const { panels } = inChart(name);
   const axes = panels.flatMap(({ title, fieldConfig }) => (fieldConfig ? [{ title, ...fieldConfig.defaults }] : []));
   expect(axes.length).toBeGreaterThan(0);
   // Grafana takes `min` and `max` as hard limits, and gives the unit `bool` an axis from 0 to 1.
@@ -23,5 +26,5 @@ test.each(names)('an import of %s asks for a Prometheus, and every panel then re
   const imported = JSON.parse(text.replaceAll(`\${${inputs[0]?.name}}`, 'chosen')) as DashboardModel;
   expect(imported.templating.list[0]).toMatchObject({ name: 'datasource', current: { value: 'chosen' } });
   expect(new Set(JSON.stringify(imported.panels).match(/"uid":"[^"]*"/g))).toEqual(new Set(['"uid":"$datasource"']));
-  expect(imported.panels).toEqual((JSON.parse(read(`${name}.json`)) as DashboardModel).panels);
+  expect(imported.panels).toEqual(inChart(name).panels);
 });

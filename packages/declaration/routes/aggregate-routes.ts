@@ -15,7 +15,7 @@ import { dependOn, toLiveRoute } from '../live/live-route.ts';
 import { STREAMS } from '../live/protocol.ts';
 import type { Part, PartContext } from '../part.ts';
 import { toShownState } from '../state/snapshot.ts';
-import { warnOfSharedData, type RouteSpec } from './route.ts';
+import { checkOwner, warnOfSharedData, type RouteSpec } from './route.ts';
 import {
   answerRefusals,
   checkAllowed,
@@ -50,7 +50,7 @@ const handledSchema = writtenSchema.extend({
 export function readAggregateRoute(aggregate: AggregatePart, route: RouteSpec): Part<undefined, never> {
   const { name, id: idField } = aggregate.rules;
   const param = idParam(route);
-  checkOwner(aggregate.rules, route);
+  checkOwner(route, ...ownedFieldsOf(aggregate.rules));
   const create = (context: PartContext) =>
     defineRoute({
       ...describeRoute(context, route, `The state of a ${name}.`),
@@ -83,7 +83,7 @@ export function commandRoute(command: CommandType, route: RouteSpec): Part<undef
     create(context) {
       const aggregate = findAggregate(context, command, route);
       const reader = new WriteRequest(command.definition.schema, route, aggregate.rules.id);
-      checkOwner(aggregate.rules, route);
+      checkOwner(route, ...ownedFieldsOf(aggregate.rules));
       const responses = new IdempotentResponses(context.store);
       const remake = remakeResponse(context);
       const handle = (request: RouteRequest) => {
@@ -165,11 +165,8 @@ function remakeResponse({ contract }: PartContext): RemakeResponse {
   });
 }
 
-function checkOwner({ name, id, initial }: AggregateRules, { path, owner }: RouteSpec): void {
-  if (owner !== undefined && owner !== id && !(owner in Object(initial)))
-    refuseDeclaration(
-      `${path} has the owner ${owner}, which is neither the id of a ${name} nor a field of its initial state`,
-    );
+function ownedFieldsOf({ name, id, initial }: AggregateRules): [fields: string[], what: string] {
+  return [[id, ...Object.keys(initial ?? {})], `a ${name}: neither its id nor in its initial state`];
 }
 
 export function findAggregate({ parts }: PartContext, command: CommandType, { path }: RouteSpec): AggregatePart {

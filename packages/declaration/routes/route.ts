@@ -69,3 +69,12 @@ export function toRouteSpec(verb: 'get' | 'post', path: string, options: RouteOp
   const params = [...path.matchAll(/\{(\w+)\}/g)].map(([, name = '']) => name);
   return { ...options, path, params, roles, operationId: verb + pascalCase(path.replaceAll('{', 'by-')) };
 }
+
+/**
+ * Refuses an `owner` that names no field of what the route shows.
+ * @param what has these fields, such as `the view status`.
+ */
+export function checkOwner({ path, owner }: RouteSpec, fields: readonly string[], what: string): void {
+  if (owner !== undefined && !fields.includes(owner))
+    refuseDeclaration(`${path} has the owner ${owner}, which is no field of ${what}`);
+}

@@ -6,7 +6,7 @@ import { STREAMS } from '@tradewind/declaration/live/protocol.ts';
 import type { Part, PartContext } from '@tradewind/declaration/part.ts';
 import { describeRoute } from '@tradewind/declaration/routes/aggregate-routes.ts';
 import { preferredWait } from '@tradewind/declaration/routes/prefer-wait.ts';
-import { warnOfSharedData, type RouteSpec } from '@tradewind/declaration/routes/route.ts';
+import { checkOwner, warnOfSharedData, type RouteSpec } from '@tradewind/declaration/routes/route.ts';
 import type { Served } from '@tradewind/declaration/routes/served.ts';
 import {
   checkAllowed,
@@ -16,7 +16,6 @@ import {
   WriteRequest,
   writtenSchema,
 } from '@tradewind/declaration/routes/write-request.ts';
-import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { scopedId } from '@tradewind/messages/tenant.ts';
 import { z } from 'zod';
 import type { SagaDefinition } from '../definition.ts';
@@ -71,7 +70,7 @@ export function startRoute(saga: SagaPart, route: RouteSpec): Part<undefined, ne
 export function cancelRoute(saga: SagaPart, route: RouteSpec): Part<undefined, never> {
   const { title: name } = saga.definition;
   const param = idParam(route);
-  checkOwner(saga.definition, route);
+  checkOwner(route, ...inputFieldsOf(saga.definition));
   const part = toPart(saga, { action: 'cancel', target: saga, route }, (context, sagas) => {
     const accept = acceptOnce(context);
     return defineRoute({
@@ -101,7 +100,7 @@ export function cancelRoute(saga: SagaPart, route: RouteSpec): Part<undefined, n
 
 /** Creates the route that returns a saga's current status from its store. */
 export function readRoute(saga: SagaPart, route: RouteSpec): Part<undefined, never> {
-  checkOwner(saga.definition, route);
+  checkOwner(route, ...inputFieldsOf(saga.definition));
   const part = toPart(saga, { action: 'progress', target: saga, route }, (context, sagas) =>
     toLiveRoute(createReadRoute(context, sagas, route), STREAMS),
   );
@@ -147,9 +146,11 @@ function toPart(
   };
 }
 
-function checkOwner({ title: name, input }: SagaDefinition, { path, owner }: RouteSpec): void {
-  if (owner !== undefined && !(owner in Object(Object(input.definition.schema).shape)))
-    refuseDeclaration(`${path} has the owner ${owner}, which is no field of the input of a ${name}`);
+function inputFieldsOf({ title, input: { definition } }: SagaDefinition): [fields: string[], what: string] {
+  return [
+    definition.schema instanceof z.ZodObject ? Object.keys(definition.schema.shape) : [],
+    `the input of a ${title}`,
+  ];
 }
 
 function checkVisible(sagas: Sagas, state: SagaState, caller: Caller, route: RouteSpec): void {

@@ -2,7 +2,7 @@ import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute, type Caller, type Route } from '@tradewind/chassis/http/route.ts';
 import { jsonPointer, requestInvalid } from '@tradewind/chassis/http/validation.ts';
 import type { Part } from '@tradewind/declaration/part.ts';
-import { toTenantedSpec, warnOfSharedData, type RouteSpec } from '@tradewind/declaration/routes/route.ts';
+import { checkOwner, toTenantedSpec, warnOfSharedData, type RouteSpec } from '@tradewind/declaration/routes/route.ts';
 import { isAllowed } from '@tradewind/declaration/routes/write-request.ts';
 import { findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { pascalCase } from '@tradewind/messages/names.ts';
@@ -37,8 +37,8 @@ export const RESERVED_FIELDS = Object.keys(paging);
  */
 export function readRoute(view: View, spec: RouteSpec): Part<unknown, never> {
   const keyParam = findKeyParam(view, spec);
-  checkOwner(view, spec, keyParam === undefined);
-  if (keyParam === undefined) refuseRule(spec);
+  checkOwner(spec, Object.keys(view.row.shape), `the view ${view.name}`);
+  if (keyParam === undefined) checkList(view, spec);
   return {
     kind: 'route',
     uses: [view],
@@ -98,11 +98,10 @@ function refuseRule({ path, allow }: RouteSpec): void {
   if (allow) refuseDeclaration(`GET ${path} reads many rows, so it can have no rule: use owner or roles`);
 }
 
-function checkOwner({ name, by, row }: View, { path, owner }: RouteSpec, lists: boolean): void {
-  if (owner === undefined) return;
-  if (!Object.hasOwn(row.shape, owner))
-    refuseDeclaration(`GET ${path} has the owner ${owner}, which is no field of the view ${name}`);
-  if (lists && !by.includes(owner))
+function checkList({ name, by }: View, spec: RouteSpec): void {
+  const { path, owner } = spec;
+  refuseRule(spec);
+  if (owner !== undefined && !by.includes(owner))
     refuseDeclaration(`GET ${path} lists by its owner ${owner}: add that field to "by" of the view ${name}`);
 }
 

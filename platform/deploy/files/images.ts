@@ -13,13 +13,25 @@ export function imageFiles(project: Project): GeneratedFile[] {
   const { imagePerService, root, descriptions } = project;
   if (!imagePerService) return sharedImageFiles(project);
   const template = readFileSync(path.join(root, imagePerService.template), 'utf8');
-  return workloadsOf(project)
-    .filter(serves)
-    .map(({ name, image }) => ({
-      path: image.dockerfile,
-      edits: 'kept',
-      text: fillIn(template, { name, description: descriptions[name] ?? name }),
-    }));
+  const workloads = workloadsOf(project).filter(serves);
+  const texts = ofDistinctSizes(
+    workloads.map(({ name }) => fillIn(template, { name, description: descriptions[name] ?? name })),
+  );
+  return workloads.map(({ image }, at) => ({ path: image.dockerfile, edits: 'kept', text: texts[at] ?? '' }));
+}
+
+/**
+ * Adds empty lines until no two texts have the same size. BuildKit mistakes a Dockerfile for the previous one if both
+ * have the same size and modification time, and in a fresh checkout the times are equal.
+ */
+export function ofDistinctSizes(texts: string[]): string[] {
+  const sizes = new Set<number>();
+  return texts.map((text) => {
+    let padded = text;
+    while (sizes.has(Buffer.byteLength(padded))) padded += '\n';
+    sizes.add(Buffer.byteLength(padded));
+    return padded;
+  });
 }
 
 function sharedImageFiles(project: Project): GeneratedFile[] {

@@ -2147,6 +2147,11 @@ declare module 'tradewind/declaration/routes/route.ts' {
   /** Describes a route that reaches the data of one tenant only, in a system that has tenants. */
   export function toTenantedSpec(verb: 'get' | 'post', path: string, options: RouteOptions): RouteSpec;
   export function toRouteSpec(verb: 'get' | 'post', path: string, options: RouteOptions): RouteSpec;
+  /**
+   * Refuses an `owner` that names no field of what the route shows.
+   * @param what has these fields, such as `the view status`.
+   */
+  export function checkOwner({ path, owner }: RouteSpec, fields: readonly string[], what: string): void;
 }
 
 declare module 'tradewind/declaration/routes/write-request.ts' {

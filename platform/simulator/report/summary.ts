@@ -1,3 +1,4 @@
+import { percentile } from '@tradewind/host/percentile.ts';
 import type { ScenarioResult } from '../threads/messages.ts';
 
 /** Statistics over many seeds. */
@@ -78,14 +79,14 @@ export class SeedSummary {
       'of a seed               median   least',
       ...[...this.#counts].map(
         ([name, values]) =>
-          `  ${name.padEnd(21)} ${count(median(values)).padStart(7)} ${count(minimum(values)).padStart(7)}`,
+          `  ${name.padEnd(21)} ${count(percentile(values, 0.5)).padStart(7)} ${count(minimum(values)).padStart(7)}`,
       ),
       'faults by kind           seeds   times in each (median)',
       ...[...this.#byKind]
         .sort((a, b) => b[1].length - a[1].length)
         .map(
           ([kind, times]) =>
-            `  ${kind.padEnd(21)} ${count(times.length).padStart(7)} ${count(median(times)).padStart(7)}`,
+            `  ${kind.padEnd(21)} ${count(times.length).padStart(7)} ${count(percentile(times, 0.5)).padStart(7)}`,
         ),
       ...this.#platformLines(),
       `speed: ${this.#speed()}, simulated time is ${Math.round(this.#simulatedMs / this.#wallMs)} times the real`,
@@ -102,7 +103,7 @@ export class SeedSummary {
     if (calls === undefined) return [];
     const longest = -minimum(this.#drained.map((each) => -each));
     return [
-      `at rest after the last fault: median ${seconds(median(this.#drained))}, longest ${seconds(longest)} of virtual time`,
+      `at rest after the last fault: median ${seconds(percentile(this.#drained, 0.5))}, longest ${seconds(longest)} of virtual time`,
       `${count(Math.round(sum(calls) / (this.#cpuMs / 1_000)))} port calls a CPU second`,
     ];
   }
@@ -120,11 +121,6 @@ function sum(values: readonly number[]): number {
 
 function minimum(values: readonly number[]): number {
   return values.reduce((a, b) => Math.min(a, b), Infinity);
-}
-
-function median(values: readonly number[]): number {
-  const sorted = values.toSorted((a, b) => a - b);
-  return sorted[Math.floor(sorted.length / 2)] ?? 0;
 }
 
 function count(value: number): string {

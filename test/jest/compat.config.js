@@ -1,4 +1,4 @@
-import base from './jest.config.js';
+import base from '../../jest.config.js';
 
 /** Runs the releases and today's code, for `make compat-behaviour` and `make compat-rolling`. */
 export default {

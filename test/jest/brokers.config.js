@@ -1,4 +1,4 @@
-import base from './jest.config.js';
+import base from '../../jest.config.js';
 
 /** `BROKERS_SHORT=1` runs only these: the adapters' contracts, the rights, a listener, and the demo on compose. */
 const SHORT = [

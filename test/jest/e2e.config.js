@@ -1,4 +1,4 @@
-import base from './jest.config.js';
+import base from '../../jest.config.js';
 
 const { ONLY: only = '', E2E_SHORT: short, SYSTEM: system } = process.env;
 /** `kafka-killed` is one test of kafka-down.test.ts. */

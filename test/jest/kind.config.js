@@ -1,4 +1,4 @@
-import base from './jest.config.js';
+import base from '../../jest.config.js';
 
 const { ONLY: only, E2E_SHORT: short } = process.env;
 /** `E2E_SHORT=1` runs only these tests, which need no load and take a few minutes. */

@@ -1,4 +1,4 @@
-import base from './jest.config.js';
+import base from '../../jest.config.js';
 
 /** Runs the tests that pack the project, install it elsewhere and use it: `make test-packages`. */
 export default {

@@ -1,4 +1,4 @@
-import base from './jest.config.js';
+import base from '../../jest.config.js';
 
 /** Tests that start a whole platform, without containers: `make test-scenarios`. */
 export default {
