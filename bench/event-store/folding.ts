@@ -10,7 +10,8 @@ import { OrderEvents } from '@tradewind/order-history/contract/order-events.ts';
 import { openPostgresReadModel } from '@tradewind/order-history/read-model/postgres/read-model.ts';
 import type { ReadModel } from '@tradewind/order-history/read-model/port.ts';
 import { catchUpWithLog } from '@tradewind/order-history/rebuild/catch-up.ts';
-import { rebuild } from '@tradewind/order-history/rebuild/rebuild.ts';
+import { rebuildable } from '@tradewind/order-history/rebuild/rebuild.ts';
+import { Attempt } from '@tradewind/views/rebuild/attempt.ts';
 import { requestRebuild } from '@tradewind/views/rebuild/state.ts';
 import type { BenchmarkOptions } from '../benchmark.ts';
 import { processTreeUsage } from '../embedded/process-usage.ts';
@@ -74,14 +75,13 @@ export async function measureFolding(
 
 /** Rebuilds the read model, compares it with the live one, and switches. @returns number of records */
 async function rebuildModel({ generations }: ReadModel, log: Log): Promise<number> {
-  const { revision, state } = await generations.loadState();
-  await generations.saveState(
-    requestRebuild(state, { from: 'scratch' }, { candidate: false, retired: true }, systemClock.now()),
-    revision,
-  );
-  const site = await generations.claim();
-  if (!site) throw new Error('another process rebuilds it');
-  const ended = await rebuild({ generations, build: site, log, clock: systemClock }).finally(() => site.release());
+  const model = rebuildable(generations, log);
+  await model.change((is, there) => requestRebuild(is, { from: 'scratch' }, there, systemClock.now()));
+  const claim = await model.claim();
+  if (!claim) throw new Error('another process rebuilds it');
+  const ended = await claim
+    .build(new Attempt({ log, clock: systemClock, change: claim.change }))
+    .finally(claim.release);
   if (ended.state !== 'done') throw new Error(`the rebuild ended as ${ended.state}`);
   return ended.records;
 }

@@ -3,6 +3,7 @@ import { shareRead } from '@tradewind/chassis/share-read.ts';
 import { Counter, Gauge, type Registry } from 'prom-client';
 import type { Folded } from './fold/changes.ts';
 import type { Generations } from './rebuild/generations.ts';
+import { progressOf } from './rebuild/state.ts';
 
 /** The metrics of all views of a process. Lag and parked records are those of each view's consumer group. */
 export class ViewMetrics {
@@ -38,7 +39,7 @@ export class ViewMetrics {
     this.#gauge(metrics, {
       name: 'view_rebuild_progress',
       help: 'Part of the log that the build in progress has folded, from 0 to 1; 0 where there is none.',
-      of: ({ rebuild: { state, records, total } }) => (state === 'running' ? records / Math.max(1, total) : 0),
+      of: ({ rebuild }) => progressOf(rebuild),
     });
   }
 

@@ -28,8 +28,8 @@ import { Reader } from './reading/reader.ts';
 import { declareTotals, operatorRowsRoute, readRoute } from './reading/routes.ts';
 import { Catalogues } from './rebuild/catalogues.ts';
 import { RebuildReconciler } from './rebuild/reconciler.ts';
-import { rebuildRoutes } from './rebuild/routes.ts';
 import { storedPositions } from './rebuild/stored-positions.ts';
+import { viewRoutes } from './rebuild/view-routes.ts';
 import type { RunningView } from './running-view.ts';
 import { viewStore } from './store/declared-port.ts';
 
@@ -131,7 +131,7 @@ function createView(declared: View, context: PartContext): CreatedPart<ViewReade
     value: reader,
     routes: [
       operatorRowsRoute(declared, service, reader),
-      ...rebuildRoutes(running, reconciler, operation),
+      ...viewRoutes(running, reconciler.worker, operation),
       ...parkingRoutes({ lot, group, operation, ...runtime }),
     ],
     problems: viewProblems,

@@ -9,15 +9,16 @@ import { service } from '@tradewind/declaration/service.ts';
 import { correlationKey } from '@tradewind/log/correlation-key.ts';
 import { Parking } from '@tradewind/log/parking/parking.ts';
 import { parkingRoutes } from '@tradewind/log/parking/routes.ts';
+import { RebuildWorker } from '@tradewind/views/rebuild/worker.ts';
 import { measureReads } from './http/metrics.ts';
 import { operatorRoutes } from './http/operator-routes.ts';
 import { orderRoutes } from './http/order-routes.ts';
 import { problems } from './http/problems.ts';
-import { rebuildRoutes } from './http/rebuild-routes.ts';
+import { historyRebuildRoutes } from './http/rebuild-routes.ts';
 import { HISTORY_GROUP, startHistoryConsumer } from './messaging/history-consumer.ts';
 import { createReadModelMetrics } from './messaging/metrics.ts';
 import { Projector } from './messaging/projector.ts';
-import { createParkingFilter } from './messaging/record-filter.ts';
+import { createParkingFilter, createSetAsideFilter } from './messaging/record-filter.ts';
 import { measureStaleness } from './messaging/staleness.ts';
 import { VersionWaiters } from './messaging/version-waiters.ts';
 import { DurableReadModel } from './read-model/memory/generations.ts';
@@ -25,7 +26,7 @@ import { memoryReadModel } from './read-model/memory/read-model.ts';
 import { migrate } from './read-model/postgres/migrate.ts';
 import { openPostgresReadModel } from './read-model/postgres/read-model.ts';
 import { registerRebuildMetrics } from './rebuild/metrics.ts';
-import { RebuildWorker } from './rebuild/rebuild-worker.ts';
+import { rebuildable } from './rebuild/rebuild.ts';
 
 export const readModel = port('read-model', {
   database: 'service',
@@ -98,10 +99,12 @@ const reads = part({
 const rebuild = part({
   uses: [readModel],
   create({ log, lot, runtime, use }) {
-    const rebuilding = new RebuildWorker({ log, lot, model: use(readModel), ...runtime });
-    registerRebuildMetrics(runtime.metrics, rebuilding, runtime.clock);
+    const { generations } = use(readModel);
+    const model = rebuildable(generations, log, { filter: createSetAsideFilter(lot, HISTORY_GROUP) });
+    const rebuilding = new RebuildWorker(model, { log, lot, group: HISTORY_GROUP, ...runtime });
+    registerRebuildMetrics(runtime.metrics, generations, rebuilding, runtime.clock);
     return {
-      routes: rebuildRoutes({ rebuilding }),
+      routes: historyRebuildRoutes(rebuilding, generations),
       start() {
         rebuilding.start();
         return [rebuilding];

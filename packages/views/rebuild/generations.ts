@@ -1,6 +1,6 @@
 import { rebuildErrors } from './errors.ts';
 import type { Comparison } from './compare.ts';
-import { neverRebuilt, recordDiscard, requestRebuild, type RebuildState } from './state.ts';
+import { isPending, neverRebuilt, recordDiscard, requestRebuild, type RebuildState } from './state.ts';
 
 /**
  * The generations of one version of a view, and the state of its last rebuild. It is stored as a whole, so each function
@@ -51,8 +51,8 @@ export function isEmpty({ live, candidate, retired }: Generations): boolean {
  * Whether a builder has work to do. That includes taking over a leftover claim, which may be blocking writes to the
  * live generation.
  */
-export function hasWork({ rebuild: { state }, builder }: Generations): boolean {
-  return state === 'running' || state === 'discarding' || builder !== undefined;
+export function hasWork({ rebuild, builder }: Generations): boolean {
+  return isPending(rebuild) || builder !== undefined;
 }
 
 /** Records that this version is running. A version without a live generation requests its first build. */

@@ -1,14 +1,12 @@
-import { pollingClock } from '@tradewind/chassis/clock.ts';
 import type { Stoppable } from '@tradewind/chassis/service.ts';
-import { isOutage } from '@tradewind/log/parking/redelivery.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
-import { CodedError } from '@tradewind/messages/errors.ts';
-import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { startConsumer } from '../consumer/consumer.ts';
 import { groupOf } from '../declared-view.ts';
 import { indexNamesOf } from '../indexes/indexes.ts';
 import type { RunningView } from '../running-view.ts';
-import { Build, BuildInterrupted, clearParked } from './build.ts';
+import { BuildInterrupted } from './attempt.ts';
+import { Build, clearParked } from './build.ts';
+import type { Comparison } from './compare.ts';
 import {
   claim,
   discardCandidate,
@@ -17,17 +15,18 @@ import {
   forgetGarbage,
   hasWork,
   isEmpty,
+  LEASE_MS,
   noGenerations,
   noteUse,
   release,
   UNUSED_AFTER_MS,
   type Generations,
 } from './generations.ts';
+import type { Claim, Pace, Rebuildable } from './port.ts';
 import { reconcileSqlView } from './publish.ts';
-import { recordFailure, requestDiscard, requestRebuild, type RebuildRequest } from './state.ts';
+import type { ExistingGenerations } from './state.ts';
+import { RebuildWorker } from './worker.ts';
 
-const IDLE_POLL_MS = 5_000;
-const BUSY_POLL_MS = 500;
 /**
  * How long the start waits for a view's first build. A small view is then ready, and a large one must not hold up the
  * service's other parts.
@@ -39,19 +38,18 @@ export const KEEP_UNUSED_VERSION_MS = 24 * 3_600_000;
 type Rebuild = Generations['rebuild'];
 
 /**
- * Reconciles the store with a view's catalogues: builds, switches and deletes generations, and runs the consumer once
- * this version has a live one. Requests are stored first, so any replica of the version can continue after a crash.
+ * The generations of a declared view. It reconciles the store with the view's catalogues: builds, switches and deletes
+ * generations, and runs the consumer once this version has a live one.
  */
-export class RebuildReconciler {
+export class RebuildReconciler implements Rebuildable<Comparison> {
+  readonly worker: RebuildWorker<Comparison>;
   readonly #running: RunningView;
-  #stopping = new AbortController();
-  #wake = new AbortController();
-  #loop: Promise<void> | undefined;
   #consumer: Stoppable | undefined;
   #onReady: () => void = () => undefined;
 
   constructor(running: RunningView) {
-    this.#running = running;
+    const { log, parking, runtime } = (this.#running = running);
+    this.worker = new RebuildWorker(this, { log, lot: parking.lot, group: parking.group, ...runtime });
   }
 
   /**
@@ -64,80 +62,66 @@ export class RebuildReconciler {
     if (!isEmpty(stored)) checkIndexes(view, stored);
     const ready = new AbortController();
     this.#onReady = () => ready.abort();
-    this.#stopping = new AbortController();
     if (stored.live !== undefined) await this.#consume(true);
-    this.#loop = this.#run();
+    this.worker.start();
     await runtime.clock.sleep(START_WAIT_MS, ready.signal);
   }
 
-  /** Interrupts a build. It continues in another replica, or after the next start. */
   async stop(): Promise<void> {
-    this.#stopping.abort();
-    this.#wake.abort();
-    await this.#loop;
+    await this.worker.stop();
     await this.#consume(false);
   }
 
-  /**
-   * Stores a request for a rebuild.
-   * @throws CodedError `rebuild-running` · `rebuild-waits` · `nothing-retired`
-   */
-  request(request: RebuildRequest): Promise<Rebuild> {
-    return this.#ask((is) => requestRebuild(is.rebuild, request, existing(is), this.#running.runtime.clock.now()));
-  }
-
-  /** Asks to stop the rebuild and to drop the candidate. A version without a live generation then begins again. */
-  discard(): Promise<Rebuild> {
-    return this.#ask((is) => requestDiscard(is.rebuild, existing(is)));
+  async change(to: (is: Rebuild, there: ExistingGenerations) => Rebuild): Promise<Rebuild> {
+    return (await this.#running.catalogues.change((is) => ({ ...is, rebuild: to(is.rebuild, existing(is)) }))).rebuild;
   }
 
   /** Drops the retired generation, and the generations of other versions that no longer run. */
-  async dropOld(): Promise<void> {
+  async dropRetired(): Promise<void> {
     const { catalogues } = this.#running;
     const own = await catalogues.change(dropRetired);
     if (own.live !== undefined) await this.#dropUnusedVersions(await catalogues.all(), UNUSED_AFTER_MS);
-    this.#wake.abort();
   }
 
-  async #ask(to: (is: Generations) => Rebuild): Promise<Rebuild> {
-    const { rebuild } = await this.#running.catalogues.change((is) => ({ ...is, rebuild: to(is) }));
-    this.#wake.abort();
-    return rebuild;
-  }
-
-  async #run(): Promise<void> {
-    const { runtime, parking } = this.#running;
-    while (!this.#stopping.signal.aborted) {
-      this.#wake = new AbortController();
-      const state = await this.#reconcile().catch((error: unknown) => {
-        runtime.logger.warn({ err: error, group: parking.group }, 'generations of a view not looked after');
-        return 'watchful';
-      });
-      const clock = state === 'settled' ? pollingClock(runtime.clock) : runtime.clock;
-      await clock.sleep(state === 'busy' ? BUSY_POLL_MS : IDLE_POLL_MS, this.#wake.signal);
-    }
-  }
-
-  /**
-   * Reconciles once.
-   * @returns `watchful` beside another version's generation: each version must go on noting that it is in use
-   */
-  async #reconcile(): Promise<'busy' | 'watchful' | 'settled'> {
+  /** @returns `watchful` beside another version's generation: each version must go on noting that it is in use */
+  async reconcile(work: () => Promise<void>, signal: AbortSignal): Promise<Pace> {
     const { view, catalogues, runtime } = this.#running;
     const noted = (is: Generations) => noteUse(is, runtime.clock.now());
     const all = await catalogues.all();
     const seen = all.get(view.version) ?? noGenerations;
     let own = noted(seen) === seen ? seen : await catalogues.change(noted);
     await this.#consume(own.live !== undefined);
-    if (hasWork(own)) own = await this.#build();
+    if (hasWork(own)) own = await work().then(() => catalogues.own());
     await this.#consume(own.live !== undefined);
     await reconcileSqlView(this.#running, all.set(view.version, own)).catch((error: unknown) =>
       runtime.logger.warn({ err: error, group: this.#running.parking.group }, 'SQL view not brought up to date'),
     );
     if (own.live !== undefined) await this.#dropUnusedVersions(all, KEEP_UNUSED_VERSION_MS);
-    await this.#purge(all);
+    await this.#purge(all, signal);
     if (own.live === undefined || hasWork(own)) return own.rebuild.error ? 'watchful' : 'busy';
     return [...all].every(([version, each]) => version === view.version || isEmpty(each)) ? 'settled' : 'watchful';
+  }
+
+  /** Takes the build lease, which each change of its holder renews. */
+  async claim(): Promise<Claim<Comparison> | undefined> {
+    const { catalogues, runtime } = this.#running;
+    const holder = runtime.random.id();
+    const claimed = await catalogues.change((is) => claim(is, holder, runtime.clock.now()));
+    if (claimed.builder?.holder !== holder) return undefined;
+    const change = (to: (is: Generations) => Generations) =>
+      catalogues.change((is) => {
+        if (is.builder?.holder !== holder) throw new BuildInterrupted();
+        const now = runtime.clock.now();
+        return to({ ...is, usedAt: now, builder: { ...is.builder, until: now + LEASE_MS } });
+      });
+    return {
+      state: claimed.rebuild.state,
+      isFirst: claimed.live === undefined,
+      change: (to) => change((is) => ({ ...is, rebuild: to(is.rebuild) })),
+      build: (attempt) => new Build(this.#running, attempt, change).run(claimed),
+      discard: (now) => change((is) => discardCandidate(is, now)),
+      release: () => catalogues.change((is) => release(is, holder)),
+    };
   }
 
   async #consume(wanted: boolean): Promise<void> {
@@ -147,27 +131,6 @@ export class RebuildReconciler {
     }
     await this.#consumer?.stop();
     this.#consumer = undefined;
-  }
-
-  /** Carries out the requested build or discard, unless another process has the claim. */
-  async #build(): Promise<Generations> {
-    const { catalogues, runtime } = this.#running;
-    const holder = runtime.random.id();
-    const claimed = await catalogues.change((is) => claim(is, holder, runtime.clock.now()));
-    if (claimed.builder?.holder !== holder) return claimed;
-    let failure: { error: unknown } | undefined;
-    try {
-      if (claimed.rebuild.state === 'running')
-        await new Build(this.#running, holder, this.#stopping.signal).run(claimed);
-    } catch (error) {
-      if (!(error instanceof BuildInterrupted)) failure = { error };
-    }
-    if (failure) runtime.logger.warn({ err: failure.error, group: this.#running.parking.group }, 'view not built');
-    return catalogues.change((is) => {
-      if (is.builder?.holder !== holder) return is;
-      const now = runtime.clock.now();
-      return release(discardCandidate(failure ? withFailure(is, failure.error, now) : is, now), holder);
-    });
   }
 
   async #dropUnusedVersions(all: Map<number, Generations>, unusedMs: number): Promise<void> {
@@ -180,13 +143,13 @@ export class RebuildReconciler {
     }
   }
 
-  async #purge(all: Map<number, Generations>): Promise<void> {
+  async #purge(all: Map<number, Generations>, signal: AbortSignal): Promise<void> {
     const { store, catalogues } = this.#running;
     const dropped = [...all].flatMap(([version, { garbage }]) =>
       garbage.map((generation) => ({ version, generation })),
     );
     for (const { version, generation } of dropped) {
-      while (await store.purge(generation)) if (this.#stopping.signal.aborted) return;
+      while (await store.purge(generation)) if (signal.aborted) return;
       await catalogues.change((is) => forgetGarbage(is, generation), version);
     }
   }
@@ -204,14 +167,4 @@ function checkIndexes({ name, version, by, indexes }: RunningView['view'], store
 
 function existing({ candidate, retired }: Generations) {
   return { candidate: candidate !== undefined, retired: retired !== undefined };
-}
-
-/** Records a build's failure. The first build of a version never gives up, because nothing can be read without it. */
-function withFailure(is: Generations, error: unknown, now: number): Generations {
-  const failure = {
-    code: error instanceof CodedError ? error.code : 'internal',
-    detail: errorMessage(error),
-    canRetry: is.live === undefined || isOutage(error),
-  };
-  return { ...is, rebuild: recordFailure(is.rebuild, failure, now) };
 }

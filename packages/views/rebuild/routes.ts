@@ -1,18 +1,14 @@
 import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
-import { totalLag } from '@tradewind/log/total-lag.ts';
 import { z } from 'zod';
-import { groupOf } from '../declared-view.ts';
-import type { RunningView } from '../running-view.ts';
-import type { Generations } from './generations.ts';
-import type { RebuildReconciler } from './reconciler.ts';
-import { candidateSources, neverRebuilt, rebuildStates } from './state.ts';
+import { candidateSources, rebuildStates, type RebuildState, type Verdict } from './state.ts';
+import type { RebuildWorker } from './worker.ts';
 
-const generationNames = ['live', 'candidate', 'retired'] as const;
 const instant = z.iso.datetime();
 const count = z.int().min(0);
 
-const rebuildSchema = z
-  .strictObject({
+/** Returns the schema of a rebuild's state in an answer, given that of its comparison. */
+export function rebuildSchemaWith<Comparison extends z.ZodType>(comparison: Comparison) {
+  return z.strictObject({
     state: z.enum(rebuildStates).meta({
       description:
         '`running` and `discarding` are in progress, also after their process was killed; `differs` waits for a decision.',
@@ -25,41 +21,9 @@ const rebuildSchema = z
       .strictObject({ code: z.string(), detail: z.string() })
       .optional()
       .meta({ description: 'Why it failed or was not switched; while it runs, the outage that it waits for.' }),
-    comparison: z
-      .strictObject({
-        equal: z.boolean(),
-        live: count.meta({ description: 'Rows of the live generation.' }),
-        candidate: count.meta({ description: 'Rows of the new generation.' }),
-        differing: count,
-        examples: z.array(z.string()).meta({ description: 'Keys of the first rows that differ.' }),
-      })
-      .optional()
-      .meta({ description: 'Both generations at the same positions of the log.' }),
-  })
-  .meta({ id: 'ViewRebuild' });
-
-const statusSchema = rebuildSchema
-  .extend({
-    version: z.int().meta({ description: 'The version of the view that the answering process runs.' }),
-    generations: z.array(
-      z.strictObject({ version: z.int(), name: z.enum(generationNames), rows: count, records: count }),
-    ),
-  })
-  .meta({ id: 'ViewRebuildAndGenerations' });
-
-const viewSchema = z
-  .strictObject({
-    service: z.string(),
-    name: z.string(),
-    version: statusSchema.shape.version,
-    group: z.string().meta({ description: 'Its consumer group, under whose name its records are parked.' }),
-    behind: count.meta({ description: 'Records of the log that it has yet to read.' }),
-    rebuild: rebuildSchema,
-    generations: statusSchema.shape.generations,
-  })
-  .meta({ id: 'ViewStatus' });
-
-export type ViewStatus = z.infer<typeof viewSchema>;
+    comparison: comparison.optional().meta({ description: 'Both generations at the same positions of the log.' }),
+  });
+}
 
 const rebuildQuery = z.strictObject({
   from: z.enum(candidateSources).default('candidate').meta({
@@ -72,98 +36,78 @@ const rebuildQuery = z.strictObject({
     .meta({ description: 'Switch even if the new generation differs from the live one.' }),
 });
 
+interface RebuildRoutes<C extends Verdict> {
+  worker: RebuildWorker<C>;
+  /** What the summaries call the read model. */
+  name: string;
+  /** The path under which `/rebuild` and `/retired` are. */
+  base: string;
+  tag: string;
+  operationIds: Record<'rebuild' | 'status' | 'discard' | 'dropRetired', string>;
+  /** The problems that each of the routes can answer with. */
+  problems?: string[];
+  /** The schema of a rebuild's state, from `rebuildSchemaWith`. */
+  schema: z.ZodType;
+  /** The answer to `GET`: the rebuild's state, and the existing generations. */
+  status: { schema: z.ZodType; read(): Promise<unknown> };
+  /** What else goes when the retired generation is dropped, for the summary. */
+  alsoDropped?: string;
+}
+
 /**
- * Creates the routes by which the role `operator` sees a view's state and rebuilds it. A request is stored, and carried
- * out in the background.
- * @param operation part of the operation ids.
+ * Creates the routes by which the role `operator` rebuilds a read model. A request is stored, and carried out in the
+ * background.
  */
-export function rebuildRoutes(running: RunningView, reconciler: RebuildReconciler, operation: string): Route[] {
-  const { name } = running.view;
-  const base = `/views/${running.service}.${name}`;
+export function rebuildRoutes<C extends Verdict>(options: RebuildRoutes<C>): Route[] {
+  const { worker, name, base, tag, operationIds, problems = [], schema, status, alsoDropped } = options;
   const path = `${base}/rebuild`;
-  const shared = {
-    tag: 'Views',
-    audience: 'public' as const,
-    roles: ['operator' as const],
-    problems: ['view-unavailable'],
-  };
+  const shared = { tag, path, problems, audience: 'public' as const, roles: ['operator' as const] };
   const accepted = (description: string) => ({
-    202: { description, schema: rebuildSchema, headers: { location: 'Where its state is.' } },
+    202: { description, schema, headers: { location: 'Where its state is.' } },
   });
-  const accept = (state: Generations['rebuild']) => ({ status: 202, headers: { location: path }, body: toBody(state) });
+  const accept = (state: RebuildState<C>) => ({ status: 202, headers: { location: path }, body: toRebuildBody(state) });
   return [
     defineRoute({
       ...shared,
-      method: 'GET',
-      path: base,
-      operationId: `get${operation}`,
-      summary: `How far ${name} is behind the log, its generations and its last rebuild.`,
-      responses: { 200: { description: 'Its state.', schema: viewSchema } },
-      handle: async () => ({ status: 200, body: await describeView(running) }),
-    }),
-    defineRoute({
-      ...shared,
       method: 'POST',
-      path,
-      operationId: `rebuild${operation}`,
+      operationId: operationIds.rebuild,
       summary: `Fold the log into a new generation of ${name} beside the live one, compare the two, and switch.`,
       query: rebuildQuery,
       responses: accepted('Started, or in progress already.'),
-      problems: ['rebuild-running', 'rebuild-waits', 'nothing-retired', ...shared.problems],
+      problems: ['rebuild-running', 'rebuild-waits', 'nothing-retired', ...problems],
       handle: async ({ query: { from, acceptDifferences } }) =>
-        accept(await reconciler.request({ from, acceptDifferences: acceptDifferences === 'true' })),
+        accept(await worker.request({ from, acceptDifferences: acceptDifferences === 'true' })),
     }),
     defineRoute({
       ...shared,
       method: 'GET',
-      path,
-      operationId: `get${operation}Rebuild`,
+      operationId: operationIds.status,
       summary: `Progress of the last rebuild of ${name}, and its generations.`,
-      responses: { 200: { description: 'Its state.', schema: statusSchema } },
-      handle: async () => ({ status: 200, body: await statusOf(running) }),
+      responses: { 200: { description: 'Its state.', schema: status.schema } },
+      handle: async () => ({ status: 200, body: await status.read() }),
     }),
     defineRoute({
       ...shared,
       method: 'DELETE',
-      path,
-      operationId: `discard${operation}Rebuild`,
+      operationId: operationIds.discard,
       summary: `Stop a rebuild of ${name} and drop its generation.`,
       responses: accepted('It will be dropped soon, or there is none.'),
-      handle: async () => accept(await reconciler.discard()),
+      handle: async () => accept(await worker.discard()),
     }),
     defineRoute({
       ...shared,
       method: 'DELETE',
       path: `${base}/retired`,
-      operationId: `dropRetired${operation}`,
-      summary: `Drop the retired generation of ${name}, and those of versions that no longer run.`,
+      operationId: operationIds.dropRetired,
+      summary: `Drop the retired generation of ${name}${alsoDropped ? `, and ${alsoDropped}` : ''}.`,
       responses: { 204: { description: 'They are dropped, or there were none.' } },
-      handle: () => reconciler.dropOld().then(() => ({ status: 204 })),
+      handle: () => worker.dropRetired().then(() => ({ status: 204 })),
     }),
   ];
 }
 
-async function describeView(running: RunningView): Promise<ViewStatus> {
-  const { service, view, log } = running;
-  const group = groupOf(service, view);
-  const [{ version, generations, ...rebuild }, behind] = await Promise.all([statusOf(running), totalLag(log, group)]);
-  return { service, name: view.name, version, group, behind, rebuild, generations };
-}
-
-async function statusOf({ view, store, catalogues }: RunningView): Promise<z.infer<typeof statusSchema>> {
-  const all = await catalogues.all();
-  const generations: z.infer<typeof statusSchema>['generations'] = [];
-  for (const [version, each] of all)
-    for (const name of generationNames) {
-      const generation = each[name];
-      if (generation === undefined) continue;
-      const records = (await store.positions(generation)).reduce((sum, { next }) => sum + next, 0);
-      generations.push({ version, name, rows: await store.countRows(generation), records });
-    }
-  return { ...toBody(all.get(view.version)?.rebuild ?? neverRebuilt), version: view.version, generations };
-}
-
-function toBody(rebuild: Generations['rebuild']): z.infer<typeof rebuildSchema> {
+/** Returns a rebuild's state as the routes show it. */
+export function toRebuildBody<C>(rebuild: RebuildState<C>) {
   const { state, records, total, startedAt, endedAt, error, comparison } = rebuild;
   return {
     state,

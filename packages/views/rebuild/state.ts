@@ -49,6 +49,16 @@ export const neverRebuilt: RebuildState<never> = {
   total: 0,
 };
 
+/** Whether the state asks a builder to do something. */
+export function isPending({ state }: RebuildState<unknown>): boolean {
+  return state === 'running' || state === 'discarding';
+}
+
+/** Returns the part of the log that a running rebuild has folded, from 0 to 1, and 0 for any other. */
+export function progressOf({ state, records, total }: RebuildState<unknown>): number {
+  return state === 'running' ? records / Math.max(1, total) : 0;
+}
+
 /** A person's request for a rebuild. */
 export interface RebuildRequest {
   from?: CandidateSource;

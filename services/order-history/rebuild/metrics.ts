@@ -1,15 +1,17 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { shareRead } from '@tradewind/chassis/share-read.ts';
+import { progressOf } from '@tradewind/views/rebuild/state.ts';
 import { Gauge, type Registry } from 'prom-client';
-import type { RebuildWorker } from './rebuild-worker.ts';
+import type { Generations } from '../read-model/generations.ts';
 
 /** Registers the gauges for a rebuild that is in progress. */
 export function registerRebuildMetrics(
   registry: Registry,
-  worker: Pick<RebuildWorker, 'state' | 'builds'>,
+  generations: Generations,
+  worker: { builds: boolean },
   clock: Clock,
 ): void {
-  const read = shareRead(clock, () => worker.state());
+  const read = shareRead(clock, async () => (await generations.loadState()).state);
   const registers = [registry];
   new Gauge({
     name: 'tradewind_history_rebuild_running',
@@ -26,7 +28,7 @@ export function registerRebuildMetrics(
     registers,
     async collect() {
       const rebuild = await read();
-      if (rebuild) this.set(rebuild.state === 'running' ? rebuild.records / Math.max(1, rebuild.total) : 0);
+      if (rebuild) this.set(progressOf(rebuild));
     },
   });
   new Gauge({

@@ -10,7 +10,8 @@ import { memoryReadModel } from '../read-model/memory/read-model.ts';
 import type { ReadModel } from '../read-model/port.ts';
 import { openPostgresReadModel } from '../read-model/postgres/read-model.ts';
 import { catchUpWithLog, type CatchUpOptions } from './catch-up.ts';
-import { rebuild } from './rebuild.ts';
+import { rebuildable } from './rebuild.ts';
+import { Attempt } from '@tradewind/views/rebuild/attempt.ts';
 import { requestRebuild, type RebuildRequest } from '@tradewind/views/rebuild/state.ts';
 import type { RebuildState } from '../read-model/comparison.ts';
 
@@ -39,38 +40,23 @@ function orders(count: number, prefix = 'o'): PublishedEvent[] {
   return story.published;
 }
 
-/** Stores the request for a rebuild, as a process does. */
+/** Stores the request for a rebuild and makes one attempt. If that throws, the rebuild has failed, and another may begin. */
 async function rebuilt(
   { generations }: ReadModel,
   {
     from: source = log,
     request = {},
     ...options
-  }: Omit<CatchUpOptions, 'onProgress'> & { from?: Log; request?: RebuildRequest } = {},
+  }: CatchUpOptions & { from?: Log; request?: RebuildRequest; signal?: AbortSignal } = {},
 ): Promise<RebuildState> {
-  const { revision, state } = await generations.loadState();
-  const there = (await generations.list()).map(({ name }) => name);
-  await generations.saveState(
-    requestRebuild(
-      state,
-      request,
-      { candidate: there.includes('candidate'), retired: there.includes('retired') },
-      clock.now(),
-    ),
-    revision,
-  );
-  const site = await generations.claim();
-  if (!site) throw new Error('somebody else builds');
-  return rebuild({ generations, build: site, log: source, clock }, options).finally(async () => {
-    await site.release();
-    await stopped(generations);
+  const model = rebuildable(generations, source, options);
+  await model.change((is, there) => requestRebuild(is, request, there, clock.now()));
+  const claim = await model.claim();
+  if (!claim) throw new Error('somebody else builds');
+  return claim.build(new Attempt({ ...options, log: source, clock, change: claim.change })).finally(async () => {
+    await claim.release();
+    await model.change((is) => (is.state === 'running' ? { ...is, state: 'failed' } : is));
   });
-}
-
-/** Marks the rebuild as failed, so that another may be requested. */
-async function stopped(generations: ReadModel['generations']): Promise<void> {
-  const { revision, state } = await generations.loadState();
-  if (state.state === 'running') await generations.saveState({ ...state, state: 'failed' }, revision);
 }
 
 async function readModels(use: (model: ReadModel) => Promise<void>): Promise<void> {

@@ -1,6 +1,5 @@
 import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
 
-const rebuilding = 'services/order-history/rebuild';
 const rebuildState = 'packages/views/rebuild/state.ts';
 const generations = 'services/order-history/read-model/memory/generations.ts';
 const level = `await catchUp(live.listPositions());
@@ -61,9 +60,9 @@ export const rebuildBugs: Mutant[] = [
     patches: [
       { file: 'services/order-history/service.ts', find: '      rebuilding.start();\n', replace: '' },
       {
-        file: `${rebuilding}/rebuild-worker.ts`,
-        find: '      this.#wake.abort();\n      return next;',
-        replace: '      this.start();\n      this.#wake.abort();\n      return next;',
+        file: 'packages/views/rebuild/worker.ts',
+        find: '      this.#wake.abort();\n      return stored;',
+        replace: '      this.start();\n      this.#wake.abort();\n      return stored;',
       },
     ],
   },

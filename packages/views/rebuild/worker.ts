@@ -1,0 +1,134 @@
+import { pollingClock, type Clock } from '@tradewind/chassis/clock.ts';
+import { errorMessage } from '@tradewind/chassis/error-message.ts';
+import type { Logger } from '@tradewind/chassis/logger.ts';
+import type { ParkingLot } from '@tradewind/log/parking/port.ts';
+import { isOutage } from '@tradewind/log/parking/redelivery.ts';
+import type { Log } from '@tradewind/log/port.ts';
+import { CodedError } from '@tradewind/messages/errors.ts';
+import { Attempt, BuildInterrupted } from './attempt.ts';
+import type { Claim, Pace, Rebuildable } from './port.ts';
+import { recordFailure, requestDiscard, requestRebuild, restartIfOutdated } from './state.ts';
+import type { RebuildRequest, RebuildState, Verdict } from './state.ts';
+
+/** This interval decides how soon a replica takes over from a dead one, and how often a rebuild retries in an outage. */
+const IDLE_POLL_MS = 5_000;
+const BUSY_POLL_MS = 500;
+
+interface WorkerParts {
+  log: Pick<Log, 'ends'>;
+  /** The parking lot, and the consumer group of the live generation. */
+  lot: Pick<ParkingLot, 'standing'>;
+  group: string;
+  clock: Clock;
+  logger: Logger;
+}
+
+/**
+ * Carries out the rebuilds of one read model. A request is stored first, then done by the first replica that claims it.
+ * So a rebuild continues after its process is killed, in the same replica or in another.
+ */
+export class RebuildWorker<C extends Verdict> {
+  readonly #generations: Rebuildable<C>;
+  readonly #parts: WorkerParts;
+  #stopping = new AbortController();
+  #wake = new AbortController();
+  #loop: Promise<void> | undefined;
+  #builds = false;
+
+  constructor(generations: Rebuildable<C>, parts: WorkerParts) {
+    this.#generations = generations;
+    this.#parts = parts;
+  }
+
+  /** Whether this process has the claim to build. */
+  get builds(): boolean {
+    return this.#builds;
+  }
+
+  start(): void {
+    this.#loop ??= this.#run();
+  }
+
+  /** Interrupts a build. It continues in another replica, or after the next start. */
+  async stop(): Promise<void> {
+    this.#stopping.abort();
+    this.#wake.abort();
+    await this.#loop;
+    this.#loop = undefined;
+  }
+
+  /** Stores a request for a rebuild. @throws CodedError `rebuild-running` · `rebuild-waits` · `nothing-retired` */
+  request(request: RebuildRequest): Promise<RebuildState<C>> {
+    const { clock } = this.#parts;
+    return this.#wakeAfter(this.#generations.change((is, there) => requestRebuild(is, request, there, clock.now())));
+  }
+
+  /** Asks to stop the rebuild and to drop the candidate, if there is one. */
+  discard(): Promise<RebuildState<C>> {
+    return this.#wakeAfter(this.#generations.change(requestDiscard));
+  }
+
+  dropRetired(): Promise<void> {
+    return this.#wakeAfter(this.#generations.dropRetired());
+  }
+
+  async #wakeAfter<Result>(storing: Promise<Result>): Promise<Result> {
+    const stored = await storing;
+    this.#wake.abort();
+    return stored;
+  }
+
+  async #run(): Promise<void> {
+    const { clock, logger, group } = this.#parts;
+    const { signal } = (this.#stopping = new AbortController());
+    const work = () => this.#work();
+    while (!signal.aborted) {
+      this.#wake = new AbortController();
+      const pace = await this.#generations.reconcile(work, signal).catch((error: unknown): Pace => {
+        logger.warn({ err: error, group }, 'rebuild not looked after');
+        return 'watchful';
+      });
+      const timer = pace === 'settled' ? pollingClock(clock) : clock;
+      await timer.sleep(pace === 'busy' ? BUSY_POLL_MS : IDLE_POLL_MS, this.#wake.signal);
+    }
+  }
+
+  /** Carries out the requested build or discard, unless another process has the claim. */
+  async #work(): Promise<void> {
+    const claim = await this.#generations.claim();
+    if (!claim) return;
+    this.#builds = true;
+    try {
+      if (claim.state === 'discarding') await claim.discard(this.#parts.clock.now());
+      if (claim.state === 'running') await this.#build(claim);
+    } catch (error) {
+      if (error instanceof BuildInterrupted) this.#wake.abort();
+      else if (!this.#stopping.signal.aborted) await this.#recordFailure(claim, error);
+    } finally {
+      this.#builds = false;
+      await claim.release();
+    }
+  }
+
+  async #build(claim: Claim<C>): Promise<void> {
+    const { log, lot, group, clock, logger } = this.#parts;
+    const parts = { log, clock, change: claim.change.bind(claim), signal: this.#stopping.signal };
+    if (claim.isFirst) return void (await claim.build(new Attempt(parts)));
+    const { departed, wanted } = await lot.standing(group);
+    if (wanted) return; // A pending redrive goes first, since the candidate would lack its records.
+    await claim.change((is) => restartIfOutdated(is, departed));
+    const hasRedriven = () => lot.standing(group).then((now) => now.wanted || now.departed !== departed);
+    const { state, comparison } = await claim.build(new Attempt({ ...parts, hasRedriven }));
+    if (state === 'differs')
+      logger.warn({ group, differing: comparison?.differing }, 'rebuilt read model differs, not switched');
+  }
+
+  /** A first build never gives up, because nothing can be read without it. */
+  async #recordFailure(claim: Claim<C>, error: unknown): Promise<void> {
+    const { group, clock, logger } = this.#parts;
+    const code = error instanceof CodedError ? error.code : 'internal';
+    const canRetry = claim.isFirst === true || isOutage(error);
+    logger.warn({ err: error, group }, canRetry ? 'rebuild waits' : 'rebuild failed');
+    await claim.change((is) => recordFailure(is, { code, detail: errorMessage(error), canRetry }, clock.now()));
+  }
+}
