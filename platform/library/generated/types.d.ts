@@ -4770,6 +4770,56 @@ declare module 'tradewind/internal/simulation/runtime/schedules.ts' {
   }
 }
 
+declare module 'tradewind/internal/views/fold/changes.ts' {
+  import type { LogRecord } from 'tradewind/log/port.ts';
+  import type { Fold, Step } from 'tradewind/views/fold/fold.ts';
+  /** The change that a log record implies for a view, worked out before any row is loaded. */
+  export interface Intent {
+    /** The event's stream, as `streamOf` names it, and its version there. */
+    stream: string;
+    version: number;
+    /** The event's effect on its row; undefined if the view skips the event. */
+    step: Step | undefined;
+  }
+  /** The loaded rows by scoped key, and the last folded version of each stream. Anything missing here does not exist. */
+  export interface Known {
+    rows: Map<string, string>;
+    streams: Map<string, number>;
+  }
+  /** A value before and after a batch. A store applies the change only if the stored value still equals `before`. */
+  export interface Change<Value> {
+    key: string;
+    before: Value;
+    after: Value;
+  }
+  export interface Folded {
+    rows: Change<string | undefined>[];
+    streams: Change<number>[];
+    /** How many of the intents are done. If that is not all of them, the next one failed with `error`. */
+    count: number;
+    error?: unknown;
+    /** The number of events that a handler ran for, and of duplicates that had been folded before. */
+    applied: number;
+    duplicates: number;
+  }
+  /** Returns a stream's name qualified by its topic and tenant, so that it is unique among all services and scopes. */
+  export function streamOf(topic: string, stream: string, tenant: string | undefined): string;
+  /**
+   * Works out what a record means for a view. A skipped event still advances its stream's version, because a read may
+   * wait for that version. An event that the relay derived has no version, and counts as a stream of its own, by its id.
+   * @returns undefined if nothing is to be remembered of the record
+   */
+  export function intentOf(fold: Fold, { topic, envelope }: Pick<LogRecord, 'topic' | 'envelope'>): Intent | undefined;
+  /** Folds events in order, each once, up to the first that fails. `known` has their rows and streams, and stays as it is. */
+  export function foldIntents(intents: readonly (Intent | undefined)[], known: Known): Folded;
+  /**
+   * Folds records into rows that are kept in memory, as a view does into its store: for tests and audits.
+   * @returns `known`, which it has changed
+   * @throws what the first event that cannot be folded throws; `known` then has the events before it
+   */
+  export function foldRecords(fold: Fold, records: readonly Pick<LogRecord, 'topic' | 'envelope'>[], known?: Known): Known;
+}
+
 declare module 'tradewind/internal/views/indexes/indexes.ts' {
   import type { AnyDefinition } from 'tradewind/views/definition.ts';
   import { type Column } from 'tradewind/internal/views/indexes/kinds.ts';
@@ -4807,6 +4857,196 @@ declare module 'tradewind/internal/views/indexes/kinds.ts' {
   }
   /** Reads the kinds of fields from the schema of a row. */
   export function columnsOf(row: z.ZodObject, fields: readonly string[]): Column[];
+}
+
+declare module 'tradewind/internal/views/rebuild/read-by-time.ts' {
+  import type { Log, LogRecord } from 'tradewind/log/port.ts';
+  /** The offsets of a partition from `from` up to, but not including, `to`. */
+  export interface OffsetRange {
+    topic: string;
+    partition: number;
+    from: number;
+    to: number;
+  }
+  /**
+   * Reads partitions together, in batches. Each keeps its order; between them the older event comes first. A replay thus
+   * sees a cause before its effect in another partition, as a consumer that keeps up usually does.
+   */
+  export function readByTime(log: Pick<Log, 'read'>, ranges: OffsetRange[], batchSize: number): AsyncIterable<LogRecord[]>;
+}
+
+declare module 'tradewind/internal/views/store/port.ts' {
+  import type { Change, Known } from 'tradewind/internal/views/fold/changes.ts';
+  import type { Column } from 'tradewind/internal/views/indexes/kinds.ts';
+  /**
+   * Keeps the views of one service. Each version of a view has a catalogue, which names its generations; a generation
+   * has rows, an index, the versions of streams, and positions in the log. A method that takes a `Scope` is for that one:
+   * the others take and give the scoped keys of all.
+   * Every method may throw CodedError `view-unavailable` (canRetry).
+   */
+  export interface ViewStore {
+    /** The catalogues of all versions of a view, the highest version first. */
+    catalogues(view: string): Promise<StoredCatalogue[]>;
+    /**
+     * Stores a catalogue if it is still at `revision`, which is 0 for a new one. Once this resolves, no commit changes a
+     * generation that the catalogue does not list as writable.
+     * @returns whether it was stored
+     */
+    saveCatalogue(of: ViewVersion, catalogue: Catalogue, revision: number): Promise<boolean>;
+    /** Loads the wanted rows and stream versions from one consistent snapshot. Missing ones are left out. */
+    load(generation: string, wanted: {
+      keys: string[];
+      streams: string[];
+    }): Promise<Known>;
+    /** Applies all changes or none. */
+    commit(to: ViewVersion & Target, changes: Changes): Promise<CommitResult>;
+    /**
+     * Returns a generation's log positions, sorted by topic and partition. A partition that is not listed stands at 0.
+     */
+    positions(generation: string): Promise<Position[]>;
+    countRows(generation: string): Promise<number>;
+    /** Deletes some or all of a generation that is no longer writable. @returns whether to call it again */
+    purge(generation: string): Promise<boolean>;
+    /**
+     * Reads rows of one scope of the live generation, in the order of their keys.
+     * @returns undefined if the version has no live generation
+     */
+    read(of: Scope, query: RowQuery): Promise<StoredRow[] | undefined>;
+    /**
+     * Reads rows of one scope of the live generation, in the order of their terms and then of their keys.
+     * @returns undefined if the version has no live generation
+     */
+    scan(of: Scope, scan: Scan): Promise<(StoredRow & Entry)[] | undefined>;
+    /** Counts the index entries in each range, and stops at `most`. */
+    countEntries(of: Scope, ranges: TermRange[], most: number): Promise<number[]>;
+    /**
+     * Reads the totals of groups, in the order of their terms.
+     * @returns undefined if the version has no live generation
+     */
+    totals(of: Scope, range: TermRange, limit: number): Promise<StoredTotal[] | undefined>;
+    /** The last version of a stream that the live generation has folded; 0 if there is none. */
+    streamVersion(of: ViewVersion, stream: string): Promise<number>;
+    /** Opens a snapshot of a generation, which later commits do not change. */
+    snapshot(generation: string): Promise<Snapshot>;
+    /**
+     * Makes a version's live rows readable by SQL under the view's name, or with `undefined` ends that. A store without SQL
+     * does nothing.
+     * @param first the tenant that owns the rows without a tenant.
+     */
+    publish(of: ViewVersion, columns: Column[] | undefined, first?: string): Promise<void>;
+    ping(): Promise<void>;
+    close(): Promise<void>;
+  }
+  export interface ViewVersion {
+    view: string;
+    version: number;
+  }
+  /** The data of one tenant in a view, or the data without a tenant. */
+  export interface Scope extends ViewVersion {
+    tenant?: string | undefined;
+  }
+  /**
+   * The generation that a commit is for, with the role that its writer assumes. A retired generation can come back in
+   * another role.
+   */
+  export interface Target {
+    generation: string;
+    isLive: boolean;
+  }
+  export interface Catalogue {
+    /** The generation that serves reads. */
+    live: string | undefined;
+    /** The generations that take commits. */
+    writable: string[];
+    /** Opaque JSON that the store keeps with the catalogue. */
+    notes: unknown;
+  }
+  export interface StoredCatalogue extends Catalogue {
+    version: number;
+    revision: number;
+  }
+  /** The next offset to fold in one partition. */
+  export interface Position {
+    topic: string;
+    partition: number;
+    next: number;
+  }
+  export interface Changes {
+    positions: (Position & {
+      from: number;
+    })[];
+    streams: Change<number>[];
+    /** The changed rows. `terms` are a row's index terms after the change. */
+    rows: (Change<string | undefined> & {
+      terms: string[];
+    })[];
+    totals?: TotalChange[];
+  }
+  /** The totals of one group. A group without rows is not stored. */
+  export interface StoredTotal {
+    term: string;
+    /** The values that form the group, as JSON text. */
+    fields: string;
+    count: number;
+    /** Whole numbers of any size, as text. */
+    sums: string[];
+  }
+  /** What a commit adds to the totals of a group. `key` is the group's term as a scoped key. */
+  export type TotalChange = Omit<StoredTotal, 'term'> & {
+    key: string;
+  };
+  /**
+   * The result of a commit. `closed`: the generation is not writable, or has another role. `overtaken`: a position is not
+   * at its `from`. `conflict`: a row or a stream is not as it was `before`.
+   */
+  export type CommitResult = 'committed' | 'closed' | 'overtaken' | 'conflict';
+  /** One row by its key, or the rows after a key that have all of the terms. The index of the first term is used. */
+  export type RowQuery = {
+    key: string;
+  } | {
+    terms: string[];
+    afterKey: string;
+    limit: number;
+  };
+  /** The terms from `from` on, and before `to`, in the order of `compareKeys`. */
+  export interface TermRange {
+    from: string;
+    to: string;
+  }
+  /** An entry of the index. */
+  export interface Entry {
+    term: string;
+    key: string;
+  }
+  /** A walk through a range of the index. A row with several terms in the range counts once, under the first. */
+  export interface Scan {
+    range: TermRange;
+    /** A row must also have a term in each of these ranges. */
+    having: TermRange[];
+    /** A term of `by` that the ranges imply, if there is one. It tells which changes can concern the result. */
+    filter: string | undefined;
+    descending: boolean;
+    /** The entry of the range after which the walk begins. */
+    after: Entry | undefined;
+    limit: number;
+  }
+  export interface StoredRow {
+    key: string;
+    /** The row as JSON text. */
+    row: string;
+  }
+  export interface Snapshot {
+    readonly generation: string;
+    /** The rows are the fold of the log up to here, without the records that are parked or dropped. */
+    readonly positions: Position[];
+    /** All rows, or those with the given keys, in the order of `compareKeys`. They are fetched a page at a time. */
+    rows(keys?: string[]): AsyncIterable<StoredRow>;
+    close(): Promise<void>;
+  }
+  /** Compares row keys by their bytes in UTF-8. */
+  export function compareKeys(a: string, b: string): number;
+  export function isInRange(term: string, { from, to }: TermRange): boolean;
+  export function partitionName({ topic, partition }: Pick<Position, 'topic' | 'partition'>): string;
 }
 
 declare module 'tradewind/ledger/audit.ts' {
@@ -10169,8 +10409,189 @@ declare module 'tradewind/views/fold/step.ts' {
   }
 }
 
+declare module 'tradewind/views/rebuild/attempt.ts' {
+  import type { Clock } from 'tradewind/chassis/clock.ts';
+  import type { Log } from 'tradewind/log/port.ts';
+  import type { Position } from 'tradewind/internal/views/store/port.ts';
+  import { type Follower } from 'tradewind/views/rebuild/catch-up.ts';
+  import { type RebuildState, type Verdict } from 'tradewind/views/rebuild/state.ts';
+  /** Thrown when a build cannot continue as planned. The stored state says what comes next. */
+  export class BuildInterrupted extends Error {
+    readonly name = "BuildInterrupted";
+  }
+  interface AttemptParts<C> {
+    log: Pick<Log, 'ends'>;
+    clock: Clock;
+    /** Replaces the stored state of the rebuild. */
+    change(to: (is: RebuildState<C>) => RebuildState<C>): Promise<unknown>;
+    /** Aborting this signal ends the attempt between two batches. */
+    signal?: AbortSignal;
+    /** Whether a parked record was redriven since the candidate was begun, or is about to be. */
+    hasRedriven?(): Promise<boolean>;
+  }
+  /** One attempt to build a candidate. It measures and stores the progress, and notices when it is no longer wanted. */
+  export class Attempt<C extends Verdict> {
+    #private;
+    constructor(parts: AttemptParts<C>);
+    /**
+     * Brings the candidate to the positions `targets`.
+     * @param silent stores no progress meanwhile, for a switch whose blocked writers may use every connection.
+     * @returns the number of offsets by which the candidate has advanced
+     */
+    follow(candidate: Follower, targets: Position[], { silent }?: {
+      silent?: boolean | undefined;
+    }): Promise<number>;
+    /** Stores the progress twice a second at most. @throws BuildInterrupted · the signal's reason */
+    reportIfDue(): Promise<void>;
+    /** Adds the progress to a state. @throws BuildInterrupted if that state no longer asks for a rebuild */
+    withProgress(is: RebuildState<C>): RebuildState<C>;
+    /** Call this while the live generation takes no writes: only that one would have a redriven record. */
+    checkNoRedrive(): Promise<void>;
+    /**
+     * Returns the state after a comparison: `done` asks for the switch.
+     * @param things what the comparison counts, for the error's text.
+     */
+    judge(is: RebuildState<C>, comparison: C, things?: string): RebuildState<C>;
+  }
+  export {};
+}
+
+declare module 'tradewind/views/rebuild/catch-up.ts' {
+  import type { Log } from 'tradewind/log/port.ts';
+  import { type Position } from 'tradewind/internal/views/store/port.ts';
+  import type { OffsetRange } from 'tradewind/internal/views/rebuild/read-by-time.ts';
+  /** A generation that folds the log up to given positions. */
+  export interface Follower {
+    /** Returns the next offset to fold in a partition. */
+    positionOf(place: Omit<Position, 'next'>): number;
+    /** Folds the records that the log has in these ranges, and awaits `onBatch` after each commit. */
+    fold(ranges: OffsetRange[], onBatch: () => Promise<void>): Promise<void>;
+    /** Moves a position forward without folding anything. */
+    skipTo(target: Position): Promise<void>;
+  }
+  /**
+   * Brings a generation to the positions `targets`. Records that retention has deleted are skipped, and a later comparison
+   * shows the missing rows.
+   * @throws CodedError `log-too-short` · what the ports and `onBatch` throw. What was folded before that stays.
+   */
+  export function catchUp(follower: Follower, log: Pick<Log, 'ends'>, targets: Position[], onBatch?: () => Promise<void>): Promise<void>;
+  /** Reads the position after the last record of each partition of these topics. */
+  export function endsOfLog(log: Pick<Log, 'ends'>, topics: readonly string[]): Promise<Position[]>;
+}
+
 declare module 'tradewind/views/rebuild/errors.ts' {
   export const rebuildErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"log-too-short" | "rebuild-running" | "rebuild-waits" | "rebuild-differs" | "nothing-retired">;
+}
+
+declare module 'tradewind/views/rebuild/port.ts' {
+  import type { Attempt } from 'tradewind/views/rebuild/attempt.ts';
+  import type { ExistingGenerations, RebuildState, Verdict } from 'tradewind/views/rebuild/state.ts';
+  /**
+   * How soon the worker reconciles again: `busy` in half a second, `watchful` in five seconds, and `settled` in five
+   * seconds or, while the process rests, later.
+   */
+  export type Pace = 'busy' | 'watchful' | 'settled';
+  /**
+   * The port to the generations of a read model: `live` is read, `candidate` is being built, `retired` was live before.
+   * Declared views implement it, and so can a read model with tables of its own. `C` is the result of its comparison.
+   */
+  export interface Rebuildable<C extends Verdict> {
+    /** Replaces the stored state of the rebuild in one atomic step. `to` may be called several times. */
+    change(to: (is: RebuildState<C>, there: ExistingGenerations) => RebuildState<C>): Promise<RebuildState<C>>;
+    dropRetired(): Promise<void>;
+    /** Looks after the generations once, and calls `work` if the stored state has something for a builder to do. */
+    reconcile(work: () => Promise<void>, signal: AbortSignal): Promise<Pace>;
+    /**
+     * Claims the right to build, until it is released or its holder dies.
+     * @returns undefined while another process has the claim
+     */
+    claim(): Promise<Claim<C> | undefined>;
+  }
+  /** The operations of the one process that may build the candidate. */
+  export interface Claim<C extends Verdict> {
+    /** The state of the rebuild when it was claimed. */
+    state: RebuildState['state'];
+    /** Set if no generation is live yet. Such a build waits for no redrive, and no error ends it. */
+    isFirst?: boolean;
+    /** Replaces the stored state of the rebuild, and renews the claim if it is a lease. */
+    change(to: (is: RebuildState<C>) => RebuildState<C>): Promise<unknown>;
+    /**
+     * Prepares the candidate that the stored state asks for, lets it follow the live generation, compares the two, and
+     * switches if `attempt.judge` says `done`. After an error both generations stay, and the next attempt continues.
+     * @returns the stored state: `done` or `differs`
+     */
+    build(attempt: Attempt<C>): Promise<RebuildState<C>>;
+    /** Drops the candidate, and records that in the same step. */
+    discard(now: number): Promise<unknown>;
+    release(): Promise<unknown>;
+  }
+}
+
+declare module 'tradewind/views/rebuild/routes.ts' {
+  import { type Route } from 'tradewind/chassis/http/route.ts';
+  import { z } from 'zod';
+  import { type RebuildState, type Verdict } from 'tradewind/views/rebuild/state.ts';
+  import type { RebuildWorker } from 'tradewind/views/rebuild/worker.ts';
+  /** Returns the schema of a rebuild's state in an answer, given that of its comparison. */
+  export function rebuildSchemaWith<Comparison extends z.ZodType>(comparison: Comparison): z.ZodObject<{
+    state: z.ZodEnum<{
+      never: "never";
+      done: "done";
+      running: "running";
+      differs: "differs";
+      failed: "failed";
+      discarding: "discarding";
+      discarded: "discarded";
+    }>;
+    records: z.ZodInt;
+    total: z.ZodInt;
+    startedAt: z.ZodOptional<z.ZodISODateTime>;
+    endedAt: z.ZodOptional<z.ZodISODateTime>;
+    error: z.ZodOptional<z.ZodObject<{
+      code: z.ZodString;
+      detail: z.ZodString;
+    }, z.core.$strict>>;
+    comparison: z.ZodOptional<Comparison>;
+  }, z.core.$strict>;
+  interface RebuildRoutes<C extends Verdict> {
+    worker: RebuildWorker<C>;
+    /** What the summaries call the read model. */
+    name: string;
+    /** The path under which `/rebuild` and `/retired` are. */
+    base: string;
+    tag: string;
+    operationIds: Record<'rebuild' | 'status' | 'discard' | 'dropRetired', string>;
+    /** The problems that each of the routes can answer with. */
+    problems?: string[];
+    /** The schema of a rebuild's state, from `rebuildSchemaWith`. */
+    schema: z.ZodType;
+    /** The answer to `GET`: the rebuild's state, and the existing generations. */
+    status: {
+      schema: z.ZodType;
+      read(): Promise<unknown>;
+    };
+    /** What else goes when the retired generation is dropped, for the summary. */
+    alsoDropped?: string;
+  }
+  /**
+   * Creates the routes by which the role `operator` rebuilds a read model. A request is stored, and carried out in the
+   * background.
+   */
+  export function rebuildRoutes<C extends Verdict>(options: RebuildRoutes<C>): Route[];
+  /** Returns a rebuild's state as the routes show it. */
+  export function toRebuildBody<C>(rebuild: RebuildState<C>): {
+    endedAt?: string | undefined;
+    startedAt?: string | undefined;
+    comparison?: NonNullable<C> | undefined;
+    error?: {
+      code: string;
+      detail: string;
+    } | undefined;
+    state: "never" | "done" | "running" | "differs" | "failed" | "discarding" | "discarded";
+    records: number;
+    total: number;
+  };
+  export {};
 }
 
 declare module 'tradewind/views/rebuild/state.ts' {
@@ -10215,6 +10636,10 @@ declare module 'tradewind/views/rebuild/state.ts' {
     comparison?: C;
   }
   export const neverRebuilt: RebuildState<never>;
+  /** Whether the state asks a builder to do something. */
+  export function isPending({ state }: RebuildState<unknown>): boolean;
+  /** Returns the part of the log that a running rebuild has folded, from 0 to 1, and 0 for any other. */
+  export function progressOf({ state, records, total }: RebuildState<unknown>): number;
   /** A person's request for a rebuild. */
   export interface RebuildRequest {
     from?: CandidateSource;
@@ -10257,6 +10682,42 @@ declare module 'tradewind/views/rebuild/state.ts' {
     detail: string;
     canRetry: boolean;
   }, now: number): RebuildState<C>;
+}
+
+declare module 'tradewind/views/rebuild/worker.ts' {
+  import { type Clock } from 'tradewind/chassis/clock.ts';
+  import type { Logger } from 'tradewind/chassis/logger.ts';
+  import type { ParkingLot } from 'tradewind/log/parking/port.ts';
+  import type { Log } from 'tradewind/log/port.ts';
+  import type { Rebuildable } from 'tradewind/views/rebuild/port.ts';
+  import type { RebuildRequest, RebuildState, Verdict } from 'tradewind/views/rebuild/state.ts';
+  interface WorkerParts {
+    log: Pick<Log, 'ends'>;
+    /** The parking lot, and the consumer group of the live generation. */
+    lot: Pick<ParkingLot, 'standing'>;
+    group: string;
+    clock: Clock;
+    logger: Logger;
+  }
+  /**
+   * Carries out the rebuilds of one read model. A request is stored first, then done by the first replica that claims it.
+   * So a rebuild continues after its process is killed, in the same replica or in another.
+   */
+  export class RebuildWorker<C extends Verdict> {
+    #private;
+    constructor(generations: Rebuildable<C>, parts: WorkerParts);
+    /** Whether this process has the claim to build. */
+    get builds(): boolean;
+    start(): void;
+    /** Interrupts a build. It continues in another replica, or after the next start. */
+    stop(): Promise<void>;
+    /** Stores a request for a rebuild. @throws CodedError `rebuild-running` · `rebuild-waits` · `nothing-retired` */
+    request(request: RebuildRequest): Promise<RebuildState<C>>;
+    /** Asks to stop the rebuild and to drop the candidate, if there is one. */
+    discard(): Promise<RebuildState<C>>;
+    dropRetired(): Promise<void>;
+  }
+  export {};
 }
 
 declare module 'tradewind/views/view.ts' {
