@@ -1,7 +1,6 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Log } from '@tradewind/log/port.ts';
-import type { Position } from '../store/port.ts';
-import { catchUp, type Follower } from './catch-up.ts';
+import { catchUp, type Follower, type Position } from './catch-up.ts';
 import { recordComparison, recordProgress, type RebuildState, type Verdict } from './state.ts';
 
 const PROGRESS_INTERVAL_MS = 500;

@@ -1,7 +1,9 @@
 import type { Log } from '@tradewind/log/port.ts';
-import { partitionName, type Position } from '../store/port.ts';
 import { rebuildErrors } from './errors.ts';
 import type { OffsetRange } from './read-by-time.ts';
+
+/** The next offset to fold in a partition of the log. */
+export type Position = Pick<OffsetRange, 'topic' | 'partition'> & { next: number };
 
 /** A generation that folds the log up to given positions. */
 export interface Follower {
@@ -30,7 +32,7 @@ export async function catchUp(
   for (const target of ahead()) {
     const ends = (await log.ends(target.topic)).find(({ partition }) => partition === target.partition);
     if ((ends?.first ?? 0) < target.next)
-      throw rebuildErrors.error('log-too-short', `${partitionName(target)} does not reach to ${target.next}`);
+      throw rebuildErrors.error('log-too-short', `${target.topic}/${target.partition} does not reach to ${target.next}`);
     await follower.skipTo(target);
   }
 }

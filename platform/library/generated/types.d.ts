@@ -4770,56 +4770,6 @@ declare module 'tradewind/internal/simulation/runtime/schedules.ts' {
   }
 }
 
-declare module 'tradewind/internal/views/fold/changes.ts' {
-  import type { LogRecord } from 'tradewind/log/port.ts';
-  import type { Fold, Step } from 'tradewind/views/fold/fold.ts';
-  /** The change that a log record implies for a view, worked out before any row is loaded. */
-  export interface Intent {
-    /** The event's stream, as `streamOf` names it, and its version there. */
-    stream: string;
-    version: number;
-    /** The event's effect on its row; undefined if the view skips the event. */
-    step: Step | undefined;
-  }
-  /** The loaded rows by scoped key, and the last folded version of each stream. Anything missing here does not exist. */
-  export interface Known {
-    rows: Map<string, string>;
-    streams: Map<string, number>;
-  }
-  /** A value before and after a batch. A store applies the change only if the stored value still equals `before`. */
-  export interface Change<Value> {
-    key: string;
-    before: Value;
-    after: Value;
-  }
-  export interface Folded {
-    rows: Change<string | undefined>[];
-    streams: Change<number>[];
-    /** How many of the intents are done. If that is not all of them, the next one failed with `error`. */
-    count: number;
-    error?: unknown;
-    /** The number of events that a handler ran for, and of duplicates that had been folded before. */
-    applied: number;
-    duplicates: number;
-  }
-  /** Returns a stream's name qualified by its topic and tenant, so that it is unique among all services and scopes. */
-  export function streamOf(topic: string, stream: string, tenant: string | undefined): string;
-  /**
-   * Works out what a record means for a view. A skipped event still advances its stream's version, because a read may
-   * wait for that version. An event that the relay derived has no version, and counts as a stream of its own, by its id.
-   * @returns undefined if nothing is to be remembered of the record
-   */
-  export function intentOf(fold: Fold, { topic, envelope }: Pick<LogRecord, 'topic' | 'envelope'>): Intent | undefined;
-  /** Folds events in order, each once, up to the first that fails. `known` has their rows and streams, and stays as it is. */
-  export function foldIntents(intents: readonly (Intent | undefined)[], known: Known): Folded;
-  /**
-   * Folds records into rows that are kept in memory, as a view does into its store: for tests and audits.
-   * @returns `known`, which it has changed
-   * @throws what the first event that cannot be folded throws; `known` then has the events before it
-   */
-  export function foldRecords(fold: Fold, records: readonly Pick<LogRecord, 'topic' | 'envelope'>[], known?: Known): Known;
-}
-
 declare module 'tradewind/internal/views/indexes/indexes.ts' {
   import type { AnyDefinition } from 'tradewind/views/definition.ts';
   import { type Column } from 'tradewind/internal/views/indexes/kinds.ts';
@@ -4873,180 +4823,6 @@ declare module 'tradewind/internal/views/rebuild/read-by-time.ts' {
    * sees a cause before its effect in another partition, as a consumer that keeps up usually does.
    */
   export function readByTime(log: Pick<Log, 'read'>, ranges: OffsetRange[], batchSize: number): AsyncIterable<LogRecord[]>;
-}
-
-declare module 'tradewind/internal/views/store/port.ts' {
-  import type { Change, Known } from 'tradewind/internal/views/fold/changes.ts';
-  import type { Column } from 'tradewind/internal/views/indexes/kinds.ts';
-  /**
-   * Keeps the views of one service. Each version of a view has a catalogue, which names its generations; a generation
-   * has rows, an index, the versions of streams, and positions in the log. A method that takes a `Scope` is for that one:
-   * the others take and give the scoped keys of all.
-   * Every method may throw CodedError `view-unavailable` (canRetry).
-   */
-  export interface ViewStore {
-    /** The catalogues of all versions of a view, the highest version first. */
-    catalogues(view: string): Promise<StoredCatalogue[]>;
-    /**
-     * Stores a catalogue if it is still at `revision`, which is 0 for a new one. Once this resolves, no commit changes a
-     * generation that the catalogue does not list as writable.
-     * @returns whether it was stored
-     */
-    saveCatalogue(of: ViewVersion, catalogue: Catalogue, revision: number): Promise<boolean>;
-    /** Loads the wanted rows and stream versions from one consistent snapshot. Missing ones are left out. */
-    load(generation: string, wanted: {
-      keys: string[];
-      streams: string[];
-    }): Promise<Known>;
-    /** Applies all changes or none. */
-    commit(to: ViewVersion & Target, changes: Changes): Promise<CommitResult>;
-    /**
-     * Returns a generation's log positions, sorted by topic and partition. A partition that is not listed stands at 0.
-     */
-    positions(generation: string): Promise<Position[]>;
-    countRows(generation: string): Promise<number>;
-    /** Deletes some or all of a generation that is no longer writable. @returns whether to call it again */
-    purge(generation: string): Promise<boolean>;
-    /**
-     * Reads rows of one scope of the live generation, in the order of their keys.
-     * @returns undefined if the version has no live generation
-     */
-    read(of: Scope, query: RowQuery): Promise<StoredRow[] | undefined>;
-    /**
-     * Reads rows of one scope of the live generation, in the order of their terms and then of their keys.
-     * @returns undefined if the version has no live generation
-     */
-    scan(of: Scope, scan: Scan): Promise<(StoredRow & Entry)[] | undefined>;
-    /** Counts the index entries in each range, and stops at `most`. */
-    countEntries(of: Scope, ranges: TermRange[], most: number): Promise<number[]>;
-    /**
-     * Reads the totals of groups, in the order of their terms.
-     * @returns undefined if the version has no live generation
-     */
-    totals(of: Scope, range: TermRange, limit: number): Promise<StoredTotal[] | undefined>;
-    /** The last version of a stream that the live generation has folded; 0 if there is none. */
-    streamVersion(of: ViewVersion, stream: string): Promise<number>;
-    /** Opens a snapshot of a generation, which later commits do not change. */
-    snapshot(generation: string): Promise<Snapshot>;
-    /**
-     * Makes a version's live rows readable by SQL under the view's name, or with `undefined` ends that. A store without SQL
-     * does nothing.
-     * @param first the tenant that owns the rows without a tenant.
-     */
-    publish(of: ViewVersion, columns: Column[] | undefined, first?: string): Promise<void>;
-    ping(): Promise<void>;
-    close(): Promise<void>;
-  }
-  export interface ViewVersion {
-    view: string;
-    version: number;
-  }
-  /** The data of one tenant in a view, or the data without a tenant. */
-  export interface Scope extends ViewVersion {
-    tenant?: string | undefined;
-  }
-  /**
-   * The generation that a commit is for, with the role that its writer assumes. A retired generation can come back in
-   * another role.
-   */
-  export interface Target {
-    generation: string;
-    isLive: boolean;
-  }
-  export interface Catalogue {
-    /** The generation that serves reads. */
-    live: string | undefined;
-    /** The generations that take commits. */
-    writable: string[];
-    /** Opaque JSON that the store keeps with the catalogue. */
-    notes: unknown;
-  }
-  export interface StoredCatalogue extends Catalogue {
-    version: number;
-    revision: number;
-  }
-  /** The next offset to fold in one partition. */
-  export interface Position {
-    topic: string;
-    partition: number;
-    next: number;
-  }
-  export interface Changes {
-    positions: (Position & {
-      from: number;
-    })[];
-    streams: Change<number>[];
-    /** The changed rows. `terms` are a row's index terms after the change. */
-    rows: (Change<string | undefined> & {
-      terms: string[];
-    })[];
-    totals?: TotalChange[];
-  }
-  /** The totals of one group. A group without rows is not stored. */
-  export interface StoredTotal {
-    term: string;
-    /** The values that form the group, as JSON text. */
-    fields: string;
-    count: number;
-    /** Whole numbers of any size, as text. */
-    sums: string[];
-  }
-  /** What a commit adds to the totals of a group. `key` is the group's term as a scoped key. */
-  export type TotalChange = Omit<StoredTotal, 'term'> & {
-    key: string;
-  };
-  /**
-   * The result of a commit. `closed`: the generation is not writable, or has another role. `overtaken`: a position is not
-   * at its `from`. `conflict`: a row or a stream is not as it was `before`.
-   */
-  export type CommitResult = 'committed' | 'closed' | 'overtaken' | 'conflict';
-  /** One row by its key, or the rows after a key that have all of the terms. The index of the first term is used. */
-  export type RowQuery = {
-    key: string;
-  } | {
-    terms: string[];
-    afterKey: string;
-    limit: number;
-  };
-  /** The terms from `from` on, and before `to`, in the order of `compareKeys`. */
-  export interface TermRange {
-    from: string;
-    to: string;
-  }
-  /** An entry of the index. */
-  export interface Entry {
-    term: string;
-    key: string;
-  }
-  /** A walk through a range of the index. A row with several terms in the range counts once, under the first. */
-  export interface Scan {
-    range: TermRange;
-    /** A row must also have a term in each of these ranges. */
-    having: TermRange[];
-    /** A term of `by` that the ranges imply, if there is one. It tells which changes can concern the result. */
-    filter: string | undefined;
-    descending: boolean;
-    /** The entry of the range after which the walk begins. */
-    after: Entry | undefined;
-    limit: number;
-  }
-  export interface StoredRow {
-    key: string;
-    /** The row as JSON text. */
-    row: string;
-  }
-  export interface Snapshot {
-    readonly generation: string;
-    /** The rows are the fold of the log up to here, without the records that are parked or dropped. */
-    readonly positions: Position[];
-    /** All rows, or those with the given keys, in the order of `compareKeys`. They are fetched a page at a time. */
-    rows(keys?: string[]): AsyncIterable<StoredRow>;
-    close(): Promise<void>;
-  }
-  /** Compares row keys by their bytes in UTF-8. */
-  export function compareKeys(a: string, b: string): number;
-  export function isInRange(term: string, { from, to }: TermRange): boolean;
-  export function partitionName({ topic, partition }: Pick<Position, 'topic' | 'partition'>): string;
 }
 
 declare module 'tradewind/ledger/audit.ts' {
@@ -10412,8 +10188,7 @@ declare module 'tradewind/views/fold/step.ts' {
 declare module 'tradewind/views/rebuild/attempt.ts' {
   import type { Clock } from 'tradewind/chassis/clock.ts';
   import type { Log } from 'tradewind/log/port.ts';
-  import type { Position } from 'tradewind/internal/views/store/port.ts';
-  import { type Follower } from 'tradewind/views/rebuild/catch-up.ts';
+  import { type Follower, type Position } from 'tradewind/views/rebuild/catch-up.ts';
   import { type RebuildState, type Verdict } from 'tradewind/views/rebuild/state.ts';
   /** Thrown when a build cannot continue as planned. The stored state says what comes next. */
   export class BuildInterrupted extends Error {
@@ -10458,8 +10233,11 @@ declare module 'tradewind/views/rebuild/attempt.ts' {
 
 declare module 'tradewind/views/rebuild/catch-up.ts' {
   import type { Log } from 'tradewind/log/port.ts';
-  import { type Position } from 'tradewind/internal/views/store/port.ts';
   import type { OffsetRange } from 'tradewind/internal/views/rebuild/read-by-time.ts';
+  /** The next offset to fold in a partition of the log. */
+  export type Position = Pick<OffsetRange, 'topic' | 'partition'> & {
+    next: number;
+  };
   /** A generation that folds the log up to given positions. */
   export interface Follower {
     /** Returns the next offset to fold in a partition. */
