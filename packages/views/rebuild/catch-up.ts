@@ -32,7 +32,10 @@ export async function catchUp(
   for (const target of ahead()) {
     const ends = (await log.ends(target.topic)).find(({ partition }) => partition === target.partition);
     if ((ends?.first ?? 0) < target.next)
-      throw rebuildErrors.error('log-too-short', `${target.topic}/${target.partition} does not reach to ${target.next}`);
+      throw rebuildErrors.error(
+        'log-too-short',
+        `${target.topic}/${target.partition} does not reach to ${target.next}`,
+      );
     await follower.skipTo(target);
   }
 }
