@@ -15,6 +15,7 @@ export default {
         'compat/behaviour/{main,clients/*.*.*,ferry/*,harness/publish-program}.ts',
         'e2e/rate.ts',
         'e2e/{postgres-failover,restore,live,move,serve,tickets}/main.ts',
+        'e2e/tickets/page.ts',
         'e2e/kind/rate.ts',
         'e2e/kind/own-system/main.ts',
         'e2e/harness/containers.js',

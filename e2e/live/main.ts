@@ -1,16 +1,9 @@
-import { generateKeyPairSync, randomUUID } from 'node:crypto';
-import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
+import { randomUUID } from 'node:crypto';
+import { readFileSync, rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { createIssuerFromPem } from '@tradewind/chassis/jose/issuer.ts';
-import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
-import { closeAll } from '@tradewind/embedded/close-all.ts';
-import { findFreePorts } from '@tradewind/host/ports.ts';
 import { waitUntil } from '../../test/wait-until.ts';
-import { packTradewind, UsersProject } from '../harness/users-project.ts';
-import { ServingProcess } from '../serve/process.ts';
-import { ManagedPostgres, startNginx } from '../serve/servers.ts';
+import type { ServingProcess } from '../serve/process.ts';
+import { prepareProxiedSite } from '../serve/proxied-site.ts';
 import { openReaders, type Reader } from './readers.ts';
 
 // Measures event streams through NGINX, on two processes of `tradewind serve` behind PgBouncer: docs/build/frontends.md.
@@ -18,24 +11,9 @@ import { openReaders, type Reader } from './readers.ts';
 const STREAMS = Number(process.env.STREAMS) || 2_000;
 const IDLE_MS = 20_000;
 
-const folder = mkdtempSync(path.join(tmpdir(), 'live-'));
-chmodSync(folder, 0o755);
-const [databasePort = 0, poolerPort = 0, proxyPort = 0, ...ports] = await findFreePorts(5);
-const origin = `http://127.0.0.1:${proxyPort}`;
-const postgres = new ManagedPostgres(path.join(folder, 'postgres'), databasePort);
-const key = generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' }).toString();
-const provider = await createIssuerFromPem(key, { issuer: 'https://login.example', audience: 'tradewind', clock });
-writeFileSync(path.join(folder, 'jwks.json'), JSON.stringify(provider.jwks));
-const project = new UsersProject(path.join(folder, 'notes'), {
-  DATABASE_URL: postgres.url('notes', poolerPort),
-  DATABASE_DIRECT_URL: postgres.url('notes'),
-  TOKENS_ISSUER: 'https://login.example',
-  TOKENS_JWKS_FILE: path.join(folder, 'jwks.json'),
-  // All anonymous readers have one address here.
-  EVENT_STREAMS_PER_CALLER: String(STREAMS),
-  DRAIN_MS: '0',
-});
-const processes = ports.map((port) => new ServingProcess(project, port));
+// All anonymous readers have one address here.
+const site = await prepareProxiedSite('notes', { EVENT_STREAMS_PER_CALLER: String(STREAMS) });
+const { origin, processes, provider } = site;
 const operator = await provider.issue({ operator: 'writer' });
 const tokens = await Promise.all(Array.from({ length: STREAMS }, (_, n) => provider.issue({ customer: `c${n}` })));
 const sum = (of: (each: ServingProcess) => number) => processes.reduce((total, each) => total + of(each), 0);
@@ -105,7 +83,6 @@ async function measureOneList(what: string, callers: (string | undefined)[]): Pr
 }
 
 async function run(): Promise<void> {
-  await Promise.all(processes.map((each) => each.start()));
   await waitUntil('the view is built', async () => (await fetch(`${origin}/boards/all`)).ok);
   await measureOwnLists();
   for (const each of await measureOneList('One list, for different customers', tokens)) each.close();
@@ -116,13 +93,6 @@ async function run(): Promise<void> {
   await waitUntil('all streams have ended', () => readers.every(({ hasEnded }) => hasEnded));
 }
 
-console.log('Installing the tarball');
-await project.install(await packTradewind(folder));
-project.write('system.ts', readFileSync(new URL('system.ts', import.meta.url), 'utf8'));
-await postgres.start();
-await postgres.createDatabase('notes');
-const pooler = await postgres.startPgBouncer(poolerPort);
-const proxy = await startNginx(path.join(folder, 'nginx'), proxyPort, ports);
-const stops = processes.map((each) => async () => void (await each.stop()));
-await run().finally(() => closeAll([...stops, () => proxy.stop(), () => pooler.stop(), () => postgres.stop()]));
-rmSync(folder, { recursive: true });
+site.project.write('system.ts', readFileSync(new URL('system.ts', import.meta.url), 'utf8'));
+await site.run(run);
+rmSync(site.folder, { recursive: true });

@@ -1,4 +1,4 @@
-import { aggregate, post, service } from 'tradewind';
+import { aggregate, get, id, post, service, view, z } from 'tradewind';
 import { shows, venues } from './contracts.ts';
 
 const show = aggregate(shows, 'show', {
@@ -19,4 +19,23 @@ const show = aggregate(shows, 'show', {
   },
 });
 
-export default service(shows, [show, post('/shows', shows.Announce, { roles: ['organiser', 'operator'] })], venues);
+const seats = view('seats', {
+  from: [shows],
+  row: z.object({ showId: id, taken: z.array(z.int()) }),
+  key: 'showId',
+  on: {
+    Announced: (_, { showId }) => ({ showId, taken: [] }),
+    Held: (row, { seat }) => row && { ...row, taken: [...row.taken, seat] },
+    Released: (row, { seat }) => row && { ...row, taken: row.taken.filter((each) => each !== seat) },
+  },
+});
+
+export default service(
+  shows,
+  [
+    show,
+    post('/shows', shows.Announce, { roles: ['organiser', 'operator'] }),
+    get('/shows/{showId}/seats', seats, { roles: ['customer', 'organiser', 'operator'], shared: true }),
+  ],
+  venues,
+);
