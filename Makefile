@@ -18,7 +18,7 @@ export CLUSTER CONTEXT NAMESPACE
 export DOCKER_BUILDKIT := 1
 export SYSTEM LOAD READS E2E_KEEP E2E_SHORT E2E_LOGS KAFKA_PORT RABBITMQ_PORT RABBITMQ_MANAGEMENT_PORT POSTGRES_PORT
 
-.PHONY: help demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak e2e-failover e2e-serve e2e-live e2e-page e2e-tickets e2e-restore e2e-move e2e-own-system e2e-rate simulate packages test test-scenarios release-check test-brokers test-packages test-insights compat compat-surface compat-planted compat-add compat-behaviour compat-rolling lint docs schemas bench figures clean
+.PHONY: help site demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak e2e-failover e2e-serve e2e-live e2e-page e2e-tickets e2e-restore e2e-move e2e-own-system e2e-rate simulate packages test test-scenarios release-check test-brokers test-packages test-insights compat compat-surface compat-planted compat-add compat-behaviour compat-rolling lint docs schemas bench figures clean
 
 help: ## print this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-17s %s\n", $$1, $$2 }' Makefile
@@ -210,6 +210,10 @@ docs: ## write the generated files (schemas, AsyncAPI, errors, features, configu
 	@$(NODE) scripts/library.ts
 	@./scripts/chart-readmes
 
+site: ## build the manual as a site with search into site/dist, and check its links
+	@./scripts/install production
+	@cd site && npm ci --no-audit --no-fund --loglevel=error >/dev/null && ../$(NODE) main.ts
+
 schemas: ## copy the JSON schemas of the charts' resource kinds from the running cluster to charts/test/schemas (CLUSTER=name)
 	@./scripts/install production
 	@KUBE_CONTEXT=$(KUBE_CONTEXT) $(NODE) platform/kubernetes/schemas/main.ts
@@ -223,4 +227,4 @@ figures: ## plot the dashboards' queries while a replica and a gateway fail, int
 	@cd bench && npm ci --no-audit --no-fund --loglevel=error >/dev/null && ../$(NODE) figures/main.ts
 
 clean: ## remove installed packages, build output and the demo's data (run down-compose first: the containers' passwords are in that data)
-	rm -rf node_modules bench/node_modules compat/node_modules packages/*/dist .cache .packages .tradewind .sbom examples/insights/.venv
+	rm -rf node_modules bench/node_modules site/node_modules site/dist site/.cache compat/node_modules packages/*/dist .cache .packages .tradewind .sbom examples/insights/.venv

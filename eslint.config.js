@@ -36,6 +36,7 @@ export default tseslint.config(
       '**/.venv/',
       'bench/node_modules/',
       'docs/',
+      'site/{node_modules,dist,.cache}/',
     ],
   },
   js.configs.recommended,

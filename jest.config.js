@@ -22,7 +22,7 @@ export default {
     '^tradewind/(.+\\.ts)$': '<rootDir>/packages/$1',
   },
   testMatch: [
-    '<rootDir>/{packages,services,platform,examples,operator,charts,scripts,bench/pages,bench/embedded,compat/surface,test,e2e/harness,e2e/restore,e2e/kind/harness}/**/*.test.ts',
+    '<rootDir>/{packages,services,platform,examples,operator,charts,scripts,site,bench/pages,bench/embedded,compat/surface,test,e2e/harness,e2e/restore,e2e/kind/harness}/**/*.test.ts',
   ],
   testPathIgnorePatterns: [
     '/node_modules/',

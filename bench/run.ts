@@ -20,7 +20,7 @@ for (const name of names) {
   const result = { name, machine: machine(), at: new Date().toISOString(), ...found };
   process.stdout.write(`${section(result).join('\n')}\n`);
   if (short === '1') {
-    headlineTable([result], { folder: '' }); // This throws if a headline names no row.
+    headlineTable([result]); // This throws if a headline names no row.
     continue;
   }
   write(result);

@@ -21,6 +21,7 @@ function read<Content>(file: string): Content {
 test.each([
   ['package-lock.json', 3],
   ['bench/package-lock.json', 1],
+  ['site/package-lock.json', 2],
 ])('every optional platform dependency in %s has its entry, Apple silicon included', (file, least) => {
   const lock = read<{ packages: Record<string, Entry> }>(file);
   const missing: string[] = [];
@@ -35,13 +36,13 @@ test.each([
   expect(seen).toBeGreaterThanOrEqual(least);
 });
 
-test.each(['package-lock.json', 'bench/package-lock.json'])('%s names no registry', (file) => {
+test.each(['package-lock.json', 'bench/package-lock.json', 'site/package-lock.json'])('%s names no registry', (file) => {
   const lock = read<{ packages: Record<string, Entry> }>(file);
   const resolved = Object.entries(lock.packages).filter(([, { resolved, link }]) => resolved !== undefined && !link);
   expect(resolved).toEqual([]);
 });
 
-test.each(['package.json', 'bench/package.json'])('every version that %s asks for is exact', (file) => {
+test.each(['package.json', 'bench/package.json', 'site/package.json'])('every version that %s asks for is exact', (file) => {
   const manifest = read<Record<string, Record<string, string>>>(file);
   const loose = Object.entries({ ...manifest.dependencies, ...manifest.devDependencies }).filter(
     ([, version]) => !/^\d+\.\d+\.\d+(-[\w.]+)?$/.test(version),
@@ -56,6 +57,7 @@ test.each(['package.json', 'bench/package.json'])('every version that %s asks fo
 test.each([
   ['package.json', 'package-lock.json'],
   ['bench/package.json', 'bench/package-lock.json'],
+  ['site/package.json', 'site/package-lock.json'],
 ])('%s says of each package with an install script whether it may run', (file, lockFile) => {
   const { allowScripts } = read<{ allowScripts: Record<string, boolean> }>(file);
   const { packages } = read<{ packages: Record<string, Entry> }>(lockFile);

@@ -24,7 +24,7 @@ function write(file: string, content: unknown): void {
 test('package and system get the name of the folder, which may be a new git repository', () => {
   write('points/.git/HEAD', '');
   const { files } = createProject(at('points'), clone);
-  expect(files).toEqual(expect.arrayContaining(['.gitignore', 'README.md', 'system.ts', 'tsconfig.json']));
+  expect(files).toEqual(expect.arrayContaining(['.gitignore', 'AGENTS.md', 'README.md', 'system.ts', 'tsconfig.json']));
   expect(JSON.parse(read('points/package.json'))).toMatchObject({
     name: 'points',
     dependencies: { tradewind: clone.spec },

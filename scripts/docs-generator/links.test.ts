@@ -11,7 +11,7 @@ interface Link {
 
 const root = path.resolve(import.meta.dirname, '../..');
 const read = (file: string) => readFileSync(path.join(root, file), 'utf8');
-const pages = globSync('**/*.md', { cwd: root, exclude: ['**/node_modules/**', '.*/**'] }).sort();
+const pages = globSync('**/*.md', { cwd: root, exclude: ['**/node_modules/**', '.*/**', 'site/dist/**'] }).sort();
 
 /** Returns a page without its fenced code, whose brackets are not links. */
 const proseOf = (page: string) => read(page).replace(/^```.*?^```/gms, '');
