@@ -66,10 +66,14 @@ export default {
     },
     'platform/cli': { entry: ['index.ts', 'commands/test-preload.ts', '**/*.test.ts'] },
     operator: { entry: ['main.ts', 'explain/main.ts', '**/*.test.ts'] },
-    'platform/library': { entry: ['index.ts', 'testing.ts', 'client.ts', 'jest/*.js', '**/*.test.ts'], ignore: ['generated/**'] },
+    'platform/library': {
+      entry: ['index.ts', 'testing.ts', 'client.ts', 'jest/*.js', '**/*.test.ts'],
+      ignore: ['generated/**'],
+    },
     'platform/starter': { entry: ['**/*.test.ts', 'template/*.ts'], ignoreDependencies: ['tradewind'] },
     'platform/simulator': { entry: ['threads/worker.ts', '**/*.test.ts'] },
     'platform/node': { entry: ['hooks.js'], ignoreDependencies: ['node'] },
   },
+  ignore: ['site/**'],
   ignoreWorkspaces: ['bench'],
 };

@@ -40,8 +40,15 @@ const sections = readSections(read('docs/README.md'));
 const { description } = JSON.parse(read('package.json')) as { description: string };
 rmSync(PAGES, { recursive: true, force: true });
 write(PAGES, [...files, ['site.json', JSON.stringify({ description, sections })]]);
-execFileSync(process.execPath, ['node_modules/vitepress/bin/vitepress.js', 'build'], { cwd: import.meta.dirname, stdio: 'inherit' });
-write(SITE, [...files, ...toProblemPages(read('docs/reference/errors.md')), ['llms.txt', toLlmsText(description, sections)]]);
+execFileSync(process.execPath, ['node_modules/vitepress/bin/vitepress.js', 'build'], {
+  cwd: import.meta.dirname,
+  stdio: 'inherit',
+});
+write(SITE, [
+  ...files,
+  ...toProblemPages(read('docs/reference/errors.md')),
+  ['llms.txt', toLlmsText(description, sections)],
+]);
 
 const built = globSync('**/*.*', { cwd: SITE, withFileTypes: true }).filter((each) => each.isFile());
 const paths = built.map(({ parentPath, name }) => path.join(parentPath, name));

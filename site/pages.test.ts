@@ -2,7 +2,13 @@ import { expect, test } from '@jest/globals';
 import { problemType } from '@tradewind/chassis/http/map-error.ts';
 import { findDeadLinks, readSections, relink, toLlmsText, toProblemPages, type Kind } from './pages.ts';
 
-const TREE: Record<string, Kind> = { 'docs/b.md': 'file', lib: 'folder', 'lib/README.md': 'file', bare: 'folder', 'lib/a.ts': 'file' };
+const TREE: Record<string, Kind> = {
+  'docs/b.md': 'file',
+  lib: 'folder',
+  'lib/README.md': 'file',
+  bare: 'folder',
+  'lib/a.ts': 'file',
+};
 const kindOf = (file: string) => TREE[file];
 
 test('links lead to pages, to indexes and to source as text, and code is left alone', () => {
@@ -15,7 +21,9 @@ test('links lead to pages, to indexes and to source as text, and code is left al
 });
 
 test('a link to a missing file or heading is dead', () => {
-  const links = ['/b/#here', '../b/index.html#gone', './c.html', 'https://example.org/'].map((href) => `<a href="${href}">`);
+  const links = ['/b/#here', '../b/index.html#gone', './c.html', 'https://example.org/'].map(
+    (href) => `<a href="${href}">`,
+  );
   const site = new Map([
     ['a/index.html', links.join('')],
     ['b/index.html', '<h2 id="here">'],
@@ -24,7 +32,9 @@ test('a link to a missing file or heading is dead', () => {
 });
 
 test('llms.txt says what each page answers', () => {
-  const sections = readSections('# Manual\n\n## Build\n\n| [sagas](build/sagas.md) | How? |\n\n## More\n\n[CLI](../cli/README.md#a)\n');
+  const sections = readSections(
+    '# Manual\n\n## Build\n\n| [sagas](build/sagas.md) | How? |\n\n## More\n\n[CLI](../cli/README.md#a)\n',
+  );
   expect(toLlmsText('A toolkit.', sections)).toBe(
     '# Tradewind\n\n> A toolkit.\n\n## Build\n\n- [Sagas](./docs/build/sagas.md): How?\n\n## More\n\n- [CLI](./cli/index.md)\n',
   );

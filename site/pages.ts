@@ -81,7 +81,11 @@ export function toProblemPages(errors: string): Map<string, string> {
 export function findDeadLinks(site: Map<string, string>): string[] {
   const isDead = (page: string, href: string): boolean => {
     const { pathname, hash } = new URL(href, `https://site.invalid/${page}`);
-    const target = site.get(decodeURIComponent(pathname).slice(1).replace(/(^|\/)$/, '$1index.html'));
+    const target = site.get(
+      decodeURIComponent(pathname)
+        .slice(1)
+        .replace(/(^|\/)$/, '$1index.html'),
+    );
     const id = decodeURIComponent(hash.slice(1));
     return target === undefined || (id !== '' && !id.startsWith(':~:') && !target.includes(`id="${id}"`));
   };

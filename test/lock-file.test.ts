@@ -36,19 +36,25 @@ test.each([
   expect(seen).toBeGreaterThanOrEqual(least);
 });
 
-test.each(['package-lock.json', 'bench/package-lock.json', 'site/package-lock.json'])('%s names no registry', (file) => {
-  const lock = read<{ packages: Record<string, Entry> }>(file);
-  const resolved = Object.entries(lock.packages).filter(([, { resolved, link }]) => resolved !== undefined && !link);
-  expect(resolved).toEqual([]);
-});
+test.each(['package-lock.json', 'bench/package-lock.json', 'site/package-lock.json'])(
+  '%s names no registry',
+  (file) => {
+    const lock = read<{ packages: Record<string, Entry> }>(file);
+    const resolved = Object.entries(lock.packages).filter(([, { resolved, link }]) => resolved !== undefined && !link);
+    expect(resolved).toEqual([]);
+  },
+);
 
-test.each(['package.json', 'bench/package.json', 'site/package.json'])('every version that %s asks for is exact', (file) => {
-  const manifest = read<Record<string, Record<string, string>>>(file);
-  const loose = Object.entries({ ...manifest.dependencies, ...manifest.devDependencies }).filter(
-    ([, version]) => !/^\d+\.\d+\.\d+(-[\w.]+)?$/.test(version),
-  );
-  expect(loose).toEqual([]);
-});
+test.each(['package.json', 'bench/package.json', 'site/package.json'])(
+  'every version that %s asks for is exact',
+  (file) => {
+    const manifest = read<Record<string, Record<string, string>>>(file);
+    const loose = Object.entries({ ...manifest.dependencies, ...manifest.devDependencies }).filter(
+      ([, version]) => !/^\d+\.\d+\.\d+(-[\w.]+)?$/.test(version),
+    );
+    expect(loose).toEqual([]);
+  },
+);
 
 /**
  * npm runs a package's install script only if the root's `allowScripts` says `true`. Where it says `false`, the package
