@@ -72,8 +72,8 @@ export class Buyers {
     const post = (path: string, key: string, body: object) => this.#post(`${path}?tenant=${venue}`, key, body);
     const [first, second, customerId] = [`opera-${number}`, `jazz-${number}`, `customer-${number}`];
     const startsAt = new Date(Date.now() + 86_400_000 + REMINDED_AFTER_MS).toISOString();
-    await post('/shows', first, { showId: first, startsAt, price: number % 2 === 0 ? 0 : 4_000 });
-    await post('/shows', second, { showId: second, startsAt, price: number % 6 === 0 ? 0 : 1_500 });
+    await post('/shows', first, { showId: first, title: first, startsAt, price: number % 2 === 0 ? 0 : 4_000 });
+    await post('/shows', second, { showId: second, title: second, startsAt, price: number % 6 === 0 ? 0 : 1_500 });
     const seats = [
       { showId: first, seat: 1 },
       { showId: second, seat: 1 },

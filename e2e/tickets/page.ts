@@ -68,7 +68,12 @@ async function killCarrier(page: Page, carriers: number[]): Promise<void> {
 async function run(page: Page): Promise<boolean> {
   for (const tenant of ['north', 'south']) {
     const organiser = clientOf(tenant, 'olga', ['organiser']);
-    await organiser.post('/shows', { showId: 'opera', startsAt: '2099-05-01T19:00:00Z', price: 4_000 });
+    await organiser.post('/shows', {
+      showId: 'opera',
+      title: 'La Bohème',
+      startsAt: '2099-05-01T19:00:00Z',
+      price: 4_000,
+    });
     await organiser.get('/shows/{showId}/seats', { showId: 'opera' });
   }
   const carriers = await openPage(page);

@@ -5,6 +5,7 @@ export const venues = { tenants: true } as const;
 
 const cents = z.int().min(0);
 const show = z.object({ showId: id, startsAt: z.iso.datetime(), price: cents });
+export const announcement = show.extend({ title: z.string().max(200) });
 export const seat = z.object({ showId: id, seat: z.int().min(1) });
 const hold = seat.extend({ orderId: id });
 /** `card` is a payment provider's token for a card, never its number. */
@@ -17,8 +18,9 @@ const till = z.object({ tillId: id });
 const member = payer.omit({ card: true });
 
 export const shows = contract('shows', {
-  commands: { Announce: show, Hold: hold, Release: hold },
-  events: { Announced: show, Held: hold.extend(show.shape), Refused: hold, Released: hold },
+  commands: { Announce: announcement, Hold: hold, Release: hold },
+  events: { Announced: announcement, Held: hold.extend(show.shape), Refused: hold, Released: hold },
+  questions: { Title: { question: z.object({ showId: id }), answer: z.string() } },
 });
 
 export const billing = contract('billing', {

@@ -1,7 +1,11 @@
+import { createHmac, timingSafeEqual } from 'node:crypto';
 import { port } from 'tradewind';
 
 type Venue = string | undefined;
 type Booked = Map<string, { venue: Venue; account: string; amount: number; isDeclined?: boolean }>;
+
+/** Signs a notice as the fake bank does. A real bank's secret belongs in `settings`. */
+export const sign = (body: Buffer | string) => createHmac('sha256', 'pretend').update(body).digest('hex');
 
 /** A fake bank that acts once for each key. It always declines the card `expired`, and `low` once for each payment. */
 const pretendBank = (booked: Booked) => ({
@@ -18,6 +22,8 @@ const pretendBank = (booked: Booked) => ({
   refund: async (key: string) => void booked.delete(key),
   transfer: async (key: string, venue: Venue, { showId, amount }: { showId: string; amount: number }) =>
     void booked.set(key, { venue, account: showId, amount }),
+  hasSigned: (body: Buffer, signature: string) =>
+    /^[\da-f]{64}$/.test(signature) && timingSafeEqual(Buffer.from(sign(body)), Buffer.from(signature)),
   statement: async (venue: Venue) => [...booked.values()].filter((each) => each.venue === venue),
 });
 

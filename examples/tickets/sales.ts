@@ -1,13 +1,16 @@
-import { get, id, on, post, service, view, worker, z } from 'tradewind';
-import { sales, venues } from './contracts.ts';
+import { ask, get, id, on, post, service, view, worker, z } from 'tradewind';
+import { sales, shows, venues } from './contracts.ts';
 import { ordering } from './orders.ts';
 import { mail } from './ports.ts';
-import { member, monthly } from './subscriptions.ts';
+import { cardBlocked, member, monthly } from './subscriptions.ts';
+
+const askTitle = ask(shows.Title);
 
 const remind = worker(sales.Remind, {
-  uses: [mail],
+  uses: [mail, askTitle],
   async run(reminder, { use, key, tenant }) {
-    await use(mail).send(key, `${reminder.customerId}@${tenant}`, `${reminder.showId} begins at ${reminder.startsAt}.`);
+    const title = await use(askTitle)(reminder);
+    await use(mail).send(key, `${reminder.customerId}@${tenant}`, `${title} begins at ${reminder.startsAt}.`);
     return sales.Reminded(reminder);
   },
 });
@@ -23,6 +26,7 @@ const orders = view('orders', {
   row: z.object({ orderId: id, customerId: id, status: z.string() }),
   key: 'orderId',
   by: ['customerId'],
+  totals: { perStatus: { by: ['status'] } },
   on: {
     Confirmed: (_, order) => ({ ...order, status: 'confirmed' }),
     Cancelled: (_, order) => ({ ...order, status: order.reason }),
@@ -38,8 +42,10 @@ export default service(
     receipt,
     member,
     monthly,
+    cardBlocked,
     post('/orders', ordering, own),
     get('/orders', orders, own),
+    get('/order-counts', orders.totals.perStatus, { roles: ['organiser'] }),
     get('/orders/{orderId}', ordering, {
       roles: ['customer', 'organiser'],
       allow: (caller, order) => caller.roles.includes('organiser') || caller.id === order.customerId,

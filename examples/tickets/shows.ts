@@ -1,9 +1,9 @@
-import { aggregate, get, id, post, service, view, z } from 'tradewind';
-import { shows, venues } from './contracts.ts';
+import { aggregate, answer, get, id, post, service, view, z } from 'tradewind';
+import { announcement, shows, venues } from './contracts.ts';
 
 const show = aggregate(shows, 'show', {
   id: 'showId',
-  initial: { startsAt: '', price: 0, taken: new Array<number>() },
+  initial: { title: '', startsAt: '', price: 0, taken: new Array<number>() },
   decide: {
     Announce: (announced, { startsAt }) => (startsAt ? [] : shows.Announced(announced)),
     Hold: (hold, { startsAt, price, taken }, { now }) =>
@@ -13,10 +13,19 @@ const show = aggregate(shows, 'show', {
     Release: shows.Released,
   },
   evolve: {
-    Announced: (state, { startsAt, price }) => ({ ...state, startsAt, price }),
+    Announced: (state, { title, startsAt, price }) => ({ ...state, title, startsAt, price }),
     Held: (state, { seat }) => ({ ...state, taken: [...state.taken, seat] }),
     Released: (state, { seat }) => ({ ...state, taken: state.taken.filter((each) => each !== seat) }),
   },
+});
+
+const programme = view('programme', {
+  from: [shows],
+  row: announcement,
+  key: 'showId',
+  sort: ['startsAt', 'price'],
+  search: ['title'],
+  on: { Announced: (_, announced) => announced },
 });
 
 const seats = view('seats', {
@@ -30,12 +39,16 @@ const seats = view('seats', {
   },
 });
 
+const everybody = { roles: ['customer', 'organiser', 'operator'], shared: true };
+
 export default service(
   shows,
   [
     show,
     post('/shows', shows.Announce, { roles: ['organiser', 'operator'] }),
-    get('/shows/{showId}/seats', seats, { roles: ['customer', 'organiser', 'operator'], shared: true }),
+    get('/shows', programme, everybody),
+    get('/shows/{showId}/seats', seats, everybody),
+    answer(shows.Title, show, ({ title }) => title),
   ],
   venues,
 );

@@ -1,5 +1,6 @@
-import { aggregate, id, saga, schedule } from 'tradewind';
+import { aggregate, id, saga, schedule, webhook, z } from 'tradewind';
 import { billing, payer, sales } from './contracts.ts';
+import { bank } from './ports.ts';
 
 const FEE = 900;
 const TRIES = 3;
@@ -35,4 +36,18 @@ export const monthly = schedule('monthly', {
   atStart: true,
   missed: 'all',
   start: renewal,
+});
+
+const notice = z.object({ noticeId: z.string(), venue: z.string(), customerId: id });
+
+/** The bank tells of a card that it has blocked, which ends the subscription. */
+export const cardBlocked = webhook(sales, 'card-blocked', {
+  path: '/webhooks/card-blocked',
+  headers: ['Bank-Signature'],
+  uses: [bank],
+  verify: ({ body, headers }, { use }) =>
+    use(bank).hasSigned(body, headers['Bank-Signature']) && notice.parse(JSON.parse(body.toString())),
+  id: ({ noticeId }) => noticeId,
+  tenant: ({ venue }) => venue,
+  handle: sales.Unsubscribe,
 });

@@ -1,12 +1,12 @@
 import { workload } from 'tradewind';
-import { bank, mail } from './ports.ts';
+import { bank, mail, sign } from './ports.ts';
 
 const HOUR_MS = 3_600_000;
 /** A simulation begins on January 1, 2026. */
 const SHOWS = [
-  { showId: 'opera', startsAt: '2026-01-03T19:00:00Z', price: 4_000 },
-  { showId: 'jazz', startsAt: '2026-01-04T21:00:00Z', price: 1_500 },
-  { showId: 'rehearsal', startsAt: '2026-01-02T18:00:00Z', price: 0 },
+  { showId: 'opera', title: 'La Bohème', startsAt: '2026-01-03T19:00:00Z', price: 4_000 },
+  { showId: 'jazz', title: 'Late Jazz', startsAt: '2026-01-04T21:00:00Z', price: 1_500 },
+  { showId: 'rehearsal', title: 'Open rehearsal', startsAt: '2026-01-02T18:00:00Z', price: 0 },
 ];
 const CARDS = ['visa', 'visa', 'visa', 'low', 'expired'];
 
@@ -40,14 +40,16 @@ export default workload({
       await sleep(random.int(0, 40));
       await post(`/orders/${id}/cancel`, undefined, { customer: id });
     },
-    async member({ id, post, random, sleep }) {
+    async member({ id, post, deliver, random, sleep, tenant }) {
       // One member in 500 stays for a year, which is slow to play. The customer's id tells the check what is owed.
       const months = random.chance(0.002) ? 12 : Number(random.chance(0.02));
       const card = random.pick(CARDS);
       const customer = `${id}-owes-${card === 'expired' ? 0 : months + 1}`;
       await post('/subscriptions', { card }, { customer });
       await sleep(`${months * 31 + 1}d`);
-      await post(`/subscriptions/${customer}/end`, undefined, { customer });
+      const notice = JSON.stringify({ noticeId: id, venue: tenant, customerId: customer });
+      if (random.chance(0.5)) await post(`/subscriptions/${customer}/end`, undefined, { customer });
+      else await deliver('/webhooks/card-blocked', notice, { 'Bank-Signature': sign(notice) });
     },
   },
   checks: {
@@ -71,10 +73,10 @@ export default workload({
       for (const { orderId, bought } of await ordersOf(get)) {
         const own = sent.filter(({ to }) => to === `${orderId}@${tenant}`);
         const shows = [...new Set(bought)];
-        const isReminded = ({ showId, startsAt }: (typeof SHOWS)[number]) =>
+        const isReminded = ({ title, startsAt }: (typeof SHOWS)[number]) =>
           own.some(
             ({ text, at }) =>
-              text.startsWith(showId) && Math.abs(Date.parse(startsAt) - 24 * HOUR_MS - at) < HOUR_MS / 4,
+              text.startsWith(title) && Math.abs(Date.parse(startsAt) - 24 * HOUR_MS - at) < HOUR_MS / 4,
           );
         if (own.length !== shows.length + Math.sign(shows.length) || !shows.every(isReminded))
           return `${orderId} got ${JSON.stringify(own)}`;

@@ -10,13 +10,14 @@ import { SystemTestBed, type Replica } from '../system-test-bed.ts';
 // The cases derive from the routes of examples/tickets, those of the runtime included, so a new route is tested too.
 
 const ROLES = ['customer', 'operator', 'listener', ...(tickets.roles ?? [])];
-const show = { showId: 'opera', startsAt: '2099-05-01T19:00:00Z', price: 4_321 };
+const show = { showId: 'opera', title: 'Opera of the north', startsAt: '2099-05-01T19:00:00Z', price: 4_321 };
 const order = { orderId: 'o1', customerId: 'ada', card: 'card-of-north', seats: [{ showId: 'opera', seat: 7 }] };
-const SECRETS = /north|4321|2099/;
+const SECRETS = /north|\b4321\b|2099-05-01/;
 const KNOWN: Record<string, unknown> = {
   ...show,
   ...order,
   startsAt: '2098-01-01T00:00:00Z',
+  title: 'Another opera',
   price: 1,
   card: 'visa',
   seat: 7,
@@ -88,7 +89,9 @@ describe.each(routes)('$name', ({ service, route }) => {
   test('refuses each role that it does not name', async () => {
     for (const role of ROLES.filter((each) => !isOpen && !route.roles.includes(each)))
       expect((await send(service, route, callerWith(role, 'north'))).body.code).toBe('forbidden');
-    expect((await send(service, route, '')).status).toBe(isOpen ? 403 : 401);
+    const anonymous = await send(service, route, '');
+    if (route.tenanted === 'by-content') expect(anonymous.body.code).toBe('webhook-unverified');
+    else expect(anonymous.status).toBe(isOpen ? 403 : 401);
   });
 });
 
