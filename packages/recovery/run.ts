@@ -1,7 +1,6 @@
 import { createInProcessHttpClient } from '@tradewind/chassis/http/in-process-client.ts';
 import type { CreatedPart, Part } from '@tradewind/declaration/part.ts';
 import type { PartRecovery } from '@tradewind/declaration/recovery.ts';
-import { attributePorts } from '@tradewind/declaration/runtime/attribution.ts';
 import { createParts, defaultsOf, type ServicePorts } from '@tradewind/declaration/runtime/create-service.ts';
 import { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
@@ -85,7 +84,7 @@ function openService(declared: DeclaredService, options: RecoveryOptions): OpenS
   const adapters = new Map([...(unused.adapters ?? []), ...(given.adapters ?? [])]);
   const created = createParts(
     declared,
-    attributePorts({ ...unused, store: ports.store, keys: ports.keys, adapters }),
+    { ...unused, store: ports.store, keys: ports.keys, adapters },
     runtime,
     settings,
   );

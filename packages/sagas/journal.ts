@@ -4,9 +4,8 @@ import type { EventType, Named } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { SagaDefinition } from './definition.ts';
 import { engine, type EngineEvent, type SagaEvent } from './domain/events.ts';
-import { PARENT_STEP } from './domain/flow.ts';
-import { baseOf } from './domain/instance.ts';
 import { absent, evolve, pendingSteps, type SagaState } from './domain/state.ts';
+import { findStep } from './find-step.ts';
 
 /** An event in the stream of a saga: one of the engine, or one of the service's contract. */
 export interface JournalEntry {
@@ -72,7 +71,6 @@ export function sagaFold({ definition }: { definition: SagaDefinition }) {
 
 /** Whether a saga waits only for a time, an event from outside or another saga, so that nothing of it is in flight. */
 export function isWaiting({ definition }: { definition: SagaDefinition }, state: SagaState): boolean {
-  const kindOf = (step: string) => (step === PARENT_STEP ? 'parent' : definition.steps.get(baseOf(step))?.kind);
-  const kinds = pendingSteps(state).map(({ step }) => kindOf(step));
+  const kinds = pendingSteps(state).map(({ step }) => findStep(definition.steps, step)?.kind);
   return kinds.length > 0 && kinds.every((kind) => kind !== undefined && kind !== 'command');
 }

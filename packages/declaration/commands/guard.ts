@@ -10,8 +10,8 @@ import { commandSettings, consumeCommands } from '../parts/handler.ts';
 import type { DoubtfulCommand, EventCause, Implied } from '../recovery.ts';
 import { WorkerCalls } from '../workers/calls.ts';
 import { workerErrors } from '../workers/errors.ts';
-import type { Limiter, Permit } from '../workers/limiter.ts';
-import { afterFailure, checkWaitIsOver, postponedForLimit } from '../workers/retries.ts';
+import { LimitedCall, type Limited } from '../workers/limited-call.ts';
+import { afterFailure, checkWaitIsOver } from '../workers/retries.ts';
 import { Slots } from '../workers/slots.ts';
 import { CommandAnswered, toDetail, type UndoAttributes } from './engine-events.ts';
 import { EventWriter } from './own-events.ts';
@@ -35,7 +35,7 @@ export interface Executor {
   /** Whether `execute` has side effects that a rolled-back transaction does not undo. */
   readonly actsOutside: boolean;
   /** For a worker with limits: its limiter, and the function that finds a command's key. */
-  readonly limited?: { limiter: Limiter; keyOf(command: Named, lineage: Lineage): string } | undefined;
+  readonly limited?: Limited | undefined;
   /** For a worker: the retries that replace those of its queue. */
   readonly retry?: RetryPolicy | undefined;
   /**
@@ -79,8 +79,8 @@ interface Guarded {
   executed?: Execution;
   /** When the delivered message was sent. */
   time: string;
-  /** The permit of a worker with limits, until its call begins. */
-  permit?: Permit | undefined;
+  /** Set for a worker with limits. */
+  limit: LimitedCall | undefined;
 }
 
 /** Why a compensation cannot be handled yet: its command may still run, or has begun and must be finished. */
@@ -124,12 +124,13 @@ export class Guard {
         commands,
         async (command, { lineage, inbox }, envelope) => {
           const { time } = envelope;
-          const guarded = { command, wire: toWire(envelope), executor, lineage, time, ...this.#receiptOf(envelope) };
+          const wire = toWire(envelope);
+          const guarded = this.#withLimit({ command, wire, executor, lineage, time, ...this.#receiptOf(envelope) });
           const deliver = () => this.#deliver(guarded, inbox.consumer);
           if (!executor.actsOutside) return deliver();
           if ((await this.#slots.take(envelope, deliver)) === 'handled') return;
           // The first copy may only be waiting for a limit, so this one is no sign of a slow call. It stays in the queue.
-          if (executor.limited) throw this.#postponed(guarded);
+          if (guarded.limit) throw guarded.limit.postponed();
           this.calls.noteResent(envelope.id);
         },
       );
@@ -211,18 +212,14 @@ export class Guard {
    * @param mayBeNew most commands are new: the receipt is first assumed to be absent, and the append checks that. A
    * worker with limits reads the receipt first, so that a repeated command does not wait for them.
    */
-  async #handle(
-    guarded: Guarded,
-    mayBeNew = !guarded.compensation && !guarded.executor.limited,
-  ): Promise<Hindrance | undefined> {
+  async #handle(guarded: Guarded, mayBeNew = !guarded.compensation && !guarded.limit): Promise<Hindrance | undefined> {
     try {
       const result = await retryOnConflict(this.#context.runtime, async (again) =>
         this.#attempt(guarded, mayBeNew && !again ? NO_RECEIPT : await this.#receipts.find(guarded.receiptId), again),
       );
       return result === 'already-handled' ? undefined : result;
     } finally {
-      guarded.permit?.release();
-      guarded.permit = undefined;
+      guarded.limit?.release();
     }
   }
 
@@ -236,36 +233,22 @@ export class Guard {
       await this.#commit(guarded, stored, decision.answer, [this.#answerWrite(guarded, answer)]);
       return undefined;
     }
+    return this.#executeWhenAllowed(guarded, stored, fresh);
+  }
+
+  /** A command that has waited for a limit is decided again: its compensation may have come, with nothing to undo. */
+  async #executeWhenAllowed(guarded: Guarded, stored: StoredReceipt, fresh: boolean): Promise<Hindrance | undefined> {
+    const { limit, executed, receiptId } = guarded;
     const { backoff } = stored.receipt;
-    if (backoff && !guarded.executed) checkWaitIsOver(backoff, this.#context.runtime.clock.now());
-    return this.#executeWithinLimits(guarded, stored, fresh);
+    if (backoff && !executed) checkWaitIsOver(backoff, this.#context.runtime.clock.now());
+    if (limit && !executed && (await limit.admit(stored.receipt)) === 'waited')
+      return this.#attempt(guarded, await this.#receipts.find(receiptId), fresh);
+    return void (await this.#execute(guarded, stored, fresh));
   }
 
-  /**
-   * Holds a worker's call back until its limits allow it, and then decides again. The command has not begun meanwhile,
-   * so a compensation that comes first has nothing to undo.
-   * @throws OutcomeError if the command is to wait in its queue
-   */
-  async #executeWithinLimits(guarded: Guarded, stored: StoredReceipt, fresh: boolean): Promise<Hindrance | undefined> {
-    const {
-      executor: { limited },
-      executed,
-      command,
-      receiptId,
-    } = guarded;
-    if (!limited || executed) return void (await this.#execute(guarded, stored, fresh));
-    // A command that waits is often sent again, and its copies must not use up the limits with calls of their own.
-    if (await this.calls.mayRunElsewhere(stored.receipt.runners, stored.receipt.backoff?.at))
-      throw this.#postponed(guarded);
-    if (guarded.permit) return void (await this.#execute(guarded, stored, fresh));
-    guarded.permit = await limited.limiter.acquire(limited.keyOf(command, guarded.lineage));
-    if (!guarded.permit) throw this.#postponed(guarded);
-    return this.#attempt(guarded, await this.#receipts.find(receiptId), fresh);
-  }
-
-  #postponed({ time }: Guarded): Error {
-    const { clock, random } = this.#context.runtime;
-    return postponedForLimit(clock.now() - Date.parse(time), random);
+  #withLimit(delivered: Omit<Guarded, 'limit'>): Guarded {
+    const { limited } = delivered.executor;
+    return { ...delivered, limit: limited && new LimitedCall(limited, delivered, this.calls, this.#context.runtime) };
   }
 
   async #execute(guarded: Guarded, found: StoredReceipt, fresh: boolean): Promise<void> {
@@ -301,15 +284,13 @@ export class Guard {
   }
 
   async #run(guarded: Guarded, { backoff }: Receipt, fresh: boolean): Promise<Execution> {
-    const { command, executor, lineage, compensation, receiptId, permit } = guarded;
+    const { command, executor, lineage, compensation, receiptId, limit } = guarded;
     const context = { lineage, undoes: compensation && receiptId, fresh };
     if (!executor.actsOutside) return executor.execute(command, context);
     const onEnd = async () => void (compensation ?? (await this.#recordEnd(receiptId)));
-    guarded.permit = undefined;
-    permit?.begin();
     try {
-      const executing = executor.execute(command, { ...context, onLateEnd: () => void onEnd() });
-      return (guarded.executed = await (permit ? executing.finally(permit.release) : executing));
+      const call = () => executor.execute(command, { ...context, onLateEnd: () => void onEnd() });
+      return (guarded.executed = await (limit ? limit.run(call) : call()));
     } catch (error) {
       const { clock, random } = this.#context.runtime;
       const next = afterFailure(error, backoff ?? {}, { policy: executor.retry, now: clock.now(), random });
@@ -350,14 +331,8 @@ export class Guard {
     const command = new Decoder(all.map((each) => each.command)).check(wire);
     const found = all.find((each) => each.command.type === command.type);
     if (!found) throw new Error(`${wire.type} was decoded, and has no executor`);
-    return {
-      command,
-      wire,
-      executor: found.executor,
-      receiptId,
-      time,
-      lineage: { ...lineage, causationid: receiptId },
-    };
+    const ofCommand = { ...lineage, causationid: receiptId };
+    return this.#withLimit({ command, wire, executor: found.executor, receiptId, time, lineage: ofCommand });
   }
 }
 

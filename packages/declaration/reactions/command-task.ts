@@ -1,7 +1,7 @@
 import type { OutgoingTask } from '@tradewind/event-store/port.ts';
 import type { CommandType } from '@tradewind/messages/contract.ts';
 import { conversionsIn } from '@tradewind/messages/conversions.ts';
-import type { Lineage } from '@tradewind/messages/envelope.ts';
+import type { Lineage, NewEvent } from '@tradewind/messages/envelope.ts';
 import type { ConvertedAttribute } from '../commands/engine-events.ts';
 import { EventWriter } from '../commands/own-events.ts';
 import type { PartContext } from '../part.ts';
@@ -16,8 +16,16 @@ export function commandTask(
   data: unknown,
   { id, ...lineage }: Lineage & { id: string },
 ): OutgoingTask {
-  const converted: ConvertedAttribute = conversionsIn(command.definition.schema).length > 0 ? { converted: true } : {};
   const message = new EventWriter(context, lineage.correlationid, lineage).message(command, data, id);
-  const envelope = { ...message, ...converted, subject: lineage.correlationid };
-  return { exchange: command.exchange.name, routingKey: command.queue, envelope };
+  return toTask(command, message, lineage.correlationid);
+}
+
+/** Addresses the message of a command to the queue of its receiver. */
+export function toTask(command: CommandType, message: NewEvent, subject: string): OutgoingTask {
+  const converted: ConvertedAttribute = conversionsIn(command.definition.schema).length > 0 ? { converted: true } : {};
+  return {
+    exchange: command.exchange.name,
+    routingKey: command.queue,
+    envelope: { ...message, ...converted, subject },
+  };
 }

@@ -11,33 +11,47 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { pascalCase, topicOf } from '@tradewind/messages/names.ts';
 import type { PartContext } from '../part.ts';
 
-/** How many keys of one batch are handled at the same time. */
-const WIDTH = 50;
-
 interface EventConsumer {
   group: string;
   events: readonly EventType[];
+  /** Part of the operation ids of the parking routes. Default: the group. */
+  name?: string;
+  /** How many keys of one batch are handled at the same time. Default 50. */
+  width?: number;
+  /** Whether an event is for `handle`, judged by its type. Default: if it is one of `events`. */
+  concerns?(envelope: Envelope): boolean;
   /** Leaves out records before they can be parked. */
   wants?(record: LogRecord): boolean;
   handle(envelope: Envelope): Promise<void>;
 }
 
-/** Creates a consumer group that hands some events to `handle`, at least once, and parks those on which it fails. */
-export function createEventConsumer(context: PartContext, { group, events, wants, handle }: EventConsumer) {
+/**
+ * Creates a consumer group that hands some events to `handle`, at least once, and in order for each correlation id. An
+ * event on which `handle` fails is parked, with the later ones of its id.
+ */
+export function createEventConsumer(context: PartContext, consumer: EventConsumer) {
+  const { group, events, name = group, width = 50, concerns = isOneOf(events), wants, handle } = consumer;
   const { log, lot, runtime } = context;
   const { tracer } = runtime;
   const parking = new Parking({ lot, group, key: correlationKey, ...runtime });
-  const decoder = new Decoder(events);
   const topics = [...new Set(events.map(({ service }) => topicOf(service)))];
-  const cares = (record: LogRecord) => decoder.find(record.envelope) !== undefined && (wants?.(record) ?? true);
+  const cares = (record: LogRecord) => concerns(record.envelope) && (wants?.(record) ?? true);
   const plain = ({ envelope }: LogRecord) => handle(envelope);
   const traced = tracer ? traceHandling(plain, { tracer, system: log.features.adapter, group }) : plain;
   return {
-    routes: parkingRoutes({ lot, group, operation: pascalCase(group), ...runtime }),
+    routes: parkingRoutes({ lot, group, operation: pascalCase(name), ...runtime }),
     problems: parkingProblems,
+    /** Whether an event would have to wait behind a parked one. */
+    mustWait: (envelope: Envelope) =>
+      !parking.canHandleAll([{ topic: '', partition: 0, offset: -1, key: envelope.partitionkey, envelope, at: 0 }]),
     start: async (): Promise<Stoppable[]> => [
-      await log.subscribe({ group, topics }, (batch) => parking.handleBatch(batch, { width: WIDTH, cares }, traced)),
+      await log.subscribe({ group, topics }, (batch) => parking.handleBatch(batch, { width, cares }, traced)),
       startRedriver({ parking, ...runtime, handle: traced }),
     ],
   };
+}
+
+function isOneOf(events: readonly EventType[]): (envelope: Envelope) => boolean {
+  const decoder = new Decoder(events);
+  return (envelope) => decoder.find(envelope) !== undefined;
 }

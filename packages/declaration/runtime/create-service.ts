@@ -15,7 +15,6 @@ import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { readDuration } from '@tradewind/messages/duration.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import type { KeyStore } from '@tradewind/privacy/keys/port.ts';
-import { createPersonalData, type Personal } from '@tradewind/privacy/personal-data.ts';
 import { registerQueueMetrics } from '@tradewind/tasks/metrics.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
 import { z } from 'zod';
@@ -28,8 +27,9 @@ import { isSettings } from '../parts/settings.ts';
 import { warningsIn, type DeclaredService } from '../service.ts';
 import { scopeRoute } from '../tenants/scope-route.ts';
 import { checkStoredData } from '../tenants/stored-data.ts';
-import { attributePorts, attributeRoute } from './attribution.ts';
-import { guardPorts, type GuardedService } from './guarded-service.ts';
+import { attributeRoute } from './attribution.ts';
+import type { GuardedService } from './guarded-service.ts';
+import { wrapPorts } from './wrap-ports.ts';
 
 /** The adapters that a topology gives a service. `accessOf` and `needs` say which of them are required. */
 export interface ServicePorts {
@@ -79,11 +79,12 @@ export function createService(
   settings: SettingValues = readSettings(declared, {}),
 ): Service {
   const values = { ...defaultsOf(declared), ...settings };
-  const { ports, guarded } = guardPorts(declared.name, given, runtime, values['ON_LOG_MISMATCH'] === 'serve');
+  const wrapped = wrapPorts(declared, given, runtime, values);
+  const { ofRuntime: ports, guarded } = wrapped;
   const keysKept = String(values['IDEMPOTENCY_KEYS_KEPT']);
   const responseRetentionMs = readDuration(keysKept);
   const pruning = responseRetentionMs === undefined ? {} : { responseRetentionMs };
-  const parts = createParts(declared, attributePorts(ports), runtime, values);
+  const parts = createPartsOn(declared, wrapped, runtime, values);
   const changes = createChangesRoute(declared.name, parts, ports.log);
   const created = [...parts, createFeed(declared, ports.log, ports.store), changes];
   const { store, tasks } = ports;
@@ -170,15 +171,24 @@ export function defaultsOf({ settings }: DeclaredService): SettingValues {
   );
 }
 
-/** Creates the parts of a service, in the order of `declared.parts`, and starts none. */
+/** Creates the parts of a service, in the order of `declared.parts`, and starts none. No continuity guard holds their calls back. */
 export function createParts(
   declared: DeclaredService,
   unsealed: ServicePorts,
   runtime: ServiceRuntime,
   settings: SettingValues,
 ): CreatedPart[] {
+  const unguarded = { ...unsealed, continuity: undefined, restorable: false };
+  return createPartsOn(declared, wrapPorts(declared, unguarded, runtime, settings), runtime, settings);
+}
+
+function createPartsOn(
+  declared: DeclaredService,
+  { ofParts: ports, sealing, addHooksOf }: ReturnType<typeof wrapPorts>,
+  runtime: ServiceRuntime,
+  settings: SettingValues,
+): CreatedPart[] {
   const { name, contract, parts, needs } = declared;
-  const { ports, personal, ofSealing } = sealPorts(declared, unsealed, runtime, settings);
   const created = new Map<Part, CreatedPart>();
   const given = <T>(port: T | undefined, what: string): T =>
     port ?? refuseDeclaration(`a part of ${name} uses ${what}, which none of its parts declares`);
@@ -186,18 +196,16 @@ export function createParts(
     ports.log && needs.groups.length > 0
       ? { ...ports.log, subscribe: measureConsumers(ports.log, runtime) }
       : ports.log;
-  let append: EventStore['append'] = (writes, effects) => given(ports.store, 'the event store').append(writes, effects);
-  const store: EventStore | undefined = ports.store && { ...ports.store, append: (...all) => append(...all) };
   const context: PartContext = {
     contract,
     runtime,
     parts,
     http: ports.http,
-    personal,
+    personal: sealing?.personal,
     tenants: declared.tenants,
-    watchCall: unsealed.watchCall,
+    watchCall: ports.watchCall,
     get store() {
-      return given(store, 'the event store (store)');
+      return given(ports.store, 'the event store (store)');
     },
     get log() {
       return given(log, 'the log (reads)');
@@ -214,25 +222,6 @@ export function createParts(
     },
   };
   for (const part of parts) created.set(part, part.create(context));
-  for (const each of created.values()) append = each.aroundAppend?.(append) ?? append;
-  return [...created.values(), ...ofSealing];
-}
-
-/**
- * Wraps the ports so that they encrypt and decrypt personal fields, if the service has any. `ofSealing` is then the
- * extra part that the service needs for personal data.
- */
-function sealPorts(
-  { contract, personal: messages }: DeclaredService,
-  ports: ServicePorts,
-  runtime: ServiceRuntime,
-  settings: SettingValues,
-): {
-  ports: Omit<ServicePorts, 'store'> & { store?: EventStore | undefined };
-  personal?: Personal;
-  ofSealing: CreatedPart[];
-} {
-  if (!messages) return { ports, ofSealing: [] };
-  const sealing = createPersonalData({ contract, messages, ports, runtime, settings });
-  return { ports: { ...ports, ...sealing.ports }, personal: sealing.personal, ofSealing: [sealing.part] };
+  for (const each of created.values()) addHooksOf(each);
+  return [...created.values(), ...(sealing ? [sealing.part] : [])];
 }

@@ -1,8 +1,8 @@
 import { nameOf } from '@tradewind/messages/contract.ts';
 import type { SagaDefinition, StepDefinition } from '../definition.ts';
-import { PARENT_STEP } from '../domain/flow.ts';
 import { baseOf } from '../domain/instance.ts';
 import { childOf, itemKeyOf, type SagaState, type Underway } from '../domain/state.ts';
+import { findStep } from '../find-step.ts';
 import { answersTo } from '../needs.ts';
 import type { TimerData } from '../runtime/timer.ts';
 import type { Wait } from './schemas.ts';
@@ -16,8 +16,8 @@ export function waitsOf(saga: SagaState, steps: SagaDefinition['steps'], timer: 
     return [{ step: saga.step, for: 'operator', ...itemOf(saga.halted, saga.step) }];
   if (!('pending' in saga)) return [];
   return saga.pending.map(({ step, attempt }): Wait => {
-    const declared = steps.get(baseOf(step));
-    if (step === PARENT_STEP) return { step, for: 'parent', saga: `${saga.parent?.saga} ${saga.parent?.id}` };
+    const declared = findStep(steps, step);
+    if (declared?.kind === 'parent') return { step, for: 'parent', saga: `${saga.parent?.saga} ${saga.parent?.id}` };
     const found = { step, ...itemOf(saga, step) };
     if (declared?.kind === 'child')
       return { ...found, for: 'child', saga: `${declared.saga.definition.title} ${childOf(saga, step)}` };

@@ -3,7 +3,7 @@ import { EventWriter } from '@tradewind/declaration/commands/own-events.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
 import type { Aggregates, VersionedState } from '@tradewind/event-store/aggregates.ts';
 import type { AppendEffects, OutgoingTask, StreamWrite } from '@tradewind/event-store/port.ts';
-import type { Lineage } from '@tradewind/messages/envelope.ts';
+import type { Envelope, Lineage } from '@tradewind/messages/envelope.ts';
 import { SYSTEM } from '@tradewind/messages/principal.ts';
 import { aboutScoped } from '@tradewind/messages/tenant.ts';
 import type { SagaDefinition, SagaSubject } from '../definition.ts';
@@ -19,6 +19,10 @@ import type { TimerData } from './timer.ts';
 
 /** The message or request that led to an input, and its trace. */
 export type Cause = Omit<Lineage, 'correlationid'>;
+
+export function causeOf({ id, traceparent }: Envelope): Cause {
+  return { causationid: id, ...(traceparent !== undefined && { traceparent }) };
+}
 
 /** The writes of one saga transition, or of several in a row. They are committed atomically. */
 export interface Change {

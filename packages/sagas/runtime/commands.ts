@@ -1,15 +1,15 @@
-import type { ConvertedAttribute, UndoAttributes } from '@tradewind/declaration/commands/engine-events.ts';
+import type { UndoAttributes } from '@tradewind/declaration/commands/engine-events.ts';
 import { checkMadeData, type EventWriter } from '@tradewind/declaration/commands/own-events.ts';
+import { toTask } from '@tradewind/declaration/reactions/command-task.ts';
 import type { OutgoingTask } from '@tradewind/event-store/port.ts';
 import { wireType, type WireMessage } from '@tradewind/messages/codec.ts';
-import { conversionsIn } from '@tradewind/messages/conversions.ts';
 import { tenantOf, unscopedId } from '@tradewind/messages/tenant.ts';
 import type { ChildStep, CommandStep, SagaDefinition, StepDefinition } from '../definition.ts';
-import { PARENT_STEP } from '../domain/flow.ts';
-import { baseOf, suffixOf, withoutItem } from '../domain/instance.ts';
+import { suffixOf, withoutItem } from '../domain/instance.ts';
 import { childOf, decisionOf, underway, type PendingStep, type SagaState, type Underway } from '../domain/state.ts';
 import type { SagaRules } from '../domain/transition.ts';
 import { sagaErrors } from '../errors.ts';
+import { findStep } from '../find-step.ts';
 import { qualifiedName } from '../needs.ts';
 import { SagaArguments } from './arguments.ts';
 import { decideStep } from './decisions.ts';
@@ -40,8 +40,6 @@ export function parseCommandId(commandId: string): CommandName | undefined {
   return saga && step && id ? { saga, step, resumed: Number(resumed), id } : undefined;
 }
 
-const PARENT: StepDefinition = { kind: 'parent', name: PARENT_STEP };
-
 /** Calls the functions of one kind of saga: it makes its commands, its decisions and the inputs of its children. */
 export class SagaCommands {
   readonly #definition: SagaDefinition;
@@ -57,7 +55,7 @@ export class SagaCommands {
    * @throws CodedError `saga-step-unknown`
    */
   stepOf(name: string): StepDefinition {
-    const step = name === PARENT_STEP ? PARENT : this.#definition.steps.get(baseOf(name));
+    const step = findStep(this.#definition.steps, name);
     if (!step)
       throw sagaErrors.error('saga-step-unknown', `the saga ${this.#definition.name} has no step ${name} here`);
     return step;
@@ -104,7 +102,7 @@ export class SagaCommands {
   /** Whether this is the id of the command that a saga has sent for a step, or would send. */
   isIdOf(commandId: string | undefined, id: string, state: SagaState, step: string): boolean {
     const saga = underway(state);
-    if (!saga || this.#definition.steps.get(baseOf(step))?.kind !== 'command') return false;
+    if (!saga || findStep(this.#definition.steps, step)?.kind !== 'command') return false;
     return commandId === this.idOf(id, saga, saga.pending.find((each) => each.step === step) ?? { step, resumed: 0 });
   }
 
@@ -125,15 +123,9 @@ export class SagaCommands {
       if (step.kind !== 'command') return [];
       const { send } = step;
       const data = this.#dataOf(step, saga, pending.step);
-      const converted: ConvertedAttribute = conversionsIn(send.definition.schema).length > 0 ? { converted: true } : {};
       const address = this.#addressOf(id, saga, pending);
-      const envelope = {
-        ...writer.message(send, data, address.id),
-        ...(address.isOwn && this.#undoAttributes(id, saga, pending.step)),
-        ...converted,
-        subject: address.subject,
-      };
-      return [{ exchange: send.exchange.name, routingKey: send.queue, envelope }];
+      const undoing = address.isOwn && this.#undoAttributes(id, saga, pending.step);
+      return [toTask(send, { ...writer.message(send, data, address.id), ...undoing }, address.subject)];
     });
   }
 

@@ -1,7 +1,13 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
+import type { Aggregates } from '@tradewind/event-store/aggregates.ts';
 import { storeErrors, type AppendEffects, type EventStore, type StreamWrite } from '@tradewind/event-store/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
-import type { Change } from './changes.ts';
+import { SYSTEM } from '@tradewind/messages/principal.ts';
+import type { SagaState } from '../domain/state.ts';
+import type { SagaInput } from '../domain/transition.ts';
+import type { JournalEntry } from '../journal.ts';
+import { causeOf, type Change, type SagaChanges } from './changes.ts';
+import type { SagaInputs } from './inputs.ts';
 
 /** Sagas start early only while the timestamp of the last answer read from the log is at most this old. */
 const FLOWING_WITHIN_MS = 1_000;
@@ -18,10 +24,11 @@ interface Append {
 
 interface Parts {
   clock: Pick<Clock, 'now'>;
-  /** Whether an event may start a saga, by its type. */
-  mayStart(event: Pick<Envelope, 'type'>): boolean;
-  /** Prepares the change that starts a saga for an event, if the event has no other effect. */
-  prepare(event: Envelope): Promise<Change | undefined>;
+  inputs: SagaInputs;
+  states: Aggregates<SagaState, JournalEntry>;
+  changes: SagaChanges;
+  streamOf(id: string): string;
+  toStart(data: unknown, tenant: string | undefined): { id: string; toInput(): SagaInput };
 }
 
 /**
@@ -72,7 +79,7 @@ export class EarlyStart {
 
   #findTrigger(writes: StreamWrite[]): Envelope | undefined {
     for (const { stream, expected, events } of writes)
-      if (expected === 0 && events[0] && this.#parts.mayStart(events[0]))
+      if (expected === 0 && events[0] && this.#parts.inputs.isOwnStart(events[0]))
         return { ...events[0], subject: stream, streamversion: 1 };
     return undefined;
   }
@@ -82,13 +89,28 @@ export class EarlyStart {
    * event is appended alone, and the log consumer starts the saga later.
    */
   async #append(append: EventStore['append'], { writes, effects }: Append, trigger: Envelope, isEarly: boolean) {
-    const start = isEarly ? await this.#parts.prepare(trigger).catch(() => undefined) : undefined;
+    const start = isEarly ? await this.#prepare(trigger).catch(() => undefined) : undefined;
     const both = start && (await append([...writes, start.write], withStart(effects, start)).catch(unlessRefused));
     const versions = both ? both.slice(0, -1) : await append(writes, effects);
     if (both) start.committed();
     if (this.#committed.size >= MAX_REMEMBERED) this.#committed.clear();
     this.#committed.set(trigger.id, both !== undefined);
     return versions;
+  }
+
+  /** Prepares the change that starts a saga for an event, if the event has no other effect. */
+  async #prepare(event: Envelope): Promise<Change | undefined> {
+    const { inputs, states, changes, streamOf, toStart } = this.#parts;
+    // The user's code gets a copy, as it does from the log: the event is not stored yet, and must not change.
+    const [addressed, ...more] = inputs.read(JSON.parse(JSON.stringify(event)) as Envelope);
+    if (!addressed || !('start' in addressed) || more.length > 0) return undefined;
+    const { id, toInput } = toStart(addressed.start, event.tenant);
+    const before = states.cachedOrInitial(streamOf(id));
+    if (before.version > 0) return undefined;
+    // The start's principal is `system`, as for a start from the log, although it commits with a user's request.
+    const occasion = { id, cause: { ...causeOf(event), ...SYSTEM }, fresh: false };
+    const change = await changes.prepare(toInput(), before, occasion);
+    return change.ofSubject.length === 0 ? change : undefined;
   }
 }
 

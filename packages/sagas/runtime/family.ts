@@ -1,4 +1,5 @@
 import { SAGA_LOST, toDetail } from '@tradewind/declaration/commands/engine-events.ts';
+import { isOutage } from '@tradewind/log/parking/redelivery.ts';
 import type { ChildStep, SagaDefinition } from '../definition.ts';
 import type { Parent, Plan } from '../domain/events.ts';
 import { PARENT_STEP } from '../domain/flow.ts';
@@ -25,6 +26,8 @@ export interface Kin {
 }
 
 const PARENT_CANCELLED = { reason: 'parent-cancelled' };
+/** The most sagas of one nudge that are visited at a time. */
+const VISITS_AT_ONCE = 50;
 
 /**
  * Keeps parents and their children in step. A visit reads their states and does what follows from them, so it can be
@@ -50,6 +53,15 @@ export class Family {
     const steps = saga.pending.map(({ step }) => step).filter(isMeant);
     await Promise.all(steps.map((step) => this.#visitChild(id, saga, step, cause)));
     if (!about && saga.status === 'running' && saga.parent?.holds) await this.#follow(id, saga.parent, cause);
+  }
+
+  /** Visits the sagas of a nudge. One that fails holds up none of the others, and its error keeps the nudge due. */
+  async visitAll({ ids, about }: { ids: string[]; about?: string[] }, cause: Cause): Promise<void> {
+    const errors: unknown[] = [];
+    const visit = (id: string) => this.visit(id, cause, about).catch((error: unknown) => void errors.push(error));
+    for (let at = 0; at < ids.length && !errors.some(isOutage); at += VISITS_AT_ONCE)
+      await Promise.all(ids.slice(at, at + VISITS_AT_ONCE).map(visit));
+    if (errors.length > 0) throw errors[0];
   }
 
   async #visitChild(id: string, saga: Underway, instance: string, cause: Cause): Promise<void> {

@@ -3,7 +3,7 @@ import { shareRead } from '@tradewind/chassis/share-read.ts';
 import { Counter, Gauge, type Registry } from 'prom-client';
 import type { StepDefinition } from '../definition.ts';
 import type { EngineEvent } from '../domain/events.ts';
-import { PARENT_STEP } from '../domain/flow.ts';
+import { parentStep } from '../find-step.ts';
 import { baseOf } from '../domain/instance.ts';
 import type { WaitingSagas } from './timer.ts';
 
@@ -51,8 +51,9 @@ export function registerSagaProgress(
   const registers = [registry];
   const commands = steps.filter((step) => step.kind === 'command');
   const lasting = steps.filter(({ kind }) => kind !== 'decision');
-  const waits = new Map(lasting.filter(({ kind }) => kind !== 'command').map(({ name, kind }) => [name, kind]));
-  waits.set(PARENT_STEP, 'parent');
+  const waits = new Map(
+    [...lasting, parentStep].filter(({ kind }) => kind !== 'command').map(({ name, kind }) => [name, kind]),
+  );
   new Gauge({
     name: 'sagas_in_progress',
     help: "Sagas that have not ended, by step and by what they wait for: a service's answer, an operator, an event, time, a child or a parent.",

@@ -1,7 +1,7 @@
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { Timer } from '@tradewind/event-store/port.ts';
 import type { StepDefinition } from '@tradewind/sagas/definition.ts';
-import { PARENT_STEP } from '@tradewind/sagas/domain/flow.ts';
+import { findStep } from '@tradewind/sagas/find-step.ts';
 import { toFailedSaga, type TimerData } from '@tradewind/sagas/runtime/timer.ts';
 import { isSaga } from '@tradewind/sagas/saga.ts';
 import { toScheduleTimer } from '@tradewind/sagas/schedules/names.ts';
@@ -54,12 +54,12 @@ function classify({ name: service, parts }: DeclaredService, timer: Timer): Awai
       what: `${failed.step} of ${name} ${id} has failed: ${failed.detail}`,
     };
   const what = `${name} ${id} waits at ${awaited.map(({ step }) => step).join(' and ')}`;
-  const kinds = awaited.map(({ step }) => (step === PARENT_STEP ? 'ever' : waitOf(saga?.definition.steps.get(step))));
+  const kinds = awaited.map(({ step }) => waitOf(findStep(saga?.definition.steps, step)));
   if (kinds.length === 0 || kinds.includes('answer')) return { for: 'answer', what };
   return kinds.includes('time') ? { for: 'time', dueAt, what } : { for: 'ever', what };
 }
 
 function waitOf(step: StepDefinition | undefined): 'answer' | 'time' | 'ever' {
   if ((step?.timeoutMs ?? step?.due) !== undefined) return 'time';
-  return step?.kind === 'event' || step?.kind === 'child' ? 'ever' : 'answer';
+  return step && ['event', 'child', 'parent'].includes(step.kind) ? 'ever' : 'answer';
 }

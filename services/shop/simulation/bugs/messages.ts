@@ -28,12 +28,12 @@ export const messageBugs: Mutant[] = [
   },
   {
     name: 'position-committed-before-handling',
-    description: "the saga's consumer reports a batch as handled as soon as it has begun",
+    description: 'the consumer of sagas and reactions reports a batch as handled as soon as it has begun',
     patches: [
       {
-        file: 'packages/sagas/runtime/consumer.ts',
-        find: '(batch) => parking.handleBatch(batch, { width, cares }, handle));',
-        replace: 'async (batch) => void parking.handleBatch(batch, { width, cares }, handle).catch(() => undefined));',
+        file: 'packages/declaration/reactions/consumer.ts',
+        find: '(batch) => parking.handleBatch(batch, { width, cares }, traced)),',
+        replace: 'async (batch) => void parking.handleBatch(batch, { width, cares }, traced).catch(() => undefined)),',
       },
     ],
   },

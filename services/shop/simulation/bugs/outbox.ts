@@ -10,9 +10,9 @@ export const outboxBugs: Mutant[] = [
     description: 'the saga writes its outbox rows in a second append, after its events',
     patches: [
       {
-        file: 'packages/sagas/runtime/sagas.ts',
+        file: 'packages/sagas/runtime/committer.ts',
         find: 'timers, tasks });',
-        replace: 'timers }); await this.#options.context.store.append([], { tasks });',
+        replace: 'timers }); await context.store.append([], { tasks });',
       },
     ],
   },

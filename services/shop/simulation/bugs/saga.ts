@@ -1,7 +1,7 @@
 import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
 
 const domain = 'packages/sagas/domain/transition.ts';
-const runtime = 'packages/sagas/runtime/sagas.ts';
+const runtime = 'packages/sagas/runtime/committer.ts';
 
 /** Planted bugs in the saga engine, and in the order that its saga confirms or cancels. */
 export const sagaBugs: Mutant[] = [

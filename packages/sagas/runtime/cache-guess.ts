@@ -1,0 +1,16 @@
+import type { Aggregates, VersionedState } from '@tradewind/event-store/aggregates.ts';
+
+/**
+ * Saves the read before a decision, where the state is most likely known: a saga that begins has none, and one that gets
+ * a message from the log was last changed by this process. The append's version check catches a wrong guess.
+ * @returns undefined if the store must be read
+ */
+export function guessState<State, Event>(
+  states: Aggregates<State, Event>,
+  stream: string,
+  { begins, inbox }: { begins?: boolean; inbox?: object | undefined },
+): Promise<VersionedState<State>> | undefined {
+  const known = states.cachedOrInitial(stream);
+  if (begins) return Promise.resolve(known);
+  return inbox && known.version > 0 ? states.loadOne(stream) : undefined;
+}

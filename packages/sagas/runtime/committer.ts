@@ -1,0 +1,95 @@
+import { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
+import type { PartContext } from '@tradewind/declaration/part.ts';
+import type { Aggregates, VersionedState } from '@tradewind/event-store/aggregates.ts';
+import type { AppendEffects, StoredResponse } from '@tradewind/event-store/port.ts';
+import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
+import { needsInbox } from '../domain/duplicates.ts';
+import type { SagaState } from '../domain/state.ts';
+import type { SagaInput } from '../domain/transition.ts';
+import type { JournalEntry } from '../journal.ts';
+import { guessState } from './cache-guess.ts';
+import type { Cause, Change, SagaChanges } from './changes.ts';
+import type { SagaCommands } from './commands.ts';
+import type { TimerData } from './timer.ts';
+
+export interface InputOptions {
+  cause: Cause;
+  /** Called with the saga as the store holds it now. It throws to refuse the input. */
+  check?(saga: SagaState): void;
+  /** Makes the response to store with the transition, from the version that the saga's stream gets. */
+  respond?(written: { stream: string; version: number }): StoredResponse;
+}
+
+/** One input for a saga, with what is known of the request, message or timer that brought it. */
+export interface Handling extends InputOptions {
+  toInput(saga: SagaState): SagaInput | Promise<SagaInput>;
+  /** The inbox row of a message from the log. It is written only if the saga's state cannot detect a duplicate. */
+  inbox?: AppendEffects['inbox'];
+  /** The causation id of a message from the log, which may be the id of one of the saga's commands. */
+  answerTo?: string;
+  timer?: TimerData;
+  /** Set if the saga almost certainly does not exist yet. */
+  begins?: boolean;
+}
+
+/** Decides what to write. `fresh` is set after a conflict, when no cache may be used. */
+export type Decide = (
+  before: VersionedState<SagaState>,
+  fresh: boolean,
+) => Promise<{ change: Change; inbox?: AppendEffects['inbox'] }>;
+
+interface Parts {
+  context: Pick<PartContext, 'runtime' | 'store'>;
+  states: Aggregates<SagaState, JournalEntry>;
+  commands: SagaCommands;
+  changes: SagaChanges;
+  streamOf(id: string): string;
+}
+
+/**
+ * Takes a saga through one input: load, decide, commit. The events, commands and timer of the transition are one commit,
+ * with its inbox row or response. `cache-guess.ts`, `batching.ts` and `early-start.ts` only save reads and commits.
+ */
+export class Committer {
+  /** Runs the inputs of a saga one after another, so that they do not conflict in the store. */
+  readonly queue = new KeyedQueue();
+  readonly #parts: Parts;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+  }
+
+  handle(id: string, handling: Handling): Promise<void> {
+    return this.queue.run([id], () => this.commit(id, handling));
+  }
+
+  /** Like `handle`, for a caller that has the saga's turn in `queue`. */
+  async commit(id: string, handling: Handling, decide = this.deciderOf(id, handling)): Promise<void> {
+    const { context, states, streamOf } = this.#parts;
+    const stream = streamOf(id);
+    const attempt = async (fresh: boolean): Promise<void> => {
+      const guess = fresh ? undefined : guessState(states, stream, handling);
+      const before = await (guess ?? states.loadOne(stream, true));
+      handling.check?.(before.state);
+      const { change, inbox } = await decide(before, fresh);
+      const { write, ofSubject, tasks, timers, after } = change;
+      const response = handling.respond?.({ stream, version: after.version });
+      // Only an append would show that a guess was wrong, so an input that writes nothing is decided on the stored state.
+      if (write.events.length === 0 && !(inbox ?? response ?? timers)) return guess && attempt(true);
+      await context.store.append([write, ...ofSubject], { inbox, response, timers, tasks });
+      change.committed();
+    };
+    await retryOnConflict(context.runtime, attempt);
+  }
+
+  deciderOf(id: string, handling: Handling): Decide {
+    const { commands, changes } = this.#parts;
+    const { cause, timer, inbox, answerTo } = handling;
+    return async (before, fresh) => {
+      const input = await handling.toInput(before.state);
+      const isOwnAnswer = 'step' in input && commands.isIdOf(answerTo, id, before.state, input.step);
+      const change = await changes.prepare(input, before, { id, cause, timer, fresh });
+      return { change, inbox: inbox && needsInbox(input, before.state, isOwnAnswer) ? inbox : undefined };
+    };
+  }
+}
