@@ -1183,16 +1183,13 @@ declare module 'tradewind/declaration/commands/guard.ts' {
   import type { Part, PartContext } from 'tradewind/declaration/part.ts';
   import type { DoubtfulCommand, EventCause, Implied } from 'tradewind/declaration/recovery.ts';
   import { WorkerCalls } from 'tradewind/internal/declaration/workers/calls.ts';
-  import type { Limiter } from 'tradewind/internal/declaration/workers/limiter.ts';
+  import { type Limited } from 'tradewind/internal/declaration/workers/limited-call.ts';
   /** Runs the user's code for the commands of one aggregate or worker. */
   export interface Executor {
     /** Whether `execute` has side effects that a rolled-back transaction does not undo. */
     readonly actsOutside: boolean;
     /** For a worker with limits: its limiter, and the function that finds a command's key. */
-    readonly limited?: {
-      limiter: Limiter;
-      keyOf(command: Named, lineage: Lineage): string;
-    } | undefined;
+    readonly limited?: Limited | undefined;
     /** For a worker: the retries that replace those of its queue. */
     readonly retry?: RetryPolicy | undefined;
     /**
@@ -2264,7 +2261,7 @@ declare module 'tradewind/declaration/runtime/create-service.ts' {
   export function derivedEventsOf(parts: readonly (CreatedPart | undefined)[]): RelayOptions['partsOf'];
   /** Returns the values of the settings that have a default. */
   export function defaultsOf({ settings }: DeclaredService): SettingValues;
-  /** Creates the parts of a service, in the order of `declared.parts`, and starts none. */
+  /** Creates the parts of a service, in the order of `declared.parts`, and starts none. No continuity guard holds their calls back. */
   export function createParts(declared: DeclaredService, unsealed: ServicePorts, runtime: ServiceRuntime, settings: SettingValues): CreatedPart[];
 }
 
@@ -3176,6 +3173,68 @@ declare module 'tradewind/internal/chassis/postgres/shared/preface.ts' {
   export function explainPrefaceError(error: unknown, preconditions: Precondition[]): unknown;
 }
 
+declare module 'tradewind/internal/declaration/commands/receipt.ts' {
+  import { type WireMessage } from 'tradewind/messages/codec.ts';
+  import type { DataOf } from 'tradewind/messages/contract.ts';
+  import type { Backoff } from 'tradewind/internal/declaration/workers/retries.ts';
+  import { CommandAnswered } from 'tradewind/declaration/commands/engine-events.ts';
+  /** The recorded outcome of a command. */
+  export type Answer = DataOf<typeof CommandAnswered>;
+  /** An answer as a receipt keeps it. With a `place`, its events have no data, and are those that follow there. */
+  export type RecordedAnswer = Answer & {
+    place?: {
+      stream: string;
+      after: number;
+    };
+  };
+  /** A service's stored record of one command and its compensations, by which repeats are recognised. */
+  export interface Receipt {
+    /** The command, if a worker has begun it and may have had an external effect, but has not answered yet. */
+    begun?: WireMessage;
+    /** When each process began a call for the command that has not ended, in epoch milliseconds by the process's id. */
+    runners?: Record<string, number>;
+    /** The wait after a failed call: for the command while it has no answer, and then for its compensation. */
+    backoff?: Backoff | undefined;
+    answer?: RecordedAnswer;
+    /** The answer to each compensation, by the compensation's id. A compensation that a person resumes gets a new id. */
+    undone?: Record<string, RecordedAnswer>;
+  }
+  /** A command that undoes another. */
+  export interface Compensation {
+    id: string;
+    /** Wire types of the events that mean the original command had no effect, so that nothing needs undoing. */
+    unless: string[];
+  }
+  export type ReceiptDecision = {
+    type: 'execute';
+  }
+  /** The runtime answers, and the service's code is not asked. */
+   | {
+    type: 'answer';
+    answer: RecordedAnswer;
+  }
+  /**
+   * The outcome of the command to undo is unknown, so it runs again with the same idempotency key, and is then undone.
+   */
+   | {
+    type: 'finish';
+    command: WireMessage;
+  };
+  export function decideCommand({ answer, undone }: Receipt): ReceiptDecision;
+  export function decideCompensation({ begun, answer, undone }: Receipt, { id, unless }: Compensation): ReceiptDecision;
+  /** Returns the receipt of a command for which a process begins a call. */
+  export function recordBegun({ begun, runners, backoff }: Receipt, command: WireMessage, runner: {
+    process: string;
+    at: number;
+  }): Receipt;
+  /** Returns the receipt without a process whose calls have ended; the same receipt if it does not name the process. */
+  export function withoutRunner(receipt: Receipt, process: string): Receipt;
+  /** Returns the receipt with the answer to its command, or to a compensation of that command, added. */
+  export function recordAnswer(receipt: Receipt, answer: RecordedAnswer, compensation?: Compensation): Receipt;
+  /** Returns the receipt with an event added that answered its command, or a compensation of that command. */
+  export function recordEvent(receipt: Receipt, event: WireMessage, compensation?: Compensation): Receipt;
+}
+
 declare module 'tradewind/internal/declaration/live/change-source.ts' {
   import type { Log, LogRecord } from 'tradewind/log/port.ts';
   /** How far the data of a source has followed the log. */
@@ -3510,6 +3569,43 @@ declare module 'tradewind/internal/declaration/workers/calls.ts' {
     /** Limits the wait for all calls, so that the consumers can stop. */
     stop(): void;
   }
+}
+
+declare module 'tradewind/internal/declaration/workers/limited-call.ts' {
+  import type { ServiceRuntime } from 'tradewind/chassis/service.ts';
+  import type { Named } from 'tradewind/messages/contract.ts';
+  import type { Lineage } from 'tradewind/messages/envelope.ts';
+  import type { Receipt } from 'tradewind/internal/declaration/commands/receipt.ts';
+  import type { WorkerCalls } from 'tradewind/internal/declaration/workers/calls.ts';
+  import type { Limiter } from 'tradewind/internal/declaration/workers/limiter.ts';
+  export interface Limited {
+    limiter: Limiter;
+    keyOf(command: Named, lineage: Lineage): string;
+  }
+  /** A command as it was delivered. `time` is when its message was sent. */
+  type Delivered = {
+    command: Named;
+    lineage: Lineage;
+    time: string;
+  };
+  /** Holds the call for one delivered command back until the limits of its worker allow it. */
+  export class LimitedCall {
+    #private;
+    constructor(limited: Limited, delivered: Delivered, calls: WorkerCalls, runtime: ServiceRuntime);
+    /**
+     * Gets the permit for the call.
+     * @returns `waited` if the permit is new: the command has not begun meanwhile, so its receipt must be read again.
+     * @throws OutcomeError if the command is to wait in its queue
+     */
+    admit({ runners, backoff }: Receipt): Promise<'admitted' | 'waited'>;
+    /** Makes the call, which uses up the permit. */
+    run<Result>(call: () => Promise<Result>): Promise<Result>;
+    /** Gives back a permit that no call has used. */
+    release(): void;
+    /** Returns the error that sends the command back to its queue. */
+    postponed(): Error;
+  }
+  export {};
 }
 
 declare module 'tradewind/internal/declaration/workers/limiter.ts' {
@@ -4255,6 +4351,67 @@ declare module 'tradewind/internal/sagas/domain/choose-step.ts' {
   export function chooseStep(rivals: readonly StepInput[], state: SagaState, ruleOf: SagaRules['ruleOf']): StepInput;
 }
 
+declare module 'tradewind/internal/sagas/runtime/committer.ts' {
+  import { KeyedQueue } from 'tradewind/chassis/keyed-queue.ts';
+  import type { PartContext } from 'tradewind/declaration/part.ts';
+  import type { Aggregates, VersionedState } from 'tradewind/event-store/aggregates.ts';
+  import type { AppendEffects, StoredResponse } from 'tradewind/event-store/port.ts';
+  import type { SagaState } from 'tradewind/sagas/domain/state.ts';
+  import type { SagaInput } from 'tradewind/sagas/domain/transition.ts';
+  import type { JournalEntry } from 'tradewind/sagas/journal.ts';
+  import type { Cause, Change, SagaChanges } from 'tradewind/sagas/runtime/changes.ts';
+  import type { SagaCommands } from 'tradewind/sagas/runtime/commands.ts';
+  import type { TimerData } from 'tradewind/sagas/runtime/timer.ts';
+  export interface InputOptions {
+    cause: Cause;
+    /** Called with the saga as the store holds it now. It throws to refuse the input. */
+    check?(saga: SagaState): void;
+    /** Makes the response to store with the transition, from the version that the saga's stream gets. */
+    respond?(written: {
+      stream: string;
+      version: number;
+    }): StoredResponse;
+  }
+  /** One input for a saga, with what is known of the request, message or timer that brought it. */
+  export interface Handling extends InputOptions {
+    toInput(saga: SagaState): SagaInput | Promise<SagaInput>;
+    /** The inbox row of a message from the log. It is written only if the saga's state cannot detect a duplicate. */
+    inbox?: AppendEffects['inbox'];
+    /** The causation id of a message from the log, which may be the id of one of the saga's commands. */
+    answerTo?: string;
+    timer?: TimerData;
+    /** Set if the saga almost certainly does not exist yet. */
+    begins?: boolean;
+  }
+  /** Decides what to write. `fresh` is set after a conflict, when no cache may be used. */
+  export type Decide = (before: VersionedState<SagaState>, fresh: boolean) => Promise<{
+    change: Change;
+    inbox?: AppendEffects['inbox'];
+  }>;
+  interface Parts {
+    context: Pick<PartContext, 'runtime' | 'store'>;
+    states: Aggregates<SagaState, JournalEntry>;
+    commands: SagaCommands;
+    changes: SagaChanges;
+    streamOf(id: string): string;
+  }
+  /**
+   * Takes a saga through one input: load, decide, commit. The events, commands and timer of the transition are one commit,
+   * with its inbox row or response. `cache-guess.ts`, `batching.ts` and `early-start.ts` only save reads and commits.
+   */
+  export class Committer {
+    #private;
+    /** Runs the inputs of a saga one after another, so that they do not conflict in the store. */
+    readonly queue: KeyedQueue;
+    constructor(parts: Parts);
+    handle(id: string, handling: Handling): Promise<void>;
+    /** Like `handle`, for a caller that has the saga's turn in `queue`. */
+    commit(id: string, handling: Handling, decide?: Decide): Promise<void>;
+    deciderOf(id: string, handling: Handling): Decide;
+  }
+  export {};
+}
+
 declare module 'tradewind/internal/sagas/runtime/family.ts' {
   import type { SagaDefinition } from 'tradewind/sagas/definition.ts';
   import type { Plan } from 'tradewind/sagas/domain/events.ts';
@@ -4278,6 +4435,11 @@ declare module 'tradewind/internal/sagas/runtime/family.ts' {
     constructor(own: Kin, commands: SagaCommands, kinOf: (saga: string) => Kin);
     /** @param about the ids of the children to look at. Default: the parent, and all children that the saga waits for. */
     visit(id: string, cause: Cause, about?: string[]): Promise<void>;
+    /** Visits the sagas of a nudge. One that fails holds up none of the others, and its error keeps the nudge due. */
+    visitAll({ ids, about }: {
+      ids: string[];
+      about?: string[];
+    }, cause: Cause): Promise<void>;
   }
 }
 
@@ -7767,7 +7929,7 @@ declare module 'tradewind/sagas/runtime/changes.ts' {
   import type { PartContext } from 'tradewind/declaration/part.ts';
   import type { Aggregates, VersionedState } from 'tradewind/event-store/aggregates.ts';
   import type { AppendEffects, OutgoingTask, StreamWrite } from 'tradewind/event-store/port.ts';
-  import type { Lineage } from 'tradewind/messages/envelope.ts';
+  import type { Envelope, Lineage } from 'tradewind/messages/envelope.ts';
   import type { SagaDefinition, SagaSubject } from 'tradewind/sagas/definition.ts';
   import type { EngineEvent } from 'tradewind/sagas/domain/events.ts';
   import type { SagaState } from 'tradewind/sagas/domain/state.ts';
@@ -7778,6 +7940,7 @@ declare module 'tradewind/sagas/runtime/changes.ts' {
   import type { TimerData } from 'tradewind/sagas/runtime/timer.ts';
   /** The message or request that led to an input, and its trace. */
   export type Cause = Omit<Lineage, 'correlationid'>;
+  export function causeOf({ id, traceparent }: Envelope): Cause;
   /** The writes of one saga transition, or of several in a row. They are committed atomically. */
   export interface Change {
     /** The write to the saga's own stream. Without events, it only checks the version that the change was decided on. */
@@ -7941,7 +8104,7 @@ declare module 'tradewind/sagas/runtime/saga-timers.ts' {
 declare module 'tradewind/sagas/runtime/sagas.ts' {
   import type { PartContext } from 'tradewind/declaration/part.ts';
   import { type VersionedState } from 'tradewind/event-store/aggregates.ts';
-  import type { EventStore, StoredResponse, Timer } from 'tradewind/event-store/port.ts';
+  import type { EventStore, Timer } from 'tradewind/event-store/port.ts';
   import type { Envelope } from 'tradewind/messages/envelope.ts';
   import type { SagaDefinition } from 'tradewind/sagas/definition.ts';
   import type { Plan } from 'tradewind/sagas/domain/events.ts';
@@ -7949,6 +8112,7 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
   import type { SagaInput } from 'tradewind/sagas/domain/transition.ts';
   import { SagaChanges, type Cause, type ChangeParts } from 'tradewind/sagas/runtime/changes.ts';
   import { SagaCommands } from 'tradewind/sagas/runtime/commands.ts';
+  import { type InputOptions } from 'tradewind/internal/sagas/runtime/committer.ts';
   import { type Kin } from 'tradewind/internal/sagas/runtime/family.ts';
   import { SagaInputs } from 'tradewind/sagas/runtime/inputs.ts';
   import { type TimerSettings } from 'tradewind/sagas/runtime/saga-timers.ts';
@@ -7963,19 +8127,10 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
     /** Finds the sagas of another kind in the same service. */
     kinOf?(saga: string): Kin | undefined;
   }
-  export interface InputOptions {
-    cause: Cause;
-    /** Called with the saga as the store holds it now. It throws to refuse the input. */
-    check?(saga: SagaState): void;
-    /** Makes the response to store with the transition, from the version that the saga's stream gets. */
-    respond?(written: {
-      stream: string;
-      version: number;
-    }): StoredResponse;
-  }
+  export type { InputOptions };
   /**
-   * Runs the sagas of one kind. The events, commands and timer of a transition are one commit, with its inbox row or
-   * response. Each id here is scoped by its tenant.
+   * The sagas of one kind. It turns requests, events and timers into inputs, which `Committer` decides and commits. Each id
+   * here is scoped by its tenant.
    */
   export class Sagas implements Kin {
     #private;
@@ -8032,7 +8187,6 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
     /** Handles a due timer. If several replicas do, one succeeds and the others find it replaced. */
     handleTimer({ id: timerId, data }: Timer): Promise<void>;
   }
-  export {};
 }
 
 declare module 'tradewind/sagas/runtime/timer.ts' {

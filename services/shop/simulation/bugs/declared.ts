@@ -98,7 +98,7 @@ export const declaredBugs: Mutant[] = [
   inRoutes(
     'route-changes-any-owner',
     "a customer's command reaches the aggregate of another",
-    'before?.version && !isOwnedBy(request.caller, route, owned)',
+    'version > 0 && !isOwnedBy(request.caller, route, owned)',
     'false',
   ),
   inExecutor(
