@@ -3,13 +3,8 @@ import type { Named } from '@tradewind/messages/contract.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
 import type { Receipt } from '../commands/receipt.ts';
 import type { WorkerCalls } from './calls.ts';
-import type { Limiter, Permit } from './limiter.ts';
+import type { Limited, Permit } from './limiter.ts';
 import { postponedForLimit } from './retries.ts';
-
-export interface Limited {
-  limiter: Limiter;
-  keyOf(command: Named, lineage: Lineage): string;
-}
 
 /** A command as it was delivered. `time` is when its message was sent. */
 type Delivered = { command: Named; lineage: Lineage; time: string };

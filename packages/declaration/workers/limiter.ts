@@ -1,5 +1,7 @@
 import { createHash } from 'node:crypto';
 import { storeErrors } from '@tradewind/event-store/port.ts';
+import type { Named } from '@tradewind/messages/contract.ts';
+import type { Lineage } from '@tradewind/messages/envelope.ts';
 import type { PartContext } from '../part.ts';
 import { workerErrors } from './errors.ts';
 import { deal, sum, WINDOW_MS, type AllBounds, type Line } from './limits.ts';
@@ -17,6 +19,11 @@ export interface Permit {
   begin(): void;
   /** Says that the call has ended, or will not be made. */
   release(): void;
+}
+
+export interface Limited {
+  limiter: Limiter;
+  keyOf(command: Named, lineage: Lineage): string;
 }
 
 interface Waiter {

@@ -1183,7 +1183,7 @@ declare module 'tradewind/declaration/commands/guard.ts' {
   import type { Part, PartContext } from 'tradewind/declaration/part.ts';
   import type { DoubtfulCommand, EventCause, Implied } from 'tradewind/declaration/recovery.ts';
   import { WorkerCalls } from 'tradewind/internal/declaration/workers/calls.ts';
-  import { type Limited } from 'tradewind/internal/declaration/workers/limited-call.ts';
+  import type { Limited } from 'tradewind/internal/declaration/workers/limiter.ts';
   /** Runs the user's code for the commands of one aggregate or worker. */
   export interface Executor {
     /** Whether `execute` has side effects that a rolled-back transaction does not undo. */
@@ -3173,68 +3173,6 @@ declare module 'tradewind/internal/chassis/postgres/shared/preface.ts' {
   export function explainPrefaceError(error: unknown, preconditions: Precondition[]): unknown;
 }
 
-declare module 'tradewind/internal/declaration/commands/receipt.ts' {
-  import { type WireMessage } from 'tradewind/messages/codec.ts';
-  import type { DataOf } from 'tradewind/messages/contract.ts';
-  import type { Backoff } from 'tradewind/internal/declaration/workers/retries.ts';
-  import { CommandAnswered } from 'tradewind/declaration/commands/engine-events.ts';
-  /** The recorded outcome of a command. */
-  export type Answer = DataOf<typeof CommandAnswered>;
-  /** An answer as a receipt keeps it. With a `place`, its events have no data, and are those that follow there. */
-  export type RecordedAnswer = Answer & {
-    place?: {
-      stream: string;
-      after: number;
-    };
-  };
-  /** A service's stored record of one command and its compensations, by which repeats are recognised. */
-  export interface Receipt {
-    /** The command, if a worker has begun it and may have had an external effect, but has not answered yet. */
-    begun?: WireMessage;
-    /** When each process began a call for the command that has not ended, in epoch milliseconds by the process's id. */
-    runners?: Record<string, number>;
-    /** The wait after a failed call: for the command while it has no answer, and then for its compensation. */
-    backoff?: Backoff | undefined;
-    answer?: RecordedAnswer;
-    /** The answer to each compensation, by the compensation's id. A compensation that a person resumes gets a new id. */
-    undone?: Record<string, RecordedAnswer>;
-  }
-  /** A command that undoes another. */
-  export interface Compensation {
-    id: string;
-    /** Wire types of the events that mean the original command had no effect, so that nothing needs undoing. */
-    unless: string[];
-  }
-  export type ReceiptDecision = {
-    type: 'execute';
-  }
-  /** The runtime answers, and the service's code is not asked. */
-   | {
-    type: 'answer';
-    answer: RecordedAnswer;
-  }
-  /**
-   * The outcome of the command to undo is unknown, so it runs again with the same idempotency key, and is then undone.
-   */
-   | {
-    type: 'finish';
-    command: WireMessage;
-  };
-  export function decideCommand({ answer, undone }: Receipt): ReceiptDecision;
-  export function decideCompensation({ begun, answer, undone }: Receipt, { id, unless }: Compensation): ReceiptDecision;
-  /** Returns the receipt of a command for which a process begins a call. */
-  export function recordBegun({ begun, runners, backoff }: Receipt, command: WireMessage, runner: {
-    process: string;
-    at: number;
-  }): Receipt;
-  /** Returns the receipt without a process whose calls have ended; the same receipt if it does not name the process. */
-  export function withoutRunner(receipt: Receipt, process: string): Receipt;
-  /** Returns the receipt with the answer to its command, or to a compensation of that command, added. */
-  export function recordAnswer(receipt: Receipt, answer: RecordedAnswer, compensation?: Compensation): Receipt;
-  /** Returns the receipt with an event added that answered its command, or a compensation of that command. */
-  export function recordEvent(receipt: Receipt, event: WireMessage, compensation?: Compensation): Receipt;
-}
-
 declare module 'tradewind/internal/declaration/live/change-source.ts' {
   import type { Log, LogRecord } from 'tradewind/log/port.ts';
   /** How far the data of a source has followed the log. */
@@ -3571,44 +3509,9 @@ declare module 'tradewind/internal/declaration/workers/calls.ts' {
   }
 }
 
-declare module 'tradewind/internal/declaration/workers/limited-call.ts' {
-  import type { ServiceRuntime } from 'tradewind/chassis/service.ts';
+declare module 'tradewind/internal/declaration/workers/limiter.ts' {
   import type { Named } from 'tradewind/messages/contract.ts';
   import type { Lineage } from 'tradewind/messages/envelope.ts';
-  import type { Receipt } from 'tradewind/internal/declaration/commands/receipt.ts';
-  import type { WorkerCalls } from 'tradewind/internal/declaration/workers/calls.ts';
-  import type { Limiter } from 'tradewind/internal/declaration/workers/limiter.ts';
-  export interface Limited {
-    limiter: Limiter;
-    keyOf(command: Named, lineage: Lineage): string;
-  }
-  /** A command as it was delivered. `time` is when its message was sent. */
-  type Delivered = {
-    command: Named;
-    lineage: Lineage;
-    time: string;
-  };
-  /** Holds the call for one delivered command back until the limits of its worker allow it. */
-  export class LimitedCall {
-    #private;
-    constructor(limited: Limited, delivered: Delivered, calls: WorkerCalls, runtime: ServiceRuntime);
-    /**
-     * Gets the permit for the call.
-     * @returns `waited` if the permit is new: the command has not begun meanwhile, so its receipt must be read again.
-     * @throws OutcomeError if the command is to wait in its queue
-     */
-    admit({ runners, backoff }: Receipt): Promise<'admitted' | 'waited'>;
-    /** Makes the call, which uses up the permit. */
-    run<Result>(call: () => Promise<Result>): Promise<Result>;
-    /** Gives back a permit that no call has used. */
-    release(): void;
-    /** Returns the error that sends the command back to its queue. */
-    postponed(): Error;
-  }
-  export {};
-}
-
-declare module 'tradewind/internal/declaration/workers/limiter.ts' {
   import type { PartContext } from 'tradewind/declaration/part.ts';
   import { type AllBounds } from 'tradewind/internal/declaration/workers/limits.ts';
   /** The right to make one call. */
@@ -3617,6 +3520,10 @@ declare module 'tradewind/internal/declaration/workers/limiter.ts' {
     begin(): void;
     /** Says that the call has ended, or will not be made. */
     release(): void;
+  }
+  export interface Limited {
+    limiter: Limiter;
+    keyOf(command: Named, lineage: Lineage): string;
   }
   interface LimiterOptions {
     /** The worker's queue. */
