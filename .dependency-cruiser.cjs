@@ -49,18 +49,18 @@ module.exports = {
     forbid('platform-knows-no-shop', { path: '^platform/' }, { path: '^(services|examples)/' }),
     forbid(
       'services-know-only-contracts',
-      { path: '^services/([^/]+)/', pathNot: '^services/shop/' },
+      { path: '^services/([^/]+)/', pathNot: '^services/(shop|importer)/' },
       { path: '^services/', pathNot: '^services/($1|contracts)/' },
     ),
     // Services import only what a user's service can: packages/, and the library's entry point in platform/.
     forbid(
       'services-have-no-private-door',
-      { path: '^services/', pathNot: ['^services/shop/', TESTS] },
+      { path: '^services/', pathNot: ['^services/(shop|importer)/', TESTS] },
       { path: '^platform/', pathNot: '^platform/library/index\\.ts$' },
     ),
     forbid(
       'commands-have-no-private-door',
-      { path: '^services/shop/commands[./]', pathNot: TESTS },
+      { path: '^services/(shop/commands[./]|importer/)', pathNot: TESTS },
       { path: '^platform/', pathNot: '^platform/cli/index\\.ts$' },
     ),
     forbid('facades-are-only-packed', { pathNot: '^services/shop/released/' }, { path: '^services/shop/released/' }),

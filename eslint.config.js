@@ -17,6 +17,7 @@ const adapters = [
   // Entry points, and programs that use the shop from outside.
   'services/shop/{edition,start,up-compose,console-pod}.ts',
   'services/shop/console/search.ts',
+  'services/importer/**',
   'services/shop/{commands,demo,load,tour}/**',
   '**/*.test.ts',
   '**/*.contract.ts',

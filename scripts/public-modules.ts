@@ -14,7 +14,7 @@ const ENTRIES = new Map([
 ]);
 /** The files that join the shop with the platform, or test it. They are not what a user writes. */
 const NO_PART = [
-  'services/{shop,gateway}/**',
+  'services/{shop,importer,gateway}/**',
   'services/*/{main.ts,migrate/**}',
   '**/{*.test.ts,*.contract.ts,contract/**,node_modules/**}',
 ];

@@ -1,10 +1,8 @@
 import { InvalidArgumentError, Option, UserError } from '@tradewind/cli/index.ts';
+import { DEFAULT_CURRENCY } from '@tradewind/contracts/shown-money.ts';
 import { formatMoney } from '@tradewind/messages/format-money.ts';
 import { MAX_AMOUNT, type Money } from '@tradewind/messages/money.ts';
 import { parseMoney } from '@tradewind/messages/parse-money.ts';
-
-/** The default currency of amounts on the command line. */
-export const DEFAULT_CURRENCY = 'EUR';
 
 export function currencyOption(): Option {
   return new Option('--currency <code>', 'ISO 4217 code').argParser(parseCurrency).default(DEFAULT_CURRENCY);
@@ -26,12 +24,4 @@ export function parseAmount(text: string, currency: string): Money {
   throw new UserError(
     `${JSON.stringify(text)} is no amount in ${currency}; write it as ${example?.slice(4)}, up to ${largest}`,
   );
-}
-
-/**
- * Formats an amount with thousands separators, such as `EUR 1,250.00`. The result is for display, and cannot be parsed
- * back.
- */
-export function formatGroupedMoney(value: Money): string {
-  return formatMoney(value).replace(/\d+/, (whole) => whole.replace(/\B(?=(\d{3})+$)/g, ','));
 }

@@ -14,8 +14,9 @@ import {
 } from '@tradewind/cli/index.ts';
 import type { Money } from '@tradewind/messages/money.ts';
 import { readableId } from '@tradewind/messages/readable-id.ts';
-import { parseAmount, parseCurrency, currencyOption, formatGroupedMoney } from './amount.ts';
-import { platformId } from './platform-id.ts';
+import { formatGroupedMoney } from '@tradewind/contracts/shown-money.ts';
+import { parseAmount, parseCurrency, currencyOption } from './amount.ts';
+import { platformId } from '@tradewind/contracts/platform-id.ts';
 
 interface Customer {
   customerId: string;

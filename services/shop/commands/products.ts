@@ -19,8 +19,9 @@ import {
 import { MAX_STOCK_RECEIPT } from '@tradewind/contracts/ids.ts';
 import type { Money } from '@tradewind/messages/money.ts';
 import { readableId } from '@tradewind/messages/readable-id.ts';
-import { parseAmount, parseCurrency, currencyOption, formatGroupedMoney } from './amount.ts';
-import { platformId } from './platform-id.ts';
+import { formatGroupedMoney } from '@tradewind/contracts/shown-money.ts';
+import { parseAmount, parseCurrency, currencyOption } from './amount.ts';
+import { platformId } from '@tradewind/contracts/platform-id.ts';
 
 interface Product {
   productId: string;

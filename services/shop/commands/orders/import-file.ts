@@ -1,10 +1,10 @@
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { createProgress, UserError, type CommandContext, type OperatorApi } from '@tradewind/cli/index.ts';
-import { ErrorLog } from '../import/error-log.ts';
-import type { Note } from '../import/read-history.ts';
-import { OptionRefused } from '../import/registrar.ts';
-import { Replay } from '../import/replay.ts';
-import { formatNote, progressLine, readingLine, type ImportReport } from '../import/report.ts';
+import { ErrorLog } from '@tradewind/importer/error-log.ts';
+import type { Note } from '@tradewind/importer/read-history.ts';
+import { OptionRefused } from '@tradewind/importer/registrar.ts';
+import { Replay } from '@tradewind/importer/replay.ts';
+import { formatNote, progressLine, readingLine, type ImportReport } from '@tradewind/importer/report.ts';
 import { limitIn, type ImportOptions } from './import-options.ts';
 import { openOrders } from './open-orders.ts';
 

@@ -2,15 +2,16 @@ import { InvalidArgumentError, Option, parseDuration, wholeNumberParser, type Co
 import type { Money } from '@tradewind/messages/money.ts';
 import { parseMoney } from '@tradewind/messages/parse-money.ts';
 import { MAX_LINES } from '@tradewind/orders/domain/order.ts';
-import { DEFAULT_CURRENCY, parseAmount, parseCurrency } from '../amount.ts';
-import type { ManyProducts } from '../import/assemble-orders.ts';
-import { COLUMNS, type Column, type Fields } from '../import/columns/fields.ts';
-import { shops, type DateOrder } from '../import/columns/shops.ts';
-import type { HistoryFileOptions } from '../import/history-file.ts';
-import type { ValuesByName } from '../import/rows/choose-rows.ts';
-import type { Choices } from '../import/rows/judge-row.ts';
-import type { DecimalMark } from '../import/values/numbers.ts';
-import { normalizeStatus, type StatusMeaning } from '../import/values/statuses.ts';
+import { DEFAULT_CURRENCY } from '@tradewind/contracts/shown-money.ts';
+import { parseAmount, parseCurrency } from '../amount.ts';
+import type { ManyProducts } from '@tradewind/importer/assemble-orders.ts';
+import { COLUMNS, type Column, type Fields } from '@tradewind/importer/columns/fields.ts';
+import { shops, type DateOrder } from '@tradewind/importer/columns/shops.ts';
+import type { HistoryFileOptions } from '@tradewind/importer/history-file.ts';
+import type { ValuesByName } from '@tradewind/importer/rows/choose-rows.ts';
+import type { Choices } from '@tradewind/importer/rows/judge-row.ts';
+import type { DecimalMark } from '@tradewind/importer/values/numbers.ts';
+import { normalizeStatus, type StatusMeaning } from '@tradewind/importer/values/statuses.ts';
 
 /** The parsed options of `tradewind orders import`. */
 export interface ImportOptions extends Omit<HistoryFileOptions, 'optional'>, Choices {

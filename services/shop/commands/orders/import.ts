@@ -6,9 +6,9 @@ import {
   type Command,
   type CommandContext,
 } from '@tradewind/cli/index.ts';
-import { ANY_SHOP, shops } from '../import/columns/shops.ts';
-import { AS_IN_FILE } from '../import/outcomes.ts';
-import { formatImportReport, formatPreview, type ImportReport } from '../import/report.ts';
+import { ANY_SHOP, shops } from '@tradewind/importer/columns/shops.ts';
+import { AS_IN_FILE } from '@tradewind/importer/outcomes.ts';
+import { formatImportReport, formatPreview, type ImportReport } from '@tradewind/importer/report.ts';
 import { importFile } from './import-file.ts';
 import { addReadingOptions, addReplayOptions, addRowOptions, limitIn, type ImportOptions } from './import-options.ts';
 import { previewFile } from './preview-file.ts';

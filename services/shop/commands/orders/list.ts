@@ -11,8 +11,8 @@ import {
   type CommandContext,
 } from '@tradewind/cli/index.ts';
 import { readableId } from '@tradewind/messages/readable-id.ts';
-import { formatGroupedMoney } from '../amount.ts';
-import { platformId } from '../platform-id.ts';
+import { formatGroupedMoney } from '@tradewind/contracts/shown-money.ts';
+import { platformId } from '@tradewind/contracts/platform-id.ts';
 import { fetchNames } from './names.ts';
 import { formatStatus, type Order } from './order.ts';
 

@@ -1,7 +1,7 @@
 import { setFlagsFromString } from 'node:v8';
-import type { OrderBatch, OrderLimits } from '../import/assemble-orders.ts';
-import { openHistoryFile, type HistoryFile } from '../import/history-file.ts';
-import { readHistory, type ReadingOptions } from '../import/read-history.ts';
+import type { OrderBatch, OrderLimits } from '@tradewind/importer/assemble-orders.ts';
+import { openHistoryFile, type HistoryFile } from '@tradewind/importer/history-file.ts';
+import { readHistory, type ReadingOptions } from '@tradewind/importer/read-history.ts';
 import type { ImportOptions } from './import-options.ts';
 
 export interface OrdersFile extends Pick<HistoryFile, 'bytes' | 'from' | 'names' | 'unread' | 'close'> {

@@ -1,6 +1,6 @@
 import { formatFields } from '@tradewind/cli/index.ts';
 import type { Money } from '@tradewind/messages/money.ts';
-import { formatGroupedMoney } from '../amount.ts';
+import { formatGroupedMoney } from '@tradewind/contracts/shown-money.ts';
 import type { NameOf } from './names.ts';
 
 /** An order as the API shows it. */

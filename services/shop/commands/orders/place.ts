@@ -12,8 +12,8 @@ import {
 } from '@tradewind/cli/index.ts';
 import { quantity as units } from '@tradewind/contracts/ids.ts';
 import type { Money } from '@tradewind/messages/money.ts';
-import { formatGroupedMoney } from '../amount.ts';
-import { platformId } from '../platform-id.ts';
+import { formatGroupedMoney } from '@tradewind/contracts/shown-money.ts';
+import { platformId } from '@tradewind/contracts/platform-id.ts';
 import { follow, watchExitCodes, waitOption } from './watch.ts';
 
 export interface Line {

@@ -1,9 +1,9 @@
 import { createProgress, type CommandContext } from '@tradewind/cli/index.ts';
 import { RELEASED_MAX_AMOUNT } from '@tradewind/contracts/amounts.ts';
 import { MAX_AMOUNT } from '@tradewind/messages/money.ts';
-import { Previewer } from '../import/preview.ts';
-import type { Note } from '../import/read-history.ts';
-import { readingLine, type PreviewReport } from '../import/report.ts';
+import { Previewer } from '@tradewind/importer/preview.ts';
+import type { Note } from '@tradewind/importer/read-history.ts';
+import { readingLine, type PreviewReport } from '@tradewind/importer/report.ts';
 import { limitIn, type ImportOptions } from './import-options.ts';
 import { openOrders } from './open-orders.ts';
 

@@ -17,8 +17,8 @@ import {
 } from '@tradewind/cli/index.ts';
 import type { Money } from '@tradewind/messages/money.ts';
 import { readableId } from '@tradewind/messages/readable-id.ts';
-import { formatGroupedMoney } from '../amount.ts';
-import { platformId } from '../platform-id.ts';
+import { formatGroupedMoney } from '@tradewind/contracts/shown-money.ts';
+import { platformId } from '@tradewind/contracts/platform-id.ts';
 import { parseLine, type Line } from './place.ts';
 
 const POLL_INTERVAL_MS = 150;

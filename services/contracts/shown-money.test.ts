@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { formatGroupedMoney } from './amount.ts';
+import { formatGroupedMoney } from './shown-money.ts';
 
 test.each([
   [5, 'EUR', 'EUR 0.05'],

@@ -1,5 +1,5 @@
 import { UserError } from '@tradewind/cli/index.ts';
-import { DEFAULT_CURRENCY } from '../amount.ts';
+import { DEFAULT_CURRENCY } from '@tradewind/contracts/shown-money.ts';
 import { assembleOrders, type JudgedRow, type OrderBatch, type OrderLimits } from './assemble-orders.ts';
 import type { HistoryFile } from './history-file.ts';
 import { arrangeRows } from './rows/arrange-rows.ts';

@@ -1,6 +1,6 @@
 import { formatCount, formatFields, formatNumber, formatTable, progressBlocks } from '@tradewind/cli/index.ts';
 import { RELEASED_MAX_AMOUNT } from '@tradewind/contracts/amounts.ts';
-import { formatGroupedMoney } from '../amount.ts';
+import { formatGroupedMoney } from '@tradewind/contracts/shown-money.ts';
 import type { RowError } from './assemble-orders.ts';
 import type { Column } from './columns/fields.ts';
 import { ANY_SHOP, type ShopName } from './columns/shops.ts';

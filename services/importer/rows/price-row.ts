@@ -2,7 +2,7 @@ import { quantity as units } from '@tradewind/contracts/ids.ts';
 import { formatMoney } from '@tradewind/messages/format-money.ts';
 import { minorUnitDigits } from '@tradewind/messages/minor-units.ts';
 import type { Money } from '@tradewind/messages/money.ts';
-import { formatGroupedMoney } from '../../amount.ts';
+import { formatGroupedMoney } from '@tradewind/contracts/shown-money.ts';
 import { DISCOUNTS, type Column, type Fields, type RawRow } from '../columns/fields.ts';
 import { problem, type Problem } from '../problem.ts';
 import { readCurrency, splitCurrency } from '../values/currencies.ts';
