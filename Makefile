@@ -93,7 +93,7 @@ demo-crash: ## kill -9 the platform at random moments under load, and check the 
 
 simulate: ## run all services on virtual time, with faults chosen by a seed: docs/build/simulation.md (SEEDS=n, SEED=n replays one, MUTANTS=1 for planted bugs, COVERAGE=1)
 	@./scripts/install $(if $(COVERAGE),complete,production)
-	@$(if $(COVERAGE),node_modules/.bin/c8) $(NODE) services/shop/simulation/main.ts
+	@$(if $(COVERAGE),node_modules/.bin/c8) $(NODE) scripts/simulate.ts
 
 packages: ## pack the reusable packages as npm tarballs: messages, events, log, tasks, event-store, chassis, resilience (INTO=folder)
 	@./scripts/install complete

@@ -9,7 +9,7 @@ export default {
       entry: [
         'test/**/*.{js,jsx,ts}',
         'examples/**/*.ts',
-        'scripts/pack-blocks.ts',
+        'scripts/{pack-blocks,simulate}.ts',
         'scripts/docs-generator/generate.ts',
         'compat/behaviour/**/*.compat.ts',
         'compat/behaviour/{main,clients/*.*.*,ferry/*,harness/publish-program}.ts',
@@ -43,7 +43,7 @@ export default {
     'services/shop': {
       entry: [
         '{cli,index,start,up-compose,console-pod}.ts',
-        '{demo,demo/crash,tour,simulation}/main.ts',
+        '{demo,demo/crash,tour}/main.ts',
         'simulation/driver.ts',
         'load/job/{main,found}.ts',
         'released/**/*.ts',

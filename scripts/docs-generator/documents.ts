@@ -7,7 +7,7 @@ import { errorsPage } from './errors.ts';
 import { featuresPage } from './features.ts';
 import { configurations } from './configurations.ts';
 import type { KeptResults } from '@tradewind/simulator/mutants/results.ts';
-import { mutants } from '@tradewind/shop/simulation/bugs/list.ts';
+import { mutants } from '../../test/planted-bugs/list.ts';
 import { runbooksAtFormerPath } from './former-paths.ts';
 import { withRelativeLinks } from './links.ts';
 import { json } from './json.ts';
@@ -35,7 +35,7 @@ function page(name: string, text: string): [string, string] {
 
 function keptResults(): KeptResults {
   return JSON.parse(
-    readFileSync(new URL('../../services/shop/simulation/bugs/results.json', import.meta.url), 'utf8'),
+    readFileSync(new URL('../../test/planted-bugs/results.json', import.meta.url), 'utf8'),
   ) as KeptResults;
 }
 

@@ -6,7 +6,7 @@ import { findVariableReads } from './variable-reads.ts';
 import { readReference } from './generate-documents.ts';
 
 const NO_PROGRAMS = /^(bench|compat|test|docs)\/|\.(test|contract)\.ts$|\/(contract|test)\//;
-const NO_MANUALS = /^(compat\/|CHANGELOG\.md|docs\/compatibility\.md)/;
+const NO_MANUALS = /^(compat\/|CHANGELOG\.md|docs\/(reference\/)?compatibility\.md)/;
 const PRINT_OPERATOR_SCHEMA = `
   const [{ config }, { z }] = await Promise.all([import('./operator/config.ts'), import('zod')]);
   console.log(JSON.stringify(z.toJSONSchema(config, { io: 'input', unrepresentable: 'any' })));`;

@@ -6,8 +6,8 @@ import { scenarioNames } from '@tradewind/simulation/scenario.ts';
 import { toJson, type KeptResults } from '@tradewind/simulator/mutants/results.ts';
 import { allFound, runMutants } from '@tradewind/simulator/mutants/run-mutants.ts';
 import { runCommand } from '@tradewind/simulator/run-command.ts';
-import { shopFile as file } from '../file.ts';
-import { mutants } from './bugs/list.ts';
+import { shopFile as file } from '../services/shop/file.ts';
+import { mutants } from '../test/planted-bugs/list.ts';
 
 /**
  * The script of `make simulate`. It exits with 0 for no breach, 1 for a breach or a planted bug that no seed found, and
@@ -42,7 +42,7 @@ try {
       ...(ONLY && { only: ONLY }),
     });
     if (KEEP) {
-      const kept = new URL('bugs/results.json', import.meta.url);
+      const kept = new URL('../test/planted-bugs/results.json', import.meta.url);
       writeFileSync(kept, toJson(mutants, report.mutants, JSON.parse(readFileSync(kept, 'utf8')) as KeptResults));
     }
     return allFound(report);

@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { applyPatch } from '@tradewind/simulator/mutants/apply-patch.ts';
-import { shopFile as file } from '../../file.ts';
+import { shopFile as file } from '../../services/shop/file.ts';
 import { mutants } from './list.ts';
 import { allFound, runMutants } from '@tradewind/simulator/mutants/run-mutants.ts';
 
-const root = new URL('../../../../', import.meta.url);
+const root = new URL('../../', import.meta.url);
 
 describe('the planted bugs', () => {
   test('are at least twenty, each with a name of its own', () => {
