@@ -24,6 +24,18 @@ const adapters = [
   '**/contract/**',
 ];
 
+const neverWritten = [
+  {
+    selector: 'TSAsExpression > TSAsExpression[typeAnnotation.type="TSUnknownKeyword"]',
+    message: 'no `as unknown as`',
+  },
+  { selector: 'ExportAllDeclaration', message: 'no barrels: import from where it lives' },
+];
+const unseenAny = {
+  selector: 'CallExpression[callee.name="Object"]',
+  message: '`Object(x)` is `any`: use `asRecord(x)`',
+};
+
 const world = 'goes through a port (Clock, Random, Http, …): only adapters and main.ts may do I/O';
 
 export default tseslint.config(
@@ -63,19 +75,16 @@ export default tseslint.config(
       'max-params': ['error', 4],
       'max-lines-per-function': ['error', { max: 90, skipComments: true, skipBlankLines: true }],
       'no-undef': 'off',
-      'no-restricted-syntax': [
-        'error',
-        {
-          selector: 'TSAsExpression > TSAsExpression[typeAnnotation.type="TSUnknownKeyword"]',
-          message: 'no `as unknown as`',
-        },
-        { selector: 'ExportAllDeclaration', message: 'no barrels: import from where it lives' },
-      ],
+      'no-restricted-syntax': ['error', ...neverWritten],
     },
   },
   {
     files: ['**/*.test.ts', '**/*.contract.ts', '**/contract/**', '**/*.compat.ts', 'test/**', 'e2e/**'],
-    rules: { 'max-lines-per-function': 'off', '@typescript-eslint/no-non-null-assertion': 'off' },
+    rules: {
+      'max-lines-per-function': 'off',
+      '@typescript-eslint/no-non-null-assertion': 'off',
+      'no-restricted-syntax': ['error', ...neverWritten],
+    },
   },
   {
     files: ['platform/starter/template/*.test.ts'], // node:test awaits its tests by itself.
@@ -133,11 +142,8 @@ export default tseslint.config(
       'no-restricted-syntax': [
         'error',
         { selector: 'NewExpression[callee.name="Date"][arguments.length=0]', message: world },
-        {
-          selector: 'TSAsExpression > TSAsExpression[typeAnnotation.type="TSUnknownKeyword"]',
-          message: 'no `as unknown as`',
-        },
-        { selector: 'ExportAllDeclaration', message: 'no barrels: import from where it lives' },
+        ...neverWritten,
+        unseenAny,
       ],
     },
   },

@@ -33,7 +33,7 @@ const orders = view('orders', {
   },
 });
 
-const own = { owner: 'customerId' };
+const own = { owner: 'customerId' } as const;
 
 export default service(
   sales,

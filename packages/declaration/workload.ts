@@ -1,3 +1,4 @@
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { Duration } from '@tradewind/messages/duration.ts';
 import type { Port } from './part.ts';
@@ -87,8 +88,8 @@ const MAX_VISITS = 1_000;
 /** Declares what users do in the simulation. @throws CodedError `declaration-invalid` */
 export function workload(definition: WorkloadDefinition): Workload {
   const { visits, checks = {}, count = 1 } = definition ?? {};
-  const isFunctions = (all: unknown) => Object.values(Object(all)).every((each) => typeof each === 'function');
-  if (Object.keys(Object(visits)).length === 0 || !isFunctions(visits))
+  const isFunctions = (all: unknown) => Object.values(asRecord(all)).every((each) => typeof each === 'function');
+  if (Object.keys(asRecord(visits)).length === 0 || !isFunctions(visits))
     refuseDeclaration('a workload needs "visits", each a function under its name');
   if (!isFunctions(checks)) refuseDeclaration('the "checks" of a workload must be functions, each under its sentence');
   if (!Number.isInteger(count) || count < 1 || count > MAX_VISITS)

@@ -1,6 +1,7 @@
 import type { Aggregate } from '@tradewind/declaration/parts/aggregate.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { storedNameOf } from '@tradewind/declaration/stored-names.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
 import type { Saga } from '@tradewind/sagas/saga.ts';
 import { isView } from '@tradewind/views/declared-view.ts';
@@ -78,7 +79,7 @@ export function evolvedBy({ contract, rules }: Aggregate): string[] {
 export function takesField(part: Aggregate | Saga, field: string): boolean {
   const messages: readonly Pick<EventType, 'definition'>[] =
     part.kind === 'saga' ? [part.definition.input] : part.commands;
-  return messages.some(({ definition: { schema } }) => 'shape' in schema && field in Object(schema.shape));
+  return messages.some(({ definition: { schema } }) => 'shape' in schema && field in asRecord(schema.shape));
 }
 
 /**
@@ -95,7 +96,7 @@ export function findIgnoredEvents(
     const hasGained = now.some((type) => !former.includes(type));
     return Object.values(declared.contract.events)
       .filter(({ definition: { type } }) => former.includes(type) && !now.includes(type))
-      .flatMap((event) => (hasGained || Object(event).retired === true ? [{ aggregate, event }] : []));
+      .flatMap((event) => (hasGained || asRecord(event).retired === true ? [{ aggregate, event }] : []));
   });
 }
 

@@ -1,3 +1,4 @@
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import { withoutConversions } from '@tradewind/messages/conversions.ts';
 import type { MessageDefinition } from '@tradewind/messages/define-message.ts';
 import fc from 'fast-check';
@@ -81,7 +82,7 @@ function findDefaulted(
   if (typeof parsed !== 'object' || parsed === null) return undefined;
   return Object.entries(parsed)
     .map(([key, value]) =>
-      findDefaulted(value, Object(given)[key], [...path, Array.isArray(parsed) ? Number(key) : key]),
+      findDefaulted(value, asRecord(given)[key], [...path, Array.isArray(parsed) ? Number(key) : key]),
     )
     .find(Boolean);
 }

@@ -1,3 +1,4 @@
+import { asRecord } from './as-record.ts';
 import type { z } from 'zod';
 import { safeParseOnce } from './conversions.ts';
 import { refuseDeclaration } from './declaration-error.ts';
@@ -54,7 +55,7 @@ export function personal<Schema extends z.ZodType>(schema: Schema, options: Pers
   // Input with the field `$sealed` would be taken for ciphertext and stored as it is, and every reader would then wait
   // for a key that does not exist.
   const checked = takesAnyField(schema)
-    ? schema.refine((value) => !Object.hasOwn(Object(value), '$sealed'), 'must not have the field $sealed')
+    ? schema.refine((value) => !Object.hasOwn(asRecord(value), '$sealed'), 'must not have the field $sealed')
     : schema;
   // The `personal` marker goes into the schema's definition, which zod copies to schemas derived from this one.
   const marked = Object.defineProperties({ personal: mark }, Object.getOwnPropertyDescriptors(checked.def));
@@ -124,7 +125,7 @@ export function personalFieldsOf(owner: string, schema: z.ZodType): PersonalFiel
 
 function stepsFrom({ schema, path }: Step): Step[] {
   const { shape = {}, options = [], items = [], getter } = schema.def as Definition;
-  const under = (keys: string[]) => keys.flatMap((key): z.ZodType[] => Object(schema.def)[key] ?? []);
+  const under = (keys: string[]) => keys.flatMap((key) => (asRecord(schema.def)[key] ?? []) as z.ZodType | z.ZodType[]);
   return [
     ...[...under(SAME_VALUE), ...options, ...(getter ? [getter()] : [])].map((each) => ({ schema: each, path })),
     ...under(EACH_ITEM).map((each) => ({ schema: each, path: [...path, null] })),
@@ -180,7 +181,7 @@ function replaceField(field: PersonalField, data: unknown, replace: Replace): un
     if (depth === field.path.length)
       return isSubject(above) ? replace({ field, subject: String(above), value }) : value;
     if (typeof value !== 'object') return value;
-    const subject: unknown = depth === field.subjectDepth ? Object(value)[field.subject] : above;
+    const subject: unknown = depth === field.subjectDepth ? asRecord(value)[field.subject] : above;
     const key = field.path[depth];
     return mapEntries(value, (at, inner) => (key === null || key === at ? descend(inner, depth + 1, subject) : inner));
   };

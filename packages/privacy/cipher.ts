@@ -1,4 +1,5 @@
 import { createCipheriv, createDecipheriv, createHash, hkdfSync } from 'node:crypto';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import { privacyErrors } from './errors.ts';
 
 const CIPHER = 'aes-256-gcm';
@@ -24,12 +25,12 @@ export interface SealedBox {
 }
 
 export function isSealed(value: unknown): value is Sealed {
-  const { $sealed, key } = Object(value) as Partial<Sealed>;
+  const { $sealed, key } = asRecord(value) as Partial<Sealed>;
   return typeof $sealed === 'string' && typeof key === 'string';
 }
 
 export function isSealedBox(value: unknown): value is SealedBox {
-  const { $sealed, keys } = Object(value) as Partial<SealedBox>;
+  const { $sealed, keys } = asRecord(value) as Partial<SealedBox>;
   return typeof $sealed === 'string' && Array.isArray(keys);
 }
 

@@ -4,6 +4,7 @@ import type { SagaOutline } from '@tradewind/declaration/outline-types.ts';
 import type { CreatedPart, Needs, Part, PartContext } from '@tradewind/declaration/part.ts';
 import type { Readable, RouteSpec, Writable } from '@tradewind/declaration/routes/route.ts';
 import { toStoredName, type Renamable } from '@tradewind/declaration/stored-names.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import {
   contract as declareContract,
   type CommandType,
@@ -338,7 +339,7 @@ export function saga<
   checkName('a saga', name);
   const { SagaInput: input } = declareContract('engine', { events: { SagaInput: options.input } }).events;
   const { schema } = input.definition;
-  if ('shape' in schema && !(options.id in Object(schema.shape)))
+  if ('shape' in schema && !(options.id in asRecord(schema.shape)))
     refuseDeclaration(`the saga ${name} needs an id: the name of a field of its input`);
   const plan = { steps: [], afterwards: [], undo: {} };
   const names = { name: toStoredName('saga', name, options), title: name };

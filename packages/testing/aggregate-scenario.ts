@@ -3,6 +3,7 @@ import { checkEvents, eventTypeOf } from '@tradewind/declaration/commands/own-ev
 import { readStreamId } from '@tradewind/declaration/commands/stream-id.ts';
 import type { Aggregate } from '@tradewind/declaration/parts/aggregate.ts';
 import { isolate } from '@tradewind/declaration/state/isolation.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
 import { fold, Refusal } from '@tradewind/messages/decider.ts';
 import { show, showValue, Story } from './story.ts';
@@ -116,7 +117,7 @@ function decide({ aggregate: { contract, rules }, state }: Moment, { type, data 
  */
 function withIdOf(moment: Moment, { data }: Named): Moment {
   const { id: field } = moment.aggregate.rules;
-  const id: unknown = Object(data)[field];
+  const id = asRecord(data)[field];
   if (typeof id !== 'string') return moment;
   if (moment.id !== undefined && moment.id !== id)
     moment.story.fail(`has the ${field} ${showValue(moment.id)}, so ${showValue(id)} needs a scenario of its own`);

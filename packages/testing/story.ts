@@ -1,4 +1,5 @@
 import { inspect, isDeepStrictEqual } from 'node:util';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
 import { safeParseOnce } from '@tradewind/messages/conversions.ts';
 import type { MessageDefinition } from '@tradewind/messages/define-message.ts';
@@ -110,7 +111,7 @@ function listDifferences(expected: readonly Named[], actual: readonly Named[]): 
  */
 function differencesAt(place: string, expected: unknown, actual: unknown): string[] {
   if (isDeepStrictEqual(structuredClone(expected), structuredClone(actual))) return [];
-  const [one, other] = [Object(expected), Object(actual)] as [Record<string, unknown>, Record<string, unknown>];
+  const [one, other] = [asRecord(expected), asRecord(actual)] as [Record<string, unknown>, Record<string, unknown>];
   const fields = one === expected && other === actual ? Object.keys({ ...one, ...other }) : [];
   const inner = fields.flatMap((field) => differencesAt(`${place}.${field}`, one[field], other[field]));
   return inner.length > 0 ? inner : [`at ${place}: expected ${showValue(expected)}, got ${showValue(actual)}`];

@@ -1,6 +1,7 @@
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import type { Screen } from '@tradewind/client/progress.ts';
 import type { Manifest } from '@tradewind/declaration/manifest.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { SystemNames } from './system-names.ts';
 
 /** The output streams, environment and signals that a command uses. */
@@ -79,7 +80,7 @@ export class UncertainOutcome extends UserError {
 
 /** Returns the first line of an error's message. */
 export function firstLine(error: unknown): string {
-  const { message, errors } = Object(error) as { message?: string; errors?: unknown[] };
+  const { message, errors } = asRecord(error) as { message?: string; errors?: unknown[] };
   // Several refused connections arrive as one AggregateError, which has no message.
   const text = message || (errors?.[0] ? String(errors[0]) : errorMessage(error));
   return text.split('\n')[0] ?? text;

@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 
 /** How a new project gets Tradewind. */
 export type Dependency =
@@ -56,8 +57,9 @@ export function permissionFor(spec: string): string | undefined {
 function readInstallation(owner: string, place: string): { declared: string; resolved: string; version?: string } {
   const { dependencies, devDependencies } = readJson(path.join(owner, 'package.json'));
   const { packages } = readJson(path.join(owner, 'node_modules/.package-lock.json'));
-  const { tradewind: declared = '' } = { ...Object(devDependencies), ...Object(dependencies) };
-  return { resolved: '', ...Object(packages)[place], declared };
+  const { tradewind: declared = '' } = { ...asRecord(devDependencies), ...asRecord(dependencies) };
+  const { resolved = '', version } = asRecord(asRecord(packages)[place]);
+  return { declared: String(declared), resolved: String(resolved), ...(typeof version === 'string' && { version }) };
 }
 
 /**
@@ -76,7 +78,7 @@ function isTarball(file: string): boolean {
 
 function readJson(file: string): Record<string, unknown> {
   try {
-    return Object(JSON.parse(readFileSync(file, 'utf8'))) as Record<string, unknown>;
+    return asRecord(JSON.parse(readFileSync(file, 'utf8')));
   } catch {
     return {};
   }

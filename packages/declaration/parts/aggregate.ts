@@ -1,3 +1,4 @@
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import { nameOf, type CommandType, type Contract, type DataOf, type EventIn } from '@tradewind/messages/contract.ts';
 import { checkName, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { AggregateExecutor, type AggregateRules } from '../commands/aggregate-executor.ts';
@@ -103,7 +104,7 @@ export function aggregate<
   const unknown = Object.keys(rules.evolve).find((type) => !contract.events[type]);
   if (unknown) refuseDeclaration(`${name} evolves by ${unknown}, no event of ${contract.service}`);
   const nameless = commands.find(
-    ({ definition: { schema } }) => 'shape' in schema && !(rules.id in Object(schema.shape)),
+    ({ definition: { schema } }) => 'shape' in schema && !(rules.id in asRecord(schema.shape)),
   );
   if (nameless) refuseDeclaration(`${nameOf(nameless)} lacks the field ${rules.id}, which names a ${name}`);
   const declared: Aggregate<Emitted<D>, C, State, keyof D & string> = {

@@ -1,4 +1,5 @@
 import type { HttpResponse } from '@tradewind/chassis/http/client.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import { nameOf } from '@tradewind/messages/contract.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
 import type { QuestionType } from '@tradewind/messages/question.ts';
@@ -40,7 +41,7 @@ export function readAnswer<Answer>(asked: QuestionType<unknown, Answer>, { statu
 
 function parseOrNothing(body: Buffer): Record<string, unknown> | undefined {
   try {
-    return Object(JSON.parse(body.toString())) as Record<string, unknown>;
+    return asRecord(JSON.parse(body.toString()));
   } catch {
     return undefined;
   }

@@ -4,6 +4,7 @@ import { defineRoute, type RouteRequest, type RouteResponse } from '@tradewind/c
 import { IdempotentResponses, type RemakeResponse } from '@tradewind/event-store/idempotent-responses.ts';
 import type { StoredResponse } from '@tradewind/event-store/port.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import { nameOf, type CommandType } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
@@ -62,7 +63,7 @@ export function readAggregateRoute(aggregate: AggregatePart, route: RouteSpec): 
         const id = param.read(params);
         const { stream, version, state } = await context.use(aggregate).load(id);
         dependOn(() => [stream]);
-        if (version === 0 || !isOwnedBy(caller, route, { ...Object(state), [idField]: id })) throw unknown(name);
+        if (version === 0 || !isOwnedBy(caller, route, { ...asRecord(state), [idField]: id })) throw unknown(name);
         if (!isAllowed(caller, route, state)) throw unknown(name);
         return { status: 200, body: { id, version, state: toShownState(state) } };
       },
@@ -130,7 +131,7 @@ async function decideAndAppend(
   const executor = context.use(aggregate);
   const lineage = toLineage(id, request);
   const checkRights = ({ version, state }: { version: number; state: unknown }): void => {
-    const owned = { ...Object(state), [aggregate.rules.id]: unscopedId(id) };
+    const owned = { ...asRecord(state), [aggregate.rules.id]: unscopedId(id) };
     if (version > 0 && !isOwnedBy(request.caller, route, owned)) throw unknown(aggregate.rules.name);
     checkAllowed(request.caller, route, command.data, state);
   };

@@ -4,6 +4,7 @@ import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { Caller, RouteRequest, RouteResponse } from '@tradewind/chassis/http/route.ts';
 import { requestInvalid, validate } from '@tradewind/chassis/http/validation.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
@@ -116,7 +117,7 @@ export function checkAllowed(...asked: Parameters<typeof isAllowed>): void {
 export function idParam({ path, params }: RouteSpec): { schema: z.ZodType; read(params: unknown): string } {
   const [name] = params;
   if (name === undefined || params.length > 1) refuseDeclaration(`${path} needs one parameter, the id: ${path}/{id}`);
-  return { schema: z.strictObject({ [name]: streamId }), read: (given) => String(Object(given)[name]) };
+  return { schema: z.strictObject({ [name]: streamId }), read: (given) => String(asRecord(given)[name]) };
 }
 
 export function toLineage(correlationid: string, { requestId, traceparent, tenant }: RouteRequest): Lineage {

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import { z } from 'zod';
 import { isObject, sortKeys, type Json, type JsonObject } from '../json.ts';
 import { withoutProse } from './prose.ts';
@@ -96,7 +97,9 @@ function codeOf(definition: Definition, checks: Definition[]): string[] {
   const sides = [definition.in, definition.out].map((side) =>
     z.toJSONSchema(side as z.ZodType, { unrepresentable: 'any' }),
   );
-  const functions = [definition.in, definition.out].map((side) => Object((side as z.ZodType)._zod.def).transform ?? '');
+  const functions = [definition.in, definition.out].map(
+    (side) => asRecord((side as z.ZodType)._zod.def).transform ?? '',
+  );
   return [...own, `transform ${digest(JSON.stringify(sides) + functions.join(''))}`];
 }
 

@@ -1,5 +1,6 @@
 import { foldOf } from '@tradewind/declaration/commands/aggregate-executor.ts';
 import { abandonPart, storedNameOf } from '@tradewind/declaration/stored-names.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import { Decoder, parseWireType } from '@tradewind/messages/codec.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
 import { kebabCase, pascalCase } from '@tradewind/messages/names.ts';
@@ -181,6 +182,6 @@ function hasLostValue(before: unknown, after: unknown, depth = 8): boolean {
   if (after === undefined) return before !== undefined;
   if (typeof after !== 'object' || after === null) return Number.isNaN(after);
   return (
-    depth > 0 && Object.entries(after).some(([name, value]) => hasLostValue(Object(before)[name], value, depth - 1))
+    depth > 0 && Object.entries(after).some(([name, value]) => hasLostValue(asRecord(before)[name], value, depth - 1))
   );
 }

@@ -1,5 +1,6 @@
 import type { Aggregate } from '@tradewind/declaration/parts/aggregate.ts';
 import { abandonPart, storedNameOf } from '@tradewind/declaration/stored-names.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import { Decoder, parseWireType } from '@tradewind/messages/codec.ts';
 import type { Saga } from '@tradewind/sagas/saga.ts';
 import { unscopedId } from '@tradewind/messages/tenant.ts';
@@ -52,7 +53,7 @@ function judgeStray({ declared, last }: Evidence, name: string, sample: SampledE
  * @param isKnownAsNew whether a record shows that the part is new. Otherwise a shared id field says too little.
  */
 function suits(part: Owner, event: SampledEvent, isKnownAsNew: boolean): boolean {
-  if (isKnownAsNew && Object(fieldsOf(part, event))[idOf(part)] === unscopedId(event.partitionkey)) return true;
+  if (isKnownAsNew && asRecord(fieldsOf(part, event))[idOf(part)] === unscopedId(event.partitionkey)) return true;
   if (part.kind === 'aggregate') return evolvedBy(part).includes(parseWireType(event.type).type);
   return (
     startOf(event)
@@ -87,8 +88,8 @@ function fieldsOf(part: Owner, event: SampledEvent): Record<string, unknown> | u
   if (message?.data === undefined) return undefined;
   const known = part.kind === 'saga' ? [part.definition.input] : Object.values(part.contract.events);
   try {
-    return Object(new Decoder(known).decode(message).data) as Record<string, unknown>;
+    return asRecord(new Decoder(known).decode(message).data);
   } catch {
-    return Object(message.data) as Record<string, unknown>;
+    return asRecord(message.data);
   }
 }

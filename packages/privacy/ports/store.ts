@@ -8,6 +8,7 @@ import type {
   StreamRead,
   StreamWrite,
 } from '@tradewind/event-store/port.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { Replace } from '@tradewind/messages/personal.ts';
 import { isSealed, isSealedBox } from '../cipher.ts';
 import { valuesOf, type PersonalMessages } from '../personal-messages.ts';
@@ -88,7 +89,7 @@ function inLevel<Level extends { name: string; data?: unknown }>(
  */
 async function sealResponse(response: StoredResponse, subjects: string[], sealer: Sealer): Promise<StoredResponse> {
   const { scope, fingerprint, body } = response;
-  const { after } = Object(body) as { after?: unknown };
+  const { after } = asRecord(body) as { after?: unknown };
   const box = await sealer.sealBox({ fingerprint, body }, subjects, ['response', scope]);
   return {
     ...response,

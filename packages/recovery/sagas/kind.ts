@@ -1,6 +1,7 @@
 import { EventWriter } from '@tradewind/declaration/commands/own-events.ts';
 import type { VersionedState } from '@tradewind/event-store/aggregates.ts';
 import type { AppendEffects, OutgoingTask, StreamWrite } from '@tradewind/event-store/port.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import { wireType, type WireMessage } from '@tradewind/messages/codec.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { sourceOf } from '@tradewind/messages/names.ts';
@@ -123,7 +124,7 @@ export class SagaKind {
   /** Returns the sagas that an event starts, with their inputs. */
   startsIn(envelope: Envelope): { id: string; input: unknown }[] {
     return this.#read(envelope).flatMap((each) => {
-      const id: unknown = 'start' in each ? Object(each.start)[this.definition.id] : undefined;
+      const id: unknown = 'start' in each ? asRecord(each.start)[this.definition.id] : undefined;
       return 'start' in each && typeof id === 'string'
         ? [{ id: scopedId(envelope.tenant, id), input: each.start }]
         : [];

@@ -1,3 +1,4 @@
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import { Decoder, type WireMessage } from '@tradewind/messages/codec.ts';
 import type { SagaDefinition } from '@tradewind/sagas/definition.ts';
 import type { Plan } from '@tradewind/sagas/domain/events.ts';
@@ -87,10 +88,12 @@ export function guessInput(definition: SagaDefinition, id: string, all: Trace[])
     ...traces.flatMap(({ type, envelope }) => (type === 'command' ? envelope : [])),
   ];
   const known = new Map<string, unknown>(
-    messages.filter((each) => decoder.find(each)).flatMap((each) => Object.entries(Object(decoder.decode(each).data))),
+    messages
+      .filter((each) => decoder.find(each))
+      .flatMap((each) => Object.entries(asRecord(decoder.decode(each).data))),
   );
   const { schema } = definition.input.definition;
-  const fields = 'shape' in schema ? Object.keys(Object(schema.shape)) : [...known.keys()];
+  const fields = 'shape' in schema ? Object.keys(asRecord(schema.shape)) : [...known.keys()];
   const values = fields.map((field) => [field, known.get(definition.inputAliases?.[field] ?? field)] as const);
   return { ...Object.fromEntries(values.filter(([, value]) => value !== undefined)), [definition.id]: unscopedId(id) };
 }

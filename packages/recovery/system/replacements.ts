@@ -1,4 +1,5 @@
 import { findReplacement } from '@tradewind/event-store/continuity/recovery.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { Publisher } from '../log/survey.ts';
 
 /** The level that holds the time of the last replacement of a database for which consumers were rewound. */
@@ -9,7 +10,7 @@ export async function findNewReplacements(publishers: Publisher[]): Promise<Map<
   const found = new Map<string, number>();
   for (const { service, store } of publishers) {
     const at = await findReplacement(store);
-    if (at !== undefined && Object((await store.findLevels([LEVEL]))[0]?.data).at !== at) found.set(service, at);
+    if (at !== undefined && asRecord((await store.findLevels([LEVEL]))[0]?.data).at !== at) found.set(service, at);
   }
   return found;
 }

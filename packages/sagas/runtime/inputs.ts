@@ -1,6 +1,7 @@
 import { CommandAnswered, toDetail } from '@tradewind/declaration/commands/engine-events.ts';
 import { toStreamId } from '@tradewind/declaration/commands/stream-id.ts';
 import { checkMadeData } from '@tradewind/declaration/commands/own-events.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import { Decoder, wireType, type WireMessage } from '@tradewind/messages/codec.ts';
 import type { DataOf, EventType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
@@ -88,7 +89,7 @@ export class SagaInputs {
     const answers = cause ? this.#answers(cause, envelope) : [];
     const awaited = keyed.flatMap((step) =>
       this.#toInputs(step, envelope).map((input) => ({
-        id: toStreamId(envelope.tenant, Object(data)[step.key]) ?? '',
+        id: toStreamId(envelope.tenant, asRecord(data)[step.key]) ?? '',
         input,
       })),
     );
@@ -182,7 +183,7 @@ function fire({ input }: SagaDefinition, trigger: Trigger, data: unknown, { time
 }
 
 function detailOf(step: CommandStep, { type, data }: { type: string; data: unknown }): string {
-  const { detail, reason } = Object(data) as Record<string, unknown>;
+  const { detail, reason } = asRecord(data);
   const text = step.detail?.(data) ?? [detail, reason].find((each) => typeof each === 'string') ?? type;
   return toDetail(text);
 }

@@ -186,7 +186,7 @@ export class Sagas implements Kin {
    * saga with a custom `format` replaces.
    */
   owns({ data }: Timer): boolean {
-    const { saga } = Object(data) as TimerData;
+    const { saga } = asRecord(data) as TimerData;
     return saga === undefined ? this.definition.format !== undefined : saga === this.definition.name;
   }
 

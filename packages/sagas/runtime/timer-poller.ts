@@ -4,6 +4,7 @@ import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { Stoppable } from '@tradewind/chassis/service.ts';
 import type { EventStore, Timer } from '@tradewind/event-store/port.ts';
 import { isOutage } from '@tradewind/log/parking/redelivery.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import { sagaErrors } from '../errors.ts';
 import type { TimerData } from './timer.ts';
 
@@ -84,6 +85,6 @@ export function startTimerPoller(
 }
 
 function describeTimer({ id, data }: Timer): object {
-  const { traceparent, id: correlationid = id } = Object(data) as TimerData;
+  const { traceparent, id: correlationid = id } = asRecord(data) as TimerData;
   return messageFields({ traceparent, correlationid });
 }

@@ -6,6 +6,7 @@ import { commandTask } from '@tradewind/declaration/reactions/command-task.ts';
 import { Aggregates, type VersionedState } from '@tradewind/event-store/aggregates.ts';
 import type { AppendEffects, OutgoingTask } from '@tradewind/event-store/port.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
@@ -162,7 +163,7 @@ export class ScheduleRuns {
       return [commandTask(this.#context, target.send, checkMadeData(target.send, made, sources), address)];
     }
     const { input, id: field } = target.start.definition;
-    if (Object(made)[field] !== runId)
+    if (asRecord(made)[field] !== runId)
       throw new Error(`data of the schedule ${name} must give runId as ${field}, so that each tick has its own saga`);
     await this.#context
       .use(target.start)

@@ -1,6 +1,7 @@
 import type { TextField } from '@tradewind/declaration/commands/stream-id.ts';
 import type { Part } from '@tradewind/declaration/part.ts';
 import { hasOwnQueue } from '@tradewind/declaration/service.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import { nameOf, type CommandType, type DataOf, type EventType } from '@tradewind/messages/contract.ts';
 import { checkName, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { z } from 'zod';
@@ -109,7 +110,7 @@ function toEach(subject: string, { startOn, endOn = [], key, atStart }: Untyped)
 /** Returns the `data` of a schedule that has none: the fields of the starting event and of the tick, and the saga's id. */
 function defaultData(subject: string, target: ScheduleDefinition['target'], startOn: EventType | undefined) {
   const [message, id] = 'send' in target ? [target.send] : [target.start.definition.input, target.start.definition.id];
-  const ofEvent = Object.keys(Object(startOn && shapeOf(startOn)));
+  const ofEvent = Object.keys(asRecord(startOn && shapeOf(startOn)));
   if (id !== undefined && ofEvent.includes(id))
     refuseDeclaration(`${subject} starts a saga for each tick, so ${id} cannot be its id: give the saga a field runId`);
   const given = ['runId', 'at', id, ...ofEvent];
@@ -118,7 +119,7 @@ function defaultData(subject: string, target: ScheduleDefinition['target'], star
       ([field, schema]) => !given.includes(field) && !z.safeParse(schema, undefined).success,
     ) ?? [];
   if (missing) refuseDeclaration(`${subject} has no value for the field ${missing}: give it the option data`);
-  return (tick: Tick, event: unknown) => ({ ...Object(event), ...tick, ...(id && { [id]: tick.runId }) }) as unknown;
+  return (tick: Tick, event: unknown) => ({ ...asRecord(event), ...tick, ...(id && { [id]: tick.runId }) }) as unknown;
 }
 
 function shapeOf({ definition: { schema } }: Pick<EventType, 'definition'>): z.ZodRawShape | undefined {

@@ -1,5 +1,6 @@
 import { decodeWrite } from '@tradewind/declaration/routes/write-token.ts';
 import { firstOf, toStoredTenant, type Tenants } from '@tradewind/declaration/tenants/tenants.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { tenantOf } from '@tradewind/messages/tenant.ts';
 import type { GatewayReply, GatewayRequest } from '../client/gateway-client.ts';
@@ -45,7 +46,7 @@ export class TenantWatch {
 
   noteExchange(exchange: Exchange): void {
     const { tenant, request, reply } = exchange;
-    const { id } = Object(reply.body) as { id?: unknown };
+    const { id } = asRecord(reply.body) as { id?: unknown };
     const isMadeUp =
       request.method !== 'GET' && typeof id === 'string' && UUID.test(id) && !toText(request).includes(id);
     if (isMadeUp && !this.#owners.has(id)) this.#owners.set(id, tenant);
@@ -65,7 +66,7 @@ export class TenantWatch {
         const subject = `${request.method} ${request.path}`;
         const mark = marks.find((each) => hasMark(reply.text, each));
         if (mark) yield [subject, this.#describe(tenant, mark)];
-        const { stream } = decodeWrite(String(Object(reply.body).after)) ?? {};
+        const { stream } = decodeWrite(String(asRecord(reply.body).after)) ?? {};
         if (stream !== undefined && !this.#isStreamOf(tenant, stream))
           yield [subject, `the tenant ${tenant} is answered with a write to ${stream}`];
       }

@@ -1,3 +1,4 @@
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 import type { HttpRequest, HttpResponse } from '@tradewind/chassis/http/client.ts';
 import { splitTarget } from '@tradewind/chassis/http/router.ts';
@@ -68,7 +69,7 @@ export class GatewayClient {
       }));
     this.waiting += 1;
     const reply = await this.#retry(asked).finally(() => (this.waiting -= 1));
-    Object.assign(answer, { status: reply.status, code: reply.status >= 400 ? Object(reply.body).code : undefined });
+    Object.assign(answer, { status: reply.status, code: reply.status >= 400 ? asRecord(reply.body).code : undefined });
     const name = `${method} ${route?.path ?? '(no route)'} ${reply.status}`;
     if (who !== undefined) this.answers.set(name, (this.answers.get(name) ?? 0) + 1);
     return reply;

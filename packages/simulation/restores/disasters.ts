@@ -1,5 +1,6 @@
 import type { StoredEvent } from '@tradewind/event-store/memory/durable.ts';
 import { decodeMessage } from '@tradewind/log/message.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import { describeFault } from '../faults/describe-fault.ts';
 import { takeSnapshot } from '../faults/snapshot.ts';
@@ -39,7 +40,7 @@ export function injectDisaster(disaster: Fault & Disaster, context: OperatorCont
       simulation.breaches.push({
         invariant: 'the-recovery-works',
         subject: disaster.kind,
-        detail: String(Object(error).stack),
+        detail: String(asRecord(error).stack),
       }),
     )
     .finally(() => (restores.open -= 1));

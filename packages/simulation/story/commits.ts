@@ -1,6 +1,7 @@
 import { CommandAnswered } from '@tradewind/declaration/commands/engine-events.ts';
 import { PartAdded } from '@tradewind/declaration/reactions/first-start.ts';
 import type { System } from '@tradewind/declaration/system.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import type { CommandType, DataOf, EventType } from '@tradewind/messages/contract.ts';
 import type { NewEvent } from '@tradewind/messages/envelope.ts';
@@ -66,8 +67,8 @@ export class CommitTeller {
    * not already shown with that value.
    */
   #takeNews({ data, correlationid: id }: NewEvent): Record<string, unknown> {
-    const asked: Record<string, unknown> = Object(this.#requests.findLast(({ ids }) => ids.includes(id))?.body);
-    const news = Object.entries(Object(data)).filter(([name, value]) => {
+    const asked = asRecord(this.#requests.findLast(({ ids }) => ids.includes(id))?.body);
+    const news = Object.entries(asRecord(data)).filter(([name, value]) => {
       const [json, before] = [JSON.stringify(value), this.#shown.get(`${id} ${name}`)];
       this.#shown.set(`${id} ${name}`, json);
       return value !== id && json !== before && json !== JSON.stringify(asked[name]);

@@ -1,4 +1,5 @@
 import type { Choices } from '@tradewind/declaration/workload.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import { z } from 'zod';
 
 type Schema = z.core.JSONSchema.JSONSchema;
@@ -50,7 +51,7 @@ class Example {
   }
 
   of(given: unknown, field: string, depth: number): unknown {
-    const schema: Schema = Object(given);
+    const schema: Schema = asRecord(given);
     const { random } = this.#options;
     const listed = 'const' in schema ? [schema.const] : (schema.examples ?? schema.enum);
     const alternatives = schema.anyOf ?? schema.oneOf;

@@ -2,6 +2,7 @@ import type { Route } from '@tradewind/chassis/http/route.ts';
 import { inspect } from '@tradewind/declaration/manifest.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import type { Answer, Visitor } from '@tradewind/declaration/workload.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { z } from 'zod';
 import { examplesOf, isId } from './example.ts';
@@ -84,7 +85,7 @@ class GuessedRequest {
   send(visitor: Visitor, numberOf: (field: string) => number, id?: unknown): Promise<Answer> {
     const { method, path: template, roles } = this.route;
     const options = { random: visitor.random, numberOf };
-    const params: Record<string, unknown> = Object(this.#params?.(options));
+    const params = asRecord(this.#params?.(options));
     const known = typeof id === 'string' ? [id] : [];
     const path = template.replaceAll(/\{(\w+)\}/g, (_, name: string) =>
       encodeURIComponent(known.shift() ?? String(params[name] ?? numberOf(name))),

@@ -1,6 +1,7 @@
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import type { Port } from '@tradewind/declaration/part.ts';
 import type { Answer, Inspector, RequestOptions, Visitor, Workload } from '@tradewind/declaration/workload.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { toMilliseconds } from '@tradewind/messages/duration.ts';
 import { scopedId } from '@tradewind/messages/tenant.ts';
@@ -149,7 +150,7 @@ class WorkloadRun implements DriverRun<Visit> {
       const request = { method, path: encodePath(path), who: scopedId(tenant, id), ...content(name) };
       const { status, headers, body: answered, text } = await this.#send(request, tenant);
       if (id === SET_UP && status >= 400 && !this.#workload.isGuessed)
-        throw new Error(`${method} ${path} is answered with ${status}: ${describeProblem(Object(answered), text)}`);
+        throw new Error(`${method} ${path} is answered with ${status}: ${describeProblem(asRecord(answered), text)}`);
       return { status, headers, body: answered, text };
     };
     const send = (method: GatewayRequest['method'], path: string, body?: object, options?: RequestOptions) =>

@@ -1,3 +1,4 @@
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import { conversionsIn, isFixedPoint, safeParseOnce, withoutConversions } from '@tradewind/messages/conversions.ts';
 import type { z } from 'zod';
 
@@ -18,7 +19,7 @@ export function createRowParser(schema: z.ZodObject, events: readonly z.ZodType[
   const converting = Object.entries<z.ZodType>(shape).filter(([, field]) => conversionsIn(field).length > 0);
   return (after: unknown, stored: string | undefined, refold: Refold): z.ZodSafeParseResult<unknown> => {
     if (converting.length === 0 || stored === undefined) return safeParseOnce(schema, after, passed);
-    const kept = converting.filter(([name, field]) => isKept({ name, field, stored, refold }, Object(after)[name]));
+    const kept = converting.filter(([name, field]) => isKept({ name, field, stored, refold }, asRecord(after)[name]));
     const settled = Object.fromEntries(kept.map(([name, field]) => [name, withoutConversions(field)]));
     return safeParseOnce(schema.clone({ ...schema.def, shape: { ...schema.shape, ...settled } }), after, passed);
   };
@@ -36,7 +37,7 @@ function isKept(
   const { [name]: before, ...others } = JSON.parse(stored) as Row;
   const isValue = (other: unknown) => JSON.stringify(other) === JSON.stringify(value);
   if (before === undefined || isFixedPoint(field, before)) return false;
-  if (isValue(attempt(() => Object(refold(others))[name]))) return false;
+  if (isValue(attempt(() => asRecord(refold(others))[name]))) return false;
   if (isValue(before)) return true;
   throw new TypeError(
     `the row's schema converts ${name}, which the handler computes from its converted value: convert it in the handler`,

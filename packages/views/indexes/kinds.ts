@@ -1,3 +1,4 @@
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import { z } from 'zod';
 
 /** What a field of a row holds besides null. `texts` is a list of texts, and `json` is anything else. */
@@ -31,7 +32,7 @@ function kindOf(schema: Schema, definitions: Record<string, Schema>): Kind {
 function plainKindOf({ type, format = '', items }: Schema, definitions: Record<string, Schema>): Kind {
   if (type === 'string') return KINDS_OF_FORMATS[format] ?? 'text';
   if (type === 'integer' || type === 'number' || type === 'boolean') return type;
-  const listed = type === 'array' ? alternativesOf(Object(items) as Schema, definitions) : [];
+  const listed = type === 'array' ? alternativesOf(asRecord(items) as Schema, definitions) : [];
   return listed.length > 0 && listed.every((each) => each.type === 'string') ? 'texts' : 'json';
 }
 

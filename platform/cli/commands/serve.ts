@@ -1,3 +1,4 @@
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { Command } from 'commander';
 import { addCommand } from '../command-help.ts';
 import { requireSystemFile, loadSystemAt } from '../system-file.ts';
@@ -33,7 +34,7 @@ export function serve(program: Command, context: CommandContext): void {
       await run(file, command.optsWithGlobals<Options>(), context).catch(async (cause: unknown) => {
         const { describeFault } = await import('@tradewind/access/faults/describe-fault.ts');
         // All wrong variables are named at once, since each attempt may cost a deployment.
-        const { code, message, canRetry } = Object(cause) as { code?: string; message: string; canRetry?: boolean };
+        const { code, message, canRetry } = asRecord(cause) as { code?: string; message: string; canRetry?: boolean };
         const line = code === 'config-invalid' ? message.replaceAll('\n', '; ') : firstLine(describeFault(cause));
         throw canRetry ? new UncertainOutcome(line, TRY_AGAIN) : new UserError(line, { cause });
       });

@@ -1,3 +1,4 @@
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { FinishedSpan } from '@tradewind/tracing/finished-span.ts';
 
 // Service processes send their spans to the console over the IPC channel to their parent. That leaves OpenTelemetry's
@@ -34,6 +35,6 @@ export function sendSpansToParent(): (span: FinishedSpan) => void {
 
 /** Extracts the spans from a child's IPC message. A service's own code may send other messages. */
 export function readSpans(message: unknown): FinishedSpan[] {
-  const { spans } = Object(message) as Partial<SpansMessage>;
+  const { spans } = asRecord(message) as Partial<SpansMessage>;
   return Array.isArray(spans) ? spans : [];
 }

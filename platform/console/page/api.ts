@@ -1,4 +1,5 @@
 import type { ProblemDetails } from '@tradewind/chassis/http/problem.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { CallOptions } from './extension.d.ts';
 import { SECRET_HEADER } from '../secret-header.ts';
 import { currentSecret } from './secret.ts';
@@ -172,7 +173,7 @@ export function parseJson(text: string): unknown {
 function readBody<Body>({ status, type, text }: Reply): Body {
   if (status === 204) return undefined as Body;
   const body = parseJson(text);
-  if (status >= 300) throw new ApiProblem(status, describeProblem(status, Object(body)));
+  if (status >= 300) throw new ApiProblem(status, describeProblem(status, asRecord(body)));
   // A proxy may answer with a page of its own, such as a login.
   if (body === undefined && text !== '' && /json|html/.test(type)) throw new Error('The answer is not JSON.');
   return (body === undefined ? {} : body) as Body;

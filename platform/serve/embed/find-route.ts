@@ -2,6 +2,7 @@ import { rolesOf } from '@tradewind/chassis/http/caller.ts';
 import type { Caller } from '@tradewind/chassis/http/route.ts';
 import type { RouteAction, Served } from '@tradewind/declaration/routes/served.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import { nameOf, type CommandType } from '@tradewind/messages/contract.ts';
 import type { Saga } from '@tradewind/sagas/saga.ts';
 import type { View, ViewTotals } from '@tradewind/views/declared-view.ts';
@@ -77,7 +78,7 @@ function address(
   { route: { path, params }, keyParam = params[0] }: Served,
   { id, fields }: Call,
 ): Addressed | undefined {
-  const values: Record<string, unknown> = { ...Object(fields), ...(id !== undefined && { [String(keyParam)]: id }) };
+  const values: Record<string, unknown> = { ...asRecord(fields), ...(id !== undefined && { [String(keyParam)]: id }) };
   if (!params.every((name) => fitsPath(values[name]))) return undefined;
   return {
     path: path.replaceAll(/\{(\w+)\}/g, (_, name: string) => encodeURIComponent(String(values[name]))),

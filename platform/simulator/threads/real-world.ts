@@ -6,6 +6,7 @@ import path from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { getCallSites } from 'node:util';
 import { isUsersFile } from '@tradewind/access/user-modules.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 
 /** A nondeterministic call by the user's code, such as reading the real clock, which no seed can replay. */
 export interface Escape {
@@ -131,7 +132,7 @@ function replaceImmediates(): void {
     process.nextTick(() => immediate.isCleared || task(...args));
     return immediate;
   };
-  const clearImmediate = (immediate: unknown) => void Object.assign(Object(immediate), { isCleared: true });
+  const clearImmediate = (immediate: unknown) => void Object.assign(asRecord(immediate), { isCleared: true });
   Object.assign(globalThis, { setImmediate, clearImmediate });
 }
 

@@ -1,3 +1,4 @@
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { Clients } from '@tradewind/simulation/client/clients.ts';
 import type { GatewayClient, GatewayReply, GatewayRequest } from '@tradewind/simulation/client/gateway-client.ts';
 import { SimulatedRefunds } from './refunds.ts';
@@ -137,7 +138,7 @@ export class SimulatedUsers {
         sums.flatMap((sum) => (this.#prices.get(productId) ?? []).map((price) => sum + quantity * price)),
       [0],
     );
-    if (!costs.includes(Number(Object(body['total']).amount)))
+    if (!costs.includes(Number(asRecord(body['total']).amount)))
       this.#reportBreach('orders-cost-their-lines', orderId, `${costs.join(' or ')} expected, got ${text}`);
   }
 

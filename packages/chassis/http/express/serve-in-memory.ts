@@ -1,5 +1,6 @@
 import { createServer, request as sendRequest, type IncomingMessage } from 'node:http';
 import { duplexPair } from 'node:stream';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import express, { type Request, type RequestHandler, type Response } from 'express';
 import type { Clock } from '../../clock.ts';
 import { endToEndHeaders } from '../end-to-end.ts';
@@ -78,7 +79,7 @@ export function serveInMemory(
 
 /** Whether an error is the client's fault. Express and its body parsers mark such errors with a status. */
 function isBlameOfRequest(error: unknown): error is { status: number; message: string } {
-  const { status, expose } = Object(error) as { status?: unknown; expose?: unknown };
+  const { status, expose } = asRecord(error) as { status?: unknown; expose?: unknown };
   return typeof status === 'number' && status >= 400 && status < 500 && expose === true;
 }
 

@@ -1,3 +1,4 @@
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import { describeWait } from '@tradewind/sagas/inspection/describe-wait.ts';
 import {
   openStates,
@@ -125,7 +126,7 @@ export function formatStory(story: SagaStory): string {
  */
 function summariseData(event: string, data: unknown): string {
   if (event === 'SagaStarted') return '';
-  const { step, answer } = Object(data) as { step?: string; answer?: { type: string; data: unknown } };
+  const { step, answer } = asRecord(data) as { step?: string; answer?: { type: string; data: unknown } };
   if (!answer && event !== 'SagaStepDone') return JSON.stringify(data);
   return answer
     ? `${step ?? 'kept'}: ${answer.type.replace(/^tradewind\./, '')} ${JSON.stringify(answer.data)}`

@@ -1,3 +1,4 @@
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import { useRef, useState } from 'preact/hooks';
 import { href } from '../address.ts';
 import { ApiProblem, isUncertain, messageOf, newTraceId, parseJson, send } from '../api.ts';
@@ -160,7 +161,7 @@ function Uncertainty({ idempotent }: { idempotent: boolean }) {
 function AnswerPanel({ answer: { status, text, tookMs, traceId } }: { answer: Answer }) {
   const [isWhole, setWhole] = useState(false);
   const body = parseJson(text);
-  const { id } = Object(body) as { id?: unknown };
+  const { id } = asRecord(body) as { id?: unknown };
   const shown = body === undefined ? text : JSON.stringify(body, null, 2);
   const isCut = shown.length > SHOWN && !isWhole;
   const aside = (

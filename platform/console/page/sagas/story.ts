@@ -1,4 +1,5 @@
 import type { Outline } from '@tradewind/declaration/outline-types.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import { nameOfMessage } from '../message-name.ts';
 
 /** The fields of the engine's events that say what happened. */
@@ -23,12 +24,12 @@ const MAX_SHOWN = 8;
 export function describeEvent({ name, data }: { name: string; data: unknown }, system: Outline): string {
   // A saga that defines its own stored format has its contract's event names instead of `Saga…`, and gets no summary.
   if (!name.startsWith('Saga')) return '';
-  const { step, attempt, answer, reason, detail, steps = [], by, outcome } = Object(data) as EngineData;
+  const { step, attempt, answer, reason, detail, steps = [], by, outcome } = asRecord(data) as EngineData;
   return [
     step,
     answer?.type && `answered by ${nameOfMessage(answer.type, system)}`,
     attempt && `attempt ${attempt}`,
-    describeDecision(Object(data) as EngineData),
+    describeDecision(asRecord(data) as EngineData),
     reason,
     detail,
     steps.length > 0 && `${answer ? 'for' : 'next'} ${firstOf(steps)}`,

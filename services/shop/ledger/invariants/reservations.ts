@@ -3,6 +3,7 @@ import { streamName } from '@tradewind/contracts/ids.ts';
 import { inventory } from '@tradewind/contracts/inventory.ts';
 import { audit } from '@tradewind/ledger/audit.ts';
 import type { StateTable } from '@tradewind/ledger/tables.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import { formatMoney } from '@tradewind/messages/format-money.ts';
 import type { Money } from '@tradewind/messages/money.ts';
 import { describeUnits, move, NO_UNITS, type Units } from '../product-units.ts';
@@ -33,7 +34,7 @@ export const reservationsMatch = audit({
           list(listed, event);
         },
         level: ({ level: { name, free, held, spent, data } }) =>
-          kept.set(name, { ...(Object(data) as Listing), available: free, reserved: held, sold: spent }),
+          kept.set(name, { ...(asRecord(data) as Listing), available: free, reserved: held, sold: spent }),
       },
       findings() {
         const breaches = context.breaches();
