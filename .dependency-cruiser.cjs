@@ -1,7 +1,7 @@
 const { globSync, readFileSync } = process.getBuiltinModule('node:fs');
 const { dirname } = process.getBuiltinModule('node:path');
 
-const TESTS = '\\.(test|contract)\\.ts$|/contract/';
+const TESTS = '\\.(test|conformance)\\.ts$|/conformance/';
 /**
  * The project that `tradewind new` writes. It counts as a user's code, not as part of the workspace that stores it.
  */

@@ -20,8 +20,8 @@ const adapters = [
   'services/importer/**',
   'services/shop/{commands,demo,load,tour}/**',
   '**/*.test.ts',
-  '**/*.contract.ts',
-  '**/contract/**',
+  '**/*.conformance.ts',
+  '**/conformance/**',
 ];
 
 const neverWritten = [
@@ -79,7 +79,7 @@ export default tseslint.config(
     },
   },
   {
-    files: ['**/*.test.ts', '**/*.contract.ts', '**/contract/**', '**/*.compat.ts', 'test/**', 'e2e/**'],
+    files: ['**/*.test.ts', '**/*.conformance.ts', '**/conformance/**', '**/*.compat.ts', 'test/**', 'e2e/**'],
     rules: {
       'max-lines-per-function': 'off',
       '@typescript-eslint/no-non-null-assertion': 'off',

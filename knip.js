@@ -37,8 +37,11 @@ export default {
         'ps',
       ],
     },
-    'packages/*': { entry: ['**/*.test.ts', 'contract/*.ts', '**/*.contract.ts'], project: '**/*.ts' },
-    'services/*': { entry: ['**/*.test.ts', 'contract/*.ts', '**/*.contract.ts'], project: '**/*.ts' },
+    'packages/*': {
+      entry: ['commands/{guard,aggregate-executor}.ts', '**/*.test.ts', 'conformance/*.ts', '**/*.conformance.ts'],
+      project: '**/*.ts',
+    },
+    'services/*': { entry: ['**/*.test.ts', 'conformance/*.ts', '**/*.conformance.ts'], project: '**/*.ts' },
     'services/gateway': { entry: ['main.ts'] },
     'services/shop': {
       entry: [
@@ -50,7 +53,7 @@ export default {
         'console/pages.tsx',
         'deploy.config.ts',
         '**/*.test.ts',
-        '**/contract/*.ts',
+        '**/conformance/*.ts',
       ],
       project: '**/*.{ts,tsx}',
       ignoreDependencies: ['tradewind'],

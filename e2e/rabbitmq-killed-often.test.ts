@@ -4,7 +4,7 @@ import { systemLogger } from '@tradewind/chassis/system/logger.ts';
 import { systemRandom } from '@tradewind/chassis/system/random.ts';
 import type { Delivery, Tasks, DeliveryOutcome } from '@tradewind/tasks/port.ts';
 import { openRabbitTasks } from '@tradewind/tasks/rabbitmq/tasks.ts';
-import { task } from '@tradewind/tasks/contract/harness.ts';
+import { task } from '@tradewind/tasks/conformance/harness.ts';
 import { startRabbit, type RabbitServer } from '../test/brokers/containers.ts';
 import { waitUntil } from '../test/wait-until.ts';
 import { e2eConfig } from './harness/config.ts';

@@ -10,7 +10,7 @@ import { createEmitter, emit, OWN_IMPORT, resolveImport, ROOT } from './emitter.
  */
 const BLOCKS = ['chassis', 'event-store', 'log', 'resilience', 'tasks'];
 const RELEASED = 'services/shop/released';
-const FOR_TESTS = ['**/*.test.ts', '**/*.contract.ts', '**/contract/**', '**/{dist,node_modules}'];
+const FOR_TESTS = ['**/*.test.ts', '**/*.conformance.ts', '**/conformance/**', '**/{dist,node_modules}'];
 
 /** A file's package, and its path in that package's `dist`. */
 interface Place {

@@ -16,7 +16,7 @@ const ENTRIES = new Map([
 const NO_PART = [
   'services/{shop,importer,gateway}/**',
   'services/*/{main.ts,migrate/**}',
-  '**/{*.test.ts,*.contract.ts,contract/**,node_modules/**}',
+  '**/{*.test.ts,*.conformance.ts,conformance/**,node_modules/**}',
 ];
 
 /** An import of a module of packages/ by a file of the shop. */

@@ -50,7 +50,7 @@ test('the package holds what runs and its manual, and no tests of its own', () =
     files.filter(
       (file) =>
         !file.startsWith('platform/starter/template/') &&
-        /\.(test|contract)\.|\/(contract|dist|released)\/|Dockerfile$|^(bench|charts\/(platform|test)|e2e|test)\//.test(
+        /\.(test|conformance)\.|\/(conformance|dist|released)\/|Dockerfile$|^(bench|charts\/(platform|test)|e2e|test)\//.test(
           file,
         ),
     ),

@@ -6,7 +6,7 @@ import { topics } from '@tradewind/contracts/topology.ts';
 import { PARTITIONS } from '@tradewind/messages/names.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import { openPostgresLog } from '@tradewind/log/postgres/log.ts';
-import { OrderEvents } from '@tradewind/order-history/contract/order-events.ts';
+import { OrderEvents } from '@tradewind/order-history/conformance/order-events.ts';
 import { openPostgresReadModel } from '@tradewind/order-history/read-model/postgres/read-model.ts';
 import type { ReadModel } from '@tradewind/order-history/read-model/port.ts';
 import { catchUpWithLog } from '@tradewind/order-history/rebuild/catch-up.ts';

@@ -3,7 +3,7 @@ import type { ComposePlatform } from '@tradewind/compose/platform.ts';
 import { composeOwnerAccess } from '@tradewind/compose/servers/owner-access.ts';
 import { topics } from '@tradewind/contracts/topology.ts';
 import { databaseName } from '@tradewind/declaration/access.ts';
-import { message } from '@tradewind/log/contract/harness.ts';
+import { message } from '@tradewind/log/conformance/harness.ts';
 import { ServerUsers } from '../../e2e/harness/users.ts';
 import { loadShop } from './shop/loaded.ts';
 import { withDatabase } from './usage.ts';

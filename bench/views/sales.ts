@@ -3,7 +3,7 @@ import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { contract } from '@tradewind/messages/contract.ts';
 import { GenerationWriter } from '@tradewind/views/consumer/writer.ts';
-import { ViewTestBed } from '@tradewind/views/contract/test-bed.ts';
+import { ViewTestBed } from '@tradewind/views/conformance/test-bed.ts';
 import { BATCH_SIZE } from '@tradewind/views/running-view.ts';
 import { openPostgresViewStore } from '@tradewind/views/store/postgres/store.ts';
 import { view } from '@tradewind/views/view.ts';

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
-import { message } from '@tradewind/log/contract/harness.ts';
+import { message } from '@tradewind/log/conformance/harness.ts';
 import { memoryLog } from '@tradewind/log/memory/log.ts';
 import { logConfig } from '@tradewind/service-runner/config.ts';
 import { Registry } from 'prom-client';

@@ -141,7 +141,7 @@ export class Attempts {
       (response) => {
         this.#forget(attempt);
         this.#count(attempt, response);
-        if (response.headers['connection'] === 'close') balancer.doubt(origin);
+        if (response.headers['connection'] === 'close') balancer.requestProbe(origin);
         if (response.rest) destroyOnAbort(response.rest, [signal, outer]);
         return this.#judgeResponse(response);
       },

@@ -17,7 +17,7 @@ function open(list: Endpoint[], policy = {}) {
     strategy: roundRobin(),
     clock: { elapsed: () => time.now },
     policy,
-    onDoubt: (origin) => doubts.push(origin),
+    onProbeWanted: (origin) => doubts.push(origin),
     onChange: ({ origin, health }) => changes.push(`${origin} ${health.status}`),
   });
   /** Returns the endpoints chosen for the next requests, each of which is answered at once. */

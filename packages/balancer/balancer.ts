@@ -52,7 +52,7 @@ export interface BalancerOptions {
   /** Called when an endpoint is ejected, or comes back. */
   onChange?(endpoint: EndpointStatus): void;
   /** Called when an endpoint has fallen silent or may be about to stop, and so should be probed. */
-  onDoubt?(origin: string): void;
+  onProbeWanted?(origin: string): void;
 }
 
 /** Spreads the requests for one service over its endpoints, and avoids those that are unhealthy. */
@@ -166,7 +166,7 @@ export class Balancer {
     if (!endpoint || !isActive(endpoint)) return;
     if (!this.#all.some((other) => other !== endpoint && other.tier === endpoint.tier && isActive(other))) return;
     endpoint.silent = endpoint.hungUp = true;
-    this.doubt(origin);
+    this.requestProbe(origin);
   }
 
   /** Records the load that an endpoint reports for itself. */
@@ -176,8 +176,8 @@ export class Balancer {
   }
 
   /** Asks for a probe of an endpoint whose health is in doubt. */
-  doubt(origin: string): void {
-    if (this.#endpoints.size > 1) this.#options.onDoubt?.(origin);
+  requestProbe(origin: string): void {
+    if (this.#endpoints.size > 1) this.#options.onProbeWanted?.(origin);
   }
 
   #end(endpoint: KnownEndpoint, end: AttemptEnd, begun: number): void {
@@ -224,7 +224,7 @@ export class Balancer {
       const { silent, inFlight, latency, heardAt } = other;
       if (silent || !seemsHung(this.#lively.ms - heardAt, { inFlight, usualMs: latencyMs(latency) })) continue;
       other.silent = true;
-      this.#options.onDoubt?.(other.origin);
+      this.#options.onProbeWanted?.(other.origin);
     }
   }
 }

@@ -112,7 +112,7 @@ class Peer {
       endpoints,
       strategy: createStrategy(strategy, random),
       clock,
-      onDoubt: (origin) => this.#prober?.ask(origin),
+      onProbeWanted: (origin) => this.#prober?.ask(origin),
       onChange: ({ origin, health }) => {
         if (health.status === 'ejected') {
           this.#ejections += 1;

@@ -3,7 +3,7 @@ import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
 import { VirtualClock } from '../../test/virtual-clock.ts';
 import { Aggregates } from './aggregates.ts';
-import { expectStream, newEvent, storedResponse } from './contract/harness.ts';
+import { expectStream, newEvent, storedResponse } from './conformance/harness.ts';
 import { DurableState } from './memory/durable.ts';
 import { memoryEventStore } from './memory/store.ts';
 import type { EventStore, StreamRead } from './port.ts';

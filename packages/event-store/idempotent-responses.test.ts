@@ -3,7 +3,7 @@ import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { IdempotencyKey, RouteResponse } from '@tradewind/chassis/http/route.ts';
 import { VirtualClock } from '../../test/virtual-clock.ts';
 import { IdempotentResponses } from './idempotent-responses.ts';
-import { newEvent, expectStream, storedResponse } from './contract/harness.ts';
+import { newEvent, expectStream, storedResponse } from './conformance/harness.ts';
 import { KeyDigests } from './key-digest.ts';
 import { memoryEventStore } from './memory/store.ts';
 import { storeErrors, type EventStore } from './port.ts';

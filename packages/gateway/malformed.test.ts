@@ -8,7 +8,7 @@ import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import { sampleManifest } from './contract/sample-manifest.ts';
+import { sampleManifest } from './conformance/sample-manifest.ts';
 import { gateway } from './service.ts';
 
 /** The requests that reached the service behind the gateway: method, path and length of the body. */

@@ -10,7 +10,7 @@ import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import { sampleManifest } from './contract/sample-manifest.ts';
+import { sampleManifest } from './conformance/sample-manifest.ts';
 import { gateway } from './service.ts';
 
 /** The handler of the service behind the gateway, which each test sets. */

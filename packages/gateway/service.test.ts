@@ -21,7 +21,7 @@ import { Registry } from 'prom-client';
 import { z } from 'zod';
 import { mountConsoleRedirect } from './express/console.ts';
 import { mountDocs } from './express/docs.ts';
-import { sampleManifest } from './contract/sample-manifest.ts';
+import { sampleManifest } from './conformance/sample-manifest.ts';
 import { gateway, type GatewayManifest, type GatewaySettings } from './service.ts';
 
 const identity = { issuer: 'tradewind-test', audience: 'tradewind', clock };

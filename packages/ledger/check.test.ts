@@ -19,7 +19,7 @@ import { audit } from './audit.ts';
 import { Breaches } from './breaches.ts';
 import { exitCode } from './check-result.ts';
 import type { CheckOptions } from './check.ts';
-import { broken, InnTestBed, lineOf } from './contract/inn-test-bed.ts';
+import { broken, InnTestBed, lineOf } from './conformance/inn-test-bed.ts';
 import {
   billing,
   billingService,
@@ -29,8 +29,8 @@ import {
   inn,
   onlyConfirmedHold,
   rooms,
-} from './contract/inn.ts';
-import { checkWithState, verdictOf } from './contract/same-verdict.ts';
+} from './conformance/inn.ts';
+import { checkWithState, verdictOf } from './conformance/same-verdict.ts';
 import { formatCheckResult } from './format.ts';
 import { invariant } from './invariant.ts';
 import type { LedgerSources } from './sources.ts';

@@ -2,8 +2,8 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { contract } from '@tradewind/messages/contract.ts';
 import { z } from 'zod';
 import type { Audit } from './audit.ts';
-import { InnTestBed } from './contract/inn-test-bed.ts';
-import { bookings, inn, rooms } from './contract/inn.ts';
+import { InnTestBed } from './conformance/inn-test-bed.ts';
+import { bookings, inn, rooms } from './conformance/inn.ts';
 import { invariant } from './invariant.ts';
 
 const bed = new InnTestBed();

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { handleByKey } from './handle-by-key.ts';
-import { message, messageNumber } from './contract/harness.ts';
+import { message, messageNumber } from './conformance/harness.ts';
 import type { LogRecord } from './port.ts';
 
 const record = (key: string, n: number): LogRecord => ({

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { message } from './contract/harness.ts';
+import { message } from './conformance/harness.ts';
 import { decodeMessage, encodeMessage } from './message.ts';
 import { MAX_MESSAGE_BYTES } from './port.ts';
 

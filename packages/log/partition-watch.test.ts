@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import { ManualClock } from './contract/manual-clock.ts';
+import { ManualClock } from './conformance/manual-clock.ts';
 import { DurableLog, MemoryPartition } from './memory/durable.ts';
 import { memoryLog } from './memory/log.ts';
 import { PartitionWatch } from './partition-watch.ts';

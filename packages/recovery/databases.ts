@@ -41,7 +41,7 @@ async function recoverOnce(options: RecoveryOptions, startedAt: number): Promise
   const run = new Run(options);
   const databases = new Map(run.storing.map((service) => [service.name, new DatabaseRecovery(run, service)]));
   const all = [...databases.values()];
-  for (const database of all) await database.takeBack();
+  for (const database of all) await database.storeLostEvents();
 
   const begun = all.flatMap(({ begunAt }) => begunAt ?? []);
   const mayRun = run.dryRun && !options.isAlone && begun.length === 0;

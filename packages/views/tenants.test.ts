@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { inTenant } from '@tradewind/chassis/tenant.ts';
 import { VirtualClock } from '../../test/virtual-clock.ts';
-import { bookings, status } from './contract/hotel.ts';
-import { ViewTestBed } from './contract/test-bed.ts';
+import { bookings, status } from './conformance/hotel.ts';
+import { ViewTestBed } from './conformance/test-bed.ts';
 import { scopedKey } from './fold/scope.ts';
 
 let clock: VirtualClock;

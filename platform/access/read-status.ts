@@ -1,7 +1,7 @@
 import type { PlatformStatus } from '@tradewind/console/status.ts';
 import type { ServiceNeeds } from '@tradewind/declaration/service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
-import { overdueIn, type SlowCalls } from '@tradewind/declaration/workers/slow-calls.ts';
+import { overdueIn, type SlowCalls } from '@tradewind/declaration/runtime/workers/slow-calls.ts';
 import { totalLag } from '@tradewind/log/total-lag.ts';
 import type { BrokerConnections } from './brokers.ts';
 

@@ -2,7 +2,7 @@ import { PostgresPool } from '@tradewind/chassis/postgres/pool.ts';
 import type { PlatformStatus } from '@tradewind/console/status.ts';
 import { databaseName } from '@tradewind/declaration/access.ts';
 import type { System } from '@tradewind/declaration/system.ts';
-import { SLOW_CALLS, type SlowCalls } from '@tradewind/declaration/workers/slow-calls.ts';
+import { SLOW_CALLS, type SlowCalls } from '@tradewind/declaration/runtime/workers/slow-calls.ts';
 import type { BrokerConnections } from './brokers.ts';
 import { parks, readStatus, type StatusSources } from './read-status.ts';
 

@@ -28,7 +28,7 @@ import { runTests } from './commands/test.ts';
 import { token } from './commands/token.ts';
 import type { Edition } from './edition.ts';
 import type { ExtensionDefinition } from './extension.ts';
-import { guardTerminal } from './guard-terminal.ts';
+import { toSafeTerminal } from './safe-terminal.ts';
 import { MeantSystem, toUsersFault } from './meant-system.ts';
 import { namesOf } from './system-names.ts';
 import { topologies } from './target.ts';
@@ -85,7 +85,7 @@ export async function runProgram(
   given: Terminal,
   ends: (code: number) => void = () => undefined,
 ): Promise<number> {
-  const terminal = guardTerminal(given);
+  const terminal = toSafeTerminal(given);
   let code = 0;
   const exit = (value: number): void => {
     code = value;

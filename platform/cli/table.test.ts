@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { createProgress } from '@tradewind/client/progress.ts';
 import { colourStates } from './colour-states.ts';
-import { guardTerminal } from './guard-terminal.ts';
+import { toSafeTerminal } from './safe-terminal.ts';
 import { formatFields, formatTable } from './table.ts';
 
 test('figures stand at the right edge of their column, words at the left', () => {
@@ -49,7 +49,7 @@ function openTerminal(colour: boolean) {
   const screen = { write, isTTY: true };
   return {
     written,
-    terminal: guardTerminal({ env: {}, out: write, err: write, screen, colour, interrupted: () => signal }),
+    terminal: toSafeTerminal({ env: {}, out: write, err: write, screen, colour, interrupted: () => signal }),
   };
 }
 

@@ -9,7 +9,7 @@ import { describeWith } from '../../test/describe-with.ts';
 import { sampleSystem } from '../../test/sample-system.ts';
 import { checkNames } from './chart/names.ts';
 import { composeVariables } from './compose.ts';
-import { useProjectFolder } from './contract/sample-project.ts';
+import { useProjectFolder } from './conformance/sample-project.ts';
 import { generate } from './generate.ts';
 
 const folder = useProjectFolder();

@@ -1,7 +1,7 @@
 import { parks, type StatusSources } from '@tradewind/access/read-status.ts';
 import type { ServicePorts } from '@tradewind/declaration/runtime/create-service.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
-import { readSlowCalls } from '@tradewind/declaration/workers/slow-calls.ts';
+import { readSlowCalls } from '@tradewind/declaration/runtime/workers/slow-calls.ts';
 
 /** Builds the console's sources for the services' databases, read through their ports. */
 export function storageSources(

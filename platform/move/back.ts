@@ -2,7 +2,7 @@ import { readStanding } from './check.ts';
 import type { OldDatabase } from './ends.ts';
 import { lockServers } from './move.ts';
 import type { NewDatabase, NewServers } from './new-servers.ts';
-import { isInUse, readClaim, takeBack } from './tables/claim.ts';
+import { isInUse, readClaim, revokeHandOver } from './tables/claim.ts';
 import { findNewWrite } from './tables/find-writes.ts';
 
 /**
@@ -15,7 +15,7 @@ export async function moveBack(old: OldDatabase, servers: NewServers, { dryRun }
   for (const database of servers.databases) await checkUnwritten(database);
   if (dryRun) return;
   // The new databases are closed first, so that at no moment both sides may serve.
-  for (const { session } of servers.databases) await takeBack(session);
+  for (const { session } of servers.databases) await revokeHandOver(session);
   await old.unmark();
 }
 

@@ -15,7 +15,7 @@ import { providerErrors } from '@tradewind/payments/provider/port.ts';
 import { privacyErrors } from '@tradewind/privacy/errors.ts';
 import { policyErrors } from '@tradewind/resilience/errors.ts';
 import { questionErrors } from '@tradewind/declaration/questions/errors.ts';
-import { workerErrors } from '@tradewind/declaration/workers/errors.ts';
+import { workerErrors } from '@tradewind/declaration/runtime/workers/errors.ts';
 import { sagaErrors } from '@tradewind/sagas/errors.ts';
 import { embedErrors } from '@tradewind/serve/embed/errors.ts';
 import { startupErrors } from '@tradewind/service-runner/errors.ts';

@@ -4,9 +4,9 @@ import { formatMoney } from '@tradewind/messages/format-money.ts';
 import { MAX_AMOUNT, type Money } from '@tradewind/messages/money.ts';
 import { MAX_LINES } from '@tradewind/orders/domain/order.ts';
 import { formatGroupedMoney } from '@tradewind/contracts/shown-money.ts';
-import { platformId } from '@tradewind/contracts/platform-id.ts';
+import { platformId } from './platform-id.ts';
 import { problem, type Problem } from './problem.ts';
-import { RowDoubts } from './row-doubts.ts';
+import { SuspectRows } from './suspect-rows.ts';
 import type { OrderRow } from './rows/identify-rows.ts';
 import type { Row } from './rows/parse-row.ts';
 
@@ -119,7 +119,7 @@ class OrderAssembler {
   /** The sold part and the cancelled or returned part of the order, keyed by `isUndone`. */
   readonly #orders = new Map<boolean, PastOrder>();
   readonly #lines = { sold: new OrderLines(), undone: new OrderLines() };
-  readonly #doubts = new RowDoubts();
+  readonly #suspects = new SuspectRows();
   #isWhole = true;
 
   constructor({ order, line, bytes }: OrderRow) {
@@ -135,7 +135,7 @@ class OrderAssembler {
     this.#batch.rows += 1;
     this.#batch.bytes = bytes;
     if ('told' in judged) return this.#omit(line, judged.told);
-    const wrong = 'cause' in judged ? judged : (this.#doubt(row, judged) ?? this.#take(judged));
+    const wrong = 'cause' in judged ? judged : (this.#findSuspect(row, judged) ?? this.#take(judged));
     if (wrong !== undefined) this.#fail(line, row.fields.orderId === '' ? this.#withOrderAbove(wrong) : wrong);
   }
 
@@ -187,8 +187,8 @@ class OrderAssembler {
     else failures.push({ line, ...said });
   }
 
-  #doubt(row: OrderRow, { isUndone }: Row): Problem | undefined {
-    return this.#isWhole ? this.#doubts.find(row, isUndone) : undefined;
+  #findSuspect(row: OrderRow, { isUndone }: Row): Problem | undefined {
+    return this.#isWhole ? this.#suspects.find(row, isUndone) : undefined;
   }
 
   #take(row: Row): Problem | undefined {

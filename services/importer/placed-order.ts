@@ -1,7 +1,7 @@
 import { apiPath, refusalFrom, type OperatorApi } from '@tradewind/cli/index.ts';
 import type { Money } from '@tradewind/messages/money.ts';
 import { readableId } from '@tradewind/messages/readable-id.ts';
-import { platformId } from '@tradewind/contracts/platform-id.ts';
+import { platformId } from './platform-id.ts';
 import type { Named, PastOrder } from './assemble-orders.ts';
 import { problem, type Problem } from './problem.ts';
 

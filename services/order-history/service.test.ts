@@ -11,13 +11,13 @@ import type { ParkingLot } from '@tradewind/log/parking/port.ts';
 import { logErrors, type Log } from '@tradewind/log/port.ts';
 import { Registry } from 'prom-client';
 import { VirtualClock } from '../../test/virtual-clock.ts';
-import { foldAll, readEverything } from './contract/fold-all.ts';
-import { START_TIME, OrderEvents, type OrderOutcome, type PublishedEvent } from './contract/order-events.ts';
+import { foldAll, readEverything } from './conformance/fold-all.ts';
+import { START_TIME, OrderEvents, type OrderOutcome, type PublishedEvent } from './conformance/order-events.ts';
 import { DurableReadModel } from './read-model/memory/generations.ts';
 import { memoryReadModel } from './read-model/memory/read-model.ts';
 import type { ReadModel } from './read-model/port.ts';
 import { catchUpWithLog } from './rebuild/catch-up.ts';
-import { createHistory } from './contract/create-history.ts';
+import { createHistory } from './conformance/create-history.ts';
 
 let clock: VirtualClock;
 let log: Log;

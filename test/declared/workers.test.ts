@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { readServiceReport } from '@tradewind/chassis/service-report.ts';
-import { overdueIn, readSlowCalls } from '@tradewind/declaration/workers/slow-calls.ts';
+import { overdueIn, readSlowCalls } from '@tradewind/declaration/runtime/workers/slow-calls.ts';
 import { contract, get, id, post, Refusal, saga, service, worker, z, type Duration } from 'tradewind';
 import { SystemTestBed, type Replica } from '../system-test-bed.ts';
 import { ending, expectLedgerToHold } from './endings.ts';

@@ -1,6 +1,6 @@
 import base from '../../jest.config.js';
 
-/** `BROKERS_SHORT=1` runs only these: the adapters' contracts, the rights, a listener, and the demo on compose. */
+/** `BROKERS_SHORT=1` runs only these: the adapters' conformance suites, the rights, a listener, and the demo on compose. */
 const SHORT = [
   'kafka/log',
   'kafka/refusals',

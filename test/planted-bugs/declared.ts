@@ -10,14 +10,14 @@ const inFile =
     patches: [{ file: `packages/${file}`, find, replace }],
   });
 
-const inGuard = inFile('declaration/commands/guard.ts');
-const inReceipt = inFile('declaration/commands/receipt.ts');
-const inExecutor = inFile('declaration/commands/aggregate-executor.ts');
+const inGuard = inFile('declaration/runtime/commands/guard.ts');
+const inReceipt = inFile('declaration/runtime/commands/receipt.ts');
+const inExecutor = inFile('declaration/runtime/commands/aggregate-executor.ts');
 const inRoutes = inFile('declaration/routes/aggregate-routes.ts');
 
 /** Planted bugs in the runtime of a declaration: the guard, receipts, states, routes and views. */
 export const declaredBugs: Mutant[] = [
-  inFile('declaration/commands/receipt-store.ts')(
+  inFile('declaration/runtime/commands/receipt-store.ts')(
     'receipt-unchecked',
     'a receipt is overwritten, whatever was stored meanwhile',
     'expected: revision, data: receipt',

@@ -10,7 +10,7 @@ const leak = (name: string, description: string, ...patches: Patch[]): Mutant =>
 /** Planted leaks between tenants. */
 export const tenantBugs: Mutant[] = [
   leak('aggregate-shared-by-tenants', 'two tenants write to the aggregate of one id', {
-    file: 'packages/declaration/commands/aggregate-executor.ts',
+    file: 'packages/declaration/runtime/commands/aggregate-executor.ts',
     find: 'readStreamId(data, this.#rules.id, lineage.tenant)',
     replace: 'readStreamId(data, this.#rules.id)',
   }),

@@ -5,7 +5,8 @@ import type { Tree } from '../tree/tree.ts';
 import { findVariableReads } from './variable-reads.ts';
 import { readReference } from './generate-documents.ts';
 
-const NO_PROGRAMS = /^(bench|compat|docs)\/|^test\/(?!jest\/)|\.(test|contract)\.ts$|\/(contract|test)\//;
+const NO_PROGRAMS =
+  /^(bench|compat|docs)\/|^test\/(?!jest\/)|\.(test|contract|conformance)\.ts$|\/(contract|conformance|test)\//;
 const NO_MANUALS = /^(compat\/|CHANGELOG\.md|docs\/(reference\/)?compatibility\.md)/;
 const PRINT_OPERATOR_SCHEMA = `
   const [{ config }, { z }] = await Promise.all([import('./operator/config.ts'), import('zod')]);

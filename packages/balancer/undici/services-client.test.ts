@@ -7,7 +7,7 @@ import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
 import { Registry } from 'prom-client';
 import { waitUntil } from '../../../test/wait-until.ts';
-import { httpClientContract } from '@tradewind/chassis/http/client.contract.ts';
+import { httpClientConformance } from '@tradewind/chassis/http/client.conformance.ts';
 import { isActive } from '../eligible.ts';
 import type { ServicesClient } from '../services-client.ts';
 import { openServicesClient } from './services-client.ts';
@@ -50,7 +50,7 @@ const ask = async (client: ServicesClient, more = {}): Promise<string> => {
   return (await client.send({ ...request, ...more })).body.toString();
 };
 
-httpClientContract('services client', async (shop) => {
+httpClientConformance('services client', async (shop) => {
   const server = await listen(shop, { port: 0, clock, graceMs: 50 });
   const http = openServicesClient({
     endpointsOf: (name) => (name === 'shop' ? [{ origin: server.url }] : undefined),

@@ -1,8 +1,8 @@
 import { systemClock } from '../system/clock.ts';
-import { httpClientContract } from './client.contract.ts';
+import { httpClientConformance } from './client.conformance.ts';
 import { createInProcessHttpClient } from './in-process-client.ts';
 
-httpClientContract('direct call', (shop) =>
+httpClientConformance('direct call', (shop) =>
   Promise.resolve({
     http: createInProcessHttpClient((service) => (service === 'shop' ? shop : undefined), systemClock),
     close: () => Promise.resolve(),

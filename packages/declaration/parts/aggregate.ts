@@ -1,15 +1,15 @@
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { nameOf, type CommandType, type Contract, type DataOf, type EventIn } from '@tradewind/messages/contract.ts';
 import { checkName, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
-import { AggregateExecutor, type AggregateRules } from '../commands/aggregate-executor.ts';
-import { guard } from '../commands/guard.ts';
+import { AggregateExecutor, type AggregateRules } from '../runtime/commands/aggregate-executor.ts';
+import { guard } from '../runtime/commands/guard.ts';
 import type { Decided, NamesIn } from '../commands/own-events.ts';
 import type { TextField } from '../commands/stream-id.ts';
 import type { Part } from '../part.ts';
 import { aggregateProblems, readAggregateRoute } from '../routes/aggregate-routes.ts';
 import { pastStateRoute } from '../routes/past-state.ts';
 import type { Readable } from '../routes/route.ts';
-import { warningsOf } from '../state/warnings.ts';
+import { warningsOf } from '../runtime/state/warnings.ts';
 import { toStoredName, type Renamable } from '../stored-names.ts';
 
 type Decisions<C extends Contract, State> = {

@@ -5,13 +5,13 @@ import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { toMilliseconds, type Duration } from '@tradewind/messages/duration.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
 import { kebabCase } from '@tradewind/messages/names.ts';
-import { guard, type Executor } from '../commands/guard.ts';
+import { guard, type Executor } from '../runtime/commands/guard.ts';
 import { checkEvents, EventWriter, type Decided, type NamesIn } from '../commands/own-events.ts';
 import type { Part, PartContext } from '../part.ts';
 import { firstOf } from '../tenants/tenants.ts';
-import { Limiter } from '../workers/limiter.ts';
-import { checkLimits, type Limits } from '../workers/limits.ts';
-import { toRetryPolicy, type Retries } from '../workers/retries.ts';
+import { Limiter } from '../runtime/workers/limiter.ts';
+import { checkLimits, type Limits } from '../runtime/workers/limits.ts';
+import { toRetryPolicy, type Retries } from '../runtime/workers/retries.ts';
 import { commandSettings } from './handler.ts';
 
 export interface WorkContext extends Pick<PartContext, 'use' | 'runtime' | 'http'> {

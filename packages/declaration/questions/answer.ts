@@ -7,7 +7,7 @@ import { readStreamId } from '../commands/stream-id.ts';
 import type { Part, PartContext } from '../part.ts';
 import { isAggregate, type Aggregate } from '../parts/aggregate.ts';
 import { answerRefusals } from '../routes/write-request.ts';
-import { isolate } from '../state/isolation.ts';
+import { isolate } from '../runtime/state/isolation.ts';
 import { questionErrors } from './errors.ts';
 import { bodiesOf, pathOf } from './protocol.ts';
 

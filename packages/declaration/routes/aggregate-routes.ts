@@ -11,11 +11,11 @@ import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { pascalCase } from '@tradewind/messages/names.ts';
 import { unscopedId } from '@tradewind/messages/tenant.ts';
 import { z } from 'zod';
-import type { AggregateExecutor, AggregateRules } from '../commands/aggregate-executor.ts';
-import { dependOn, toLiveRoute } from '../live/live-route.ts';
-import { STREAMS } from '../live/protocol.ts';
+import type { AggregateExecutor, AggregateRules } from '../runtime/commands/aggregate-executor.ts';
+import { dependOn, toLiveRoute } from '../runtime/live/live-route.ts';
+import { STREAMS } from '../runtime/live/protocol.ts';
 import type { Part, PartContext } from '../part.ts';
-import { toShownState } from '../state/snapshot.ts';
+import { toShownState } from '../runtime/state/snapshot.ts';
 import { checkOwner, warnOfSharedData, type RouteSpec } from './route.ts';
 import {
   answerRefusals,

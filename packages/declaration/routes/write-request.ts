@@ -11,7 +11,7 @@ import type { Lineage } from '@tradewind/messages/envelope.ts';
 import { tenantField } from '@tradewind/messages/tenant.ts';
 import { z } from 'zod';
 import { ID_RULE, isStreamId, toStreamId } from '../commands/stream-id.ts';
-import { isolate } from '../state/isolation.ts';
+import { isolate } from '../runtime/state/isolation.ts';
 import type { RouteSpec } from './route.ts';
 
 export const streamId = z.string().refine(isStreamId, ID_RULE);

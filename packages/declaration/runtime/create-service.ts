@@ -19,8 +19,8 @@ import { registerQueueMetrics } from '@tradewind/tasks/metrics.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
 import { z } from 'zod';
 import { taskTopologyOf, topicsOf } from '../access.ts';
-import { createFeed } from '../feed/route.ts';
-import { createChangesRoute } from '../live/changes-route.ts';
+import { createFeed } from './feed/route.ts';
+import { createChangesRoute } from './live/changes-route.ts';
 import type { CreatedPart, Part, PartContext, Port } from '../part.ts';
 import { isPort } from '../parts/port.ts';
 import { isSettings } from '../parts/settings.ts';
@@ -28,7 +28,7 @@ import { warningsIn, type DeclaredService } from '../service.ts';
 import { scopeRoute } from '../tenants/scope-route.ts';
 import { checkStoredData } from '../tenants/stored-data.ts';
 import { attributeRoute } from './attribution.ts';
-import type { GuardedService } from './guarded-service.ts';
+import type { PausableService } from './pausable-service.ts';
 import { wrapPorts } from './wrap-ports.ts';
 
 /** The adapters that a topology gives a service. `accessOf` and `needs` say which of them are required. */
@@ -80,7 +80,7 @@ export function createService(
 ): Service {
   const values = { ...defaultsOf(declared), ...settings };
   const wrapped = wrapPorts(declared, given, runtime, values);
-  const { ofRuntime: ports, guarded } = wrapped;
+  const { ofRuntime: ports, pausable } = wrapped;
   const keysKept = String(values['IDEMPOTENCY_KEYS_KEPT']);
   const responseRetentionMs = readDuration(keysKept);
   const pruning = responseRetentionMs === undefined ? {} : { responseRetentionMs };
@@ -99,26 +99,26 @@ export function createService(
     name: declared.name,
     correlatedBy: declared.correlatedBy,
     ...(declared.needs.store && { keysKept }),
-    routes: routes.map((route) => guarded?.guardRoute(route) ?? route),
+    routes: routes.map((route) => pausable?.wrapRoute(route) ?? route),
     problems: Object.assign({}, ...created.map(({ problems }) => problems)) as Service['problems'],
     async start() {
       for (const warning of warningsIn(declared)) runtime.logger.warn({ code: 'declaration-doubtful' }, warning);
       if (declared.tenants && given.store) await checkStoredData(declared.name, declared.tenants, given.store);
       await declareBrokers(declared, ports);
-      if (guarded) running.push(await guarded.start());
-      running.push(...startWorkers(declared, ports, { ...runtime, ...(partsOf && { partsOf }), guarded }, pruning));
+      if (pausable) running.push(await pausable.start());
+      running.push(...startWorkers(declared, ports, { ...runtime, ...(partsOf && { partsOf }), pausable }, pruning));
       const waiting = [...created];
       const startParts = async () => {
         for (; waiting[0]; waiting.shift()) running.push(...((await waiting[0].start?.()) ?? []));
       };
-      if (guarded) running.push(await guarded.startParts(startParts));
+      if (pausable) running.push(await pausable.startParts(startParts));
       else await startParts();
     },
     async stop() {
       while (running.length > 0) await running.pop()?.stop();
     },
     async unreadyReasons() {
-      const held = guarded?.unreadyReason();
+      const held = pausable?.unreadyReason();
       if (held) return [held];
       const ofStore = declared.needs.store && store ? storeUnreadyReasons(store) : [];
       const reasons = await Promise.all([ofStore, ...created.map((each) => each.unreadyReasons?.() ?? [])]);
@@ -140,7 +140,7 @@ async function declareBrokers(declared: DeclaredService, { log, tasks, partition
 function startWorkers(
   declared: DeclaredService,
   ports: ServicePorts,
-  { guarded, ...options }: ServiceRuntime & Pick<RelayOptions, 'partsOf'> & { guarded: GuardedService | undefined },
+  { pausable, ...options }: ServiceRuntime & Pick<RelayOptions, 'partsOf'> & { pausable: PausableService | undefined },
   pruning: Partial<PruningSettings>,
 ): Stoppable[] {
   const { name, needs } = declared;
@@ -154,7 +154,7 @@ function startWorkers(
   if (!store || !tasks) return [watch];
   const pinnedLog = { features: log.features, publish: watch.publish };
   const relaying = { outbox: store, log: pinnedLog, tasks, wakeup, name, ...options };
-  const relay = guarded ? guarded.startRelay(relaying) : startRelay(relaying);
+  const relay = pausable ? pausable.startRelay(relaying) : startRelay(relaying);
   return [watch, startPruning({ store, ...options }, pruning), relay];
 }
 
@@ -171,15 +171,15 @@ export function defaultsOf({ settings }: DeclaredService): SettingValues {
   );
 }
 
-/** Creates the parts of a service, in the order of `declared.parts`, and starts none. No continuity guard holds their calls back. */
+/** Creates the parts of a service, in the order of `declared.parts`, and starts none. No continuity check holds their calls back. */
 export function createParts(
   declared: DeclaredService,
   unsealed: ServicePorts,
   runtime: ServiceRuntime,
   settings: SettingValues,
 ): CreatedPart[] {
-  const unguarded = { ...unsealed, continuity: undefined, restorable: false };
-  return createPartsOn(declared, wrapPorts(declared, unguarded, runtime, settings), runtime, settings);
+  const unchecked = { ...unsealed, continuity: undefined, restorable: false };
+  return createPartsOn(declared, wrapPorts(declared, unchecked, runtime, settings), runtime, settings);
 }
 
 function createPartsOn(

@@ -5,7 +5,7 @@ import type { CreatedPart } from '../part.ts';
 import type { DeclaredService } from '../service.ts';
 import { attributePorts } from './attribution.ts';
 import type { ServicePorts, SettingValues } from './create-service.ts';
-import { guardPorts } from './guarded-service.ts';
+import { makePausable } from './pausable-service.ts';
 
 /**
  * Puts on every wrapper that stands between a part and the adapter of the event store, from the inside out. So a part's
@@ -19,8 +19,8 @@ export function wrapPorts(
 ) {
   const { name, contract, personal: messages } = declared;
 
-  // 1. The continuity guard holds a call back, or refuses it, while the database may have been restored from a backup.
-  const { ports: checked, guarded } = guardPorts(name, given, runtime, settings['ON_LOG_MISMATCH'] === 'serve');
+  // 1. The continuity check holds a call back, or refuses it, while the database may have been restored from a backup.
+  const { ports: checked, pausable } = makePausable(name, given, runtime, settings['ON_LOG_MISMATCH'] === 'serve');
 
   // 2. Attribution names the principal in each new event and command.
   const attributed = attributePorts(checked);
@@ -33,7 +33,7 @@ export function wrapPorts(
   const hooked = sealed.store && withHooks(sealed.store);
 
   return {
-    guarded,
+    pausable,
     sealing,
     /** The relay, pruning and the feed move what is stored as it is, so their ports have only the first wrapper. */
     ofRuntime: checked,

@@ -8,7 +8,7 @@ import { checkName, refuseDeclaration } from '@tradewind/messages/declaration-er
 import { CodedError } from '@tradewind/messages/errors.ts';
 import { tenantField } from '@tradewind/messages/tenant.ts';
 import { z } from 'zod';
-import { guard } from '../commands/guard.ts';
+import { guard } from '../runtime/commands/guard.ts';
 import type { NamesIn } from '../commands/own-events.ts';
 import type { Part, PartContext } from '../part.ts';
 import { describeRoute } from '../routes/aggregate-routes.ts';

@@ -1,9 +1,9 @@
 import { VirtualClock } from '../../../test/virtual-clock.ts';
-import { TOPIC } from '../contract/harness.ts';
-import { relayContract } from '../contract/relay.contract.ts';
+import { TOPIC } from '../conformance/harness.ts';
+import { relayConformance } from '../conformance/relay.conformance.ts';
 import { memoryEventStore } from './store.ts';
 
-relayContract('memory', async (wakeup) => {
+relayConformance('memory', async (wakeup) => {
   const clock = new VirtualClock();
   return {
     store: memoryEventStore({ topic: TOPIC, name: 'test', clock, wakeup }),

@@ -1,10 +1,10 @@
 import { VirtualClock } from '../../../test/virtual-clock.ts';
-import { eventStoreContract } from '../contract/event-store.contract.ts';
-import { TOPIC } from '../contract/harness.ts';
+import { eventStoreConformance } from '../conformance/event-store.conformance.ts';
+import { TOPIC } from '../conformance/harness.ts';
 import { DurableState } from './durable.ts';
 import { memoryEventStore } from './store.ts';
 
-eventStoreContract('memory', async () => {
+eventStoreConformance('memory', async () => {
   const clock = new VirtualClock();
   const durable = new DurableState();
   const open = () => memoryEventStore({ topic: TOPIC, name: 'test', clock, durable });

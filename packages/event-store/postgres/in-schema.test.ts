@@ -4,8 +4,8 @@ import { SharedPool } from '@tradewind/chassis/postgres/shared/pool.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import pg from 'pg';
 import { testDatabase } from '../../../test/database.ts';
-import { eventStoreContract } from '../contract/event-store.contract.ts';
-import { TOPIC } from '../contract/harness.ts';
+import { eventStoreConformance } from '../conformance/event-store.conformance.ts';
+import { TOPIC } from '../conformance/harness.ts';
 import { migrate } from './migrate.ts';
 import { openPostgresEventStore } from './store.ts';
 
@@ -34,7 +34,7 @@ afterAll(async () => {
   await database.drop();
 });
 
-eventStoreContract('PostgreSQL, in a schema on a shared pool', async () => ({
+eventStoreConformance('PostgreSQL, in a schema on a shared pool', async () => ({
   store: stores[0]!,
   openAnother: async () => stores[1]!,
   elapse: (ms) => systemClock.sleep(ms),

@@ -3,7 +3,7 @@ import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import pg from 'pg';
 import { testDatabase } from '../../../test/database.ts';
-import { newEvent, expectStream, outcome, task, TOPIC, waiting } from '../contract/harness.ts';
+import { newEvent, expectStream, outcome, task, TOPIC, waiting } from '../conformance/harness.ts';
 import { outboxChannel, type Outbox } from '../outbox.ts';
 import type { EventStore } from '../port.ts';
 import { openPostgresEventStore } from './store.ts';

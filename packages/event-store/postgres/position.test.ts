@@ -3,7 +3,7 @@ import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import pg from 'pg';
 import { testDatabase } from '../../../test/database.ts';
 import { waitUntil } from '../../../test/wait-until.ts';
-import { newEvent, newEvents, task, TOPIC, waiting } from '../contract/harness.ts';
+import { newEvent, newEvents, task, TOPIC, waiting } from '../conformance/harness.ts';
 import type { Outbox } from '../outbox.ts';
 import type { EventStore } from '../port.ts';
 import { openPostgresEventStore } from './store.ts';

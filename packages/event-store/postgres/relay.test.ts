@@ -7,8 +7,8 @@ import pg from 'pg';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import { testDatabase } from '../../../test/database.ts';
-import { newEvent, task, TOPIC, waiting } from '../contract/harness.ts';
-import { relayContract } from '../contract/relay.contract.ts';
+import { newEvent, task, TOPIC, waiting } from '../conformance/harness.ts';
+import { relayConformance } from '../conformance/relay.conformance.ts';
 import { outboxChannel, type Outbox } from '../outbox.ts';
 import type { EventStore } from '../port.ts';
 import { startRelay, type RelayOptions } from '../relay/relay.ts';
@@ -75,7 +75,7 @@ afterEach(async () => {
   await admin.query('delete from events; delete from outbox_log; delete from outbox_tasks; delete from relay_leases');
 });
 
-relayContract('PostgreSQL', async (wakeup) => {
+relayConformance('PostgreSQL', async (wakeup) => {
   const store = await open(wakeup);
   return {
     store,

@@ -3,8 +3,8 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import pg from 'pg';
 import { testDatabase } from '../../../test/database.ts';
-import { TOPIC } from '../contract/harness.ts';
-import { eventStoreContract } from '../contract/event-store.contract.ts';
+import { TOPIC } from '../conformance/harness.ts';
+import { eventStoreConformance } from '../conformance/event-store.conformance.ts';
 import type { Outbox } from '../outbox.ts';
 import type { EventStore } from '../port.ts';
 import { openPostgresEventStore } from './store.ts';
@@ -26,7 +26,7 @@ afterAll(async () => {
   await database.drop();
 });
 
-eventStoreContract('PostgreSQL', async () => ({
+eventStoreConformance('PostgreSQL', async () => ({
   store: stores[0]!,
   openAnother: async () => stores[1]!,
   elapse: (ms) => systemClock.sleep(ms),

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { findFreePorts } from '../../../test/servers.ts';
-import { readTopic, until } from '@tradewind/log/contract/harness.ts';
+import { readTopic, until } from '@tradewind/log/conformance/harness.ts';
 import { openKafkaLog } from '@tradewind/log/kafka/log.ts';
 import type { Log, LogRecord } from '@tradewind/log/port.ts';
 import { openRabbitTasks } from '@tradewind/tasks/rabbitmq/tasks.ts';
@@ -15,11 +15,11 @@ import { startKafka, type KafkaServer } from '../../../test/brokers/containers.t
 import { startTcpProxy, type TcpProxy } from '../../../test/brokers/tcp-proxy.ts';
 import { sharedServers } from '../../../test/brokers/servers.ts';
 import { testDatabase } from '../../../test/database.ts';
-import type { RelayJob } from '../contract/relay-process.ts';
-import { newEvent, task } from '../contract/harness.ts';
+import type { RelayJob } from '../conformance/relay-process.ts';
+import { newEvent, task } from '../conformance/harness.ts';
 import { openPostgresEventStore } from '../postgres/store.ts';
 
-const script = fileURLToPath(new URL('../contract/relay-process.ts', import.meta.url));
+const script = fileURLToPath(new URL('../conformance/relay-process.ts', import.meta.url));
 const EVERY_MS = 10;
 const WITHIN_MS = 60_000;
 

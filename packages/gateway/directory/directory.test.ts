@@ -6,7 +6,7 @@ import type { PublicRoute } from '@tradewind/declaration/public-route.ts';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import { VirtualClock } from '../../../test/virtual-clock.ts';
-import { sampleManifest } from '../contract/sample-manifest.ts';
+import { sampleManifest } from '../conformance/sample-manifest.ts';
 import { gateway } from '../service.ts';
 import { announcedRoutes } from './announced-routes.ts';
 import { parseListenerRoutes } from './listener-routes.ts';

@@ -4,7 +4,7 @@ import type { HttpClient, HttpRequest, HttpResponse } from '@tradewind/chassis/h
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { Caller } from '@tradewind/chassis/http/route.ts';
 import { splitTarget } from '@tradewind/chassis/http/router.ts';
-import { EMPTY_PAGE_CURSOR, FEED_ROLES, feedPath } from '@tradewind/declaration/feed/protocol.ts';
+import { EMPTY_PAGE_CURSOR, FEED_ROLES, feedPath } from '@tradewind/declaration/runtime/feed/protocol.ts';
 import type { PublicRoute } from '@tradewind/declaration/manifest.ts';
 import { Bulkhead } from '@tradewind/resilience/bulkhead.ts';
 import { LogHeads } from './log-heads.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { sampleManifest } from '../contract/sample-manifest.ts';
+import { sampleManifest } from '../conformance/sample-manifest.ts';
 import { Places } from './places.ts';
 
 test('when there are too many requests, orders are still placed and cancelled, and lists are refused', () => {

@@ -1,7 +1,7 @@
 import { pollingClock, type Clock } from '@tradewind/chassis/clock.ts';
 import type { HttpClient } from '@tradewind/chassis/http/client.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
-import { changesPath, type ChangesPage, type Subject } from '@tradewind/declaration/live/protocol.ts';
+import { changesPath, type ChangesPage, type Subject } from '@tradewind/declaration/runtime/live/protocol.ts';
 
 /** A pause between polls is a quarter of the time since the last change, within these bounds. */
 const PAUSE = { share: 0.25, minMs: 50, maxMs: 250 };

@@ -3,7 +3,7 @@ import type { HttpRequest, HttpResponse } from '@tradewind/chassis/http/client.t
 import type { RawRequest } from '@tradewind/chassis/http/raw.ts';
 import type { Caller } from '@tradewind/chassis/http/route.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
-import { DEPENDS_ON } from '@tradewind/declaration/live/protocol.ts';
+import { DEPENDS_ON } from '@tradewind/declaration/runtime/live/protocol.ts';
 import { Bulkhead } from '@tradewind/resilience/bulkhead.ts';
 import { Gauge } from 'prom-client';
 import type { LogReadersOptions } from '../http/log-readers.ts';

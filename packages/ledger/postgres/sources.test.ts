@@ -18,9 +18,9 @@ import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import { testDatabase } from '../../../test/database.ts';
 import { check, type CheckOptions } from '../check.ts';
-import { broken, lineOf } from '../contract/inn-test-bed.ts';
-import { inn, onlyConfirmedHold } from '../contract/inn.ts';
-import { checkWithState, verdictOf } from '../contract/same-verdict.ts';
+import { broken, lineOf } from '../conformance/inn-test-bed.ts';
+import { inn, onlyConfirmedHold } from '../conformance/inn.ts';
+import { checkWithState, verdictOf } from '../conformance/same-verdict.ts';
 import { memorySources } from '../memory/sources.ts';
 import { postgresSources } from './sources.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { arbitraryGroup } from '../contract/arbitrary-group.ts';
+import { arbitraryGroup } from '../conformance/arbitrary-group.ts';
 import { assignedTo } from './assignment.ts';
 import { partitionName, type GroupView } from './store.ts';
 

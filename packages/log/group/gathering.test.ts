@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { VirtualClock } from '../../../test/virtual-clock.ts';
-import { messages } from '../contract/harness.ts';
+import { messages } from '../conformance/harness.ts';
 import { memoryLog } from '../memory/log.ts';
 
 /** Publishes `count` records after each of the pauses. @returns for each batch, when it began and its size */

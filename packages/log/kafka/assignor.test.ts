@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { arbitraryGroup } from '../contract/arbitrary-group.ts';
+import { arbitraryGroup } from '../conformance/arbitrary-group.ts';
 import { partitionName, type TopicPartition } from '../group/store.ts';
 import { assignPartitions, type SubscribedMember } from './assignor.ts';
 import { decodeAssignment, decodeSubscription, encodeAssignment, encodeSubscription } from './consumer-protocol.ts';

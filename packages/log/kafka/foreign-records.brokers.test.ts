@@ -6,8 +6,8 @@ import type { Clock } from '@tradewind/chassis/clock.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom } from '@tradewind/chassis/system/random.ts';
 import { sharedServers } from '../../../test/brokers/servers.ts';
-import { message, messageNumber, messages, readTopic, until } from '../contract/harness.ts';
-import { KafkaLogs } from '../contract/kafka-logs.ts';
+import { message, messageNumber, messages, readTopic, until } from '../conformance/harness.ts';
+import { KafkaLogs } from '../conformance/kafka-logs.ts';
 import type { Log, LogRecord } from '../port.ts';
 import { isUnreadable } from '../unreadable.ts';
 

@@ -2,13 +2,13 @@ import { fileURLToPath } from 'node:url';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom } from '@tradewind/chassis/system/random.ts';
 import { sharedServers } from '../../../test/brokers/servers.ts';
-import { logContract } from '../contract/log.contract.ts';
+import { logConformance } from '../conformance/log.conformance.ts';
 import type { Log } from '../port.ts';
 import { kafkaLogFeatures } from './features.ts';
 import { openKafkaLog } from './log.ts';
 
 for (const client of ['kafkajs', 'platformatic'] as const)
-  logContract(
+  logConformance(
     `the log on Kafka through ${client}`,
     async () => {
       const brokers = sharedServers().kafka;
@@ -27,7 +27,7 @@ for (const client of ['kafkajs', 'platformatic'] as const)
           return log;
         },
         consumer: {
-          script: fileURLToPath(new URL('../contract/kafka-consumer.ts', import.meta.url)),
+          script: fileURLToPath(new URL('../conformance/kafka-consumer.ts', import.meta.url)),
           options: { brokers, client },
         },
         close: async () => void (await Promise.all(clients.map((each) => each.close()))),

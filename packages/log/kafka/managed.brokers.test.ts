@@ -2,8 +2,8 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/gl
 import kafkajs from 'kafkajs';
 import { pino } from 'pino';
 import { startManagedKafka, type ManagedKafka } from '../../../test/brokers/managed-kafka.ts';
-import { KafkaLogs } from '../contract/kafka-logs.ts';
-import { messageNumber, messages } from '../contract/harness.ts';
+import { KafkaLogs } from '../conformance/kafka-logs.ts';
+import { messageNumber, messages } from '../conformance/harness.ts';
 
 const UNCLEAN = 'unclean.leader.election.enable';
 

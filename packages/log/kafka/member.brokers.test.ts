@@ -2,8 +2,8 @@ import { afterEach, describe, expect, test } from '@jest/globals';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom } from '@tradewind/chassis/system/random.ts';
 import { sharedServers } from '../../../test/brokers/servers.ts';
-import { gate, message, messages, messageNumber, until } from '../contract/harness.ts';
-import { KafkaLogs } from '../contract/kafka-logs.ts';
+import { gate, message, messages, messageNumber, until } from '../conformance/harness.ts';
+import { KafkaLogs } from '../conformance/kafka-logs.ts';
 import { partitionForKey } from '../partition.ts';
 import type { KafkaLogOptions } from './log.ts';
 

@@ -3,8 +3,8 @@ import { Connection, incrementalAlterConfigsV1 } from '@platformatic/kafka';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom } from '@tradewind/chassis/system/random.ts';
 import { startKafka, type KafkaServer } from '../../../test/brokers/containers.ts';
-import { readTopic, messages, messageNumber, until } from '../contract/harness.ts';
-import { KafkaLogs } from '../contract/kafka-logs.ts';
+import { readTopic, messages, messageNumber, until } from '../conformance/harness.ts';
+import { KafkaLogs } from '../conformance/kafka-logs.ts';
 import type { Log, LogRecord, Message, Position } from '../port.ts';
 import { openKafkaLog, type KafkaLogOptions } from './log.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { message } from '../contract/harness.ts';
+import { message } from '../conformance/harness.ts';
 import type { Position } from '../port.ts';
 import { PartitionQueue } from './partition-queue.ts';
 import { encodeRecord } from './record.ts';

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test, jest } from '@jest/globals';
 import kafkajs from 'kafkajs';
 import { ADMIN, startSecuredKafka, type SecuredKafka } from '../../../test/brokers/secured-kafka.ts';
-import { readTopic, message, messages, messageNumber, until } from '../contract/harness.ts';
-import { KafkaLogs } from '../contract/kafka-logs.ts';
+import { readTopic, message, messages, messageNumber, until } from '../conformance/harness.ts';
+import { KafkaLogs } from '../conformance/kafka-logs.ts';
 import type { Log } from '../port.ts';
 import type { ClientCertificate, KafkaTls } from './broker-connection.ts';
 import type { KafkaLogOptions } from './log.ts';

@@ -2,8 +2,8 @@ import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
 import kafkajs from 'kafkajs';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { startKafka, type KafkaServer } from '../../../test/brokers/containers.ts';
-import { KafkaLogs } from '../contract/kafka-logs.ts';
-import { messageNumber, messages, readTopic } from '../contract/harness.ts';
+import { KafkaLogs } from '../conformance/kafka-logs.ts';
+import { messageNumber, messages, readTopic } from '../conformance/harness.ts';
 
 /** Broker defaults that would lose or refuse records unless a topic overrides them. */
 const HARMFUL = {

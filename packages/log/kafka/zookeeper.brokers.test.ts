@@ -3,7 +3,7 @@ import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom } from '@tradewind/chassis/system/random.ts';
 import { startKafkaOnZooKeeper } from '../../../test/brokers/containers.ts';
 import { versionOf } from '../../../test/brokers/images.ts';
-import { messageNumber, messages, readTopic } from '../contract/harness.ts';
+import { messageNumber, messages, readTopic } from '../conformance/harness.ts';
 import { openKafkaLog } from './log.ts';
 
 /** These tests need Kafka 3, since Kafka 4 has no ZooKeeper: `make test-brokers KAFKA_IMAGE=apache/kafka:3.9.1`. */

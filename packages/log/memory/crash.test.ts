@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { LogRecord } from '../port.ts';
-import { gate, messages, messageNumber } from '../contract/harness.ts';
-import { stoppable, ManualClock } from '../contract/manual-clock.ts';
+import { gate, messages, messageNumber } from '../conformance/harness.ts';
+import { stoppable, ManualClock } from '../conformance/manual-clock.ts';
 import { DurableLog } from './durable.ts';
 import { memoryLog } from './log.ts';
 

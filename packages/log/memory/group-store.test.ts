@@ -1,9 +1,9 @@
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
-import { groupStoreContract } from '../group/store.contract.ts';
+import { groupStoreConformance } from '../group/store.conformance.ts';
 import { DurableLog, MemoryTopic } from './durable.ts';
 import { memoryGroupStore } from './group-store.ts';
 
-groupStoreContract('the memory', async () => {
+groupStoreConformance('the memory', async () => {
   const durable = new DurableLog();
   return {
     store: memoryGroupStore(durable, systemClock),

@@ -1,12 +1,12 @@
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
-import { logContract } from '../contract/log.contract.ts';
+import { logConformance } from '../conformance/log.conformance.ts';
 import type { Log } from '../port.ts';
 import { DurableLog } from './durable.ts';
 import { memoryLogFeatures } from './features.ts';
 import { memoryLog } from './log.ts';
 
-logContract(
+logConformance(
   'the log in memory',
   async () => {
     const shared = { clock: systemClock, durable: new DurableLog(), wakeup: localWakeup(), leaseMs: 60_000 };

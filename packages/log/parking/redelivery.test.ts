@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { errorCatalogue, messageErrors } from '@tradewind/messages/errors.ts';
-import { recordAt } from './contract/lot.contract.ts';
+import { recordAt } from './conformance/lot.conformance.ts';
 import { decideRedelivery, dispositionOf } from './redelivery.ts';
 
 const policy = { attempts: 4, firstDelayMs: 10 };

@@ -4,7 +4,7 @@ import { systemRandom } from '@tradewind/chassis/system/random.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import pg from 'pg';
 import { testDatabase } from '../../../test/database.ts';
-import { messages, until } from '../contract/harness.ts';
+import { messages, until } from '../conformance/harness.ts';
 import type { Log } from '../port.ts';
 import { openPostgresLog } from './log.ts';
 

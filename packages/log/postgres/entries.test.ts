@@ -5,7 +5,7 @@ import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import fc from 'fast-check';
 import pg from 'pg';
 import { testDatabase } from '../../../test/database.ts';
-import { message, messageNumber, messages, until } from '../contract/harness.ts';
+import { message, messageNumber, messages, until } from '../conformance/harness.ts';
 import { encodeMessage } from '../message.ts';
 import type { Log, LogRecord, Message } from '../port.ts';
 import { openPostgresLog } from './log.ts';

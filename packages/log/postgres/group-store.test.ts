@@ -1,6 +1,6 @@
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { testDatabase } from '../../../test/database.ts';
-import { groupStoreContract } from '../group/store.contract.ts';
+import { groupStoreConformance } from '../group/store.conformance.ts';
 import { connectLogDatabase } from './database.ts';
 import { postgresGroupStore } from './group-store.ts';
 import { migrate } from './migrate.ts';
@@ -8,7 +8,7 @@ import { PostgresReader } from './reader.ts';
 import { RecentRecords } from './recent-records.ts';
 import { TopicCache } from './topics.ts';
 
-groupStoreContract('PostgreSQL', async () => {
+groupStoreConformance('PostgreSQL', async () => {
   const { url, drop } = await testDatabase();
   await migrate(url);
   const [durable, quick] = [connectLogDatabase(url, { durable: true }), connectLogDatabase(url, { durable: false })];

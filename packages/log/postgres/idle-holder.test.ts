@@ -4,7 +4,7 @@ import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom } from '@tradewind/chassis/system/random.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import { testDatabase } from '../../../test/database.ts';
-import { messages } from '../contract/harness.ts';
+import { messages } from '../conformance/harness.ts';
 import { openPostgresLog } from './log.ts';
 
 test('a client that sits idle on a partition is cut off, and publishing goes on without a gap', async () => {

@@ -3,12 +3,12 @@ import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom } from '@tradewind/chassis/system/random.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import { testDatabase } from '../../../test/database.ts';
-import { logContract } from '../contract/log.contract.ts';
+import { logConformance } from '../conformance/log.conformance.ts';
 import type { Log } from '../port.ts';
 import { postgresLogFeatures } from './features.ts';
 import { openPostgresLog } from './log.ts';
 
-logContract(
+logConformance(
   'the log on PostgreSQL',
   async () => {
     const { url, drop } = await testDatabase();
@@ -28,7 +28,7 @@ logContract(
         return log;
       },
       consumer: {
-        script: fileURLToPath(new URL('../contract/postgres-consumer.ts', import.meta.url)),
+        script: fileURLToPath(new URL('../conformance/postgres-consumer.ts', import.meta.url)),
         options: { url },
       },
       async close() {

@@ -4,7 +4,7 @@ import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom } from '@tradewind/chassis/system/random.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import { testDatabase } from '../../../test/database.ts';
-import { messages } from '../contract/harness.ts';
+import { messages } from '../conformance/harness.ts';
 import { openPostgresLog } from './log.ts';
 
 test('several that open a new database at once all get a log, on three connections each', async () => {

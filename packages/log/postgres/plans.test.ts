@@ -3,7 +3,7 @@ import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import { testDatabase } from '../../../test/database.ts';
-import { messages } from '../contract/harness.ts';
+import { messages } from '../conformance/harness.ts';
 import { connectLogDatabase } from './database.ts';
 import { openPostgresLog } from './log.ts';
 import { PostgresReader } from './reader.ts';

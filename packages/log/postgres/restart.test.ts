@@ -5,7 +5,7 @@ import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom } from '@tradewind/chassis/system/random.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import { startPostgres } from '../../../test/servers.ts';
-import { readTopic, message, messageNumber, until } from '../contract/harness.ts';
+import { readTopic, message, messageNumber, until } from '../conformance/harness.ts';
 import { openPostgresLog } from './log.ts';
 
 test('a server killed under load costs no record: publishers and consumers go on when it is back', async () => {

@@ -4,7 +4,7 @@ import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom } from '@tradewind/chassis/system/random.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import { testDatabase } from '../../../test/database.ts';
-import { messages, until } from '../contract/harness.ts';
+import { messages, until } from '../conformance/harness.ts';
 import { openPostgresLog } from './log.ts';
 
 const HOUR_MS = 3_600_000;

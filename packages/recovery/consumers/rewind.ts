@@ -43,26 +43,26 @@ export async function rewindGroup(
   const offsets = (await log.lag(group)).filter((each) => each.topic === topic);
   const prunedBefore = Math.min(since + MAX_LAG_MS + 1, options.clock.now() - INBOX_COVERS_MS);
   const targets: { partition: number; offset: number }[] = [];
-  const unguarded = new Set<string>();
+  const forgotten = new Set<string>();
   for (const ends of await endsOf(log, topic)) {
     const committed = offsets.find(({ partition }) => partition === ends.partition)?.committed;
     if (committed === undefined && !refilled) continue;
-    const start = await findStart(consumer, { topic, ends, since, prunedBefore }, unguarded, options);
+    const start = await findStart(consumer, { topic, ends, since, prunedBefore }, forgotten, options);
     const offset = refilled ? start : Math.min(start, committed ?? start);
     if (offset !== (committed ?? ends.first)) targets.push({ partition: ends.partition, offset });
   }
-  await renewInbox(consumer, unguarded, options);
+  await renewInbox(consumer, forgotten, options);
   for (const target of targets) await whenIdle(() => log.seek(group, topic, target), options);
 }
 
 /**
  * Finds the offset of a partition's first event at or after `since`, or else the partition's end.
- * @param unguarded collects the ids of the events from that offset on whose inbox rows may have been pruned.
+ * @param forgotten collects the ids of the events from that offset on whose inbox rows may have been pruned.
  */
 async function findStart(
   { log }: GroupConsumer,
   { topic, ends, since, prunedBefore }: { topic: string; ends: PartitionEnds; since: number; prunedBefore: number },
-  unguarded: Set<string>,
+  forgotten: Set<string>,
   watch: Watch,
 ): Promise<number> {
   const timeOf = ({ envelope }: LogRecord) => Date.parse(envelope.time);
@@ -70,7 +70,7 @@ async function findStart(
   for await (const page of partitionPages(log, topic, ends, watch)) {
     const recent = page.filter((record) => timeOf(record) >= since);
     start ??= recent[0]?.offset;
-    for (const record of recent) if (timeOf(record) < prunedBefore) unguarded.add(record.envelope.id);
+    for (const record of recent) if (timeOf(record) < prunedBefore) forgotten.add(record.envelope.id);
     if (recent.some((record) => timeOf(record) >= prunedBefore)) break;
   }
   return start ?? ends.next;

@@ -52,7 +52,7 @@ export class DatabaseRecovery {
    * Stores the log's events that the database lacks, and reports the losses. The service keeps refusing work
    * afterwards.
    */
-  async takeBack(): Promise<void> {
+  async storeLostEvents(): Promise<void> {
     const { store, name } = this.#service;
     this.#stored = await readMark(store);
     const { underway, reported } = this.#stored.mark;

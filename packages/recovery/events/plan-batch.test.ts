@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { newEvent } from '@tradewind/event-store/contract/harness.ts';
+import { newEvent } from '@tradewind/event-store/conformance/harness.ts';
 import { Levels } from './levels.ts';
 import { planBatch, type Candidate } from './plan-batch.ts';
 

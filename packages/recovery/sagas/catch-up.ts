@@ -27,7 +27,7 @@ export async function catchUp(kind: SagaKind, saga: LoadedSaga, evidence: Eviden
   const { id, stream, version } = saga;
   const { change, steps, states, undone } = await replay(kind, saga, evidence);
   const after = (change?.after ?? saga).state;
-  if (asksAgain) await doubtUnanswered(kind, id, after, evidence.traces);
+  if (asksAgain) await markUnansweredInDoubt(kind, id, after, evidence.traces);
   const unsent = findUnsent(kind, id, after, evidence);
   const commands = unsent.map(({ task }) => task);
   if (change) {
@@ -117,11 +117,11 @@ function findUnsent(kind: SagaKind, id: string, saga: SagaState, { traces, lostS
     .filter(({ task }) => !traces.some(({ commandId }) => commandId === task.envelope.id));
 }
 
-async function doubtUnanswered(kind: SagaKind, id: string, saga: SagaState, traces: Trace[]): Promise<void> {
+async function markUnansweredInDoubt(kind: SagaKind, id: string, saga: SagaState, traces: Trace[]): Promise<void> {
   const going = underway(saga);
   if (!going) return;
   for (const step of mayHaveRun(kind, going))
-    if (!traces.some((each) => each.step === step && each.type === 'answer')) await kind.doubt(id, going, step);
+    if (!traces.some((each) => each.step === step && each.type === 'answer')) await kind.markInDoubt(id, going, step);
 }
 
 /** Returns the steps that may have had an effect, and that the saga may still have to compensate. */

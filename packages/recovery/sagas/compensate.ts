@@ -79,7 +79,7 @@ async function chooseCompensations(kind: SagaKind, { id, known, plan, traces }: 
   for (const step of possible.reverse()) {
     const own = traces.filter((each) => each.step === step);
     const isOutside =
-      !own.some(({ type }) => type === 'answer') && (await kind.doubt(id, known, step, own[0]?.envelope));
+      !own.some(({ type }) => type === 'answer') && (await kind.markInDoubt(id, known, step, own[0]?.envelope));
     const undo = compensationOf(known.plan, step);
     if (undo !== undefined && kind.tryCommand(id, known, undo)) chosen.push(undo);
     else if (isOutside || plan.sent.includes(step)) {

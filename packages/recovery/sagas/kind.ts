@@ -175,7 +175,7 @@ export class SagaKind {
    * Tells a step's participant that it may have handled the step's command, and lost that commit in a restore.
    * @returns whether the command may have had an effect on an external system, such as a payment provider.
    */
-  async doubt(id: string, saga: Underway, name: string, message?: WireMessage): Promise<boolean> {
+  async markInDoubt(id: string, saga: Underway, name: string, message?: WireMessage): Promise<boolean> {
     const step = this.commandStep(name);
     if (!step) return false;
     const command = {

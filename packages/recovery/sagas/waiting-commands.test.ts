@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
-import { newEvent } from '@tradewind/event-store/contract/harness.ts';
+import { newEvent } from '@tradewind/event-store/conformance/harness.ts';
 import { memoryTasks } from '@tradewind/tasks/memory/tasks.ts';
 import { VirtualClock } from '../../../test/virtual-clock.ts';
 import { readQueue } from './waiting-commands.ts';

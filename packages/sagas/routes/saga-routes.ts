@@ -1,8 +1,8 @@
 import { requireIdempotencyKey } from '@tradewind/chassis/http/idempotency.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute, type Caller, type Route } from '@tradewind/chassis/http/route.ts';
-import { dependOn, toLiveRoute } from '@tradewind/declaration/live/live-route.ts';
-import { STREAMS } from '@tradewind/declaration/live/protocol.ts';
+import { dependOn, toLiveRoute } from '@tradewind/declaration/runtime/live/live-route.ts';
+import { STREAMS } from '@tradewind/declaration/runtime/live/protocol.ts';
 import type { Part, PartContext } from '@tradewind/declaration/part.ts';
 import { describeRoute } from '@tradewind/declaration/routes/aggregate-routes.ts';
 import { preferredWait } from '@tradewind/declaration/routes/prefer-wait.ts';

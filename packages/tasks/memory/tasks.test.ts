@@ -1,13 +1,13 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import { VirtualClock } from '../../../test/virtual-clock.ts';
-import type { RemoteWorker, WorkerJob, TasksUnderTest } from '../contract/harness.ts';
-import { tasksContract } from '../contract/tasks.contract.ts';
-import { startLocalWorker } from '../contract/worker.ts';
+import type { RemoteWorker, WorkerJob, TasksUnderTest } from '../conformance/harness.ts';
+import { tasksConformance } from '../conformance/tasks.conformance.ts';
+import { startLocalWorker } from '../conformance/worker.ts';
 import { DurableTasks } from './durable.ts';
 import { memoryTasks, memoryTasksFeatures, type MemoryTasks } from './tasks.ts';
 
-tasksContract(
+tasksConformance(
   'the broker in memory',
   async (sessionTimeout) => open(sessionTimeout === 'short' ? 1_000 : 60_000),
   memoryTasksFeatures,

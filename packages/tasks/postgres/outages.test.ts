@@ -16,7 +16,7 @@ import {
   scripted,
   task,
   type TasksTestBed,
-} from '../contract/harness.ts';
+} from '../conformance/harness.ts';
 import type { Tasks } from '../port.ts';
 import { openPostgresTasks, type PostgresTasksOptions } from './tasks.ts';
 

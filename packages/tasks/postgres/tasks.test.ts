@@ -3,14 +3,14 @@ import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom } from '@tradewind/chassis/system/random.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import { testDatabase } from '../../../test/database.ts';
-import { forkWorker } from '../contract/worker-process.ts';
-import { tasksContract } from '../contract/tasks.contract.ts';
+import { forkWorker } from '../conformance/worker-process.ts';
+import { tasksConformance } from '../conformance/tasks.conformance.ts';
 import type { Tasks } from '../port.ts';
 import { openPostgresTasks, postgresTasksFeatures } from './tasks.ts';
 
-const script = fileURLToPath(new URL('../contract/postgres-process.ts', import.meta.url));
+const script = fileURLToPath(new URL('../conformance/postgres-process.ts', import.meta.url));
 
-tasksContract(
+tasksConformance(
   'the broker on PostgreSQL',
   async (sessionTimeout) => {
     const { url, drop } = await testDatabase();

@@ -14,7 +14,7 @@ import {
   scripted,
   task,
   type TasksTestBed,
-} from '../contract/harness.ts';
+} from '../conformance/harness.ts';
 import type { Tasks } from '../port.ts';
 import { deadQueue } from './layout.ts';
 import { openRabbitTasks, type RabbitTasksOptions } from './tasks.ts';

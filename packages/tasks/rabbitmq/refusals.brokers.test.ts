@@ -4,7 +4,7 @@ import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom } from '@tradewind/chassis/system/random.ts';
 import { findFreePorts } from '../../../test/servers.ts';
 import { startRabbit, type RabbitServer } from '../../../test/brokers/containers.ts';
-import { openTasksTestBed, done, scripted, task, type TasksTestBed } from '../contract/harness.ts';
+import { openTasksTestBed, done, scripted, task, type TasksTestBed } from '../conformance/harness.ts';
 import type { Tasks, Topology } from '../port.ts';
 import { openRabbitTasks, type RabbitTasksOptions } from './tasks.ts';
 

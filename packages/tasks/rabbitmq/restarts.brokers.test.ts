@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom } from '@tradewind/chassis/system/random.ts';
 import { startRabbit, type RabbitServer } from '../../../test/brokers/containers.ts';
-import { openTasksTestBed, done, scripted, task, type TasksTestBed } from '../contract/harness.ts';
+import { openTasksTestBed, done, scripted, task, type TasksTestBed } from '../conformance/harness.ts';
 import type { Tasks } from '../port.ts';
 import { openRabbitTasks } from './tasks.ts';
 

@@ -2,15 +2,15 @@ import { fileURLToPath } from 'node:url';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom } from '@tradewind/chassis/system/random.ts';
 import { createVhost } from '../../../test/brokers/vhost.ts';
-import { forkWorker } from '../contract/worker-process.ts';
-import { tasksContract } from '../contract/tasks.contract.ts';
+import { forkWorker } from '../conformance/worker-process.ts';
+import { tasksConformance } from '../conformance/tasks.conformance.ts';
 import type { Tasks } from '../port.ts';
 import { rabbitTasksFeatures } from './features.ts';
 import { openRabbitTasks } from './tasks.ts';
 
-const script = fileURLToPath(new URL('../contract/rabbitmq-process.ts', import.meta.url));
+const script = fileURLToPath(new URL('../conformance/rabbitmq-process.ts', import.meta.url));
 
-tasksContract(
+tasksConformance(
   'RabbitMQ',
   async (sessionTimeout) => {
     const { url, management, drop } = await createVhost();

@@ -1,5 +1,5 @@
-import { toOffsets, type ChangeSource } from '@tradewind/declaration/live/change-source.ts';
-import { dependOn, toLiveRoute } from '@tradewind/declaration/live/live-route.ts';
+import { toOffsets, type ChangeSource } from '@tradewind/declaration/runtime/live/change-source.ts';
+import { dependOn, toLiveRoute } from '@tradewind/declaration/runtime/live/live-route.ts';
 import type { Part } from '@tradewind/declaration/part.ts';
 import { intentOf } from '../fold/changes.ts';
 import { scopedKey, splitKey } from '../fold/scope.ts';

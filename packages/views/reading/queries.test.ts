@@ -7,9 +7,9 @@ import { contract } from '@tradewind/messages/contract.ts';
 import { personal } from '@tradewind/messages/personal.ts';
 import { z } from 'zod';
 import { VirtualClock } from '../../../test/virtual-clock.ts';
-import { status } from '../contract/hotel.ts';
-import { aSale, sale, sales, till, type Sale } from '../contract/shop.ts';
-import { delayCommits, ViewTestBed } from '../contract/test-bed.ts';
+import { status } from '../conformance/hotel.ts';
+import { aSale, sale, sales, till, type Sale } from '../conformance/shop.ts';
+import { delayCommits, ViewTestBed } from '../conformance/test-bed.ts';
 import type { QueryOf } from '../declared-view.ts';
 import { view } from '../view.ts';
 

@@ -1,6 +1,6 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { sampleSystem } from '../../../test/sample-system.ts';
-import { useProjectFolder } from '../contract/sample-project.ts';
+import { useProjectFolder } from '../conformance/sample-project.ts';
 import { digestSources } from './sources.ts';
 
 const folder = useProjectFolder();

@@ -26,7 +26,7 @@ declare module 'tradewind' {
   export { port } from 'tradewind/declaration/parts/port.ts';
   export { settings } from 'tradewind/declaration/parts/settings.ts';
   export { Refusal } from 'tradewind/messages/decider.ts';
-  export { RetryAfter } from 'tradewind/internal/declaration/workers/retries.ts';
+  export { RetryAfter } from 'tradewind/internal/declaration/runtime/workers/retries.ts';
   export { invariant } from 'tradewind/ledger/invariant.ts';
   export { workload, type Visitor } from 'tradewind/declaration/workload.ts';
   export { part } from 'tradewind/declaration/parts/custom.ts';
@@ -1073,47 +1073,7 @@ declare module 'tradewind/declaration/access.ts' {
 }
 
 declare module 'tradewind/declaration/commands/aggregate-executor.ts' {
-  import { type VersionedState } from 'tradewind/event-store/aggregates.ts';
-  import type { Named } from 'tradewind/messages/contract.ts';
-  import type { Lineage } from 'tradewind/messages/envelope.ts';
-  import type { PartContext } from 'tradewind/declaration/part.ts';
-  import type { Execution, ExecutionContext, Executor } from 'tradewind/declaration/commands/guard.ts';
-  import { type Decided } from 'tradewind/declaration/commands/own-events.ts';
-  /** The definition of an aggregate, without the types of its messages and its state. */
-  export interface AggregateRules {
-    name: string;
-    /** The name in the aggregate's streams and snapshots. Default: `name`. */
-    storedAs?: string;
-    id: string;
-    initial: unknown;
-    decide: Record<string, (command: unknown, state: unknown, world: {
-      now: number;
-    }) => Decided<Named>>;
-    evolve: Record<string, (state: unknown, event: unknown) => unknown>;
-    snapshots?: string;
-  }
-  /** A decision of an aggregate, with the state that it was made on. */
-  export interface AggregateExecution extends Execution {
-    before?: VersionedState<unknown>;
-    events: Named[];
-  }
-  /** Loads aggregates and decides their commands. The user's code cannot change a cached state: see isolation.ts. */
-  export class AggregateExecutor implements Executor {
-    #private;
-    readonly actsOutside = false;
-    constructor(rules: AggregateRules, context: PartContext);
-    /** Reads the state of an aggregate as the store holds it now, for the current tenant; version 0 if it has no events. */
-    load(id: string): Promise<VersionedState<unknown>>;
-    inTurn<T>({ data }: Named, { tenant }: Lineage, work: () => Promise<T>): Promise<T>;
-    execute({ type, data }: Named, { lineage, fresh }: ExecutionContext): Promise<AggregateExecution>;
-  }
-  /** Builds the fold that turns an aggregate's events into its state, and changes no state that it is given. */
-  export function foldOf(rules: AggregateRules): {
-    initial: unknown;
-    evolve: (state: unknown, { type, data }: Named) => unknown;
-  };
-  /** Runs `evolve` before events are stored. An event on which it throws would make its stream impossible to load. */
-  export function checkFoldable<State>(fold: () => State): State;
+  export { AggregateExecutor, checkFoldable, foldOf, type AggregateExecution, type AggregateRules, } from 'tradewind/internal/declaration/runtime/commands/aggregate-executor.ts';
 }
 
 declare module 'tradewind/declaration/commands/engine-events.ts' {
@@ -1175,75 +1135,7 @@ declare module 'tradewind/declaration/commands/engine-events.ts' {
 }
 
 declare module 'tradewind/declaration/commands/guard.ts' {
-  import type { StreamWrite } from 'tradewind/event-store/port.ts';
-  import type { CommandType, Named } from 'tradewind/messages/contract.ts';
-  import type { Refusal } from 'tradewind/messages/decider.ts';
-  import type { Envelope, Lineage } from 'tradewind/messages/envelope.ts';
-  import type { Consumer, RetryPolicy } from 'tradewind/tasks/port.ts';
-  import type { Part, PartContext } from 'tradewind/declaration/part.ts';
-  import type { DoubtfulCommand, EventCause, Implied } from 'tradewind/declaration/recovery.ts';
-  import { WorkerCalls } from 'tradewind/internal/declaration/workers/calls.ts';
-  import type { Limited } from 'tradewind/internal/declaration/workers/limiter.ts';
-  /** Runs the user's code for the commands of one aggregate or worker. */
-  export interface Executor {
-    /** Whether `execute` has side effects that a rolled-back transaction does not undo. */
-    readonly actsOutside: boolean;
-    /** For a worker with limits: its limiter, and the function that finds a command's key. */
-    readonly limited?: Limited | undefined;
-    /** For a worker: the retries that replace those of its queue. */
-    readonly retry?: RetryPolicy | undefined;
-    /**
-     * Runs `work` after earlier commands for the same stream have finished, so that they do not conflict in the store.
-     */
-    inTurn<T>(command: Named, lineage: Lineage, work: () => Promise<T>): Promise<T>;
-    execute(command: Named, context: ExecutionContext): Promise<Execution>;
-  }
-  export interface ExecutionContext {
-    /** The lineage for the resulting events. Its `causationid` is the id of the command. */
-    lineage: Lineage;
-    /** The id of the command that this one undoes. */
-    undoes?: string | undefined;
-    /** Whether to load the state from the store instead of using the cached one. */
-    fresh: boolean;
-    /** For an executor that acts outside: called if the user's code ends after `execute` has stopped waiting for it. */
-    onLateEnd?(): void;
-  }
-  /**
-   * The result of a command, not committed yet. A write without events only checks that the stream is still at the
-   * version on which the command was decided.
-   */
-  export interface Execution {
-    write?: StreamWrite;
-    refusal?: Refusal;
-    committed?(): void;
-  }
-  /**
-   * Deduplicates commands before they reach aggregates and workers. It answers a repeated command without a second
-   * effect, refuses a command whose compensation arrived first, and passes a compensation on only if there is something
-   * to undo, and no worker still does it. For that it commits a receipt, the record of a command's outcome, with the
-   * command's events.
-   */
-  export class Guard {
-    #private;
-    /** The calls that the service's workers run in this process. */
-    readonly calls: WorkerCalls;
-    constructor(context: PartContext);
-    /**
-     * Registers the executor of these commands.
-     * @returns a function that starts their consumers
-     */
-    register(commands: readonly CommandType[], executor: Executor): () => Promise<Consumer[]>;
-    /** For an event that a recovery copies back from the log, returns the update of its command's receipt. */
-    impliedBy(event: Envelope, { commandId, undoes }: EventCause): Implied;
-    /**
-     * Notes that a worker may have run a command whose receipt a restore has lost, so that the worker also gets the
-     * command's compensation. If the command's data is known, the command is run again before the compensation.
-     * @returns whether a worker handles the command, and the command had no receipt.
-     */
-    doubt({ id, type, message }: DoubtfulCommand): Promise<boolean>;
-  }
-  /** The guard of a service, which all of its aggregates and workers share. */
-  export const guard: Part<Guard, never>;
+  export { Guard, guard, type Execution, type ExecutionContext, type Executor } from 'tradewind/internal/declaration/runtime/commands/guard.ts';
 }
 
 declare module 'tradewind/declaration/commands/own-events.ts' {
@@ -1593,13 +1485,13 @@ declare module 'tradewind/declaration/part.ts' {
   import type { Personal } from 'tradewind/privacy/personal-data.ts';
   import type { Tasks } from 'tradewind/tasks/port.ts';
   import type { z } from 'zod';
-  import type { ChangeSource } from 'tradewind/internal/declaration/live/change-source.ts';
+  import type { ChangeSource } from 'tradewind/internal/declaration/runtime/live/change-source.ts';
   import type { PartOutline } from 'tradewind/declaration/outline-types.ts';
   import type { PartRecovery } from 'tradewind/declaration/recovery.ts';
   import type { Served } from 'tradewind/internal/declaration/routes/served.ts';
   import type { Renamable } from 'tradewind/internal/declaration/stored-names.ts';
   import type { Tenants } from 'tradewind/internal/declaration/tenants/tenants.ts';
-  import type { WatchCall } from 'tradewind/internal/declaration/workers/limits.ts';
+  import type { WatchCall } from 'tradewind/internal/declaration/runtime/workers/limits.ts';
   /**
    * The platform resources that a part needs, as data. Topics, queues, databases and permissions are derived from them,
    * and a service gets no port that none of its parts asks for.
@@ -1799,7 +1691,7 @@ declare module 'tradewind/declaration/part.ts' {
 
 declare module 'tradewind/declaration/parts/aggregate.ts' {
   import { type CommandType, type Contract, type DataOf, type EventIn } from 'tradewind/messages/contract.ts';
-  import { AggregateExecutor, type AggregateRules } from 'tradewind/declaration/commands/aggregate-executor.ts';
+  import { AggregateExecutor, type AggregateRules } from 'tradewind/internal/declaration/runtime/commands/aggregate-executor.ts';
   import type { Decided, NamesIn } from 'tradewind/declaration/commands/own-events.ts';
   import type { TextField } from 'tradewind/declaration/commands/stream-id.ts';
   import type { Part } from 'tradewind/declaration/part.ts';
@@ -1948,8 +1840,8 @@ declare module 'tradewind/declaration/parts/worker.ts' {
   import { type Duration } from 'tradewind/messages/duration.ts';
   import { type Decided, type NamesIn } from 'tradewind/declaration/commands/own-events.ts';
   import type { Part, PartContext } from 'tradewind/declaration/part.ts';
-  import { type Limits } from 'tradewind/internal/declaration/workers/limits.ts';
-  import { type Retries } from 'tradewind/internal/declaration/workers/retries.ts';
+  import { type Limits } from 'tradewind/internal/declaration/runtime/workers/limits.ts';
+  import { type Retries } from 'tradewind/internal/declaration/runtime/workers/retries.ts';
   export interface WorkContext extends Pick<PartContext, 'use' | 'runtime' | 'http'> {
     /** An idempotency key that is the same for every attempt at this command. Pass it to the external system. */
     key: string;
@@ -2261,7 +2153,7 @@ declare module 'tradewind/declaration/runtime/create-service.ts' {
   export function derivedEventsOf(parts: readonly (CreatedPart | undefined)[]): RelayOptions['partsOf'];
   /** Returns the values of the settings that have a default. */
   export function defaultsOf({ settings }: DeclaredService): SettingValues;
-  /** Creates the parts of a service, in the order of `declared.parts`, and starts none. No continuity guard holds their calls back. */
+  /** Creates the parts of a service, in the order of `declared.parts`, and starts none. No continuity check holds their calls back. */
   export function createParts(declared: DeclaredService, unsealed: ServicePorts, runtime: ServiceRuntime, settings: SettingValues): CreatedPart[];
 }
 
@@ -3173,31 +3065,6 @@ declare module 'tradewind/internal/chassis/postgres/shared/preface.ts' {
   export function explainPrefaceError(error: unknown, preconditions: Precondition[]): unknown;
 }
 
-declare module 'tradewind/internal/declaration/live/change-source.ts' {
-  import type { Log, LogRecord } from 'tradewind/log/port.ts';
-  /** How far the data of a source has followed the log. */
-  export interface Head {
-    /** Names the copy of the data that is read. Offsets of different copies cannot be compared. */
-    copy: string;
-    /** The next offset of each partition, by topic. A partition that is not listed stands at 0. */
-    offsets: Record<string, number[]>;
-  }
-  /** Data that event streams show. Its changes are derived from the log, so every replica can tell them, and none stores them. */
-  export interface ChangeSource {
-    name: string;
-    readHead(): Promise<Head>;
-    /** Returns the names, as `dependOn` gets them, of what these records have changed; undefined if that is not known. */
-    namesIn(records: LogRecord[], head: Head): Promise<string[] | undefined>;
-  }
-  export function toOffsets(positions: {
-    topic: string;
-    partition: number;
-    next: number;
-  }[]): Head['offsets'];
-  /** Creates the source of a service's aggregates and sagas. Each of their commits reaches the service's topic. */
-  export function streamsOf(log: Pick<Log, 'ends'>, topic: string): ChangeSource;
-}
-
 declare module 'tradewind/internal/declaration/questions/answer.ts' {
   import { type Contract } from 'tradewind/messages/contract.ts';
   import type { QuestionType } from 'tradewind/internal/messages/question.ts';
@@ -3355,6 +3222,355 @@ declare module 'tradewind/internal/declaration/routes/spec.ts' {
   }
 }
 
+declare module 'tradewind/internal/declaration/runtime/commands/aggregate-executor.ts' {
+  import { type VersionedState } from 'tradewind/event-store/aggregates.ts';
+  import type { Named } from 'tradewind/messages/contract.ts';
+  import type { Lineage } from 'tradewind/messages/envelope.ts';
+  import type { PartContext } from 'tradewind/declaration/part.ts';
+  import type { Execution, ExecutionContext, Executor } from 'tradewind/internal/declaration/runtime/commands/guard.ts';
+  import { type Decided } from 'tradewind/declaration/commands/own-events.ts';
+  /** The definition of an aggregate, without the types of its messages and its state. */
+  export interface AggregateRules {
+    name: string;
+    /** The name in the aggregate's streams and snapshots. Default: `name`. */
+    storedAs?: string;
+    id: string;
+    initial: unknown;
+    decide: Record<string, (command: unknown, state: unknown, world: {
+      now: number;
+    }) => Decided<Named>>;
+    evolve: Record<string, (state: unknown, event: unknown) => unknown>;
+    snapshots?: string;
+  }
+  /** A decision of an aggregate, with the state that it was made on. */
+  export interface AggregateExecution extends Execution {
+    before?: VersionedState<unknown>;
+    events: Named[];
+  }
+  /** Loads aggregates and decides their commands. The user's code cannot change a cached state: see isolation.ts. */
+  export class AggregateExecutor implements Executor {
+    #private;
+    readonly actsOutside = false;
+    constructor(rules: AggregateRules, context: PartContext);
+    /** Reads the state of an aggregate as the store holds it now, for the current tenant; version 0 if it has no events. */
+    load(id: string): Promise<VersionedState<unknown>>;
+    inTurn<T>({ data }: Named, { tenant }: Lineage, work: () => Promise<T>): Promise<T>;
+    execute({ type, data }: Named, { lineage, fresh }: ExecutionContext): Promise<AggregateExecution>;
+  }
+  /** Builds the fold that turns an aggregate's events into its state, and changes no state that it is given. */
+  export function foldOf(rules: AggregateRules): {
+    initial: unknown;
+    evolve: (state: unknown, { type, data }: Named) => unknown;
+  };
+  /** Runs `evolve` before events are stored. An event on which it throws would make its stream impossible to load. */
+  export function checkFoldable<State>(fold: () => State): State;
+}
+
+declare module 'tradewind/internal/declaration/runtime/commands/guard.ts' {
+  import type { StreamWrite } from 'tradewind/event-store/port.ts';
+  import type { CommandType, Named } from 'tradewind/messages/contract.ts';
+  import type { Refusal } from 'tradewind/messages/decider.ts';
+  import type { Envelope, Lineage } from 'tradewind/messages/envelope.ts';
+  import type { Consumer, RetryPolicy } from 'tradewind/tasks/port.ts';
+  import type { Part, PartContext } from 'tradewind/declaration/part.ts';
+  import type { DoubtfulCommand, EventCause, Implied } from 'tradewind/declaration/recovery.ts';
+  import { WorkerCalls } from 'tradewind/internal/declaration/runtime/workers/calls.ts';
+  import type { Limited } from 'tradewind/internal/declaration/runtime/workers/limiter.ts';
+  /** Runs the user's code for the commands of one aggregate or worker. */
+  export interface Executor {
+    /** Whether `execute` has side effects that a rolled-back transaction does not undo. */
+    readonly actsOutside: boolean;
+    /** For a worker with limits: its limiter, and the function that finds a command's key. */
+    readonly limited?: Limited | undefined;
+    /** For a worker: the retries that replace those of its queue. */
+    readonly retry?: RetryPolicy | undefined;
+    /**
+     * Runs `work` after earlier commands for the same stream have finished, so that they do not conflict in the store.
+     */
+    inTurn<T>(command: Named, lineage: Lineage, work: () => Promise<T>): Promise<T>;
+    execute(command: Named, context: ExecutionContext): Promise<Execution>;
+  }
+  export interface ExecutionContext {
+    /** The lineage for the resulting events. Its `causationid` is the id of the command. */
+    lineage: Lineage;
+    /** The id of the command that this one undoes. */
+    undoes?: string | undefined;
+    /** Whether to load the state from the store instead of using the cached one. */
+    fresh: boolean;
+    /** For an executor that acts outside: called if the user's code ends after `execute` has stopped waiting for it. */
+    onLateEnd?(): void;
+  }
+  /**
+   * The result of a command, not committed yet. A write without events only checks that the stream is still at the
+   * version on which the command was decided.
+   */
+  export interface Execution {
+    write?: StreamWrite;
+    refusal?: Refusal;
+    committed?(): void;
+  }
+  /**
+   * Deduplicates commands before they reach aggregates and workers. It answers a repeated command without a second
+   * effect, refuses a command whose compensation arrived first, and passes a compensation on only if there is something
+   * to undo, and no worker still does it. For that it commits a receipt, the record of a command's outcome, with the
+   * command's events.
+   */
+  export class Guard {
+    #private;
+    /** The calls that the service's workers run in this process. */
+    readonly calls: WorkerCalls;
+    constructor(context: PartContext);
+    /**
+     * Registers the executor of these commands.
+     * @returns a function that starts their consumers
+     */
+    register(commands: readonly CommandType[], executor: Executor): () => Promise<Consumer[]>;
+    /** For an event that a recovery copies back from the log, returns the update of its command's receipt. */
+    impliedBy(event: Envelope, { commandId, undoes }: EventCause): Implied;
+    /**
+     * Notes that a worker may have run a command whose receipt a restore has lost, so that the worker also gets the
+     * command's compensation. If the command's data is known, the command is run again before the compensation.
+     * @returns whether a worker handles the command, and the command had no receipt.
+     */
+    doubt({ id, type, message }: DoubtfulCommand): Promise<boolean>;
+  }
+  /** The guard of a service, which all of its aggregates and workers share. */
+  export const guard: Part<Guard, never>;
+}
+
+declare module 'tradewind/internal/declaration/runtime/live/change-source.ts' {
+  import type { Log, LogRecord } from 'tradewind/log/port.ts';
+  /** How far the data of a source has followed the log. */
+  export interface Head {
+    /** Names the copy of the data that is read. Offsets of different copies cannot be compared. */
+    copy: string;
+    /** The next offset of each partition, by topic. A partition that is not listed stands at 0. */
+    offsets: Record<string, number[]>;
+  }
+  /** Data that event streams show. Its changes are derived from the log, so every replica can tell them, and none stores them. */
+  export interface ChangeSource {
+    name: string;
+    readHead(): Promise<Head>;
+    /** Returns the names, as `dependOn` gets them, of what these records have changed; undefined if that is not known. */
+    namesIn(records: LogRecord[], head: Head): Promise<string[] | undefined>;
+  }
+  export function toOffsets(positions: {
+    topic: string;
+    partition: number;
+    next: number;
+  }[]): Head['offsets'];
+  /** Creates the source of a service's aggregates and sagas. Each of their commits reaches the service's topic. */
+  export function streamsOf(log: Pick<Log, 'ends'>, topic: string): ChangeSource;
+}
+
+declare module 'tradewind/internal/declaration/runtime/workers/calls.ts' {
+  import type { Lineage } from 'tradewind/messages/envelope.ts';
+  import type { PartContext } from 'tradewind/declaration/part.ts';
+  export interface CallRequest {
+    /** The worker's queue. */
+    worker: string;
+    /** The lineage of the call's events. Its `causationid` is the id of the command. */
+    lineage: Lineage;
+    deadlineMs: number | undefined;
+    /** Called if the user's code returns after the runtime has stopped waiting for it. */
+    onLateEnd?: (() => void) | undefined;
+  }
+  /**
+   * Knows the calls that the workers of one service run in this process. It ends the wait for a call at its deadline and
+   * at a stop, names the calls that are overdue, and tells the other processes that slow calls still run.
+   */
+  export class WorkerCalls {
+    #private;
+    constructor(context: Pick<PartContext, 'runtime' | 'store'>);
+    /** The id by which a receipt names this process. */
+    get process(): string;
+    /** Adds a worker to the metrics. */
+    add(worker: string): void;
+    /**
+     * Runs the user's code for a command.
+     * @throws CodedError `worker-deadline-passed` · `worker-unavailable`, or what `work` throws
+     */
+    run<Result>(request: CallRequest, work: (signal: AbortSignal) => Promise<Result>): Promise<Result>;
+    /** Whether the user's code still runs for a command in this process, even past its deadline. */
+    isRunning(commandId: string): boolean;
+    /**
+     * Whether the user's code may still run for a command, here or elsewhere.
+     * @param runners when each process began its last call, as the command's receipt has it.
+     */
+    mayBeRunning(commandId: string, runners?: Record<string, number>): Promise<boolean>;
+    /** Whether another of these processes may still run a call that it began after `since`. */
+    mayRunElsewhere(runners?: Record<string, number>, since?: number): Promise<boolean>;
+    /** Notes that a saga has stopped waiting for a command, and has sent it again. */
+    noteResent(commandId: string): void;
+    start(): void;
+    /** Limits the wait for all calls, so that the consumers can stop. */
+    stop(): void;
+  }
+}
+
+declare module 'tradewind/internal/declaration/runtime/workers/limiter.ts' {
+  import type { Named } from 'tradewind/messages/contract.ts';
+  import type { Lineage } from 'tradewind/messages/envelope.ts';
+  import type { PartContext } from 'tradewind/declaration/part.ts';
+  import { type AllBounds } from 'tradewind/internal/declaration/runtime/workers/limits.ts';
+  /** The right to make one call. */
+  export interface Permit {
+    /** Says that the call begins now. */
+    begin(): void;
+    /** Says that the call has ended, or will not be made. */
+    release(): void;
+  }
+  export interface Limited {
+    limiter: Limiter;
+    keyOf(command: Named, lineage: Lineage): string;
+  }
+  interface LimiterOptions {
+    /** The worker's queue. */
+    worker: string;
+    limits: AllBounds;
+    /** How many deliveries of that queue a process handles at a time. */
+    prefetch: number;
+  }
+  /**
+   * Keeps the calls of one worker within its limits, together with the limiters of the other processes. A call holds one
+   * of `atOnce` until it ends, and one of `perSecond` until a second after it began. One round at a time reads the
+   * shares, and writes all that has changed here. No round runs while the worker is idle.
+   */
+  export class Limiter {
+    #private;
+    constructor(context: Pick<PartContext, 'runtime' | 'store'>, options: LimiterOptions);
+    /**
+     * Waits until a call for this key may begin.
+     * @returns undefined if the command must wait in its queue instead, so that those of other keys get through.
+     * @throws CodedError `worker-unavailable` when the process stops
+     */
+    acquire(clearKey: string): Promise<Permit | undefined>;
+    start(): void;
+    /** Sends the waiting commands back to their queue. */
+    stop(): void;
+    /** Gives the share of this process back after its last call, so that the others need not wait for its silence. */
+    leave(): Promise<void>;
+  }
+  export {};
+}
+
+declare module 'tradewind/internal/declaration/runtime/workers/limits.ts' {
+  /** Upper bounds on the calls of a worker, over all processes of its service. */
+  export interface Bounds {
+    /** How many calls may run at the same time. */
+    atOnce?: number;
+    /** How many calls may begin within any one second. */
+    perSecond?: number;
+  }
+  type KeyField<Data> = {
+    [Field in keyof Data]-?: Data[Field] extends string | number ? Field : never;
+  }[keyof Data];
+  /** The limits of a worker as they are declared. */
+  export interface Limits<Data> extends Bounds {
+    /** The bounds for each key of each tenant. `by` is a field of the command, or a function of its data. */
+    each?: Bounds & {
+      by: KeyField<Data> | 'tenant' | ((command: Data) => string | number);
+    };
+  }
+  /** The limits of a worker without the means to find a key. */
+  export interface AllBounds extends Bounds {
+    each?: Bounds;
+  }
+  /** Is told that a call of a worker with limits begins. The function that it returns is told of the call's end. */
+  export type WatchCall = (call: {
+    worker: string;
+    limits: AllBounds;
+    key: string;
+  }) => () => void;
+  /** The calls of one key in one process. A worker without keys has the key `''`. */
+  export interface Line {
+    key: string;
+    running: number;
+    /** The calls that began less than a second ago, or are about to begin. */
+    recent: number;
+    waiting: number;
+    /** Lines that wait are served in the order of this number. */
+    turn: number;
+  }
+  /** The span of `perSecond`. */
+  export const WINDOW_MS = 1000;
+  /**
+   * Checks declared limits.
+   * @returns the function that finds the key in a command's data.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function checkLimits<Data>(limits: Limits<Data>, worker: string): (command: Data, tenant?: string) => string;
+  /**
+   * Deals the free capacity to the lines of all processes, one call for each line in turn. Every process computes this
+   * and takes only its own part, so the process that frees a slot has no advantage.
+   * @param lines in the same order for every process, since that decides between equal turns.
+   * @returns a line for each call that may begin.
+   */
+  export function deal(lines: readonly Line[], limits: AllBounds): Line[];
+  export function sum(lines: readonly Line[], field: 'running' | 'recent' | 'waiting'): number;
+  export {};
+}
+
+declare module 'tradewind/internal/declaration/runtime/workers/retries.ts' {
+  import type { Random } from 'tradewind/chassis/random.ts';
+  import { type Duration } from 'tradewind/messages/duration.ts';
+  import { OutcomeError } from 'tradewind/tasks/command-handler.ts';
+  import { type RetryPolicy } from 'tradewind/tasks/port.ts';
+  /** The retries of a worker as they are declared. */
+  export interface Retries {
+    /** How many calls may fail until the command is a dead letter. Default 8. */
+    attempts?: number;
+    /** The wait after the first failure. It doubles with each further one. Default `200ms`. */
+    wait?: Duration;
+    /** The longest wait. Default: `30s`, or `wait` if that is longer. */
+    maxWait?: Duration;
+  }
+  /** A worker throws this to have its command tried again later. That uses up no attempt. */
+  export class RetryAfter extends Error {
+    readonly name: string;
+    readonly wait: string | null | undefined;
+    /**
+     * @param wait a duration such as `30s`, or the value of a `Retry-After` header: seconds or a date. Anything else makes
+     * this an ordinary failure.
+     */
+    constructor(wait: string | null | undefined, options?: ErrorOptions);
+  }
+  /** The wait before the next call for a command. It is part of the receipt, so it holds for every copy of the command. */
+  export interface Backoff {
+    /** How many attempts have been used up. */
+    failed: number;
+    /** When the wait began, in epoch milliseconds. */
+    at: number;
+    waitMs: number;
+  }
+  /** @throws CodedError `declaration-invalid` */
+  export function toRetryPolicy({ attempts, wait, maxWait }: Retries, worker: string): {
+    attempts: number;
+    delayMs: number;
+    maxDelayMs: number;
+    factor: number;
+  };
+  /**
+   * Decides what follows a failed call. The retries are uncounted for the queue, whose policy cannot change once it exists.
+   * @returns the error to throw, and the receipt's next backoff; undefined if the policy of the queue applies.
+   */
+  export function afterFailure(cause: unknown, { failed: before }: Partial<Backoff>, { policy, now: at, random }: {
+    policy: RetryPolicy | undefined;
+    now: number;
+    random: Random;
+  }): {
+    error: OutcomeError;
+    backoff: Backoff | undefined;
+  } | undefined;
+  /** @throws OutcomeError that sends the command back to its queue, if its wait is not over */
+  export function checkWaitIsOver({ at, waitMs }: Backoff, now: number): void;
+  /**
+   * Returns the error that sends a command back to its queue, to wait for a limit. The wait grows with the command's age,
+   * so a long backlog comes by only a few times.
+   */
+  export function postponedForLimit(ageMs: number, random: Random): OutcomeError;
+}
+
 declare module 'tradewind/internal/declaration/stored-names.ts' {
   import { z } from 'zod';
   /** The option by which an aggregate, saga, view or port keeps its data under a new name. */
@@ -3462,214 +3678,6 @@ declare module 'tradewind/internal/declaration/webhooks/webhook.ts' {
    */
   export function webhook<C extends Contract, Header extends string, Delivery extends object, Result extends WebhookMessage<C, NoInfer<Key>> | undefined, Key extends string = 'the field that the option key names'>(contract: C, name: string, definition: WebhookDefinition<Header, Delivery, Key, Result>): Part<undefined, NamesIn<Result> & keyof C['events']>;
   export {};
-}
-
-declare module 'tradewind/internal/declaration/workers/calls.ts' {
-  import type { Lineage } from 'tradewind/messages/envelope.ts';
-  import type { PartContext } from 'tradewind/declaration/part.ts';
-  export interface CallRequest {
-    /** The worker's queue. */
-    worker: string;
-    /** The lineage of the call's events. Its `causationid` is the id of the command. */
-    lineage: Lineage;
-    deadlineMs: number | undefined;
-    /** Called if the user's code returns after the runtime has stopped waiting for it. */
-    onLateEnd?: (() => void) | undefined;
-  }
-  /**
-   * Knows the calls that the workers of one service run in this process. It ends the wait for a call at its deadline and
-   * at a stop, names the calls that are overdue, and tells the other processes that slow calls still run.
-   */
-  export class WorkerCalls {
-    #private;
-    constructor(context: Pick<PartContext, 'runtime' | 'store'>);
-    /** The id by which a receipt names this process. */
-    get process(): string;
-    /** Adds a worker to the metrics. */
-    add(worker: string): void;
-    /**
-     * Runs the user's code for a command.
-     * @throws CodedError `worker-deadline-passed` · `worker-unavailable`, or what `work` throws
-     */
-    run<Result>(request: CallRequest, work: (signal: AbortSignal) => Promise<Result>): Promise<Result>;
-    /** Whether the user's code still runs for a command in this process, even past its deadline. */
-    isRunning(commandId: string): boolean;
-    /**
-     * Whether the user's code may still run for a command, here or elsewhere.
-     * @param runners when each process began its last call, as the command's receipt has it.
-     */
-    mayBeRunning(commandId: string, runners?: Record<string, number>): Promise<boolean>;
-    /** Whether another of these processes may still run a call that it began after `since`. */
-    mayRunElsewhere(runners?: Record<string, number>, since?: number): Promise<boolean>;
-    /** Notes that a saga has stopped waiting for a command, and has sent it again. */
-    noteResent(commandId: string): void;
-    start(): void;
-    /** Limits the wait for all calls, so that the consumers can stop. */
-    stop(): void;
-  }
-}
-
-declare module 'tradewind/internal/declaration/workers/limiter.ts' {
-  import type { Named } from 'tradewind/messages/contract.ts';
-  import type { Lineage } from 'tradewind/messages/envelope.ts';
-  import type { PartContext } from 'tradewind/declaration/part.ts';
-  import { type AllBounds } from 'tradewind/internal/declaration/workers/limits.ts';
-  /** The right to make one call. */
-  export interface Permit {
-    /** Says that the call begins now. */
-    begin(): void;
-    /** Says that the call has ended, or will not be made. */
-    release(): void;
-  }
-  export interface Limited {
-    limiter: Limiter;
-    keyOf(command: Named, lineage: Lineage): string;
-  }
-  interface LimiterOptions {
-    /** The worker's queue. */
-    worker: string;
-    limits: AllBounds;
-    /** How many deliveries of that queue a process handles at a time. */
-    prefetch: number;
-  }
-  /**
-   * Keeps the calls of one worker within its limits, together with the limiters of the other processes. A call holds one
-   * of `atOnce` until it ends, and one of `perSecond` until a second after it began. One round at a time reads the
-   * shares, and writes all that has changed here. No round runs while the worker is idle.
-   */
-  export class Limiter {
-    #private;
-    constructor(context: Pick<PartContext, 'runtime' | 'store'>, options: LimiterOptions);
-    /**
-     * Waits until a call for this key may begin.
-     * @returns undefined if the command must wait in its queue instead, so that those of other keys get through.
-     * @throws CodedError `worker-unavailable` when the process stops
-     */
-    acquire(clearKey: string): Promise<Permit | undefined>;
-    start(): void;
-    /** Sends the waiting commands back to their queue. */
-    stop(): void;
-    /** Gives the share of this process back after its last call, so that the others need not wait for its silence. */
-    leave(): Promise<void>;
-  }
-  export {};
-}
-
-declare module 'tradewind/internal/declaration/workers/limits.ts' {
-  /** Upper bounds on the calls of a worker, over all processes of its service. */
-  export interface Bounds {
-    /** How many calls may run at the same time. */
-    atOnce?: number;
-    /** How many calls may begin within any one second. */
-    perSecond?: number;
-  }
-  type KeyField<Data> = {
-    [Field in keyof Data]-?: Data[Field] extends string | number ? Field : never;
-  }[keyof Data];
-  /** The limits of a worker as they are declared. */
-  export interface Limits<Data> extends Bounds {
-    /** The bounds for each key of each tenant. `by` is a field of the command, or a function of its data. */
-    each?: Bounds & {
-      by: KeyField<Data> | 'tenant' | ((command: Data) => string | number);
-    };
-  }
-  /** The limits of a worker without the means to find a key. */
-  export interface AllBounds extends Bounds {
-    each?: Bounds;
-  }
-  /** Is told that a call of a worker with limits begins. The function that it returns is told of the call's end. */
-  export type WatchCall = (call: {
-    worker: string;
-    limits: AllBounds;
-    key: string;
-  }) => () => void;
-  /** The calls of one key in one process. A worker without keys has the key `''`. */
-  export interface Line {
-    key: string;
-    running: number;
-    /** The calls that began less than a second ago, or are about to begin. */
-    recent: number;
-    waiting: number;
-    /** Lines that wait are served in the order of this number. */
-    turn: number;
-  }
-  /** The span of `perSecond`. */
-  export const WINDOW_MS = 1000;
-  /**
-   * Checks declared limits.
-   * @returns the function that finds the key in a command's data.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function checkLimits<Data>(limits: Limits<Data>, worker: string): (command: Data, tenant?: string) => string;
-  /**
-   * Deals the free capacity to the lines of all processes, one call for each line in turn. Every process computes this
-   * and takes only its own part, so the process that frees a slot has no advantage.
-   * @param lines in the same order for every process, since that decides between equal turns.
-   * @returns a line for each call that may begin.
-   */
-  export function deal(lines: readonly Line[], limits: AllBounds): Line[];
-  export function sum(lines: readonly Line[], field: 'running' | 'recent' | 'waiting'): number;
-  export {};
-}
-
-declare module 'tradewind/internal/declaration/workers/retries.ts' {
-  import type { Random } from 'tradewind/chassis/random.ts';
-  import { type Duration } from 'tradewind/messages/duration.ts';
-  import { OutcomeError } from 'tradewind/tasks/command-handler.ts';
-  import { type RetryPolicy } from 'tradewind/tasks/port.ts';
-  /** The retries of a worker as they are declared. */
-  export interface Retries {
-    /** How many calls may fail until the command is a dead letter. Default 8. */
-    attempts?: number;
-    /** The wait after the first failure. It doubles with each further one. Default `200ms`. */
-    wait?: Duration;
-    /** The longest wait. Default: `30s`, or `wait` if that is longer. */
-    maxWait?: Duration;
-  }
-  /** A worker throws this to have its command tried again later. That uses up no attempt. */
-  export class RetryAfter extends Error {
-    readonly name: string;
-    readonly wait: string | null | undefined;
-    /**
-     * @param wait a duration such as `30s`, or the value of a `Retry-After` header: seconds or a date. Anything else makes
-     * this an ordinary failure.
-     */
-    constructor(wait: string | null | undefined, options?: ErrorOptions);
-  }
-  /** The wait before the next call for a command. It is part of the receipt, so it holds for every copy of the command. */
-  export interface Backoff {
-    /** How many attempts have been used up. */
-    failed: number;
-    /** When the wait began, in epoch milliseconds. */
-    at: number;
-    waitMs: number;
-  }
-  /** @throws CodedError `declaration-invalid` */
-  export function toRetryPolicy({ attempts, wait, maxWait }: Retries, worker: string): {
-    attempts: number;
-    delayMs: number;
-    maxDelayMs: number;
-    factor: number;
-  };
-  /**
-   * Decides what follows a failed call. The retries are uncounted for the queue, whose policy cannot change once it exists.
-   * @returns the error to throw, and the receipt's next backoff; undefined if the policy of the queue applies.
-   */
-  export function afterFailure(cause: unknown, { failed: before }: Partial<Backoff>, { policy, now: at, random }: {
-    policy: RetryPolicy | undefined;
-    now: number;
-    random: Random;
-  }): {
-    error: OutcomeError;
-    backoff: Backoff | undefined;
-  } | undefined;
-  /** @throws OutcomeError that sends the command back to its queue, if its wait is not over */
-  export function checkWaitIsOver({ at, waitMs }: Backoff, now: number): void;
-  /**
-   * Returns the error that sends a command back to its queue, to wait for a limit. The wait grows with the command's age,
-   * so a long backlog comes by only a few times.
-   */
-  export function postponedForLimit(ageMs: number, random: Random): OutcomeError;
 }
 
 declare module 'tradewind/internal/event-store/relay/lease.ts' {

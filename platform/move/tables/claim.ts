@@ -63,7 +63,7 @@ export async function handOver(target: Session): Promise<void> {
 }
 
 /** Closes a database to the services again. They may have changed rows, so a later move copies all of it anew. */
-export async function takeBack(target: Session): Promise<void> {
+export async function revokeHandOver(target: Session): Promise<void> {
   await target.transaction(() =>
     target.run(`update ${MOVE_STATE} set handed_over = null, awaited_at = null; update ${BOOKMARKS} set origin = ''`),
   );

@@ -4,7 +4,7 @@ import { inSchema } from '@tradewind/chassis/postgres/schema.ts';
 import { migrate } from '@tradewind/event-store/postgres/migrate.ts';
 import { testDatabase } from '../../../test/database.ts';
 import { Session } from '../session.ts';
-import { handOver, readClaim, takeBack, writeClaim } from './claim.ts';
+import { handOver, readClaim, revokeHandOver, writeClaim } from './claim.ts';
 import { copyDatabase } from './copy-database.ts';
 import { findData, findNewWrite } from './find-writes.ts';
 
@@ -190,7 +190,7 @@ describe('an event store', () => {
     expect(await findWrite()).toBeUndefined();
     await append(target, 'new');
     expect(await findWrite()).toBe('public.events');
-    await takeBack(target);
+    await revokeHandOver(target);
     await round();
     await expectEqual('events', 'answers', 'levels');
   });

@@ -9,7 +9,7 @@ import { pino } from 'pino';
 import { testDatabase } from '../../../test/database.ts';
 import { waitUntil } from '../../../test/wait-until.ts';
 import { runSystem } from '../run-system.ts';
-import { env, INN, stayOf, useInn } from './contract/embedded-inn.ts';
+import { env, INN, stayOf, useInn } from './conformance/embedded-inn.ts';
 import { status, stay } from '../../../test/sample-inn.ts';
 import { embed } from './embed.ts';
 

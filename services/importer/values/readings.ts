@@ -2,7 +2,7 @@
 export type Readings<Way extends string, Value> = { [way in Way]?: Value | undefined };
 
 /** An ambiguous text, which has a different value under each way of reading it. */
-export interface Doubt {
+export interface Ambiguity {
   line: number;
   text: string;
 }
@@ -11,7 +11,7 @@ export interface Doubt {
 export class ColumnReading<Way extends string> {
   readonly #ways: readonly [Way, Way];
   readonly #seen = new Set<Way>();
-  #doubt: Doubt | undefined;
+  #ambiguity: Ambiguity | undefined;
 
   constructor(ways: readonly [Way, Way]) {
     this.#ways = ways;
@@ -22,16 +22,16 @@ export class ColumnReading<Way extends string> {
     if (readings[one] === readings[other]) return;
     if (readings[one] === undefined) this.#seen.add(other);
     else if (readings[other] === undefined) this.#seen.add(one);
-    else this.#doubt ??= { line, text };
+    else this.#ambiguity ??= { line, text };
   }
 
   /**
    * Returns the column's format if its cells point to exactly one. Otherwise it returns the first ambiguous cell, or
    * undefined if no cell is ambiguous.
    */
-  decide(): Way | undefined | Doubt {
+  decide(): Way | undefined | Ambiguity {
     const [way] = this.#seen;
-    return this.#seen.size === 1 ? way : this.#doubt;
+    return this.#seen.size === 1 ? way : this.#ambiguity;
   }
 }
 

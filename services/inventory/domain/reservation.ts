@@ -51,7 +51,7 @@ export function decideStock(
     case 'SellStock':
       return sell(command.data.orderId, state);
     case 'ReturnStock':
-      return takeBack(command.data, state);
+      return restock(command.data, state);
   }
 }
 
@@ -97,7 +97,7 @@ function sell(orderId: string, state: Reservation): StockDecision {
  * Returns refunded units to stock. Even if nothing was sold, it answers the waiting saga. The orders service ensures
  * that refunds never exceed what was sold.
  */
-function takeBack(refund: CommandOf<'ReturnStock'>['data'], state: Reservation): StockDecision {
+function restock(refund: CommandOf<'ReturnStock'>['data'], state: Reservation): StockDecision {
   if (state.status === 'sold' && state.returned?.includes(refund.refundId)) return NO_CHANGE;
   const lines = state.status === 'sold' ? refund.lines : [];
   return { events: [{ type: 'StockReturned', data: { ...refund, lines } }], dependsOn: [] };

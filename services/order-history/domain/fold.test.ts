@@ -2,14 +2,14 @@ import { expect, test } from '@jest/globals';
 import { topics } from '@tradewind/contracts/topology.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import fc from 'fast-check';
-import { foldAll, readEverything } from '../contract/fold-all.ts';
+import { foldAll, readEverything } from '../conformance/fold-all.ts';
 import {
   envelopesOfTopic,
   toLogRecords,
   OrderEvents,
   type OrderOutcome,
   type PublishedEvent,
-} from '../contract/order-events.ts';
+} from '../conformance/order-events.ts';
 import { Projector } from '../messaging/projector.ts';
 import { memoryReadModel } from '../read-model/memory/read-model.ts';
 import { fold } from './fold.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { OrderEvents } from '../contract/order-events.ts';
+import { OrderEvents } from '../conformance/order-events.ts';
 import { fold } from './fold.ts';
 import { trailAhead } from './read-ahead.ts';
 import { decodeOrderEvents } from './recorded-event.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { foldAll } from '../contract/fold-all.ts';
-import { OrderEvents, type OrderOutcome } from '../contract/order-events.ts';
+import { foldAll } from '../conformance/fold-all.ts';
+import { OrderEvents, type OrderOutcome } from '../conformance/order-events.ts';
 import { memoryReadModel } from '../read-model/memory/read-model.ts';
 import { hideOperators } from './actor.ts';
 import type { OrderView } from './order-view.ts';

@@ -11,9 +11,9 @@ import { memoryParkingLot } from '@tradewind/log/parking/memory/lot.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import { Registry } from 'prom-client';
 import { VirtualClock } from '../../../test/virtual-clock.ts';
-import { OrderEvents, type OrderOutcome, type PublishedEvent } from '../contract/order-events.ts';
+import { OrderEvents, type OrderOutcome, type PublishedEvent } from '../conformance/order-events.ts';
 import { memoryReadModel } from '../read-model/memory/read-model.ts';
-import { createHistory } from '../contract/create-history.ts';
+import { createHistory } from '../conformance/create-history.ts';
 
 let clock: VirtualClock;
 let log: Log;

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { topics } from '@tradewind/contracts/topology.ts';
-import { foldAll, readEverything } from '../contract/fold-all.ts';
-import { envelopesOfTopic, toLogRecords, OrderEvents } from '../contract/order-events.ts';
+import { foldAll, readEverything } from '../conformance/fold-all.ts';
+import { envelopesOfTopic, toLogRecords, OrderEvents } from '../conformance/order-events.ts';
 import { memoryReadModel } from '../read-model/memory/read-model.ts';
 import { Projector } from './projector.ts';
 

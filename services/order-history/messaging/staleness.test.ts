@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { memoryLog } from '@tradewind/log/memory/log.ts';
 import { Registry } from 'prom-client';
 import { VirtualClock } from '../../../test/virtual-clock.ts';
-import { OrderEvents } from '../contract/order-events.ts';
+import { OrderEvents } from '../conformance/order-events.ts';
 import { measureStaleness } from './staleness.ts';
 
 test('a record that cannot be folded grows old until it is', async () => {

@@ -1,7 +1,6 @@
 import type { OrderEvent } from '@tradewind/contracts/catalogue.ts';
 import { notifications } from '@tradewind/contracts/notifications.ts';
 import { part } from '@tradewind/declaration/parts/custom.ts';
-import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { LoadedSubject, SagaSubject } from '@tradewind/sagas/definition.ts';
 import { toReleasedReason } from '../domain/cancel-reason.ts';
 import { order, type Order, type OrderCommand } from '../domain/order.ts';
@@ -54,7 +53,7 @@ function cancelledFor(state: Order): string | undefined {
  * The event also prevents a new order with the same id, whose saga would already have ended.
  */
 function cancelLost({ version }: LoadedOrder, command: OrderCommand, lostTerms: unknown): OrderEvent[] {
-  const { orderId, customerId } = asRecord(lostTerms) as { orderId?: string; customerId?: string };
+  const { orderId, customerId } = (lostTerms ?? {}) as { orderId?: string; customerId?: string };
   if (version > 0 || command.type !== 'CancelOrder' || !orderId || !customerId) return [];
   const { reason, detail } = command;
   return [{ type: 'OrderCancelled', data: { orderId, customerId, reason, ...(detail !== undefined && { detail }) } }];

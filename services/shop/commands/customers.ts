@@ -16,7 +16,7 @@ import type { Money } from '@tradewind/messages/money.ts';
 import { readableId } from '@tradewind/messages/readable-id.ts';
 import { formatGroupedMoney } from '@tradewind/contracts/shown-money.ts';
 import { parseAmount, parseCurrency, currencyOption } from './amount.ts';
-import { platformId } from '@tradewind/contracts/platform-id.ts';
+import { platformId } from '@tradewind/importer/platform-id.ts';
 
 interface Customer {
   customerId: string;

@@ -9,7 +9,7 @@ import {
   type OwnSagas,
 } from '@tradewind/cli/index.ts';
 import type { Order } from './orders/order.ts';
-import { platformId } from '@tradewind/contracts/platform-id.ts';
+import { platformId } from '@tradewind/importer/platform-id.ts';
 
 interface FailedCompensations {
   sagas: { orderId: string; step: string; detail: string; since: string }[];

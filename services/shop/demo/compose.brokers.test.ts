@@ -8,7 +8,7 @@ import { docker } from '@tradewind/compose/servers/docker.ts';
 import { findFreeServerPorts } from '@tradewind/compose/servers/free-ports.ts';
 import { generateServerFiles } from '@tradewind/compose/servers/generate.ts';
 import { exchanges, notificationsQueue, commandQueues, topics } from '@tradewind/contracts/topology.ts';
-import { message, until } from '@tradewind/log/contract/harness.ts';
+import { message, until } from '@tradewind/log/conformance/harness.ts';
 import { openKafkaLog } from '@tradewind/log/kafka/log.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import { checkDatabase } from '@tradewind/service-runner/postgres/check-database.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { checkShop, NOT_CONCERNED } from './contract/check-shop.ts';
-import { notification, sampleRun, SAMPLE_TIME, type SampleRun } from './contract/sample-run.ts';
-import { sampleSources } from './contract/sample-sources.ts';
+import { checkShop, NOT_CONCERNED } from './conformance/check-shop.ts';
+import { notification, sampleRun, SAMPLE_TIME, type SampleRun } from './conformance/sample-run.ts';
+import { sampleSources } from './conformance/sample-sources.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { exitCode } from '@tradewind/ledger/check-result.ts';
 

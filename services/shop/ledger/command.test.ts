@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { execute, writeSampleDatabases, type SampleDatabases } from './contract/databases.ts';
-import { sampleRun } from './contract/sample-run.ts';
+import { execute, writeSampleDatabases, type SampleDatabases } from './conformance/databases.ts';
+import { sampleRun } from './conformance/sample-run.ts';
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

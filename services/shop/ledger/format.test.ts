@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { checkShop } from './contract/check-shop.ts';
-import { sampleRun, SAMPLE_TIME } from './contract/sample-run.ts';
-import { sampleSources } from './contract/sample-sources.ts';
+import { checkShop } from './conformance/check-shop.ts';
+import { sampleRun, SAMPLE_TIME } from './conformance/sample-run.ts';
+import { sampleSources } from './conformance/sample-sources.ts';
 import { formatCheckResult } from '@tradewind/ledger/format.ts';
 
 test('a result is a line an invariant, the orders, and the conclusion', async () => {

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import type { Clock } from '@tradewind/chassis/clock.ts';
-import { checkShop } from './contract/check-shop.ts';
-import { append, sampleRun, SAMPLE_TIME, type SampleRun } from './contract/sample-run.ts';
-import { sampleSources } from './contract/sample-sources.ts';
+import { checkShop } from './conformance/check-shop.ts';
+import { append, sampleRun, SAMPLE_TIME, type SampleRun } from './conformance/sample-run.ts';
+import { sampleSources } from './conformance/sample-sources.ts';
 import { waitUntilSettled } from '@tradewind/ledger/wait.ts';
 
 const checkRun = (run: SampleRun) => checkShop(sampleSources(run), { now: SAMPLE_TIME });

@@ -1,11 +1,11 @@
 import { createServer, type AddressInfo, type Server } from 'node:net';
 import { expect, test } from '@jest/globals';
 import { systemClock as clock } from '../../system/clock.ts';
-import { httpClientContract } from '../client.contract.ts';
+import { httpClientConformance } from '../client.conformance.ts';
 import { listen } from '../express/listen.ts';
 import { createUndiciHttpClient } from './client.ts';
 
-httpClientContract('undici', async (shop) => {
+httpClientConformance('undici', async (shop) => {
   const server = await listen(shop, { port: 0, clock, graceMs: 50 });
   const http = createUndiciHttpClient({
     resolve: (service) => (service === 'shop' ? server.url : undefined),

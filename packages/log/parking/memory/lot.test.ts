@@ -1,8 +1,8 @@
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
-import { parkingLotContract } from '../contract/lot.contract.ts';
+import { parkingLotConformance } from '../conformance/lot.conformance.ts';
 import { DurableParkingLot, memoryParkingLot } from './lot.ts';
 
-parkingLotContract('memory', async () => {
+parkingLotConformance('memory', async () => {
   const durable = new DurableParkingLot();
   return {
     lot: memoryParkingLot({ clock, durable }),

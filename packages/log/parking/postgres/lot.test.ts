@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals';
 import pg from 'pg';
 import { testDatabase } from '../../../../test/database.ts';
-import { recordAt, parkingLotContract } from '../contract/lot.contract.ts';
+import { recordAt, parkingLotConformance } from '../conformance/lot.conformance.ts';
 import { openPostgresParkingLot } from './lot.ts';
 
-parkingLotContract('PostgreSQL', async () => {
+parkingLotConformance('PostgreSQL', async () => {
   const { url, drop } = await testDatabase();
   const [lot, other] = [await openPostgresParkingLot({ url }), await openPostgresParkingLot({ url })];
   return {

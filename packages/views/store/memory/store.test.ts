@@ -1,4 +1,4 @@
-import { viewStoreContract } from '../../contract/store.contract.ts';
+import { viewStoreConformance } from '../../conformance/store.conformance.ts';
 import { memoryViewStore } from './store.ts';
 
-viewStoreContract('memory', () => memoryViewStore());
+viewStoreConformance('memory', () => memoryViewStore());

@@ -5,9 +5,9 @@ import { get } from '@tradewind/declaration/routes/route.ts';
 import pg from 'pg';
 import { testDatabase } from '../../../../test/database.ts';
 import { snapshotInDatabase } from '../../audit.ts';
-import { billing, takings } from '../../contract/hotel.ts';
-import { viewStoreContract } from '../../contract/store.contract.ts';
-import { ViewTestBed } from '../../contract/test-bed.ts';
+import { billing, takings } from '../../conformance/hotel.ts';
+import { viewStoreConformance } from '../../conformance/store.conformance.ts';
+import { ViewTestBed } from '../../conformance/test-bed.ts';
 import type { ViewStore } from '../port.ts';
 import { SETTINGS } from './connection.ts';
 import * as sql from './statements.ts';
@@ -27,7 +27,7 @@ afterAll(async () => {
   await database.drop();
 });
 
-viewStoreContract('PostgreSQL', () => stores[0]);
+viewStoreConformance('PostgreSQL', () => stores[0]);
 
 test('a lookup reads a few pages of a large generation, also without statistics', async () => {
   await stores[0].saveCatalogue({ view: 'large', version: 1 }, { live: 'large', writable: [], notes: {} }, 0);

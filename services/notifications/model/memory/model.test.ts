@@ -1,7 +1,7 @@
-import { notificationModelContract } from '../../contract/notification-model.contract.ts';
+import { notificationModelConformance } from '../../conformance/notification-model.conformance.ts';
 import { DurableNotifications, memoryNotifications } from './model.ts';
 
-notificationModelContract('memory', () => {
+notificationModelConformance('memory', () => {
   const durable = new DurableNotifications();
   return Promise.resolve({
     model: memoryNotifications(durable),

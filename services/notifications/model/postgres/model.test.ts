@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import pg from 'pg';
 import { testDatabase } from '../../../../test/database.ts';
-import { notification, notificationModelContract } from '../../contract/notification-model.contract.ts';
+import { notification, notificationModelConformance } from '../../conformance/notification-model.conformance.ts';
 import type { NotificationModel } from '../port.ts';
 import { openPostgresNotifications } from './model.ts';
 
@@ -20,7 +20,7 @@ afterAll(async () => {
   await database.drop();
 });
 
-notificationModelContract('PostgreSQL', async () => {
+notificationModelConformance('PostgreSQL', async () => {
   await admin.query('truncate notifications');
   const [model, other] = models as [NotificationModel, NotificationModel];
   return { model, other: () => Promise.resolve(other), close: () => Promise.resolve() };

@@ -1,8 +1,8 @@
-import { readModelContract } from '../../contract/read-model.contract.ts';
+import { readModelConformance } from '../../conformance/read-model.conformance.ts';
 import { DurableReadModel } from './generations.ts';
 import { memoryReadModel } from './read-model.ts';
 
-readModelContract('memory', () => {
+readModelConformance('memory', () => {
   const durable = new DurableReadModel();
   return Promise.resolve({
     model: memoryReadModel(durable),

@@ -2,9 +2,9 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { topics } from '@tradewind/contracts/topology.ts';
 import pg from 'pg';
 import { testDatabase } from '../../../../test/database.ts';
-import { foldAll } from '../../contract/fold-all.ts';
-import { readModelContract } from '../../contract/read-model.contract.ts';
-import { OrderEvents, type PublishedEvent } from '../../contract/order-events.ts';
+import { foldAll } from '../../conformance/fold-all.ts';
+import { readModelConformance } from '../../conformance/read-model.conformance.ts';
+import { OrderEvents, type PublishedEvent } from '../../conformance/order-events.ts';
 import { neverRebuilt, type CandidateSource } from '@tradewind/views/rebuild/state.ts';
 import type { RebuildState } from '../comparison.ts';
 import type { CandidateBuild } from '../generations.ts';
@@ -35,7 +35,7 @@ async function emptied(): Promise<[ReadModel, ReadModel, ReadModel]> {
   return models as [ReadModel, ReadModel, ReadModel];
 }
 
-readModelContract('PostgreSQL', async () => {
+readModelConformance('PostgreSQL', async () => {
   const [model, ...others] = await emptied();
   return { model, other: () => Promise.resolve(others.pop() as ReadModel), close: () => Promise.resolve() };
 });

@@ -1,7 +1,7 @@
-import { chargeStoreContract } from '../contract/charge-store.contract.ts';
+import { chargeStoreConformance } from '../conformance/charge-store.conformance.ts';
 import { createMemoryChargeStore } from './charge-store.ts';
 
-chargeStoreContract('memory', async () => {
+chargeStoreConformance('memory', async () => {
   const book = createMemoryChargeStore();
   return { store: book, openAnother: async () => book, close: () => book.close() };
 });

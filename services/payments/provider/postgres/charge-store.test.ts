@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals';
 import pg from 'pg';
 import { testDatabase } from '../../../../test/database.ts';
-import { chargeStoreContract } from '../contract/charge-store.contract.ts';
+import { chargeStoreConformance } from '../conformance/charge-store.conformance.ts';
 import { openPostgresChargeStore } from './charge-store.ts';
 
-chargeStoreContract('PostgreSQL', async () => {
+chargeStoreConformance('PostgreSQL', async () => {
   const database = await testDatabase();
   const [book, other] = await Promise.all([openPostgresChargeStore(database), openPostgresChargeStore(database)]);
   return {

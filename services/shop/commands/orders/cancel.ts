@@ -9,7 +9,7 @@ import {
   type Command,
   type CommandContext,
 } from '@tradewind/cli/index.ts';
-import { platformId } from '@tradewind/contracts/platform-id.ts';
+import { platformId } from '@tradewind/importer/platform-id.ts';
 
 /** `tradewind orders cancel`: cancels an order that is not confirmed yet. */
 export function cancel(parent: Command, context: CommandContext): void {

@@ -9,7 +9,7 @@ import {
   type OperatorApi,
 } from '@tradewind/cli/index.ts';
 import type { Money } from '@tradewind/messages/money.ts';
-import { platformId } from '@tradewind/contracts/platform-id.ts';
+import { platformId } from '@tradewind/importer/platform-id.ts';
 import { fetchNames } from './names.ts';
 import { formatOrder, type Order } from './order.ts';
 import { refundsPath, type OrderRefunds } from './refund.ts';

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Terminal } from '@tradewind/cli/index.ts';
-import { platformId } from '@tradewind/contracts/platform-id.ts';
+import { platformId } from '@tradewind/importer/platform-id.ts';
 import { RunningPlatform, type Order } from '../../../../test/running-platform.ts';
 import { runTradewind } from '../../../../test/run-tradewind.ts';
 

@@ -12,7 +12,7 @@ import {
 } from '@tradewind/cli/index.ts';
 import { readableId } from '@tradewind/messages/readable-id.ts';
 import { formatGroupedMoney } from '@tradewind/contracts/shown-money.ts';
-import { platformId } from '@tradewind/contracts/platform-id.ts';
+import { platformId } from '@tradewind/importer/platform-id.ts';
 import { fetchNames } from './names.ts';
 import { formatStatus, type Order } from './order.ts';
 

@@ -13,7 +13,7 @@ import {
 import { quantity as units } from '@tradewind/contracts/ids.ts';
 import type { Money } from '@tradewind/messages/money.ts';
 import { formatGroupedMoney } from '@tradewind/contracts/shown-money.ts';
-import { platformId } from '@tradewind/contracts/platform-id.ts';
+import { platformId } from '@tradewind/importer/platform-id.ts';
 import { follow, watchExitCodes, waitOption } from './watch.ts';
 
 export interface Line {

@@ -18,7 +18,7 @@ import {
 import type { Money } from '@tradewind/messages/money.ts';
 import { readableId } from '@tradewind/messages/readable-id.ts';
 import { formatGroupedMoney } from '@tradewind/contracts/shown-money.ts';
-import { platformId } from '@tradewind/contracts/platform-id.ts';
+import { platformId } from '@tradewind/importer/platform-id.ts';
 import { parseLine, type Line } from './place.ts';
 
 const POLL_INTERVAL_MS = 150;

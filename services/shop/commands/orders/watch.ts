@@ -13,7 +13,7 @@ import {
   type CommandContext,
   type OperatorApi,
 } from '@tradewind/cli/index.ts';
-import { platformId } from '@tradewind/contracts/platform-id.ts';
+import { platformId } from '@tradewind/importer/platform-id.ts';
 import { formatStatus, type Order } from './order.ts';
 
 const POLL_INTERVAL_MS = 150;

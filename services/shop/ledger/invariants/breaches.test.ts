@@ -4,13 +4,13 @@ import path from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import type { CheckOptions } from '@tradewind/ledger/check.ts';
-import { checkWithState, verdictOf } from '@tradewind/ledger/contract/same-verdict.ts';
+import { checkWithState, verdictOf } from '@tradewind/ledger/conformance/same-verdict.ts';
 import { customers } from '@tradewind/contracts/customers.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
 import { inventory } from '@tradewind/contracts/inventory.ts';
-import { checkShop, NOT_CONCERNED } from '../contract/check-shop.ts';
-import { append, level, sampleRun, SAMPLE_TIME, storeNames, type SampleRun } from '../contract/sample-run.ts';
-import { sampleSources } from '../contract/sample-sources.ts';
+import { checkShop, NOT_CONCERNED } from '../conformance/check-shop.ts';
+import { append, level, sampleRun, SAMPLE_TIME, storeNames, type SampleRun } from '../conformance/sample-run.ts';
+import { sampleSources } from '../conformance/sample-sources.ts';
 import { createSpillFile } from '@tradewind/ledger/system/spill-file.ts';
 import { States } from '@tradewind/ledger/states.ts';
 

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { checkShop, NOT_CONCERNED, shop } from '../contract/check-shop.ts';
-import { execute, openBrokers, writeSampleDatabases, type Databases } from '../contract/databases.ts';
-import { notification, sampleRun } from '../contract/sample-run.ts';
+import { checkShop, NOT_CONCERNED, shop } from '../conformance/check-shop.ts';
+import { execute, openBrokers, writeSampleDatabases, type Databases } from '../conformance/databases.ts';
+import { notification, sampleRun } from '../conformance/sample-run.ts';
 import { postgresSources } from '@tradewind/ledger/postgres/sources.ts';
 import type { ShopCheckResult } from '../summary.ts';
 

@@ -16,10 +16,10 @@ import { PARTITIONS, topicOf } from '@tradewind/messages/names.ts';
 import { engine } from '@tradewind/sagas/domain/events.ts';
 import { z } from 'zod';
 import { VirtualClock } from '../../../../test/virtual-clock.ts';
-import { checkShop, shop } from '../contract/check-shop.ts';
-import { notification, sampleRun, SAMPLE_TIME, storeNames, type SampleRun } from '../contract/sample-run.ts';
-import { sampleSources } from '../contract/sample-sources.ts';
-import { writeBook, writeHistory, writeLog, writeNotifications, writeStore } from '../contract/write-sample.ts';
+import { checkShop, shop } from '../conformance/check-shop.ts';
+import { notification, sampleRun, SAMPLE_TIME, storeNames, type SampleRun } from '../conformance/sample-run.ts';
+import { sampleSources } from '../conformance/sample-sources.ts';
+import { writeBook, writeHistory, writeLog, writeNotifications, writeStore } from '../conformance/write-sample.ts';
 import { memoryAdapters } from './memory.ts';
 
 /** Writes the run through memory adapters, and reads it back from what they keep. */

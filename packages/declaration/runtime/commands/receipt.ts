@@ -1,0 +1,94 @@
+import { parseWireType, type WireMessage } from '@tradewind/messages/codec.ts';
+import type { DataOf } from '@tradewind/messages/contract.ts';
+import type { Backoff } from '../workers/retries.ts';
+import { CommandAnswered } from '../../commands/engine-events.ts';
+
+/** The recorded outcome of a command. */
+export type Answer = DataOf<typeof CommandAnswered>;
+
+/** An answer as a receipt keeps it. With a `place`, its events have no data, and are those that follow there. */
+export type RecordedAnswer = Answer & { place?: { stream: string; after: number } };
+
+/** A service's stored record of one command and its compensations, by which repeats are recognised. */
+export interface Receipt {
+  /** The command, if a worker has begun it and may have had an external effect, but has not answered yet. */
+  begun?: WireMessage;
+  /** When each process began a call for the command that has not ended, in epoch milliseconds by the process's id. */
+  runners?: Record<string, number>;
+  /** The wait after a failed call: for the command while it has no answer, and then for its compensation. */
+  backoff?: Backoff | undefined;
+  answer?: RecordedAnswer;
+  /** The answer to each compensation, by the compensation's id. A compensation that a person resumes gets a new id. */
+  undone?: Record<string, RecordedAnswer>;
+}
+
+/** A command that undoes another. */
+export interface Compensation {
+  id: string;
+  /** Wire types of the events that mean the original command had no effect, so that nothing needs undoing. */
+  unless: string[];
+}
+
+export type ReceiptDecision =
+  | { type: 'execute' }
+  /** The runtime answers, and the service's code is not asked. */
+  | { type: 'answer'; answer: RecordedAnswer }
+  /**
+   * The outcome of the command to undo is unknown, so it runs again with the same idempotency key, and is then undone.
+   */
+  | { type: 'finish'; command: WireMessage };
+
+const OVERTAKEN: Answer = { outcome: 'rejected', detail: 'its compensation came first' };
+
+export function decideCommand({ answer, undone }: Receipt): ReceiptDecision {
+  if (answer) return { type: 'answer', answer };
+  return undone ? { type: 'answer', answer: OVERTAKEN } : { type: 'execute' };
+}
+
+export function decideCompensation({ begun, answer, undone }: Receipt, { id, unless }: Compensation): ReceiptDecision {
+  const earlier = undone?.[id];
+  if (earlier) return { type: 'answer', answer: earlier };
+  if (begun) return { type: 'finish', command: begun };
+  return answer && hadEffect(answer, unless) ? { type: 'execute' } : { type: 'answer', answer: { outcome: 'done' } };
+}
+
+function hadEffect(answer: Answer, unless: string[]): boolean {
+  if (answer.outcome !== 'events') return answer.outcome === 'accepted';
+  return !answer.events.some(({ type }) => unless.includes(parseWireType(type).type));
+}
+
+/** Returns the receipt of a command for which a process begins a call. */
+export function recordBegun(
+  { begun, runners, backoff }: Receipt,
+  command: WireMessage,
+  runner: { process: string; at: number },
+): Receipt {
+  return { begun: begun ?? command, runners: { ...runners, [runner.process]: runner.at }, ...(backoff && { backoff }) };
+}
+
+/** Returns the receipt without a process whose calls have ended; the same receipt if it does not name the process. */
+export function withoutRunner(receipt: Receipt, process: string): Receipt {
+  const { runners: { [process]: at, ...runners } = {}, ...rest } = receipt;
+  if (at === undefined) return receipt;
+  return Object.keys(runners).length > 0 ? { ...rest, runners } : rest;
+}
+
+/** Returns the receipt with the answer to its command, or to a compensation of that command, added. */
+export function recordAnswer(receipt: Receipt, answer: RecordedAnswer, compensation?: Compensation): Receipt {
+  const { answer: first, undone, runners, backoff } = receipt;
+  if (!compensation)
+    return { answer, ...(undone && { undone }), ...(runners && { runners }), ...(first && backoff && { backoff }) };
+  return { ...(first && { answer: first }), undone: { ...undone, [compensation.id]: answer } };
+}
+
+/** Returns the receipt with an event added that answered its command, or a compensation of that command. */
+export function recordEvent(receipt: Receipt, event: WireMessage, compensation?: Compensation): Receipt {
+  if (parseWireType(event.type).type === CommandAnswered.definition.type)
+    return recordAnswer(receipt, event.data as Answer, compensation);
+  const before = compensation ? receipt.undone?.[compensation.id] : receipt.answer;
+  if (before?.place) return receipt;
+  const events = before?.outcome === 'events' ? before.events : [];
+  // The log may deliver the answer to a repeated command, which embeds all its events, before those events.
+  const isKnown = events.some((each) => JSON.stringify(each) === JSON.stringify(event));
+  return recordAnswer(receipt, { outcome: 'events', events: isKnown ? events : [...events, event] }, compensation);
+}
