@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { inspect } from 'node:util';
 import { assess } from '@tradewind/cli/commands/personal-data/erasure-report.ts';
 import { createProgress } from '@tradewind/client/progress.ts';
@@ -24,6 +24,9 @@ import { Registry } from 'prom-client';
 import { aggregate, contract, personal, post, service, view, z } from 'tradewind';
 import declaration, { clinicWorkload, patients, patientsService, POISON, visitsService } from './sample-clinic.ts';
 import { SystemTestBed, type Replica } from './system-test-bed.ts';
+
+// These tests run on virtual time, but need seconds of CPU, which a busy machine stretches tenfold.
+jest.setTimeout(180_000);
 
 const services = [patientsService, visitsService];
 const clinic = assembleSystem(declaration, services);
@@ -346,7 +349,7 @@ test('the simulation finds a planted bug: a process that learns of an erasure ke
     replayCommand: (seed) => `replay ${seed}`,
   });
   expect(lines.join('\n')).toMatch(/is shown as Name of/);
-}, 120_000);
+}, 480_000);
 
 describe('a declaration', () => {
   const name = personal(z.string(), { subject: 'id' });

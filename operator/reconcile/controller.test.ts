@@ -18,6 +18,8 @@ let controller: Controller;
 let asked: ((found: GroupReading) => void)[];
 /** How far the controller's clock was put forward. */
 let aheadMs: number;
+/** The watch events that the controller has received, each as its object's name and resource version. */
+let received: Set<string>;
 
 const busy: GroupReading = {
   state: 'read',
@@ -36,10 +38,29 @@ const service = (maxReplicas: number, generation = 1) => ({
   },
 });
 const timesScaled = () => server.requests.filter((each) => each === 'PATCH scale').length;
+const versionOf = ({ metadata }: { metadata: { name: string; resourceVersion: string } }) =>
+  `${metadata.name}@${metadata.resourceVersion}`;
+
+/** Waits until the controller has received the latest change of an object. */
+function untilReceived(object: Parameters<typeof versionOf>[0]): Promise<void> {
+  return waitUntil('the controller knows of the change', () => received.has(versionOf(object)), { everyMs: 5 });
+}
 
 beforeEach(async () => {
   server = new SmallApiServer();
   api = new ApiServer({ url: await server.start(), clock, metrics: new Registry() });
+  received = new Set();
+  const watch = api.watch.bind(api);
+  api.watch = (path, query, onEvent, done) =>
+    watch(
+      path,
+      query,
+      (type, object) => {
+        received.add(versionOf(object));
+        onEvent(type, object);
+      },
+      done,
+    );
   asked = [];
   aheadMs = 0;
   server.put('web', deployment);
@@ -97,12 +118,13 @@ test('whoever led when Kafka was asked, and leads no longer, sets no size', asyn
 
 test('a resource that was deleted or changed while Kafka was asked is not followed as it was', async () => {
   server.put('size-of-web', service(1, 2));
-  await clock.sleep(100);
+  await untilReceived(server.objects.get('size-of-web'));
   asked[0]!(busy);
   await waitUntil('the next reconcile', () => asked.length === 2, { everyMs: 5 });
   expect(timesScaled()).toBe(0);
+  const removed = server.objects.get('size-of-web');
   server.remove('size-of-web');
-  await clock.sleep(100);
+  await untilReceived(removed);
   asked[1]!(busy);
   await clock.sleep(100);
   expect(timesScaled()).toBe(0);
@@ -127,7 +149,7 @@ test('whoever is unsure whether it leads changes nothing, and goes on as before 
 
 test('a Deployment that somebody set to nothing stays so', async () => {
   server.put('web', { ...deployment, metadata: { generation: 2 }, spec: { ...deployment.spec, replicas: 0 } });
-  await clock.sleep(100);
+  await untilReceived(server.objects.get('web'));
   asked[0]!(busy);
   await waitUntil('the decision', () => controller.decisions?.get('size-of-web')?.finding.state === 'left-alone', {
     everyMs: 5,
@@ -143,7 +165,7 @@ test('whoever begins to lead knows the pace that the last one wrote down', async
     spec: { ...spec, signals: [{ kafkaLag: { group: 'any', targetDelay: '5s' } }] },
     status: { observedGeneration: 2, signals: [{ name: 'kafkaLag any', handledPerSecond: 300 }] },
   });
-  await clock.sleep(100);
+  await untilReceived(server.objects.get('size-of-web'));
   asked[0]!(busy);
   await waitUntil('a reading of the new signals', () => asked.length === 2, { everyMs: 5 });
   asked[1]!(busy);

@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import type { HttpClient } from '@tradewind/chassis/http/client.ts';
 import { listen, type ListeningServer } from '@tradewind/chassis/http/express/listen.ts';
 import { createServiceHandler } from '@tradewind/chassis/http/handler.ts';
@@ -31,6 +31,8 @@ import { Registry } from 'prom-client';
 import { z } from 'zod';
 import { VirtualClock } from '../../test/virtual-clock.ts';
 import { gateway } from './service.ts';
+
+jest.setTimeout(120_000);
 
 const identity = { issuer: 'tradewind-test', audience: 'tradewind', clock };
 const world = (): ServiceRuntime => ({ clock, random, logger: pino({ level: 'silent' }), metrics: new Registry() });
@@ -79,7 +81,7 @@ let folder: string;
 let issuer: LocalIssuer;
 let server: ListeningServer;
 const bearers: Record<string, Record<string, string>> = { nobody: {} };
-const overSockets = createUndiciHttpClient({ resolve: () => server.url, clock });
+const overSockets = createUndiciHttpClient({ resolve: () => server.url, clock, connectTimeoutMs: 120_000 });
 const inProcess = handlerOf();
 
 beforeAll(async () => {
@@ -102,7 +104,7 @@ describe.each<[string, HttpClient]>([
   let handler: Handler;
   beforeAll(() => {
     const tokens = createJoseTokenVerifier({ ...identity, keys: { jwks: issuer.jwks } });
-    ({ handler } = gateway(manifestFor(), { http, tokens }, world()));
+    ({ handler } = gateway(manifestFor(), { http, tokens }, world(), { timeoutMs: 120_000 }));
   });
 
   async function ask(who: string, line: string, headers: Record<string, string> = {}, sent: Buffer | string = '') {

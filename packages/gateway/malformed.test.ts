@@ -27,35 +27,36 @@ const service = createServer((request, response) => {
 const http = createUndiciHttpClient({
   resolve: () => `http://127.0.0.1:${(service.address() as AddressInfo).port}`,
   clock,
+  connectTimeoutMs: 120_000,
 });
 let front: ListeningServer;
+/** The same gateway with a timeout for headers that only its own test may run into. */
+let impatient: ListeningServer;
 
 beforeAll(async () => {
   await once(service.listen(0, '127.0.0.1'), 'listening');
   const tokens = { verify: () => Promise.resolve({ role: 'customer' as const, customerId: 'c-1' }) };
   const runtime = { clock, random, logger: pino({ level: 'silent' }), metrics: new Registry() };
-  front = await listen(gateway(sampleManifest, { http, tokens }, runtime).handler, {
-    port: 0,
-    clock,
-    headersTimeoutMs: 100,
-  });
+  const { handler } = gateway(sampleManifest, { http, tokens }, runtime, { timeoutMs: 120_000 });
+  front = await listen(handler, { port: 0, clock });
+  impatient = await listen(handler, { port: 0, clock, headersTimeoutMs: 100 });
 });
 beforeEach(() => {
   reached = [];
   respond = (response) => response.end('{}');
 });
 afterAll(async () => {
-  await front.stop();
+  await Promise.all([front.stop(), impatient.stop()]);
   await http.close();
   service.closeAllConnections();
   await once(service.close(), 'close');
 });
 
 /** Sends raw bytes, and returns all that comes back until the gateway closes the connection. */
-function send(bytes: string): Promise<string> {
+function send(bytes: string, to = front): Promise<string> {
   return new Promise((resolve) => {
     let got = '';
-    const socket = connect(front.port, '127.0.0.1', () => void socket.write(bytes, 'latin1'));
+    const socket = connect(to.port, '127.0.0.1', () => void socket.write(bytes, 'latin1'));
     socket.on('data', (chunk) => (got += chunk.toString()));
     socket.on('error', () => undefined);
     socket.on('close', () => resolve(got));
@@ -132,7 +133,9 @@ test('HEAD has no body, and pipelined requests get their answers in order', asyn
 });
 
 test('a client that does not end its headers is cut off', async () => {
-  expect(await send('GET /orders HTTP/1.1\r\nHost: shop\r\n')).toMatch(/^HTTP\/1\.1 408 .*"code":"request-too-slow"/s);
+  expect(await send('GET /orders HTTP/1.1\r\nHost: shop\r\n', impatient)).toMatch(
+    /^HTTP\/1\.1 408 .*"code":"request-too-slow"/s,
+  );
   expect(reached).toEqual([]);
 });
 

@@ -10,6 +10,7 @@ import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
+import { waitUntil } from '../../test/wait-until.ts';
 import { sampleManifest } from './conformance/sample-manifest.ts';
 import { gateway } from './service.ts';
 
@@ -21,6 +22,7 @@ const service = createServer((request, response) =>
 const http = createUndiciHttpClient({
   resolve: () => `http://127.0.0.1:${(service.address() as AddressInfo).port}`,
   clock,
+  connectTimeoutMs: 120_000,
 });
 const metrics = new Registry();
 let front: ListeningServer;
@@ -31,7 +33,9 @@ beforeAll(async () => {
   await once(service.listen(0, '127.0.0.1'), 'listening');
   const runtime = { clock, random, logger: pino({ level: 'silent' }), metrics };
   const tokens = { verify: () => Promise.resolve({ role: 'customer' as const, customerId: 'c-1' }) };
-  const proxy = gateway({ ...sampleManifest, services: [{ name: 'orders' }] }, { http, tokens }, runtime);
+  const proxy = gateway({ ...sampleManifest, services: [{ name: 'orders' }] }, { http, tokens }, runtime, {
+    timeoutMs: 120_000,
+  });
   front = await listen(withHealth(proxy.handler, proxy), { port: 0, clock });
 });
 beforeEach(() => {
@@ -122,8 +126,7 @@ test('an event stream that ends with 204 gives its place back', async () => {
   answer = (_, response) => void response.writeHead(204, { 'content-type': 'text/event-stream' }).end();
   const [response] = (await once(send('GET', '/orders').end(), 'response')) as [IncomingMessage];
   expect(response.statusCode).toBe(204);
-  for (const end = clock.now() + 5_000; (await load()).inFlight > 0 && clock.now() < end;) await clock.sleep(10);
-  expect(await load()).toMatchObject({ inFlight: 0 });
+  await waitUntil('no request is in flight', async () => (await load()).inFlight === 0, { everyMs: 10 });
 });
 
 test('HEAD of an answer in chunks tells no length', async () => {

@@ -3,7 +3,8 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
+import { isDeepStrictEqual } from 'node:util';
+import { afterAll, beforeAll, beforeEach, expect, jest, test } from '@jest/globals';
 import { id } from '@tradewind/messages/id.ts';
 import { listen, type ListeningServer } from '@tradewind/chassis/http/express/listen.ts';
 import { createServiceHandler } from '@tradewind/chassis/http/handler.ts';
@@ -24,6 +25,8 @@ import { mountDocs } from './express/docs.ts';
 import { sampleManifest } from './conformance/sample-manifest.ts';
 import { gateway, type GatewayManifest, type GatewaySettings } from './service.ts';
 
+jest.setTimeout(120_000);
+
 const identity = { issuer: 'tradewind-test', audience: 'tradewind', clock };
 const world = (): ServiceRuntime => ({ clock, random, logger: pino({ level: 'silent' }), metrics: new Registry() });
 
@@ -31,8 +34,14 @@ let folder: string;
 let issuer: LocalIssuer;
 let customer: Record<string, string>;
 const services = new Map<string, ListeningServer>();
-const http = createUndiciHttpClient({ resolve: (service) => services.get(service)?.url, clock });
+const http = createUndiciHttpClient({
+  resolve: (service) => services.get(service)?.url,
+  clock,
+  connectTimeoutMs: 120_000,
+});
 let reached: (RouteRequest & { operation: string })[] = [];
+/** Requests with `prefer: hold` are answered when a test resolves this. */
+let held: PromiseWithResolvers<void>;
 
 const LINKS = {
   location: '/orders/7?minVersion=1',
@@ -53,6 +62,7 @@ function recording(definition: Pick<Route, 'method' | 'path' | 'operationId'> & 
     handle: async (request) => {
       reached.push({ ...request, operation: definition.operationId });
       if (request.headers['prefer'] === 'hang') await clock.sleep(request.deadline - clock.now() + 100);
+      if (request.headers['prefer'] === 'hold') await held.promise;
       if (request.headers['prefer'] === 'links') return { status: 200, headers: LINKS, body: {} };
       return { status: 200, headers: { etag: '"7"', connection: 'keep-alive' }, body: { did: definition.operationId } };
     },
@@ -104,6 +114,7 @@ afterAll(async () => {
 });
 beforeEach(() => {
   reached = [];
+  held = Promise.withResolvers();
 });
 
 /** Runs `use` with a gateway in front of the test services. */
@@ -220,24 +231,25 @@ test('the gateway sets the deadline of a request, and forwards it with request i
       const answer = await get(`${url}/orders/o-1`, {
         headers: { ...customer, 'x-deadline': '9999999999999', traceparent, 'x-request-id': 'r-5' },
       });
-      expect(reached[0]!.deadline).toBeGreaterThanOrEqual(before + 2_000);
-      expect(reached[0]!.deadline).toBeLessThanOrEqual(clock.now() + 2_000);
+      expect(reached[0]!.deadline).toBeGreaterThanOrEqual(before + 20_000);
+      expect(reached[0]!.deadline).toBeLessThanOrEqual(clock.now() + 20_000);
       expect(reached[0]).toMatchObject({ requestId: 'r-5', traceparent });
       expect([answer.headers.get('x-request-id'), answer.headers.get('traceparent')]).toEqual(['r-5', traceparent]);
     },
-    { timeoutMs: 2_000 },
+    { timeoutMs: 20_000 },
   );
 });
 
-test('a service that does not answer in time is 504', async () => {
+test('a service that does not answer in time is 504, and the request gives its place back', async () => {
   await standing(
     async (url) => {
-      expect(await get(`${url}/orders/o-1`, { headers: { ...customer, prefer: 'hang' } })).toMatchObject({
-        status: 504,
-        code: 'deadline-exceeded',
-      });
+      for (let times = 0; times < 2; times += 1)
+        expect(await get(`${url}/orders/o-1`, { headers: { ...customer, prefer: 'hang' } })).toMatchObject({
+          status: 504,
+          code: 'deadline-exceeded',
+        });
     },
-    { timeoutMs: 60 },
+    { maxInFlight: 1, timeoutMs: 60 },
   );
 });
 
@@ -425,16 +437,17 @@ test('a caller over its rate limit learns how long to wait, and others are not a
 test('requests over the limit of concurrent ones are 503, and later ones succeed', async () => {
   await standing(
     async (url) => {
-      const slow = [1, 2].map(() => get(`${url}/orders/o-1`, { headers: { ...customer, prefer: 'hang' } }));
+      const slow = [1, 2].map(() => get(`${url}/orders/o-1`, { headers: { ...customer, prefer: 'hold' } }));
       while (reached.length < 2) await clock.sleep(2);
       expect(await get(`${url}/orders/o-1`, { headers: customer })).toMatchObject({
         status: 503,
         code: 'service-unavailable',
       });
-      expect((await Promise.all(slow)).map((answer) => answer.status)).toEqual([504, 504]);
+      held.resolve();
+      expect((await Promise.all(slow)).map((answer) => answer.status)).toEqual([200, 200]);
       expect((await get(`${url}/orders/o-1`, { headers: customer })).status).toBe(200);
     },
-    { maxInFlight: 2, timeoutMs: 300 },
+    { maxInFlight: 2, timeoutMs: 120_000 },
   );
 });
 
@@ -527,6 +540,17 @@ test('a forwarded prefix that is no plain path is ignored', async () => {
   );
 });
 
+/**
+ * Asks the gateway's readiness until it shows these states of the services, or for 20 s. The gateway checks them at most
+ * once a second, and takes a service for unreachable whose answer is a second late.
+ */
+async function askReadiness(url: string, states: Record<string, string>) {
+  for (const end = clock.now() + 20_000; ; await clock.sleep(50)) {
+    const answer = await get(`${url}/health/ready`);
+    if (isDeepStrictEqual({ ...Object(answer.json['services']) }, states) || clock.now() > end) return answer;
+  }
+}
+
 test('ready says which services answer', async () => {
   await standing(async (url) => {
     const services = {
@@ -537,7 +561,7 @@ test('ready says which services answer', async () => {
       notifications: 'unreachable',
       payments: 'unreachable',
     };
-    expect(await get(`${url}/health/ready`)).toMatchObject({ status: 200, json: { status: 'ready', services } });
+    expect(await askReadiness(url, services)).toMatchObject({ status: 200, json: { status: 'ready', services } });
     expect(await get(`${url}/health/live`)).toMatchObject({ status: 200, json: { status: 'live' } });
   });
 });
@@ -551,19 +575,19 @@ test('it is ready once a service was, and stays ready when all are down: a 503 t
     graceMs: 50,
   });
   services.set('late', late);
-  const untilAsked = () => clock.sleep(1_100); // The gateway checks readiness at most once a second.
   await standing(
     async (url) => {
-      expect(await get(`${url}/health/ready`)).toMatchObject({
+      expect(await askReadiness(url, { late: 'unready' })).toMatchObject({
         status: 503,
         json: { reasons: ['no service was ready yet'], services: { late: 'unready' } },
       });
       reasons.length = 0;
-      await untilAsked();
-      expect(await get(`${url}/health/ready`)).toMatchObject({ status: 200, json: { services: { late: 'ready' } } });
+      expect(await askReadiness(url, { late: 'ready' })).toMatchObject({
+        status: 200,
+        json: { services: { late: 'ready' } },
+      });
       await late.stop();
-      await untilAsked();
-      expect(await get(`${url}/health/ready`)).toMatchObject({
+      expect(await askReadiness(url, { late: 'unreachable' })).toMatchObject({
         status: 200,
         json: { status: 'ready', services: { late: 'unreachable' } },
       });

@@ -55,7 +55,7 @@ function play(env: Record<string, string>, ipc = false): Played {
 }
 
 async function listening({ said }: Played): Promise<string> {
-  for (const end = Date.now() + 20_000; ; await sleep(20)) {
+  for (const end = Date.now() + 80_000; ; await sleep(20)) {
     const url = /"url":"([^"]+)"/.exec(said().err)?.[1];
     if (url) return url;
     if (Date.now() > end) throw new Error(`it does not listen: ${said().err}`);

@@ -6,11 +6,13 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, expect, jest, test } from '@jest/globals';
 import { createJoseTokenVerifier } from '@tradewind/chassis/jose/token-verifier.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { compileCache } from '../../test/compile-cache.ts';
+import { waitUntil } from '../../test/wait-until.ts';
+
+jest.setTimeout(180_000);
 
 let folder: string;
 let env: Record<string, string>;
@@ -55,15 +57,13 @@ function play(more: Record<string, string> = {}) {
   child.stderr.on('data', (chunk: Buffer) => {
     said.err += chunk.toString();
   });
-  return { child, said, ended: once(child, 'exit').then(([code]) => code as number | null) };
+  return { child, said, ended: once(child, 'close').then(([code]) => code as number | null) };
 }
 
-async function urlOf({ said }: ReturnType<typeof play>): Promise<string> {
-  for (const end = Date.now() + 20_000; Date.now() < end; await sleep(20)) {
-    const url = /"url":"([^"]+)"/.exec(said.err)?.[1];
-    if (url) return url;
-  }
-  throw new Error(`it does not listen: ${said.err}`);
+async function urlOf({ child, said }: ReturnType<typeof play>): Promise<string> {
+  const find = () => /"url":"([^"]+)"/.exec(said.err)?.[1];
+  await waitUntil('the console listens', () => find() !== undefined || child.exitCode !== null, { everyMs: 20 });
+  return find() ?? Promise.reject(new Error(`it does not listen: ${said.err}`));
 }
 
 test('it serves keys and tokens while every server is away, and says of the rest that it is not there', async () => {
@@ -83,7 +83,7 @@ test('it serves keys and tokens while every server is away, and says of the rest
   expect((await fetch(`${url}/orders`)).status).toBe(503);
   console.child.kill('SIGTERM');
   expect(await console.ended).toBe(0);
-}, 60_000);
+});
 
 test('what the page asks of the API goes on to the gateway as it is, and its answer comes back', async () => {
   const gateway = createServer((request, response) => {
@@ -112,7 +112,7 @@ test('what the page asks of the API goes on to the gateway as it is, and its ans
     expect((await fetch(`${url}${mine}`)).headers.get('x-seen')).toBeNull();
   gateway.close();
   gateway.closeAllConnections();
-}, 60_000);
+});
 
 test('it shows what the gateway knows of the pods that it calls, and may not stop them', async () => {
   const metrics = [
@@ -139,7 +139,7 @@ test('it shows what the gateway knows of the pods that it calls, and may not sto
   expect((await fetch(`${url}/console/api/replicas/orders/kill`, { method: 'POST' })).status).toBe(404);
   gateway.close();
   gateway.closeAllConnections();
-}, 60_000);
+});
 
 test.each([
   [

@@ -1,5 +1,6 @@
 import { createServer, type AddressInfo, type Socket } from 'node:net';
-import { afterEach, expect, test } from '@jest/globals';
+import { afterEach, expect, jest, test } from '@jest/globals';
+import type { Clock } from '@tradewind/chassis/clock.ts';
 import { listen, type ListeningServer } from '@tradewind/chassis/http/express/listen.ts';
 import { withHealth } from '@tradewind/chassis/http/health.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
@@ -12,11 +13,21 @@ import { isActive } from '../eligible.ts';
 import type { ServicesClient } from '../services-client.ts';
 import { openServicesClient } from './services-client.ts';
 
+jest.setTimeout(180_000);
+
 const logger = systemLogger({ level: 'silent' });
 const closing: (() => Promise<unknown>)[] = [];
 afterEach(async () => {
   for (const close of closing.splice(0).reverse()) await close();
 });
+
+/** A clock whose timers never fire, so that a late answer causes neither a hedged request nor an ejection. */
+const stoppedClock: Clock = {
+  now: () => clock.now(),
+  elapsed: () => 0,
+  after: () => () => undefined,
+  sleep: (_ms, signal) => clock.sleep(3_600_000, signal),
+};
 
 /** Starts a replica that answers with its name, once `ready` lets it. */
 async function replica(
@@ -32,21 +43,24 @@ async function replica(
   return server;
 }
 
-function open(servers: Pick<ListeningServer, 'url'>[], metrics?: Registry): ServicesClient {
+function open(
+  servers: Pick<ListeningServer, 'url'>[],
+  more: { clock?: Clock; metrics?: Registry } = {},
+): ServicesClient {
   const endpoints = servers.map(({ url }) => ({ origin: url }));
   const client = openServicesClient({
     endpointsOf: (name) => (name === 'shop' ? endpoints : undefined),
     clock,
     random,
     logger,
-    ...(metrics && { metrics }),
+    ...more,
   });
   closing.push(() => client.close());
   return client;
 }
 
 const ask = async (client: ServicesClient, more = {}): Promise<string> => {
-  const request = { service: 'shop', method: 'GET', path: '/', headers: {}, deadline: clock.now() + 5_000 };
+  const request = { service: 'shop', method: 'GET', path: '/', headers: {}, deadline: clock.now() + 120_000 };
   return (await client.send({ ...request, ...more })).body.toString();
 };
 
@@ -63,13 +77,12 @@ httpClientConformance('services client', async (shop) => {
 
 test('replicas take turns, and metrics tell the share of each', async () => {
   const metrics = new Registry();
-  const client = open(await Promise.all(['a', 'b'].map((name) => replica(name))), metrics);
+  const client = open(await Promise.all(['a', 'b'].map((name) => replica(name))), { clock: stoppedClock, metrics });
   const answers = [];
   for (let at = 0; at < 4; at += 1) answers.push(await ask(client));
   expect(answers).toEqual(['a', 'b', 'a', 'b']);
   const text = await metrics.metrics();
-  // On a busy machine a late answer is asked for once more.
-  expect(text.match(/^balancer_requests_total\{.*\} [2-9]$/gm)).toHaveLength(2);
+  expect(text.match(/^balancer_requests_total\{.*\} 2$/gm)).toHaveLength(2);
   expect(text.match(/^balancer_endpoint_active\{.*\} 1$/gm)).toHaveLength(2);
 });
 
@@ -95,8 +108,8 @@ test('a replica that is gone costs no request, whatever its method, and is asked
     health: { status: 'ejected', cause: 'unreachable' },
   });
   await replica('back', { port: gone.port });
-  await waitUntil('the new one gets requests', async () => (await ask(client)) === 'back', { withinMs: 15_000 });
-}, 30_000);
+  await waitUntil('the new one gets requests', async () => (await ask(client)) === 'back');
+});
 
 /** Starts a server that accepts connections, and calls `onData` for each that sends something. */
 async function misbehaving(onData: (socket: Socket) => void): Promise<{ url: string }> {
@@ -135,9 +148,9 @@ test('a replica is probed while requests have all connections to it in use', asy
     if (path === '/') await waitUntil('probes that come meanwhile', () => arrived > 100 && probes > 4, { everyMs: 20 });
   };
   const client = open([await replica('a', { ready }), await replica('b', { ready })]);
-  const answers = Array.from({ length: 150 }, () => ask(client, { method: 'POST', deadline: clock.now() + 60_000 }));
+  const answers = Array.from({ length: 150 }, () => ask(client, { method: 'POST' }));
   expect(new Set(await Promise.all(answers))).toEqual(new Set(['a', 'b']));
-}, 90_000);
+});
 
 test('with one replica gone, the other may be slow for a while: its answers count', async () => {
   const gone = await replica('gone');
@@ -177,10 +190,11 @@ test('all replicas restart one after the other, and no request fails, not even o
   const replicas = await Promise.all([startDrainable(), startDrainable(), startDrainable()]);
   const client = open(replicas);
   let over = false;
-  const clients = Array.from({ length: 8 }, async () => {
-    let answers = 0;
-    for (; !over; answers += 1) await ask(client, { method: 'POST', body: '{}', deadline: clock.now() + 60_000 });
-    return answers;
+  const failures: unknown[] = [];
+  const callers = Array.from({ length: 8 }, () => ({ calls: 0 }));
+  const calling = callers.map(async (caller) => {
+    for (; !over; caller.calls += 1)
+      await ask(client, { method: 'POST', body: '{}' }).catch((error: unknown) => failures.push(error));
   });
   for (const [at, replica] of replicas.entries()) {
     const isServing = () => isActive(client.endpoints()['shop']![at]!);
@@ -190,7 +204,9 @@ test('all replicas restart one after the other, and no request fails, not even o
     await replica.stop();
     await startDrainable(replica.port);
     await waitUntil('it is back', isServing);
+    await waitUntil('every caller goes on', () => callers.every(({ calls }) => calls > 4 * (at + 1)));
   }
   over = true;
-  expect(Math.min(...(await Promise.all(clients)))).toBeGreaterThan(10);
-}, 60_000);
+  await Promise.all(calling);
+  expect(failures).toEqual([]);
+});

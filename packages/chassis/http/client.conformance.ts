@@ -15,13 +15,14 @@ export function httpClientConformance(adapter: string, open: (shop: Handler) => 
     const seen: RawRequest[] = [];
     const shop: Handler = (request) => {
       seen.push(request);
-      if (request.path === '/hang') return new Promise(() => undefined);
+      if (request.path.startsWith('/hang')) return new Promise(() => undefined);
       return Promise.resolve({
         status: 418,
         headers: { 'x-mine': 'yes', 'content-type': 'text/plain' },
         body: 'héllo',
       });
     };
+    const hasArrived = (path: string) => seen.some((request) => request.path === path);
     let under: HttpClientUnderTest;
     beforeAll(async () => {
       under = await open(shop);
@@ -34,12 +35,12 @@ export function httpClientConformance(adapter: string, open: (shop: Handler) => 
         method: 'GET',
         path: '/',
         headers: {},
-        deadline: systemClock.now() + 5_000,
+        deadline: systemClock.now() + 120_000,
         ...request,
       });
 
     test('a request arrives as it was sent, with its deadline, and the answer comes back as it is', async () => {
-      const deadline = systemClock.now() + 4_000;
+      const deadline = systemClock.now() + 100_000;
       const answer = await send({
         method: 'POST',
         path: '/a%2Fb?c=%20',
@@ -72,21 +73,22 @@ export function httpClientConformance(adapter: string, open: (shop: Handler) => 
     });
 
     test('a deadline that has passed sends nothing', async () => {
-      const before = seen.length;
-      await expect(send({ deadline: systemClock.now() })).rejects.toMatchObject({ code: 'http-timeout' });
-      expect(seen.length).toBe(before);
+      await expect(send({ path: '/late', deadline: systemClock.now() })).rejects.toMatchObject({
+        code: 'http-timeout',
+      });
+      await send({});
+      expect(hasArrived('/late')).toBe(false);
     });
 
     test('an aborted request rejects at once, and one that was aborted before sends nothing', async () => {
       const abort = new AbortController();
-      const sent = send({ path: '/hang', signal: abort.signal });
-      while (seen.at(-1)?.path !== '/hang') await systemClock.sleep(1);
+      const sent = send({ path: '/hang-until-aborted', signal: abort.signal });
+      while (!hasArrived('/hang-until-aborted')) await systemClock.sleep(1);
       abort.abort();
       await expect(sent).rejects.toMatchObject({ code: 'http-aborted', canRetry: false });
-      const before = seen.length;
-      await expect(send({ signal: abort.signal })).rejects.toMatchObject({ code: 'http-aborted' });
-      expect(seen.length).toBe(before);
+      await expect(send({ path: '/aborted', signal: abort.signal })).rejects.toMatchObject({ code: 'http-aborted' });
       expect((await send({})).status).toBe(418);
+      expect(hasArrived('/aborted')).toBe(false);
     });
 
     test('a service that nobody knows is http-unreachable', async () => {

@@ -32,4 +32,4 @@ test('a client that sits idle on a partition is cut off, and publishing goes on 
   await idler.end().catch(() => undefined);
   await log.close();
   await drop();
-}, 10_000);
+});

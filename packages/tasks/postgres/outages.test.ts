@@ -1,13 +1,14 @@
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import { connect, createServer, type AddressInfo } from 'node:net';
 import path from 'node:path';
-import { afterEach, expect, test } from '@jest/globals';
+import { afterEach, expect, jest, test } from '@jest/globals';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom } from '@tradewind/chassis/system/random.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import pg from 'pg';
 import { startPostgres } from '../../../test/servers.ts';
 import { testDatabase } from '../../../test/database.ts';
+import { waitUntil } from '../../../test/wait-until.ts';
 import {
   openTasksTestBed,
   done,
@@ -20,10 +21,17 @@ import {
 import type { Tasks } from '../port.ts';
 import { openPostgresTasks, type PostgresTasksOptions } from './tasks.ts';
 
+jest.setTimeout(240_000);
+
 const ends: (() => Promise<unknown>)[] = [];
 afterEach(async () => {
   for (const end of ends.splice(0).reverse()) await end();
 });
+
+/** An interval that outlasts every test, so that a poll or an expired session cannot be why a message arrives. */
+const NEVER_MS = 3_600_000;
+
+const until = (what: string, holds: () => boolean | Promise<boolean>) => waitUntil(what, holds, { everyMs: 5 });
 
 type Settings = Partial<PostgresTasksOptions>;
 
@@ -89,10 +97,10 @@ async function lossyWire(url: string) {
 }
 
 test('answers that are lost several times lose no message, and leave none unclaimed', async () => {
-  const { tasks, url, queue, until } = await broker();
+  const { tasks, url, queue } = await broker();
   const { name, exchange, depth } = await queue();
   const wire = await lossyWire(url);
-  const client = await opened(wire.url, { pollMs: 50, sessionMs: 60_000, notify: false });
+  const client = await opened(wire.url, { pollMs: 50, sessionMs: NEVER_MS, notify: false });
   const seen: string[] = [];
   await client.consume(name, { prefetch: 4 }, async ({ envelope: { id } }) => {
     await systemClock.sleep(Number(id) % 4);
@@ -131,7 +139,7 @@ test('a publisher whose answer was lost is told that it may publish again', asyn
 });
 
 test('a task for a free consumer of the publishing process is taken by its insert; the others wait their turn', async () => {
-  const { tasks, sql, queue, until } = await broker({ pollMs: 60_000 });
+  const { tasks, sql, queue } = await broker({ pollMs: NEVER_MS });
   const { name, send, depth } = await queue();
   await sql.query(`
     create table updated (id text);
@@ -157,7 +165,7 @@ test('a task for a free consumer of the publishing process is taken by its inser
 });
 
 test('a task that was taken by its insert comes again as redelivered when its process is taken for dead', async () => {
-  const { tasks, other, sql, queue, until } = await broker({ pollMs: 50 });
+  const { tasks, other, sql, queue } = await broker({ pollMs: 50 });
   const { name, send } = await queue();
   const { promise: finished, resolve: finish } = Promise.withResolvers<typeof done>();
   ends.push(async () => finish(done));
@@ -171,7 +179,7 @@ test('a task that was taken by its insert comes again as redelivered when its pr
 });
 
 test('a process that publishes to itself stores a task once, though its session has ended and the topology has changed', async () => {
-  const { tasks, other, sql, queue, until } = await broker({ pollMs: 60_000 });
+  const { tasks, other, sql, queue } = await broker({ pollMs: NEVER_MS });
   const { name, exchange, send, depth } = await queue();
   const one = scripted();
   await tasks.consume(name, { prefetch: 5 }, one.handle);
@@ -188,10 +196,10 @@ test('a process that publishes to itself stores a task once, though its session 
 });
 
 test('a task is delivered though the answer to the insert that took it was lost', async () => {
-  const { url, queue, until } = await broker();
+  const { url, queue } = await broker();
   const { name, exchange } = await queue();
   const wire = await lossyWire(url);
-  const client = await opened(wire.url, { pollMs: 60_000, settleMs: 60_000, sessionMs: 600_000, notify: false });
+  const client = await opened(wire.url, { pollMs: NEVER_MS, settleMs: NEVER_MS, sessionMs: NEVER_MS, notify: false });
   const one = scripted();
   await client.consume(name, { prefetch: 5 }, one.handle);
   await client.publish([task(exchange, 'key', 0)]);
@@ -207,7 +215,7 @@ test('a server that is killed under load loses no message: publishers and consum
   const quiet = { folder: path.join(root, 'postgres'), say: () => undefined };
   const first = await startPostgres(quiet);
   const tasks = await opened(first.url('postgres'), { sessionMs: 1_000 });
-  const { queue, until } = await openTasksTestBed(async () => ({
+  const { queue } = await openTasksTestBed(async () => ({
     clock: systemClock,
     client: async () => tasks,
     startWorker: () => Promise.reject(new Error('not needed')),
@@ -252,13 +260,13 @@ test('several processes may open an empty database at once', async () => {
 });
 
 test('another process is woken at once, and finds messages without a wakeup by polling', async () => {
-  const told = await broker({ pollMs: 60_000 });
+  const told = await broker({ pollMs: NEVER_MS });
   const { name, send } = await told.queue();
   const one = scripted();
   const consumer = await told.other.consume(name, { prefetch: 1 }, one.handle);
   for (const n of [0, 1, 2]) {
     await send(1, n);
-    await told.until('the hint came', () => one.seen.length === n + 1);
+    await until('the hint came', () => one.seen.length === n + 1);
   }
   await consumer.stop();
 
@@ -267,11 +275,11 @@ test('another process is woken at once, and finds messages without a wakeup by p
   const two = scripted();
   await silent.other.consume(bound.name, { prefetch: 1 }, two.handle);
   await bound.send(1);
-  await silent.until('it was found', () => two.seen.length === 1);
+  await until('it was found', () => two.seen.length === 1);
 });
 
 test('a message committed long after those that were published later is found', async () => {
-  const { tasks, sql, queue, until } = await broker({ pollMs: 50 });
+  const { tasks, sql, queue } = await broker({ pollMs: 50 });
   const { name, send, exchange } = await queue();
   await sql.query('begin');
   await sql.query('insert into tasks.messages (queue, task) select id, $2 from tasks.queues where name = $1', [
@@ -314,7 +322,7 @@ test('a request that a session sent before it recovered is refused', async () =>
 });
 
 test('a clock that is set back, or was hours ahead, holds no message up', async () => {
-  const { url, sql, queue, until } = await broker();
+  const { url, sql, queue } = await broker();
   const { name, send, depth } = await queue();
   let shift = 3_600_000;
   const client = await opened(url, {
@@ -324,10 +332,12 @@ test('a clock that is set back, or was hours ahead, holds no message up', async 
   const one = scripted();
   await client.consume(name, { prefetch: 5 }, one.handle);
   await send(1);
-  await until('the first came', () => one.seen.length === 1);
+  // A process that stalls for a second loses its session, and then gets a message twice.
+  const have = (count: number) => () => ids(0, count).every((id) => one.ids().includes(id));
+  await until('the first came', have(1));
   shift = 0;
   await send(1, 1);
-  await until('the second came', () => one.seen.length === 2);
+  await until('the second came', have(2));
   await until('both are settled', async () => (await depth())?.unsettled === 0);
 
   const {
@@ -344,5 +354,5 @@ test('a clock that is set back, or was hours ahead, holds no message up', async 
     select id, now() + interval '3 hours', 1000000, 1, 1, false, $2 from tasks.queues where name = $1`,
     [name, JSON.stringify(task('e', 'key', 3))],
   );
-  await until('what the dead one held came, and what waited', () => one.seen.length === 4);
+  await until('what the dead one held came, and what waited', have(4));
 });

@@ -42,9 +42,9 @@ test('a connection that is lost while it opens is opened again', async () => {
   await connection.open();
   server.faults.set('channel.close', 'cut');
   server.disconnect();
-  await waitUntil('it was lost amid that', () => times(server, 'channel.close') > 2, { withinMs: 5_000 });
+  await waitUntil('it was lost amid that', () => times(server, 'channel.close') > 2);
   server.faults.delete('channel.close');
-  await waitUntil('it is there', () => connection.isOpen, { withinMs: 5_000 });
+  await waitUntil('it is there', () => connection.isOpen);
   expect(connection.losses).toBeGreaterThan(2);
 });
 
@@ -55,7 +55,7 @@ test('opening fails when the server falls silent, and the connection is closed',
     code: 'tasks-unavailable',
     message: expect.stringContaining(`${TIMEOUT_MS} ms`),
   });
-  await waitUntil('it is left', () => times(server, 'connection.close') === 1, { withinMs: 5_000 });
+  await waitUntil('it is left', () => times(server, 'connection.close') === 1);
 });
 
 test('opening a channel fails after the timeout, and a channel that opens later is closed', async () => {
@@ -67,7 +67,7 @@ test('opening a channel fails after the timeout, and a channel that opens later 
   await expect(connection.channel()).rejects.toMatchObject({ code: 'tasks-unavailable', canRetry: true });
   expect(connection.isOpen).toBe(true);
   server.answerLate();
-  await waitUntil('it is closed', () => times(server, 'channel.close') === before + 1, { withinMs: 5_000 });
+  await waitUntil('it is closed', () => times(server, 'channel.close') === before + 1);
   server.faults.delete('channel.open');
   await connection.channel();
 });

@@ -39,10 +39,10 @@ test('a consumer that gets no answer after a reconnect tries another channel', a
   await waitUntil(
     'it asks again, and both connections are back',
     () => times('basic.consume') === 2 && times('channel.close') === 4,
-    { withinMs: 5_000 },
+    { withinMs: 25_000 },
   );
   server.faults.delete('basic.consume');
-  await waitUntil('and once more', () => times('basic.consume') === 3, { withinMs: 5_000 });
+  await waitUntil('and once more', () => times('basic.consume') === 3, { withinMs: 25_000 });
   expect(times('channel.close')).toBe(5);
 });
 
@@ -52,7 +52,7 @@ test('a consumer that the server cancels over a slow task continues on another c
   const [connections, closed, declared] = [times('connection.open'), times('channel.close'), server.declared.length];
   for (let cancels = 1; cancels <= 2; cancels += 1) {
     server.cancelConsumer();
-    await waitUntil('it asks again', () => times('basic.consume') === 1 + cancels, { withinMs: 5_000 });
+    await waitUntil('it asks again', () => times('basic.consume') === 1 + cancels, { withinMs: 25_000 });
     expect([times('connection.open'), times('channel.close') - closed, server.declared.length]).toEqual([
       connections,
       cancels,
@@ -83,7 +83,7 @@ test.each([
           (letters) => letters.length === 0,
           () => false,
         ),
-      { withinMs: 5_000 },
+      { withinMs: 25_000 },
     );
   },
 );

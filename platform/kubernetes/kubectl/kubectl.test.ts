@@ -1,12 +1,15 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
+import { afterAll, beforeAll, beforeEach, expect, jest, test } from '@jest/globals';
 import { runTradewind } from '../../../test/run-tradewind.ts';
+import { waitUntil } from '../../../test/wait-until.ts';
 import { runJob } from '../job/run.ts';
 import { mapAdminPorts } from './admin-ports.ts';
 import { openPortForward } from './port-forward.ts';
+
+// Some tests start dozens of Node.js processes, one after another.
+jest.setTimeout(240_000);
 
 /** These tests start and read kubectl as an external program; test/kubectl.js stands in for it and its cluster. */
 const cluster = { context: 'there', namespace: 'tradewind' };
@@ -25,8 +28,7 @@ afterAll(() => {
   rmSync(bin, { recursive: true });
 });
 beforeEach(() => {
-  folder = path.join(bin, `cluster-${Date.now()}`);
-  mkdirSync(folder);
+  folder = mkdtempSync(path.join(bin, 'cluster-'));
   process.env.KUBECTL_FOLDER = folder;
   for (const name of ['ledger', 'operator', 'recover'])
     put(`cronjob-${name}.json`, {
@@ -171,7 +173,7 @@ test('recover stops the services only for a repair, and starts them as they were
   expect((await recover('--dry-run')).code).toBe(3);
   expect((await recover()).code).toBe(1);
   expect(changes()).toEqual(['Job', 'Job', 'orders 0', 'rooms 0', 'Job', 'orders 3', 'rooms 2']);
-}, 60_000);
+});
 
 test('a recover that is refused leaves the services stopped for as long as the Job of another repairs', async () => {
   put('deployment-orders.json', {
@@ -195,7 +197,7 @@ test('a recover that is refused leaves the services stopped for as long as the J
   put('play.json', { lines: [], code: 0, otherJobs: [ended, job('--dry-run')] });
   expect((await recover()).code).toBe(0);
   expect(orders()).toMatchObject({ spec: { replicas: 3 } });
-}, 60_000);
+});
 
 test('the admin port of each pod is reached by itself, and let go of', async () => {
   put('job-any.json', {}); // The fake kubectl has a pod for as long as there is a Job.
@@ -226,13 +228,15 @@ test.each([
       (response) => response.text(),
       () => '',
     );
-  const first = await answer();
+  const answerOtherThan = async (former: string) => {
+    let text = '';
+    await waitUntil('a port-forward answers', async () => !['', former].includes((text = await answer())));
+    return text;
+  };
+  const first = await answerOtherThan('');
   await fetch(`${gateway.origin}/${fault}`, { headers: { connection: 'close' } }).catch(() => undefined);
-  let second = '';
-  for (const end = Date.now() + 15_000; Date.now() < end && (second === '' || second === first); await sleep(50))
-    second = await answer();
+  const second = await answerOtherThan(first);
   expect([first, second]).toEqual([expect.stringMatching(/^by \d+$/), expect.stringMatching(/^by \d+$/)]);
-  expect(second).not.toBe(first);
   await gateway.close();
   expect(await answer()).toBe('');
 });

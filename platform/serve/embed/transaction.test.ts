@@ -40,7 +40,6 @@ async function stored(table: 'messages' | 'dead'): Promise<string[]> {
 
 const confirmed = (id: string) =>
   waitUntil(`${id} is confirmed`, async () => (await ada().get(status, id))?.confirmed === true, {
-    withinMs: 15_000,
     everyMs: 20,
   });
 const openTools = async () => {
@@ -134,7 +133,7 @@ test(
     await transaction.query('commit');
     await confirmed(id);
   },
-  OPEN_MS + 30_000,
+  OPEN_MS + 120_000,
 );
 
 test('a command that stops the services waits for an open transaction, and new starts are refused', async () => {

@@ -212,9 +212,10 @@ test('stop waits for the response of a mounted page, and not for its connection'
 });
 
 test('a request that hangs is cut off after the grace period', async () => {
-  const server = await listen(() => new Promise(() => undefined), { ...options, graceMs: 30 });
+  const arrived = Promise.withResolvers<void>();
+  const server = await listen(() => new Promise(() => arrived.resolve()), { ...options, graceMs: 30 });
   const answer = fetch(server.url);
-  await systemClock.sleep(20);
+  await arrived.promise;
   await server.stop();
   await expect(answer).rejects.toThrow();
 });

@@ -10,6 +10,7 @@ httpClientConformance('undici', async (shop) => {
   const http = createUndiciHttpClient({
     resolve: (service) => (service === 'shop' ? server.url : undefined),
     clock,
+    connectTimeoutMs: 120_000,
   });
   return { http, close: () => http.close().then(() => server.stop()) };
 });
@@ -74,14 +75,14 @@ test('a request that waits for a connection past its deadline is never sent', as
 test('a service that restarts on the same port is reached again', async () => {
   const first = await listen(() => Promise.resolve({ status: 200, headers: {}, body: 'one' }), { port: 0, clock });
   const http = createUndiciHttpClient({ resolve: () => first.url, clock });
-  expect((await http.send(request(5_000))).body.toString()).toBe('one');
+  expect((await http.send(request(60_000))).body.toString()).toBe('one');
   await first.stop();
-  await expect(http.send(request(5_000))).rejects.toMatchObject({ canRetry: true });
+  await expect(http.send(request(60_000))).rejects.toMatchObject({ canRetry: true });
   const second = await listen(() => Promise.resolve({ status: 200, headers: {}, body: 'two' }), {
     port: first.port,
     clock,
   });
-  expect((await http.send(request(5_000))).body.toString()).toBe('two');
+  expect((await http.send(request(60_000))).body.toString()).toBe('two');
   await http.close();
   await second.stop();
 });

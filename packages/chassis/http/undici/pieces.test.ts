@@ -48,7 +48,7 @@ afterAll(async () => {
 });
 
 const get = (path: string, acceptsRest = true) =>
-  http.send({ service: 's', method: 'GET', path, headers: {}, deadline: clock.now() + 10_000, acceptsRest });
+  http.send({ service: 's', method: 'GET', path, headers: {}, deadline: clock.now() + 120_000, acceptsRest });
 
 test('an answer of up to 256 KB is whole, a larger one has a rest, unless the request does not take it', async () => {
   expect(await get('/small')).toMatchObject({ body: { length: 200 * 1024 } });
@@ -89,7 +89,7 @@ test('a server that closes an idle connection has hung up; one that closes as it
   const watching = createUndiciHttpClient({ clock, onHangUp: (origin) => hangUps.push(origin) });
   const service = `http://127.0.0.1:${port}`;
   const ask = (path: string) =>
-    watching.send({ service, method: 'GET', path, headers: {}, deadline: clock.now() + 10_000 });
+    watching.send({ service, method: 'GET', path, headers: {}, deadline: clock.now() + 120_000 });
   await ask('/last');
   await ask('/ends-by-close');
   await ask('/last');
