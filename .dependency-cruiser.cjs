@@ -67,7 +67,14 @@ module.exports = {
     forbid(
       'examples-import-only-tradewind',
       { path: '^examples/([^/]+)/', pathNot: [TESTS, '^examples/(insights/|express-app/app\\.ts$)'].flat() },
-      { pathNot: ['^examples/$1/', '^platform/(library|cli)/index\\.ts$', '^platform/library/client\\.ts$', '^services/shop/(index|commands)\\.ts$'] },
+      {
+        pathNot: [
+          '^examples/$1/',
+          '^platform/(library|cli)/index\\.ts$',
+          '^platform/library/client\\.ts$',
+          '^services/shop/(index|commands)\\.ts$',
+        ],
+      },
     ),
     forbid(
       'template-imports-only-tradewind',
