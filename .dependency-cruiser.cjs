@@ -70,6 +70,7 @@ module.exports = {
       {
         pathNot: [
           '^examples/$1/',
+          '^crypto$',
           '^platform/(library|cli)/index\\.ts$',
           '^platform/library/client\\.ts$',
           '^services/shop/(index|commands)\\.ts$',

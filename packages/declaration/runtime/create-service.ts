@@ -1,27 +1,18 @@
 import { readConfig } from '@tradewind/chassis/config.ts';
-import type { HttpClient } from '@tradewind/chassis/http/client.ts';
 import { storeUnreadyReasons, type Service, type ServiceRuntime, type Stoppable } from '@tradewind/chassis/service.ts';
-import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
-import type { Continuity } from '@tradewind/event-store/continuity/port.ts';
-import type { Outbox } from '@tradewind/event-store/outbox.ts';
-import type { EventStore } from '@tradewind/event-store/port.ts';
 import { startPruning, type PruningSettings } from '@tradewind/event-store/pruning.ts';
 import { startRelay, type RelayOptions } from '@tradewind/event-store/relay/relay.ts';
 import { measureConsumers } from '@tradewind/log/metrics.ts';
-import type { ParkingLot } from '@tradewind/log/parking/port.ts';
 import { PartitionWatch } from '@tradewind/log/partition-watch.ts';
-import type { Log } from '@tradewind/log/port.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { readDuration } from '@tradewind/messages/duration.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
-import type { KeyStore } from '@tradewind/privacy/keys/port.ts';
 import { registerQueueMetrics } from '@tradewind/tasks/metrics.ts';
-import type { Tasks } from '@tradewind/tasks/port.ts';
 import { z } from 'zod';
 import { taskTopologyOf, topicsOf } from '../access.ts';
 import { createFeed } from './feed/route.ts';
 import { createChangesRoute } from './live/changes-route.ts';
-import type { CreatedPart, Part, PartContext, Port } from '../part.ts';
+import type { CreatedPart, Part, PartContext } from '../part.ts';
 import { isPort } from '../parts/port.ts';
 import { isSettings } from '../parts/settings.ts';
 import { warningsIn, type DeclaredService } from '../service.ts';
@@ -29,36 +20,10 @@ import { scopeRoute } from '../tenants/scope-route.ts';
 import { checkStoredData } from '../tenants/stored-data.ts';
 import { attributeRoute } from './attribution.ts';
 import type { PausableService } from './pausable-service.ts';
+import type { ServicePorts, SettingValues } from './service-ports.ts';
 import { wrapPorts } from './wrap-ports.ts';
 
-/** The adapters that a topology gives a service. `accessOf` and `needs` say which of them are required. */
-export interface ServicePorts {
-  /** Set by a simulation, which checks the limits of workers. */
-  watchCall?: PartContext['watchCall'];
-  store?: (EventStore & Outbox) | undefined;
-  /** Lets the service detect that its database was restored from a backup. An in-memory store needs none. */
-  continuity?: Continuity | undefined;
-  /**
-   * Whether the service's database can be restored from a backup. If so, consumers that store their log offsets there
-   * check periodically whether those were rolled back.
-   */
-  restorable?: boolean;
-  log?: Log | undefined;
-  /** Partitions of the topics that the service has to create. Default 4. */
-  partitions?: number | undefined;
-  tasks?: Tasks | undefined;
-  /** The parking lot for records that cannot be handled. It is stored in the service's own database. */
-  lot?: ParkingLot | undefined;
-  /** The encryption key of each person, for a service with personal data. */
-  keys?: KeyStore | undefined;
-  http?: HttpClient | undefined;
-  wakeup: Wakeup;
-  /** The adapter of each of the service's own ports. */
-  adapters?: ReadonlyMap<Port, unknown>;
-}
-
-/** Values of a service's settings, by the names of their variables. */
-export type SettingValues = Record<string, unknown>;
+export type { ServicePorts, SettingValues };
 
 /**
  * Parses a service's settings from environment variables.

@@ -4,8 +4,8 @@ import { createPersonalData } from '@tradewind/privacy/personal-data.ts';
 import type { CreatedPart } from '../part.ts';
 import type { DeclaredService } from '../service.ts';
 import { attributePorts } from './attribution.ts';
-import type { ServicePorts, SettingValues } from './create-service.ts';
 import { makePausable } from './pausable-service.ts';
+import type { ServicePorts, SettingValues } from './service-ports.ts';
 
 /**
  * Puts on every wrapper that stands between a part and the adapter of the event store, from the inside out. So a part's
