@@ -2099,46 +2099,12 @@ declare module 'tradewind/declaration/routes/write-request.ts' {
 }
 
 declare module 'tradewind/declaration/runtime/create-service.ts' {
-  import type { HttpClient } from 'tradewind/chassis/http/client.ts';
   import { type Service, type ServiceRuntime } from 'tradewind/chassis/service.ts';
-  import type { Wakeup } from 'tradewind/chassis/wakeup.ts';
-  import type { Continuity } from 'tradewind/event-store/continuity/port.ts';
-  import type { Outbox } from 'tradewind/event-store/outbox.ts';
-  import type { EventStore } from 'tradewind/event-store/port.ts';
   import { type RelayOptions } from 'tradewind/internal/event-store/relay/relay.ts';
-  import type { ParkingLot } from 'tradewind/log/parking/port.ts';
-  import type { Log } from 'tradewind/log/port.ts';
-  import type { KeyStore } from 'tradewind/privacy/keys/port.ts';
-  import type { Tasks } from 'tradewind/tasks/port.ts';
-  import type { CreatedPart, PartContext, Port } from 'tradewind/declaration/part.ts';
+  import type { CreatedPart } from 'tradewind/declaration/part.ts';
   import { type DeclaredService } from 'tradewind/declaration/service.ts';
-  /** The adapters that a topology gives a service. `accessOf` and `needs` say which of them are required. */
-  export interface ServicePorts {
-    /** Set by a simulation, which checks the limits of workers. */
-    watchCall?: PartContext['watchCall'];
-    store?: (EventStore & Outbox) | undefined;
-    /** Lets the service detect that its database was restored from a backup. An in-memory store needs none. */
-    continuity?: Continuity | undefined;
-    /**
-     * Whether the service's database can be restored from a backup. If so, consumers that store their log offsets there
-     * check periodically whether those were rolled back.
-     */
-    restorable?: boolean;
-    log?: Log | undefined;
-    /** Partitions of the topics that the service has to create. Default 4. */
-    partitions?: number | undefined;
-    tasks?: Tasks | undefined;
-    /** The parking lot for records that cannot be handled. It is stored in the service's own database. */
-    lot?: ParkingLot | undefined;
-    /** The encryption key of each person, for a service with personal data. */
-    keys?: KeyStore | undefined;
-    http?: HttpClient | undefined;
-    wakeup: Wakeup;
-    /** The adapter of each of the service's own ports. */
-    adapters?: ReadonlyMap<Port, unknown>;
-  }
-  /** Values of a service's settings, by the names of their variables. */
-  export type SettingValues = Record<string, unknown>;
+  import type { ServicePorts, SettingValues } from 'tradewind/internal/declaration/runtime/service-ports.ts';
+  export type { ServicePorts, SettingValues };
   /**
    * Parses a service's settings from environment variables.
    * @throws CodedError `config-invalid`
@@ -3361,6 +3327,46 @@ declare module 'tradewind/internal/declaration/runtime/live/change-source.ts' {
   }[]): Head['offsets'];
   /** Creates the source of a service's aggregates and sagas. Each of their commits reaches the service's topic. */
   export function streamsOf(log: Pick<Log, 'ends'>, topic: string): ChangeSource;
+}
+
+declare module 'tradewind/internal/declaration/runtime/service-ports.ts' {
+  import type { HttpClient } from 'tradewind/chassis/http/client.ts';
+  import type { Wakeup } from 'tradewind/chassis/wakeup.ts';
+  import type { Continuity } from 'tradewind/event-store/continuity/port.ts';
+  import type { Outbox } from 'tradewind/event-store/outbox.ts';
+  import type { EventStore } from 'tradewind/event-store/port.ts';
+  import type { ParkingLot } from 'tradewind/log/parking/port.ts';
+  import type { Log } from 'tradewind/log/port.ts';
+  import type { KeyStore } from 'tradewind/privacy/keys/port.ts';
+  import type { Tasks } from 'tradewind/tasks/port.ts';
+  import type { PartContext, Port } from 'tradewind/declaration/part.ts';
+  /** The adapters that a topology gives a service. `accessOf` and `needs` say which of them are required. */
+  export interface ServicePorts {
+    /** Set by a simulation, which checks the limits of workers. */
+    watchCall?: PartContext['watchCall'];
+    store?: (EventStore & Outbox) | undefined;
+    /** Lets the service detect that its database was restored from a backup. An in-memory store needs none. */
+    continuity?: Continuity | undefined;
+    /**
+     * Whether the service's database can be restored from a backup. If so, consumers that store their log offsets there
+     * check periodically whether those were rolled back.
+     */
+    restorable?: boolean;
+    log?: Log | undefined;
+    /** Partitions of the topics that the service has to create. Default 4. */
+    partitions?: number | undefined;
+    tasks?: Tasks | undefined;
+    /** The parking lot for records that cannot be handled. It is stored in the service's own database. */
+    lot?: ParkingLot | undefined;
+    /** The encryption key of each person, for a service with personal data. */
+    keys?: KeyStore | undefined;
+    http?: HttpClient | undefined;
+    wakeup: Wakeup;
+    /** The adapter of each of the service's own ports. */
+    adapters?: ReadonlyMap<Port, unknown>;
+  }
+  /** Values of a service's settings, by the names of their variables. */
+  export type SettingValues = Record<string, unknown>;
 }
 
 declare module 'tradewind/internal/declaration/runtime/workers/calls.ts' {
