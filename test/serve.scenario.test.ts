@@ -1,7 +1,7 @@
-import { execFile, spawn, type ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
+import { execFile } from 'node:child_process';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { Launched } from '@tradewind/host/launch.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
 import { testDatabase } from './database.ts';
 import { runTradewind } from './run-tradewind.ts';
@@ -17,7 +17,7 @@ const COMMAND = path.join(ROOT, 'platform/cli/tradewind');
 
 let database: Awaited<ReturnType<typeof testDatabase>>;
 let env: Record<string, string>;
-let serving: ChildProcess;
+let serving: Launched;
 let [origin, admin] = ['', ''];
 
 const tradewind = (line: string) => runTradewind('', line.split(' '), { env: { ...env, TOPOLOGY: 'database' } });
@@ -27,7 +27,8 @@ const succeed = async (line: string) => {
   return out;
 };
 const statusOf = async (url: string, init?: RequestInit) => (await fetch(url, init).catch(() => undefined))?.status;
-const untilReady = () => waitUntil('serve is ready', async () => (await statusOf(`${origin}/health/ready`)) === 200);
+const untilReady = () =>
+  serving.waitUntil('serve is ready', async () => (await statusOf(`${origin}/health/ready`)) === 200);
 
 beforeAll(async () => {
   database = await testDatabase();
@@ -36,12 +37,12 @@ beforeAll(async () => {
   env = { DATABASE_URL: database.url, HOST: '127.0.0.1', PORT: String(port), ADMIN_PORT: String(adminPort) };
   expect(await succeed('serve services/shop --migrate-only')).toBe('The tables of tradewind-shop are up to date.');
   const settings = { PATH: process.env.PATH, ...env, CONSOLE: 'on', DRAIN_MS: '1500' };
-  serving = spawn(COMMAND, ['serve', 'services/shop'], { cwd: ROOT, env: settings, stdio: 'ignore' });
+  serving = new Launched(COMMAND, ['serve', 'services/shop'], { cwd: ROOT, env: settings });
   await untilReady();
 });
 
 afterAll(async () => {
-  if (serving.kill('SIGKILL')) await once(serving, 'exit');
+  await serving.stop('SIGKILL');
   await database.drop();
 });
 
@@ -138,9 +139,8 @@ test('without a data folder, a command goes to DATABASE_URL', async () => {
 });
 
 test('at SIGTERM the process turns unready, serves on while it drains, and ends with 0', async () => {
-  const exited = once(serving, 'exit');
-  serving.kill('SIGTERM');
+  const exited = serving.stop('SIGTERM');
   await waitUntil('serve is unready', async () => (await statusOf(`${origin}/health/ready`)) === 503, { everyMs: 10 });
   expect(await statusOf(`${origin}/openapi.json`)).toBe(200);
-  expect(await exited).toEqual([0, null]);
+  expect(await exited).toBe(0);
 });

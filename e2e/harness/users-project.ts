@@ -1,8 +1,9 @@
-import { spawn, type ChildProcess } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
+import { Launched } from '@tradewind/host/launch.ts';
 
 const ROOT = path.resolve(import.meta.dirname, '../..');
 const COMMAND = 'node_modules/.bin/tradewind';
@@ -43,9 +44,9 @@ export class UsersProject {
       this.write(path.basename(file), readFileSync(file, 'utf8'));
   }
 
-  /** Starts a command of `tradewind` that goes on running. What it says comes on its `stderr`. */
-  start(...args: string[]): ChildProcess {
-    return spawn(COMMAND, args, { cwd: this.#folder, env: this.#env, stdio: ['ignore', 'ignore', 'pipe'] });
+  /** Starts a command of `tradewind` that goes on running. */
+  start(...args: string[]): Launched {
+    return new Launched(COMMAND, args, { cwd: this.#folder, env: this.#env });
   }
 
   /** Runs a command of `tradewind` whose exit codes 1 and 3 are verdicts, and no failures. */

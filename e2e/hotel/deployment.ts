@@ -1,6 +1,6 @@
-import { execFileSync, type ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
+import { execFileSync } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Launched } from '@tradewind/host/launch.ts';
 import { waitUntil } from '../../test/wait-until.ts';
 import type { SupervisedProcess } from '../harness/faults.ts';
 import type { UsersProject } from '../harness/users-project.ts';
@@ -11,34 +11,30 @@ const PROCESS_LINE = /^ {2}(\S+) +(http:\S+) +metrics /gm;
 
 /** A running `tradewind deploy --topology compose` of a project, seen from outside as by its user. */
 export class Deployment {
-  readonly #command: ChildProcess;
-  #said = '';
+  readonly #command: Launched;
 
   constructor(project: UsersProject) {
     this.#command = project.start('deploy', '--topology', 'compose');
-    this.#command.stderr?.setEncoding('utf8').on('data', (text: string) => (this.#said += text));
   }
 
   /** What the command has printed. */
   get said(): string {
-    return this.#said;
+    return this.#command.err;
   }
 
   /** Waits until the system serves. @returns the process of each service and of the gateway */
   async waitUntilUp(): Promise<SupervisedProcess[]> {
-    const isDecided = () => this.#said.includes('passwords.json') || this.#command.exitCode !== null;
-    await waitUntil('the deployment is up', isDecided, { withinMs: UP_WITHIN_MS });
-    if (this.#command.exitCode !== null) throw new Error(`tradewind deploy has ended: ${this.#said}`);
-    return [...this.#said.matchAll(PROCESS_LINE)].map(([, name = '', origin = '']) => this.#processOf(name, origin));
+    await this.#command.waitUntil('the deployment is up', () => this.said.includes('passwords.json'), UP_WITHIN_MS);
+    return [...this.said.matchAll(PROCESS_LINE)].map(([, name = '', origin = '']) => this.#processOf(name, origin));
   }
 
   async stop(): Promise<void> {
-    if (this.#command.kill('SIGTERM')) await once(this.#command, 'exit');
+    await this.#command.stop();
   }
 
   #processOf(name: string, origin: string): SupervisedProcess {
     const findPid = () => this.#findChild(name);
-    const countRestarts = () => this.#said.split(`\n${name} ended (`).length - 1;
+    const countRestarts = () => this.said.split(`\n${name} ended (`).length - 1;
     const kill = (signal: NodeJS.Signals = 'SIGKILL') => {
       const pid = findPid();
       return pid !== undefined && process.kill(pid, signal);
@@ -70,7 +66,7 @@ export class Deployment {
 
   /** Finds the command's child process that runs a service. Its pid changes with each restart. */
   #findChild(service: string): number | undefined {
-    const child = new RegExp(`^ *(\\d+) +${this.#command.pid} .*/main\\.ts ${service} `, 'm');
+    const child = new RegExp(`^ *(\\d+) +${this.#command.child.pid} .*/main\\.ts ${service} `, 'm');
     const [, pid] = child.exec(execFileSync('ps', ['-Awwo', 'pid=,ppid=,args='], { encoding: 'utf8' })) ?? [];
     return pid === undefined ? undefined : Number(pid);
   }

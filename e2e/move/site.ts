@@ -1,5 +1,4 @@
 import type { ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
 import { chmodSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { lockDataFolder, readAnnouncement } from '@tradewind/access/data-folder.ts';
@@ -11,7 +10,7 @@ import { startPostgres } from '@tradewind/embedded/postgres/server.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { withConnection } from '@tradewind/service-runner/postgres/with-connection.ts';
-import { waitUntil } from '../../test/wait-until.ts';
+import type { Launched } from '@tradewind/host/launch.ts';
 import { prepareCompose, toVariables } from '../harness/compose-test-bed.ts';
 import { packTradewind, UsersProject } from '../harness/users-project.ts';
 
@@ -47,12 +46,12 @@ export async function openSite() {
   const tokens = { TOKENS_JWKS_FILE: path.join(folder, 'jwks.json'), TOKENS_ISSUER: tokenIdentity.issuer };
   const [newPort = 0, ...oldPorts] = await findFreePorts(3);
   const toCompose = { ...toVariables(ports), PROJECT: containers, DATA: data, PORT: String(newPort) };
-  const started: ChildProcess[] = [];
+  const started: Launched[] = [];
   const start = (env: Record<string, string>, ...args: string[]) => {
-    const child = new UsersProject(root, env).start(...args);
-    child.stderr?.pipe(process.stderr, { end: false });
-    started.push(child);
-    return child;
+    const launched = new UsersProject(root, env).start(...args);
+    launched.child.stderr?.pipe(process.stderr, { end: false });
+    started.push(launched);
+    return launched;
   };
   for (const port of oldPorts)
     start({ DATABASE_URL, ...tokens, HOST: '127.0.0.1', LOG_LEVEL: 'warn', PORT: String(port) }, 'serve');
@@ -66,13 +65,9 @@ export async function openSite() {
       new UsersProject(root, { DATABASE_URL, ...toCompose }).tradewind('move', '--to', 'compose', ...args),
     /** Starts the move, and waits until it has printed a text. */
     async startMove(until: RegExp): Promise<ChildProcess> {
-      const child = start({ DATABASE_URL, ...toCompose }, 'move', '--to', 'compose');
-      let said = '';
-      child.stderr?.on('data', (text) => (said += String(text)));
-      const isDecided = () => until.test(said) || child.exitCode !== null;
-      await waitUntil(`the move says ${until}`, isDecided, { withinMs: MOVE_WITHIN_MS, everyMs: 20 });
-      if (child.exitCode !== null) throw new Error(`tradewind move has ended with ${child.exitCode}`);
-      return child;
+      const move = start({ DATABASE_URL, ...toCompose }, 'move', '--to', 'compose');
+      await move.waitUntil(`the move says ${until}`, () => until.test(move.err), MOVE_WITHIN_MS);
+      return move.child;
     },
     newDatabase: (name: string) => readAnnouncement(data)?.databases[name] ?? '',
     async checkLedger(acknowledged: string[]): Promise<CheckResult> {
@@ -82,7 +77,7 @@ export async function openSite() {
       return JSON.parse(await project.judge('ledger', 'check', ...options)) as CheckResult;
     },
     async close() {
-      await Promise.all(started.filter((child) => child.kill('SIGTERM')).map((child) => once(child, 'exit')));
+      await Promise.all(started.map((each) => each.stop()));
       await postgres.stop();
     },
   };

@@ -1,7 +1,5 @@
-import type { ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { waitUntil } from '../../test/wait-until.ts';
+import type { Launched } from '@tradewind/host/launch.ts';
 import type { UsersProject } from '../harness/users-project.ts';
 
 /** Linux counts CPU time in hundredths of a second. */
@@ -13,7 +11,7 @@ export class ServingProcess {
   /** What the process and its predecessors on this port have logged. */
   logged = '';
   readonly #project: UsersProject;
-  #child: ChildProcess | undefined;
+  #launched: Launched | undefined;
 
   constructor(project: UsersProject, port: number) {
     this.#project = project;
@@ -22,21 +20,20 @@ export class ServingProcess {
 
   get cpuMs(): number {
     const [user, system] =
-      readFileSync(`/proc/${this.#child?.pid}/stat`, 'utf8').split(') ')[1]?.split(' ').slice(11) ?? [];
+      readFileSync(`/proc/${this.#launched?.child.pid}/stat`, 'utf8').split(') ')[1]?.split(' ').slice(11) ?? [];
     return (Number(user) + Number(system)) * TICK_MS;
   }
 
   get residentBytes(): number {
-    return 1_024 * Number(/^VmRSS:\s*(\d+)/m.exec(readFileSync(`/proc/${this.#child?.pid}/status`, 'utf8'))?.[1]);
+    return (
+      1_024 * Number(/^VmRSS:\s*(\d+)/m.exec(readFileSync(`/proc/${this.#launched?.child.pid}/status`, 'utf8'))?.[1])
+    );
   }
 
   async start(): Promise<void> {
-    const child = (this.#child = this.#project.start('serve', '--port', String(this.port)));
-    child.stderr?.setEncoding('utf8').on('data', (text: string) => (this.logged += text));
-    await waitUntil(`the process on ${this.port} is ready`, () => {
-      if (child.exitCode !== null) throw new Error(`tradewind serve has ended: ${this.logged}`);
-      return this.isReady();
-    });
+    this.#launched = this.#project.start('serve', '--port', String(this.port));
+    this.#launched.child.stderr?.on('data', (text: string) => (this.logged += text));
+    await this.#launched.waitUntil(`the process on ${this.port} is ready`, () => this.isReady());
   }
 
   async isReady(): Promise<boolean> {
@@ -47,7 +44,6 @@ export class ServingProcess {
 
   /** @returns the exit code */
   async stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<number | null> {
-    if (this.#child?.kill(signal)) await once(this.#child, 'exit');
-    return this.#child?.exitCode ?? null;
+    return (await this.#launched?.stop(signal)) ?? null;
   }
 }

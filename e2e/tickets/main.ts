@@ -1,12 +1,9 @@
-import type { ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
 import { chmodSync, createWriteStream, rmSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { composeDown, defaultPorts } from '@tradewind/compose/servers/docker.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';
-import { waitUntil } from '../../test/wait-until.ts';
 import { prepareCompose, toVariables } from '../harness/compose-test-bed.ts';
 import { packTradewind, UsersProject } from '../harness/users-project.ts';
 import { Deployment } from '../hotel/deployment.ts';
@@ -39,21 +36,20 @@ async function startEmbedded(): Promise<Running> {
       ({ ok }) => ok,
       () => false,
     );
-  const start = async (): Promise<ChildProcess> => {
+  const start = async () => {
     const started = project.start('start');
-    started.stderr?.pipe(createWriteStream(path.join(folder, 'start.log'), { flags: 'a' }));
-    await waitUntil('the system is ready', isReady, { withinMs: 120_000 });
+    started.child.stderr?.pipe(createWriteStream(path.join(folder, 'start.log'), { flags: 'a' }));
+    await started.waitUntil('the system is ready', isReady);
     return started;
   };
-  let child = await start();
-  const end = async (signal: NodeJS.Signals) => void (child.kill(signal) && (await once(child, 'exit')));
+  let launched = await start();
   return {
     async kill() {
-      await end('SIGKILL');
-      child = await start();
+      await launched.stop('SIGKILL');
+      launched = await start();
       return 'the process';
     },
-    stop: () => end('SIGTERM'),
+    stop: async () => void (await launched.stop()),
   };
 }
 

@@ -1,18 +1,18 @@
-import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
 import { startPostgres, type PostgresServer } from '@tradewind/embedded/postgres/server.ts';
 import pg from 'pg';
+import { Launched } from '@tradewind/host/launch.ts';
 import { waitUntil } from '../wait-until.ts';
 import { InstallFolder } from './install-folder.ts';
 
 const project = new InstallFolder().useSharedInstall();
 let server: PostgresServer | undefined;
-let app: ChildProcess | undefined;
+let app: Launched | undefined;
 afterAll(async () => {
-  app?.kill('SIGKILL');
+  await app?.stop('SIGKILL');
   await server?.stop();
   project.remove();
 });
@@ -20,15 +20,9 @@ afterAll(async () => {
 /** Starts the example by a plain `node`, and returns its origin. */
 async function startApp(databaseUrl: string): Promise<string> {
   const env = { ...project.env, DATABASE_URL: databaseUrl, PORT: '0' };
-  const child = (app = spawn(process.execPath, ['app.ts'], { cwd: project.folder, env }));
-  let [out, said] = ['', ''];
-  child.stdout.on('data', (text: Buffer) => (out += text.toString()));
-  child.stderr.on('data', (text: Buffer) => (said += text.toString()));
-  await waitUntil('the application listens', () => {
-    if (child.exitCode !== null) throw new Error(`the application ended with ${child.exitCode}: ${said}`);
-    return out.endsWith('}\n');
-  });
-  return `http://127.0.0.1:${(JSON.parse(out) as { port: number }).port}`;
+  const started = (app = new Launched(process.execPath, ['app.ts'], { cwd: project.folder, env }));
+  await started.waitUntil('the application listens', () => started.out.endsWith('}\n'));
+  return `http://127.0.0.1:${(JSON.parse(started.out) as { port: number }).port}`;
 }
 
 test('an Express application of 30 lines books a room; rolled back, its transaction starts nothing', async () => {
@@ -58,6 +52,6 @@ test('an Express application of 30 lines books a room; rolled back, its transact
   expect(await bookingsOf('of-bob')).toEqual([]);
 
   // The application never calls `process.exit`, so it ends only if `stop` leaves no handle open.
-  app?.kill('SIGTERM');
-  expect(await once(app!, 'exit', { signal: AbortSignal.timeout(15_000) })).toEqual([0, null]);
+  app?.child.kill('SIGTERM');
+  expect(await once(app!.child, 'exit', { signal: AbortSignal.timeout(15_000) })).toEqual([0, null]);
 });

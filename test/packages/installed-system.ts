@@ -1,9 +1,7 @@
-import { spawn, type ChildProcess } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { once } from 'node:events';
 import path from 'node:path';
 import { stopOrphan } from '@tradewind/embedded/postgres/pid-file.ts';
-import { waitUntil } from '../wait-until.ts';
+import { Launched } from '@tradewind/host/launch.ts';
 import type { InstallFolder } from './install-folder.ts';
 
 /** A system in a project that has Tradewind installed, run by the installed command. */
@@ -12,11 +10,10 @@ export class InstalledSystem {
   readonly #file: string;
   readonly #command: string;
   readonly #data: string;
-  #process: ChildProcess | undefined;
+  #process: Launched | undefined;
+  #isStarted = false;
   #gateway = '';
   #token = '';
-  /** What the command has written to standard error since its start. */
-  said = '';
 
   constructor(project: InstallFolder, file: string) {
     this.#project = project;
@@ -26,7 +23,7 @@ export class InstalledSystem {
   }
 
   get isStarted(): boolean {
-    return this.#process !== undefined;
+    return this.#isStarted;
   }
 
   /** The options with which a client calls the system as an operator. */
@@ -34,31 +31,28 @@ export class InstalledSystem {
     return { url: this.#gateway, token: this.#token };
   }
 
+  /** What the command has written to standard error since its start. */
+  get said(): string {
+    return this.#process?.err ?? '';
+  }
+
   get exitCode(): number | null | undefined {
-    return this.#process?.exitCode;
+    return this.#process?.child.exitCode;
   }
 
   async start(...flags: string[]): Promise<void> {
     const args = ['start', this.#file, '--port', '0', '--data', this.#data, '--json', ...flags];
-    const child = spawn(this.#command, args, { cwd: this.#project.folder, env: this.#project.env });
-    this.#process = child;
-    this.said = '';
-    let out = '';
-    child.stdout.setEncoding('utf8').on('data', (text: string) => (out += text));
-    child.stderr.setEncoding('utf8').on('data', (text: string) => (this.said += text));
-    await waitUntil(`${this.#file} is ready`, () => {
-      if (child.exitCode !== null) throw new Error(`tradewind start ended with ${child.exitCode}: ${this.said}`);
-      return out.endsWith('}\n');
-    });
-    this.#gateway = (JSON.parse(out) as { gateway: string }).gateway;
+    const started = new Launched(this.#command, args, { cwd: this.#project.folder, env: this.#project.env });
+    [this.#process, this.#isStarted] = [started, true];
+    await started.waitUntil(`${this.#file} is ready`, () => started.out.endsWith('}\n'));
+    this.#gateway = (JSON.parse(started.out) as { gateway: string }).gateway;
     this.#token ||= this.tradewind('token', '--role', 'operator').trim();
   }
 
   /** Kills the command's process, and leaves its PostgreSQL running, as `kill -9` does. */
   async kill(): Promise<void> {
-    const child = this.#process;
-    this.#process = undefined;
-    if (child?.kill('SIGKILL')) await once(child, 'exit');
+    this.#isStarted = false;
+    await this.#process?.stop('SIGKILL');
   }
 
   /** Stops all that runs, whatever state a failed test left. */

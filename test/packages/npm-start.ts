@@ -1,6 +1,4 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { waitUntil } from '../wait-until.ts';
+import { Launched } from '@tradewind/host/launch.ts';
 import type { InstallFolder } from './install-folder.ts';
 
 /**
@@ -8,20 +6,17 @@ import type { InstallFolder } from './install-folder.ts';
  * @returns a function that stops it, as Ctrl-C in its terminal does
  */
 export async function npmStart(project: InstallFolder): Promise<() => Promise<void>> {
-  const child = spawn('npm', ['start'], { cwd: project.folder, env: { ...project.env, PORT: '0' }, detached: true });
-  const closed = once(child, 'close');
-  let said = '';
-  for (const stream of [child.stdout, child.stderr])
-    stream.setEncoding('utf8').on('data', (text: string) => (said += text));
+  const npm = new Launched('npm', ['start'], {
+    cwd: project.folder,
+    env: { ...project.env, PORT: '0' },
+    detached: true,
+  });
   const stop = async () => {
-    if (child.exitCode === null && child.signalCode === null) process.kill(-child.pid!, 'SIGINT');
-    await closed;
+    if (!npm.hasExited) process.kill(-npm.child.pid!, 'SIGINT');
+    await npm.ended;
   };
-  const isServing = () => {
-    if (child.exitCode !== null) throw new Error(`npm start ended with ${child.exitCode}: ${said}`);
-    return said.includes(' serves at http://');
-  };
-  await waitUntil('npm start serves', isServing, { withinMs: 180_000 }).catch(async (error: unknown) => {
+  const isServing = () => (npm.out + npm.err).includes(' serves at http://');
+  await npm.waitUntil('npm start serves', isServing, 180_000).catch(async (error: unknown) => {
     await stop();
     throw error;
   });

@@ -1,6 +1,4 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { text } from 'node:stream/consumers';
+import { Launched } from '@tradewind/host/launch.ts';
 import { compileCacheFolder } from './scratch.ts';
 
 /**
@@ -13,7 +11,6 @@ export function cleanEnvironment(variables: Record<string, string>): NodeJS.Proc
 
 /** Runs a program to its end. @returns its exit code, and its trimmed output */
 export async function runProgram(program: string, args: string[], variables: Record<string, string> = {}) {
-  const child = spawn(program, args, { env: cleanEnvironment(variables), stdio: ['ignore', 'pipe', 'pipe'] });
-  const [out, err] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
-  return { code: child.exitCode ?? -1, out: out.trim(), err: err.trim() };
+  const { code, out, err } = await new Launched(program, args, { env: cleanEnvironment(variables) }).ended;
+  return { code: code ?? -1, out: out.trim(), err: err.trim() };
 }

@@ -1,11 +1,9 @@
-import { spawn, type ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
-import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { requireDatabaseUrl } from '@tradewind/access/brokers.ts';
 import type { Announcement } from '@tradewind/access/connection-info.ts';
 import { readAnnouncement } from '@tradewind/access/data-folder.ts';
-import { waitUntil } from '../../../test/wait-until.ts';
+import { Launched } from '@tradewind/host/launch.ts';
 import type { Target } from '../clients/session.ts';
 import { cleanEnvironment, runProgram } from './run-program.ts';
 import { createDataFolder } from './scratch.ts';
@@ -25,14 +23,14 @@ export class RunningVersion implements Target {
   readonly folder: string;
   readonly origin: string;
   readonly #databases: Announcement['databases'];
-  readonly #child: ChildProcess;
+  readonly #launched: Launched;
 
-  private constructor(version: Version, folder: string, child: ChildProcess, announced: Announcement) {
+  private constructor(version: Version, folder: string, launched: Launched, announced: Announcement) {
     this.version = version;
     this.folder = folder;
     this.origin = announced.gateway;
     this.#databases = announced.databases;
-    this.#child = child;
+    this.#launched = launched;
   }
 
   /**
@@ -41,25 +39,20 @@ export class RunningVersion implements Target {
    */
   static async start(version: Version, options: StartOptions = {}): Promise<RunningVersion> {
     const { folder = createDataFolder(version.name), settings, system } = options;
-    const log = path.join(folder, 'output.log');
-    const output = openSync(log, 'w');
     const [program, args] = system
       ? [commandOf(version), ['start', system]]
       : [nodeOf(version), [startFileOf(version)]];
-    const child = spawn(program, args, {
+    const launched = new Launched(program, args, {
       cwd: version.root,
       env: cleanEnvironment({ ...settings, PORT: '0', DATA: folder }),
-      stdio: ['ignore', output, output],
+      log: path.join(folder, 'output.log'),
     });
-    closeSync(output);
-    let announced: Announcement | undefined;
-    await waitUntil(`the start of ${version.name}`, () => {
-      announced = readAnnouncement(folder);
+    const announced = await launched.waitUntil(`the start of ${version.name}`, () => {
+      const found = readAnnouncement(folder);
       // The pid is compared, since a killed platform leaves its announcement behind.
-      return announced?.pid === child.pid || hasExited(child);
+      return found?.pid === launched.child.pid ? found : undefined;
     });
-    if (!announced || hasExited(child)) throw new Error(`${version.name} ended: ${readFileSync(log, 'utf8')}`);
-    return new RunningVersion(version, folder, child, announced);
+    return new RunningVersion(version, folder, launched, announced);
   }
 
   tradewind(...args: string[]): ReturnType<Target['tradewind']> {
@@ -71,15 +64,8 @@ export class RunningVersion implements Target {
   }
 
   async stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
-    if (hasExited(this.#child)) return;
-    const exited = once(this.#child, 'exit');
-    this.#child.kill(signal);
-    await exited;
+    await this.#launched.stop(signal);
   }
-}
-
-function hasExited({ exitCode, signalCode }: ChildProcess): boolean {
-  return exitCode !== null || signalCode !== null;
 }
 
 /** Returns the file that `make start` runs. Releases up to 0.2.0 have it at another path. */

@@ -1,8 +1,9 @@
 import type { Json } from '@tradewind/evolution/json.ts';
+import type { Ended } from '@tradewind/host/launch.ts';
 import { findCommandLine } from '../read/commands.ts';
 import { describeShape } from '../read/json-shape.ts';
 import type { Facts } from '../surface.ts';
-import type { Ended, Tree } from '../tree/tree.ts';
+import type { Tree } from '../tree/tree.ts';
 import type { RunningPlatform } from './platform.ts';
 
 /** Runs commands with `--json` on a platform, and notes the exit code and the shape of the output of each. */

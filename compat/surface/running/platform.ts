@@ -1,10 +1,10 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import type { Ended } from '@tradewind/host/launch.ts';
 import { withProbe } from '../probes/probe.ts';
 import { findCommandLine } from '../read/commands.ts';
 import type { Facts } from '../surface.ts';
-import { poll } from '../tree/poll.ts';
-import type { Ended, Tree } from '../tree/tree.ts';
+import type { Tree } from '../tree/tree.ts';
 
 /** What a platform writes into its data folder once it serves. */
 interface Announcement {
@@ -25,18 +25,16 @@ export async function startPlatform(tree: Tree, commands: Facts): Promise<Runnin
   const folder = path.join(tree.scratch, 'data');
   const probed = path.join(tree.scratch, 'platform.metrics');
   const env = { DATA: folder, PORT: '0', ...withProbe('prom-client', probed) };
-  const { child, ended } =
+  const started =
     'tradewind start' in commands
       ? tree.start(findCommandLine(tree), ['start', '--json'], env)
       : tree.start('make', ['start'], env);
   const file = path.join(folder, 'platform.json');
-  const announcement = await poll('the platform to start', async () => {
-    if (child.exitCode !== null) throw new Error(`The platform does not start: ${(await ended).err}`);
-    return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Announcement) : undefined;
-  });
+  await started.waitUntil('the platform is announced', () => existsSync(file));
+  const announcement = JSON.parse(readFileSync(file, 'utf8')) as Announcement;
   const stop = () => {
-    if (child.exitCode === null) process.kill(announcement.pid, 'SIGTERM');
-    return ended;
+    if (!started.hasExited) process.kill(announcement.pid, 'SIGTERM');
+    return started.ended;
   };
   return { ...announcement, folder, probed, stop };
 }

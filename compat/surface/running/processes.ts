@@ -3,8 +3,8 @@ import { existsSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
+import { findFreePorts } from '@tradewind/host/ports.ts';
 import { withProbe } from '../probes/probe.ts';
-import { poll } from '../tree/poll.ts';
 import type { Tree } from '../tree/tree.ts';
 import type { RunningPlatform } from './platform.ts';
 
@@ -47,24 +47,14 @@ export async function withProcesses<Result>(
     const database = platform.databases[name.replaceAll('-', '_')] ?? '';
     const own = { PORT: String(port), ADMIN_PORT: String(adminPort), DATABASE_URL: database };
     const running = tree.start(tree.node, [entry], { ...shared, ...own, ...withProbe('prom-client', probed) });
-    return {
-      ...running,
-      name,
-      probed,
-      admin: originOf(adminPort),
-      ...(name !== 'operator' && { api: originOf(port) }),
-    };
+    return { running, name, probed, admin: originOf(adminPort), ...(name !== 'operator' && { api: originOf(port) }) };
   });
   try {
-    for (const { name, api, admin, child, ended } of started)
-      await poll(`${name} to listen`, async () => {
-        if (child.exitCode !== null) throw new Error(`${name} does not start: ${(await ended).err}`);
-        return fetch(`${api ?? admin}/health/live`).catch(() => undefined);
-      });
+    for (const { name, api, admin, running } of started)
+      await running.waitUntil(`${name} listens`, () => fetch(`${api ?? admin}/health/live`).catch(() => undefined));
     return await use(started);
   } finally {
-    for (const { child } of started) child.kill('SIGKILL');
-    await Promise.all(started.map(({ ended }) => ended));
+    await Promise.all(started.map(({ running }) => running.stop('SIGKILL')));
   }
 }
 
@@ -84,14 +74,6 @@ function sharedSettings({ databases }: RunningPlatform, absent: string): Record<
     KUBERNETES_URL: absent,
     KUBERNETES_ACCOUNT: 'none',
   };
-}
-
-async function findFreePorts(count: number): Promise<number[]> {
-  const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'));
-  await Promise.all(servers.map((server) => once(server, 'listening')));
-  const ports = servers.map((server) => (server.address() as AddressInfo).port);
-  await Promise.all(servers.map((server) => once(server.close(), 'close')));
-  return ports;
 }
 
 function originOf(port: number): string {

@@ -1,25 +1,12 @@
-import { spawn, type ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
 import { chmodSync, cpSync, globSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import path from 'node:path';
+import { Launched } from '@tradewind/host/launch.ts';
 import { linkPackages } from './link-packages.ts';
 
 const NOT_COPIED = /(^|\/)(node_modules|dist)$|^(\.git|\.tradewind|\.cache|\.packages|coverage|charts\/[^/]+\/charts)$/;
 /** The time after which a program counts as hung, and is ended. A platform runs for minutes on a busy machine. */
 const ENDS_WITHIN_MS = 1_200_000;
-
-export interface Ended {
-  /** The exit code; null if a signal ended the process. */
-  code: number | null;
-  out: string;
-  err: string;
-}
-
-export interface Started {
-  child: ChildProcess;
-  ended: Promise<Ended>;
-}
 
 /**
  * A scratch copy of a release or of today's files, on the packages that the original has installed. Documents are
@@ -30,7 +17,7 @@ export class Tree {
   readonly root: string;
   /** A folder for whatever else a reader writes. */
   readonly scratch: string;
-  readonly #running = new Set<Started>();
+  readonly #running = new Set<Launched>();
 
   constructor(original: string) {
     // PostgreSQL's user must be able to enter the folder.
@@ -66,9 +53,9 @@ export class Tree {
   }
 
   /** Starts a program in the root. Of the caller's environment, only what finds programs and folders reaches it. */
-  start(command: string, args: string[], env: Record<string, string> = {}): Started {
+  start(command: string, args: string[], env: Record<string, string> = {}): Launched {
     const { PATH = '', HOME, TMPDIR } = process.env;
-    const child = spawn(command, args, {
+    const started = new Launched(command, args, {
       cwd: this.root,
       env: {
         PATH: `${path.dirname(this.node)}${path.delimiter}${PATH}`,
@@ -77,19 +64,9 @@ export class Tree {
         NODE_COMPILE_CACHE: path.join(this.scratch, 'compiled'),
         ...env,
       },
-      stdio: ['ignore', 'pipe', 'pipe'],
       timeout: ENDS_WITHIN_MS,
     });
-    const said = { out: '', err: '' };
-    child.stdout.setEncoding('utf8').on('data', (text: string) => (said.out += text));
-    child.stderr.setEncoding('utf8').on('data', (text: string) => (said.err += text));
-    const ended = once(child, 'close')
-      .then(
-        ([code]) => ({ code: code as number | null, ...said }),
-        (error: unknown) => ({ code: null, out: '', err: String(error) }),
-      )
-      .finally(() => this.#running.delete(started));
-    const started: Started = { child, ended };
+    void started.ended.then(() => this.#running.delete(started));
     this.#running.add(started);
     return started;
   }

@@ -1,12 +1,11 @@
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { closeSync, openSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { cacheToken } from '@tradewind/client/cache-token.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { openLocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
 import { tokenIdentity } from '@tradewind/access/token-identity.ts';
+import { Launched } from '@tradewind/host/launch.ts';
 import { request } from 'undici';
 
 /** What to kill: Node.js, its PostgreSQL, or both at once. */
@@ -18,7 +17,7 @@ const READY_WITHIN_MS = 60_000;
 export class PlatformProcess {
   readonly #port: number;
   readonly #data: string;
-  #child: ChildProcess | undefined;
+  #launched: Launched | undefined;
 
   constructor(port: number, data: string) {
     this.#port = port;
@@ -40,54 +39,43 @@ export class PlatformProcess {
   });
 
   async start(): Promise<void> {
-    const output = openSync(path.join(this.#data, 'output.log'), 'a');
-    const child = spawn(process.execPath, [path.join(import.meta.dirname, '../../start.ts')], {
+    this.#launched = new Launched(process.execPath, [path.join(import.meta.dirname, '../../start.ts')], {
       detached: true,
-      stdio: ['ignore', output, output],
       env: { ...process.env, PORT: String(this.#port), DATA: this.#data },
+      log: path.join(this.#data, 'output.log'),
     });
-    closeSync(output);
-    this.#child = child;
-    await this.waitUntilReady(() => child.exitCode !== null);
-  }
-
-  /** Resolves when every service says that it is ready. */
-  async waitUntilReady(gone: () => boolean = () => false): Promise<void> {
-    for (const until = Date.now() + READY_WITHIN_MS; Date.now() < until; await sleep(50)) {
-      if (gone()) throw new Error(`the platform did not start: see output.log and platform.log in ${this.#data}`);
-      const status = await request(`${this.origin}/health/ready`).then(
-        async (reply) => {
-          await reply.body.dump();
-          return reply.statusCode;
-        },
-        () => 0,
-      );
-      if (status === 200) return;
-    }
-    throw new Error(`the platform was not ready within ${READY_WITHIN_MS / 1000} s`);
+    await this.#waitUntilReady(this.#launched);
   }
 
   /** Kills by SIGKILL, and restarts Node.js; the platform restarts PostgreSQL itself. */
   async kill(kind: KillTarget): Promise<void> {
-    const child = this.#child;
-    if (!child?.pid) throw new Error('the platform is not running');
+    if (!this.#launched) throw new Error('the platform is not running');
     if (kind === 'postgres') {
       process.kill(this.#postmaster(), 'SIGKILL');
       await sleep(100); // After this pause the platform no longer reports ready.
-      return this.waitUntilReady();
+      return this.#waitUntilReady(this.#launched);
     }
-    const exited = once(child, 'exit');
-    process.kill(child.pid, 'SIGKILL');
+    const exited = this.#launched.stop('SIGKILL');
     if (kind === 'group') process.kill(this.#postmaster(), 'SIGKILL');
     await exited;
     await this.start();
   }
 
   async stop(): Promise<void> {
-    const child = this.#child;
-    if (!child || child.exitCode !== null) return;
-    child.kill('SIGTERM');
-    await once(child, 'exit');
+    await this.#launched?.stop();
+  }
+
+  /** Resolves when every service says that it is ready. */
+  async #waitUntilReady(launched: Launched): Promise<void> {
+    const isReady = async () => {
+      const reply = await request(`${this.origin}/health/ready`).catch(() => undefined);
+      await reply?.body.dump();
+      return reply?.statusCode === 200;
+    };
+    await launched.waitUntil('the platform is ready', isReady, READY_WITHIN_MS).catch((cause: unknown) => {
+      const fault = launched.hasExited ? 'did not start' : `was not ready within ${READY_WITHIN_MS / 1000} s`;
+      throw new Error(`the platform ${fault}: see output.log and platform.log in ${this.#data}`, { cause });
+    });
   }
 
   /** Returns the pid of the platform's PostgreSQL. */
