@@ -38,3 +38,54 @@ test.each<[string, object, Partial<ClaimMapping>, object | undefined]>([
 ])('tokens %s', (_, payload, settings, caller) => {
   expect(callerFromClaims(payload, { ...defaultClaims, ...settings })).toEqual(caller);
 });
+
+const venues = { tenants: true, roles: ['organiser', 'usher'] };
+
+test.each<[string, object, object | undefined]>([
+  ['a text', { tenant: 'north' }, { ...ann, tenant: 'north' }],
+  ['a whole number', { tenant: 0 }, { ...ann, tenant: '0' }],
+  ['a text that is no id', { tenant: 'a/b;roles=x' }, { ...ann, tenant: '_.a.2Fb.3Broles.3Dx' }],
+  ["another tenant's encoded name", { tenant: '_.a.2Fb' }, { ...ann, tenant: '_._.2Ea.2E2Fb' }],
+  ['absent', {}, ann],
+])('a tenant claim may be %s', (_, claims, caller) => {
+  expect(callerFromClaims({ sub: 'ann', role: 'operator', ...claims }, defaultClaims, venues)).toEqual(caller);
+});
+
+test.each([[''], [null], [false], [1.5], [2 ** 53], [['north']], [{ id: 'north' }], ['\ud800']])(
+  'the tenant claim %j refuses the token, and makes no operator of the platform',
+  (tenant) => {
+    expect(callerFromClaims({ sub: 'ann', role: 'operator', tenant }, defaultClaims, venues)).toBeUndefined();
+  },
+);
+
+test.each<[string, unknown, object | undefined]>([
+  ['/org/id', [{ id: 'north' }], undefined],
+  ['/org/id', 'north', undefined],
+  ['/org/id', null, undefined],
+  ['/org/id', {}, ann],
+  ['/org/id', undefined, ann],
+  ['/org/0', 'north', undefined],
+  ['/org/0', ['north'], { ...ann, tenant: 'north' }],
+  ['/org/0', [], ann],
+])('the tenant at %s in %j is absent only if the claim has the shape of the pointer', (tenant, org, caller) => {
+  expect(callerFromClaims({ sub: 'ann', role: 'operator', org }, { ...defaultClaims, tenant }, venues)).toEqual(caller);
+});
+
+test('the tenant comes from the configured claim alone, and only in a system with tenants', () => {
+  const payload = { sub: 'ada', role: 'customer', tenant: 'south', org: { id: 'north' } };
+  const mapping = { ...defaultClaims, tenant: '/org/id' };
+  expect(callerFromClaims(payload, mapping, venues)).toEqual({ ...ada, tenant: 'north' });
+  expect(callerFromClaims(payload, mapping)).toEqual(ada);
+});
+
+test.each<[unknown, object | undefined]>([
+  ['organiser', { ...ada, roles: ['organiser'] }],
+  [['usher', 'admin', 'customer'], { ...ada, roles: ['customer', 'usher'] }],
+  [['organiser', 'operator'], { role: 'operator', name: 'ada', roles: ['operator', 'organiser'] }],
+  [['organiser', 'tradewind-listener'], { role: 'listener', name: 'ada' }],
+  [['customer', 'service'], ada],
+  ['Organiser', undefined],
+  ['organiser usher', undefined],
+])('the role claim %j gives only roles that the system knows', (role, caller) => {
+  expect(callerFromClaims({ sub: 'ada', role }, defaultClaims, venues)).toEqual(caller);
+});

@@ -39,7 +39,7 @@ export function callerFromClaims(
   declared: DeclaredCallers = {},
 ): Caller | undefined {
   const subject = findClaim(payload, mapping.id);
-  const tenant = declared.tenants ? readTenant(findClaim(payload, mapping.tenant ?? TENANT_CLAIM)) : {};
+  const tenant = declared.tenants ? readTenant(payload, mapping.tenant ?? TENANT_CLAIM) : {};
   if (!isSubject(subject) || !tenant) return undefined;
   const caller = withRoles(subjectToId(subject), [findClaim(payload, mapping.role)].flat(), mapping, declared);
   return caller && { ...caller, ...(caller.role === 'operator' && actorOf(payload)), ...tenant };
@@ -61,8 +61,9 @@ function withRoles(
 }
 
 /** A claim that is no tenant must not pass for an absent one, since an operator without a tenant reaches all. */
-function readTenant(claim: unknown): Membership | undefined {
-  if (claim === undefined) return {};
+function readTenant(payload: object, name: string): Membership | undefined {
+  const claim = findClaim(payload, name);
+  if (claim === undefined) return fitsPointer(payload, stepsOf(name)) ? {} : undefined;
   const text = Number.isSafeInteger(claim) ? String(claim) : claim;
   return isSubject(text) ? { tenant: subjectToId(text) } : undefined;
 }
@@ -85,14 +86,24 @@ function isSubject(claim: unknown): claim is string {
   return typeof claim === 'string' && claim !== '' && claim.isWellFormed();
 }
 
-function findClaim(payload: object, name: string): unknown {
-  const path = name.startsWith('/')
+/** Whether the claims on a pointer's way have the shape that it expects: an object for a name, or a list for an index. */
+function fitsPointer(value: unknown, [step, ...rest]: string[]): boolean {
+  if (step === undefined || value === undefined) return true;
+  if (!isObject(value) || (Array.isArray(value) && !/^\d+$/.test(step))) return false;
+  return !Object.hasOwn(value, step) || fitsPointer(value[step], rest);
+}
+
+function stepsOf(name: string): string[] {
+  return name.startsWith('/')
     ? name
         .slice(1)
         .split('/')
         .map((step) => step.replaceAll('~1', '/').replaceAll('~0', '~'))
     : [name];
-  return path.reduce<unknown>(
+}
+
+function findClaim(payload: object, name: string): unknown {
+  return stepsOf(name).reduce<unknown>(
     (value, step) => (isObject(value) && Object.hasOwn(value, step) ? value[step] : undefined),
     payload,
   );
