@@ -15,7 +15,7 @@ export interface ServedRoute {
 }
 
 /** Fetches all routes of the platform, including those of services that are down. */
-export async function fetchRoutes(api: OperatorApi): Promise<ServedRoute[]> {
+export async function fetchRoutes(api: Pick<OperatorApi, 'request'>): Promise<ServedRoute[]> {
   const document = await api.request<OpenApiDocument>({ method: 'GET', path: '/openapi.json' });
   const described = Object.entries(document.paths).flatMap(([path, operations]) =>
     Object.entries(operations).map(([method, operation]) => ({

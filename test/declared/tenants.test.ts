@@ -6,6 +6,7 @@ import { check } from '@tradewind/ledger/check.ts';
 import { memorySources } from '@tradewind/ledger/memory/sources.ts';
 import express from 'express';
 import { contract, get, part, router, schedule, service, system, view, webhook, z } from 'tradewind';
+import { PersonSearch } from '../../platform/cli/commands/personal-data/search.ts';
 import { SystemTestBed, type Replica } from '../system-test-bed.ts';
 import clinics, { clinic, clinicService, parts } from './clinic/system.ts';
 
@@ -222,6 +223,19 @@ describe('tenants that are declared over stored data', () => {
     const card = await as(replica, 'customer:d1;tenant=north;roles=doctor')('GET /cards/any?of=south/p1');
     expect(card.body).toEqual({ tenant: 'north', state: { name: '', doctorId: '', notes: [] } });
     await expectLedgerToHold(migrated);
+  });
+
+  test('give each tenant its own events of a person in an export, also where the events name no tenant', async () => {
+    const { north, south, platform } = await open(migrated);
+    await north('POST /patients', ada);
+    await south('POST /patients', { ...bea, doctorId: 'd2' });
+    await bed.clock.sleep(3_000);
+    const api = { request: async <Body>({ path }: { path: string }) => (await platform(`GET ${path}`)).body as Body };
+    const doctorsOf = async (tenant: string | undefined) => {
+      const found = await new PersonSearch(api, { id: 'p1', tenant }, () => undefined).inTopic('clinic');
+      return [...new Set(JSON.stringify(found).match(/(?<="doctorId":")\w+/g))];
+    };
+    expect(await Promise.all(['north', undefined, 'south'].map(doctorsOf))).toEqual([['d1'], ['d1'], ['d2']]);
   });
 
   test('cannot have a first tenant whose data is under its name', async () => {

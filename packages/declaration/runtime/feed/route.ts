@@ -7,6 +7,7 @@ import { pascalCase, topicOf } from '@tradewind/messages/names.ts';
 import { z } from 'zod';
 import type { CreatedPart } from '../../part.ts';
 import type { DeclaredService } from '../../service.ts';
+import { firstOf } from '../../tenants/tenants.ts';
 import { createFeedCursor, type Offsets } from './cursor.ts';
 import { EMPTY_PAGE_CURSOR, FEED_ROLES, feedPath, MAX_PAGE_EVENTS, MAX_WAIT_SECONDS } from './protocol.ts';
 import { readPage } from './read-page.ts';
@@ -58,19 +59,22 @@ const page = z
         'CloudEvents, as AsyncAPI describes them. Those of one `partitionkey` are in order. One may come twice.',
       ),
     nextCursor: z.string().describe('The cursor for the next page. An empty page has one too.'),
+    firstTenant: z.string().optional().describe('The tenant of the events that name none, if the system declares one.'),
     more: z.boolean().describe('Whether more events can be read at once. A page may be short or empty even then.'),
   })
   .meta({ id: 'LogPage' });
 
 /** Creates the route that serves a service's events over HTTP. A service without events gets no route. */
 export function createFeed(
-  { name, contract, needs }: DeclaredService,
+  { name, contract, needs, tenants }: DeclaredService,
   log: Log | undefined,
   store?: Pick<EventStore, 'findLevels'>,
 ): CreatedPart {
   const offered = [...Object.values(contract.events), ...needs.publishes];
   if (!log || offered.length === 0) return {};
   const topic = topicOf(name);
+  const first = firstOf(tenants);
+  const firstTenant = first === undefined ? '' : `,"firstTenant":${JSON.stringify(first)}`;
   // The mark is read once, since no service runs while its topic is refilled.
   let known: CursorCodec<Offsets> | undefined;
   const route = defineRoute({
@@ -102,7 +106,7 @@ export function createFeed(
           'content-type': 'application/json',
           ...(events.length === 0 && { [EMPTY_PAGE_CURSOR]: nextCursor }),
         },
-        body: `{"events":[${events.join(',')}],"nextCursor":"${nextCursor}","more":${more}}`,
+        body: `{"events":[${events.join(',')}],"nextCursor":"${nextCursor}","more":${more}${firstTenant}}`,
       };
     },
   });

@@ -17,14 +17,25 @@ export interface Person {
   tenant: string | undefined;
 }
 
+interface LogPage {
+  events: Envelope[];
+  nextCursor: string;
+  more: boolean;
+  firstTenant?: string;
+}
+
 /** Searches a running platform for a person's data, through the API routes that need an operator's token. */
 export class PersonSearch {
-  readonly #api: OperatorApi;
+  readonly #api: Pick<OperatorApi, 'request'>;
   readonly #subject: string;
   readonly #tenant: { tenant?: string };
   readonly #onProgress: (where: string, read: number) => void;
 
-  constructor(api: OperatorApi, { id, tenant }: Person, onProgress: (where: string, read: number) => void) {
+  constructor(
+    api: Pick<OperatorApi, 'request'>,
+    { id, tenant }: Person,
+    onProgress: (where: string, read: number) => void,
+  ) {
     this.#api = api;
     this.#subject = id;
     this.#tenant = tenantField(tenant);
@@ -57,9 +68,11 @@ export class PersonSearch {
     const found = new Map<string, Envelope>();
     for (let cursor = {}, read = 0, more = true; more;) {
       const query = { ...cursor, limit: '500', upcast: 'false' };
-      const page = await this.#get<{ events: Envelope[]; nextCursor: string; more: boolean }>(`/log/${service}`, query);
+      const page = await this.#get<LogPage>(`/log/${service}`, query);
+      const { tenant = page.firstTenant } = this.#tenant;
       for (const event of page.events)
-        if (event.tenant === this.#tenant.tenant && mentions(event.data, this.#subject)) found.set(event.id, event);
+        if ((event.tenant ?? page.firstTenant) === tenant && mentions(event.data, this.#subject))
+          found.set(event.id, event);
       this.#onProgress(service, (read += page.events.length));
       [cursor, more] = [{ cursor: page.nextCursor }, page.more];
     }
