@@ -55,6 +55,8 @@ test.each([
   ['/parked/spa.visits/records', true],
   ['/log/spa/ends', true],
   ['/personal-data/spa/{person}', true],
+  ['/aggregates/desk.room/{id}', true],
+  ['/aggregates/{id}', false],
   ['/bookings', false],
   ['/logbook/{id}', false],
 ])('the console lists %s among the routes for operators: %s', (path, expected) => {

@@ -1,15 +1,18 @@
 import { asRecord } from '@tradewind/messages/as-record.ts';
+import { scopedId } from '@tradewind/messages/tenant.ts';
 import { useRef, useState } from 'preact/hooks';
 import { href } from '../address.ts';
 import { ApiProblem, isUncertain, messageOf, newTraceId, parseJson, send } from '../api.ts';
 import { formatDuration } from '../format.ts';
 import { Badge, Failure, Panel } from '../parts/layout.tsx';
+import { usePlatform } from '../platform.ts';
 import { SagaLinks } from '../sagas/links.tsx';
 import { Control, Members } from './controls.tsx';
 import { emptyDraft, toValue, type Draft, type Field } from './fields.ts';
 import { toTarget, type Operation } from './operations.ts';
 
 interface Answer {
+  request: Request;
   status: number;
   text: string;
   tookMs: number;
@@ -129,7 +132,7 @@ function useSending({ method }: Operation) {
     const [key, traceId, started] = [before ?? crypto.randomUUID(), newTraceId(), performance.now()];
     const result = await send(method, target, { body, key, traceId, token, deadlineMs: DEADLINE_MS })
       .then(({ status, text }) => {
-        const answer = { status, text, tookMs: performance.now() - started, traceId };
+        const answer = { request, status, text, tookMs: performance.now() - started, traceId };
         return { answer, uncertain: isUncertain(new ApiProblem(answer.status, ''), before !== undefined) };
       })
       .catch((error: unknown) => ({ error: messageOf(error), uncertain: true }));
@@ -158,10 +161,11 @@ function Uncertainty({ idempotent }: { idempotent: boolean }) {
   );
 }
 
-function AnswerPanel({ answer: { status, text, tookMs, traceId } }: { answer: Answer }) {
+function AnswerPanel({ answer: { request, status, text, tookMs, traceId } }: { answer: Answer }) {
   const [isWhole, setWhole] = useState(false);
   const body = parseJson(text);
   const { id } = asRecord(body) as { id?: unknown };
+  const sagaId = useSagaId(id, request);
   const shown = body === undefined ? text : JSON.stringify(body, null, 2);
   const isCut = shown.length > SHOWN && !isWhole;
   const aside = (
@@ -174,9 +178,18 @@ function AnswerPanel({ answer: { status, text, tookMs, traceId } }: { answer: An
       {shown !== '' && <pre tabIndex={0}>{isCut ? `${shown.slice(0, SHOWN)}…` : shown}</pre>}
       <p class="actions">
         {isCut && <button onClick={() => setWhole(true)}>Show all of it</button>}
-        {status === 202 && typeof id === 'string' && <SagaLinks ids={[id]} />}
+        {status === 202 && sagaId !== undefined && <SagaLinks ids={[sagaId]} />}
         <a href={href(['traces', traceId])}>Its trace</a>
       </p>
     </Panel>
   );
+}
+
+/** Returns an answer's id with its tenant. It is undefined if only a token names the tenant, since the page reads no token. */
+function useSagaId(id: unknown, { target, token }: Request): string | undefined {
+  const { hasTenants } = usePlatform().system;
+  if (typeof id !== 'string') return undefined;
+  if (!hasTenants) return id;
+  const tenant = new URLSearchParams(target.split('?')[1]).get('tenant') ?? undefined;
+  return tenant === undefined && token !== undefined ? undefined : scopedId(tenant, id);
 }
