@@ -27,3 +27,10 @@ test("the user's routes are listed and give the sample, and those for operators 
 test('the sample is a route without parameters where there is one', () => {
   expect(welcome('/rooms/{roomId}', '/rooms')).toContain('call GET /rooms --data /data\n');
 });
+
+test('in a system with tenants, each call and the token name one', () => {
+  const routes = (['GET', 'POST'] as const).map((method) => ({ method, path: '/rooms', service: 'desk' }));
+  const manifest = { name: 'inn', tenants: true as const, services: [], routes };
+  const text = formatWelcome({ origin: 'http://inn', folder: '/data', manifest, inOneProcess: true });
+  expect(text.match(/(?<=tradewind )\w+(?=.* --tenant TENANT)/g)).toEqual(['call', 'call', 'token']);
+});

@@ -24,6 +24,7 @@ export function formatWelcome({ origin, folder, manifest, inOneProcess }: Servin
   const generated = manifest.routes.filter((route) => isForOperators(route, manifest));
   const routes = manifest.routes.filter((route) => !generated.includes(route));
   const data = folder === path.resolve('.tradewind') ? '' : ` --data ${quote(folder)}`;
+  const asCaller = `${manifest.tenants ? ' --tenant TENANT' : ''}${data}`;
   const width = Math.max(0, ...routes.map((route) => route.path.length));
   const post = routes.find(({ method }) => method === 'POST');
   return [
@@ -35,10 +36,12 @@ export function formatWelcome({ origin, folder, manifest, inOneProcess }: Servin
       ? [`  and ${generated.length} for operators under ${rootsOf(generated)}: see ${origin}/docs`]
       : []),
     '',
-    `  call     npx tradewind call GET ${samplePath(routes)}${data}`,
-    ...(post ? [`           npx tradewind call POST ${withPlaceholders(post.path)} NAME=TEXT NAME:=JSON${data}`] : []),
+    `  call     npx tradewind call GET ${samplePath(routes)}${asCaller}`,
+    ...(post
+      ? [`           npx tradewind call POST ${withPlaceholders(post.path)} NAME=TEXT NAME:=JSON${asCaller}`]
+      : []),
     `  fields   npx tradewind routes${data}`,
-    `  token    TOKEN=$(npx tradewind token --role operator${data})`,
+    `  token    TOKEN=$(npx tradewind token --role operator${asCaller})`,
     `  metrics  ${inOneProcess ? `${origin}/metrics` : `at the addresses in ${path.join(folder, 'scrape-targets.json')}`}`,
     `  log      ${path.join(folder, inOneProcess ? 'platform.log' : 'logs')}`,
   ].join('\n');
