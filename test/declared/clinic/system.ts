@@ -50,7 +50,7 @@ const treat = worker(clinic.Treat, {
 const bill = worker(clinic.Bill, { run: (data, { tenant = 'none' }) => clinic.Billed({ ...data, tenant }) });
 
 const billing = saga(clinic, 'billing', { input: paid, id: 'visitId' }).step(clinic.Bill, { done: clinic.Billed });
-const visiting = saga(clinic, 'visit', { input: visit, id: 'visitId' })
+export const visiting = saga(clinic, 'visit', { input: visit, id: 'visitId' })
   .step(clinic.Treat, { done: clinic.Treated, attempts: Infinity })
   .child(billing, { tolerated: true })
   .waitFor(clinic.Paid, { key: 'visitId', timeout: '10m' });
@@ -69,7 +69,12 @@ const checkUp = schedule('check-up', {
   data: (_, { patientId }) => ({ patientId, by: 'check-up' }),
 });
 
-const list = view('patients', { from: [clinic], row: named, key: 'patientId', on: { Admitted: (_, data) => data } });
+export const list = view('patients', {
+  from: [clinic],
+  row: named,
+  key: 'patientId',
+  on: { Admitted: (_, data) => data },
+});
 
 const bank = webhook(clinic, 'bank', {
   path: '/webhooks/bank',
