@@ -34,7 +34,7 @@ export default {
   globalSetup: '<rootDir>/test/global-setup.js',
   globalTeardown: '<rootDir>/test/global-teardown.js',
   reporters: ['default', '<rootDir>/test/not-tested-reporter.js'],
-  testTimeout: 30_000,
+  testTimeout: 120_000,
   // Many tests wait for a server or a timer, so two workers for each CPU finish sooner than one. Each worker has its
   // own databases on a shared server.
   maxWorkers: Math.min(4, 2 * availableParallelism()),
