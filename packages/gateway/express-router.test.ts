@@ -30,6 +30,7 @@ import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import { z } from 'zod';
 import { VirtualClock } from '../../test/virtual-clock.ts';
+import { waitUntil } from '../../test/wait-until.ts';
 import { gateway } from './service.ts';
 
 jest.setTimeout(120_000);
@@ -171,6 +172,8 @@ describe.each<[string, HttpClient]>([
   });
 
   test("stands in the API's document", async () => {
+    // The gateway waits only 2 s for a service's document, which a busy machine takes longer to make.
+    await waitUntil('the document', async () => (await ask('nobody', 'GET /openapi.json')).status === 200);
     expect((await ask('nobody', 'GET /openapi.json')).json).toMatchObject({
       paths: { '/reports/{path+}': { post: { parameters: [{ name: 'path+' }], security: [{ bearer: [] }] } } },
     });

@@ -17,6 +17,7 @@ import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import { contract, Problem, service, system, webhook } from 'tradewind';
 import { SystemTestBed, type Replica } from '../system-test-bed.ts';
+import { waitUntil } from '../wait-until.ts';
 import { expectLedgerToHold } from './endings.ts';
 import { PATH, payment, signed, stripeEvent } from './till/deliveries.ts';
 import { tillService } from './till/system.ts';
@@ -112,6 +113,7 @@ describe('through the gateway, over HTTP', () => {
 
   test('OpenAPI has the route with its header, and the outline has the webhook', async () => {
     const { url } = await open();
+    await waitUntil('the document', async () => (await fetch(`${url}/openapi.json`)).ok);
     const { post } = Object(await (await fetch(`${url}/openapi.json`)).json()).paths[PATH];
     expect(post).toMatchObject({ security: [{}], requestBody: { content: { '*/*': {} } } });
     expect(post.parameters).toMatchObject([{ name: 'Stripe-Signature', in: 'header', required: true }]);

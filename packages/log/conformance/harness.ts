@@ -11,7 +11,7 @@ export interface LogFixture {
   close(): Promise<void>;
 }
 
-/** Shared by the tests of a contract: one log, two clients of it, and unique names. */
+/** Shared by the tests of a suite: one log, two clients of it, and unique names. */
 export interface LogTestBed {
   log: Log;
   other: Log;

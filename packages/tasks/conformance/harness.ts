@@ -38,7 +38,7 @@ export interface RemoteWorker {
   resume(): void;
 }
 
-/** What the tests of a contract share: one broker, two clients of it, and names that no other test has. */
+/** What the tests of a suite share: one broker, two clients of it, and names that no other test has. */
 export interface TasksTestBed {
   clock: Clock;
   tasks: Tasks;

@@ -88,6 +88,7 @@ describe('a handler', () => {
       expect(await ada().start(stay, { ...input, roomId: '7' }, { key: name })).toEqual(written);
       const row = await fetch(`${origin}/inn/stays/${name}?after=${written.after}`, { headers: { cookie: 'ada' } });
       expect(await row.json()).toMatchObject({ by: 'customer:ada' });
+      await waitUntil('the document', async () => (await fetch(`${origin}/inn/openapi.json`)).ok);
       expect(await (await fetch(`${origin}/inn/openapi.json`)).json()).toMatchObject({ servers: [{ url: '/inn' }] });
     }),
   );

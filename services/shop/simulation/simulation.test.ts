@@ -69,7 +69,7 @@ test('a redelivery waits for something in hand, which comes again', async () => 
 });
 
 const simulate = (env: Record<string, string>) =>
-  promisify(execFile)(process.execPath, [path.join(import.meta.dirname, 'main.ts')], {
+  promisify(execFile)(process.execPath, [path.join(import.meta.dirname, '../../../scripts/simulate.ts')], {
     env: { ...compileCache, PATH: process.env['PATH'], ...env },
   });
 
