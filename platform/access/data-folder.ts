@@ -103,7 +103,8 @@ export function readAnnouncement(folder: string): Announcement | undefined {
   try {
     return JSON.parse(readFileSync(file, 'utf8')) as Announcement;
   } catch (error) {
-    if (error instanceof SyntaxError) return undefined;
+    // A platform that starts or stops may have removed the file since it was seen.
+    if (error instanceof SyntaxError || (error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
     throw new Error(`${file} cannot be read: ${errorReason(error)}; it is for the user who started the platform`, {
       cause: error,
     });
