@@ -9,7 +9,7 @@ import { RunningVersion } from './harness/running-version.ts';
 import { sql } from './harness/sql.ts';
 import { today, versionOf } from './harness/version.ts';
 
-const EXTENSION = { tenant: 'north' };
+const EXTENSION = { region: 'north' };
 
 /**
  * SQL that imitates a later release, by adding an extension attribute to each event and command that `orders` stores.
@@ -33,7 +33,7 @@ const COPY_TASKS = `
   end $$;
   create trigger copy_task after insert on tasks.messages for each row execute function public.copy_task();`;
 
-const isExtended = (envelope: Envelope) => 'tenant' in envelope;
+const isExtended = (envelope: Envelope) => 'region' in envelope;
 const namesOf = (envelopes: Envelope[], part: 'type' | 'source') =>
   [...new Set(envelopes.map((envelope) => envelope[part]))].sort();
 
