@@ -22,6 +22,7 @@ import { ledger } from './ledger/ledger.ts';
 import { observability } from './observability.ts';
 import { released } from './released.ts';
 import { replicas } from './replicas.ts';
+import { idle } from './scaling/idle.ts';
 import { many } from './scaling/many.ts';
 import { reaction } from './scaling/reaction.ts';
 import { cycles } from './scaling/whole-cycles.ts';
@@ -61,6 +62,7 @@ export const benchmarks: Record<string, Benchmark> = {
   released,
   replicas,
   'scaling/cycles': cycles,
+  'scaling/idle': idle,
   'scaling/many': many,
   'scaling/reaction': reaction,
   'slow-disk': slowDisk,

@@ -54,6 +54,7 @@ try {
     everyMs: settings.SIGNALS_EVERY_MS,
     readers: {
       readLag: (group) => lag.read(group),
+      watchLag: (group) => lag.watch(group),
       queues,
       query: (text) => queryPrometheus(settings.PROMETHEUS_URL, text),
       readMetrics: reachesPods ? readPodMetrics : () => Promise.reject(new Error(OUT_OF_REACH)),

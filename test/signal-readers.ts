@@ -5,6 +5,7 @@ export function signalReaders(given: Partial<SignalReaders>): SignalReaders {
   const nobody = () => Promise.reject(new Error('the test gives no such reader'));
   return {
     readLag: nobody,
+    watchLag: () => undefined,
     queues: { countReady: nobody, countMessages: nobody, countHandled: nobody },
     query: nobody,
     readMetrics: nobody,

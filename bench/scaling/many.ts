@@ -15,8 +15,6 @@ interface ManyResources {
   megabytes: number;
   /** The resident memory of the leader's process, including the pages of Node.js that it shares with others. */
   residentMegabytes: number;
-  /** The leader's CPU while nothing changes, in thousandths of a core. */
-  cpu: number;
   /** The requests of all the operator's pods to the API server while nothing changes. */
   requestsPerMinute: number;
 }
@@ -30,7 +28,7 @@ export const many: Benchmark = ({ short, say }) =>
     say,
     async (test) => {
       const resources = short ? 10 : 500;
-      const { reconciledMs, megabytes, residentMegabytes, cpu, requestsPerMinute } = await measureMany(
+      const { reconciledMs, megabytes, residentMegabytes, requestsPerMinute } = await measureMany(
         test,
         resources,
         short ? 2 : 50,
@@ -51,7 +49,6 @@ export const many: Benchmark = ({ short, say }) =>
           row({ what: 'the same, median', unit: 'ms', better, ours: reconciledMs }),
           row({ what: 'memory of the operator meanwhile', unit: 'MB', better, ours: [megabytes] }),
           row({ what: 'the same, as resident set of its process', unit: 'MB', better, ours: [residentMegabytes] }),
-          row({ what: 'its CPU, idle', unit: '1/1000 core', better, ours: [cpu] }),
           row({ what: 'its requests to the API server, idle', unit: 'a minute', better, ours: [requestsPerMinute] }),
         ],
         limits,
@@ -62,10 +59,10 @@ export const many: Benchmark = ({ short, say }) =>
 
 const method =
   'On a cluster of kind, the operator manages Deployments without pods, each by the lag of a consumer group. One after another, some of their resources are changed; the time is that ' +
-  'until the status shows the change, as a watch tells it. Memory and CPU are those of the pod that leads; its memory is the working set that the kubelet counts.';
+  'until the status shows the change, as a watch tells it. The memory is that of the pod that leads: the working set that the kubelet counts.';
 
 const limits =
-  'With more than 20 resources, the operator reconciles each less than ten times a second: 200 reconciliations a second in all. Its memory is Node.js with the clients of Kubernetes and Kafka, the watched objects, and the garbage of those reconciliations.';
+  'A change is reconciled at once, with a reading from Kafka and a write of the status. The memory is Node.js with the clients of Kubernetes and Kafka, the watched objects, and the garbage of reconciliations.';
 
 /** Has the operator manage many Deployments without pods, and changes some of their resources one after another. */
 async function measureMany(test: TestCluster, resources: number, changes: number): Promise<ManyResources> {
@@ -91,7 +88,6 @@ async function measureMany(test: TestCluster, resources: number, changes: number
     return {
       reconciledMs,
       requestsPerMinute: (after.requests - before.requests) / minutes,
-      cpu: ((after.cpuSeconds - before.cpuSeconds) / (60 * minutes)) * 1_000,
       residentMegabytes: after.residentBytes / 1e6,
       megabytes: (await readWorkingSet(test.cluster)) / 1e6,
     };

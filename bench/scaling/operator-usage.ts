@@ -12,7 +12,7 @@ interface NodeSummary {
 }
 
 /**
- * Reads the operator's counters. Requests are summed over all pods; CPU and memory are those of the busiest pod, which
+ * Reads the operator's counters. Requests are summed over all pods; the memory is that of the largest pod, which
  * is the leader.
  */
 export async function readCounters(cluster: Cluster) {
@@ -21,7 +21,6 @@ export async function readCounters(cluster: Cluster) {
   return {
     at: Date.now(),
     requests: ofEach('kubernetes_requests_total').reduce((sum, each) => sum + each, 0),
-    cpuSeconds: Math.max(...ofEach('process_cpu_seconds_total')),
     residentBytes: Math.max(...ofEach('process_resident_memory_bytes')),
   };
 }

@@ -29,11 +29,8 @@ export class TestCluster {
   }
 
   static async open(context: string | undefined): Promise<TestCluster> {
-    const cluster: Cluster = { namespace: NAMESPACE, ...(context !== undefined && { context }) };
-    await kubectl(cluster, ['delete', 'namespace', cluster.namespace, '--ignore-not-found']);
-    await kubectl(cluster, ['create', 'namespace', cluster.namespace]);
+    const cluster = await createNamespace(context);
     const [port = 0] = await findFreePorts(1);
-    await applyCrd(cluster);
     await apply(cluster, [...kafka(port), program()]);
     await kubectl(cluster, ['rollout', 'status', 'deployment/kafka', '--timeout=120s']);
     await installOperator(cluster);
@@ -97,7 +94,16 @@ export class TestCluster {
   }
 }
 
-function apply(cluster: Cluster, items: object[]): Promise<string> {
+/** Creates the benchmarks' namespace anew, and installs the operator's CRD. */
+export async function createNamespace(context: string | undefined): Promise<Cluster> {
+  const cluster: Cluster = { namespace: NAMESPACE, ...(context !== undefined && { context }) };
+  await kubectl(cluster, ['delete', 'namespace', cluster.namespace, '--ignore-not-found']);
+  await kubectl(cluster, ['create', 'namespace', cluster.namespace]);
+  await applyCrd(cluster);
+  return cluster;
+}
+
+export function apply(cluster: Cluster, items: object[]): Promise<string> {
   return kubectl(cluster, ['apply', '--filename', '-'], JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
 }
 

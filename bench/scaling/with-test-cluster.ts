@@ -12,6 +12,21 @@ export async function withTestCluster<Result>(
   measure: (test: TestCluster) => Promise<Result>,
   { peers = true } = {},
 ): Promise<Result | undefined> {
+  const found = await findCluster(say, { peers });
+  if (!found) return undefined;
+  const test = await TestCluster.open(found.context);
+  try {
+    return await measure(test);
+  } finally {
+    await test.close();
+  }
+}
+
+/** Finds the cluster to measure in, or prints a line if there is none with all that is needed. */
+export async function findCluster(
+  say: BenchmarkOptions['say'],
+  { peers }: { peers: boolean },
+): Promise<{ context: string | undefined } | undefined> {
   const { context } = resolveCluster('kind', process.env);
   const tools = ['get', ...(peers ? ['crd/scaledobjects.keda.sh', 'apiservice/v1beta1.metrics.k8s.io'] : ['nodes'])];
   const missing = await kubectl({ namespace: 'default', ...(context !== undefined && { context }) }, tools).then(
@@ -24,12 +39,7 @@ export async function withTestCluster<Result>(
     );
     return undefined;
   }
-  const test = await TestCluster.open(context);
-  try {
-    return await measure(test);
-  } finally {
-    await test.close();
-  }
+  return { context };
 }
 
 /** Finds a node that pods may run on. */

@@ -45,6 +45,10 @@ export class FailoverReconciler implements Reconciler {
     this.#status = new StatusWriter({ ...options, condition: 'Active' });
   }
 
+  get isSettled(): boolean {
+    return !this.#options.services.get(this.#name)?.spec.failover;
+  }
+
   async reconcile(stopped: AbortSignal): Promise<void> {
     const { services, deployments } = this.#options;
     const service = services.get(this.#name);

@@ -57,13 +57,17 @@ export class HealthReconciler implements Reconciler {
     this.#crashLoops = new CrashLoops(options);
   }
 
+  get isSettled(): boolean {
+    return !this.#options.services.get(this.#name)?.spec.health;
+  }
+
   async reconcile(stopped: AbortSignal): Promise<void> {
     const { services, deployments } = this.#options;
     const service = services.get(this.#name);
     if (!service || service.metadata.deletionTimestamp !== undefined) return;
     const { health, deployment: wanted } = service.spec;
     const deployment = deployments.get(wanted);
-    const others = services.values().filter(({ spec }) => spec.health);
+    const others = health ? services.values().filter(({ spec }) => spec.health) : [];
     const obstacle = health && findObstacle(service, { deployment, services: others, autoscalers: [] });
     if (health && deployment && !obstacle) return this.#reconcilePods({ service, health, deployment }, stopped);
     await this.close();

@@ -15,6 +15,7 @@ import {
   type PartitionLag,
   type PartitionOffsets,
 } from './partition-lag.ts';
+import { standstillAt, type Standstill } from './standstill.ts';
 
 /**
  * Interval for refreshing a group's members and the partitions' first offsets. Committed offsets are polled more often.
@@ -31,6 +32,8 @@ const MOST_PATIENCE_MS = 3_600_000;
  * refusal.
  */
 const READ_AGAIN_AFTER_MS = 300_000;
+/** A group stands still once none of its offsets has moved for this long. */
+const STILL_AFTER_MS = 5_000;
 
 /**
  * Tracks one consumer group to work out how many real records wait for it, without transaction markers. It does no I/O:
@@ -45,7 +48,9 @@ export class GroupWatch {
   #restoredTails: readonly PartitionTail[];
   #membership: GroupMembership = { state: 'unsettled' };
   #refreshedAt = -Infinity;
-  #commits: ReadonlyMap<string, number> | undefined;
+  #commits: ReadonlyMap<string, GroupLag> | undefined;
+  /** When a counted partition was last seen to be new, to have moved, or to hold an open transaction. */
+  #movedAt = -Infinity;
   #partitions = new Map<string, PartitionLag>();
   #patienceMs = LEAST_PATIENCE_MS;
   /** The partitions that have grown by more than a few offsets since the last reading. */
@@ -80,8 +85,8 @@ export class GroupWatch {
    */
   observeCommits(commits: readonly GroupLag[], isStopped: boolean): readonly string[] | undefined {
     const before = this.#commits;
-    const moved = before ? commits.filter((each) => before.get(partitionName(each)) !== each.committed) : [];
-    this.#commits = new Map(commits.map((each) => [partitionName(each), each.committed]));
+    const moved = before ? commits.filter((each) => before.get(partitionName(each))?.committed !== each.committed) : [];
+    this.#commits = new Map(commits.map((each) => [partitionName(each), each]));
     this.#topics = topicsOfGroup(this.#topics, {
       subscribed: this.#membership.state === 'stable' ? this.#membership.topics : undefined,
       committedIn: moved.map(({ topic }) => topic),
@@ -106,6 +111,7 @@ export class GroupWatch {
     this.#bursts.clear();
     const observed = all.map((offsets): [string, PartitionLag] => {
       const name = partitionName(offsets);
+      if (!isUnmoved(this.#partitions.get(name)?.offsets, offsets)) this.#movedAt = now;
       const before = this.#partitions.get(name) ?? this.#restore(offsets);
       if (offsets.stable < offsets.next) this.#transactionalTopics.add(offsets.topic);
       if (offsets.next - before.offsets.next > MOST_MARKERS) this.#bursts.add(name);
@@ -159,6 +165,13 @@ export class GroupWatch {
     });
   }
 
+  /** Returns the offsets of the last reading, if the group has stood at them for a while. */
+  standstill(now: number): Standstill | undefined {
+    if (!this.#commits || now - this.#movedAt < STILL_AFTER_MS) return undefined;
+    const counted = [...this.#partitions.values()].map(({ offsets }) => offsets);
+    return standstillAt([...this.#commits.values()], counted);
+  }
+
   /**
    * Lengthens the wait before an unread offset is presumed to be a transaction marker, to twice the longest time that
    * the group has taken to handle a record.
@@ -186,4 +199,9 @@ export class GroupWatch {
     const couldBeMistaken = this.#readRefusedAt.has(topic) && lastRecord >= from && next - from <= MOST_MARKERS;
     return couldBeMistaken ? [{ topic, partition, from, to: lastRecord + 1, holds: 'Records' }] : [];
   }
+}
+
+/** An open transaction counts as movement, since the last stable offset can advance while the end stays. */
+function isUnmoved(before: PartitionOffsets | undefined, now: PartitionOffsets): boolean {
+  return before?.next === now.next && before.committed === now.committed && now.stable === now.next;
 }

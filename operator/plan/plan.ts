@@ -96,6 +96,16 @@ export function plan({ bounds, current, readings, history }: Observed, now: numb
   };
 }
 
+/**
+ * Whether a plan stays the same for as long as its readings do. That is so at the pinned size, and at `minReplicas` if
+ * no signal asks for more. Above it, the mere passing of time can scale the Deployment down.
+ */
+export function isFinal({ bounds, current, readings }: Omit<Observed, 'history'>): boolean {
+  const isRead = readings.every(({ state }) => state === 'read');
+  if (bounds.replicas !== undefined) return isRead && current === bounds.replicas;
+  return isRead && current === bounds.minReplicas && readings.every(({ replicas = 0 }) => replicas <= current);
+}
+
 /** Appends a desired size. Only the window's maximum matters, so earlier entries that are not larger are dropped. */
 function remember(history: readonly DesiredSize[], latest: DesiredSize): DesiredSize[] {
   return [...history.filter(({ replicas }) => replicas > latest.replicas), latest];

@@ -26,6 +26,10 @@ export class ContestReporter {
     this.#status = new StatusWriter({ ...options, condition: CONDITION });
   }
 
+  get isContested(): boolean {
+    return this.#contest?.state === 'contested';
+  }
+
   /** Notes the size that the operator has set or accepted. */
   expect({ metadata: { uid } }: Deployment, replicas: number): void {
     this.#expected = { uid, replicas };

@@ -12,6 +12,7 @@ import { isSelected } from '../kubernetes/selector.ts';
 import { WatchedCollection } from '../kubernetes/watched-collection.ts';
 import type { ResilientService } from '../resource/resilient-service.ts';
 import type { Reconciler } from './reconciler.ts';
+import { reconcileIntervalMs } from './intervals.ts';
 import { ReconcileLoop } from './loop.ts';
 import { OutOfReachReconciler } from './out-of-reach.ts';
 import { Scaler, type ScalerOptions } from './scaler.ts';
@@ -26,11 +27,6 @@ interface ControllerOptions extends Pick<ScalerOptions, 'namespace' | 'readers' 
 }
 
 const CLEAN_EVERY_MS = 1_000;
-/**
- * Limit on periodic reconciles per second, which costs a fifth of a core. With more resources each is reconciled less
- * often, but a change still triggers a reconcile at once.
- */
-const RECONCILES_PER_SECOND = 200;
 
 /**
  * Watches a namespace and, while this process is the leader, runs a loop for each reconciler of each ResilientService.
@@ -49,9 +45,10 @@ export class Controller {
 
   constructor(options: ControllerOptions) {
     this.#options = options;
-    this.#services = this.#watch(RESILIENT_SERVICES, (name) => {
+    this.#services = this.#watch(RESILIENT_SERVICES, (name, { spec }) => {
       this.#refresh(name);
-      this.#wake(name);
+      // The other resources of the Deployment are woken too, since only the oldest of them may manage it.
+      this.#wakeServicesOf(spec.deployment);
     });
     this.#deployments = this.#watch(DEPLOYMENTS, (name) => {
       this.#wakeServicesOf(name);
@@ -60,7 +57,9 @@ export class Controller {
       for (const { metadata, spec } of this.#deployments.values())
         if (isSelected(spec.selector, labels)) this.#wakeServicesOf(metadata.name);
     });
-    this.#autoscalers = this.#watch(AUTOSCALERS, () => undefined);
+    this.#autoscalers = this.#watch(AUTOSCALERS, (_, { spec }) => {
+      this.#wakeServicesOf(spec.scaleTargetRef.name);
+    });
   }
 
   /** Starts the watches, and resolves once their caches have synced. */
@@ -166,7 +165,7 @@ export class Controller {
   }
 
   #everyMs(): number {
-    return Math.max(this.#options.everyMs, (this.#loops.size / RECONCILES_PER_SECOND) * 1_000);
+    return reconcileIntervalMs(this.#options.everyMs, this.#loops.size);
   }
 
   #clean(): ReconcileLoop {

@@ -3,6 +3,7 @@ import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { pauseAfter } from '@tradewind/resilience/backoff.ts';
+import { SETTLED_INTERVALS } from './intervals.ts';
 import type { Reconciler } from './reconciler.ts';
 
 interface LoopOptions {
@@ -28,6 +29,8 @@ export class ReconcileLoop {
   #resumed = Promise.withResolvers<void>();
   #pause = new AbortController();
   #reconcilingSince: number | undefined;
+  /** Whether the reconciler has been settled, and not woken, since its last reconcile. */
+  #wasSettled = false;
 
   constructor(options: LoopOptions) {
     this.#options = options;
@@ -74,11 +77,11 @@ export class ReconcileLoop {
     await this.#joinIn();
     while (!this.#isStopped) {
       const { signal } = this.#allowed;
-      if (this.#pause.signal.aborted) this.#pause = new AbortController();
+      if (this.#pause.signal.aborted) [this.#pause, this.#wasSettled] = [new AbortController(), false];
       try {
         await this.#reconcile(signal);
         failures = 0;
-        await clock.sleep(everyMs(), this.#pause.signal);
+        await clock.sleep(this.#intervalMs(), this.#pause.signal);
       } catch (error) {
         failures += 1;
         const againInMs = Math.round(
@@ -92,6 +95,14 @@ export class ReconcileLoop {
       await this.#resumed.promise;
       await this.#joinIn();
     }
+  }
+
+  /** The first interval after a reconciler has settled is random, so that those that settled together do not run together. */
+  #intervalMs(): number {
+    const { reconciler, random, everyMs } = this.#options;
+    const share = this.#wasSettled ? 1 : random.next();
+    this.#wasSettled = reconciler.isSettled === true;
+    return this.#wasSettled ? everyMs() * SETTLED_INTERVALS * share : everyMs();
   }
 
   async #reconcile(stopped: AbortSignal): Promise<void> {
@@ -110,7 +121,7 @@ export class ReconcileLoop {
    */
   async #joinIn(): Promise<void> {
     const { clock, random, everyMs } = this.#options;
-    this.#pause = new AbortController();
+    [this.#pause, this.#wasSettled] = [new AbortController(), false];
     await clock.sleep(random.next() * everyMs(), this.#pause.signal);
   }
 }

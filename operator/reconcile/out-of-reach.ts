@@ -10,6 +10,7 @@ const CONDITIONS = { health: 'Healthy', failover: 'Active' };
  * would seem silent. It changes no pod, and reports that in the condition.
  */
 export class OutOfReachReconciler implements Reconciler {
+  readonly isSettled = true;
   readonly #name: string;
   readonly #field: keyof typeof CONDITIONS;
   readonly #options: ReconcilerOptions;

@@ -13,6 +13,11 @@ export interface Reconciler {
    * @throws when the API server refuses or does not answer
    */
   reconcile(stopped: AbortSignal): Promise<void>;
+  /**
+   * Whether the last reconcile left nothing to do until something changes that wakes the loop. A settled reconciler is
+   * run only rarely in between.
+   */
+  readonly isSettled?: boolean;
   close?(): Promise<void>;
 }
 

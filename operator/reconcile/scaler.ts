@@ -1,11 +1,11 @@
 import { FIELD_MANAGER } from '../plan/contested-replicas.ts';
 import { findObstacle, isScaledToZero, type Obstacle } from '../plan/obstacle.ts';
-import { plan, type Plan, type Reading, type DesiredSize } from '../plan/plan.ts';
+import { isFinal, plan, type Plan, type Reading, type DesiredSize } from '../plan/plan.ts';
 import type { Deployment, KubernetesObject, Pod } from '../kubernetes/objects.ts';
 import { isPodOf } from '../kubernetes/pods.ts';
 import { isScaled, type ScaledService } from '../resource/resilient-service.ts';
 import { openSignal } from '../signals/open-signal.ts';
-import type { SignalReaders, SignalSource } from '../signals/signal-source.ts';
+import type { CancelWatch, SignalReaders, SignalSource } from '../signals/signal-source.ts';
 import type { Decision } from '../explain/decision.ts';
 import { ContestReporter } from './contest-reporter.ts';
 import { writeDeletionCosts } from './deletion-cost.ts';
@@ -36,6 +36,8 @@ export class Scaler implements Reconciler {
   #history: DesiredSize[] = [];
   /** The size that the operator set last, used until the watch reports the change. */
   #set: { on: Deployment; replicas: number } | undefined;
+  /** The watches that stand in for polling the signals. They exist while the scaler is settled. */
+  #watches: CancelWatch[] | undefined;
 
   constructor(name: string, options: ScalerOptions) {
     this.#name = name;
@@ -44,14 +46,21 @@ export class Scaler implements Reconciler {
     this.#contest = new ContestReporter(options);
   }
 
+  get isSettled(): boolean {
+    return this.#watches !== undefined;
+  }
+
   async reconcile(stopped: AbortSignal): Promise<void> {
+    this.#unsettle();
     const { services, deployments, autoscalers } = this.#options;
     const service = services.get(this.#name);
     if (!service || service.metadata.deletionTimestamp !== undefined) return;
     if (!isScaled(service)) {
       this.#options.decisions.delete(this.#name);
       await this.#contest.withdraw(service);
-      return this.#status.write(service, undefined);
+      await this.#status.write(service, undefined);
+      this.#watches = [];
+      return;
     }
     const deployment = deployments.get(service.spec.deployment);
     const obstacle = findObstacle(service, {
@@ -77,6 +86,7 @@ export class Scaler implements Reconciler {
   }
 
   close(): Promise<void> {
+    this.#unsettle();
     this.#options.decisions.delete(this.#name);
     return Promise.resolve();
   }
@@ -112,6 +122,24 @@ export class Scaler implements Reconciler {
     if (planned.replicas !== current) await this.#resize(service, deployment, { current, planned, readings });
     this.#contest.expect(deployment, planned.replicas);
     await this.#report(service, { state: 'scaled', from: current, plan: planned, readings, deployment });
+    if (isFinal({ bounds: service.spec, current, readings })) this.#settle();
+  }
+
+  /** Stops polling, if nothing is left to report and each signal can tell when it changes. */
+  #settle(): void {
+    if (this.#status.isBehind || this.#contest.isContested) return;
+    const watches = (this.#signals?.sources ?? []).map((each) => each.watch?.(this.#options.wake));
+    if (watches.every((each) => each !== undefined)) this.#watches = watches;
+    else for (const cancel of watches) cancel?.();
+  }
+
+  #unsettle(): void {
+    if (!this.#watches) return;
+    for (const cancel of this.#watches) cancel();
+    this.#watches = undefined;
+    // The signals were watched, so the last desired size has held until now, and the history has no gap.
+    const at = this.#options.clock.elapsed();
+    this.#history = this.#history.slice(-1).map(({ replicas }) => ({ at, replicas }));
   }
 
   #readSignals(service: ScaledService, deployment: Deployment): Promise<Reading[]> {

@@ -44,9 +44,15 @@ export class StatusWriter {
   readonly #options: StatusWriterOptions;
   #written: Written | undefined;
   #hasWarned = false;
+  #isBehind = false;
 
   constructor(options: StatusWriterOptions) {
     this.#options = options;
+  }
+
+  /** Whether the last write was postponed, so that the status shows older figures. */
+  get isBehind(): boolean {
+    return this.#isBehind;
   }
 
   /**
@@ -61,14 +67,22 @@ export class StatusWriter {
     const now = new Date(clock.now()).toISOString();
     const status = part ? describeStatus(service, { type, part, before, now }) : {};
     const at = clock.elapsed();
-    if (this.#written ? this.#canWait(this.#written, status, at) : isContained(status, service.status)) return;
+    const isWritten = this.#isWritten(status, service);
+    this.#isBehind = !isWritten;
+    if (isWritten || this.#canWait(status, at)) return;
     await this.#send(service, status).catch((error: unknown) => this.#sendToOlderDefinition(service, status, error));
     this.#written = { status, at };
+    this.#isBehind = false;
+  }
+
+  #isWritten(status: ResilientServiceStatus, service: ResilientService): boolean {
+    return this.#written ? isDeepStrictEqual(this.#written.status, status) : isContained(status, service.status);
   }
 
   /** Whether a write can be postponed. It can if only the signals' values changed, since nothing acts on them. */
-  #canWait({ status: before, at }: Written, status: ResilientServiceStatus, now: number): boolean {
-    if (isDeepStrictEqual(before, status)) return true;
+  #canWait(status: ResilientServiceStatus, now: number): boolean {
+    if (!this.#written) return false;
+    const { status: before, at } = this.#written;
     return (
       now - at < FIGURES_EVERY_MS &&
       isDeepStrictEqual({ ...before, signals: undefined }, { ...status, signals: undefined })

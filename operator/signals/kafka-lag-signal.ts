@@ -7,13 +7,15 @@ import type { Pace } from '../plan/pace.ts';
 import type { Reading } from '../plan/plan.ts';
 import type { GroupMemory, KafkaLagSpec } from '../resource/signals.ts';
 import { desiredReplicas } from './desired-replicas.ts';
-import type { Replicas, SignalReaders, SignalSource } from './signal-source.ts';
+import type { CancelWatch, Replicas, SignalReaders, SignalSource } from './signal-source.ts';
 
 /** The state that an earlier leader saved about the consumer group. */
 interface EarlierWatch extends GroupMemory {
   /** The measured peak throughput of one replica. */
   handledPerSecond?: number | undefined;
 }
+
+type LagReaders = Pick<SignalReaders, 'readLag'> & Partial<Pick<SignalReaders, 'watchLag'>>;
 
 export function kafkaLagName({ group }: KafkaLagSpec): string {
   return `kafkaLag ${group}`;
@@ -22,13 +24,13 @@ export function kafkaLagName({ group }: KafkaLagSpec): string {
 /** Turns the lag of one consumer group into a desired number of replicas, and measures the group's throughput. */
 export class KafkaLagSignal implements SignalSource {
   readonly #spec: KafkaLagSpec;
-  readonly #readers: Pick<SignalReaders, 'readLag'>;
+  readonly #readers: LagReaders;
   readonly #clock: Clock;
   readonly #watch: GroupWatch;
   #known: number | undefined;
   #seen: (CommittedPace & { topics: string }) | undefined;
 
-  constructor(spec: KafkaLagSpec, readers: Pick<SignalReaders, 'readLag'>, clock: Clock, earlier: EarlierWatch = {}) {
+  constructor(spec: KafkaLagSpec, readers: LagReaders, clock: Clock, earlier: EarlierWatch = {}) {
     this.#spec = spec;
     this.#readers = readers;
     this.#clock = clock;
@@ -51,6 +53,11 @@ export class KafkaLagSignal implements SignalSource {
     // replica.
     const wanted = partitions === 0 ? 1 : isNegligible && isStopped ? 0 : desired.replicas;
     return { ...about, state: 'read', ...desired, value: records, replicas: wanted };
+  }
+
+  watch(moved: () => void): CancelWatch | undefined {
+    const standstill = this.#watch.standstill(this.#clock.elapsed());
+    return standstill && this.#readers.watchLag?.({ group: this.#spec.group, standstill, moved });
   }
 
   #observePace(lag: GroupLag[], replicas: number): Pace {

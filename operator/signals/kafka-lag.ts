@@ -10,7 +10,9 @@ import { ServiceResources } from '@tradewind/service-runner/resources.ts';
 import { GroupWatch } from '../plan/group-watch.ts';
 import type { Unreadable } from '../plan/plan.ts';
 import type { KafkaLagSpec } from '../resource/signals.ts';
+import { IdleGroups, type IdleGroup } from './idle-groups.ts';
 import { OpenedLate } from './opened-late.ts';
+import type { CancelWatch } from './signal-source.ts';
 
 /**
  * The records that wait for a consumer group. `lag` is empty if the group has committed only in topics that the signal
@@ -28,18 +30,29 @@ export interface ConsumerGroup extends Pick<KafkaLagSpec, 'group' | 'fromBeginni
 /**
  * The log that lag is read from. `inspector` is Kafka's only: a log on PostgreSQL has no transaction markers to find.
  */
-type LagSource = Pick<Log, 'lag' | 'ends' | 'close'> & { inspector?: GroupInspector };
+type LagSource = Pick<Log, 'lag' | 'ends' | 'close'> & { inspector?: Inspector };
+type Inspector = Pick<GroupInspector, keyof GroupInspector>;
 
 /** The fallback if a group's members cannot be described. It leaves the tracked state of the group unchanged. */
 const UNSETTLED = { state: 'unsettled' } as const;
+
+const SURVEY_EVERY_MS = 100;
 
 /** Reads how far consumer groups lag. */
 export class KafkaLagReader {
   readonly #log: OpenedLate<LagSource>;
   readonly #clock: Clock;
+  /** It exists once a log with an inspector is open. */
+  #idle: IdleGroups | undefined;
 
-  constructor(open: () => Promise<LagSource>, clock: Clock) {
-    this.#log = new OpenedLate(open, clock);
+  /** @param everyMs the least interval at which the offsets of idle groups are read */
+  constructor(open: () => Promise<LagSource>, clock: Clock, everyMs = SURVEY_EVERY_MS) {
+    this.#log = new OpenedLate(async () => {
+      const log = await open();
+      const { inspector } = log;
+      this.#idle = inspector && new IdleGroups({ survey: (subjects) => inspector.survey(subjects), clock, everyMs });
+      return log;
+    }, clock);
     this.#clock = clock;
   }
 
@@ -49,6 +62,10 @@ export class KafkaLagReader {
     } catch (error) {
       return { state: 'unreadable', problem: errorMessage(error) };
     }
+  }
+
+  watch(group: IdleGroup): CancelWatch | undefined {
+    return this.#idle?.watch(group);
   }
 
   close(): Promise<void> {
@@ -120,7 +137,7 @@ function raise(error: unknown): never {
 }
 
 async function observeOffsets(
-  inspector: GroupInspector,
+  inspector: Inspector,
   watch: GroupWatch,
   lag: GroupLag[],
   { now, isRefreshDue }: { now: number; isRefreshDue: boolean },
@@ -137,7 +154,7 @@ async function observeOffsets(
  * Counts the real records in a group's backlog. If that fails, every offset counts as a record until the next reading.
  */
 async function countRecords(
-  inspector: GroupInspector,
+  inspector: Inspector,
   watch: GroupWatch,
   { now, isStopped }: { now: number; isStopped: boolean },
 ): Promise<void> {
@@ -155,8 +172,12 @@ async function countRecords(
  * Creates a lag reader that connects on first use.
  * @param name the client id that Kafka shows
  */
-export function openLagReader(name: string, settings: LogConfig, runtime: ServiceRuntime): KafkaLagReader {
+export function openLagReader(
+  name: string,
+  settings: LogConfig & { SIGNALS_EVERY_MS?: number },
+  runtime: ServiceRuntime,
+): KafkaLagReader {
   // The next reading opens the log again, so no attempt is retried here.
   const resources = new ServiceResources(name, runtime, { ...runtime, until: 0, signal: AbortSignal.abort() });
-  return new KafkaLagReader(() => openLog(settings, resources), runtime.clock);
+  return new KafkaLagReader(() => openLog(settings, resources), runtime.clock, settings.SIGNALS_EVERY_MS);
 }

@@ -1,11 +1,19 @@
 import type { Pod } from '../kubernetes/objects.ts';
 import type { Reading } from '../plan/plan.ts';
+import type { IdleGroup } from './idle-groups.ts';
 import type { ConsumerGroup, GroupReading } from './kafka-lag.ts';
 import type { QueueReader } from './queue-reader.ts';
+
+export type CancelWatch = () => void;
 
 /** Reads one scaling signal of one resource. It may keep state between readings. */
 export interface SignalSource {
   read(replicas: Replicas): Promise<Reading>;
+  /**
+   * Asks to be told when the last reading may no longer hold. A signal without this method must be polled.
+   * @returns undefined if the signal must be polled for now
+   */
+  watch?(changed: () => void): CancelWatch | undefined;
 }
 
 /** The ready replicas of a Deployment, its desired replicas (`set`), and its pods. */
@@ -18,6 +26,8 @@ export interface Replicas {
 /** The clients from which signals are read. */
 export interface SignalReaders {
   readLag(group: ConsumerGroup): Promise<GroupReading>;
+  /** Watches the offsets of an idle group. It returns undefined if the log cannot do that. */
+  watchLag(group: IdleGroup): CancelWatch | undefined;
   queues: QueueReader;
   /**
    * Runs a PromQL query that returns one number.

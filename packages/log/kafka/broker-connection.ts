@@ -11,8 +11,8 @@ export interface BrokerConnection {
   readonly open: boolean;
   close(): void;
 
-  /** Whether the broker supports the request with this API key. */
-  supports(apiKey: number): boolean;
+  /** Whether the broker supports the request with this API key, in this version or a later one. */
+  supports(apiKey: number, version: number): boolean;
   /** Sends a request that we encode ourselves, because one of the two libraries cannot. */
   send<Decoded>(request: EncodedRequest<Decoded>): Promise<Decoded>;
 

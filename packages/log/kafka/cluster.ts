@@ -90,6 +90,23 @@ export class KafkaCluster {
     return node;
   }
 
+  /** Returns the partitions of a topic by their leader, as far as the cache knows them. */
+  cachedLeaders(topic: string): Map<BrokerNode, number[]> {
+    const byLeader = new Map<BrokerNode, number[]>();
+    this.#topics.get(topic)?.forEach((id, partition) => {
+      const node = this.#brokers.get(id);
+      if (!node) return;
+      const own = byLeader.get(node);
+      if (own) own.push(partition);
+      else byLeader.set(node, [partition]);
+    });
+    return byLeader;
+  }
+
+  cachedCoordinator(group: string): BrokerNode | undefined {
+    return this.#coordinators.get(group);
+  }
+
   /** Drops the cached leaders of a topic. */
   forgetTopic(topic: string): void {
     this.#topics.delete(topic);

@@ -105,6 +105,6 @@ function stable(members: Member[]): GroupMembership {
   return topics.size > 0 ? { state: 'stable', topics: [...topics].sort(), assigned } : { state: 'unsettled' };
 }
 
-function unsignedVarint(value: number): number[] {
+export function unsignedVarint(value: number): number[] {
   return value < 0x80 ? [value] : [(value & 0x7f) | 0x80, ...unsignedVarint(value >>> 7)];
 }

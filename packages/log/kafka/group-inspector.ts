@@ -3,6 +3,7 @@ import { EARLIEST, LATEST, type FetchedPartition } from './broker-connection.ts'
 import type { KafkaCluster } from './cluster.ts';
 import { BrokerError, requireSuccess, toLogError } from './failure.ts';
 import { describeClassicGroup, describeConsumerGroup, type GroupMembership } from './group-description.ts';
+import { OffsetSurveyor, type OffsetSurvey, type SurveySubjects } from './offset-survey.ts';
 import { listOffsets, requireGroupSuccess } from './positions.ts';
 
 /** The offsets of a partition between which a consumer of committed records can read. */
@@ -31,9 +32,11 @@ const PAGE_BYTES = [16_000, 250_000, ...Array<number>(8).fill(1_000_000)];
 /** Inspects the consumer groups of any program from outside. It joins no group and commits nothing. */
 export class GroupInspector {
   readonly #cluster: KafkaCluster;
+  readonly #surveyor: OffsetSurveyor;
 
   constructor(cluster: KafkaCluster) {
     this.#cluster = cluster;
+    this.#surveyor = new OffsetSurveyor(cluster);
   }
 
   /**
@@ -60,6 +63,14 @@ export class GroupInspector {
       ]);
       return new Map([...stable].map(([name, offset]) => [name, { first: first.get(name) ?? 0, stable: offset }]));
     });
+  }
+
+  /**
+   * Reads the offsets of many groups and topics at once, whose lag this log has read before. Offsets that cannot be
+   * read are left out. It needs the right `Describe` on the groups and topics.
+   */
+  survey(subjects: SurveySubjects): Promise<OffsetSurvey> {
+    return this.#surveyor.survey(subjects);
   }
 
   /**
@@ -94,7 +105,7 @@ export class GroupInspector {
 
   async #describe(group: string, request: ReturnType<typeof describeClassicGroup>): Promise<GroupMembership> {
     const answer = await this.#cluster.callCoordinator(group, async (connection) =>
-      connection.supports(request.apiKey) ? connection.send(request) : undefined,
+      connection.supports(request.apiKey, request.apiVersion) ? connection.send(request) : undefined,
     );
     return answer ? requireGroupSuccess(this.#cluster, group, answer).membership : { state: 'absent' };
   }

@@ -29,7 +29,7 @@ export class ProtocolReader {
   /** Reads a 64-bit integer as a number, which holds offsets and times exactly. */
   int64(): number {
     this.#at += 8;
-    return Number(this.#data.readBigInt64BE(this.#at - 8));
+    return this.#data.readInt32BE(this.#at - 8) * 2 ** 32 + this.#data.readUInt32BE(this.#at - 4);
   }
 
   /** Reads a variable-length integer in zigzag encoding. */
@@ -72,9 +72,13 @@ export class ProtocolReader {
     return length < 0 ? undefined : this.take(length);
   }
 
-  take(length: number): Buffer {
+  skip(length: number): void {
     if (length > this.remaining) throw new RangeError(`${length} bytes are due, ${this.remaining} are left`);
     this.#at += length;
+  }
+
+  take(length: number): Buffer {
+    this.skip(length);
     return this.#data.subarray(this.#at - length, this.#at);
   }
 

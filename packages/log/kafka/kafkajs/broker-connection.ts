@@ -89,7 +89,7 @@ function createConnection(context: KafkajsContext): BrokerConnection {
       return context.connection.isConnected();
     },
     close: () => close(context.connection),
-    supports: (apiKey) => apiKey in context.versions,
+    supports: (apiKey, version) => (context.versions[apiKey]?.maxVersion ?? -1) >= version,
     send: ({ apiKey, apiVersion, body, decode }) =>
       context.exchange({
         request: { apiKey, apiVersion, encode: async () => new context.inner.Encoder().writeBuffer(body) },

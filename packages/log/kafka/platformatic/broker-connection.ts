@@ -104,7 +104,7 @@ export async function connectPlatformatic(
       return connection.isConnected();
     },
     close: () => void connection.close().catch(() => undefined),
-    supports: (apiKey) => versions.has(apiKey),
+    supports: (apiKey, version) => (versions.get(apiKey) ?? -1) >= version,
     send: (request) => context.answer(sendEncoded(connection, request)),
     ...topicRequests(context),
     ...recordRequests(context),
