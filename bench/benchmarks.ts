@@ -18,6 +18,7 @@ import { compose } from './compose.ts';
 import { embedded } from './embedded.ts';
 import { eventStore } from './event-store.ts';
 import { growth } from './growth.ts';
+import { hotel } from './hotel/hotel.ts';
 import { ledger } from './ledger/ledger.ts';
 import { observability } from './observability.ts';
 import { released } from './released.ts';
@@ -57,6 +58,7 @@ export const benchmarks: Record<string, Benchmark> = {
   embedded,
   'event-store': eventStore,
   growth,
+  hotel,
   ledger,
   observability,
   released,

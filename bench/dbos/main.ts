@@ -1,24 +1,17 @@
 import { DBOS } from '@dbos-inc/dbos-sdk';
-import { settleOrder, type NewOrder, type Step } from '../shop/saga.ts';
+import { settleOrder, type NewOrder } from '../shop/saga.ts';
 import { openBackends, serveShop } from '../shop/serve.ts';
 import { openTables } from '../shop/table-store.ts';
+import { launchDbos, step } from './launch.ts';
 
 /** The shop on DBOS in this process, with the data folder given as argument. */
 const [, , folder = ''] = process.argv;
 const { url, provider, close } = await openBackends(folder, ['shop']);
 const tables = await openTables({ url: url('shop'), connections: Number(process.env.SHOP_CONNECTIONS || 10) });
-const step: Step = (name, work) => DBOS.runStep(work, { name });
 const saga = DBOS.registerWorkflow((order: NewOrder) => settleOrder(order, step, { ask: tables.ask, provider }), {
   name: 'order-saga',
 });
-DBOS.setConfig({
-  name: 'shop',
-  systemDatabaseUrl: url('shop'),
-  systemDatabasePoolSize: Number(process.env.DBOS_CONNECTIONS || 10),
-  logLevel: 'error',
-  useListenNotify: false,
-});
-await DBOS.launch();
+await launchDbos('shop', url('shop'));
 let ended = 0;
 await serveShop(
   tables.store,

@@ -2,7 +2,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { RetryingClient } from '@tradewind/client/client.ts';
 import { expectStatus, receiveStock, registerWorkload } from '@tradewind/shop/demo/register.ts';
 import { countSettledOrders } from '@tradewind/shop/demo/count-settled-orders.ts';
+import { fetchOutcomes, type Outcomes } from '@tradewind/shop/demo/outcomes.ts';
 import { createWorkload, type OrderToPlace, type WorkloadStep } from '@tradewind/shop/demo/workload.ts';
+import type { Load, Pressure } from './load.ts';
 import type { MeasuredProgram } from './measured-program.ts';
 
 const POLL_MS = 50;
@@ -15,14 +17,6 @@ export interface LoadOptions {
   onPlaced?(orderId: string): void;
 }
 
-/** The intensity of a load. */
-export interface Pressure {
-  /** Number of unsettled orders at any time. */
-  window: number;
-  /** An optional cap on the orders placed per second. */
-  perSecond?: number;
-}
-
 /** Creates a client of a measured program's API, as an operator. */
 export function openClient(program: Pick<MeasuredProgram, 'origin' | 'token'>): RetryingClient {
   return new RetryingClient({
@@ -32,12 +26,29 @@ export function openClient(program: Pick<MeasuredProgram, 'origin' | 'token'>): 
   });
 }
 
-export interface ShopOptions extends Omit<LoadOptions, 'steps'> {
-  seed: number;
+export interface ShopSize {
   products: number;
   customers: number;
   /** A product that is put into every order. */
   hotProduct?: string | undefined;
+}
+
+export interface ShopOptions extends Omit<LoadOptions, 'steps'>, ShopSize {
+  seed: number;
+}
+
+/** Makes a load of orders with a client of its own, which `close` ends. */
+export async function loadShop(
+  subject: MeasuredProgram,
+  { seed, products = 1_000, customers = 500, hotProduct }: Partial<ShopSize> & { seed: number },
+): Promise<Load> {
+  const client = openClient(subject);
+  try {
+    return await prepareLoad({ client, run: `b${seed}`, seed, products, customers, hotProduct });
+  } catch (error) {
+    await client.close();
+    throw error;
+  }
 }
 
 /**
@@ -71,7 +82,7 @@ function* withProduct(steps: Iterable<WorkloadStep>, productId: string): Generat
 }
 
 /** Sends an order as soon as another has settled. Counts only the orders of this load. */
-export class ClosedLoopLoad {
+export class ClosedLoopLoad implements Load {
   readonly #options: LoadOptions;
   readonly #inFlight = new Set<Promise<void>>();
   #sent = 0;
@@ -115,6 +126,14 @@ export class ClosedLoopLoad {
   async refresh(): Promise<void> {
     if (this.#failure) throw this.#failure;
     this.settled = (await countSettledOrders(this.#options.client)) - this.#before;
+  }
+
+  outcomesSince(time: string): Promise<Outcomes> {
+    return fetchOutcomes(this.#options.client, this.#options.run, time);
+  }
+
+  close(): Promise<void> {
+    return this.#options.client.close();
   }
 
   #next(): void {

@@ -1,9 +1,8 @@
 import { cpSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import type { RetryingClient } from '@tradewind/client/client.ts';
-import { fetchOutcomes } from '@tradewind/shop/demo/outcomes.ts';
-import { openClient, prepareLoad, type ClosedLoopLoad, type Pressure, type ShopOptions } from './closed-loop-load.ts';
+import { loadShop, type ShopSize } from './closed-loop-load.ts';
+import type { Load, Pressure } from './load.ts';
 import { startCounting, type OrderCounts } from './counts.ts';
 import { startMeasuredProgram, type MeasuredProgram, type StartOptions } from './measured-program.ts';
 import { processTreeUsage } from './process-usage.ts';
@@ -17,10 +16,13 @@ export interface Phase extends Pressure {
   counted?: boolean;
 }
 
-export interface MeasureOptions extends Omit<ShopOptions, 'client' | 'run'>, StartOptions {
+export interface MeasureOptions extends Partial<ShopSize>, StartOptions {
   /** The program to measure. */
   program: string;
   folder: string;
+  seed: number;
+  /** Makes the load. Default: the shop's orders. */
+  openLoad?(subject: MeasuredProgram): Promise<Load>;
   /** The program gets these loads one after the other, and settles all orders between them. */
   phases: Phase[];
   /**
@@ -52,19 +54,17 @@ export interface ProgramMeasurement {
 
 interface Running {
   subject: MeasuredProgram;
-  client: RetryingClient;
-  load: ClosedLoopLoad;
-  run: string;
+  load: Load;
 }
 
 /** Starts a program without data, and measures it in the middle of each phase. @throws Error when its data is inconsistent */
 export async function measureProgram(options: MeasureOptions): Promise<ProgramMeasurement[]> {
   const { program, folder, phases } = options;
   const subject = await startMeasuredProgram(program, folder, options);
-  const client = openClient(subject);
+  let load: Load | undefined;
   try {
-    const run = `b${options.seed}`;
-    const running = { subject, client, run, load: await prepareLoad({ ...options, client, run }) };
+    load = await (options.openLoad?.(subject) ?? loadShop(subject, options));
+    const running = { subject, load };
     if (options.ordersBefore) await fill(running, options.ordersBefore);
     const measured: ProgramMeasurement[] = [];
     for (const phase of phases) measured.push(await measure(running, phase, options));
@@ -76,7 +76,7 @@ export async function measureProgram(options: MeasureOptions): Promise<ProgramMe
     keepLogs(folder);
     throw error;
   } finally {
-    await client.close();
+    await load?.close();
     await subject.stop();
     rmSync(folder, { recursive: true, force: true });
   }
@@ -98,7 +98,7 @@ async function fill({ subject, load }: Running, orders: number): Promise<void> {
 }
 
 async function measure(
-  { subject, client, load, run }: Running,
+  { subject, load }: Running,
   phase: Phase,
   hooks: Pick<MeasureOptions, 'begun' | 'ended'>,
 ): Promise<ProgramMeasurement> {
@@ -111,6 +111,7 @@ async function measure(
       ...processTreeUsage(subject.pids),
     };
   };
+  await load.prepareFor?.(phase.warmUpMs + phase.measureMs, phase);
   const endWatch = watchForStall(load);
   await load.runFor(phase.warmUpMs, phase);
   await hooks.begun?.(subject);
@@ -125,7 +126,7 @@ async function measure(
   await hooks.ended?.(subject, settled);
   await load.drain(60_000);
   const stall = endWatch();
-  const { latency, byKind } = await fetchOutcomes(client, run, since);
+  const { latency, byKind } = await load.outcomesSince(since);
   const wallMs = after.at - before.at;
   const nodeMs = after.nodeCpuMs - before.nodeCpuMs;
   const serverMs = after.otherCpuMs - before.otherCpuMs;

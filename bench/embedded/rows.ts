@@ -36,8 +36,9 @@ export type Shown = Partial<Record<keyof typeof METRICS, Record<string, Goal>>>;
 /**
  * Builds one result row for each metric and peer.
  * @param load says under which load they were measured
+ * @param noun what the load consists of
  */
-export function rows(results: PhaseResults | undefined, load: string, shown: Shown): BenchmarkRow[] {
+export function rows(results: PhaseResults | undefined, load: string, shown: Shown, noun = 'order'): BenchmarkRow[] {
   const { [OURS]: ours = [], ...peers } = Object.fromEntries(results ?? []);
   return Object.entries(shown).flatMap(([metric, goals]) => {
     const { what, of, ...figure }: Metric = METRICS[metric as keyof Shown];
@@ -45,7 +46,7 @@ export function rows(results: PhaseResults | undefined, load: string, shown: Sho
     return Object.entries(peers).map(([name, turns]) =>
       row({
         ...figure,
-        what: `${load}: ${what}`,
+        what: `${load}: ${what.replace('order', noun)}`,
         ours: values(ours),
         peer: { name, values: values(turns) },
         ...(goals[name] && { goal: goals[name] }),
@@ -73,7 +74,7 @@ function describeLimit(name: string, turns: ProgramMeasurement[]): string {
     `${name} used ${middle((each) => each.cores).toFixed(2)} cores (${Math.round((100 * node) / (node + servers))} % in Node), the load generator ` +
     `${middle((each) => each.loadCores).toFixed(2)} of ${cpus().length}: ${
       full
-        ? 'the processors are full, so what an order costs in CPU decides its rate'
+        ? 'the processors are full, so its CPU time decides its rate'
         : 'the rest was idle, or went to the kernel and other programs'
     }.`
   );

@@ -6,8 +6,8 @@ import { startRestate, type RestateServer } from './server.ts';
 
 /** Handlers served in this process, with the Restate server that calls them. */
 export interface RestateEndpoint extends RestateServer {
-  /** Calls a handler through the server. @param key calls with the same key have one effect */
-  call(path: string, body: unknown, key?: string): Promise<void>;
+  /** Calls a handler through the server, and returns its answer. @param key calls with the same key have one effect */
+  call(path: string, body: unknown, key?: string): Promise<string>;
   /** Returns the number of unfinished calls, after waiting some time for it to reach 0. */
   countInFlight(): Promise<number>;
 }
@@ -38,6 +38,7 @@ export async function serveHandlers(services: EndpointOptions['services'], folde
       });
       const text = await reply.text();
       if (statusCode >= 300) throw new Error(`Restate answered ${statusCode} to ${path}: ${text}`);
+      return text;
     },
     async countInFlight() {
       for (const until = performance.now() + CATCH_UP_MS; ;) {

@@ -23,7 +23,7 @@ const restate = await serveHandlers([orders], `${folder}/restate`);
 await serveShop(
   tables.store,
   {
-    start: (order) => restate.call(`/orders/${order.orderId}/run/send`, order),
+    start: async (order) => void (await restate.call(`/orders/${order.orderId}/run/send`, order)),
     ended: () => ended.size,
   },
   {

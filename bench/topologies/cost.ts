@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fetchOutcomes } from '@tradewind/shop/demo/outcomes.ts';
 import type { Benchmark } from '../benchmark.ts';
-import type { ClosedLoopLoad, Pressure } from '../embedded/closed-loop-load.ts';
+import type { ClosedLoopLoad } from '../embedded/closed-loop-load.ts';
+import type { Pressure } from '../embedded/load.ts';
 import { summarize } from '../statistics.ts';
 import { barPicture, compare, describeLedgers, middle, toBars, toRow } from './comparison.ts';
 import { FULL_LOAD, inTurns, onBoth, RUN, turnsOf, type Sides, type Trial } from './trial.ts';
