@@ -9,6 +9,9 @@ import { partitionName } from '../store/port.ts';
 import { foldOrPark } from './fold-or-park.ts';
 import { GenerationWriter } from './writer.ts';
 
+/** A commit costs about the same for one record as for twenty, so under steady traffic they are this far apart. */
+const GATHER_MS = 50;
+
 /** Folds the log into the live generation as a member of the view's group, and redrives parked records on request. */
 export async function startConsumer(running: RunningView): Promise<Stoppable> {
   const { view, log, parking, runtime } = running;
@@ -25,6 +28,7 @@ export async function startConsumer(running: RunningView): Promise<Stoppable> {
       group,
       topics: [...view.fold.topics],
       maxBatchSize: BATCH_SIZE,
+      gatherMs: GATHER_MS,
       loadPosition: async (topic, partition) => (await openLive(running)).positionOf({ topic, partition }),
     },
     (records) => inBatchSpans(runtime.tracer ?? noTracer, records, describe, () => consumer.handle(records)),
@@ -44,8 +48,11 @@ export async function startConsumer(running: RunningView): Promise<Stoppable> {
  */
 export class LiveConsumer {
   readonly #running: RunningView;
-  /** The writer for each partition, reused as long as its batches succeed. */
-  readonly #writers = new Map<string, GenerationWriter>();
+  /** The writer of all partitions, reused as long as its batches succeed. */
+  #writer: GenerationWriter | undefined;
+  /** The batches that wait for the next shared commit. */
+  #next: { batches: LogRecord[][]; written: Promise<boolean> } | undefined;
+  #lastWrite: Promise<unknown> = Promise.resolve();
 
   constructor(running: RunningView) {
     this.#running = running;
@@ -53,6 +60,7 @@ export class LiveConsumer {
 
   /** Folds consecutive records of one partition. It rejects only on an outage: a bad record is parked instead. */
   async handle(batch: LogRecord[]): Promise<void> {
+    if (this.#continues(batch) && (await this.#share(batch))) return;
     try {
       await this.#take(batch);
     } catch (error) {
@@ -62,34 +70,73 @@ export class LiveConsumer {
     }
   }
 
+  /** Whether a batch begins where the writer stands, and has no record of a parked key. */
+  #continues(batch: LogRecord[]): boolean {
+    const [first] = batch;
+    return !!first && this.#writer?.positionOf(first) === first.offset && this.#running.parking.canHandleAll(batch);
+  }
+
+  /**
+   * Commits a batch together with those of other partitions.
+   * @returns false if that has not folded them all. Each partition then goes on by itself, and holds up no other.
+   */
+  #share(batch: LogRecord[]): Promise<boolean> {
+    if (!this.#next) {
+      const batches: LogRecord[][] = [];
+      const written = this.#lastWrite.then(() => this.#writeTogether(batches));
+      [this.#next, this.#lastWrite] = [{ batches, written }, written];
+    }
+    this.#next.batches.push(batch);
+    return this.#next.written;
+  }
+
+  async #writeTogether(batches: LogRecord[][]): Promise<boolean> {
+    this.#next = undefined;
+    const [writer, records] = [this.#writer, batches.flat()];
+    if (!writer || !batches.every((batch) => this.#continues(batch))) return false;
+    try {
+      return (await writer.write(records)).count === records.length;
+    } catch {
+      // The error comes again when each partition tries by itself.
+      this.#discard(writer);
+      return false;
+    }
+  }
+
   /** Folds a batch. It skips the records that the generation already has, and first reads any that it has missed. */
   async #take(batch: LogRecord[]): Promise<void> {
     const [first] = batch;
     if (!first) return;
     const { log, parking } = this.#running;
-    const writer = await this.#borrowWriter(first);
-    while (writer.positionOf(first) < first.offset) {
-      const read = await log.read(first.topic, first.partition, writer.positionOf(first), BATCH_SIZE);
-      const missing = read.filter(({ offset }) => offset < first.offset);
-      if (missing.length === 0) break;
-      await foldOrPark(missing, writer, parking);
+    const writer = await this.#writerFor(first);
+    try {
+      while (writer.positionOf(first) < first.offset) {
+        const read = await log.read(first.topic, first.partition, writer.positionOf(first), BATCH_SIZE);
+        const missing = read.filter(({ offset }) => offset < first.offset);
+        if (missing.length === 0) break;
+        await foldOrPark(missing, writer, parking);
+      }
+      const fresh = batch.filter(({ offset }) => offset >= writer.positionOf(first));
+      await foldOrPark(fresh, writer, parking);
+    } catch (error) {
+      this.#discard(writer);
+      throw error;
     }
-    const fresh = batch.filter(({ offset }) => offset >= writer.positionOf(first));
-    await foldOrPark(fresh, writer, parking);
-    this.#writers.set(partitionName(first), writer);
   }
 
   /**
-   * Gets a partition's writer. The parking lot is read after the stored offset, since another writer may have parked
-   * records while advancing that offset.
+   * Gets a writer that knows a partition's stored offset. The parking lot is read after that offset, since another writer
+   * may have parked records while advancing it.
    */
-  async #borrowWriter(first: LogRecord): Promise<GenerationWriter> {
-    const kept = this.#writers.get(partitionName(first));
-    this.#writers.delete(partitionName(first));
-    if (kept?.positionOf(first) === first.offset) return kept;
-    const writer = await openLive(this.#running);
+  async #writerFor(first: LogRecord): Promise<GenerationWriter> {
+    if (this.#writer?.positionOf(first) === first.offset) return this.#writer;
+    const opened = await openLive(this.#running);
     await this.#running.parking.refresh();
-    return writer;
+    return (this.#writer = this.#writer?.learnFrom(opened, first) ?? opened);
+  }
+
+  #discard(writer: GenerationWriter): void {
+    if (this.#writer === writer) this.#writer = undefined;
   }
 }
 

@@ -3,17 +3,24 @@ import type { LogRecord } from '@tradewind/log/port.ts';
 import type { Personal } from '@tradewind/privacy/personal-data.ts';
 import type { View } from '../declared-view.ts';
 import { viewErrors } from '../errors.ts';
-import { foldIntents, intentOf, type Folded, type Intent } from '../fold/changes.ts';
+import { foldIntents, intentOf, type Folded, type Intent, type Known } from '../fold/changes.ts';
 import { termsOf } from '../fold/terms.ts';
 import { entriesOf } from '../indexes/entries.ts';
 import { totalChangesOf } from '../indexes/totals.ts';
 import { partitionName, type Changes, type Position, type Target, type ViewStore } from '../store/port.ts';
 import { foldSealed } from './fold-sealed.ts';
+import { checksAll, WriterMemory, type Names } from './memory.ts';
 
 /** The most attempts to commit a batch whose rows other processes keep changing. */
 const MAX_ATTEMPTS = 20;
 
 type Place = Pick<Position, 'topic' | 'partition'>;
+
+interface Batch {
+  records: LogRecord[];
+  intents: (Intent | undefined)[];
+  wanted: Names;
+}
 
 /** The dependencies that all writers of a view share in one process. */
 export interface WriterParts {
@@ -36,6 +43,7 @@ export class GenerationWriter {
   readonly #parts: WriterParts;
   readonly #target: Target;
   readonly #positions: Map<string, number>;
+  readonly #memory: WriterMemory | undefined;
 
   static async open(parts: WriterParts, target: Target): Promise<GenerationWriter> {
     return new GenerationWriter(parts, target, await parts.store.positions(target.generation));
@@ -44,12 +52,25 @@ export class GenerationWriter {
   private constructor(parts: WriterParts, target: Target, positions: Position[]) {
     this.#parts = parts;
     this.#target = target;
+    // A fold of personal data may create keys, so it must not run on a guess.
+    this.#memory = target.isLive && !parts.personal ? new WriterMemory() : undefined;
     this.#positions = new Map(positions.map((each) => [partitionName(each), each.next]));
   }
 
   /** Returns the next offset to fold in a partition. */
   positionOf(place: Place): number {
     return this.#positions.get(partitionName(place)) ?? 0;
+  }
+
+  /**
+   * Takes one partition's position from a writer that was just opened. This writer's other positions may be newer, since
+   * their commits go on meanwhile.
+   * @returns undefined if that writer is for another generation
+   */
+  learnFrom(opened: GenerationWriter, place: Place): GenerationWriter | undefined {
+    if (opened.#target.generation !== this.#target.generation) return undefined;
+    this.#positions.set(partitionName(place), opened.positionOf(place));
+    return this;
   }
 
   /**
@@ -61,15 +82,14 @@ export class GenerationWriter {
     const { view, store, turns, personal } = this.#parts;
     const intents = records.map((record) => (leavesOut?.(record) ? undefined : intentOf(view.fold, record)));
     const wanted = namesOf(intents);
+    const batch = { records, intents, wanted };
     return turns.run(wanted.keys, async () => {
+      const guessed = await this.#writeOnGuess(batch);
+      if (guessed) return guessed;
       for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
         const stored = await store.load(this.#target.generation, wanted);
         const folded = personal ? await foldSealed(intents, stored, view.fold, personal) : foldIntents(intents, stored);
-        if (folded.count === 0) return folded;
-        const reached = records.slice(0, folded.count).map((record) => ({ ...record, next: record.offset + 1 }));
-        if (!(await this.#commit(reached, folded))) continue;
-        this.#parts.onFolded?.(folded);
-        return folded;
+        if (folded.count === 0 || (await this.#commitFolded(batch, stored, folded))) return folded;
       }
       throw viewErrors.error('view-overtaken', `other processes keep changing the same rows of ${view.name}`);
     });
@@ -87,6 +107,29 @@ export class GenerationWriter {
   /** Moves a position without folding anything. */
   async skipTo(position: Position): Promise<void> {
     await this.#commit([position], { rows: [], streams: [] });
+  }
+
+  /** @returns undefined if nothing was committed, since there is no guess, or it was wrong */
+  async #writeOnGuess(batch: Batch): Promise<Folded | undefined> {
+    const memory = this.#memory;
+    const guess = memory?.guess(batch.intents, batch.wanted);
+    if (!memory || !guess) return undefined;
+    const { assumed, missing } = guess;
+    const known = missing
+      ? join(guess.known, await this.#parts.store.load(this.#target.generation, missing))
+      : guess.known;
+    const folded = foldIntents(batch.intents, known);
+    const isRight = folded.count > 0 && checksAll(assumed, folded) && (await this.#commitFolded(batch, known, folded));
+    memory.judge(isRight);
+    return isRight ? folded : undefined;
+  }
+
+  async #commitFolded({ records, wanted }: Batch, before: Known, folded: Folded): Promise<boolean> {
+    const reached = records.slice(0, folded.count).map((record) => ({ ...record, next: record.offset + 1 }));
+    if (!(await this.#commit(reached, folded))) return false;
+    this.#memory?.keep(wanted, before, folded);
+    this.#parts.onFolded?.(folded);
+    return true;
   }
 
   /**
@@ -118,7 +161,11 @@ export class GenerationWriter {
   }
 }
 
-function namesOf(intents: (Intent | undefined)[]): { keys: string[]; streams: string[] } {
+function join(one: Known, other: Known): Known {
+  return { rows: new Map([...one.rows, ...other.rows]), streams: new Map([...one.streams, ...other.streams]) };
+}
+
+function namesOf(intents: (Intent | undefined)[]): Names {
   return {
     keys: [...new Set(intents.flatMap((each) => each?.step?.key ?? []))],
     streams: [...new Set(intents.flatMap((each) => each?.stream ?? []))],

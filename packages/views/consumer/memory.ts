@@ -1,0 +1,104 @@
+import type { Folded, Intent, Known } from '../fold/changes.ts';
+
+/** The most UTF-16 units of keys and rows that are kept, for rows and for streams each. */
+const MAX_LENGTH = 1_000_000;
+/** After a wrong guess, up to this many batches are loaded from the store. */
+const MAX_PAUSE = 1_024;
+
+/** The rows and streams of a batch. */
+export interface Names {
+  keys: string[];
+  streams: string[];
+}
+
+/** What a batch is assumed to begin with, and what must still be loaded. */
+export interface Guess {
+  known: Known;
+  assumed: Names;
+  missing: Names | undefined;
+}
+
+/**
+ * Remembers what a writer has last committed, so that its next batch needs no load. Another process may have changed that
+ * since. A commit applies a change only if the stored value is the one before, so a guess is safe if the batch changes all
+ * that it assumes.
+ */
+export class WriterMemory {
+  readonly #rows = new Recent<string | undefined>((row) => row?.length ?? 0);
+  readonly #streams = new Recent<number>(() => 0);
+  #pause = 1;
+  #pausedFor = 0;
+
+  /** A stream at its first event is assumed to be new. While no stream needs a load, so are the rows that are not kept. */
+  guess(intents: readonly (Intent | undefined)[], wanted: Names): Guess | undefined {
+    if (this.#pausedFor > 0) return void (this.#pausedFor -= 1);
+    const begun = new Set(intents.flatMap((each) => (each?.version === 1 ? each.stream : [])));
+    const [rows, streams] = [this.#rows.values, this.#streams.values];
+    const known: Known = { rows: pick(rows, wanted.keys), streams: pick(streams, wanted.streams) };
+    if (wanted.streams.every((each) => streams.has(each) || begun.has(each)))
+      return { known, assumed: wanted, missing: undefined };
+    const select = (isKept: boolean): Names => ({
+      keys: wanted.keys.filter((key) => rows.has(key) === isKept),
+      streams: wanted.streams.filter((stream) => streams.has(stream) === isKept),
+    });
+    const assumed = select(true);
+    return assumed.keys.length + assumed.streams.length > 0 ? { known, assumed, missing: select(false) } : undefined;
+  }
+
+  /** Notes whether a guess has led to a commit. A view whose guesses are often wrong makes few of them. */
+  judge(wasRight: boolean): void {
+    if (!wasRight) this.#pausedFor = this.#pause;
+    this.#pause = wasRight ? Math.max(1, this.#pause - 1) : Math.min(2 * this.#pause, MAX_PAUSE);
+  }
+
+  /** Remembers a committed batch. @param before what it was folded on */
+  keep(wanted: Names, before: Known, { rows, streams }: Folded): void {
+    for (const key of wanted.keys) this.#rows.set(key, before.rows.get(key));
+    for (const stream of wanted.streams) this.#streams.set(stream, before.streams.get(stream) ?? 0);
+    for (const { key, after } of rows) this.#rows.set(key, after);
+    for (const { key, after } of streams) this.#streams.set(key, after);
+  }
+}
+
+/** Whether the commit of a folded batch would check all that was assumed. */
+export function checksAll({ keys, streams }: Names, folded: Folded): boolean {
+  const [rows, moved] = [folded.rows, folded.streams].map((changes) => new Set(changes.map(({ key }) => key)));
+  return !('error' in folded) && keys.every((key) => rows?.has(key)) && streams.every((each) => moved?.has(each));
+}
+
+function pick<Value>(values: ReadonlyMap<string, Value | undefined>, keys: string[]): Map<string, Value> {
+  const picked = new Map<string, Value>();
+  for (const key of keys) {
+    const value = values.get(key);
+    if (value !== undefined) picked.set(key, value);
+  }
+  return picked;
+}
+
+/** A map that drops the entries which were set longest ago. */
+class Recent<Value> {
+  readonly values = new Map<string, Value>();
+  readonly #lengthOf: (value: Value | undefined) => number;
+  #length = 0;
+
+  constructor(lengthOf: (value: Value | undefined) => number) {
+    this.#lengthOf = lengthOf;
+  }
+
+  set(key: string, value: Value): void {
+    this.#delete(key);
+    this.values.set(key, value);
+    this.#length += key.length + this.#lengthOf(value);
+    if (this.#length <= MAX_LENGTH) return;
+    // A map is slow to find its first entry after many deletions, so a quarter goes at once.
+    for (const oldest of this.values.keys()) {
+      if (this.#length <= 0.75 * MAX_LENGTH) return;
+      this.#delete(oldest);
+    }
+  }
+
+  #delete(key: string): void {
+    const length = key.length + this.#lengthOf(this.values.get(key));
+    if (this.values.delete(key)) this.#length -= length;
+  }
+}
