@@ -36,16 +36,14 @@ export const embedded: Benchmark = async ({ short, long, say }) => {
         what: '1 in flight: placed → settled, p50',
         label: 'One order alone, from placed to settled',
         peers,
-        readme: true,
       },
       {
         what: '80 in flight: orders settled',
         label: 'Orders settled in one process, 80 in flight',
         peers,
-        readme: true,
       },
       { what: '500 in flight: orders settled', label: 'Orders settled in one process, 500 in flight', peers },
-      { what: '80 in flight: CPU per order', label: 'CPU per order in one process, 80 in flight', peers, readme: true },
+      { what: '80 in flight: CPU per order', label: 'CPU per order in one process, 80 in flight', peers },
     ],
     rows: [
       ...rows(quiet, '1 in flight', { p50: { DBOS: { ratio: 1 / 1.2 } }, cpu: {} }),

@@ -14,6 +14,8 @@ export interface Phase extends Pressure {
   measureMs: number;
   /** Whether the work of the program's own PostgreSQL is counted too. */
   counted?: boolean;
+  /** Measures from an empty window until it is empty again. Sagas that end in waves would make a fixed time misleading. */
+  isWhole?: boolean;
 }
 
 export interface MeasureOptions extends Partial<ShopSize>, StartOptions {
@@ -114,11 +116,13 @@ async function measure(
   await load.prepareFor?.(phase.warmUpMs + phase.measureMs, phase);
   const endWatch = watchForStall(load);
   await load.runFor(phase.warmUpMs, phase);
+  if (phase.isWhole) await load.drain(60_000);
   await hooks.begun?.(subject);
   const endCounting = phase.counted ? await startCounting(subject) : undefined;
   const before = await observe();
   const since = new Date().toISOString();
   await load.runFor(phase.measureMs, phase);
+  if (phase.isWhole) await load.drain(60_000);
   const after = await observe();
   const settled = after.settled - before.settled;
   if (settled === 0) throw new Error('No order settled while the program was measured.');

@@ -6,11 +6,11 @@ import type { MeasuredProgram } from '../embedded/measured-program.ts';
 
 /** One card in so many is declined. */
 const DECLINE_EVERY = 25;
-/** No program books more rooms a second than this, nor more than `MAX_A_GUEST` for each guest in flight. */
-const MAX_PER_SECOND = 3_000;
-const MAX_A_GUEST = 400;
-/** Adding a room is less than a quarter of a booking's work, so rooms are added for this share of a phase at most. */
+/** Rooms are added for this many bookings a second, and on a faster machine for more, until `STOCKING_SHARE` of a phase is over. */
+const STOCK_PER_SECOND = { least: 700, most: 5_000 };
 const STOCKING_SHARE = 1 / 3;
+/** One guest books no more rooms a second than this. */
+const MAX_A_GUEST = 400;
 const STOCKING_AT_ONCE = 64;
 
 interface Stay {
@@ -43,11 +43,12 @@ export class Guests implements Load {
     return this.#inFlight.size;
   }
 
-  async prepareFor(ms: number, { window, perSecond = MAX_PER_SECOND }: Pressure): Promise<void> {
-    const wanted = this.#sent + window + (ms / 1_000) * Math.min(2 * perSecond, MAX_A_GUEST * window);
+  async prepareFor(ms: number, { window, perSecond = Infinity }: Pressure): Promise<void> {
+    const roomsFor = (rate: number) =>
+      this.#sent + 2 * window + (ms / 1_000) * Math.min(rate, 2 * perSecond, MAX_A_GUEST * window);
     const until = performance.now() + STOCKING_SHARE * ms;
     const stock = async () => {
-      while (this.#rooms < wanted && performance.now() < until) {
+      while (this.#rooms < roomsFor(STOCK_PER_SECOND[performance.now() < until ? 'most' : 'least'])) {
         const roomId = `room-${(this.#rooms += 1)}`;
         await this.#post('/rooms', roomId, { roomId });
       }

@@ -10,8 +10,8 @@ import { measureInTurns, type PhaseResults } from '../embedded/turns.ts';
 import { Guests } from './guests.ts';
 
 const PHASES = [
-  { window: 64, warmUpMs: 5_000, measureMs: 6_000, counted: true },
-  { window: 500, warmUpMs: 2_000, measureMs: 5_000 },
+  { window: 64, warmUpMs: 5_000, measureMs: 6_000, counted: true, isWhole: true },
+  { window: 500, warmUpMs: 2_000, measureMs: 5_000, isWhole: true },
   { window: 1, warmUpMs: 500, measureMs: 2_500, counted: true },
   { window: 1, perSecond: 10, warmUpMs: 2_000, measureMs: 8_000 },
 ];

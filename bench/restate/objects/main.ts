@@ -17,7 +17,8 @@ const restate = await serveHandlers(
 );
 const store: ShopStore = {
   addProduct: async () => undefined, // A product needs no registration, since it exists with its first delivery.
-  receive: async ({ key, productId, quantity }) => void (await restate.call(`/products/${productId}/receive`, quantity, key)),
+  receive: async ({ key, productId, quantity }) =>
+    void (await restate.call(`/products/${productId}/receive`, quantity, key)),
   addCustomer: async (customerId, limit) => void (await restate.call(`/customers/${customerId}/register`, limit)),
   async ordersSince(time) {
     await restate.countInFlight(); // A workflow that has returned may not have ended yet.
