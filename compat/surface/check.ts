@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { releases } from '../releases.ts';
-import { applyExceptions, parseExceptions, type Verdict } from './compare/exceptions.ts';
+import { applyExceptions, EXCEPTION_PAGES, parseExceptions, type Verdict } from './compare/exceptions.ts';
 import { runOasdiff } from './compare/oasdiff.ts';
 import { findBreaks } from './compare/surfaces.ts';
 import { readSurface, type Reading } from './read/surface.ts';
@@ -17,7 +17,7 @@ export type Outcome = Verdict & Omit<Reading, 'surface'>;
 export async function checkSurface(tree: Tree, say: (line: string) => void): Promise<Outcome> {
   const versions = releases.map(({ version }) => version);
   const exceptions = parseExceptions(
-    readFileSync(path.join(ROOT, 'docs/reference/compatibility.md'), 'utf8'),
+    EXCEPTION_PAGES.map((page) => readFileSync(path.join(ROOT, page), 'utf8')).join('\n'),
     versions,
   );
   const recorded = versions.map((version) => ({ version, surface: readRecorded(version) }));

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import type { Break } from '../surface.ts';
-import { applyExceptions, parseExceptions } from './exceptions.ts';
+import { applyExceptions, EXCEPTION_PAGES, parseExceptions } from './exceptions.ts';
 
 const page = (...rows: string[]) =>
   ['# Page', '', '| Programs of | What | Why | Reported as |', '|---|---|---|---|', ...rows].join('\n');
@@ -37,7 +37,9 @@ test.each([
 });
 
 test('the list that users read can be parsed', () => {
-  const listed = readFileSync(new URL('../../../docs/reference/compatibility.md', import.meta.url), 'utf8');
+  const listed = EXCEPTION_PAGES.map((page) => readFileSync(new URL(`../../../${page}`, import.meta.url), 'utf8')).join(
+    '\n',
+  );
   const versions = readdirSync(new URL('../../recorded', import.meta.url));
   expect(parseExceptions(listed, versions)).toContainEqual(expect.objectContaining({ kind: 'errors' }));
 });

@@ -18,8 +18,10 @@ export interface Verdict {
   stale: Exception[];
 }
 
+export const EXCEPTION_PAGES = ['docs/reference/compatibility.md', 'compat/corrections.md'];
+
 /**
- * Reads the exceptions from the tables of docs/reference/compatibility.md. A row without a pattern is only about behaviour.
+ * Reads the exceptions from the tables of `EXCEPTION_PAGES`. A row without a pattern is only about behaviour.
  * @throws Error if a row names a release or a kind that does not exist, or has an empty cell besides its patterns
  */
 export function parseExceptions(page: string, versions: string[]): Exception[] {
