@@ -34,6 +34,11 @@ export class Rest {
     return this.#isResting;
   }
 
+  /** The time since there was work. */
+  get quietMs(): number {
+    return this.#real.elapsed() - this.#stirredAt;
+  }
+
   /** Notes that there is work, and ends a rest. */
   stir(): void {
     this.#stirredAt = this.#real.elapsed();
@@ -45,7 +50,7 @@ export class Rest {
 
   /** Begins a rest, unless there has been work within the last `quietMs`. */
   beginAfter(quietMs: number): void {
-    this.#isResting ||= this.#real.elapsed() - this.#stirredAt >= quietMs;
+    this.#isResting ||= this.quietMs >= quietMs;
   }
 
   #after(ms: number, task: () => void): () => void {

@@ -16,7 +16,9 @@ export function localWakeup(): Wakeup {
     listen(channel, task) {
       const tasks = channels.get(channel) ?? new Set();
       channels.set(channel, tasks.add(task));
-      return () => void tasks.delete(task);
+      return () => {
+        if (tasks.delete(task) && tasks.size === 0) channels.delete(channel);
+      };
     },
   };
 }

@@ -3,6 +3,7 @@ import type { HttpClient } from '@tradewind/chassis/http/client.ts';
 import type { ProblemKinds } from '@tradewind/chassis/http/problem.ts';
 import type { Route } from '@tradewind/chassis/http/route.ts';
 import type { ServiceRuntime, Stoppable } from '@tradewind/chassis/service.ts';
+import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import type { PartsOf } from '@tradewind/event-store/relay/publish.ts';
 import type { ParkingLot } from '@tradewind/log/parking/port.ts';
@@ -154,6 +155,8 @@ export interface PartContext {
   readonly tenants?: Tenants | undefined;
   /** Set by a simulation, which checks the limits of workers. */
   readonly watchCall?: WatchCall | undefined;
+  /** Gives hints to others in this process. */
+  readonly wakeup?: Pick<Wakeup, 'wake'> | undefined;
   /** All parts of the service, for a part that serves others. */
   readonly parts: readonly Part[];
   /** Returns the value of another part, such as a port's adapter or the values of settings. */

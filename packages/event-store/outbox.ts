@@ -22,7 +22,7 @@ export type EventParts = 'made' | 'stored';
 
 export type OutboxRow =
   | { id: number; lane: 'log'; topic: string; key: string; envelope: Envelope; parts?: EventParts }
-  | { id: number; lane: 'tasks'; exchange: string; routingKey: string; envelope: Envelope };
+  | { id: number; lane: 'tasks'; exchange: string; routingKey: string; envelope: Envelope; redelivered?: true };
 
 /**
  * What the relay needs from a database: the rows that wait, and a lease that decides which relay may remove them. A store

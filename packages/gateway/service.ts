@@ -21,7 +21,7 @@ import { clientNetwork, createClientAddress } from './http/client-address.ts';
 import { createPublicDocument, withServer, type PublicApi } from './http/openapi.ts';
 import { toServiceHeaders } from './http/headers.ts';
 import { isLogRoute, LogReaders } from './http/log-readers.ts';
-import { isOutcomePending, OutcomeWaits } from './http/outcome-waits.ts';
+import { isOutcomePending, OutcomeWaits, type OutcomeHints } from './http/outcome-waits.ts';
 import { createPathPrefix, prefixLinks, type PathPrefix } from './http/path-prefix.ts';
 import { Places } from './http/places.ts';
 import { createReadinessCheck } from './http/readiness.ts';
@@ -40,6 +40,8 @@ export interface GatewayPorts {
   sharedRate?: SharedRateLimit | undefined;
   /** The source of routes that are discovered at run time. Without it, the routes are those of the manifest. */
   directory?: Directory | undefined;
+  /** Set if the services run in the gateway's process. */
+  outcomes?: OutcomeHints | undefined;
 }
 
 export interface GatewaySettings {
@@ -88,7 +90,7 @@ interface Arrival {
  */
 export function gateway(
   manifest: GatewayManifest,
-  { http, tokens, sharedRate, directory }: GatewayPorts,
+  { http, tokens, sharedRate, directory, outcomes: hints }: GatewayPorts,
   runtime: ServiceRuntime,
   settings: Partial<GatewaySettings> = {},
 ): Service & { handler: Handler; prefix: PathPrefix } {
@@ -109,7 +111,7 @@ export function gateway(
   const ask = createAsk(http, runtime);
   const askListener = createAskListener(directory?.http ?? http, runtime);
   const logReaders = new LogReaders({ http, ask, clock, timeoutMs });
-  const outcomes = new OutcomeWaits({ ask, clock, timeoutMs });
+  const outcomes = new OutcomeWaits({ ask, clock, timeoutMs, hints });
   const live = new LiveStreams({ http, ask, runtime, timeoutMs, limits: streams });
   let id: string | undefined;
 

@@ -1,4 +1,11 @@
-import { logErrors, MAX_MESSAGE_BYTES, type Message } from './port.ts';
+import { logErrors, MAX_MESSAGE_BYTES, type Message, type Position } from './port.ts';
+
+/** An encoded message whose commit the server has confirmed. */
+export interface PlacedRecord extends Position {
+  /** When the log appended the record, in epoch milliseconds. */
+  at: number;
+  line: string;
+}
 
 /** A string shorter than this cannot exceed the limit in UTF-8, so most messages need no byte count. */
 const MAX_UNCOUNTED_LENGTH = Math.floor(MAX_MESSAGE_BYTES / 3);

@@ -167,6 +167,20 @@ export function readPartitions(env: Record<string, string | undefined>): number 
   return readConfig(z.object(topicsConfig), env).KAFKA_PARTITIONS;
 }
 
+export const logLayoutConfig = {
+  LOG_LAYOUT: z
+    .enum(['stores', 'copies'], 'must be stores or copies')
+    .optional()
+    .describe(
+      'With `stores`, [an event is written once](/docs/operate/serve.md#events-are-written-once). There is no way back. Default: as the data is; for new data, `stores` under `serve` and `copies` under `start`',
+    ),
+};
+
+/** @throws CodedError `config-invalid` */
+export function readLogLayout(env: Record<string, string | undefined>): 'stores' | 'copies' | undefined {
+  return readConfig(z.object(logLayoutConfig), env).LOG_LAYOUT;
+}
+
 export const tasksConfig = {
   TASKS: z.enum(['rabbitmq', 'postgres']).default('rabbitmq').describe('Backend of the work queue'),
   TASKS_DATABASE_URL: databaseUrl.optional().describe('With `TASKS=postgres`: the database of the work queue'),

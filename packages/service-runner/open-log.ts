@@ -1,6 +1,6 @@
 import { openKafkaLog, type KafkaLog, type KafkaLogOptions } from '@tradewind/log/kafka/log.ts';
 import type { Log } from '@tradewind/log/port.ts';
-import { openPostgresLog } from '@tradewind/log/postgres/log.ts';
+import { openPostgresLog, type PostgresLog } from '@tradewind/log/postgres/log.ts';
 import { requireSetting, type LogConfig } from './config.ts';
 import { kafkaSecurityOf } from './kafka-security.ts';
 import type { ServiceResources } from './resources.ts';
@@ -16,15 +16,11 @@ export function openLog(
   mayOpenOffline?: KafkaLogOptions['mayOpenOffline'],
 ): Promise<Log | KafkaLog> {
   const {
-    wakeup,
     watch,
     name,
     runtime: { clock, random, logger },
   } = resources;
-  if (config.LOG === 'postgres')
-    return resources.openDatabase(requireSetting(config, 'LOG_DATABASE_URL'), (url) =>
-      openPostgresLog({ url, clock, random, wakeup, logger, watch }),
-    );
+  if (config.LOG === 'postgres') return openLogInPostgres(config, resources);
   const brokers = requireSetting(config, 'KAFKA_BROKERS')
     .split(',')
     .map((each) => each.trim());
@@ -40,5 +36,13 @@ export function openLog(
       mayOpenOffline,
       ...kafkaSecurityOf(config),
     }),
+  );
+}
+
+export function openLogInPostgres(config: LogConfig, resources: ServiceResources): Promise<PostgresLog> {
+  const { wakeup, watch, runtime } = resources;
+  const { clock, random, logger } = runtime;
+  return resources.openDatabase(requireSetting(config, 'LOG_DATABASE_URL'), (url) =>
+    openPostgresLog({ url, clock, random, wakeup, logger, watch }),
   );
 }

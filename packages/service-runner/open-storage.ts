@@ -5,10 +5,13 @@ import { closeAdapter, openOwnPorts } from '@tradewind/declaration/runtime/own-p
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { openPostgresEventStore } from '@tradewind/event-store/postgres/store.ts';
 import { openPostgresParkingLot } from '@tradewind/log/parking/postgres/lot.ts';
+import type { PostgresLog } from '@tradewind/log/postgres/log.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import { isFolder, openKeyStore } from '@tradewind/privacy/keys/open.ts';
 import { KEYS_VARIABLE } from '@tradewind/privacy/keys/port.ts';
+import type { Tasks } from '@tradewind/tasks/port.ts';
 import { admit } from './postgres/admission.ts';
+import { placeLog, type LogLayout } from './postgres/place-log.ts';
 import type { ServiceResources } from './resources.ts';
 
 export interface StorageOptions {
@@ -19,9 +22,11 @@ export interface StorageOptions {
   embedded?: boolean;
   /** Set for a tool that opens the storage in the place of the service. It does not mark the database as the service's. */
   isTool?: boolean;
+  /** The brokers, if they are in PostgreSQL: the store then reaches their consumers in this process directly. */
+  near?: { log: PostgresLog; layout: LogLayout; tasks?: Pick<Tasks, 'offer'> } | undefined;
 }
 
-type Storage = Pick<ServicePorts, 'store' | 'lot' | 'keys' | 'adapters' | 'continuity' | 'restorable'>;
+type Storage = Pick<ServicePorts, 'store' | 'lot' | 'keys' | 'adapters' | 'continuity' | 'restorable' | 'placeLog'>;
 
 /**
  * Opens a service's own storage in any topology: its event store, its parking lot, personal keys and its own ports.
@@ -43,7 +48,7 @@ export function openStorage(
 
 async function openAdapters(
   declared: DeclaredService,
-  { url, settings, embedded = false }: StorageOptions,
+  { url, settings, embedded = false, near }: StorageOptions,
   resources: ServiceResources,
 ): Promise<Storage> {
   const { name, needs } = declared;
@@ -59,6 +64,8 @@ async function openAdapters(
       watch,
       ...(needs.storeMigration && { migrate: needs.storeMigration }),
       ...(embedded && { notify: false }),
+      offer: near?.tasks?.offer,
+      onPlaced: (records) => near?.log.announce(topicOf(name), records),
     });
   const openPort = async (port: Port, use: OpenContext['use']) => {
     const open = async (own: string) => {
@@ -76,7 +83,9 @@ async function openAdapters(
     : undefined;
   const adapters = await openOwnPorts(declared, settings, openPort);
   const keys = await openKeys(settings[KEYS_VARIABLE], resources);
-  return { store: opened, continuity: opened?.continuity, restorable: true, lot, keys, adapters };
+  const placing =
+    opened && near && placeLog({ ...near, service: name, url: url('DATABASE_URL'), store: opened.holder });
+  return { store: opened, continuity: opened?.continuity, restorable: true, placeLog: placing, lot, keys, adapters };
 }
 
 async function openKeys(url: unknown, resources: ServiceResources): Promise<ServicePorts['keys']> {

@@ -12,7 +12,7 @@ import {
   type TopicsConfig,
 } from './config.ts';
 import { configOf } from './declared-config.ts';
-import { openLog } from './open-log.ts';
+import { openLog, openLogInPostgres } from './open-log.ts';
 import { openStorage } from './open-storage.ts';
 import { openTasks } from './open-tasks.ts';
 import { openPeers } from './peers.ts';
@@ -55,13 +55,15 @@ async function openPorts(
   const hasPeers = access.calls.some((service) => config[peerVariable(service)] !== undefined);
   const http = hasPeers ? await openPeers(config, resources) : undefined;
   const url = (variable: string) => String(config[variable]);
+  const inPostgres = access.log && config.LOG === 'postgres' ? await openLogInPostgres(config, resources) : undefined;
   const moves = Object.keys(access.databases).map((variable) => resources.awaitMove(url(variable)));
-  const opening = Promise.all(moves).then(() => openStorage(declared, { url, settings: config }, resources));
+  const near = inPostgres && { log: inPostgres, layout: undefined };
+  const opening = Promise.all(moves).then(() => openStorage(declared, { url, settings: config, near }, resources));
   const hasSameDatabase = () =>
     opening.then(({ continuity }) => continuity !== undefined && isSameDatabase(continuity));
   const [storage, log, tasks] = await Promise.all([
     opening,
-    access.log && openLog(config, resources, hasSameDatabase),
+    access.log && (inPostgres ?? openLog(config, resources, hasSameDatabase)),
     access.tasks && openTasks(config, resources),
   ]);
   return { ...storage, log, partitions: config.KAFKA_PARTITIONS, tasks, http, wakeup: resources.wakeup };

@@ -9,8 +9,8 @@ const ALWAYS_FITS_LENGTH = Math.floor(MAX_TASK_BYTES / 3);
  * Encodes a task as one line of JSON, without line breaks or NUL whatever its names and data.
  * @throws CodedError `message-too-large`
  */
-export function encodeTask({ exchange, routingKey, envelope }: Task): string {
-  const line = JSON.stringify({ exchange, routingKey, envelope });
+export function encodeTask({ exchange, routingKey, envelope, redelivered }: Task): string {
+  const line = JSON.stringify({ exchange, routingKey, envelope, redelivered });
   if (line.length > ALWAYS_FITS_LENGTH && Buffer.byteLength(line) > MAX_TASK_BYTES)
     throw tasksErrors.error(
       'message-too-large',

@@ -23,6 +23,13 @@ export interface Tasks {
   publish(messages: Task[]): Promise<void>;
 
   /**
+   * Offers messages to the consumers of this process, ahead of their publish. The caller is about to store them, and must
+   * still publish them here: a message that is done by then is not queued. An adapter may lack the method.
+   * @param hurry is called when a message needs its publish to get further.
+   */
+  offer?(messages: Task[], hurry: () => void): Offer;
+
+  /**
    * Handles a queue's messages, up to `prefetch` at a time. When a consumer dies, its unsettled deliveries come again,
    * to any consumer. A `handle` that rejects counts as `retry`.
    * @throws CodedError `queue-unknown`
@@ -45,6 +52,12 @@ export interface Tasks {
    */
   redrive(queue: string, ids?: string[]): Promise<number>;
   close(): Promise<void>;
+}
+
+export interface Offer {
+  /** Lets the handlers begin, since the sender has stored the messages. */
+  begin(): void;
+  cancel(): void;
 }
 
 export interface TasksFeatures {
@@ -100,6 +113,8 @@ export interface Task {
   exchange: string;
   routingKey: string;
   envelope: Envelope;
+  /** Set if the message may have been handled by an `offer`. An adapter with that method delivers it as `redelivered`. */
+  redelivered?: boolean;
 }
 
 export interface Delivery {

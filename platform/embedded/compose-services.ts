@@ -13,14 +13,17 @@ import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import { accessOf } from '@tradewind/declaration/access.ts';
 import { createService, readSettings, type ServicePorts } from '@tradewind/declaration/runtime/create-service.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
-import type { Log } from '@tradewind/log/port.ts';
-import { readPartitions } from '@tradewind/service-runner/config.ts';
+import type { PostgresLog } from '@tradewind/log/postgres/log.ts';
+import { readLogLayout, readPartitions } from '@tradewind/service-runner/config.ts';
 import { openStorage } from '@tradewind/service-runner/open-storage.ts';
 import { ServiceResources } from '@tradewind/service-runner/resources.ts';
 import type { StartupRetryWindow } from '@tradewind/service-runner/startup-retry.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
 import type { Registry } from 'prom-client';
 import { closeAll } from './close-all.ts';
+
+/** The readers of the log are woken for each record, so their polls only make up for a wakeup that was lost. */
+export const LOG_POLL_MS = 1_000;
 
 /** A service with the HTTP handler that serves its routes. */
 export interface ComposedService {
@@ -31,14 +34,14 @@ export interface ComposedService {
 
 /** The adapters and the configuration that all services of the process share. */
 export interface SharedPorts {
-  log: Log;
+  log: PostgresLog;
   tasks: Tasks;
   wakeup: Wakeup;
   databases: Record<string, string>;
   env: Environment;
   /**
    * Set if other processes run the same services on the same storage. The start then waits for a database that does not
-   * answer, and services call each other without a socket.
+   * answer.
    */
   amongOthers?: { retryWindow: StartupRetryWindow } | undefined;
 }
@@ -57,6 +60,11 @@ export class ServiceComposer {
     this.#shared = shared;
   }
 
+  /** Whether services are called without a socket. The metrics and policies of the balancer come only with sockets. */
+  get callsDirectly(): boolean {
+    return this.#shared.amongOthers !== undefined || readLogLayout(this.#shared.env) === 'stores';
+  }
+
   async compose(
     declared: DeclaredService,
     runtime: ServiceRuntime,
@@ -69,7 +77,9 @@ export class ServiceComposer {
     const resources = new ServiceResources(declared.name, runtime, amongOthers?.retryWindow ?? noRetry, wakeup);
     this.#opened.push(resources);
     const url = (variable: string) => requireDatabaseUrl(databases, access.databases[variable] ?? variable);
-    const storage = await openStorage(declared, { url, settings, embedded: !amongOthers }, resources);
+    const layout = readLogLayout(env) ?? (amongOthers && 'stores-if-new');
+    const near = access.log ? ({ log, tasks, layout } as const) : undefined;
+    const storage = await openStorage(declared, { url, settings, embedded: !amongOthers, near }, resources);
     const http = access.calls.length > 0 ? this.openHttp(runtime) : undefined;
     const ports = { ...storage, wakeup, http, log: access.log && log, tasks: access.tasks && tasks };
     const service = createService(declared, { ...ports, partitions: readPartitions(env) }, runtime, settings);
@@ -80,7 +90,7 @@ export class ServiceComposer {
 
   /** Opens one service's HTTP client for calling the others, so that its calls are counted and traced as its own. */
   openHttp(runtime: ServiceRuntime): HttpClient {
-    if (this.#shared.amongOthers)
+    if (this.callsDirectly)
       return signCallers(
         createInProcessHttpClient((service) => this.#handlers.get(service), runtime.clock),
         this.#secret,

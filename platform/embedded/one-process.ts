@@ -20,12 +20,12 @@ import { openLocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
 import { createJoseTokenVerifier } from '@tradewind/chassis/jose/token-verifier.ts';
 import { startAll, type LifecycleComponent } from '@tradewind/chassis/lifecycle.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
+import { Rest } from '@tradewind/chassis/rest.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { logUncaught } from '@tradewind/chassis/system/log-uncaught.ts';
 import { systemLogger, type LoggerOptions } from '@tradewind/chassis/system/logger.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
-import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import { bundle } from '@tradewind/console/bundle.ts';
 import { mountConsole } from '@tradewind/console/mount.ts';
 import { TraceStore } from '@tradewind/console/traces/store.ts';
@@ -38,14 +38,18 @@ import { createCors } from '@tradewind/gateway/express/cors.ts';
 import { mountDocs } from '@tradewind/gateway/express/docs.ts';
 import { gateway } from '@tradewind/gateway/service.ts';
 import { openPostgresLog } from '@tradewind/log/postgres/log.ts';
+import { readLogLayout } from '@tradewind/service-runner/config.ts';
 import { openPostgresTasks } from '@tradewind/tasks/postgres/tasks.ts';
 import { Registry } from 'prom-client';
 import { z } from 'zod';
 import { createLogLevels, openAdminPort } from './admin.ts';
 import { closeAll } from './close-all.ts';
-import { ServiceComposer, type ComposedService } from './compose-services.ts';
+import { LOG_POLL_MS, ServiceComposer, type ComposedService } from './compose-services.ts';
 import { createFaultLines } from './fault-lines.ts';
 import { mountMetrics } from './metrics.ts';
+import { toPendingWorkByDatabase } from './rest/pending-work.ts';
+import { watchForWork } from './rest/rest-watch.ts';
+import { stirOnWrites, stirringWakeup, trackGroups } from './rest/signs-of-work.ts';
 import { storageSources } from './status.ts';
 import { openTracers } from './tracers.ts';
 
@@ -90,15 +94,12 @@ export async function startInOneProcess(options: OneProcessOptions): Promise<Run
   }
 }
 
-async function start(
-  { system, port, adminPort, folder, databases, logLevel = 'warn', env = {} }: OneProcessOptions,
+/** Opens the log file and the tracers, and makes the clock. `runtimeOf` gives a service its share of them. */
+async function openRuntimes(
+  { system, folder, logLevel = 'warn', env = {} }: OneProcessOptions,
   closing: Closing,
   observe: LoggerOptions['observe'],
-): Promise<Omit<RunningServices, 'stop'>> {
-  const manifest = manifestOf(system);
-  const admission = readConfig(z.object(admissionConfig), env);
-  const personalKeys = localKeysUrl(folder, env);
-  const url = (name: string) => requireDatabaseUrl(withKeyStore({ databases, personalKeys }), name);
+) {
   const file = path.join(folder, 'platform.log');
   const logger = systemLogger({ level: logLevel, file, maxFileBytes: MAX_LOG_BYTES, observe });
   closing.push(logUncaught(logger));
@@ -107,14 +108,30 @@ async function start(
   const registries = new Map([...system.services, { name: 'gateway' }].map(({ name }) => [name, new Registry()]));
   const tracers = await openTracers(registries, { clock, logger, env, collect: (span) => traces.add(span) });
   closing.push(() => tracers.close());
+  // With copies, leases stay valid without work, as the metrics of releases show them.
+  const rest = readLogLayout(env) === 'stores' ? new Rest(clock) : undefined;
   const runtimeOf = (name: string): ServiceRuntime => ({
-    clock,
+    clock: rest?.clock ?? clock,
     random,
     logger: levels.add(name, logger.child({ service: name })),
     metrics: registries.get(name) ?? new Registry(),
     tracer: tracers.of(name),
   });
-  const brokers = await openSharedBrokers(url('brokers'), logger, closing);
+  return { logger, levels, traces, rest, runtimeOf };
+}
+
+async function start(
+  options: OneProcessOptions,
+  closing: Closing,
+  observe: LoggerOptions['observe'],
+): Promise<Omit<RunningServices, 'stop'>> {
+  const { system, port, adminPort, folder, databases, env = {} } = options;
+  const manifest = manifestOf(system);
+  const admission = readConfig(z.object(admissionConfig), env);
+  const personalKeys = localKeysUrl(folder, env);
+  const url = (name: string) => requireDatabaseUrl(withKeyStore({ databases, personalKeys }), name);
+  const { logger, levels, traces, rest, runtimeOf } = await openRuntimes(options, closing, observe);
+  const { groups, ...brokers } = await openSharedBrokers(url('brokers'), { logger, rest }, closing);
   const composer = new ServiceComposer({ ...brokers, databases, env: { ...env, PERSONAL_KEYS_URL: personalKeys } });
   closing.push(() => composer.close());
   const [services, issuer, files] = await allEnded([
@@ -124,8 +141,14 @@ async function start(
   ]);
   const runtime = runtimeOf('gateway');
   const tokens = createJoseTokenVerifier({ keys: { jwks: issuer.jwks }, ...tokenIdentity, declared: system, clock });
-  const door = gateway(manifest, { http: composer.openHttp(runtime), tokens }, runtime, toGatewaySettings(admission));
-  const front = { service: door, handler: door.handler, metrics: runtime.metrics };
+  const outcomes = { wakeup: brokers.wakeup, isComplete: () => true };
+  const door = gateway(
+    manifest,
+    { http: composer.openHttp(runtime), tokens, outcomes },
+    runtime,
+    toGatewaySettings(admission),
+  );
+  const front = { service: door, handler: stirOnWrites(door.handler, () => rest?.stir()), metrics: runtime.metrics };
   const origin = () => composer.origins.get('gateway') ?? '';
   const token = (actor?: string) => issuer.issue({ operator: 'console', actor });
   const status = () =>
@@ -152,7 +175,9 @@ async function start(
     traces,
   };
   const components = [
-    ...services.map((each) => toComponent(each, composer.origins, { port: 0 })),
+    ...services.map((each) =>
+      composer.callsDirectly ? each.service : toComponent(each, composer.origins, { port: 0 }),
+    ),
     toComponent(front, composer.origins, {
       port,
       keepAliveTimeoutMs: admission.KEEP_ALIVE_TIMEOUT_MS,
@@ -168,6 +193,11 @@ async function start(
   ];
   const running = await startAll(components, logger);
   closing.push(() => running.stop());
+  if (rest)
+    closing.push(
+      watchForWork(rest, { conditions: toPendingWorkByDatabase(system, databases, '$1'), log: brokers.log, groups })
+        .stop,
+    );
   writeScrapeTargets(system, folder, [{ targets: [new URL(origin()).host], labels: {} }]);
   return {
     origin: origin(),
@@ -181,16 +211,20 @@ async function start(
 }
 
 /** Opens the log and the work queue, which all services share. Their `metrics` belong to no service. */
-async function openSharedBrokers(url: string, logger: Logger, closing: Closing) {
+async function openSharedBrokers(
+  url: string,
+  { logger, rest }: { logger: Logger; rest: Rest | undefined },
+  closing: Closing,
+) {
   const metrics = new Registry();
-  const wakeup = localWakeup();
-  const options = { url, watch: watchConnections(metrics), clock, random, wakeup, logger };
-  const log = await openPostgresLog(options);
+  const wakeup = stirringWakeup(() => rest?.stir());
+  const options = { url, watch: watchConnections(metrics), clock: rest?.clock ?? clock, random, wakeup, logger };
+  const log = await openPostgresLog({ ...options, pollMs: LOG_POLL_MS });
   closing.push(() => log.close());
   // All consumers of the queues are in this process: no NOTIFY is needed to wake them.
   const tasks = await openPostgresTasks({ ...options, notify: false });
   closing.push(() => tasks.close());
-  return { log, tasks, wakeup, metrics };
+  return { ...trackGroups(log), tasks, wakeup, metrics };
 }
 
 /**

@@ -15,8 +15,9 @@ import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { readSettings } from '@tradewind/declaration/runtime/create-service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { closeAll } from '@tradewind/embedded/close-all.ts';
+import { stirOnWrites } from '@tradewind/embedded/rest/signs-of-work.ts';
 import { admissionConfig } from '@tradewind/gateway/config.ts';
-import { processConfig, readPartitions } from '@tradewind/service-runner/config.ts';
+import { processConfig, readLogLayout, readPartitions } from '@tradewind/service-runner/config.ts';
 import { Registry } from 'prom-client';
 import { z } from 'zod';
 import { placeKeys } from './keys.ts';
@@ -68,6 +69,7 @@ export function readSystemConfig(system: System, env: Environment) {
   const { START_WITHIN_MS } = processConfig;
   const { START_WITHIN_MS: startWithinMs } = readConfig(z.object({ ...admissionConfig, START_WITHIN_MS }), env);
   readPartitions(env);
+  readLogLayout(env);
   for (const each of system.services) readSettings(each, env);
   return { config, keys: placeKeys(system, config, env), startWithinMs };
 }
@@ -97,11 +99,10 @@ export async function runSystem(options: RunSystemOptions): Promise<RunningSyste
   const stop = () => (stopping ??= closeAll([() => supervisor.stop(), () => database.close()]));
   await untilStarted(supervisor.start(), stop, signal);
   return {
-    handler(request) {
-      // A write that makes no event, such as the request for a redrive, is found by a poll.
-      if (request.method !== 'GET' && request.method !== 'HEAD') watch.stir();
-      return supervisor.services?.gateway.handler(request) ?? refuse();
-    },
+    handler: stirOnWrites(
+      (request) => supervisor.services?.gateway.handler(request) ?? refuse(),
+      () => watch.stir(),
+    ),
     admin,
     health: {
       unreadyReasons: async () => (supervisor.services ? findUnready(supervisor.services) : [supervisor.hold]),

@@ -8,24 +8,23 @@ import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { Precondition } from '@tradewind/chassis/postgres/shared/preface.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
-import { localWakeup, type Wakeup } from '@tradewind/chassis/wakeup.ts';
 import { manifestOf } from '@tradewind/declaration/manifest.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { createAdminHandler, createLogLevels } from '@tradewind/embedded/admin.ts';
 import { closeAll } from '@tradewind/embedded/close-all.ts';
-import { ServiceComposer } from '@tradewind/embedded/compose-services.ts';
+import { LOG_POLL_MS, ServiceComposer } from '@tradewind/embedded/compose-services.ts';
 import { joinMetrics } from '@tradewind/embedded/metrics.ts';
+import { toPendingWork } from '@tradewind/embedded/rest/pending-work.ts';
+import { stirringWakeup, trackGroups } from '@tradewind/embedded/rest/signs-of-work.ts';
 import { openTracers } from '@tradewind/embedded/tracers.ts';
 import { admissionConfig, toGatewaySettings } from '@tradewind/gateway/config.ts';
 import { gateway } from '@tradewind/gateway/service.ts';
-import type { Log } from '@tradewind/log/port.ts';
 import { openPostgresLog } from '@tradewind/log/postgres/log.ts';
 import { withDeferredStarts } from '@tradewind/sagas/deferred/deferred-starts.ts';
 import { retryUntilOpen, type StartupRetryWindow } from '@tradewind/service-runner/startup-retry.ts';
 import { openPostgresTasks } from '@tradewind/tasks/postgres/tasks.ts';
 import { Registry } from 'prom-client';
 import { z } from 'zod';
-import { toPendingWork } from './pending-work.ts';
 import type { Watch } from './watch.ts';
 
 /** After waking the other processes, a start waits this long until they have renewed their leases and their roster entries. */
@@ -99,7 +98,8 @@ async function start(options: ServicesOptions, closing: Closing) {
     services.push(await composer.compose(withDeferredStarts(each, options.deferralSecret), runtimeOf(each.name)));
   const runtime = runtimeOf('gateway');
   const admission = toGatewaySettings(readConfig(z.object(admissionConfig), env));
-  const door = gateway(manifestOf(system), { http: composer.openHttp(runtime), tokens }, runtime, admission);
+  const outcomes = { wakeup: brokers.wakeup, isComplete: () => watch.isAlone };
+  const door = gateway(manifestOf(system), { http: composer.openHttp(runtime), tokens, outcomes }, runtime, admission);
   if (database.session.hasPeers) await clock.sleep(peersAwakeAt - clock.elapsed());
   const running = await startAll([...services.map(({ service }) => service), door], logger);
   closing.push(
@@ -114,7 +114,7 @@ async function start(options: ServicesOptions, closing: Closing) {
     ]);
     await Promise.all([evict(holder), ...releases]);
   };
-  watch.lookFor({ condition: toPendingWork(system, database), groups, takeOver });
+  watch.lookFor({ condition: toPendingWork(system, databases), groups, takeOver });
   const served = [...services, { service: door, handler: door.handler, metrics: runtime.metrics }];
   return {
     run,
@@ -135,17 +135,10 @@ async function openBrokers(
   sameRun: Precondition,
   closing: Closing,
 ) {
-  const local = localWakeup();
-  const wakeup: Wakeup = {
-    listen: (channel, task) => local.listen(channel, task),
-    wake(channel) {
-      watch.stir();
-      local.wake(channel);
-    },
-  };
+  const wakeup = stirringWakeup(() => watch.stir());
   const url = requireDatabaseUrl(database.reach.databases, 'brokers');
   const options = { url, clock: watch.clock, random, wakeup, logger };
-  const ofLog = { ...options, holder: watch.holder, preconditions: [sameRun] };
+  const ofLog = { ...options, holder: watch.holder, pollMs: LOG_POLL_MS, preconditions: [sameRun] };
   const log = await retryUntilOpen('PostgreSQL', () => openPostgresLog(ofLog), retryWindow);
   closing.push(() => log.close());
   // Services that this process ran before may have been unable to leave their groups.
@@ -153,19 +146,4 @@ async function openBrokers(
   const tasks = await retryUntilOpen('PostgreSQL', () => openPostgresTasks(options), retryWindow);
   closing.push(() => tasks.close());
   return { ...trackGroups(log), evict: log.evict, tasks, wakeup };
-}
-
-/** Notes the groups that this process reads for. The lag of any other group is no work: nobody may ever read for it again. */
-function trackGroups(log: Log): { log: Log; groups(): string[] } {
-  const subscribed = new Set<{ group: string }>();
-  const subscribe: Log['subscribe'] = async (options, handle) => {
-    const subscription = await log.subscribe(options, handle);
-    const entry = { group: options.group };
-    subscribed.add(entry);
-    return {
-      assigned: () => subscription.assigned(),
-      stop: () => subscription.stop().finally(() => subscribed.delete(entry)),
-    };
-  };
-  return { log: { ...log, subscribe }, groups: () => [...subscribed].map(({ group }) => group) };
 }

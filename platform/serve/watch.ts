@@ -6,14 +6,13 @@ import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { Precondition } from '@tradewind/chassis/postgres/shared/preface.ts';
 import { Rest } from '@tradewind/chassis/rest.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
+import { QUIET_MS, RESTING_LOOK_MS } from '@tradewind/embedded/rest/rest-watch.ts';
 import { Signal } from '@tradewind/log/group/signal.ts';
 
 /** What the database says that its processes should do. */
 export type Order = 'serve' | 'paused' | 'moved';
 
-/** The system rests after this long without work. */
-const QUIET_MS = 1_000;
-const LOOK_EVERY_MS = { awake: 250, resting: 2_000 };
+const LOOK_EVERY_MS = { awake: 250, resting: RESTING_LOOK_MS };
 /** The other processes are told at most this often that this one is awake. */
 const MENTION_EVERY_MS = 500;
 const PROBE = { everyMs: 30_000, withinMs: 5_000 };
@@ -70,6 +69,11 @@ export class Watch {
   /** The name under which this process holds its leases. */
   get holder(): string {
     return String(this.#presence.number);
+  }
+
+  /** Whether the last look has found no other process. */
+  get isAlone(): boolean {
+    return this.#present.every((holder) => holder === this.holder);
   }
 
   /** A text that changes whenever the database may have gone back: with a restart, a failover or a restore. */

@@ -2,6 +2,7 @@ import { oneDatabaseConfig } from '@tradewind/access/one-database/config.ts';
 import { pruningConfig } from '@tradewind/event-store/pruning.ts';
 import { serveConfig } from '@tradewind/serve/config.ts';
 import {
+  logLayoutConfig,
   databaseConfig,
   logConfig,
   processConfig,
@@ -64,7 +65,7 @@ export function configurationPage(configurations: Record<string, z.ZodObject>): 
     '',
     'Of `serve`.',
     '',
-    ...rows(z.object({ ...oneDatabaseConfig, ...serveConfig })),
+    ...rows(z.object({ ...oneDatabaseConfig, ...logLayoutConfig, ...serveConfig })),
     '',
     "[`tradewind serve`](/docs/operate/serve.md) also reads each service's own settings, `KAFKA_PARTITIONS`, and [the gateway's](#gateway) for tokens and admission.",
     '',

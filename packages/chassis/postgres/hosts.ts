@@ -19,6 +19,11 @@ export function databaseOf(url: string): string {
   return new URL(splitHosts(url)[0]).pathname.slice(1);
 }
 
+/** Returns the URL of another database on the same server. */
+export function withDatabase(url: string, database: string): string {
+  return url.replace(/^([^/]*\/\/[^/?]*)[^?]*/, (_, server: string) => `${server}/${database}`);
+}
+
 /** Returns a parameter of the URL's query, which holds for all of its hosts. */
 export function parameterOf(url: string, name: string): string | undefined {
   return URL.parse(splitHosts(url)[0])?.searchParams.get(name) ?? undefined;

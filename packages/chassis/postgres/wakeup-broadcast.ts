@@ -21,6 +21,9 @@ const HEARTBEAT_MS = 10_000;
 const PEER_TIMEOUT_MS = 3 * HEARTBEAT_MS;
 /** The largest notification payload. PostgreSQL's limit is 8,000 bytes. */
 const MAX_PAYLOAD_BYTES = 7_900;
+const NOTIFY = 'select pg_notify($1, $2)';
+/** The payload of a process that closes its broadcast. Without it, the others would go on sending for a while. */
+const FAREWELL = 'farewell';
 
 interface WakeupBroadcastOptions {
   url: string;
@@ -128,15 +131,17 @@ export class WakeupBroadcast {
 
   /** Closes the connection, without waiting for a server that does not answer. */
   async close(): Promise<void> {
-    const { clock } = this.#options;
+    const { clock, channel } = this.#options;
     const client = this.#client;
+    const farewell = client && this.#listening && this.#inTurn(() => client.query(NOTIFY, [channel, FAREWELL]));
     this.#closed = true;
     this.#listening = false;
     this.#client = undefined;
     this.#cancelTimer();
     await new Promise<void>((resolve) => {
       const cancel = clock.after(CLOSE_TIMEOUT_MS, resolve);
-      void Promise.resolve(client?.end())
+      void Promise.resolve(farewell)
+        .finally(() => client?.end())
         .catch(() => undefined)
         .then(cancel)
         .then(resolve);
@@ -163,7 +168,7 @@ export class WakeupBroadcast {
     const [client, page] = [this.#client, this.#page()];
     const sentAt = clock.elapsed();
     try {
-      const notify = { name: 'notify', text: 'select pg_notify($1, $2)', values: [channel, page] };
+      const notify = { name: 'notify', text: NOTIFY, values: [channel, page] };
       if (client) await this.#inTurn(() => client.query(notify));
     } catch (error) {
       if (client) this.#lost(client, error);
@@ -197,6 +202,7 @@ export class WakeupBroadcast {
   }
 
   #heard(peer: number, payload: string): void {
+    if (payload === FAREWELL) return void this.#peers.delete(peer);
     const stranger = !this.#peers.has(peer);
     this.#peers.set(peer, this.#options.clock.elapsed());
     if (stranger) this.#schedule();

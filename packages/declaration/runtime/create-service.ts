@@ -71,7 +71,10 @@ export function createService(
       if (declared.tenants && given.store) await checkStoredData(declared.name, declared.tenants, given.store);
       await declareBrokers(declared, ports);
       if (pausable) running.push(await pausable.start());
-      running.push(...startWorkers(declared, ports, { ...runtime, ...(partsOf && { partsOf }), pausable }, pruning));
+      const agreesWithLog = pausable?.check.hold === undefined;
+      const holdsLog = await ports.placeLog?.({ derivesEvents: partsOf !== undefined, agreesWithLog });
+      const relaying = { ...runtime, ...(partsOf && { partsOf }), holdsLog, pausable };
+      running.push(...startWorkers(declared, ports, relaying, pruning));
       const waiting = [...created];
       const startParts = async () => {
         for (; waiting[0]; waiting.shift()) running.push(...((await waiting[0].start?.()) ?? []));
@@ -105,7 +108,10 @@ async function declareBrokers(declared: DeclaredService, { log, tasks, partition
 function startWorkers(
   declared: DeclaredService,
   ports: ServicePorts,
-  { pausable, ...options }: ServiceRuntime & Pick<RelayOptions, 'partsOf'> & { pausable: PausableService | undefined },
+  {
+    pausable,
+    ...options
+  }: ServiceRuntime & Pick<RelayOptions, 'partsOf' | 'holdsLog'> & { pausable: PausableService | undefined },
   pruning: Partial<PruningSettings>,
 ): Stoppable[] {
   const { name, needs } = declared;
@@ -169,6 +175,7 @@ function createPartsOn(
     personal: sealing?.personal,
     tenants: declared.tenants,
     watchCall: ports.watchCall,
+    wakeup: ports.wakeup,
     get store() {
       return given(ports.store, 'the event store (store)');
     },

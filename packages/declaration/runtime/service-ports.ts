@@ -24,6 +24,11 @@ export interface ServicePorts {
   log?: Log | undefined;
   /** Partitions of the topics that the service has to create. Default 4. */
   partitions?: number | undefined;
+  /**
+   * Decides at the start whether the store holds its topic itself, and arranges that. Only a log in PostgreSQL has it.
+   * @returns whether it does
+   */
+  placeLog?: ((service: { derivesEvents: boolean; agreesWithLog: boolean }) => Promise<boolean>) | undefined;
   tasks?: Tasks | undefined;
   /** The parking lot for records that cannot be handled. It is stored in the service's own database. */
   lot?: ParkingLot | undefined;

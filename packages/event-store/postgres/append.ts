@@ -1,17 +1,22 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
+import type { PlacedRecord } from '@tradewind/log/message.ts';
 import type { CodedError } from '@tradewind/messages/errors.ts';
+import type { Offer } from '@tradewind/tasks/port.ts';
 import type { OutboxLane } from '../outbox.ts';
-import { storeErrors, type AppendEffects, type StreamWrite, type Version } from '../port.ts';
+import { storeErrors, type AppendEffects, type OutgoingTask, type StreamWrite, type Version } from '../port.ts';
 import type { Database } from './database.ts';
 import { toStoreError, isTransientConflict } from './errors.ts';
 import { GroupSender } from './group-sender.ts';
+import { toRecords, type Place } from './placed-events.ts';
 import { findConflict, recordHeads, shareHeads } from './stream-heads.ts';
 import { SingleAppendStatements } from './single-append.ts';
 import { createGroupParameters, prepareAppend, type PreparedAppend } from './prepare.ts';
 
 const APPEND = {
   name: 'append',
-  text: 'select failures, heads from append_group($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15)',
+  text: `
+    select failures, heads, places_after($3, heads) as places
+    from append_group($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15)`,
 };
 /** The most attempts for a group of appends that conflicts with another process's. */
 const ATTEMPTS = 5;
@@ -27,12 +32,23 @@ interface Options {
   size: number;
   /** Called after a commit with new rows for a lane of the relay. */
   committed(lane: OutboxLane): void;
+  /** Called instead of that for events, if the store holds its topic. */
+  placed(records: PlacedRecord[]): void;
+  /** Offers an append's tasks to the consumers of this process, if that is possible now. */
+  offer(tasks: OutgoingTask[]): Offer | undefined;
 }
 
 type AppendResult = PromiseSettledResult<Version[]>;
 interface AppendGroupRow {
   failures: ('stream-conflict' | 'level-short' | 'already-handled' | 'key-used' | null)[] | null;
   heads: Version[] | null;
+  places: Place[] | null;
+}
+
+/** What one statement has done. */
+interface Sent {
+  results: AppendResult[];
+  places: Place[];
 }
 
 /** Sends appends in groups, each one statement and one commit. */
@@ -55,7 +71,16 @@ export class Appender {
   }
 
   async append(writes: StreamWrite[], effects: AppendEffects): Promise<Version[]> {
-    return this.#groups.add(prepareAppend(writes, effects));
+    const append = prepareAppend(writes, effects);
+    const offer = effects.tasks?.length ? this.#options.offer(effects.tasks) : undefined;
+    if (!offer) return this.#groups.add(append);
+    append.isOffered = true;
+    const versions = await this.#groups.add(append).catch((error: unknown) => {
+      offer.cancel();
+      throw error;
+    });
+    offer.begin();
+    return versions;
   }
 
   /** Sends one group. Appends that are known to conflict are refused without asking the server. */
@@ -73,11 +98,9 @@ export class Appender {
   async #sendToServer(group: PreparedAppend[]): Promise<AppendResult[]> {
     try {
       const [append] = group;
-      const results =
-        (group.length === 1 && append && (await this.#sendSingle(append))) ||
-        (await this.#retryShort(group, await this.#sendGroup(group)));
-      this.#reportCommitted(group.filter((_, at) => results[at]?.status === 'fulfilled'));
-      return results;
+      const sent = (group.length === 1 && append && (await this.#sendSingle(append))) || (await this.#sendGroup(group));
+      this.#reportCommitted(group, sent);
+      return await this.#retryShort(group, sent.results);
     } catch (error) {
       const reason = toStoreError(error);
       if (group.length === 1 || !storeErrors.is(reason, 'event-invalid')) return group.map(() => failed(reason));
@@ -85,41 +108,43 @@ export class Appender {
     }
   }
 
-  #reportCommitted(written: PreparedAppend[]): void {
-    const { committed } = this.#options;
-    if (written.some(({ writes }) => writes.some(({ envelopes }) => envelopes.length > 0))) committed('log');
-    if (written.some(({ tasks }) => tasks.length > 0)) committed('tasks');
+  #reportCommitted(group: PreparedAppend[], { results, places }: Sent): void {
+    const { committed, placed } = this.#options;
+    const written = group.flatMap((append, at) => {
+      const result = results[at];
+      return result?.status === 'fulfilled' ? { append, versions: result.value } : [];
+    });
+    if (places.length > 0) placed(toRecords(written, places));
+    else if (written.some(({ append }) => append.writes.some(({ keys }) => keys.length > 0))) committed('log');
+    if (written.some(({ append }) => append.tasks.length > 0 && !append.isOffered)) committed('tasks');
   }
 
   /**
    * Tries the cheaper single-append statement.
    * @returns undefined if there is none for this append, or it wrote nothing: the group statement then says why.
    */
-  async #sendSingle(append: PreparedAppend): Promise<AppendResult[] | undefined> {
+  async #sendSingle(append: PreparedAppend): Promise<Sent | undefined> {
     const single = this.#single.build(append, this.#options.clock.now());
     if (!single) return undefined;
     try {
-      const { rowCount } = await this.#options.database.send(single.statement, single.values);
-      if (rowCount !== single.events) return undefined;
-      return [
-        done(
-          append,
-          append.writes.map((write) => write.expected ?? 0),
-        ),
-      ];
+      const { rows } = await this.#options.database.send<{ place: Place | null }>(single.statement, single.values);
+      if (rows.length !== single.events) return undefined;
+      const before = append.writes.map((write) => write.expected ?? 0);
+      return { results: [done(append, before)], places: rows.flatMap(({ place }) => (place ? [place] : [])) };
     } catch (error) {
       if (isTransientConflict(error)) return undefined;
       throw error;
     }
   }
 
-  async #sendGroup(group: PreparedAppend[], attempt = 1): Promise<AppendResult[]> {
+  async #sendGroup(group: PreparedAppend[], attempt = 1): Promise<Sent> {
     try {
       const { rows } = await this.#options.database.send<AppendGroupRow>(
         APPEND,
         createGroupParameters(group, this.#options.clock.now()),
       );
-      return resultsOf(group, rows[0] ?? { failures: null, heads: null });
+      const [row = { failures: null, heads: null, places: null }] = rows;
+      return { results: resultsOf(group, row), places: row.places ?? [] };
     } catch (error) {
       if (!isTransientConflict(error) || attempt === ATTEMPTS) throw error;
       return this.#sendGroup(group, attempt + 1);

@@ -40,7 +40,7 @@ export interface Database {
  * Session settings. Commits are durable whatever the database's default, and appends rely on READ COMMITTED. Index
  * scans are forced, since each plan is made once, before there are statistics, and must not be remade for each array
  * parameter. The `tradewind.*` settings tell SQL code that this release, unlike earlier ones, updates levels together
- * with events, and has a relay that can track its progress by a position instead of outbox rows.
+ * with events, has a relay that can track its progress by a position instead of outbox rows, and reads a log that a store holds.
  */
 const SETTINGS = {
   synchronous_commit: 'on',
@@ -52,6 +52,7 @@ const SETTINGS = {
   jit: 'off',
   'tradewind.keeps_levels': 'on',
   'tradewind.knows_position': 'on',
+  'tradewind.knows_log': 'on',
 };
 
 /** The sequence that events and outgoing tasks share. */

@@ -6,13 +6,15 @@ export interface PreparedAppend {
   keys: string[];
   /** The number of advisory locks that the append takes. */
   locks: number;
-  writes: { stream: string; expected: number | null; envelopes: string[] }[];
+  writes: { stream: string; expected: number | null; envelopes: string[]; keys: string[] }[];
   /** Versions that the streams are known to have reached: see stream-heads.ts. */
   heads: Map<string, number>;
   inbox?: string;
   /** The stored response, repeated for each of its idempotency keys. */
   responses: string[];
   tasks: string[];
+  /** Set if consumers of this process get the tasks after the commit, so that the relay need not hurry. */
+  isOffered?: boolean;
   timers: string[];
   levels: PreparedLevelChange[];
 }
@@ -40,6 +42,7 @@ export function prepareAppend(writes: StreamWrite[], effects: AppendEffects): Pr
       stream,
       expected: expected === 'any' ? null : expected,
       envelopes: events.map((event) => storableMessageJson(event, event.type)),
+      keys: events.map((event) => event.partitionkey),
     })),
     ...(inbox && { inbox: JSON.stringify({ consumer: inbox.consumer, id: inbox.messageId }) }),
     responses: rowsOf(response).map((row) => storableJson(row, 'answer')),

@@ -2,6 +2,9 @@ import type { Statement } from './database.ts';
 import { lockKeys, namesToLock, type PreparedAppend } from './prepare.ts';
 
 const MAX_EVENTS = 4;
+/** An event's `Place`; null unless the store holds its topic. */
+const PLACE = `case when log_offset is not null then
+  json_build_array(stream, version, log_partition, log_offset, floor(extract(epoch from at) * 1000)) end`;
 
 interface SingleAppend {
   statement: Statement;
@@ -110,10 +113,11 @@ function createStatementText(counts: number[], effects: EffectFlags): string {
   parts.push(
     `locks as materialized (select begin_append(${locks}) as needs_rows)`,
     `ok as materialized (select from locks where ${checks.join(' and ')})`,
-    `stored as (insert into events (stream, version, envelope) select row.* from ok, (values ${rows.join(', ')}) as row returning position)`,
+    `stored as (insert into events (stream, version, envelope) select row.* from ok, (values ${rows.join(', ')}) as row
+      returning position, stream, version, log_partition, log_offset, at)`,
     'queued as (insert into outbox_log (id) select position from stored where (select needs_rows from locks))',
   );
-  return `with ${[...parts, ...createEffectParts(effects, next)].join(',\n')}\nselect from stored`;
+  return `with ${[...parts, ...createEffectParts(effects, next)].join(',\n')}\nselect ${PLACE} as place from stored`;
 }
 
 /**

@@ -5,14 +5,17 @@ import type { Broadcast } from '@tradewind/chassis/postgres/shared/pool.ts';
 import { openBroadcast } from '@tradewind/chassis/postgres/wakeup-broadcast.ts';
 import type { Tracer } from '@tradewind/chassis/tracer.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
+import type { PlacedRecord } from '@tradewind/log/message.ts';
+import type { Tasks } from '@tradewind/tasks/port.ts';
 import type { Continuity } from '../continuity/port.ts';
-import { outboxChannel, type Outbox } from '../outbox.ts';
+import { outboxChannel, type Outbox, type OutboxLane } from '../outbox.ts';
 import type { EventStore, Timer, TimerCount } from '../port.ts';
 import { Appender } from './append.ts';
 import { connect, type Database } from './database.ts';
 import { pruneTable } from './prune.ts';
 import { toStoreError } from './errors.ts';
-import { trackLeadership } from './leadership.ts';
+import { postgresLogHolder, type LogHolder } from './hold-log.ts';
+import { Leadership } from './leadership.ts';
 import { migrate as migrateStore } from './migrate.ts';
 import { postgresOutbox } from './outbox.ts';
 import { takeBack } from './take-back.ts';
@@ -39,6 +42,10 @@ export interface PostgresEventStoreOptions {
   watch?: WatchConnections | undefined;
   /** Migrates the database, for a service that adds its own tables. Default: only the store's tables. */
   migrate?: (url: string) => Promise<void>;
+  /** Lets commands reach the consumers of this process before the relay publishes them. The relay must use the same adapter. */
+  offer?: Tasks['offer'];
+  /** Called with the new records after each commit, if the store holds its topic. */
+  onPlaced?(records: PlacedRecord[]): void;
 }
 
 const CHANNEL = 'tradewind_outbox';
@@ -66,7 +73,7 @@ const HASTEN_TIMERS = { name: 'hasten-timers', text: 'update timers set due_at =
  */
 export async function openPostgresEventStore(
   options: PostgresEventStoreOptions,
-): Promise<EventStore & Outbox & { continuity: Continuity }> {
+): Promise<EventStore & Outbox & { continuity: Continuity; holder: LogHolder }> {
   const { url, clock, wakeup, connections = 2, notify = true, migrate = migrateStore } = options;
   await migrate(url).catch((error: unknown) => {
     throw toStoreError(error);
@@ -77,28 +84,47 @@ export async function openPostgresEventStore(
     : undefined;
   const bind = (run: string) => createStore(database.bind(run), notices, options);
   const { identify, advancePositions } = database;
-  return { ...createStore(database, notices, options), continuity: { identify, advancePositions, bind } };
+  const store = createStore(database, notices, options);
+  return {
+    ...store,
+    continuity: { identify, advancePositions, bind },
+    holder: postgresLogHolder(url, database, store),
+  };
 }
 
 /** Creates a store on open connections. It shares no cached state with other stores on the same connections. */
 function createStore(
   database: Database,
   notices: Broadcast | undefined,
-  { url, topic, name, clock, wakeup, tracer, connections = 2, groupSize = 64 }: PostgresEventStoreOptions,
+  {
+    url,
+    topic,
+    name,
+    clock,
+    wakeup,
+    tracer,
+    offer,
+    onPlaced,
+    connections = 2,
+    groupSize = 64,
+  }: PostgresEventStoreOptions,
 ): EventStore & Outbox {
-  const { outbox, leads } = trackLeadership(postgresOutbox(database, topic));
+  const leadership = new Leadership(postgresOutbox(database, topic), clock);
+  const committed = (lane: OutboxLane): void => {
+    const channel = outboxChannel(name, lane);
+    wakeup?.wake(channel);
+    if (!leadership.leads(lane)) notices?.send([channel]);
+  };
   const appender = new Appender({
     database,
     clock,
     width: connections,
     size: groupSize,
-    committed(lane) {
-      const channel = outboxChannel(name, lane);
-      wakeup?.wake(channel);
-      if (!leads(lane)) notices?.send([channel]);
-    },
+    committed,
+    placed: (records) => onPlaced?.(records),
+    offer: (tasks) => (leadership.mayOffer ? offer?.(tasks, () => committed('tasks')) : undefined),
   });
-  const responses = new PostgresResponses(database);
+  const responses = new PostgresResponses(database, clock);
   const append = responses.marking((writes, effects = {}) => appender.append(writes, effects));
   return {
     append: tracer ? traceAppend(append, tracer, databaseOf(url)) : append,
@@ -116,18 +142,19 @@ function createStore(
     async rescheduleTimersAfter(latest, dueAt) {
       await database.query(HASTEN_TIMERS, [latest, dueAt]);
     },
-    ...outbox,
-    ...upkeep(database),
+    ...leadership.outbox,
+    ...upkeep(database, responses),
     async close() {
       await Promise.all([notices?.close(), database.close()]);
     },
   };
 }
 
-function upkeep(database: Database): Pick<EventStore, 'prune' | 'ping'> {
+function upkeep(database: Database, responses: PostgresResponses): Pick<EventStore, 'prune' | 'ping'> {
   return {
     async prune(before) {
       await pruneTable(database, 'inbox', before.inbox);
+      responses.forget();
       await pruneTable(database, 'answers', before.answers);
     },
     ping: () => database.ping(),

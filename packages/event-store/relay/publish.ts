@@ -38,12 +38,17 @@ function groupByTopic(
 }
 
 /** Publishes to the work queues. */
-export function publishToTasks(tasks: Pick<Tasks, 'publish'>): PublishRows {
+export function publishToTasks(tasks: Pick<Tasks, 'publish' | 'offer'>): PublishRows {
   return (rows) =>
     tasks.publish(
       rows
         .flatMap((row) => (row.lane === 'tasks' ? [row] : []))
-        .map(({ exchange, routingKey, envelope }) => ({ exchange, routingKey, envelope })),
+        .map(({ exchange, routingKey, envelope, redelivered }) => ({
+          exchange,
+          routingKey,
+          envelope,
+          ...(redelivered && tasks.offer && { redelivered }),
+        })),
     );
 }
 

@@ -17,7 +17,7 @@ export interface RelayOptions {
   name: string;
   outbox: Outbox;
   log: Pick<Log, 'publish'> & Partial<Pick<Log, 'features'>>;
-  tasks: Pick<Tasks, 'publish'> & Partial<Pick<Tasks, 'features'>>;
+  tasks: Pick<Tasks, 'publish' | 'offer'> & Partial<Pick<Tasks, 'features'>>;
   wakeup: Wakeup;
   clock: Clock;
   random: Random;
@@ -27,6 +27,8 @@ export interface RelayOptions {
   /** This relay's name as the holder of a lease. Default: a random one. */
   holder?: string | undefined;
   partsOf?: PartsOf;
+  /** Set if the store holds its topic, so that no event ever waits. */
+  holdsLog?: boolean | undefined;
   settings?: Partial<RelaySettings>;
 }
 
@@ -39,6 +41,8 @@ const DEFAULTS: RelaySettings = {
   trailMs: 2_000,
   fullScanMs: 10_000,
 };
+/** A lane without work keeps a leader, since alerts ask for one. */
+const WITHOUT_WORK = { ttlMs: 30_000, pollMs: 10_000 };
 
 /**
  * Publishes outbox rows, then removes them: each at least once, the rows of a key in their order. The log and the work
@@ -63,13 +67,14 @@ export function createRelay({ log, tasks, settings, partsOf, tracer = noTracer, 
     leads: (lane) => newest.some((worker) => worker.lane === lane && worker.leads),
   });
   const common = { ...options, holder, counts, settings: { ...DEFAULTS, ...settings } };
+  const ofLog = { ...common.settings, ...(options.holdsLog && WITHOUT_WORK) };
   const toLog = tracePublishing(publishToLog(log, partsOf), tracer, log.features?.adapter ?? 'log');
   const toTasks = tracePublishing(publishToTasks(tasks), tracer, tasks.features?.adapter ?? 'tasks');
   return {
     start(outbox) {
       const workers = (newest = [
-        new RelayWorker({ ...common, outbox, lane: 'log', send: toLog }),
-        new RelayWorker({ ...common, outbox, lane: 'tasks', send: toTasks }),
+        new RelayWorker({ ...common, outbox, lane: 'log', send: toLog, settings: ofLog }),
+        new RelayWorker({ ...common, outbox, lane: 'tasks', send: toTasks, passesAtStop: tasks.offer !== undefined }),
       ]);
       for (const worker of workers) worker.start();
       return {

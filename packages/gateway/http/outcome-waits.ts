@@ -1,6 +1,8 @@
 import type { HttpRequest, HttpResponse } from '@tradewind/chassis/http/client.ts';
 import type { RawRequest } from '@tradewind/chassis/http/raw.ts';
 import type { Caller } from '@tradewind/chassis/http/route.ts';
+import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
+import { Signal } from '@tradewind/log/group/signal.ts';
 import { OUTCOME_PENDING, preferredWait } from '@tradewind/declaration/routes/prefer-wait.ts';
 import type { LogReadersOptions } from './log-readers.ts';
 
@@ -10,8 +12,17 @@ const MAX_WAITING = 1_000;
 const PAUSE_SHARE = 0.25;
 const MIN_PAUSE_MS = 20;
 const MAX_PAUSE_MS = 1_000;
+/** Where every outcome is hinted, a pause only makes up for a hint that came before the wait began. */
+const MIN_HINTED_PAUSE_MS = 500;
 
-type Options = Omit<LogReadersOptions, 'http'>;
+/** The hints of sagas that are decided in the gateway's own process. */
+export interface OutcomeHints {
+  wakeup: Pick<Wakeup, 'listen'>;
+  /** Whether no other process decides sagas. */
+  isComplete(): boolean;
+}
+
+type Options = Omit<LogReadersOptions, 'http'> & { hints?: OutcomeHints | undefined };
 
 /** A request as the client has sent it, and as the service got it. */
 interface Asked {
@@ -26,7 +37,7 @@ interface Asked {
  */
 export class OutcomeWaits {
   readonly #options: Options;
-  readonly #waiting = new Set<AbortController>();
+  readonly #waiting = new Set<Signal>();
   #isStopping = false;
 
   constructor(options: Options) {
@@ -36,7 +47,7 @@ export class OutcomeWaits {
   /** @param accepted the service's first answer. It is returned if no other tells the outcome in time. */
   async wait(asked: Asked, accepted: HttpResponse): Promise<HttpResponse> {
     const mayWait = !this.#isStopping && this.#waiting.size < MAX_WAITING;
-    const decided = mayWait ? await this.#poll(asked) : undefined;
+    const decided = mayWait ? await this.#poll(asked, accepted.headers[OUTCOME_PENDING] ?? '') : undefined;
     const answer = decided ?? accepted;
     // Only the first answer tells whether the client itself has repeated its request.
     const isOwn = (name: string) =>
@@ -47,23 +58,22 @@ export class OutcomeWaits {
   /** Ends every wait now with its 202, and begins no further one. */
   interruptWaits(): void {
     this.#isStopping = true;
-    for (const waiting of this.#waiting) waiting.abort();
+    for (const waiting of this.#waiting) waiting.raise();
   }
 
-  async #poll({ raw: { headers, signal: gone }, request, caller }: Asked): Promise<HttpResponse | undefined> {
-    const { ask, clock, timeoutMs } = this.#options;
-    const waiting = new AbortController();
-    const { signal } = waiting;
-    if (gone?.aborted) return undefined;
-    gone?.addEventListener('abort', () => waiting.abort(), { once: true });
+  async #poll({ raw: { headers, signal: gone }, request, caller }: Asked, channel: string) {
+    const { ask, clock, timeoutMs, hints } = this.#options;
+    const due = new Signal(clock);
+    gone?.addEventListener('abort', () => due.raise(), { once: true });
+    const unlisten = hints?.wakeup.listen(channel, () => due.raise());
     const [begun, waitMs] = [clock.elapsed(), 1_000 * preferredWait(headers)];
     const waited = () => clock.elapsed() - begun;
-    this.#waiting.add(waiting);
+    const isOver = () => this.#isStopping || gone?.aborted === true;
+    this.#waiting.add(due);
     try {
-      while (waited() < waitMs) {
-        const pauseMs = Math.min(Math.max(PAUSE_SHARE * waited(), MIN_PAUSE_MS), MAX_PAUSE_MS);
-        await clock.sleep(Math.min(pauseMs, waitMs - waited()), signal);
-        if (signal.aborted) break;
+      while (waited() < waitMs && !isOver()) {
+        await due.wait(Math.min(this.#pauseAfter(waited()), waitMs - waited()));
+        if (isOver()) break;
         const deadline = clock.now() + Math.min(Math.max(waitMs - waited(), MAX_PAUSE_MS), timeoutMs);
         // The saga has started, so a repetition may be shed first, and its failure is not the request's.
         const answer = await ask({ ...request, priority: 0, acceptsRest: false, deadline }, caller).catch(
@@ -73,8 +83,14 @@ export class OutcomeWaits {
       }
       return undefined;
     } finally {
-      this.#waiting.delete(waiting);
+      unlisten?.();
+      this.#waiting.delete(due);
     }
+  }
+
+  #pauseAfter(waitedMs: number): number {
+    const leastMs = this.#options.hints?.isComplete() ? MIN_HINTED_PAUSE_MS : MIN_PAUSE_MS;
+    return Math.min(Math.max(PAUSE_SHARE * waitedMs, leastMs), MAX_PAUSE_MS);
   }
 }
 

@@ -39,10 +39,15 @@ const SEQUENCES: Sequence[] = [
  * Creates one connection, opened on demand, which runs one statement at a time.
  * @param durable whether a commit waits for the disk. Positions and leases need not: after a crash of the server,
  * leases are acquired again, and records after the last durable position are read again.
+ * @param isStore set for the database of an event store that holds a topic.
  */
 export function connectLogDatabase(
   url: string,
-  { durable, ...options }: { durable: boolean } & Pick<PostgresPoolOptions, 'watch' | 'preconditions'>,
+  {
+    durable,
+    isStore,
+    ...options
+  }: { durable: boolean; isStore?: true } & Pick<PostgresPoolOptions, 'watch' | 'preconditions'>,
 ): LogDatabase {
   const pool = new PostgresPool({
     ...options,
@@ -51,7 +56,7 @@ export function connectLogDatabase(
     connections: 1,
     settings: { ...SETTINGS, synchronous_commit: durable ? 'on' : 'off' },
     queryTimeoutMs: 15_000,
-    onConnect: (connection) => advanceSequences(connection, SEQUENCES),
+    ...(!isStore && { onConnect: (connection) => advanceSequences(connection, SEQUENCES) }),
   });
   return {
     async rows({ name, text }, values = []) {

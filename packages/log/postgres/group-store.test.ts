@@ -6,6 +6,7 @@ import { postgresGroupStore } from './group-store.ts';
 import { migrate } from './migrate.ts';
 import { PostgresReader } from './reader.ts';
 import { RecentRecords } from './recent-records.ts';
+import { Stores } from './stores.ts';
 import { TopicCache } from './topics.ts';
 
 groupStoreConformance('PostgreSQL', async () => {
@@ -18,7 +19,7 @@ groupStoreConformance('PostgreSQL', async () => {
       durable,
       quick,
       topics,
-      reader: new PostgresReader(quick, topics),
+      reader: new PostgresReader(quick, topics, new Stores(url, () => quick)),
       recent: new RecentRecords(systemClock),
     }),
     topic: (name) => topics.ensure([{ name, partitions: 1 }]),

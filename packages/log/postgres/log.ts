@@ -7,17 +7,20 @@ import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import { groupChannel, GroupMember, wakeReaders, type GroupRuntime } from '../group/member.ts';
+import type { PlacedRecord } from '../message.ts';
 import { spreadOver } from '../partition-count.ts';
 import type { Log } from '../port.ts';
 import { connectLogDatabase } from './database.ts';
 import { postgresLogFeatures } from './features.ts';
 import { evictMembers, postgresGroupStore } from './group-store.ts';
+import { postgresHolding, type Holding } from './holding.ts';
 import { migrate } from './migrate.ts';
-import { postgresPositions } from './positions.ts';
+import { PostgresPositions } from './positions.ts';
 import { PostgresPublisher } from './publisher.ts';
 import { PostgresReader } from './reader.ts';
 import { RecentRecords } from './recent-records.ts';
 import { startRetention } from './retention.ts';
+import { Stores } from './stores.ts';
 import { TopicCache } from './topics.ts';
 
 export interface PostgresLogOptions {
@@ -42,7 +45,9 @@ export interface PostgresLogOptions {
   preconditions?: Precondition[];
 }
 
-export interface PostgresLog extends Log {
+export interface PostgresLog extends Log, Holding {
+  /** Tells the readers of a topic of the records that its store has just committed. */
+  announce(topic: string, records: PlacedRecord[]): void;
   /** Frees the partitions of a `holder` that has died, without waiting for its leases to expire. */
   evict(holder: string): Promise<void>;
 }
@@ -77,7 +82,16 @@ export async function openPostgresLog(options: PostgresLogOptions): Promise<Post
   const notices = await openBroadcast({ url, channel: CHANNEL, clock, onWakeup });
   const wakeup = notifyingWakeup(options.wakeup, notices);
   const topics = new TopicCache(durable);
-  const reader = new PostgresReader(quick, topics);
+  const stores = new Stores(url, (own) =>
+    connectLogDatabase(own, { durable: false, isStore: true, watch, preconditions }),
+  );
+  const reader = new PostgresReader(quick, topics, stores);
+  const { ends, lag, groups, seek, truncate, noteEnds } = new PostgresPositions({
+    database: durable,
+    topics,
+    stores,
+    leaseMs,
+  });
   const publisher = new PostgresPublisher(durable, (records) => recent.add(records));
   const runtime: GroupRuntime = {
     store: postgresGroupStore({ durable, quick, topics, reader, recent }),
@@ -101,6 +115,7 @@ export async function openPostgresLog(options: PostgresLogOptions): Promise<Post
     },
     async subscribe(subscription, handle) {
       recent.watch(subscription.topics);
+      if (subscription.from === 'end') for (const topic of subscription.topics) await noteEnds(topic);
       const id = options.holder === undefined ? random.id() : `${options.holder}:${random.id()}`;
       const member = new GroupMember(runtime, id, subscription, handle);
       await member.start(subscription.from ?? 'beginning');
@@ -111,14 +126,19 @@ export async function openPostgresLog(options: PostgresLogOptions): Promise<Post
       const [fetched] = await reader.fetch([{ topic, partition, from, limit }]);
       return fetched?.records ?? [];
     },
-    ...postgresPositions(durable, topics, leaseMs),
+    ...{ ends, lag, groups, seek, truncate },
+    ...postgresHolding(durable, topics, stores),
+    announce(topic, records) {
+      recent.add(records.map((each) => ({ ...each, topic })));
+      wakeReaders(wakeup, topic, records);
+    },
     async evict(holder) {
       for (const group of await evictMembers(quick, `${holder}:`)) wakeup.wake(groupChannel(group));
     },
     async close() {
       await Promise.all([...members].map((member) => member.stop()));
       await retention.stop();
-      await Promise.all([notices.close(), durable.close(), quick.close()]);
+      await Promise.all([notices.close(), durable.close(), quick.close(), stores.close()]);
     },
   };
 }

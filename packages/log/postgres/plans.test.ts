@@ -7,6 +7,7 @@ import { messages } from '../conformance/harness.ts';
 import { connectLogDatabase } from './database.ts';
 import { openPostgresLog } from './log.ts';
 import { PostgresReader } from './reader.ts';
+import { Stores } from './stores.ts';
 import { TopicCache } from './topics.ts';
 
 const RECORDS = 10_000;
@@ -16,7 +17,7 @@ test('a read of a long log is not planned anew each time, and touches only the r
   const log = await openPostgresLog({ url, clock, random, wakeup: localWakeup() });
   const database = connectLogDatabase(url, { durable: false });
   const ask = async (text: string) => Number((await database.rows({ name: '', text }))[0]?.[0]);
-  const reader = new PostgresReader(database, new TopicCache(database));
+  const reader = new PostgresReader(database, new TopicCache(database), new Stores(url, () => database));
   const read = async () => (await reader.fetch([{ topic: 'long', partition: 0, from: 5, limit: 2 }]))[0]!.records;
   try {
     await log.ensureTopics([{ name: 'long', partitions: 1 }]);

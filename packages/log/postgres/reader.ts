@@ -3,35 +3,45 @@ import type { FetchResult, TopicPartition, PartitionRead } from '../group/store.
 import { decodeMessages } from '../message.ts';
 import type { LogRecord, Message } from '../port.ts';
 import type { LogDatabase } from './database.ts';
+import type { Stores } from './stores.ts';
 import type { TopicCache } from './topics.ts';
 
 /**
- * Reads all partitions in one statement, with a row for each. Offsets have no gaps, so the first one gives the others.
+ * Builds the query that reads all partitions, with a row for each. Offsets have no gaps, so the first one gives the others.
  * Messages are joined to one JSON text, which is cheaper than a row for each. `$4` limits the stored bytes for each partition, but
  * one record always comes.
  */
-const FETCH = {
-  name: 'log-fetch',
-  text: `
+const selectPages = ({ sizes, size, records, id }: Record<'sizes' | 'size' | 'records' | 'id', string>) => `
   select wanted.n, page.first, page.taken_at, page.messages
-  from unnest($1::int[], $2::bigint[], $3::int[]) with ordinality as wanted (partition_id, from_offset, most, n)
+  from unnest($1::int[], $2::bigint[], $3::int[]) with ordinality as wanted (id, from_offset, most, n)
   cross join lateral (
     select max(record_offset) as last
     from (
       select record_offset, sum(size) over (order by record_offset rows unbounded preceding) - size as before
       from (
-        select record_offset, octet_length(body) as size from log.entries
-        where partition_id = wanted.partition_id and record_offset >= wanted.from_offset
+        select record_offset, ${size} as size from ${sizes}
+        where ${id} = wanted.id and record_offset >= wanted.from_offset
         order by record_offset limit wanted.most) as next_ones
     ) as measured
     where before < $4) as reach
   cross join lateral (
     select min(record_offset) as first, string_agg(taken_at::text, ',') as taken_at, string_agg(message, ',') as messages
     from (
-      select record_offset, taken_at, message from log.records
-      where partition_id = wanted.partition_id and record_offset between wanted.from_offset and reach.last
+      select record_offset, taken_at, message from ${records}
+      where ${id} = wanted.id and record_offset between wanted.from_offset and reach.last
       order by record_offset) as record) as page
-  where page.first is not null`,
+  where page.first is not null`;
+
+/** A further row without times names the store that holds a partition, and the offset from which it does. */
+const FETCH = {
+  name: 'log-fetch',
+  text: `${selectPages({ sizes: 'log.entries', size: 'octet_length(body)', records: 'log.records', id: 'partition_id' })}
+  union all
+  select partition_id, store_from, null, store from log.partitions where partition_id = any ($1) and store is not null`,
+};
+const FETCH_FROM_STORE = {
+  name: 'store-fetch',
+  text: selectPages({ sizes: 'log_records', size: 'size', records: 'log_records', id: 'partition' }),
 };
 
 const MAX_FETCH_BYTES = 8_000_000;
@@ -39,14 +49,19 @@ const MAX_FETCH_BYTES = 8_000_000;
 const minLengthOf = (bytes: number): number => bytes / 3;
 
 type ResolvedRead = PartitionRead & { id: number };
+type Page = [n: string, first: string, taken: string | null, messages: string];
 
 /** Reads from the log in PostgreSQL. Concurrent calls share a statement. */
 export class PostgresReader {
   readonly #database: LogDatabase;
   readonly #topics: TopicCache;
+  readonly #stores: Stores;
+  /** The partitions that stores are known to hold, by id. That never ends. */
+  readonly #held = new Map<number, { store: string; from: number }>();
   readonly #calls: Batcher<ResolvedRead[], FetchResult[]>;
 
-  constructor(database: LogDatabase, topics: TopicCache) {
+  constructor(database: LogDatabase, topics: TopicCache, stores: Stores) {
+    this.#stores = stores;
     this.#database = database;
     this.#topics = topics;
     this.#calls = new Batcher({ send: (calls) => this.#send(calls), weigh: (call) => call.length, maxWeight: 64 });
@@ -70,16 +85,39 @@ export class PostgresReader {
       if (!same || same.limit < wanted.limit) asked.set(readKey(wanted), wanted);
     }
     const all = [...asked.values()];
-    const bytes = Math.floor(MAX_FETCH_BYTES / all.length);
-    const rows = await this.#database.rows(FETCH, [
-      all.map((each) => each.id),
-      all.map((each) => each.from),
-      all.map((each) => each.limit),
-      bytes,
-    ]);
-    const fetched = decodeRows(all, rows as [string, string, string, string][], minLengthOf(bytes));
+    const fetched = await this.#fetchOwn(all.filter(({ id, from }) => from < (this.#held.get(id)?.from ?? Infinity)));
+    const rest = all.filter((each) => this.#held.has(each.id) && !fetched.has(readKey(each)));
+    const ofStores = [...Map.groupBy(rest, ({ id }) => this.#held.get(id)?.store ?? '')].map(([store, own]) =>
+      this.#fetchFromStore(store, own),
+    );
+    for (const [key, result] of (await Promise.all(ofStores)).flatMap((each) => [...each])) fetched.set(key, result);
     return calls.map((call) => call.map((wanted) => limitResult(wanted.limit, fetched.get(readKey(wanted)))));
   }
+
+  async #fetchOwn(wanted: ResolvedRead[]): Promise<Map<string, FetchResult>> {
+    if (wanted.length === 0) return new Map();
+    const rows = (await this.#database.rows(FETCH, parametersOf(wanted, 'id'))) as Page[];
+    for (const [id, from, taken, store] of rows)
+      if (taken === null) this.#held.set(Number(id), { store, from: Number(from) });
+    const fetched = decodeRows(wanted, rows);
+    for (const each of wanted.filter(({ id }) => this.#held.has(id))) {
+      const result = fetched.get(readKey(each));
+      if (result) result.more = true;
+    }
+    return fetched;
+  }
+
+  async #fetchFromStore(store: string, wanted: ResolvedRead[]): Promise<Map<string, FetchResult>> {
+    const rows = await this.#stores.database(store).rows(FETCH_FROM_STORE, parametersOf(wanted, 'partition'));
+    return decodeRows(wanted, rows as Page[]);
+  }
+}
+
+const bytesForEach = ({ length }: ResolvedRead[]): number => Math.floor(MAX_FETCH_BYTES / length);
+
+function parametersOf(wanted: ResolvedRead[], id: 'id' | 'partition'): unknown[] {
+  const columns = ([id, 'from', 'limit'] as const).map((column) => wanted.map((each) => each[column]));
+  return [...columns, bytesForEach(wanted)];
 }
 
 function readKey({ id, from }: ResolvedRead): string {
@@ -90,15 +128,12 @@ function limitResult(limit: number, { records, more }: FetchResult = { records: 
   return records.length < limit ? { records, more } : { records: records.slice(0, limit), more: true };
 }
 
-function decodeRows(
-  wanted: ResolvedRead[],
-  rows: [string, string, string, string][],
-  full: number,
-): Map<string, FetchResult> {
+function decodeRows(wanted: ResolvedRead[], rows: Page[]): Map<string, FetchResult> {
+  const full = minLengthOf(bytesForEach(wanted));
   const fetched = new Map<string, FetchResult>();
   for (const [n, first, taken, messages] of rows) {
     const where = wanted[Number(n) - 1];
-    if (!where) continue;
+    if (!where || taken === null) continue;
     const records = toLogRecords(where, Number(first), JSON.parse(`[${taken}]`) as number[], decodeMessages(messages));
     fetched.set(readKey(where), { records, more: messages.length >= full });
   }

@@ -1,7 +1,7 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { partitionChannel } from '../group/member.ts';
 import type { FetchResult, PartitionRead, TopicPartition } from '../group/store.ts';
-import { decodeMessage } from '../message.ts';
+import { decodeMessage, type PlacedRecord } from '../message.ts';
 import type { LogRecord } from '../port.ts';
 
 /** A member that lags by more than this reads from the database. */
@@ -9,14 +9,8 @@ const KEEP_MS = 1_000;
 /** Limit on the size of the kept records of all partitions, in UTF-16 units. */
 const MAX_LENGTH = 8_000_000;
 
-/** A record that this process has published, and whose commit the server has confirmed. */
-export interface PublishedRecord extends TopicPartition {
-  offset: number;
-  /** When the log appended the record, in epoch milliseconds. */
-  at: number;
-  /** The message, as `encodeMessage` wrote it. */
-  line: string;
-}
+/** A record that this process has published. */
+export type PublishedRecord = PlacedRecord & TopicPartition;
 
 interface KeptRecord {
   published: PublishedRecord;
@@ -77,6 +71,8 @@ export class RecentRecords {
     const channel = partitionChannel(published);
     const kept = this.#partitions.get(channel) ?? [];
     this.#partitions.set(channel, kept);
+    // The answers of two connections may overtake each other. A reader of the earlier record must not stop after it.
+    if ((kept.at(-1)?.published.offset ?? -1) > published.offset) return this.#drop(kept, kept.length);
     const fits = this.#length + published.line.length <= MAX_LENGTH;
     if (!fits || kept.at(-1)?.published.offset !== published.offset - 1) this.#drop(kept, kept.length);
     if (!fits) return;

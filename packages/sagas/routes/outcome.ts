@@ -1,5 +1,5 @@
 import type { RouteResponse } from '@tradewind/chassis/http/route.ts';
-import { MAX_WAIT_SECONDS, OUTCOME_PENDING } from '@tradewind/declaration/routes/prefer-wait.ts';
+import { MAX_WAIT_SECONDS, outcomeChannel, OUTCOME_PENDING } from '@tradewind/declaration/routes/prefer-wait.ts';
 import { writtenSchema } from '@tradewind/declaration/routes/write-request.ts';
 import { encodeWrite } from '@tradewind/declaration/routes/write-token.ts';
 import { scopedId } from '@tradewind/messages/tenant.ts';
@@ -26,10 +26,15 @@ export async function withOutcome(
   const written = writtenSchema.safeParse(accepted.body).data;
   if (!written) return accepted;
   // The stored response has the id, since each repetition of a request without one makes another.
-  const { stream, version, state } = await sagas.loadVersioned(scopedId(tenant, written.id));
-  const outcome = outcomeOf(state);
-  if (!outcome) return { ...accepted, headers: { ...accepted.headers, [OUTCOME_PENDING]: '1' } };
-  const after = encodeWrite({ service: sagas.definition.contract.service, stream, version });
+  const id = scopedId(tenant, written.id);
+  const cached = sagas.peek(id);
+  // An outcome never changes, and a saga that this request has started is as the cache has it.
+  const isCurrent = outcomeOf(cached.state) || (cached.version > 0 && !accepted.headers?.['idempotent-replay']);
+  const { stream, version, state } = isCurrent ? cached : await sagas.loadVersioned(id);
+  const [outcome, { service }] = [outcomeOf(state), sagas.definition.contract];
+  if (!outcome)
+    return { ...accepted, headers: { ...accepted.headers, [OUTCOME_PENDING]: outcomeChannel(service, stream) } };
+  const after = encodeWrite({ service, stream, version });
   const headers = { ...accepted.headers, 'preference-applied': `wait=${seconds}` };
   return { status: 200, headers, body: { ...written, after, outcome, ...cancellationOf(state) } };
 }

@@ -1,6 +1,7 @@
 import { messageFields } from '@tradewind/chassis/log-fields.ts';
 import { EventWriter } from '@tradewind/declaration/commands/own-events.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
+import { outcomeChannel } from '@tradewind/declaration/routes/prefer-wait.ts';
 import type { Aggregates, VersionedState } from '@tradewind/event-store/aggregates.ts';
 import type { AppendEffects, OutgoingTask, StreamWrite } from '@tradewind/event-store/port.ts';
 import type { Envelope, Lineage } from '@tradewind/messages/envelope.ts';
@@ -39,7 +40,7 @@ export interface Change {
 
 export interface ChangeParts {
   definition: SagaDefinition;
-  context: Pick<PartContext, 'contract' | 'runtime'>;
+  context: Pick<PartContext, 'contract' | 'runtime' | 'wakeup'>;
   journal: Journal;
   states: Aggregates<SagaState, JournalEntry>;
   commands: SagaCommands;
@@ -88,6 +89,7 @@ export class SagaChanges {
         concluded?.committed();
         timers.learn(id, input, before.state, result);
         count(result.events);
+        if (result.conclusion) context.wakeup?.wake(outcomeChannel(context.contract.service, before.stream));
         this.#reportFailure(result, occasion);
       },
     };

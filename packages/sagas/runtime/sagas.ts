@@ -25,7 +25,7 @@ import { SagaTimers, type TimerSettings } from './saga-timers.ts';
 import { toFailedSaga, type FailedSaga, type TimerData } from './timer.ts';
 
 interface SagasOptions extends TimerSettings, Pick<ChangeParts, 'subject' | 'count'> {
-  context: Pick<PartContext, 'contract' | 'runtime' | 'store' | 'personal'>;
+  context: Pick<PartContext, 'contract' | 'runtime' | 'store' | 'personal' | 'wakeup'>;
   /**
    * Returns the plan for a new saga.
    * @throws CodedError `saga-not-deployed`
@@ -137,6 +137,11 @@ export class Sagas implements Kin {
 
   loadVersioned(id: string): Promise<VersionedState<SagaState>> {
     return this.#states.loadOne(this.#streamOf(id), true);
+  }
+
+  /** Returns a saga as this process last knew it, without a read. Its version is 0 if it is not cached. */
+  peek(id: string): VersionedState<SagaState> {
+    return this.#states.cachedOrInitial(this.#streamOf(id));
   }
 
   /** Returns the input of a saga, at its current version; undefined if there is no such saga. */

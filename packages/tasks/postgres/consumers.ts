@@ -6,6 +6,7 @@ import type { Consumer, Delivery, DeliveryOutcome, Topology } from '../port.ts';
 import { decideSettlement } from '../settlement.ts';
 import { assertOwnQueue, queueChannel, requireQueue, splitTemporaryQueues } from '../topology.ts';
 import type { ClaimedDelivery } from './consumed-queue.ts';
+import type { DirectDeliveries } from './direct-deliveries.ts';
 import type { FetchLoop } from './fetch-loop.ts';
 import type { ConsumerSession, SessionKeeper } from './session.ts';
 import type { TopologyCache } from './topology-cache.ts';
@@ -16,6 +17,7 @@ interface Options {
   wakeup: Wakeup;
   sessionKeeper: SessionKeeper;
   fetchLoop: FetchLoop;
+  direct: Pick<DirectDeliveries, 'settle'>;
   topologies: TopologyCache;
   /** The longest time that a stopping consumer waits for the server. */
   timeoutMs: number;
@@ -48,7 +50,7 @@ export class PostgresConsumers {
     prefetch: number,
     handle: (delivery: Delivery) => Promise<DeliveryOutcome>,
   ): Promise<Consumer> {
-    const { sessionKeeper, fetchLoop, topologies, wakeup, random } = this.#options;
+    const { sessionKeeper, fetchLoop, direct, topologies, wakeup, random } = this.#options;
     const session = await sessionKeeper.current();
     assertOwnQueue(name, requireQueue(await topologies.refresh(), name), session.id);
     const worker: DeliveryWorker<ClaimedDelivery> = new DeliveryWorker({
@@ -60,7 +62,9 @@ export class PostgresConsumers {
           retries,
           delivery: { attempt },
         } = claimed;
-        fetchLoop.settle({ claimed, settlement: decideSettlement(outcome, { attempt, retries }, queue.retry, random) });
+        const settlement = decideSettlement(outcome, { attempt, retries }, queue.retry, random);
+        if (!direct.settle(claimed, settlement)) fetchLoop.settle({ claimed, settlement });
+        fetchLoop.consumed(name)?.startOffers();
       },
     });
     fetchLoop.addConsumer(name, worker);
@@ -77,6 +81,8 @@ export class PostgresConsumers {
 
   async close(): Promise<void> {
     await Promise.all([...this.#stops].map((stop) => stop()));
+    // The outcome of an offered message may have been settled after its consumer stopped.
+    await this.#options.fetchLoop.flushed(this.#options.timeoutMs);
   }
 
   async #stop(name: string, worker: DeliveryWorker<ClaimedDelivery>): Promise<void> {

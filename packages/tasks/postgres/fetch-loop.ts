@@ -1,6 +1,7 @@
 import { pollingClock, type Clock } from '@tradewind/chassis/clock.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { DeliveryWorker } from '../delivery-worker.ts';
+import { tasksErrors } from '../port.ts';
 import type { TasksDatabase } from './database.ts';
 import { isSessionOver, isTopologyChanged } from './failure.ts';
 import { ConsumedQueue, type ClaimedDelivery } from './consumed-queue.ts';
@@ -11,6 +12,7 @@ import { runStep, type QueueFetch } from './step.ts';
 import type { TopologyCache } from './topology-cache.ts';
 
 const RECOVER = { name: 'tasks-recover', text: 'select tasks.recover($1, $2, $3) as stands' };
+const ADOPT = { name: 'tasks-adopt', text: 'select id::float8 from tasks.adopt($1, $2, $3, $4) as id order by id' };
 
 /** The most settlements (outcomes of deliveries) that one statement of the fetch loop writes. */
 const MAX_SETTLEMENTS = 1_000;
@@ -76,7 +78,7 @@ export class FetchLoop {
     this.#queues.set(queue, consumed);
     consumed.addConsumer(worker);
     this.#pollLater();
-    this.#stepSoon();
+    this.stepSoon();
   }
 
   /**
@@ -84,15 +86,39 @@ export class FetchLoop {
    * @returns whether it was the last of its queue.
    */
   async removeConsumer(queue: string, worker: DeliveryWorker<ClaimedDelivery>, ms: number): Promise<boolean> {
-    await this.#flushed(ms);
+    await this.flushed(ms);
     if (this.#queues.get(queue)?.removeConsumer(worker) !== true) return false;
     this.#queues.delete(queue);
     return true;
   }
 
+  /** Returns a queue, if this process consumes it. */
+  consumed(queue: string): ConsumedQueue | undefined {
+    return this.#queues.get(queue);
+  }
+
+  /**
+   * Gives rows to deliveries that have begun without one, as taken by this process's session.
+   * @param onStored is called in the moment in which the deliveries get their ids.
+   * @throws CodedError `tasks-unavailable`
+   */
+  async adopt(begun: { claimed: ClaimedDelivery; line: string }[], onStored: () => void): Promise<void> {
+    const { database, sessionKeeper } = this.#options;
+    const session = await sessionKeeper.current();
+    const [queues, lines] = [begun.map(({ claimed }) => claimed.queue.id), begun.map(({ line }) => line)];
+    try {
+      const rows = await database.rows<{ id: number }>(ADOPT, [session.id, session.epoch, queues, `[${lines.join()}]`]);
+      for (const [at, { claimed }] of begun.entries()) Object.assign(claimed, rows[at], { session: session.id });
+      onStored();
+    } catch (error) {
+      this.#unsure = true;
+      throw isSessionOver(error) ? tasksErrors.error('tasks-unavailable', 'the session is over') : error;
+    }
+  }
+
   settle(settled: PendingSettlement): void {
     this.#settlements.add(settled);
-    this.#stepSoon();
+    this.stepSoon();
   }
 
   /** Whether a consumer of this process could begin with one of these messages at once. */
@@ -110,7 +136,7 @@ export class FetchLoop {
   handOver(publication: Publication): Promise<Set<string> | undefined> {
     return new Promise((resolve, reject) => {
       this.#handover = { publication, resolve, reject };
-      this.#stepSoon();
+      this.stepSoon();
     });
   }
 
@@ -127,11 +153,11 @@ export class FetchLoop {
     const consumed = this.#queues.get(queue);
     if (!consumed || consumed.mayHaveMessages) return;
     consumed.mayHaveMessages = true;
-    this.#stepSoon();
+    this.stepSoon();
   }
 
   /** Begins a step if there is a reason to: at the end of this event loop turn, or a moment later. */
-  #stepSoon(): void {
+  stepSoon(): void {
     if (this.#stepping || this.#closed) return;
     if (this.#handover) return this.#stepNow();
     const fetching = this.#queuesToFetch().length > 0;
@@ -156,12 +182,13 @@ export class FetchLoop {
     return settleMs;
   }
 
-  async #flushed(ms: number): Promise<void> {
+  /** Resolves when the settlements so far are written, or after `ms`. */
+  async flushed(ms: number): Promise<void> {
     const end = new AbortController();
     const flushing = (async () => {
       await this.#stepping;
       const flushed = this.#settlements.flushed();
-      this.#stepSoon();
+      this.stepSoon();
       await flushed;
     })();
     await Promise.race([flushing, this.#options.clock.sleep(ms, end.signal)]);
@@ -178,7 +205,7 @@ export class FetchLoop {
             this.#stepping = undefined;
             this.#endedAt = this.#options.clock.elapsed();
             resolve();
-            this.#stepSoon();
+            this.stepSoon();
           }),
       );
     });
@@ -189,7 +216,7 @@ export class FetchLoop {
       this.#cancelPoll = undefined;
       if (this.#queues.size === 0) return;
       for (const consumed of this.#queues.values()) consumed.mayHaveMessages = true;
-      this.#stepSoon();
+      this.stepSoon();
       this.#pollLater();
     });
   }
@@ -241,7 +268,7 @@ export class FetchLoop {
     if (settled.length < pending.length)
       logger?.warn({ refused: pending.length - settled.length }, 'settled too late: others have these tasks');
     const published = queuesOf(publication);
-    const fetches = await this.#planFetches(published);
+    const { fetches, release } = await this.#planFetches(published);
     try {
       const claimed = await runStep(database, { session, settled, fetches, publication });
       this.#settlements.drop(pending.length);
@@ -255,6 +282,8 @@ export class FetchLoop {
       if (isSessionOver(error)) await sessionKeeper.discard(session);
       else if (!isTopologyChanged(error)) throw error;
       return undefined;
+    } finally {
+      release();
     }
   }
 
@@ -262,17 +291,19 @@ export class FetchLoop {
    * Plans the fetches of the next step. The queues that the step publishes to are fetched from too, so that older
    * messages and due retries are delivered before the new ones.
    */
-  async #planFetches(published: Set<string>): Promise<PlannedFetch[]> {
+  async #planFetches(published: Set<string>): Promise<{ fetches: PlannedFetch[]; release(): void }> {
     const { topologies, clock } = this.#options;
     const { queues } = await topologies.cached();
     for (const queue of published) this.wake(queue);
-    return this.#queuesToFetch().flatMap((consumed) => {
+    const fetches = this.#queuesToFetch().flatMap((consumed) => {
       const { queue: name, freeSlots: slots, watermark } = consumed;
       const queue = queues.get(name);
       if (!queue) return [];
       consumed.mayHaveMessages = false;
       return [{ consumed, name, queue, slots, floor: watermark.scanFrom(clock.elapsed()) }];
     });
+    const releases = fetches.map(({ consumed }) => consumed.holdOffers());
+    return { fetches, release: () => releases.forEach((release) => release()) };
   }
 
   /**

@@ -64,8 +64,16 @@ export async function runStep(database: Queryable, step: Step): Promise<ClaimedD
     return rows
       .filter(({ place }) => place === at + 1)
       .map(({ id, attempt, retries, redelivered, task }) => {
-        const { exchange, routingKey, envelope } = task ?? decodeTask(copies.shift()?.line ?? '');
-        const delivery = { queue: name, exchange, routingKey, envelope, attempt, redelivered };
+        const sent = task ?? decodeTask(copies.shift()?.line ?? '');
+        const { exchange, routingKey, envelope, redelivered: wasOffered = false } = sent;
+        const delivery = {
+          queue: name,
+          exchange,
+          routingKey,
+          envelope,
+          attempt,
+          redelivered: redelivered || wasOffered,
+        };
         return { id, session: session.id, queue, retries, delivery };
       });
   });

@@ -9,6 +9,7 @@ import { queueChannel } from '../topology.ts';
 import { PostgresConsumers } from './consumers.ts';
 import { openTasksDatabase } from './database.ts';
 import { selectDeadLetters, selectQueueDepths, redriveDeadLetters } from './dead-letters.ts';
+import { DirectDeliveries } from './direct-deliveries.ts';
 import { migrateTasks } from './migrate.ts';
 import { PostgresTaskPublisher } from './publisher.ts';
 import { SessionKeeper } from './session.ts';
@@ -89,11 +90,13 @@ export async function openPostgresTasks(options: PostgresTasksOptions): Promise<
     ...(logger && { logger }),
   });
   const publisher = new PostgresTaskPublisher({ database, topologies, fetchLoop, onPublished: wakeConsumers });
+  const direct = new DirectDeliveries({ clock, topologies, fetchLoop });
   const consumers = new PostgresConsumers({
     random,
     wakeup,
     sessionKeeper,
     fetchLoop,
+    direct,
     topologies,
     timeoutMs: sessionMs,
     ...(logger && { logger }),
@@ -108,7 +111,8 @@ export async function openPostgresTasks(options: PostgresTasksOptions): Promise<
   return {
     features: postgresTasksFeatures,
     declare: (topology) => consumers.declare(topology),
-    publish: (messages) => publisher.publish(messages),
+    publish: (messages) => direct.publish(messages, (servedIn) => publisher.publish(messages, servedIn)),
+    offer: (messages, hurry) => direct.offer(messages, hurry),
     consume: (queue, { prefetch }, handle) => consumers.consume(queue, prefetch, handle),
     depths: () => selectQueueDepths(database),
     deadLetters: (queue, limit) => selectDeadLetters(database, topologies, queue, limit),

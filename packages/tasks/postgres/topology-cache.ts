@@ -48,6 +48,8 @@ export interface StoredTopology extends DeclaredTopology {
 export class TopologyCache {
   readonly #database: TasksDatabase;
   #cached: Promise<StoredTopology> | undefined;
+  /** The result of the last reading that has ended. */
+  known: StoredTopology | undefined;
 
   constructor(database: TasksDatabase) {
     this.#database = database;
@@ -58,7 +60,7 @@ export class TopologyCache {
   }
 
   refresh(): Promise<StoredTopology> {
-    const reading = read(this.#database);
+    const reading = read(this.#database).then((topology) => (this.known = topology));
     this.#cached = reading;
     reading.catch(() => {
       if (this.#cached === reading) this.#cached = undefined;

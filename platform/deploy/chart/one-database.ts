@@ -3,7 +3,7 @@ import type { System } from '@tradewind/declaration/system.ts';
 import { identityConfig } from '@tradewind/gateway/config.ts';
 import { KEYS_VARIABLE } from '@tradewind/privacy/keys/port.ts';
 import { serveSchema } from '@tradewind/serve/config.ts';
-import { topicsConfig } from '@tradewind/service-runner/config.ts';
+import { logLayoutConfig, topicsConfig } from '@tradewind/service-runner/config.ts';
 import { z } from 'zod';
 import { pathInProject, type Project } from '../project.ts';
 import { oneDatabaseWorkloadsOf, type Workload } from '../workloads.ts';
@@ -40,6 +40,7 @@ export function oneDatabaseVariables({ services }: System): z.ZodObject {
   return z.object({
     ...Object.assign({}, ...services.map(({ settings }) => settings)),
     ...oneDatabaseConfig,
+    ...logLayoutConfig,
     ...topicsConfig,
     ...identityConfig,
     ...serveSchema.shape,

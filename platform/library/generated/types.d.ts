@@ -1475,6 +1475,7 @@ declare module 'tradewind/declaration/part.ts' {
   import type { ProblemKinds } from 'tradewind/chassis/http/problem.ts';
   import type { Route } from 'tradewind/chassis/http/route.ts';
   import type { ServiceRuntime, Stoppable } from 'tradewind/chassis/service.ts';
+  import type { Wakeup } from 'tradewind/chassis/wakeup.ts';
   import type { EventStore } from 'tradewind/event-store/port.ts';
   import type { PartsOf } from 'tradewind/event-store/relay/publish.ts';
   import type { ParkingLot } from 'tradewind/log/parking/port.ts';
@@ -1638,6 +1639,8 @@ declare module 'tradewind/declaration/part.ts' {
     readonly tenants?: Tenants | undefined;
     /** Set by a simulation, which checks the limits of workers. */
     readonly watchCall?: WatchCall | undefined;
+    /** Gives hints to others in this process. */
+    readonly wakeup?: Pick<Wakeup, 'wake'> | undefined;
     /** All parts of the service, for a part that serves others. */
     readonly parts: readonly Part[];
     /** Returns the value of another part, such as a port's adapter or the values of settings. */
@@ -2620,6 +2623,7 @@ declare module 'tradewind/event-store/outbox.ts' {
     exchange: string;
     routingKey: string;
     envelope: Envelope;
+    redelivered?: true;
   };
   /**
    * What the relay needs from a database: the rows that wait, and a lease that decides which relay may remove them. A store
@@ -2911,7 +2915,7 @@ declare module 'tradewind/event-store/relay/publish.ts' {
   /** Publishes to the log, consecutive rows of one topic in one call. */
   export function publishToLog(log: Pick<Log, 'publish'>, partsOf?: PartsOf): PublishRows;
   /** Publishes to the work queues. */
-  export function publishToTasks(tasks: Pick<Tasks, 'publish'>): PublishRows;
+  export function publishToTasks(tasks: Pick<Tasks, 'publish' | 'offer'>): PublishRows;
   /** Records a span for each trace whose messages are published together. @param system the broker's adapter */
   export function tracePublishing(publish: PublishRows, tracer: Tracer, system: string): PublishRows;
   /** Whether a publish was refused for good, rather than failed by an outage. */
@@ -3355,6 +3359,14 @@ declare module 'tradewind/internal/declaration/runtime/service-ports.ts' {
     log?: Log | undefined;
     /** Partitions of the topics that the service has to create. Default 4. */
     partitions?: number | undefined;
+    /**
+     * Decides at the start whether the store holds its topic itself, and arranges that. Only a log in PostgreSQL has it.
+     * @returns whether it does
+     */
+    placeLog?: ((service: {
+      derivesEvents: boolean;
+      agreesWithLog: boolean;
+    }) => Promise<boolean>) | undefined;
     tasks?: Tasks | undefined;
     /** The parking lot for records that cannot be handled. It is stored in the service's own database. */
     lot?: ParkingLot | undefined;
@@ -3843,7 +3855,7 @@ declare module 'tradewind/internal/event-store/relay/relay.ts' {
     name: string;
     outbox: Outbox;
     log: Pick<Log, 'publish'> & Partial<Pick<Log, 'features'>>;
-    tasks: Pick<Tasks, 'publish'> & Partial<Pick<Tasks, 'features'>>;
+    tasks: Pick<Tasks, 'publish' | 'offer'> & Partial<Pick<Tasks, 'features'>>;
     wakeup: Wakeup;
     clock: Clock;
     random: Random;
@@ -3853,6 +3865,8 @@ declare module 'tradewind/internal/event-store/relay/relay.ts' {
     /** This relay's name as the holder of a lease. Default: a random one. */
     holder?: string | undefined;
     partsOf?: PartsOf;
+    /** Set if the store holds its topic, so that no event ever waits. */
+    holdsLog?: boolean | undefined;
     settings?: Partial<RelaySettings>;
   }
   /**
@@ -3887,6 +3901,8 @@ declare module 'tradewind/internal/event-store/relay/worker.ts' {
     wakeup: Wakeup;
     random: Random;
     settings: RelaySettings;
+    /** Set if rows may have been handled before their publish. Left to the next leader, they would be handled again. */
+    passesAtStop?: boolean;
   }
   /**
    * Decides when the relay makes its next pass over one lane of the outbox: only while it holds the lease, on a wakeup or
@@ -7876,7 +7892,7 @@ declare module 'tradewind/sagas/runtime/changes.ts' {
   }
   export interface ChangeParts {
     definition: SagaDefinition;
-    context: Pick<PartContext, 'contract' | 'runtime'>;
+    context: Pick<PartContext, 'contract' | 'runtime' | 'wakeup'>;
     journal: Journal;
     states: Aggregates<SagaState, JournalEntry>;
     commands: SagaCommands;
@@ -8039,7 +8055,7 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
   import { type TimerSettings } from 'tradewind/sagas/runtime/saga-timers.ts';
   import { type FailedSaga } from 'tradewind/sagas/runtime/timer.ts';
   interface SagasOptions extends TimerSettings, Pick<ChangeParts, 'subject' | 'count'> {
-    context: Pick<PartContext, 'contract' | 'runtime' | 'store' | 'personal'>;
+    context: Pick<PartContext, 'contract' | 'runtime' | 'store' | 'personal' | 'wakeup'>;
     /**
      * Returns the plan for a new saga.
      * @throws CodedError `saga-not-deployed`
@@ -8059,7 +8075,7 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
     constructor(definition: SagaDefinition, options: SagasOptions);
     /** The parts that read and prepare changes without committing them, for a recovery. */
     get parts(): {
-      context: Pick<PartContext, "store" | "contract" | "runtime" | "personal">;
+      context: Pick<PartContext, "store" | "contract" | "runtime" | "personal" | "wakeup">;
       subject: import("tradewind/sagas/definition.ts").SagaSubject | undefined;
       settings: TimerSettings;
       commands: SagaCommands;
@@ -8088,6 +8104,8 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
     /** Loads a saga's current state from the store. */
     load(id: string): Promise<SagaState>;
     loadVersioned(id: string): Promise<VersionedState<SagaState>>;
+    /** Returns a saga as this process last knew it, without a read. Its version is 0 if it is not cached. */
+    peek(id: string): VersionedState<SagaState>;
     /** Returns the input of a saga, at its current version; undefined if there is no such saga. */
     inputOf(saga: SagaState): unknown;
     /** Lists the sagas whose compensation failed, longest waiting first. `complete` is false if there may be more. */
@@ -9633,6 +9651,12 @@ declare module 'tradewind/tasks/port.ts' {
      */
     publish(messages: Task[]): Promise<void>;
     /**
+     * Offers messages to the consumers of this process, ahead of their publish. The caller is about to store them, and must
+     * still publish them here: a message that is done by then is not queued. An adapter may lack the method.
+     * @param hurry is called when a message needs its publish to get further.
+     */
+    offer?(messages: Task[], hurry: () => void): Offer;
+    /**
      * Handles a queue's messages, up to `prefetch` at a time. When a consumer dies, its unsettled deliveries come again,
      * to any consumer. A `handle` that rejects counts as `retry`.
      * @throws CodedError `queue-unknown`
@@ -9652,6 +9676,11 @@ declare module 'tradewind/tasks/port.ts' {
      */
     redrive(queue: string, ids?: string[]): Promise<number>;
     close(): Promise<void>;
+  }
+  export interface Offer {
+    /** Lets the handlers begin, since the sender has stored the messages. */
+    begin(): void;
+    cancel(): void;
   }
   export interface TasksFeatures {
     adapter: string;
@@ -9707,6 +9736,8 @@ declare module 'tradewind/tasks/port.ts' {
     exchange: string;
     routingKey: string;
     envelope: Envelope;
+    /** Set if the message may have been handled by an `offer`. An adapter with that method delivers it as `redelivered`. */
+    redelivered?: boolean;
   }
   export interface Delivery {
     queue: string;

@@ -9,6 +9,13 @@ export interface GroupPosition {
   offset: number;
 }
 
+interface StoredPartition extends PartitionEnds {
+  id: number;
+  /** The schema of the event store that holds the records from the offset `storeFrom` on, if one does. */
+  store: string | null;
+  storeFrom: number;
+}
+
 /** The most bytes of stored records in one page. One record always comes. */
 const PAGE_BYTES = 2_000_000;
 
@@ -26,25 +33,37 @@ export class OldLog {
   }
 
   /** Returns the ends of a topic's partitions; none if there is no such topic. */
-  ends(topic: string): Promise<PartitionEnds[]> {
-    const text = `
-      select partition, first_offset::float8 as first, next_offset::float8 as next
-      from ${this.#partitions} where t.name = $1 order by partition`;
-    return this.#session.rows<PartitionEnds>(text, topic);
+  async ends(topic: string): Promise<PartitionEnds[]> {
+    const ends: PartitionEnds[] = [];
+    for (const { partition, first, next, store } of await this.#partitionsOf(topic)) {
+      const text = `select (max(record_offset) + 1)::float8 as next from ${recordsIn(store)} where partition = $1`;
+      const held = store === null ? undefined : await this.#session.row<{ next: number | null }>(text, partition);
+      ends.push({ partition, first, next: held?.next ?? next });
+    }
+    return ends;
   }
 
   async read(topic: string, partition: number, from: number, limit: number): Promise<LogRecord[]> {
-    const id = `(select partition_id from ${this.#partitions} where t.name = $1 and partition = $2)`;
+    const { id, store = null, storeFrom = 0 } = (await this.#partitionsOf(topic))[partition] ?? {};
+    const [records, sizes, key, value] =
+      store !== null && from >= storeFrom
+        ? [recordsIn(store), recordsIn(store), 'partition', partition]
+        : [
+            `${this.#schema}.records`,
+            `(select *, octet_length(body) as size from ${this.#schema}.entries)`,
+            'partition_id',
+            id,
+          ];
     const text = `
-      select record_offset::float8 as offset, taken_at::float8 as at, message from ${this.#schema}.records
-      where partition_id = ${id} and record_offset between $3 and (
+      select record_offset::float8 as offset, taken_at::float8 as at, message from ${records}
+      where ${key} = $1 and record_offset between $2 and (
         select max(record_offset) from (
-          select record_offset, sum(octet_length(body)) over (order by record_offset) - octet_length(body) as before
-          from ${this.#schema}.entries where partition_id = ${id} and record_offset >= $3 order by record_offset limit $4
+          select record_offset, sum(size) over (order by record_offset) - size as before
+          from ${sizes} as sizes where ${key} = $1 and record_offset >= $2 order by record_offset limit $3
         ) page where before < ${PAGE_BYTES})
       order by record_offset`;
     type Row = { offset: number; at: number; message: string };
-    const rows = await this.#session.rows<Row>(text, topic, partition, from, limit);
+    const rows = await this.#session.rows<Row>(text, value, from, limit);
     return rows.map(({ offset, at, message }) => ({ topic, partition, offset, at, ...decodeMessage(message) }));
   }
 
@@ -55,4 +74,14 @@ export class OldLog {
       from ${this.#partitions} join ${this.#schema}.leases using (partition_id) where t.name = any($1)`;
     return this.#session.rows<GroupPosition>(text, topics);
   }
+
+  #partitionsOf(topic: string): Promise<StoredPartition[]> {
+    const text = `
+      select partition_id as id, partition, first_offset::float8 as first, next_offset::float8 as next,
+        store, store_from::float8 as "storeFrom"
+      from ${this.#partitions} where t.name = $1 order by partition`;
+    return this.#session.rows<StoredPartition>(text, topic);
+  }
 }
+
+const recordsIn = (store: string | null): string => `"${store}".log_records`;

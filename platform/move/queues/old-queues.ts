@@ -69,7 +69,9 @@ function selectTasks(schema: string): string {
 }
 
 function toHeldTask({ id, task, reason, delayMs, diedAt, ...counts }: Row): HeldTask {
-  const held = { ...decodeTask(task), ...counts, reason: reason ?? undefined };
+  const sent = decodeTask(task);
+  const redelivered = counts.redelivered || sent.redelivered === true;
+  const held = { ...sent, ...counts, redelivered, reason: reason ?? undefined };
   if (diedAt !== null) return { ...held, place: { type: 'dead', id, at: diedAt } };
   return { ...held, place: delayMs > 0 ? { type: 'delayed', delayMs } : { type: 'ready' } };
 }

@@ -1,0 +1,41 @@
+import { applySessionSettings, PostgresClient } from '@tradewind/chassis/postgres/client.ts';
+import type { Outbox } from '../outbox.ts';
+import type { Database } from './database.ts';
+import { toStoreError } from './errors.ts';
+
+/** Building the index reads every event once. */
+const QUERY_TIMEOUT_MS = 3_600_000;
+const HOLDS_LOG = { name: 'holds-log', text: 'select holds_log() as holds' };
+
+/** What the log needs of a store that can hold its own topic. */
+export interface LogHolder extends Pick<Outbox, 'pinPartitions'> {
+  holdsLog(): Promise<boolean>;
+  /**
+   * Gives each event that waits, and each later one, its place in the log by itself. There is no way back.
+   * @param spread the number of partitions that keys are spread over.
+   * @param firsts the first offset of each partition.
+   * @throws CodedError `store-unavailable`
+   */
+  holdLog(spread: number, firsts: number[]): Promise<void>;
+}
+
+export function postgresLogHolder(url: string, database: Database, { pinPartitions }: Outbox): LogHolder {
+  return {
+    pinPartitions,
+    holdsLog: async () => (await database.query<{ holds: boolean }>(HOLDS_LOG))[0]?.holds === true,
+    async holdLog(spread, firsts) {
+      const client = new PostgresClient({ url, queryTimeoutMs: QUERY_TIMEOUT_MS });
+      client.on('error', () => undefined);
+      try {
+        await client.connect();
+        const isolation = { default_transaction_isolation: 'read committed' };
+        await applySessionSettings(client, { synchronous_commit: 'on', statement_timeout: '0', ...isolation });
+        await client.query('select hold_log($1, $2)', [spread, firsts]);
+      } catch (error) {
+        throw toStoreError(error);
+      } finally {
+        await client.end();
+      }
+    },
+  };
+}

@@ -1,0 +1,202 @@
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
+import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
+import { localWakeup } from '@tradewind/chassis/wakeup.ts';
+import { newEvent } from '@tradewind/event-store/conformance/harness.ts';
+import { openPostgresEventStore } from '@tradewind/event-store/postgres/store.ts';
+import { startRelay } from '@tradewind/event-store/relay/relay.ts';
+import { partitionForKey } from '@tradewind/log/partition.ts';
+import type { LogRecord } from '@tradewind/log/port.ts';
+import { openPostgresLog } from '@tradewind/log/postgres/log.ts';
+import fc from 'fast-check';
+import pg from 'pg';
+import { pino } from 'pino';
+import { Registry } from 'prom-client';
+import { testDatabase } from '../../../test/database.ts';
+import { waitUntil } from '../../../test/wait-until.ts';
+import { placeLog, type LogLayout } from './place-log.ts';
+import { withConnection } from './with-connection.ts';
+
+const TOPIC = 'tradewind.rooms';
+const PARTITIONS = [0, 1, 2];
+const PLAIN = { derivesEvents: false, agreesWithLog: true };
+const NEVER = 3_600_000;
+
+let [ofStore, ofLog] = ['', ''];
+let closing: (() => Promise<unknown>)[] = [];
+
+beforeEach(async () => {
+  const [store, log] = [await testDatabase(), await testDatabase()];
+  [ofStore, ofLog, closing] = [store.url, log.url, [store.drop, log.drop]];
+});
+afterEach(async () => {
+  for (const close of closing.reverse()) await close();
+});
+
+/** Opens what one process has. Its readers never poll, so they show that each record is announced. */
+async function openProcess(pollMs = NEVER) {
+  const wakeup = localWakeup();
+  const log = await openPostgresLog({ url: ofLog, clock, random, wakeup, pollMs });
+  await log.ensureTopics([{ name: TOPIC, partitions: PARTITIONS.length }]);
+  const store = await openPostgresEventStore({
+    ...{ url: ofStore, topic: TOPIC, name: 'rooms', clock, wakeup },
+    onPlaced: (records) => log.announce(TOPIC, records),
+  });
+  closing.push(log.close, store.close);
+  const readAll = async () => (await Promise.all(PARTITIONS.map(readPartition))).flat();
+  async function readPartition(partition: number): Promise<LogRecord[]> {
+    const all: LogRecord[] = [];
+    for (let page; (page = await log.read(TOPIC, partition, all.length, 7)).length > 0;) all.push(...page);
+    return all;
+  }
+  return {
+    log,
+    store,
+    readAll,
+    place: (layout: LogLayout, service = PLAIN) =>
+      placeLog({ service: 'rooms', url: ofStore, store: store.holder, log, layout })(service),
+    append: (key: string, expected: number | 'any' = 'any', count = 1) => {
+      const events = Array.from({ length: count }, (_, n) => newEvent(n, { partitionkey: key }));
+      return store.append([{ stream: `room-${key}`, expected, events }]);
+    },
+    relay() {
+      const ports = { outbox: store, log, tasks: { publish: async () => undefined }, wakeup, clock, random };
+      const relay = startRelay({ name: 'rooms', ...ports, logger: pino({ level: 'silent' }), metrics: new Registry() });
+      closing.push(relay.stop);
+      return relay;
+    },
+    async subscribe(group: string, from: 'beginning' | 'end' = 'beginning') {
+      const got: LogRecord[] = [];
+      const subscription = await log.subscribe({ group, topics: [TOPIC], from }, async (all) => void got.push(...all));
+      return { got, stop: () => subscription.stop() };
+    },
+  };
+}
+
+const inOrder = (records: LogRecord[]) => records.toSorted((a, b) => a.partition - b.partition || a.offset - b.offset);
+const nameOf = ({ envelope }: LogRecord) => `${envelope.subject}@${envelope.streamversion}`;
+const sql = (url: string, text: string, ...values: unknown[]) =>
+  withConnection(url, async (connection) => (await connection.query({ text, values })).rows);
+
+test('the store puts a key into the partition that Kafka would', async () => {
+  await openProcess();
+  const keys = fc.sample(fc.string({ unit: 'grapheme', maxLength: 40 }), { seed: 1, numRuns: 1_000 });
+  const storable = keys.filter((key) => !key.includes('\0'));
+  const rows = await sql(ofStore, 'select partition_for_key(key, 251) as n from unnest($1::text[]) key', storable);
+  expect(rows.map(({ n }) => n)).toEqual(storable.map((key) => partitionForKey(key, 251)));
+});
+
+test('readers get from memory what the store gives later, and the log has no copy', async () => {
+  const { place, append, subscribe, readAll, store, log } = await openProcess();
+  expect(await place('stores')).toBe(true);
+  const { got } = await subscribe('early');
+  await append('a "b" \\ ü', 0, 2);
+  await Promise.allSettled([...'abcdefgh'].flatMap((key) => [append(key, 'any', 3), append(key, 9)]));
+  await waitUntil('all records have come', () => got.length >= 26);
+
+  const stored = await readAll();
+  expect(inOrder(got)).toEqual(stored);
+  const events = (await store.readAll(0, 100)).map(({ event }) => event);
+  expect(stored.map(({ envelope }) => envelope)).toEqual(expect.arrayContaining(events));
+  expect(stored.every(({ key, partition }) => partitionForKey(key, 3) === partition)).toBe(true);
+  expect((await log.ends(TOPIC)).reduce((sum, { next }) => sum + next, 0)).toBe(26);
+  expect([await sql(ofLog, 'table log.entries'), (await store.backlog('log')).rows]).toEqual([[], 0]);
+});
+
+test('a switch while two processes write loses nothing, and keeps offsets and the order of each stream', async () => {
+  const [one, other] = [await openProcess(50), await openProcess(50)];
+  one.relay();
+  const { got } = await other.subscribe('follower');
+  let [written, isOver] = [0, false];
+  const writers = [...'abcdef'].map(async (key, at) => {
+    for (let version = 0; !isOver; version += 1, written += 1)
+      await (at % 2 ? one : other).append(key, at < 3 ? version : 'any');
+  });
+  await waitUntil('the relay has published', () => got.length > 30);
+  const before = await one.readAll();
+  expect(await Promise.all([one.place('stores'), other.place('stores')])).toEqual([true, true]);
+  const switchedAt = written;
+  await waitUntil('more is written', () => written > switchedAt + 60);
+  isOver = true;
+  await Promise.all(writers);
+
+  const all = await other.readAll();
+  await waitUntil('the group has read all', () => got.length >= all.length);
+  expect(inOrder(got)).toEqual(all);
+  expect(all).toEqual(expect.arrayContaining(before));
+  const firsts = [...new Map(all.map((each) => [nameOf(each), each])).values()];
+  expect(firsts).toHaveLength(written);
+  for (const records of Map.groupBy(firsts, ({ key }) => key).values())
+    expect(records.map(({ envelope }) => envelope.streamversion)).toEqual(records.map((_, at) => at + 1));
+  expect((await one.store.backlog('log')).rows).toBe(0);
+});
+
+test('groups begin at the end, lag, and seek on both sides of the switch', async () => {
+  const { place, append, subscribe, relay, readAll, log } = await openProcess();
+  const relaying = relay();
+  await append('a');
+  await waitUntil('the first event is copied', async () => (await readAll()).length === 1);
+  await relaying.stop();
+  await append('a');
+  await place('stores');
+  await clock.sleep(5);
+  await append('a');
+  const records = await readAll();
+  expect(records.map(nameOf)).toEqual(['room-a@1', 'room-a@2', 'room-a@3']);
+
+  const { partition } = records[0]!;
+  const standing = async () => (await log.lag('late')).find((each) => each.partition === partition);
+  await (await subscribe('late', 'end')).stop();
+  await append('a');
+  expect(await standing()).toEqual({ topic: TOPIC, partition, committed: 3, next: 4 });
+  const targets = [{ time: 0 }, { time: records[2]!.at }, { time: clock.now() + NEVER }, { partition, offset: 1 }];
+  const reached = [];
+  for (const to of [...targets, 'end', 'beginning'] as const)
+    reached.push(await log.seek('late', TOPIC, to).then(async () => (await standing())?.committed));
+  expect(reached).toEqual([0, 2, 4, 1, 4, 0]);
+});
+
+test('nothing else changes a topic that a store holds, and an earlier release cannot append', async () => {
+  const { place, log } = await openProcess();
+  await place('stores');
+  const message = { key: 'a', envelope: { ...newEvent(), subject: 'room-a' } };
+  await expect(log.publish(TOPIC, [message])).rejects.toMatchObject({ code: 'log-forbidden' });
+  await expect(log.truncate(TOPIC, 0, 0)).rejects.toMatchObject({ code: 'log-forbidden' });
+  const client = new pg.Client(ofStore);
+  await client.connect();
+  const insert = client.query(`insert into events (stream, version, envelope) values ('a', 1, $1)`, [newEvent()]);
+  await expect(insert.finally(() => client.end())).rejects.toThrow('needs Tradewind 0.4.0 or later');
+});
+
+test('only new data, or a setting, ends the copies', async () => {
+  const { place, append, relay, readAll } = await openProcess();
+  expect([await place(undefined), await place('copies')]).toEqual([false, false]);
+  expect(await place('stores', { ...PLAIN, derivesEvents: true })).toBe(false);
+  expect(await place('stores', { ...PLAIN, agreesWithLog: false })).toBe(false);
+  relay();
+  await append('a');
+  await waitUntil('the event is copied', async () => (await readAll()).length === 1);
+  expect([await place('stores-if-new'), await place('stores'), await place('copies')]).toEqual([false, true, true]);
+  await expect(place('stores', { ...PLAIN, derivesEvents: true })).rejects.toThrow('cannot have derivedEvents');
+});
+
+test('a switch that was interrupted is finished by the next start', async () => {
+  const { place, append, readAll, log } = await openProcess();
+  await log.handOver(TOPIC, new URL(ofStore).pathname.slice(1));
+  await append('a');
+  expect(await place(undefined)).toBe(true);
+  expect((await readAll()).map(nameOf)).toEqual(['room-a@1']);
+});
+
+test('a store or a log that has gone back alone is refused', async () => {
+  const { place, append, subscribe } = await openProcess();
+  await place('stores-if-new');
+  const { got, stop } = await subscribe('reader');
+  await append('a');
+  await waitUntil('the event is read', () => got.length === 1);
+  await stop();
+  await sql(ofStore, 'delete from events');
+  await expect(place(undefined)).rejects.toThrow('rooms lacks events that others have read');
+  await sql(ofLog, 'update log.partitions set store = null');
+  await expect(place(undefined)).rejects.toThrow('the log is older than the store of rooms');
+});
