@@ -3,13 +3,12 @@ import type { OpenContext, Port } from '@tradewind/declaration/part.ts';
 import type { ServicePorts, SettingValues } from '@tradewind/declaration/runtime/create-service.ts';
 import { closeAdapter, openOwnPorts } from '@tradewind/declaration/runtime/own-ports.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
-import { openPostgresEventStore } from '@tradewind/event-store/postgres/store.ts';
+import { openPostgresEventStore, type PostgresEventStoreOptions } from '@tradewind/event-store/postgres/store.ts';
 import { openPostgresParkingLot } from '@tradewind/log/parking/postgres/lot.ts';
 import type { PostgresLog } from '@tradewind/log/postgres/log.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import { isFolder, openKeyStore } from '@tradewind/privacy/keys/open.ts';
 import { KEYS_VARIABLE } from '@tradewind/privacy/keys/port.ts';
-import type { Tasks } from '@tradewind/tasks/port.ts';
 import { admit } from './postgres/admission.ts';
 import { placeLog, type LogLayout } from './postgres/place-log.ts';
 import type { ServiceResources } from './resources.ts';
@@ -23,7 +22,7 @@ export interface StorageOptions {
   /** Set for a tool that opens the storage in the place of the service. It does not mark the database as the service's. */
   isTool?: boolean;
   /** The brokers, if they are in PostgreSQL: the store then reaches their consumers in this process directly. */
-  near?: { log: PostgresLog; layout: LogLayout; tasks?: Pick<Tasks, 'offer'> } | undefined;
+  near?: { log: PostgresLog; layout: LogLayout; offer?: PostgresEventStoreOptions['offer'] } | undefined;
 }
 
 type Storage = Pick<ServicePorts, 'store' | 'lot' | 'keys' | 'adapters' | 'continuity' | 'restorable' | 'placeLog'>;
@@ -64,7 +63,7 @@ async function openAdapters(
       watch,
       ...(needs.storeMigration && { migrate: needs.storeMigration }),
       ...(embedded && { notify: false }),
-      offer: near?.tasks?.offer,
+      offer: near?.offer,
       onPlaced: (records) => near?.log.announce(topicOf(name), records),
     });
   const openPort = async (port: Port, use: OpenContext['use']) => {

@@ -57,6 +57,8 @@ export interface Tasks {
 export interface Offer {
   /** Lets the handlers begin, since the sender has stored the messages. */
   begin(): void;
+  /** Leaves the stored messages to their publish, and keeps later offers from overtaking them. */
+  decline(): void;
   cancel(): void;
 }
 

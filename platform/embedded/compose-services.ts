@@ -18,7 +18,7 @@ import { readLogLayout, readPartitions } from '@tradewind/service-runner/config.
 import { openStorage } from '@tradewind/service-runner/open-storage.ts';
 import { ServiceResources } from '@tradewind/service-runner/resources.ts';
 import type { StartupRetryWindow } from '@tradewind/service-runner/startup-retry.ts';
-import type { Tasks } from '@tradewind/tasks/port.ts';
+import type { Task, Tasks } from '@tradewind/tasks/port.ts';
 import type { Registry } from 'prom-client';
 import { closeAll } from './close-all.ts';
 
@@ -43,7 +43,7 @@ export interface SharedPorts {
    * Set if other processes run the same services on the same storage. The start then waits for a database that does not
    * answer.
    */
-  amongOthers?: { retryWindow: StartupRetryWindow } | undefined;
+  amongOthers?: { retryWindow: StartupRetryWindow; isAlone(): boolean } | undefined;
 }
 
 /** Gives the services of one process their ports, and closes those at the end. */
@@ -78,7 +78,10 @@ export class ServiceComposer {
     this.#opened.push(resources);
     const url = (variable: string) => requireDatabaseUrl(databases, access.databases[variable] ?? variable);
     const layout = readLogLayout(env) ?? (amongOthers && 'stores-if-new');
-    const near = access.log ? ({ log, tasks, layout } as const) : undefined;
+    // An offered command would overtake those that another process has stored before.
+    const offer = (messages: Task[], hurry: () => void) =>
+      amongOthers?.isAlone() === false ? undefined : tasks.offer?.(messages, hurry);
+    const near = access.log ? ({ log, offer, layout } as const) : undefined;
     const storage = await openStorage(declared, { url, settings, embedded: !amongOthers, near }, resources);
     const http = access.calls.length > 0 ? this.openHttp(runtime) : undefined;
     const ports = { ...storage, wakeup, http, log: access.log && log, tasks: access.tasks && tasks };

@@ -90,7 +90,8 @@ async function start(options: ServicesOptions, closing: Closing) {
   });
   const { groups, evict, ...brokers } = await openBrokers(options, sameRun, closing);
   const settings = { ...env, PERSONAL_KEYS_URL: personalKeys };
-  const composer = new ServiceComposer({ ...brokers, databases, env: settings, amongOthers: { retryWindow } });
+  const isAlone = () => watch.isAlone;
+  const composer = new ServiceComposer({ ...brokers, databases, env: settings, amongOthers: { retryWindow, isAlone } });
   closing.push(() => composer.close());
   // The services are opened in turn, since each migration takes a connection beside the pool.
   const services: Awaited<ReturnType<typeof composer.compose>>[] = [];
@@ -98,7 +99,7 @@ async function start(options: ServicesOptions, closing: Closing) {
     services.push(await composer.compose(withDeferredStarts(each, options.deferralSecret), runtimeOf(each.name)));
   const runtime = runtimeOf('gateway');
   const admission = toGatewaySettings(readConfig(z.object(admissionConfig), env));
-  const outcomes = { wakeup: brokers.wakeup, isComplete: () => watch.isAlone };
+  const outcomes = { wakeup: brokers.wakeup, isComplete: isAlone };
   const door = gateway(manifestOf(system), { http: composer.openHttp(runtime), tokens, outcomes }, runtime, admission);
   if (database.session.hasPeers) await clock.sleep(peersAwakeAt - clock.elapsed());
   const running = await startAll([...services.map(({ service }) => service), door], logger);

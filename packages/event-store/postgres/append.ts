@@ -36,6 +36,8 @@ interface Options {
   placed(records: PlacedRecord[]): void;
   /** Offers an append's tasks to the consumers of this process, if that is possible now. */
   offer(tasks: OutgoingTask[]): Offer | undefined;
+  /** Whether those consumers may begin with tasks that have just been committed. */
+  mayBegin(): boolean;
 }
 
 type AppendResult = PromiseSettledResult<Version[]>;
@@ -79,7 +81,8 @@ export class Appender {
       offer.cancel();
       throw error;
     });
-    offer.begin();
+    if (this.#options.mayBegin()) offer.begin();
+    else offer.decline();
     return versions;
   }
 

@@ -1,8 +1,13 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
+import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import type { OutboxLane, Outbox, OutboxRow } from '../outbox.ts';
 
 /** Tracks the outbox lanes for which this process's relay holds the lease. */
-export class Leadership {
+export function trackLeadership(outbox: Outbox, clock: Pick<Clock, 'elapsed'> = systemClock): Leadership {
+  return new Leadership(outbox, clock);
+}
+
+class Leadership {
   /** The outbox for the relay. */
   readonly outbox: Outbox;
   readonly #clock: Pick<Clock, 'elapsed'>;
@@ -42,12 +47,10 @@ export class Leadership {
   }
 
   /** Whether new rows in a lane need no wakeup of other processes. */
-  leads(lane: OutboxLane): boolean {
-    return this.#leases.has(lane);
-  }
+  readonly leads = (lane: OutboxLane): boolean => this.#leases.has(lane);
 
   /** Whether a new command will be published by this process, so that its consumers may begin with it before. */
-  get mayOffer(): boolean {
+  get mayBegin(): boolean {
     return this.#left.isWhole && this.#clock.elapsed() < (this.#leases.get('tasks')?.expiresAt ?? 0);
   }
 }

@@ -11,6 +11,7 @@ import { Registry } from 'prom-client';
 import { testDatabase } from '../../../test/database.ts';
 import { waitUntil } from '../../../test/wait-until.ts';
 import { newEvent, task, TOPIC } from '../conformance/harness.ts';
+import { publishToTasks } from '../relay/publish.ts';
 import { startRelay } from '../relay/relay.ts';
 import { openPostgresEventStore } from './store.ts';
 
@@ -40,9 +41,19 @@ const numberOf = ({ envelope }: Delivery) => (envelope.data as { n: number }).n;
 const hasHadRows = async () => (await admin.query('select is_called from tasks.messages_id_seq')).rows[0].is_called;
 
 /** Starts a sender and a consumer in one process. Its relay polls only if `pollMs` is given. */
-async function start(handle: (delivery: Delivery) => Promise<DeliveryOutcome>, { prefetch = 5, pollMs = NEVER } = {}) {
+async function start(
+  handle: (delivery: Delivery) => Promise<DeliveryOutcome>,
+  { prefetch = 5, pollMs = NEVER, ahead = { ms: 0 } } = {},
+) {
   const [wakeup, holder] = [localWakeup(), random.id()];
-  const tasks = await openPostgresTasks({ url, clock, random, wakeup, pollMs: 20 });
+  const tasks = await openPostgresTasks({
+    url,
+    clock: { ...clock, elapsed: () => clock.elapsed() + ahead.ms },
+    random,
+    wakeup,
+    pollMs: 20,
+    sessionMs: NEVER,
+  });
   await tasks.declare(TOPOLOGY);
   const got: Delivery[] = [];
   await tasks.consume('work', { prefetch }, (delivery) => (got.push(delivery), handle(delivery)));
@@ -112,6 +123,32 @@ test('a slow command shows as unsettled, and those behind it keep their order', 
   expect(got.map(numberOf)).toEqual([1, 2, 3, 4]);
 });
 
+test('a command that is stored while the lease has lapsed is not overtaken by the next', async () => {
+  const { got, send, store, holder, tasks, relay } = await start(async () => DONE, { prefetch: 1 });
+  await relay.stop();
+  await send(1);
+  await store.acquireLease('tasks', holder, NEVER);
+  await store.scan('tasks', 0, 10);
+  await send(2);
+  await publishToTasks(tasks)(await store.scan('tasks', 0, 10));
+  await waitUntil('both have come', () => got.length === 2);
+  expect(got.map(numberOf)).toEqual([1, 2]);
+});
+
+test('a command that waits for a slot is not lost if it is forgotten during its publish', async () => {
+  const [slow, ahead] = [Promise.withResolvers<DeliveryOutcome>(), { ms: 0 }];
+  const { got, tasks } = await start(() => slow.promise, { prefetch: 1, ahead });
+  const [first, second, third] = [task(1), task(2), task(3)];
+  tasks.offer?.([first, second], () => undefined).begin();
+  await waitUntil('the first has begun', () => got.length === 1);
+  const publishing = tasks.publish([first, second]);
+  ahead.ms = 61_000;
+  tasks.offer?.([third], () => undefined).cancel();
+  await publishing;
+  slow.resolve(DONE);
+  await waitUntil('the second has come', () => got.some((each) => numberOf(each) === 2));
+});
+
 test('a command that a dead process may have handled comes again as redelivered', async () => {
   const first = await start(async () => DONE);
   await first.send(1);
@@ -143,7 +180,7 @@ test('each command of two processes is handled once', async () => {
   const tasks = await openPostgresTasks({ url, clock, random, wakeup });
   const ofOther: Delivery[] = [];
   await tasks.consume('work', { prefetch: 5 }, (delivery) => (ofOther.push(delivery), handle(delivery)));
-  const store = await openPostgresEventStore({ url, topic: TOPIC, name: 'test', clock, wakeup, offer: tasks.offer });
+  const store = await openPostgresEventStore({ url, topic: TOPIC, name: 'test', clock, wakeup });
   closing.push(tasks.close, store.close);
   const numbers = Array.from({ length: 200 }, (_, n) => n);
   for (const n of numbers) await (n % 3 ? leader.send(n) : store.append([], { tasks: [task(n)] }));

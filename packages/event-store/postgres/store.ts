@@ -6,7 +6,7 @@ import { openBroadcast } from '@tradewind/chassis/postgres/wakeup-broadcast.ts';
 import type { Tracer } from '@tradewind/chassis/tracer.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import type { PlacedRecord } from '@tradewind/log/message.ts';
-import type { Tasks } from '@tradewind/tasks/port.ts';
+import type { Offer, Task } from '@tradewind/tasks/port.ts';
 import type { Continuity } from '../continuity/port.ts';
 import { outboxChannel, type Outbox, type OutboxLane } from '../outbox.ts';
 import type { EventStore, Timer, TimerCount } from '../port.ts';
@@ -15,7 +15,7 @@ import { connect, type Database } from './database.ts';
 import { pruneTable } from './prune.ts';
 import { toStoreError } from './errors.ts';
 import { postgresLogHolder, type LogHolder } from './hold-log.ts';
-import { Leadership } from './leadership.ts';
+import { trackLeadership } from './leadership.ts';
 import { migrate as migrateStore } from './migrate.ts';
 import { postgresOutbox } from './outbox.ts';
 import { takeBack } from './take-back.ts';
@@ -43,7 +43,7 @@ export interface PostgresEventStoreOptions {
   /** Migrates the database, for a service that adds its own tables. Default: only the store's tables. */
   migrate?: (url: string) => Promise<void>;
   /** Lets commands reach the consumers of this process before the relay publishes them. The relay must use the same adapter. */
-  offer?: Tasks['offer'];
+  offer?: ((messages: Task[], hurry: () => void) => Offer | undefined) | undefined;
   /** Called with the new records after each commit, if the store holds its topic. */
   onPlaced?(records: PlacedRecord[]): void;
 }
@@ -109,7 +109,7 @@ function createStore(
     groupSize = 64,
   }: PostgresEventStoreOptions,
 ): EventStore & Outbox {
-  const leadership = new Leadership(postgresOutbox(database, topic), clock);
+  const leadership = trackLeadership(postgresOutbox(database, topic), clock);
   const committed = (lane: OutboxLane): void => {
     const channel = outboxChannel(name, lane);
     wakeup?.wake(channel);
@@ -122,7 +122,8 @@ function createStore(
     size: groupSize,
     committed,
     placed: (records) => onPlaced?.(records),
-    offer: (tasks) => (leadership.mayOffer ? offer?.(tasks, () => committed('tasks')) : undefined),
+    offer: (tasks) => offer?.(tasks, () => committed('tasks')),
+    mayBegin: () => leadership.mayBegin,
   });
   const responses = new PostgresResponses(database, clock);
   const append = responses.marking((writes, effects = {}) => appender.append(writes, effects));

@@ -15,7 +15,7 @@ import { postgresLogFeatures } from './features.ts';
 import { evictMembers, postgresGroupStore } from './group-store.ts';
 import { postgresHolding, type Holding } from './holding.ts';
 import { migrate } from './migrate.ts';
-import { PostgresPositions } from './positions.ts';
+import { postgresPositions } from './positions.ts';
 import { PostgresPublisher } from './publisher.ts';
 import { PostgresReader } from './reader.ts';
 import { RecentRecords } from './recent-records.ts';
@@ -86,12 +86,7 @@ export async function openPostgresLog(options: PostgresLogOptions): Promise<Post
     connectLogDatabase(own, { durable: false, isStore: true, watch, preconditions }),
   );
   const reader = new PostgresReader(quick, topics, stores);
-  const { ends, lag, groups, seek, truncate, noteEnds } = new PostgresPositions({
-    database: durable,
-    topics,
-    stores,
-    leaseMs,
-  });
+  const { ends, lag, groups, seek, truncate, noteEnds } = postgresPositions(durable, topics, leaseMs, stores);
   const publisher = new PostgresPublisher(durable, (records) => recent.add(records));
   const runtime: GroupRuntime = {
     store: postgresGroupStore({ durable, quick, topics, reader, recent }),

@@ -1,6 +1,6 @@
 import { logErrors, type Log, type SeekTarget } from '../port.ts';
 import type { LogDatabase } from './database.ts';
-import type { Stores } from './stores.ts';
+import { Stores } from './stores.ts';
 import type { TopicCache } from './topics.ts';
 
 const ENDS = {
@@ -49,8 +49,17 @@ interface Parts {
   leaseMs: number;
 }
 
-/** The part of the log's port that deals with offsets. */
-export class PostgresPositions implements Pick<Log, 'ends' | 'lag' | 'groups' | 'seek' | 'truncate'> {
+/** Creates the part of the log's port that deals with offsets. Without `stores`, it knows only the log's own database. */
+export function postgresPositions(
+  database: LogDatabase,
+  topics: TopicCache,
+  leaseMs: number,
+  stores = new Stores('postgres://', () => database),
+): PostgresPositions {
+  return new PostgresPositions({ database, topics, stores, leaseMs });
+}
+
+class PostgresPositions implements Pick<Log, 'ends' | 'lag' | 'groups' | 'seek' | 'truncate'> {
   readonly #parts: Parts;
 
   constructor(parts: Parts) {

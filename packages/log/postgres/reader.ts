@@ -58,7 +58,7 @@ export class PostgresReader {
   readonly #stores: Stores;
   /** The partitions that stores are known to hold, by id. That never ends. */
   readonly #held = new Map<number, { store: string; from: number }>();
-  readonly #calls: Batcher<ResolvedRead[], FetchResult[]>;
+  readonly #calls: Batcher<ResolvedRead[], FetchResult[] | { error: unknown }>;
 
   constructor(database: LogDatabase, topics: TopicCache, stores: Stores) {
     this.#stores = stores;
@@ -72,13 +72,15 @@ export class PostgresReader {
    * @throws CodedError `topic-unknown` · `log-unavailable`
    */
   async fetch(wanted: PartitionRead[]): Promise<FetchResult[]> {
-    return this.#calls.add(
+    const results = await this.#calls.add(
       await Promise.all(wanted.map(async (each) => ({ ...each, id: await this.#topics.partitionId(each) }))),
     );
+    if ('error' in results) throw results.error;
+    return results;
   }
 
   /** Sends a batch of reads. Groups at the same position share the fetched and decoded records. */
-  async #send(calls: ResolvedRead[][]): Promise<FetchResult[][]> {
+  async #send(calls: ResolvedRead[][]): Promise<(FetchResult[] | { error: unknown })[]> {
     const asked = new Map<string, ResolvedRead>();
     for (const wanted of calls.flat()) {
       const same = asked.get(readKey(wanted));
@@ -87,11 +89,20 @@ export class PostgresReader {
     const all = [...asked.values()];
     const fetched = await this.#fetchOwn(all.filter(({ id, from }) => from < (this.#held.get(id)?.from ?? Infinity)));
     const rest = all.filter((each) => this.#held.has(each.id) && !fetched.has(readKey(each)));
+    // A store that cannot be read fails only the calls that read it.
+    const failures = new Map<string, { error: unknown }>();
     const ofStores = [...Map.groupBy(rest, ({ id }) => this.#held.get(id)?.store ?? '')].map(([store, own]) =>
-      this.#fetchFromStore(store, own),
+      this.#fetchFromStore(store, own).then(
+        (results) => results.forEach((result, key) => fetched.set(key, result)),
+        (error: unknown) => own.forEach((each) => failures.set(readKey(each), { error })),
+      ),
     );
-    for (const [key, result] of (await Promise.all(ofStores)).flatMap((each) => [...each])) fetched.set(key, result);
-    return calls.map((call) => call.map((wanted) => limitResult(wanted.limit, fetched.get(readKey(wanted)))));
+    await Promise.all(ofStores);
+    return calls.map(
+      (call) =>
+        call.map((wanted) => failures.get(readKey(wanted))).find(Boolean) ??
+        call.map((wanted) => limitResult(wanted.limit, fetched.get(readKey(wanted)))),
+    );
   }
 
   async #fetchOwn(wanted: ResolvedRead[]): Promise<Map<string, FetchResult>> {

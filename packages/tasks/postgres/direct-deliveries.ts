@@ -28,6 +28,8 @@ interface Offered {
   /** `declined`: the message takes the way through the table. `stored`: it has a row there, which its outcome settles. */
   state: 'reserved' | 'begun' | 'declined' | 'stored';
   isUrgent?: true;
+  /** Lets the later offers for its queue go on. */
+  release?: () => void;
   settlement?: Settlement;
   ended: PromiseWithResolvers<void>;
 }
@@ -64,6 +66,10 @@ export class DirectDeliveries {
         if (reserved.length < messages.length) this.#urge(hurry);
         this.#context.runInAsyncScope(() => reserved.forEach((each) => this.#begin(each)));
       },
+      decline: () => {
+        for (const each of reserved) if (each.state === 'reserved') this.#decline(each);
+        this.#urge(hurry);
+      },
       cancel: () => {
         for (const each of reserved) this.#forget(each);
       },
@@ -87,24 +93,24 @@ export class DirectDeliveries {
    */
   async publish(messages: Task[], store: (servedIn: (message: Task) => string | undefined) => Promise<void>) {
     const offers = new Map<Offered, Task>();
-    // A message that was sent twice was offered once.
+    const releases: Offered['release'][] = [];
     for (const message of messages) {
       const offered = this.#offered.get(identify(message));
-      if (offered && !offers.has(offered)) offers.set(offered, message);
+      // Later offers must not overtake a message on its way into the table. One that was sent twice was offered once.
+      if (!offered) releases.push(this.#route(message)?.[1]?.holdOffers());
+      else if (!offers.has(offered)) offers.set(offered, message);
     }
-    const all = [...offers.keys()];
-    await this.#awaitEnds(all, all.length < messages.length || all.some(({ isUrgent }) => isUrgent));
-    const declined = all.filter((each) => this.#declineIfWaiting(each));
-    const served = all.filter(({ state }) => state !== 'declined');
-    // Later offers must not overtake the declined messages on their way into the table.
-    const releases = declined.map(({ consumed }) => consumed.holdOffers());
     try {
+      const all = [...offers.keys()];
+      await this.#awaitEnds(all, all.length < messages.length || all.some(({ isUrgent }) => isUrgent));
+      for (const each of all) this.#declineIfWaiting(each);
+      const served = all.filter(({ state }) => state !== 'declined');
       await this.#adopt(served.filter(({ state, settlement }) => state === 'begun' && settlement?.type !== 'done'));
       const queues = new Map(served.map((each) => [offers.get(each), each.consumed.queue]));
       await store((message) => queues.get(message));
       for (const each of all) this.#forget(each);
     } finally {
-      for (const release of releases) release();
+      for (const release of releases) release?.();
     }
   }
 
@@ -151,9 +157,14 @@ export class DirectDeliveries {
       );
   }
 
-  #declineIfWaiting(offered: Offered): boolean {
-    if (offered.state === 'reserved' || offered.consumed.withdraw(offered.claimed)) offered.state = 'declined';
-    return offered.state === 'declined';
+  #declineIfWaiting(offered: Offered): void {
+    if (offered.state === 'reserved' || offered.consumed.withdraw(offered.claimed)) this.#decline(offered);
+  }
+
+  #decline(offered: Offered): void {
+    offered.state = 'declined';
+    if (this.#offered.get(identify(offered.claimed.delivery)) === offered)
+      offered.release = offered.consumed.holdOffers();
   }
 
   async #awaitEnds(offers: Offered[], isUrgent: boolean): Promise<void> {
@@ -189,13 +200,15 @@ export class DirectDeliveries {
   #forget(offered: Offered): void {
     const id = identify(offered.claimed.delivery);
     if (this.#offered.get(id) === offered) this.#offered.delete(id);
+    offered.release?.();
+    delete offered.release;
   }
 
   #forgetOld(): void {
     const before = this.#options.clock.elapsed() - FORGET_AFTER_MS;
     for (const offered of this.#offered.values()) {
       if (offered.offeredAt > before) return;
-      offered.consumed.withdraw(offered.claimed);
+      this.#declineIfWaiting(offered);
       this.#forget(offered);
     }
   }
