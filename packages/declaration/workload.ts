@@ -1,6 +1,7 @@
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { Duration } from '@tradewind/messages/duration.ts';
+import { z } from 'zod';
 import type { Port } from './part.ts';
 
 /** An HTTP response from the gateway. */
@@ -51,7 +52,7 @@ export interface Visitor {
 }
 
 /** The read access that a check gets once the system has settled. */
-export interface Inspector extends Pick<Visitor, 'get' | 'tenant'> {
+export interface Inspector extends Pick<Visitor, 'get' | 'tenant' | 'now'> {
   /** Returns the simulated adapter of a port, without injected faults. */
   use<Adapter>(port: Port<Adapter>): Adapter;
 }
@@ -73,6 +74,13 @@ export interface WorkloadDefinition {
    * Final checks, keyed by a sentence that says what must be true. Each returns true, or else false or what is wrong.
    */
   checks?: Record<string, (inspector: Inspector) => boolean | string | Promise<boolean | string>>;
+  /**
+   * What must happen in at least one seed, so that the visits are known to get there, keyed by a sentence. Each is asked
+   * after the checks, and returns whether it has happened in this seed.
+   */
+  sometimes?: Record<string, (inspector: Inspector) => boolean | Promise<boolean>>;
+  /** When each seed begins: a date such as `2026-03-28`, which is midnight in UTC, or a time with its offset. Default: `2026-01-01`. */
+  begins?: string;
   /** Values of settings, as the environment would give them. All others have their defaults. */
   settings?: Record<string, string>;
   /** Names of invariants whose breaches are not reported. */
@@ -87,11 +95,22 @@ const MAX_VISITS = 1_000;
 
 /** Declares what users do in the simulation. @throws CodedError `declaration-invalid` */
 export function workload(definition: WorkloadDefinition): Workload {
-  const { visits, checks = {}, count = 1 } = definition ?? {};
+  const { visits, checks = {}, sometimes = {}, begins, count = 1 } = definition ?? {};
   const isFunctions = (all: unknown) => Object.values(asRecord(all)).every((each) => typeof each === 'function');
   if (Object.keys(asRecord(visits)).length === 0 || !isFunctions(visits))
     refuseDeclaration('a workload needs "visits", each a function under its name');
-  if (!isFunctions(checks)) refuseDeclaration('the "checks" of a workload must be functions, each under its sentence');
+  for (const [name, all] of Object.entries({ checks, sometimes }))
+    if (!isFunctions(all)) refuseDeclaration(`the "${name}" of a workload must be functions, each under its sentence`);
+  if (
+    !z
+      .union([z.iso.date(), z.iso.datetime({ offset: true })])
+      .optional()
+      .safeParse(begins).success ||
+    Date.parse(begins ?? '') < 0
+  )
+    refuseDeclaration(
+      '"begins" of a workload must be a date from 1970 on, such as 2026-03-28, or a time such as 2026-03-28T23:59:00+01:00',
+    );
   if (!Number.isInteger(count) || count < 1 || count > MAX_VISITS)
     refuseDeclaration(`the "count" of a workload must be a whole number from 1 to ${MAX_VISITS}`);
   return { ...definition, kind: 'workload' };

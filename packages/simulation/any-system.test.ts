@@ -41,7 +41,7 @@ const mail = port('mail', {
 });
 
 /** A sample system of book loans: a borrower is reminded after 14 days, and the book is lost after 30 more. */
-function library({ retracts = true } = {}) {
+function library({ retracts = true, name = 'loan' } = {}) {
   const remind = worker(loans.Remind, {
     uses: [mail],
     async run(data, { use }) {
@@ -52,7 +52,12 @@ function library({ retracts = true } = {}) {
   const retract = worker(loans.Retract, {
     run: (data) => (retracts ? loans.Retracted : loans.RetractionRefused)(data),
   });
-  const lending = saga(loans, 'loan', { input: loan, id: 'loanId', cancelled: loans.Lost })
+  const lending = saga(loans, name, {
+    ...(name !== 'loan' && { formerly: 'loan' }),
+    input: loan,
+    id: 'loanId',
+    cancelled: loans.Lost,
+  })
     .wait('14d')
     .step(loans.Remind, { done: loans.Reminded })
     .undo(loans.Retract, { done: loans.Retracted, rejected: loans.RetractionRefused })
@@ -80,6 +85,10 @@ test('time jumps over the waits and timeouts of a saga, and the story says so', 
   expect(breaches).toEqual([]);
   expect(seen).toMatchObject({ 'POST /loans 202': 1, 'loans.Reminded': 1, 'loans.Lost': 1, 'desk.Returned': 0 });
   expect(story.filter((line) => line.endsWith(' pass'))).toEqual(['14 d pass', '30 d pass']);
+});
+
+test('time jumps over the waits of a renamed saga too', async () => {
+  expect((await play({ visits: borrow }, [], library({ name: 'lending' }))).breaches).toEqual([]);
 });
 
 test('time jumps to the end of the sleep of a visit, and no further', async () => {
@@ -137,6 +146,24 @@ test('a check sees the state of a port, with the settings of the workload, and i
   expect(breaches).toMatchObject([{ says: 'no mail is sent', detail: 'Dear reader-1' }]);
   expect((await play({ visits: borrow, checks, ignore: ['no mail is sent'] })).breaches).toEqual([]);
 });
+
+test('a workload chooses its first day, and its checks read the clock', async () => {
+  const days: string[] = [];
+  const note = (now: number) => days.push(new Date(now).toISOString().slice(0, 10)) > 0;
+  const { breaches } = await play({
+    begins: '2028-02-28',
+    visits: { reader: ({ id, post, now }) => post('/loans', { loanId: id }).then(() => note(now())) },
+    checks: { 'time has passed': ({ now }) => note(now()) },
+  });
+  expect({ breaches, days }).toEqual({ breaches: [], days: ['2028-02-28', '2028-04-12'] });
+});
+
+test.each(['tomorrow', '2026-02-30', '2026-03-28T12:00:00', '1969-12-31'])(
+  'a workload cannot begin at %s',
+  (begins) => {
+    expect(() => workload({ visits: borrow, begins })).toThrow('"begins" of a workload must be a date');
+  },
+);
 
 test('a visit that throws is a breach, and so is a set-up that is refused', async () => {
   const visits = { reader: () => Promise.reject(new Error('not as promised')) };

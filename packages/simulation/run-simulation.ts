@@ -12,6 +12,7 @@ import type { Driver } from './driver.ts';
 import { injectFault, type FaultContext } from './faults/inject-fault.ts';
 import { lastFaultEndsAt } from './plan/faults.ts';
 import { createPlan, createRestorePlan, type Plan } from './plan/plan.ts';
+import { RollOut } from './releases/roll-out.ts';
 import { Drain, LIVENESS_TIMEOUT_MS, runUntil, timeLimit } from './runtime/drain.ts';
 import type { DriverRun } from './runtime/driver-run.ts';
 import { Simulation } from './runtime/simulation.ts';
@@ -69,7 +70,10 @@ async function runPlan(simulation: Simulation, driver: Driver): Promise<SeedOutc
   for (const replica of simulation.replicas) supervisor.start(replica);
   const failed = await setUp(simulation, driven, clients);
   if (failed) return { ...resultSoFar(simulation), breaches: [failed] };
+  const rollOut = simulation.plan.release && new RollOut(simulation, supervisor, simulation.plan.release);
   await playFaults(simulation, driven, { supervisor, operators, clients });
+  const stuck = await rollOut?.end();
+  if (stuck) return { ...resultSoFar(simulation), breaches: [stuck] };
   const calmAt = clock.now();
   const drain = new Drain(simulation, clients, operators);
   const left = await drain.run();
@@ -91,6 +95,7 @@ async function runPlan(simulation: Simulation, driver: Driver): Promise<SeedOutc
     drainedMs,
     seen: { ...Object.fromEntries(clients.gateway.answers), ...countEvents(simulation), ...countBranches(simulation) },
     optional: clients.optional,
+    ...(driven.sometimes && { sometimes: driven.sometimes }),
   };
 }
 
@@ -100,7 +105,7 @@ async function runPlan(simulation: Simulation, driver: Driver): Promise<SeedOutc
  */
 async function setUp(simulation: Simulation, driven: DriverRun, clients: Clients): Promise<Breach | undefined> {
   const isOver = timeLimit(simulation, LIVENESS_TIMEOUT_MS);
-  const areUp = () => simulation.replicas.every((replica) => replica.running?.handler);
+  const areUp = () => simulation.replicasDown.length === 0;
   if (!(await runUntil(simulation, areUp, isOver))) return notAtRest('the-set-up-works', [...pendingWork(simulation)]);
   driven.setUp();
   const isDone = await runUntil(simulation, () => !clients.busy && clients.sleepers.length === 0, isOver);

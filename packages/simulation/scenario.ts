@@ -29,6 +29,8 @@ export interface SeedOutcome {
   moments?: ({ atMs: number } & Moment)[];
   /** How often each answer was given and each event was stored, as `POST /rooms 200` and `rooms.Added`. */
   seen?: Record<string, number>;
+  /** How often each thing happened that must happen in some seed, by its sentence. */
+  sometimes?: Record<string, number>;
   /** For each fault of the plan, the operations that it hit. */
   hits?: string[][];
   /** The names of the requests that a plan may leave out. */

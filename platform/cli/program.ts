@@ -18,6 +18,7 @@ import { parked } from './commands/parked.ts';
 import { personalData } from './commands/personal-data/personal-data.ts';
 import { projections } from './commands/projections/projections.ts';
 import { recover } from './commands/recover/recover.ts';
+import { rehearse } from './commands/rehearse.ts';
 import { routes } from './commands/routes.ts';
 import { sagas } from './commands/sagas/sagas.ts';
 import { serve } from './commands/serve.ts';
@@ -40,6 +41,7 @@ const commands: ((program: Command, context: CommandContext, extension: Extensio
   serve,
   runTests,
   simulate,
+  rehearse,
   generate,
   deploy,
   move,

@@ -44,11 +44,11 @@ function databasesConfigOf(databases: { name: string }[]) {
  * @throws CodedError `config-invalid`
  */
 export function readConnectionInfo(databases: { name: string }[], env: NodeJS.ProcessEnv): ConnectionInfo {
-  const urls = readConfig(databasesConfigOf(databases), env);
+  const urls = readDatabaseUrls(databases, env);
   const common = {
     ...(env['PERSONAL_KEYS_URL'] && { personalKeys: env['PERSONAL_KEYS_URL'] }),
     acknowledgementsFile: readAcknowledgementsFile(env),
-    databases: Object.fromEntries(databases.map(({ name }) => [name, urls[databaseVariable(name)] ?? ''])),
+    databases: urls,
   };
   if (hasNoBrokers(env)) {
     const { LOG_DATABASE_URL, TASKS_DATABASE_URL: tasksUrl } = readConfig(brokersInPostgres, env);
@@ -108,6 +108,15 @@ function toBrokerCredentials(settings: z.infer<typeof brokers>): BrokerCredentia
       ...(settings.RABBITMQ_CA_FILE !== undefined && { caFile: settings.RABBITMQ_CA_FILE }),
     },
   };
+}
+
+/**
+ * Reads the URL of each of these databases, by its name.
+ * @throws CodedError `config-invalid`
+ */
+export function readDatabaseUrls(databases: { name: string }[], env: NodeJS.ProcessEnv): Record<string, string> {
+  const urls = readConfig(databasesConfigOf(databases), env);
+  return Object.fromEntries(databases.map(({ name }) => [name, urls[databaseVariable(name)] ?? '']));
 }
 
 /** Returns the variable with a database's URL, such as `ORDER_HISTORY_DATABASE_URL` for `order_history`. */

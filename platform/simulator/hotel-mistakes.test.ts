@@ -145,6 +145,17 @@ test('code that reads the real clock, randomness or network is named, with file 
   ]);
 }, 120_000);
 
+test('what must happen sometimes is counted, and fails the run if no seed has it', async () => {
+  const sometimes =
+    "sometimes: { 'a guest pays': async ({ use }) => (await use(bank).paid()).length > 0, 'it snows': () => false },";
+  const { holds, lines } = await simulateHotel([inWorkload('visits: {', `${sometimes} visits: {`)], 3);
+  expect(lines).toContainEqual(expect.stringMatching(/^in [123] of 3 seeds: a guest pays$/));
+  expect({ holds, verdict: lines.at(-1) }).toEqual({
+    holds: false,
+    verdict: 'In no seed "it snows": play more seeds, or let a visit get there.',
+  });
+}, 120_000);
+
 test('state that outlives a run is named as the reason why a seed goes two ways', async () => {
   const { story } = await simulateHotel(
     [

@@ -83,7 +83,7 @@ async function playOne(one: OneSeed, options: CommandOptions): Promise<Played> {
 async function playMany(seeds: { from: number; count: number }, options: CommandOptions): Promise<Played> {
   const { verdict, summary } = await simulateSeeds(seeds, options);
   const { seeds: count, seen } = summary;
-  const overview = verdict.type === 'holds' ? summary.overview() : [];
+  const overview = ['holds', 'never'].includes(verdict.type) ? summary.overview() : [];
   const before = options.statistics ? summary.statistics() : overview;
   return {
     verdict,
@@ -98,6 +98,10 @@ async function playMany(seeds: { from: number; count: number }, options: Command
 function tell(verdict: Verdict, options: CommandOptions): { story: string[] } & Pick<SimulationReport, 'breach'> {
   if (verdict.type === 'escapes') return { story: formatEscapes(verdict.escapes) };
   if (verdict.type === 'unrepeatable') return { story: formatUnrepeatable(verdict) };
+  if (verdict.type === 'never')
+    return {
+      story: verdict.sentences.map((says) => `In no seed "${says}": play more seeds, or let a visit get there.`),
+    };
   const shrunk = verdict.type === 'breach' && verdict.examined.shrunk;
   if (!shrunk) return { story: [] };
   const { seed } = verdict;

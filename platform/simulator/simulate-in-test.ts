@@ -11,6 +11,12 @@ export interface SimulateInTestOptions {
   seed?: number;
   /** In each seed, restores databases from an earlier backup or loses the log, and then runs the recovery. */
   restores?: boolean;
+  /** In each seed, upgrades from this version: a git ref, or a folder. */
+  against?: string;
+  /** With `against`: services that are always upgraded in this order. */
+  order?: readonly string[];
+  /** With `against`: false if this release is never rolled back. */
+  rollback?: boolean;
 }
 
 export interface SimulatedInTest {
@@ -30,14 +36,15 @@ const COMMAND = fileURLToPath(new URL('../cli/tradewind', import.meta.url));
  */
 export function simulate(file: string | URL, options: SimulateInTestOptions = {}): Promise<SimulatedInTest> {
   const system = String(file).startsWith('file:') ? fileURLToPath(String(file)) : String(file);
-  const flags = (['seeds', 'from', 'seed'] as const).flatMap((name) =>
-    options[name] === undefined ? [] : [`--${name}=${options[name]}`],
+  const flags = (['seeds', 'from', 'seed', 'against', 'order'] as const).flatMap((name) =>
+    options[name] === undefined ? [] : [`--${name}=${String(options[name])}`],
   );
   const args = [
     'simulate',
     '--json',
     ...flags,
     ...(options.restores ? ['--restores'] : []),
+    ...(options.rollback === false ? ['--no-rollback'] : []),
     '--',
     path.relative('.', system) || '.',
   ];

@@ -17,6 +17,8 @@ export type Verdict =
   /** The lowest seed with a breach. */
   | { type: 'breach'; seed: number; examined: Examined }
   | { type: 'escapes'; escapes: Escape[] }
+  /** What must happen in some seed, and has happened in none. */
+  | { type: 'never'; sentences: string[] }
   /** A seed gave different results in two runs. `breach` is one that occurred in only one of them. */
   | { type: 'unrepeatable'; seed: number; differs?: [string, string]; breach?: Breach | undefined };
 
@@ -54,7 +56,9 @@ export async function simulateSeeds(
   await withThreads(threads, options, (all) => Promise.all(all.map(work)));
   summary.end();
   const [first] = broken.sort((a, b) => a.seed - b.seed);
-  if (stopped || !first) return { verdict: stopped ?? { type: 'holds' }, summary };
+  const sentences = [...summary.sometimes].flatMap(([says, seeds]) => (seeds === 0 ? says : []));
+  if (stopped) return { verdict: stopped, summary };
+  if (!first) return { verdict: sentences.length > 0 ? { type: 'never', sentences } : { type: 'holds' }, summary };
   // The failing seed is replayed in a new thread, just as the replay command will do.
   const { verdict } = await simulateSeed(first.seed, options);
   return { verdict: verdict.type === 'holds' ? { type: 'unrepeatable', ...first } : verdict, summary };
@@ -83,14 +87,14 @@ function findUnrepeatable(seed: number, { escapes }: SeedThread, examined: Exami
 
 async function withThreads<T>(
   count: number,
-  { file, scenarios, patches = [], progress }: SimulateOptions,
+  { file, scenarios, patches = [], release, progress }: SimulateOptions,
   work: (threads: SeedThread[]) => Promise<T>,
 ): Promise<T> {
   // V8's young generation is enlarged: the command line starts with a small one, and nearly all objects of a run are
   // short-lived.
   setFlagsFromString('--max-semi-space-size=64');
   setFlagsFromString('--min-semi-space-size=32');
-  const threads = Array.from({ length: count }, () => new SeedThread({ file, scenarios, patches }));
+  const threads = Array.from({ length: count }, () => new SeedThread({ file, scenarios, patches, release }));
   try {
     return await work(threads);
   } finally {

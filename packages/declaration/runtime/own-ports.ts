@@ -18,19 +18,26 @@ export async function openOwnPorts(
   return adapters;
 }
 
-/**
- * Makes the simulated adapters of a service's own ports.
- * @param durable state of each port, which the processes of the service share.
- */
+interface SimulatedPortsOptions {
+  runtime: ServiceRuntime;
+  settings: SettingValues;
+  /** The state of each port, which the processes of the service share. */
+  durable: Map<Port, unknown>;
+  /** Returns the port under which a port's state is kept, if that is another. */
+  keyOf?(port: Port): Port;
+}
+
+/** Makes the simulated adapters of a service's own ports. */
 export function simulateOwnPorts(
   { ports }: DeclaredService,
-  { runtime, settings, durable }: { runtime: ServiceRuntime; settings: SettingValues; durable: Map<Port, unknown> },
+  { runtime, settings, durable, keyOf = (port) => port }: SimulatedPortsOptions,
 ): Map<Port, unknown> {
   const adapters = new Map<Port, unknown>();
   for (const port of ports) {
+    const key = keyOf(port);
     const keep = <State>(create: () => State): State => {
-      if (!durable.has(port)) durable.set(port, create());
-      return durable.get(port) as State;
+      if (!durable.has(key)) durable.set(key, create());
+      return durable.get(key) as State;
     };
     adapters.set(port, port.simulate({ runtime, durable: keep, use: createUse(adapters, settings) }));
   }

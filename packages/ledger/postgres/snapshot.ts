@@ -50,7 +50,8 @@ export async function firstRow<Row extends pg.QueryResultRow>(
   return first;
 }
 
-async function* rowsOf<Row extends pg.QueryResultRow>(
+/** Reads the rows of a query in batches, within the client's transaction. */
+export async function* rowsOf<Row extends pg.QueryResultRow>(
   client: PostgresClient,
   query: string,
   values: unknown[],

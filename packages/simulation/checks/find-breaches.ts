@@ -2,6 +2,7 @@ import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { check } from '@tradewind/ledger/check.ts';
 import { memorySources } from '@tradewind/ledger/memory/sources.ts';
 import { decodeTask } from '@tradewind/tasks/message.ts';
+import { judgeAfterRelease } from '../releases/verdict.ts';
 import { checkLosses, isExcused } from '../restores/verdict.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 import type { Breach } from './breach.ts';
@@ -31,7 +32,7 @@ export async function findBreaches(
     ...simulation.breaches,
     ...checkLosses(simulation),
     ...checkDeadLetters(simulation),
-    ...ledgerBreaches(ledger),
+    ...ledgerBreaches(ledger).flatMap((breach) => (system.versions ? judgeAfterRelease(system, breach) : breach)),
     ...checkViewOrder(simulation),
     ...atRest,
   ];

@@ -13,6 +13,8 @@ const INVARIANTS: Record<string, string> = {
   'views-ignore-the-order-of-keys': 'a view gives the same row in each order of events that have different keys',
   'tenants-stay-apart': "no tenant gets to see or change another tenant's data",
   'comes-to-rest': 'once the faults are over, all work ends',
+  'the-release-rolls-out': 'each replica starts with the version that it is given',
+  'each-stream-stays-readable': 'the version that stays can read all that the other one has stored',
   'the-recovery-works': 'the recovery comes to its end',
   'no-write-behind-the-log': 'a service whose database is behind its log takes no write',
   'published-events-come-back': 'the recovery brings back each event that the log has',

@@ -2,13 +2,14 @@ import { isView } from '@tradewind/views/declared-view.ts';
 import { hasWork, type Generations } from '@tradewind/views/rebuild/generations.ts';
 import { viewStore } from '@tradewind/views/store/declared-port.ts';
 import type { DurableViews } from '@tradewind/views/store/memory/store.ts';
+import { finalVersionOf } from '../releases/plan.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 
 /**
  * Lists the work that is in flight in outboxes, queues, the log and views. Timers and parked records are not counted.
  */
 export function* pendingWork(simulation: Simulation): Generator<string> {
-  for (const replica of simulation.replicas) if (!replica.running?.handler) yield `${replica.name} is not up`;
+  for (const replica of simulation.replicasDown) yield `${replica.name} is not up`;
   yield* pendingInOutboxes(simulation);
   yield* pendingInQueues(simulation);
   yield* pendingInGroups(simulation);
@@ -32,9 +33,11 @@ function* pendingInQueues({ durable, clock }: Simulation): Generator<string> {
   }
 }
 
-function* pendingInGroups({ durable }: Simulation): Generator<string> {
+function* pendingInGroups({ durable, readers, plan }: Simulation): Generator<string> {
+  // A release leaves behind the groups that only the other version has.
+  const isLeft = (group: string) => readers.get(group)?.has(finalVersionOf(plan)) === false;
   for (const [name, group] of durable.log.groups)
-    for (const { topic, partition, position } of group.leases.values()) {
+    for (const { topic, partition, position } of isLeft(name) ? [] : group.leases.values()) {
       const { next } = durable.log.partition({ topic, partition });
       if (position < next) yield `${name} is at ${position} of ${next} in ${topic}/${partition}`;
     }

@@ -44,12 +44,12 @@ function classify({ name: service, parts }: DeclaredService, timer: Timer): Awai
   const sagas = parts.filter(isSaga);
   if (sagas.length === 0) return { for: 'time', dueAt, what: `${service} waits for its timer ${timer.id}` };
   const { saga: name, id = timer.id, awaited = [] } = timer.data as TimerData;
-  const saga = sagas.find((each) => each.name === name);
+  const saga = sagas.find((each) => [each.name, each.storedAs].includes(name ?? ''));
   const failed = toFailedSaga(timer);
   if (failed)
     return {
       for: 'operator',
-      saga: name ?? '',
+      saga: saga?.name ?? name ?? '',
       id: failed.id,
       what: `${failed.step} of ${name} ${id} has failed: ${failed.detail}`,
     };

@@ -46,11 +46,11 @@ export function describeOperation(name: string): string {
  */
 export function describeFault(fault: ToldFault, operation = 'a call'): { service?: string; text: string } {
   if ('replica' in fault)
-    return { service: fault.replica.service, text: `${nameOf(fault.replica)} ${ofProcess(fault, operation)}` };
+    return { service: fault.replica.service, text: `${nameOfReplica(fault.replica)} ${ofProcess(fault, operation)}` };
   return { text: 'ms' in fault ? ofLasting(fault) : ofInstant(fault) };
 }
 
-function nameOf({ service, index }: ReplicaId): string {
+export function nameOfReplica({ service, index }: ReplicaId): string {
   return index === 0 ? service : `the second replica of ${service}`;
 }
 

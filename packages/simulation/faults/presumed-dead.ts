@@ -3,11 +3,12 @@ import type { Replica } from '../runtime/replica.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 
 /** Ends all leases of the replica's service and its broker connection, so that any replica may take over. */
-export function presumeDead({ id: { service }, running }: Replica, simulation: Simulation): void {
+export function presumeDead({ id: { service }, running, version }: Replica, simulation: Simulation): void {
   const { durable } = simulation;
   running?.tasks.expireSession();
   simulation.driven?.presumeDead?.(service);
-  for (const { name } of simulation.declarationOf(service)?.needs.groups ?? []) expireGroupLeases(name, simulation);
+  for (const { name } of simulation.declarationOf(service, version)?.needs.groups ?? [])
+    expireGroupLeases(name, simulation);
   for (const lease of durable.of(service).store.leases.values()) lease.expiresAt = -Infinity;
 }
 

@@ -2,7 +2,7 @@ import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import { drawFaults, drawPoisonRecords, drawPortFaults, drawQuestionFaults, drawRebuilds } from './draw-faults.ts';
 import { drawDisasters } from './draw-disasters.ts';
 import { oneOf } from './draw.ts';
-import type { Fault } from './faults.ts';
+import type { Fault, ReplicaId } from './faults.ts';
 import type { FaultTargets } from './targets.ts';
 
 /** A user's action, at a time in ms after the set-up. It is plain data, so that a plan can be shrunk. */
@@ -13,6 +13,16 @@ export interface Step {
 export interface Planner<S extends Step = Step> {
   /** Generates the steps for a seed. Any `poisonRecords` that it returns replace the randomly drawn ones. */
   plan(seed: number): { steps: S[]; poisonRecords?: Fault[] };
+}
+
+export type Version = 'old' | 'new';
+
+/** A rolling upgrade. All replicas begin with the old version. */
+export interface ReleasePlan {
+  /** The replicas in the order of their upgrade. Each follows `afterMs` after the one before is up. */
+  upgrades: { replica: ReplicaId; afterMs: number }[];
+  /** If set, the release is rolled back in the reverse order, `afterMs` after this many upgrades. */
+  rollback?: { upgrades: number; afterMs: number } | undefined;
 }
 
 /**
@@ -31,6 +41,8 @@ export interface Plan {
   faults: Fault[];
   /** Set in the scenario `restores`. Only then do services compare their stores with the log, which takes port calls. */
   restorable?: true;
+  /** Set if the run upgrades the system from an old version. */
+  release?: ReleasePlan;
   /** The names of requests that shrinking has left out. */
   omitted?: string[];
   /** Set by shrinking, to run the same steps with other latencies. */

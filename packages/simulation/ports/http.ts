@@ -6,6 +6,7 @@ import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import { CallWatch } from '../checks/calls/call-watch.ts';
 import { createServiceView, type ServiceView } from '../checks/calls/service-view.ts';
 import { exchange, sendFrom } from '../network/exchange.ts';
+import { GATEWAY } from '../plan/targets.ts';
 import { createPortCaller } from '../runtime/port-call.ts';
 import { portOperations } from '../runtime/port-operation.ts';
 import type { SimulatedProcess } from '../runtime/process.ts';
@@ -20,7 +21,9 @@ const operations = portOperations('http', { reading: [], changing: ['send'] });
 export function servicesHttp(simulation: Simulation, process: SimulatedProcess): HttpClient {
   const originsOf = (service: string) => simulation.replicasOf(service).map(({ name }) => name);
   const endpoints = Object.fromEntries(
-    simulation.system.services.map(({ name: service }) => [service, originsOf(service).map((origin) => ({ origin }))]),
+    Object.keys(simulation.plan.replicas)
+      .filter((service) => service !== GATEWAY)
+      .map((service) => [service, originsOf(service).map((origin) => ({ origin }))]),
   );
   const views = new Map<string, ServiceView>();
   const watch = new CallWatch({

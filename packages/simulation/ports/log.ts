@@ -41,8 +41,11 @@ export function faultyLog(simulation: Simulation, process: SimulatedProcess, ser
         () => publishWithFaults(simulation, process, log, { topic, messages }),
         () => `${topic} ${describeMessages(messages)}`,
       ),
-    subscribe: (subscription, consume) =>
-      callPort(
+    subscribe(subscription, consume) {
+      const { readers } = simulation;
+      if (process.version)
+        readers.set(subscription.group, new Set(readers.get(subscription.group)).add(process.version));
+      return callPort(
         operations.subscribe,
         () =>
           log.subscribe(subscription, (batch) =>
@@ -54,7 +57,8 @@ export function faultyLog(simulation: Simulation, process: SimulatedProcess, ser
             }),
           ),
         () => subscription.group,
-      ),
+      );
+    },
     read: (topic, partition, from, limit) =>
       callPort(operations.read, async () => (await log.read(topic, partition, from, limit)).map(asRead)),
     close: () => log.close(),

@@ -3,6 +3,7 @@ import type { Port } from '@tradewind/declaration/part.ts';
 import { closeAdapter, simulateOwnPorts } from '@tradewind/declaration/runtime/own-ports.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { viewStore } from '@tradewind/views/store/declared-port.ts';
+import type { Version } from '../plan/plan.ts';
 import { databaseOf, leadsOutside } from '../plan/targets.ts';
 import { createPortCaller } from '../runtime/port-call.ts';
 import { portOperation } from '../runtime/port-operation.ts';
@@ -19,14 +20,33 @@ export function plainAdapters(
   simulation: Simulation,
   declared: DeclaredService,
   runtime: ServiceRuntime,
+  version?: Version,
 ): Map<Port, unknown> {
-  const { durable: memory, system } = simulation;
+  const { durable: memory, plan } = simulation;
   const durable = memory.of(declared.name).ports;
-  for (const port of declared.ports.filter(({ database }) => database === undefined)) {
-    const other = system.services.map(({ name }) => memory.of(name).ports).find((kept) => kept.has(port));
+  const keyOf = (port: Port) => findTwin(simulation, port, version) ?? port;
+  for (const port of declared.ports.filter(({ database }) => database === undefined).map(keyOf)) {
+    const other = Object.keys(plan.replicas)
+      .map((name) => memory.of(name).ports)
+      .find((kept) => kept.has(port));
     if (other) durable.set(port, other.get(port));
   }
-  return simulateOwnPorts(declared, { runtime, settings: simulation.settingsOf(declared.name), durable });
+  return simulateOwnPorts(declared, {
+    runtime,
+    settings: simulation.settingsOf(declared.name, version),
+    durable,
+    keyOf,
+  });
+}
+
+/** During a release, both versions of a port keep their state under the one that the run ends with. */
+function findTwin(simulation: Simulation, port: Port, version: Version | undefined): Port | undefined {
+  if (!version) return undefined;
+  const storedAs = (each: Port) => each.formerly ?? each.name;
+  return simulation
+    .systemOf(version)
+    .services.flatMap(({ name, ports }) => (ports.includes(port) && simulation.declarationOf(name)?.ports) || [])
+    .find((each) => storedAs(each) === storedAs(port));
 }
 
 /** Creates a process's adapters for its service's own ports. Faults can delay or fail their calls. */
@@ -36,7 +56,7 @@ export function ownAdapters(
   declared: DeclaredService,
   runtime: ServiceRuntime,
 ): Map<Port, unknown> {
-  const adapters = plainAdapters(simulation, declared, runtime);
+  const adapters = plainAdapters(simulation, declared, runtime, process.version);
   for (const [port, adapter] of adapters) {
     const own = simulation.driven?.adapt?.(port, adapter, process);
     // A graceful stop closes the adapters. A crash closes only those that the driver wraps, as their server would
@@ -66,7 +86,15 @@ function createInterceptor(
     const given = isTold ? shorten(args.map((each) => formatValue(each)).join(', '), 120) : '';
     const tell = (given: string, result: Promise<unknown>): Promise<unknown> => {
       const say = (text: string) =>
-        trace.tell(() => ({ kind: 'call', service, port: port.name, method, args: given, result: text }));
+        trace.tell(() => ({
+          kind: 'call',
+          service,
+          version: process.version,
+          port: port.name,
+          method,
+          args: given,
+          result: text,
+        }));
       if (isTold)
         result.then(
           (value) => say(value === undefined ? '' : `→ ${formatValue(value, 60)}`),

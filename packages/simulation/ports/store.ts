@@ -49,7 +49,12 @@ export function faultyStore(
   const operations = operationsOn(name);
   const callPort = createPortCaller(process);
   const removals = new Map<OutboxLane, Promise<unknown>>();
-  const told = withCommitsTold(simulation, simulation.schedules.around(store), name);
+  const told = withCommitsTold(
+    simulation,
+    simulation.schedules.around(simulation.aroundStore(store, name)),
+    name,
+    process,
+  );
   const faulty = faultyMethods(callPort, told, operations, {
     append: describeAppend,
     load: (wanted) => wanted.map(({ stream }) => stream).join(' '),
@@ -95,7 +100,12 @@ export function faultyStore(
 }
 
 /** Adds each commit that has events or commands to the failure report, at the time when it takes effect. */
-function withCommitsTold({ trace }: Simulation, store: EventStore & Outbox, service: string): EventStore & Outbox {
+function withCommitsTold(
+  { trace }: Simulation,
+  store: EventStore & Outbox,
+  service: string,
+  { version }: SimulatedProcess,
+): EventStore & Outbox {
   if (!trace.moments) return store;
   const append: EventStore['append'] = (writes, effects) => {
     const appended = store.append(writes, effects);
@@ -104,7 +114,15 @@ function withCommitsTold({ trace }: Simulation, store: EventStore & Outbox, serv
     // The caller gets the adapter's own promise, since an extra one would change the order of events in a traced run.
     if (events.length + commands.length > 0)
       appended.then(
-        () => trace.tell(() => ({ kind: 'commit', service, events, commands })),
+        () =>
+          trace.tell(() => ({
+            kind: 'commit',
+            service,
+            version,
+            streams: writes.map(({ stream }) => stream),
+            events,
+            commands,
+          })),
         () => undefined,
       );
     return appended;

@@ -36,14 +36,14 @@ interface ComposedProcess {
 
 /** Builds a service or the gateway for the simulation, with adapters in memory whose calls can be delayed or fail. */
 export function composeProcess(simulation: Simulation, process: SimulatedProcess, name: string): ComposedProcess {
-  const { clock, random } = process;
-  const logger = createTraceLogger(simulation.trace, name);
+  const { clock, random, version } = process;
+  const logger = createTraceLogger(simulation.trace, name, version);
   const runtime: ServiceRuntime = { clock, random, logger, metrics: new Registry() };
   const { tasks, connection } = faultyTasks(simulation, process);
   const http = signCallers(servicesHttp(simulation, process), SECRET);
-  const declared = simulation.declarationOf(name);
+  const declared = simulation.declarationOf(name, version);
   if (!declared) {
-    const service = gateway(simulation.system.manifest, { http, tokens: plainTextTokens(process) }, runtime);
+    const service = gateway(simulation.systemOf(version).manifest, { http, tokens: plainTextTokens(process) }, runtime);
     return { service, handler: service.handler, connection };
   }
   const access = accessOf(declared);
@@ -56,7 +56,7 @@ export function composeProcess(simulation: Simulation, process: SimulatedProcess
     declared,
     simulation.limits.watch(process, ports),
     runtime,
-    simulation.settingsOf(name),
+    simulation.settingsOf(name, version),
   );
   const handler = verifyCallers(createServiceHandler(service, runtime), { secret: SECRET }, runtime);
   return { service, handler, connection };

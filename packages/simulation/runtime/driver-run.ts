@@ -8,6 +8,8 @@ import type { SimulatedProcess } from './process.ts';
 export interface DriverOptions {
   /** Values of settings, as the environment would give them. */
   readonly settings?: Record<string, string> | undefined;
+  /** The time at which each run begins, in epoch milliseconds. */
+  readonly beginsAt?: number | undefined;
   /** Names of invariants whose breaches are not reported. */
   readonly ignore?: readonly string[] | undefined;
 }
@@ -22,6 +24,8 @@ export interface DriverRun<S extends Step = Step> {
   readonly acknowledged?: ReadonlySet<string>;
   /** Returns the run's statistics, keyed by what they count. */
   counts?(): Record<string, number>;
+  /** Says of each thing that must happen in some run how often it has happened in this one, once the checks have run. */
+  readonly sometimes?: Record<string, number>;
   /** Wraps a process's port adapter with the driver's own faults. Returning undefined selects the standard faults. */
   adapt?(port: Port, adapter: unknown, process: SimulatedProcess): unknown;
   /** Wraps a process's client of the other services. */

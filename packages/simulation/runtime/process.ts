@@ -1,12 +1,13 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
+import type { Version } from '../plan/plan.ts';
 import { createClock } from '../time/process-clock.ts';
 import type { Scheduler } from '../time/scheduler.ts';
 import type { ActiveFaults } from '../faults/active-faults.ts';
 import type { Trace } from './trace.ts';
 
-/** Every simulation begins at 2026-01-01T00:00:00Z. */
+/** A simulation begins at 2026-01-01T00:00:00Z, unless its driver says otherwise. */
 export const SIMULATION_EPOCH_MS = Date.UTC(2026, 0, 1);
 
 /** The simulated machine on which a process runs. */
@@ -17,12 +18,16 @@ export interface Machine {
   skewMs: number;
   /** The factor by which calls from this machine take longer. */
   slowness: number;
+  /** During a release: the version of the next process that starts here. */
+  version?: Version | undefined;
 }
 
 /** The parts of a simulation that all processes share. */
 export interface ProcessEnvironment {
   /** The seed from which each process's random streams are derived. */
   readonly seed: number | string;
+  /** The time at which the run begins, in epoch milliseconds. */
+  readonly beginsAt?: number;
   readonly scheduler: Scheduler;
   readonly trace: Trace;
   readonly activeFaults: ActiveFaults;
@@ -38,6 +43,7 @@ export class SimulatedProcess {
   /** Identifies the process in the trace's hash. */
   readonly index: number;
   readonly machine: Machine;
+  readonly version: Version | undefined;
   readonly environment: ProcessEnvironment;
   /** The machine's clock, which faults can set wrong. */
   readonly clock: Clock;
@@ -54,7 +60,8 @@ export class SimulatedProcess {
   #missed: (() => void)[] = [];
 
   constructor(machine: Machine, run: number, options: ProcessEnvironment) {
-    const { seed, scheduler } = options;
+    const { seed, scheduler, beginsAt = SIMULATION_EPOCH_MS } = options;
+    this.version = machine.version;
     this.machine = machine;
     this.environment = options;
     this.name = `${machine.name}.${run}`;
@@ -62,7 +69,7 @@ export class SimulatedProcess {
     this.random = seededRandom(`${seed}:${this.name}`);
     this.delayRandom = seededRandom(`${seed}:${this.name}:chance`);
     const later = (us: number, task: () => void) => this.later(us, task);
-    const elapsed = () => SIMULATION_EPOCH_MS + Math.floor(scheduler.now / 1_000);
+    const elapsed = () => beginsAt + Math.floor(scheduler.now / 1_000);
     this.clock = createClock({ now: () => elapsed() + machine.skewMs, elapsed, later });
     this.trueClock = createClock({ now: elapsed, later });
   }

@@ -6,12 +6,13 @@ import type { SettingValues } from '@tradewind/declaration/runtime/create-servic
 import { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
+import type { EventStore } from '@tradewind/event-store/port.ts';
 import type { Breach } from '../checks/breach.ts';
 import { LimitWatch } from '../checks/limits.ts';
 import { ActiveFaults } from '../faults/active-faults.ts';
 import type { Fault } from '../plan/faults.ts';
-import type { Plan } from '../plan/plan.ts';
-import type { FaultTargets } from '../plan/targets.ts';
+import type { Plan, Version } from '../plan/plan.ts';
+import { GATEWAY, type FaultTargets } from '../plan/targets.ts';
 import { RestoreRecord } from '../restores/restore-record.ts';
 import { createClock } from '../time/process-clock.ts';
 import { Scheduler } from '../time/scheduler.ts';
@@ -32,6 +33,8 @@ export interface PreparedSystem extends System {
   driver: DriverOptions;
   /** The settings of each service: the defaults, overridden by the driver's values. */
   settings: ReadonlyMap<string, SettingValues>;
+  /** During a release: both versions. The system itself is the one that the run ends with. */
+  versions?: Record<Version, PreparedSystem>;
 }
 
 /** One run's whole state, except for the memory of its processes. */
@@ -39,6 +42,7 @@ export class Simulation {
   readonly plan: Plan;
   /** The seed from which the random streams of latencies and ids are derived. */
   readonly seed: number | string;
+  readonly beginsAt: number;
   readonly scheduler = new Scheduler();
   readonly system: PreparedSystem;
   /** The in-memory databases and brokers, which survive crashes of processes. */
@@ -57,11 +61,15 @@ export class Simulation {
   readonly replicas: Replica[];
   /** The methods of user-defined ports that are not `async`, and were seen to return a promise. */
   readonly promising = new Set<string>();
+  /** The versions that have read with each consumer group, during a release. */
+  readonly readers = new Map<string, Set<Version>>();
+  /** Wraps each service's store, beneath the faults. */
+  aroundStore = <Store extends EventStore>(store: Store, _service: string): Store => store;
   /** The driver's run. It is set before the first process starts. */
   driven: DriverRun | undefined;
   /** The simulation's true clock, without any machine's skew. */
   readonly clock = createClock({
-    now: () => SIMULATION_EPOCH_MS + Math.floor(this.scheduler.now / 1_000),
+    now: () => this.beginsAt + Math.floor(this.scheduler.now / 1_000),
     later: (us, task) => this.scheduler.after(us, task),
   });
 
@@ -69,16 +77,17 @@ export class Simulation {
     this.plan = plan;
     this.seed = plan.timing === undefined ? plan.seed : `${plan.seed}.${plan.timing}`;
     this.system = system;
+    this.beginsAt = system.driver.beginsAt ?? SIMULATION_EPOCH_MS;
     this.activeFaults = new ActiveFaults(system.services);
     this.trace = new Trace(() => this.scheduler.now, traced);
     this.logger = createTraceLogger(this.trace);
     this.replicas = Object.entries(plan.replicas)
       .flatMap(([service, length]) => Array.from({ length }, (_, index) => ({ service, index })))
-      .map((id, index) => new Replica(id, index));
+      .map((id, index) => new Replica(id, index, plan.release && 'old'));
   }
 
-  reportUncaught({ name, machine }: SimulatedProcess, error: unknown): void {
-    this.trace.tell(() => ({ kind: 'error', who: machine.name.replace(/-\d+$/, ''), error }));
+  reportUncaught({ name, machine, version }: SimulatedProcess, error: unknown): void {
+    this.trace.tell(() => ({ kind: 'error', who: machine.name.replace(/-\d+$/, ''), version, error }));
     this.breaches.push({
       invariant: 'no-uncaught-error',
       subject: name,
@@ -87,15 +96,29 @@ export class Simulation {
   }
 
   /** Returns a service's settings. The plan's step timeout applies unless the driver sets one. */
-  settingsOf(service: string): SettingValues {
-    const { settings, driver } = this.system;
+  settingsOf(service: string, version?: Version): SettingValues {
+    const { settings, driver } = this.systemOf(version);
     const drawn = driver.settings?.['STEP_TIMEOUT_MS'] === undefined && { STEP_TIMEOUT_MS: this.plan.stepTimeoutMs };
     return { ...settings.get(service), ...drawn };
   }
 
   /** Returns a service's declaration, or undefined for the gateway. */
-  declarationOf(service: string): DeclaredService | undefined {
-    return this.system.services.find(({ name }) => name === service);
+  declarationOf(service: string, version?: Version): DeclaredService | undefined {
+    return this.systemOf(version).services.find(({ name }) => name === service);
+  }
+
+  systemOf(version: Version | undefined): PreparedSystem {
+    return (version && this.system.versions?.[version]) ?? this.system;
+  }
+
+  /** Whether a replica is meant to run. During a release, only one version may have its service. */
+  isDeployed({ id: { service }, version }: Replica): boolean {
+    return service === GATEWAY || this.declarationOf(service, version) !== undefined;
+  }
+
+  /** Lists the replicas that are meant to run, and do not serve. */
+  get replicasDown(): Replica[] {
+    return this.replicas.filter((replica) => !replica.running?.handler && this.isDeployed(replica));
   }
 
   replicasOf(service: string): Replica[] {

@@ -1,5 +1,6 @@
 import { withHealth } from '@tradewind/chassis/http/health.ts';
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import { GATEWAY } from '../plan/targets.ts';
 import { composeProcess } from './compose-process.ts';
 import { SimulatedProcess } from './process.ts';
@@ -23,7 +24,7 @@ export class Supervisor {
   }
 
   start(replica: Replica): void {
-    if (replica.running || this.#stopped.includes(replica)) return;
+    if (replica.running || this.#stopped.includes(replica) || !this.#simulation.isDeployed(replica)) return;
     const { trace } = this.#simulation;
     const process = new SimulatedProcess(replica, (replica.runs += 1), this.#simulation);
     const { service, handler, connection } = composeProcess(this.#simulation, process, replica.id.service);
@@ -41,6 +42,8 @@ export class Supervisor {
           },
           (error: unknown) => {
             trace.note(process, 'cannot start', () => errorMessage(error));
+            if (!asRecord(error).canRetry)
+              trace.tell(() => ({ kind: 'error', who: replica.id.service, version: process.version, error }));
             this.crash(replica, { silent: false, downMs: RESTART_DELAY_MS });
           },
         ),

@@ -2,6 +2,7 @@ import type { Logger } from '@tradewind/chassis/logger.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { pino } from 'pino';
+import type { Version } from '../plan/plan.ts';
 import type { Trace } from './trace.ts';
 
 const silentLogger = pino({ level: 'silent' });
@@ -11,13 +12,13 @@ const silentLogger = pino({ level: 'silent' });
  * left out, since they differ between runs.
  * @param service the service whose errors also go into the failure report, unless they are transient.
  */
-export function createTraceLogger(trace: Trace, service?: string): Logger {
+export function createTraceLogger(trace: Trace, service?: string, version?: Version): Logger {
   const { lines } = trace;
   if (!lines) return silentLogger;
   const err = (error: unknown): string => {
     const isCoded = error instanceof CodedError;
     if (service !== undefined && !(isCoded && error.canRetry))
-      trace.tell(() => ({ kind: 'error', who: service, error }));
+      trace.tell(() => ({ kind: 'error', who: service, version, error }));
     return isCoded ? `${error.code}: ${error.message}` : errorMessage(error);
   };
   return pino(

@@ -7,6 +7,7 @@ import type { CommandType, DataOf, EventType } from '@tradewind/messages/contrac
 import type { NewEvent } from '@tradewind/messages/envelope.ts';
 import { engine, type Decision, type EngineEvent } from '@tradewind/sagas/domain/events.ts';
 import { scheduleEvents, type ScheduleEvent } from '@tradewind/sagas/schedules/events.ts';
+import type { Version } from '../plan/plan.ts';
 import { formatValue } from './format.ts';
 import type { CommitMoment, RequestMoment } from './moment.ts';
 
@@ -22,21 +23,27 @@ export interface ToldCommit {
   sends: { name: string; to: string }[];
 }
 
+/** A system, and during a release both of its versions. */
+export type Versioned = System & { versions?: Record<Version, System> };
+
 const engineEvents = new Decoder<EventType>([...Object.values(engine.events), CommandAnswered, PartAdded]);
 const ofSchedules = new Decoder<EventType>(Object.values(scheduleEvents.events));
 
 /** Describes commits for the failure report, with the declared names. It remembers which values it has shown. */
 export class CommitTeller {
-  readonly #messages: Decoder<CommandType | EventType>;
+  readonly #decoders: Decoder<CommandType | EventType>[];
   /** The name and sender of each command, by its id. */
   readonly #sent = new Map<string, { name: string; from: string }>();
   readonly #requests: { ids: unknown[]; body: object }[] = [];
   /** The last shown value of each field, as JSON, keyed by saga or aggregate and field name. */
   readonly #shown = new Map<string, string>();
 
-  constructor({ services }: System) {
-    this.#messages = new Decoder(
-      services.flatMap(({ contract }) => [...Object.values(contract.commands), ...Object.values(contract.events)]),
+  constructor(system: Versioned) {
+    this.#decoders = Object.values(system.versions ?? { system }).map(
+      ({ services }) =>
+        new Decoder(
+          services.flatMap(({ contract }) => [...Object.values(contract.commands), ...Object.values(contract.events)]),
+        ),
     );
   }
 
@@ -48,7 +55,7 @@ export class CommitTeller {
     const [first] = [...events, ...commands];
     const answers = this.#sent.get(first?.causationid ?? '');
     const sends = commands.flatMap((command) => {
-      const known = this.#messages.find(command);
+      const known = this.#find(command);
       if (known) this.#sent.set(command.id, { name: known.type, from: service });
       return known ? [{ name: known.type, to: known.service }] : [];
     });
@@ -76,12 +83,16 @@ export class CommitTeller {
     return Object.fromEntries(news);
   }
 
+  #find(message: NewEvent): CommandType | EventType | undefined {
+    return this.#decoders.map((each) => each.find(message)).find(Boolean);
+  }
+
   #describe(event: NewEvent): string | undefined {
     const ofEngine = engineEvents.find(event);
     if (ofEngine === CommandAnswered) return describeAnswer(event.data as DataOf<typeof CommandAnswered>);
     if (ofEngine) return describeProgress(engineEvents.decode(event) as EngineEvent);
     if (ofSchedules.find(event)) return describeSchedule(ofSchedules.decode(event) as ScheduleEvent);
-    const name = this.#messages.find(event)?.type ?? event.type;
+    const name = this.#find(event)?.type ?? event.type;
     const news = this.#takeNews(event);
     return Object.keys(news).length === 0 ? name : `${name} ${formatValue(news)}`;
   }

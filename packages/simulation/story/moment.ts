@@ -1,7 +1,13 @@
 import type { NewEvent } from '@tradewind/messages/envelope.ts';
+import type { Version } from '../plan/plan.ts';
 
 /** An occurrence in a run that its failure report (the story) may show. */
 export type Moment = RequestMoment | CommitMoment | CallMoment | FaultMoment | ErrorMoment | SkipMoment;
+
+interface OfProcess {
+  /** During a release: the version of the process that has acted. */
+  version?: Version | undefined;
+}
 
 export interface RequestMoment {
   kind: 'request';
@@ -15,15 +21,16 @@ export interface RequestMoment {
 }
 
 /** Events and commands that a service stored together. */
-export interface CommitMoment {
+export interface CommitMoment extends OfProcess {
   kind: 'commit';
   service: string;
+  streams?: string[];
   events: NewEvent[];
   commands: NewEvent[];
 }
 
 /** A call of a user-defined port that reached its adapter. */
-export interface CallMoment {
+export interface CallMoment extends OfProcess {
   kind: 'call';
   service: string;
   port: string;
@@ -34,14 +41,15 @@ export interface CallMoment {
   result: string;
 }
 
+/** A fault, or a step of a roll-out. */
 interface FaultMoment {
-  kind: 'fault';
+  kind: 'fault' | 'release';
   service?: string;
   text: string;
 }
 
 /** An error that the code of a service or a visit threw. */
-interface ErrorMoment {
+interface ErrorMoment extends OfProcess {
   kind: 'error';
   who: string;
   error: unknown;

@@ -1,6 +1,5 @@
-import type { System } from '@tradewind/declaration/system.ts';
 import { PLANTED_BUG } from '../faults/poison-records.ts';
-import { CommitTeller } from './commits.ts';
+import { CommitTeller, type Versioned } from './commits.ts';
 import { firstLineOf, formatSpan, formatValue, shorten } from './format.ts';
 import type { CallMoment, CommitMoment, Moment, RequestMoment } from './moment.ts';
 
@@ -37,7 +36,7 @@ type Told = Omit<StoryLine, 'atMs' | 'kind'>;
  * count.
  */
 export function tellStory(
-  system: System,
+  system: Versioned,
   moments: readonly ({ atMs: number } & Moment)[],
   options: StoryOptions,
 ): StoryLine[] {
@@ -47,7 +46,7 @@ export function tellStory(
   for (const moment of moments) {
     const atMs = moment.atMs - jumpedMs;
     if (moment.kind === 'skip') jumpedMs += moment.ms;
-    const told = tellMoment(moment, commits, options);
+    const told = withVersion(tellMoment(moment, commits, options), moment);
     if (!told) continue;
     const same = findRepeated(lines, told, moment.kind);
     if (same) same.times = (same.times ?? 1) + 1;
@@ -78,12 +77,23 @@ function tellMoment(moment: Moment, commits: CommitTeller, { withReads, locate }
     case 'call':
       return tellCall(moment);
     case 'fault':
-      return toNote('fault', moment.service, moment.text);
+    case 'release':
+      return toNote(moment.kind, moment.service, moment.text);
     case 'skip':
       return toNote('time', undefined, `${formatSpan(moment.ms)} pass`);
     case 'error':
       return tellError(moment.who, moment.error, locate(moment.error));
   }
+}
+
+/** Adds the version that has acted, during a release. */
+function withVersion(told: Told | undefined, moment: Moment): Told | undefined {
+  if (!told || !('version' in moment) || !moment.version) return told;
+  const mark = `(${moment.version})`;
+  const drawn = told.drawn.map((each) =>
+    'note' in each ? { ...each, note: `${mark} ${each.note}` } : { ...each, label: `${mark} ${each.label}` },
+  );
+  return { ...told, who: `${told.who} ${mark}`, drawn };
 }
 
 function tellError(who: string, error: unknown, place: string | undefined): Told | undefined {

@@ -13,6 +13,7 @@ export class Scheduler {
   readonly #timers = new TinyQueue<ScheduledTask>([], (a, b) => a.at - b.at || a.order - b.order);
   #order = 0;
   #now = 0;
+  #awaited: Promise<unknown> | undefined;
 
   /** Microseconds since the simulation began. */
   get now(): number {
@@ -33,10 +34,21 @@ export class Scheduler {
     this.#now += Math.round(us);
   }
 
+  /** Runs no further task until `work` has ended, so that real I/O takes no virtual time. `run` throws its error. */
+  standStillFor(work: Promise<unknown>): void {
+    this.#awaited = work;
+  }
+
   /** Runs tasks until `done`, or until none is left. Each task has all its consequences before the next one runs. */
   async run(done: () => boolean): Promise<void> {
     await drainMicrotasks();
     while (!done()) {
+      const awaited = this.#awaited;
+      if (awaited) {
+        this.#awaited = undefined;
+        await awaited.then(drainMicrotasks);
+        continue;
+      }
       const next = this.#timers.pop();
       if (!next) return;
       if (!next.task) continue;

@@ -25,6 +25,7 @@ interface Visit extends Step {
 }
 
 type Who = Pick<Visitor, 'id' | 'tenant'>;
+type Checks<Result> = Record<string, (inspector: Inspector) => Result | Promise<Result>>;
 type Content = Pick<GatewayRequest, 'as' | 'key' | 'body' | 'raw'>;
 
 /** A workload to run. If it `isGuessed` from schemas, requests of its set-up may be refused. */
@@ -45,11 +46,12 @@ const OMITTED = Symbol('omitted');
  * others.
  */
 export function driverOf(workload: PlayedWorkload): Driver<Visit> {
-  const { visits, count, settings, ignore } = workload;
+  const { visits, count, settings, ignore, begins } = workload;
   return {
     kind: 'driver',
     settings,
     ignore,
+    beginsAt: begins === undefined ? undefined : Date.parse(begins),
     plan(seed) {
       const random = seededRandom(`${seed}:steps`);
       const instants = Array.from({ length: count ?? between(random, 10, 14) }, () => drawInstant(random));
@@ -66,6 +68,7 @@ export function driverOf(workload: PlayedWorkload): Driver<Visit> {
 }
 
 class WorkloadRun implements DriverRun<Visit> {
+  readonly sometimes: Record<string, number> = {};
   readonly #workload: PlayedWorkload;
   readonly #simulation: Simulation;
   readonly #clients: Clients;
@@ -107,20 +110,33 @@ class WorkloadRun implements DriverRun<Visit> {
     const inspector: Inspector = {
       tenant,
       get: (path, options) => this.#send({ method: 'GET', path, as: callerOf(tenant, options) }, tenant),
+      now: () => this.#simulation.clock.now(),
       use: (port) => this.#adapterOf(port),
     };
     const breaches: Breach[] = [];
-    for (const [says, check] of Object.entries(this.#workload.checks ?? {})) {
-      try {
-        const verdict = await check(inspector);
-        const detail = verdict && typeof verdict === 'string' ? verdict : `the check returns ${String(verdict)}`;
-        if (verdict !== true)
-          breaches.push({ invariant: says, says, subject: tenant ?? '', detail, needsWorkload: true });
-      } catch (error) {
-        this.#simulation.trace.tell(() => ({ kind: 'error', who: 'check', error }));
-        breaches.push({ invariant: 'checks-succeed', subject: says, detail: firstLineOf(error), needsWorkload: true });
+    const askEach = async <Result>(all: Checks<Result> = {}, take: (says: string, result: Result) => void) => {
+      for (const [says, check] of Object.entries(all)) {
+        try {
+          take(says, await check(inspector));
+        } catch (error) {
+          this.#simulation.trace.tell(() => ({ kind: 'error', who: 'check', error }));
+          breaches.push({
+            invariant: 'checks-succeed',
+            subject: says,
+            detail: firstLineOf(error),
+            needsWorkload: true,
+          });
+        }
       }
-    }
+    };
+    await askEach(this.#workload.checks, (says, verdict) => {
+      const detail = verdict && typeof verdict === 'string' ? verdict : `the check returns ${String(verdict)}`;
+      if (verdict !== true)
+        breaches.push({ invariant: says, says, subject: tenant ?? '', detail, needsWorkload: true });
+    });
+    await askEach(this.#workload.sometimes, (says, hasHappened) => {
+      this.sometimes[says] = (this.sometimes[says] ?? 0) + Number(Boolean(hasHappened));
+    });
     return breaches;
   }
 
@@ -177,12 +193,15 @@ class WorkloadRun implements DriverRun<Visit> {
   }
 
   #adapterOf<Adapter>(port: Port<Adapter>): Adapter {
-    const { system, clock, logger, seed } = this.#simulation;
+    const { plan, clock, logger, seed } = this.#simulation;
+    // During a release, the workload is that of the old version.
+    const version = plan.release && 'old';
+    const system = this.#simulation.systemOf(version);
     const owner =
       system.services.find(({ ports }) => ports.includes(port)) ??
       refuseDeclaration(`no service of ${system.name} uses the port ${port?.name}`);
     const runtime = { clock, logger, random: seededRandom(`${seed}:checks`), metrics: new Registry() };
-    return plainAdapters(this.#simulation, owner, runtime).get(port) as Adapter;
+    return plainAdapters(this.#simulation, owner, runtime, version).get(port) as Adapter;
   }
 }
 

@@ -58,6 +58,15 @@ export function schemaFor({ DATABASE_SCHEMA }: Pick<OneDatabaseConfig, 'DATABASE
   return `${DATABASE_SCHEMA}_${database}`;
 }
 
+/**
+ * Reads the URL for a connection of its own to one of a system's databases, without the system's declaration.
+ * @throws CodedError `config-invalid`
+ */
+export function readSchemaUrl(env: Environment, database: string): string {
+  const config = readConfig(z.object(oneDatabaseConfig), env);
+  return inSchema(config.DATABASE_DIRECT_URL ?? config.DATABASE_URL, schemaFor(config, database));
+}
+
 /** Returns the URL for a connection of its own to the platform's schema. */
 export function platformUrlOf(config: OneDatabaseConfig): string {
   return inSchema(config.DATABASE_DIRECT_URL ?? config.DATABASE_URL, config.DATABASE_SCHEMA);

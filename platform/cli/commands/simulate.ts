@@ -2,6 +2,7 @@ import { accessSync, constants, statSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { createProgress } from '@tradewind/client/progress.ts';
+import type { OldVersion } from '@tradewind/simulator/old-version.ts';
 import { Option, type Command } from 'commander';
 import { addCommand } from '../command-help.ts';
 import { shellQuote } from '../completion/shell-quote.ts';
@@ -19,6 +20,9 @@ interface Options {
   threads?: number;
   statistics?: true;
   restores?: true;
+  against?: string;
+  order?: string[];
+  rollback: boolean;
   json?: true;
 }
 
@@ -36,8 +40,16 @@ export function simulate(program: Command, context: CommandContext): void {
       'Runs every service of a system in one thread, on virtual time, under the workload and the faults that a seed decides. ' +
       'The first breach of an invariant is shrunk, and told as a story. It needs no database and no broker. ' +
       'The system is the one that the file declares, or else ./system.ts (.mts, .js, .mjs), or else the shop.',
-    examples: ['simulate', 'simulate --seeds 2000', 'simulate --seed 17 --page story.html'],
-    exits: { 0: 'no seed has a breach', 1: 'a seed has a breach, or some code cannot be replayed' },
+    examples: [
+      'simulate',
+      'simulate --seeds 2000',
+      'simulate --seed 17 --page story.html',
+      'simulate --against v1.4.0',
+    ],
+    exits: {
+      0: 'no seed has a breach',
+      1: 'a seed has a breach, something never happens, or some code cannot be replayed',
+    },
   })
     .addOption(number('--seeds <n>', 'how many seeds to play', 1).default(100))
     .addOption(number('--from <n>', 'the first seed to play', 0).default(1))
@@ -54,30 +66,56 @@ export function simulate(program: Command, context: CommandContext): void {
       ),
     )
     .option('--restores', 'in each seed, put databases back or lose the log, and have an operator run `recover`')
+    .addOption(
+      new Option(
+        '--against <ref>',
+        'in each seed, upgrade from this git ref or folder, and perhaps roll back',
+      ).conflicts('restores'),
+    )
+    .option('--order <services>', 'with --against: upgrade these services in this order, as in billing,sales', (text) =>
+      text.split(','),
+    )
+    .option('--no-rollback', 'with --against: never roll back')
     .option('--statistics', 'count faults by kind, and port calls')
     .action(async (given: string | undefined, options: Options) => {
-      const { seeds: count, from, seed, about, trace, page, statistics, restores, json } = options;
       checkOptions(options);
-      // This module is slow to load, so it is imported lazily to keep `--help` fast.
-      const { runCommand } = await import('@tradewind/simulator/run-command.ts');
-      const { report, lines } = await runCommand({
-        file: chooseSystemFile(given) ?? context.edition.system.file,
-        scenarios: [restores ? 'restores' : 'platform'],
-        seeds: seed === undefined ? { from, count } : { seed, about, trace },
-        threads: options.threads ?? Math.min(USUAL_MAX_THREADS, availableParallelism()),
-        page,
-        statistics,
-        progress: createProgress(context.screen),
-        replayCommand: (broken) =>
-          `npx tradewind simulate${toArgument(given)}${restores ? ' --restores' : ''} --seed ${broken}`,
-      });
-      writeResult(context, json, report, () => lines.join('\n'));
+      const { report, lines } = await play(given, options, context);
+      writeResult(context, options.json, report, () => lines.join('\n'));
       context.exit(report.holds ? 0 : 1);
     });
 }
 
+async function play(given: string | undefined, options: Options, context: CommandContext) {
+  const { seeds: count, from, seed, about, trace, page, statistics, restores, against, order = [], rollback } = options;
+  // These modules are slow to load, so they are imported lazily to keep `--help` fast.
+  const { runCommand } = await import('@tradewind/simulator/run-command.ts');
+  const { withOldVersion } = await import('@tradewind/simulator/old-version.ts');
+  const file = chooseSystemFile(given) ?? context.edition.system.file;
+  const flags = [
+    restores && '--restores',
+    against !== undefined && `--against ${toWord(against)}`,
+    order.length > 0 && `--order ${toWord(order.join())}`,
+    !rollback && '--no-rollback',
+  ];
+  const run = (old?: OldVersion) =>
+    runCommand({
+      file,
+      scenarios: [restores ? 'restores' : 'platform'],
+      release: old && { old, order, rollsBack: rollback },
+      seeds: seed === undefined ? { from, count } : { seed, about, trace },
+      threads: options.threads ?? Math.min(USUAL_MAX_THREADS, availableParallelism()),
+      page,
+      statistics,
+      progress: createProgress(context.screen),
+      replayCommand: (broken) =>
+        ['npx tradewind simulate', toArgument(given), ...flags, `--seed ${broken}`].filter(Boolean).join(' '),
+    });
+  return against === undefined ? run() : withOldVersion(file, against, run);
+}
+
 /** @throws UserError */
-function checkOptions({ seed, about, trace, page }: Options): void {
+function checkOptions({ seed, about, trace, page, against, order, rollback }: Options): void {
+  if (against === undefined && (order || !rollback)) throw new UserError('--order and --no-rollback go with --against');
   if (seed === undefined && (about ?? trace) !== undefined) throw new UserError('--about and --trace go with --seed');
   for (const file of [trace, page]) if (file !== undefined) checkWritable(file);
 }
@@ -96,11 +134,12 @@ function checkWritable(file: string): void {
   }
 }
 
-/**
- * Formats the system's file as a shell argument with a leading space; empty if it is the file that is used by default.
- */
+/** Formats the system's file as a shell argument; empty if it is the file that is used by default. */
 function toArgument(file: string | undefined): string {
   if (file === undefined || path.resolve(file) === findSystemFile('.')) return '';
-  const word = file.startsWith('-') ? `./${file}` : file;
-  return /^[\w./-]+$/.test(word) ? ` ${word}` : ` ${shellQuote(word)}`;
+  return toWord(file.startsWith('-') ? `./${file}` : file);
+}
+
+function toWord(text: string): string {
+  return /^[\w.,/-]+$/.test(text) ? text : shellQuote(text);
 }

@@ -2337,7 +2337,7 @@ declare module 'tradewind/declaration/workload.ts' {
     sleep(duration: Duration | number): Promise<void>;
   }
   /** The read access that a check gets once the system has settled. */
-  export interface Inspector extends Pick<Visitor, 'get' | 'tenant'> {
+  export interface Inspector extends Pick<Visitor, 'get' | 'tenant' | 'now'> {
     /** Returns the simulated adapter of a port, without injected faults. */
     use<Adapter>(port: Port<Adapter>): Adapter;
   }
@@ -2358,6 +2358,13 @@ declare module 'tradewind/declaration/workload.ts' {
      * Final checks, keyed by a sentence that says what must be true. Each returns true, or else false or what is wrong.
      */
     checks?: Record<string, (inspector: Inspector) => boolean | string | Promise<boolean | string>>;
+    /**
+     * What must happen in at least one seed, so that the visits are known to get there, keyed by a sentence. Each is asked
+     * after the checks, and returns whether it has happened in this seed.
+     */
+    sometimes?: Record<string, (inspector: Inspector) => boolean | Promise<boolean>>;
+    /** When each seed begins: a date such as `2026-03-28`, which is midnight in UTC, or a time with its offset. Default: `2026-01-01`. */
+    begins?: string;
     /** Values of settings, as the environment would give them. All others have their defaults. */
     settings?: Record<string, string>;
     /** Names of invariants whose breaches are not reported. */
@@ -5185,6 +5192,7 @@ declare module 'tradewind/ledger/invariant.ts' {
 }
 
 declare module 'tradewind/ledger/postgres/snapshot.ts' {
+  import { PostgresClient } from 'tradewind/chassis/postgres/client.ts';
   import type pg from 'pg';
   /** One database as of one instant. */
   export interface Snapshot {
@@ -5198,6 +5206,8 @@ declare module 'tradewind/ledger/postgres/snapshot.ts' {
   export function snapshot<T>(url: string, read: (from: Snapshot) => AsyncIterable<T>): AsyncIterable<T>;
   /** Returns the first row of a query that has few. */
   export function firstRow<Row extends pg.QueryResultRow>(from: Snapshot, query: string, values?: unknown[]): Promise<Row | undefined>;
+  /** Reads the rows of a query in batches, within the client's transaction. */
+  export function rowsOf<Row extends pg.QueryResultRow>(client: PostgresClient, query: string, values: unknown[]): AsyncIterable<Row>;
 }
 
 declare module 'tradewind/ledger/saga-progress.ts' {
@@ -6878,6 +6888,12 @@ declare module 'tradewind/platform/simulator/simulate-in-test.ts' {
     seed?: number;
     /** In each seed, restores databases from an earlier backup or loses the log, and then runs the recovery. */
     restores?: boolean;
+    /** In each seed, upgrades from this version: a git ref, or a folder. */
+    against?: string;
+    /** With `against`: services that are always upgraded in this order. */
+    order?: readonly string[];
+    /** With `against`: false if this release is never rolled back. */
+    rollback?: boolean;
   }
   export interface SimulatedInTest {
     /** The number of seeds that were played. */
@@ -8988,7 +9004,7 @@ declare module 'tradewind/simulation/plan/faults.ts' {
 }
 
 declare module 'tradewind/simulation/plan/plan.ts' {
-  import type { Fault } from 'tradewind/simulation/plan/faults.ts';
+  import type { Fault, ReplicaId } from 'tradewind/simulation/plan/faults.ts';
   import type { FaultTargets } from 'tradewind/simulation/plan/targets.ts';
   /** A user's action, at a time in ms after the set-up. It is plain data, so that a plan can be shrunk. */
   export interface Step {
@@ -9000,6 +9016,20 @@ declare module 'tradewind/simulation/plan/plan.ts' {
       steps: S[];
       poisonRecords?: Fault[];
     };
+  }
+  export type Version = 'old' | 'new';
+  /** A rolling upgrade. All replicas begin with the old version. */
+  export interface ReleasePlan {
+    /** The replicas in the order of their upgrade. Each follows `afterMs` after the one before is up. */
+    upgrades: {
+      replica: ReplicaId;
+      afterMs: number;
+    }[];
+    /** If set, the release is rolled back in the reverse order, `afterMs` after this many upgrades. */
+    rollback?: {
+      upgrades: number;
+      afterMs: number;
+    } | undefined;
   }
   /**
    * The replicas, steps and faults that a seed determines before a run. Latencies and ids are drawn during the run, from
@@ -9017,6 +9047,8 @@ declare module 'tradewind/simulation/plan/plan.ts' {
     faults: Fault[];
     /** Set in the scenario `restores`. Only then do services compare their stores with the log, which takes port calls. */
     restorable?: true;
+    /** Set if the run upgrades the system from an old version. */
+    release?: ReleasePlan;
     /** The names of requests that shrinking has left out. */
     omitted?: string[];
     /** Set by shrinking, to run the same steps with other latencies. */
@@ -9142,6 +9174,8 @@ declare module 'tradewind/simulation/runtime/driver-run.ts' {
   export interface DriverOptions {
     /** Values of settings, as the environment would give them. */
     readonly settings?: Record<string, string> | undefined;
+    /** The time at which each run begins, in epoch milliseconds. */
+    readonly beginsAt?: number | undefined;
     /** Names of invariants whose breaches are not reported. */
     readonly ignore?: readonly string[] | undefined;
   }
@@ -9155,6 +9189,8 @@ declare module 'tradewind/simulation/runtime/driver-run.ts' {
     readonly acknowledged?: ReadonlySet<string>;
     /** Returns the run's statistics, keyed by what they count. */
     counts?(): Record<string, number>;
+    /** Says of each thing that must happen in some run how often it has happened in this one, once the checks have run. */
+    readonly sometimes?: Record<string, number>;
     /** Wraps a process's port adapter with the driver's own faults. Returning undefined selects the standard faults. */
     adapt?(port: Port, adapter: unknown, process: SimulatedProcess): unknown;
     /** Wraps a process's client of the other services. */
@@ -9203,10 +9239,11 @@ declare module 'tradewind/simulation/runtime/port-operation.ts' {
 declare module 'tradewind/simulation/runtime/process.ts' {
   import type { Clock } from 'tradewind/chassis/clock.ts';
   import type { Random } from 'tradewind/chassis/random.ts';
+  import type { Version } from 'tradewind/simulation/plan/plan.ts';
   import type { Scheduler } from 'tradewind/simulation/time/scheduler.ts';
   import type { ActiveFaults } from 'tradewind/simulation/faults/active-faults.ts';
   import type { Trace } from 'tradewind/simulation/runtime/trace.ts';
-  /** Every simulation begins at 2026-01-01T00:00:00Z. */
+  /** A simulation begins at 2026-01-01T00:00:00Z, unless its driver says otherwise. */
   export const SIMULATION_EPOCH_MS: number;
   /** The simulated machine on which a process runs. */
   export interface Machine {
@@ -9216,11 +9253,15 @@ declare module 'tradewind/simulation/runtime/process.ts' {
     skewMs: number;
     /** The factor by which calls from this machine take longer. */
     slowness: number;
+    /** During a release: the version of the next process that starts here. */
+    version?: Version | undefined;
   }
   /** The parts of a simulation that all processes share. */
   export interface ProcessEnvironment {
     /** The seed from which each process's random streams are derived. */
     readonly seed: number | string;
+    /** The time at which the run begins, in epoch milliseconds. */
+    readonly beginsAt?: number;
     readonly scheduler: Scheduler;
     readonly trace: Trace;
     readonly activeFaults: ActiveFaults;
@@ -9236,6 +9277,7 @@ declare module 'tradewind/simulation/runtime/process.ts' {
     /** Identifies the process in the trace's hash. */
     readonly index: number;
     readonly machine: Machine;
+    readonly version: Version | undefined;
     readonly environment: ProcessEnvironment;
     /** The machine's clock, which faults can set wrong. */
     readonly clock: Clock;
@@ -9266,6 +9308,7 @@ declare module 'tradewind/simulation/runtime/replica.ts' {
   import type { Service } from 'tradewind/chassis/service.ts';
   import type { MemoryTasks } from 'tradewind/tasks/memory/tasks.ts';
   import type { ReplicaId } from 'tradewind/simulation/plan/faults.ts';
+  import type { Version } from 'tradewind/simulation/plan/plan.ts';
   import type { Machine, SimulatedProcess } from 'tradewind/simulation/runtime/process.ts';
   /** The process that a replica runs at the moment. */
   export interface RunningService {
@@ -9284,8 +9327,9 @@ declare module 'tradewind/simulation/runtime/replica.ts' {
     /** The number of active network partitions. While it is above 0, no HTTP request or response gets through. */
     networkCuts: number;
     runs: number;
+    version: Version | undefined;
     running: RunningService | undefined;
-    constructor(id: ReplicaId, index: number);
+    constructor(id: ReplicaId, index: number, version?: Version);
   }
 }
 
@@ -9297,12 +9341,13 @@ declare module 'tradewind/simulation/runtime/simulation.ts' {
   import { SystemMemory } from 'tradewind/declaration/runtime/memory-ports.ts';
   import type { DeclaredService } from 'tradewind/declaration/service.ts';
   import type { System } from 'tradewind/declaration/system.ts';
+  import type { EventStore } from 'tradewind/event-store/port.ts';
   import type { Breach } from 'tradewind/simulation/checks/breach.ts';
   import { LimitWatch } from 'tradewind/internal/simulation/checks/limits.ts';
   import { ActiveFaults } from 'tradewind/simulation/faults/active-faults.ts';
   import type { Fault } from 'tradewind/simulation/plan/faults.ts';
-  import type { Plan } from 'tradewind/simulation/plan/plan.ts';
-  import type { FaultTargets } from 'tradewind/simulation/plan/targets.ts';
+  import type { Plan, Version } from 'tradewind/simulation/plan/plan.ts';
+  import { type FaultTargets } from 'tradewind/simulation/plan/targets.ts';
   import { RestoreRecord } from 'tradewind/simulation/restores/restore-record.ts';
   import { Scheduler } from 'tradewind/simulation/time/scheduler.ts';
   import type { DriverOptions, DriverRun } from 'tradewind/simulation/runtime/driver-run.ts';
@@ -9320,12 +9365,15 @@ declare module 'tradewind/simulation/runtime/simulation.ts' {
     driver: DriverOptions;
     /** The settings of each service: the defaults, overridden by the driver's values. */
     settings: ReadonlyMap<string, SettingValues>;
+    /** During a release: both versions. The system itself is the one that the run ends with. */
+    versions?: Record<Version, PreparedSystem>;
   }
   /** One run's whole state, except for the memory of its processes. */
   export class Simulation {
     readonly plan: Plan;
     /** The seed from which the random streams of latencies and ids are derived. */
     readonly seed: number | string;
+    readonly beginsAt: number;
     readonly scheduler: Scheduler;
     readonly system: PreparedSystem;
     /** The in-memory databases and brokers, which survive crashes of processes. */
@@ -9344,16 +9392,25 @@ declare module 'tradewind/simulation/runtime/simulation.ts' {
     readonly replicas: Replica[];
     /** The methods of user-defined ports that are not `async`, and were seen to return a promise. */
     readonly promising: Set<string>;
+    /** The versions that have read with each consumer group, during a release. */
+    readonly readers: Map<string, Set<Version>>;
+    /** Wraps each service's store, beneath the faults. */
+    aroundStore: <Store extends EventStore>(store: Store, _service: string) => Store;
     /** The driver's run. It is set before the first process starts. */
     driven: DriverRun | undefined;
     /** The simulation's true clock, without any machine's skew. */
     readonly clock: import("tradewind/chassis/clock.ts").Clock;
     constructor(plan: Plan, system: PreparedSystem, traced: boolean);
-    reportUncaught({ name, machine }: SimulatedProcess, error: unknown): void;
+    reportUncaught({ name, machine, version }: SimulatedProcess, error: unknown): void;
     /** Returns a service's settings. The plan's step timeout applies unless the driver sets one. */
-    settingsOf(service: string): SettingValues;
+    settingsOf(service: string, version?: Version): SettingValues;
     /** Returns a service's declaration, or undefined for the gateway. */
-    declarationOf(service: string): DeclaredService | undefined;
+    declarationOf(service: string, version?: Version): DeclaredService | undefined;
+    systemOf(version: Version | undefined): PreparedSystem;
+    /** Whether a replica is meant to run. During a release, only one version may have its service. */
+    isDeployed({ id: { service }, version }: Replica): boolean;
+    /** Lists the replicas that are meant to run, and do not serve. */
+    get replicasDown(): Replica[];
     replicasOf(service: string): Replica[];
   }
 }
@@ -9418,8 +9475,13 @@ declare module 'tradewind/simulation/runtime/wakeups.ts' {
 
 declare module 'tradewind/simulation/story/moment.ts' {
   import type { NewEvent } from 'tradewind/messages/envelope.ts';
+  import type { Version } from 'tradewind/simulation/plan/plan.ts';
   /** An occurrence in a run that its failure report (the story) may show. */
   export type Moment = RequestMoment | CommitMoment | CallMoment | FaultMoment | ErrorMoment | SkipMoment;
+  interface OfProcess {
+    /** During a release: the version of the process that has acted. */
+    version?: Version | undefined;
+  }
   export interface RequestMoment {
     kind: 'request';
     who: string;
@@ -9434,14 +9496,15 @@ declare module 'tradewind/simulation/story/moment.ts' {
     };
   }
   /** Events and commands that a service stored together. */
-  export interface CommitMoment {
+  export interface CommitMoment extends OfProcess {
     kind: 'commit';
     service: string;
+    streams?: string[];
     events: NewEvent[];
     commands: NewEvent[];
   }
   /** A call of a user-defined port that reached its adapter. */
-  export interface CallMoment {
+  export interface CallMoment extends OfProcess {
     kind: 'call';
     service: string;
     port: string;
@@ -9451,13 +9514,14 @@ declare module 'tradewind/simulation/story/moment.ts' {
     /** The call's result, such as `→ true`; empty for `undefined`. */
     result: string;
   }
+  /** A fault, or a step of a roll-out. */
   interface FaultMoment {
-    kind: 'fault';
+    kind: 'fault' | 'release';
     service?: string;
     text: string;
   }
   /** An error that the code of a service or a visit threw. */
-  interface ErrorMoment {
+  interface ErrorMoment extends OfProcess {
     kind: 'error';
     who: string;
     error: unknown;
@@ -9480,6 +9544,8 @@ declare module 'tradewind/simulation/time/scheduler.ts' {
     after(us: number, task: () => void): () => void;
     /** Jumps forward in time, as for suspended machines. The tasks that become overdue run at once, in their order. */
     skip(us: number): void;
+    /** Runs no further task until `work` has ended, so that real I/O takes no virtual time. `run` throws its error. */
+    standStillFor(work: Promise<unknown>): void;
     /** Runs tasks until `done`, or until none is left. Each task has all its consequences before the next one runs. */
     run(done: () => boolean): Promise<void>;
   }
@@ -9680,6 +9746,8 @@ declare module 'tradewind/tasks/port.ts' {
   export interface Offer {
     /** Lets the handlers begin, since the sender has stored the messages. */
     begin(): void;
+    /** Leaves the stored messages to their publish, and keeps later offers from overtaking them. */
+    decline(): void;
     cancel(): void;
   }
   export interface TasksFeatures {

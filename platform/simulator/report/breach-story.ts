@@ -35,6 +35,9 @@ export function formatBreach({ title, lines, finding, replay }: BreachStory, shr
   return [
     `${title}:`,
     ...(body.length > MAX_LINES ? body.toSpliced(MAX_LINES / 2, body.length - MAX_LINES, cut) : body),
+    ...(shrunk.leftOut.length > 0
+      ? [`Left out, as they have no part in it: ${shorten(shrunk.leftOut.join(', '), 100)}`]
+      : []),
     `Wrong:  ${finding}`,
     `Replay: ${replay}`,
     ...(page === undefined ? [] : [`Drawn:  ${page}`]),

@@ -20,6 +20,7 @@ code, .note, .arrow { font-family: ui-monospace, monospace; font-size: 13px; ove
 time { grid-column: 1; align-self: end; padding-right: .6rem; text-align: right; font-size: 12px; opacity: .7; white-space: nowrap; }
 .note { justify-self: center; padding: .25rem .6rem; border: 1px solid var(--line); border-radius: 4px; background: var(--soft); }
 .note.fault, .note.error { border-color: var(--bad); color: var(--bad); background: var(--bad-soft); }
+.note.release { border-color: var(--ink); font-weight: 600; }
 .note.all { justify-self: stretch; text-align: center; }
 .arrow { position: relative; padding: 0 .8rem .15rem; border-bottom: 1.5px solid; text-align: center; }
 .arrow span { background: var(--paper); }

@@ -6,6 +6,8 @@ export class SeedSummary {
   seeds = 0;
   /** How often each route answered with each status, and how often each event was stored, over all seeds. */
   readonly seen = new Map<string, number>();
+  /** In how many seeds each thing happened that must happen sometimes. */
+  readonly sometimes = new Map<string, number>();
   readonly warnings = new Set<string>();
   readonly #threads: number;
   readonly #begun = performance.now();
@@ -33,6 +35,8 @@ export class SeedSummary {
         append(this.#counts, what, count);
       for (const [kind, times] of Object.entries(faults)) append(this.#byKind, kind, times);
       for (const [what, times] of Object.entries(seen)) this.seen.set(what, (this.seen.get(what) ?? 0) + times);
+      for (const [says, times] of Object.entries(outcome.sometimes ?? {}))
+        this.sometimes.set(says, (this.sometimes.get(says) ?? 0) + Math.sign(times));
       if (drainedMs !== undefined) this.#drained.push(drainedMs);
       this.#simulatedMs += simulatedMs;
       // XOR makes the combined hash independent of the order in which seeds end.
@@ -69,6 +73,7 @@ export class SeedSummary {
     const faults = sum([...this.#byKind.values()].flat());
     return [
       ...rows.map(({ name, text }) => `  ${name.padEnd(width)}  ${text}`),
+      ...[...this.sometimes].map(([says, seeds]) => `in ${count(seeds)} of ${count(this.seeds)} seeds: ${says}`),
       ...(never.length > 0 ? [`never happened, so not tested: ${never.join(', ')}`] : []),
       `${count(faults)} faults of ${this.#byKind.size} kinds; ${this.#speed()}`,
     ];

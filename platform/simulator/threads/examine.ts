@@ -1,8 +1,11 @@
+import path from 'node:path';
 import { locate } from '@tradewind/access/faults/describe-fault.ts';
 import type { Breach } from '@tradewind/simulation/checks/breach.ts';
 import type { SeedOutcome, SeedPlan } from '@tradewind/simulation/scenario.ts';
 import { shrink } from '@tradewind/simulation/shrink/shrink.ts';
+import { keepRelevant } from '@tradewind/simulation/story/relevance.ts';
 import { tellStory, type StoryLine } from '@tradewind/simulation/story/story.ts';
+import { withNewPaths } from '../old-version.ts';
 import type { LoadedScenario } from './load-scenario.ts';
 import type { Examined, Shrunk } from './messages.ts';
 
@@ -44,21 +47,33 @@ async function shrinkBreach(
   const { plan, tried } = await shrink({ ...scenario, run }, broken, breach, { most, onRun: onShrinking });
   const again = await run(plan, { traced: true });
   const withReads = ['visits-succeed', 'no-internal-error', 'the-set-up-works'].includes(breach.invariant);
+  const last = again.breaches.find(({ invariant }) => invariant === breach.invariant) ?? breach;
+  const { kept, leftOut } = keepRelevant(again.moments ?? [], last);
+  const whole = storyOf(loaded, again.moments, withReads);
   return {
-    breach: again.breaches.find(({ invariant }) => invariant === breach.invariant) ?? breach,
+    breach: last,
     tried,
     plan: [
       scenario.describe(plan),
       ...plan.faults.map((fault) => `fault ${JSON.stringify(fault)}`),
       ...plan.steps.map((step) => `step  ${JSON.stringify(step)}`),
     ],
-    story: storyOf(loaded, again, withReads),
+    story: storyOf(loaded, kept, withReads),
+    leftOut: leftOut.filter((id) => whole.some(({ text }) => text.startsWith(`${id}: `))),
     trace: again.lines ?? [],
   };
 }
 
-function storyOf({ system }: LoadedScenario, { moments = [] }: SeedOutcome, withReads: boolean): StoryLine[] {
-  return system ? tellStory(system, moments, { withReads, locate }) : [];
+function storyOf(
+  { system, old }: LoadedScenario,
+  moments: SeedOutcome['moments'] = [],
+  withReads: boolean,
+): StoryLine[] {
+  const locateIn = (error: unknown) => {
+    const place = locate(error);
+    return place && old ? withNewPaths(path.resolve(place), old) : place;
+  };
+  return system ? tellStory(system, moments, { withReads, locate: locateIn }) : [];
 }
 
 /**
@@ -66,7 +81,7 @@ function storyOf({ system }: LoadedScenario, { moments = [] }: SeedOutcome, with
  * not cover.
  */
 function linesOf(loaded: LoadedScenario, outcome: SeedOutcome): string[] {
-  return [...storyOf(loaded, outcome, true).map(({ who, text }) => `${who} ${text}`), `trace ${outcome.hash}`];
+  return [...storyOf(loaded, outcome.moments, true).map(({ who, text }) => `${who} ${text}`), `trace ${outcome.hash}`];
 }
 
 function findDifference(first: string[], second: string[]): [string, string] | undefined {

@@ -1,25 +1,48 @@
-import { DescribedFault } from '@tradewind/access/faults/describe-fault.ts';
+import { describeFault, DescribedFault } from '@tradewind/access/faults/describe-fault.ts';
 import type { Scenario, ScenarioName } from '@tradewind/simulation/scenario.ts';
 import type { SimulatedSystem } from '@tradewind/simulation/simulated-system.ts';
+import { acceptOldVersion, withNewPaths, type OldVersion } from '../old-version.ts';
+import type { Release } from './messages.ts';
 
 export interface LoadedScenario {
   name: ScenarioName;
   scenario: Scenario;
   system?: SimulatedSystem;
+  old?: OldVersion;
 }
 
 /**
  * Loads a scenario and its modules lazily, so that a thread can patch the sources first.
  * @throws Error in one line, with file and line where they are known.
  */
-export async function loadScenario(name: ScenarioName, file: string): Promise<LoadedScenario> {
+export async function loadScenario(name: ScenarioName, file: string, release?: Release): Promise<LoadedScenario> {
   if (name === 'calls')
     return { name, scenario: (await import('@tradewind/simulation/calls/run-calls.ts')).callsScenario };
+  if (release) {
+    const { releaseScenario } = await import('@tradewind/simulation/releases/scenario.ts');
+    const { old, ...rules } = release;
+    const versions = await loadVersions(file, old);
+    return { name, old, system: { ...versions.old, versions }, scenario: releaseScenario(versions, rules) };
+  }
+  const { platformScenario, restoresScenario } = await import('@tradewind/simulation/run-simulation.ts');
+  const system = await loadSimulated(file);
+  return { name, system, scenario: name === 'restores' ? restoresScenario(system) : platformScenario(system) };
+}
+
+/** Loads both versions of a release. @throws as `loadScenario` */
+export async function loadVersions(file: string, old: OldVersion): Promise<Record<'old' | 'new', SimulatedSystem>> {
+  acceptOldVersion(old);
+  const next = await loadSimulated(file);
+  const before = await loadSimulated(old.file).catch((cause: unknown) => {
+    throw new DescribedFault(new Error(`the old version: ${withNewPaths(describeFault(cause), old)}`));
+  });
+  return { old: before, new: next };
+}
+
+async function loadSimulated(file: string): Promise<SimulatedSystem> {
   const { loadSystemFile } = await import('@tradewind/access/load-system.ts');
   const { withWorkload } = await import('@tradewind/simulation/system/load.ts');
-  const { platformScenario, restoresScenario } = await import('@tradewind/simulation/run-simulation.ts');
-  const system = await withWorkload(await loadSystemFile(file)).catch((cause: unknown) => {
+  return withWorkload(await loadSystemFile(file)).catch((cause: unknown) => {
     throw new DescribedFault(cause);
   });
-  return { name, system, scenario: name === 'restores' ? restoresScenario(system) : platformScenario(system) };
 }

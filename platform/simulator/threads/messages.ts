@@ -1,8 +1,15 @@
 import type { Breach } from '@tradewind/simulation/checks/breach.ts';
+import type { ReleaseRules } from '@tradewind/simulation/releases/plan.ts';
 import type { ScenarioName, SeedOutcome } from '@tradewind/simulation/scenario.ts';
 import type { StoryLine } from '@tradewind/simulation/story/story.ts';
 import type { Patch } from '../mutants/mutant.ts';
+import type { OldVersion } from '../old-version.ts';
 import type { Escape } from './real-world.ts';
+
+/** An upgrade from an old version, which each seed plays. */
+export interface Release extends ReleaseRules {
+  old: OldVersion;
+}
 
 /** The data that a simulation thread is started with. */
 export interface ThreadSetup {
@@ -12,6 +19,7 @@ export interface ThreadSetup {
   scenarios: readonly ScenarioName[];
   /** The patches of a planted bug, applied to the sources before they are loaded. */
   patches?: readonly Patch[];
+  release?: Release | undefined;
 }
 
 /** A thread's result for one scenario of a seed. */
@@ -39,6 +47,8 @@ export interface Shrunk {
   plan: string[];
   /** The failure report. It is empty for a scenario without one, where `trace` is shown instead. */
   story: StoryLine[];
+  /** The sagas and aggregates that the story leaves out, since they have no part in the breach. */
+  leftOut: string[];
   trace: string[];
 }
 

@@ -9,7 +9,7 @@ import { patchSources } from './patch-sources.ts';
 import { RealWorld } from './real-world.ts';
 
 const STACK_FRAMES = 20;
-const { file, scenarios, patches = [] } = workerData as ThreadSetup;
+const { file, scenarios, patches = [], release } = workerData as ThreadSetup;
 const post = (message: ThreadMessage): void => parentPort?.postMessage(message);
 const unhandled: unknown[] = [];
 
@@ -53,7 +53,7 @@ const jobs: Jobs = {
 };
 
 try {
-  for (const name of scenarios) loaded.push(await loadScenario(name, file));
+  for (const name of scenarios) loaded.push(await loadScenario(name, file, release));
   checkPatches();
   world.isLoading = false;
   process.on('unhandledRejection', (error) => unhandled.push(error));

@@ -1,0 +1,52 @@
+import { applySessionSettings, PostgresClient } from '@tradewind/chassis/postgres/client.ts';
+import type { Level, Timer } from '@tradewind/event-store/port.ts';
+import { withStreamPosition } from '@tradewind/event-store/postgres/read.ts';
+import { rowsOf } from '@tradewind/ledger/postgres/snapshot.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import type { RealStore } from '@tradewind/simulation/rehearsal/real-data.ts';
+
+const EVENTS = 'select stream, version, envelope from events order by position';
+const STREAMS = 'select stream, version, envelope from events where stream = any($1) order by position';
+const TIMERS = 'select id, due_at::float8 as "dueAt", data from timers order by id';
+const LEVELS = `
+  select name, revision, free::float8 as free, held::float8 as held, spent::float8 as spent, data from levels where name = any($1)`;
+
+interface EventRow {
+  stream: string;
+  version: number;
+  envelope: Envelope;
+}
+
+const toEvent = ({ envelope, stream, version }: EventRow) => withStreamPosition(envelope, stream, version);
+
+/**
+ * Opens a service's store in one read-only transaction, so a role that can only read will do.
+ * @throws Error in one line
+ */
+export async function openRealStore(service: string, url: string): Promise<RealStore & { close(): Promise<void> }> {
+  const client = new PostgresClient({ url, queryTimeoutMs: 0 });
+  client.on('error', () => undefined);
+  try {
+    await client.connect();
+    await applySessionSettings(client, {
+      application_name: 'tradewind rehearse',
+      idle_in_transaction_session_timeout: '0',
+    });
+    await client.query('begin isolation level repeatable read read only');
+    await client.query('select from events, timers, levels limit 0');
+  } catch (cause) {
+    await client.end().catch(() => undefined);
+    throw new Error(`the store of ${service} cannot be read: ${(cause as Error).message || 'no connection'}`, {
+      cause,
+    });
+  }
+  return {
+    async *events() {
+      for await (const row of rowsOf<EventRow>(client, EVENTS, [])) yield toEvent(row);
+    },
+    timers: () => rowsOf<Timer>(client, TIMERS, []),
+    streams: async (names) => (await client.query<EventRow>(STREAMS, [names])).rows.map(toEvent),
+    levels: async (names) => (await client.query<Level>(LEVELS, [names])).rows,
+    close: () => client.end().catch(() => undefined),
+  };
+}

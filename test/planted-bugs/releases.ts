@@ -1,0 +1,59 @@
+import { cpSync, mkdtempSync, readFileSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { applyPatch } from '@tradewind/simulator/mutants/apply-patch.ts';
+import type { Patch } from '@tradewind/simulator/mutants/mutant.ts';
+
+const ROOT = path.resolve(import.meta.dirname, '../..');
+const patch = (file: string, find: string, replace: string): Patch => ({ file, find, replace });
+
+/** Gives `Charged` a second version, which has a currency. */
+const chargedWithCurrency = [
+  patch('contracts.ts', 'import { contract, id, z }', 'import { contract, id, versions, z }'),
+  patch(
+    'contracts.ts',
+    'Charged: payment,',
+    "Charged: versions(payment).next(payment.extend({ currency: z.string() }), (old) => ({ ...old, currency: 'EUR' })),",
+  ),
+  patch('billing.ts', 'billing.Charged(payment)', "billing.Charged({ ...payment, currency: 'EUR' })"),
+];
+
+/** Releases of examples/tickets, each as the edits that lead to it. */
+export const releases = {
+  /** It is right if `sales` is upgraded before `billing`, and neither goes back. */
+  right: [
+    ...chargedWithCurrency,
+    patch('shows.ts', 'price: 0, taken:', 'price: 0, released: 0, taken:'),
+    patch('sales.ts', "by: ['customerId'],", "version: 2, by: ['customerId', 'status'],"),
+  ],
+  writerFirst: chargedWithCurrency,
+  changedEvolve: [
+    patch('shows.ts', '({ ...state, title, startsAt, price })', '({ ...state, title, startsAt, price: price / 100 })'),
+  ],
+  wrongUpcaster: [
+    patch('contracts.ts', 'import { contract, id, z }', 'import { contract, id, versions, z }'),
+    patch(
+      'contracts.ts',
+      'Credited: share,',
+      'Credited: versions(share).next(share.extend({ fee: cents }), (old) => ({ ...old, amount: 0, fee: old.amount })),',
+    ),
+    patch('billing.ts', 'billing.Credited(credit)', 'billing.Credited({ ...credit, fee: 0 })'),
+  ],
+  removedStep: [patch('orders.ts', '.waitUntil(({ startsAt }) => Date.parse(startsAt) - DAY_MS)', '')],
+  changedKey: [patch('sales.ts', "key: 'orderId', by: ['customerId'],", "key: 'customerId', by: ['customerId'],")],
+} satisfies Record<string, Patch[]>;
+
+/** Copies examples/tickets into a new temporary folder, in which `tradewind` is installed. */
+export function copyTickets(): string {
+  const folder = realpathSync(mkdtempSync(path.join(tmpdir(), 'tradewind-release-')));
+  cpSync(path.join(ROOT, 'examples/tickets'), folder, { recursive: true });
+  symlinkSync(path.join(ROOT, 'node_modules'), path.join(folder, 'node_modules'));
+  return folder;
+}
+
+export function edit(folder: string, patches: Patch[]): void {
+  for (const each of patches) {
+    const file = path.join(folder, each.file);
+    writeFileSync(file, applyPatch(readFileSync(file, 'utf8'), each));
+  }
+}

@@ -1,0 +1,176 @@
+import { execFile, execFileSync } from 'node:child_process';
+import { once } from 'node:events';
+import { appendFileSync, readdirSync, rmSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import path from 'node:path';
+import { afterAll, afterEach, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { Launched } from '@tradewind/host/launch.ts';
+import { findFreePorts } from '@tradewind/host/ports.ts';
+import { testDatabase } from './database.ts';
+import { copyTickets, edit, releases } from './planted-bugs/releases.ts';
+import { sql } from './system-on-postgres.ts';
+import { waitUntil } from './wait-until.ts';
+
+jest.setTimeout(240_000);
+
+// A team's repository has examples/tickets under the tag v1. Each test edits it, and asks whether that can be released.
+
+const COMMAND = path.resolve(import.meta.dirname, '../platform/cli/tradewind');
+let folder: string;
+
+const git = (...args: string[]) =>
+  execFileSync('git', ['-c', 'user.name=test', '-c', 'user.email=test@example.com', ...args], {
+    cwd: folder,
+    stdio: 'pipe',
+  }).toString();
+
+function tradewind(line: string, env: Record<string, string> = {}) {
+  return new Promise<{ code: number; out: string; err: string }>((resolve) => {
+    const options = { cwd: folder, env: { PATH: process.env.PATH, TMPDIR: path.join(folder, '.git'), ...env } };
+    execFile(COMMAND, line.split(' '), options, (error, out, err) =>
+      resolve({ code: Number(error?.code ?? 0), out, err }),
+    );
+  });
+}
+
+beforeAll(() => {
+  folder = copyTickets();
+  git('init');
+  git('add', '*.ts');
+  git('commit', '--message', 'The first release');
+  git('tag', 'v1');
+});
+afterEach(() => void git('checkout', '.'));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+describe('simulate --against', () => {
+  test('a writer that goes before its reader is found, and the story tells which version did what', async () => {
+    edit(folder, releases.writerFirst);
+    const { code, out } = await tradewind('simulate --against v1 --seeds 20 --threads 1');
+    expect(out).toMatch(/^Seed \d+ breaks "each event can be handled by those who read it"/);
+    expect(out).toMatch(
+      /billing gets the new version[^]*billing \(new\) .* Charge → Charged[^]*sales \(old\) +throws.*charged\.v2/,
+    );
+    expect(out).toMatch(/Replay: npx tradewind simulate --against v1 --seed \d+/);
+    expect(code).toBe(1);
+  });
+
+  test('a right release passes in its order, and leaves neither a checkout nor a change of the index', async () => {
+    edit(folder, releases.right);
+    const { code, out } = await tradewind('simulate --against v1 --order sales,billing --no-rollback --seeds 8');
+    expect({ code, out }).toEqual({ code: 0, out: expect.stringContaining('8 seeds, no breach') });
+    expect(git('diff', '--cached')).toBe('');
+    expect(
+      readdirSync(path.join(folder, '.git'), { recursive: true }).filter((each) => /old$/.test(String(each))),
+    ).toEqual([]);
+  });
+
+  test.each([
+    ['--against v9', 'v9 is neither a folder nor a ref of a git repository that has system.ts'],
+    ['--against page', 'the folder page has no system.ts'],
+    ['--against v1 --order sales,till', 'the order names till, which is none of shows, billing, sales, gateway'],
+    ['--against .', '. is the new version itself: name the old one, such as HEAD for the last commit'],
+    ['--no-rollback', '--order and --no-rollback go with --against'],
+  ])('%s is refused in one line', async (flags, line) => {
+    expect(await tradewind(`simulate ${flags}`)).toEqual({ code: 2, out: '', err: `tradewind: ${line}\n` });
+  });
+});
+
+describe('rehearse', () => {
+  let database: Awaited<ReturnType<typeof testDatabase>>;
+  let reader: string;
+  const rehearse = () => tradewind('--topology database rehearse --against v1', { DATABASE_URL: reader });
+
+  beforeAll(async () => {
+    database = await testDatabase();
+    const env = { DATABASE_URL: database.url, HOST: '127.0.0.1', PORT: String((await findFreePorts(1))[0]) };
+    const serving = new Launched(COMMAND, ['serve'], { cwd: folder, env: { PATH: process.env.PATH, ...env } });
+    try {
+      const origin = `http://127.0.0.1:${env.PORT}`;
+      await serving.waitUntil('serve is ready', () =>
+        fetch(`${origin}/health/ready`).then(
+          ({ ok }) => ok,
+          () => false,
+        ),
+      );
+      const { out: token } = await tradewind('token --tenant north --customer ada --roles organiser,customer', env);
+      const post = async (route: string, key: string, body: object) => {
+        const headers = {
+          authorization: `Bearer ${token.trim()}`,
+          'content-type': 'application/json',
+          'idempotency-key': key,
+        };
+        const answer = await fetch(origin + route, { method: 'POST', headers, body: JSON.stringify(body) });
+        if (!answer.ok) throw new Error(await answer.text());
+      };
+      const startsAt = new Date(Date.now() + 5 * 86_400_000).toISOString();
+      await post('/shows', 'opera', { showId: 'opera', title: 'Carmen', startsAt, price: 4_000 });
+      for (const seat of [1, 2])
+        await post('/orders', `o${seat}`, {
+          orderId: `o${seat}`,
+          customerId: 'ada',
+          card: 'visa',
+          seats: [{ showId: 'opera', seat }],
+        });
+      const waiting = `select from tradewind_sales.timers where data->>'saga' = 'reminder'`;
+      await waitUntil('both reminders wait', async () => (await sql(database.url, waiting)).length === 2);
+    } finally {
+      await serving.stop('SIGTERM');
+    }
+    // This role can only read, so a write would fail the rehearsal.
+    const url = new URL(database.url);
+    url.username = `reader_${url.pathname.slice(1)}`;
+    url.password = 'secret';
+    await sql(database.url, `create role ${url.username} login password 'secret' in role pg_read_all_data`);
+    reader = url.href;
+  });
+  afterAll(() => database.drop());
+
+  test('a right release passes, with notes on what it is meant to change', async () => {
+    edit(folder, releases.right);
+    const { code, out, err } = await rehearse();
+    expect(out + err).toMatch(/^Folded \d+ events into 2 aggregates and 4 rows/);
+    expect(out).toContain('Played 4 of 4 open sagas: ends confirmed × 4.');
+    expect(out).toContain('note: the aggregate shows.show: the field released is added (× 1)');
+    expect(code).toBe(0);
+  });
+
+  test('the code of neither version reaches a server, and what it prints is no part of the JSON', async () => {
+    let requests = 0;
+    const server = createServer((_, response) => void ((requests += 1), response.end()));
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    try {
+      const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+      appendFileSync(
+        path.join(folder, 'ports.ts'),
+        `console.log('hello'); await fetch('${url}').catch(() => undefined);`,
+      );
+      const both = git('stash', 'create').trim();
+      const { out } = await tradewind(`--topology database rehearse --json --against ${both}`, {
+        DATABASE_URL: reader,
+      });
+      expect([JSON.parse(out), requests]).toEqual([expect.objectContaining({ holds: true }), 0]);
+    } finally {
+      server.close();
+    }
+  });
+
+  test.each([
+    ['changedEvolve', /✗ the aggregate shows\.show: price has another value \(× 1\)\n +show-north\/opera: 4000 → 40\n/],
+    ['wrongUpcaster', /✗ the aggregate billing\.till: earned\[\] has another value \(× 1\)\n.*: 8000 → 0\n/],
+    [
+      'removedStep',
+      /✗ the saga sales\.reminder: it still waits at wait, and with the old version it ends confirmed \(× 2\)/,
+    ],
+    [
+      'changedKey',
+      /✗ the view sales\.orders: only the old version has a row for this key \(× 2\)\n +o1 of the tenant north/,
+    ],
+  ] as const)('the mistake %s is found', async (mistake, shown) => {
+    edit(folder, releases[mistake]);
+    const { code, out, err } = await rehearse();
+    expect(out + err).toMatch(shown);
+    expect(code).toBe(1);
+  });
+});
