@@ -3,13 +3,15 @@ import { httpErrors, type HttpClient, type HttpResponse } from '@tradewind/chass
 import type { Random } from '@tradewind/chassis/random.ts';
 import type { Stoppable } from '@tradewind/chassis/service.ts';
 import type { Balancer } from './balancer.ts';
+import { isActive } from './eligible.ts';
+import type { EndpointStatus } from './endpoint.ts';
 import { readReadiness } from './readiness.ts';
 
 export interface ProberOptions {
   http: HttpClient;
   clock: Clock;
   random: Random;
-  /** The interval between two probes of an endpoint, in ms, give or take a fifth. Default 250. */
+  /** The interval between two probes of an endpoint that is in use, in ms, give or take a fifth. Default 250. */
   intervalMs?: number;
   /** The timeout of a probe, in ms. Default 500. */
   timeoutMs?: number;
@@ -20,9 +22,8 @@ const PATH = '/health/ready';
 const SILENT_MS = 200;
 /** The minimum interval between two probes of an endpoint, however often its health is in doubt. */
 const MIN_INTERVAL_MS = 50;
-/** Healthy endpoints that got no request for this many intervals are probed only once in `UNUSED_EVERY` intervals. */
-const UNUSED_AFTER = 40;
-const UNUSED_EVERY = 8;
+/** A healthy service that got no call for this many intervals counts as unused, and is probed once in as many. */
+const UNUSED_INTERVALS = 40;
 
 /** Probes the readiness of a service's endpoints, periodically and at once when one's health is in doubt. */
 export class Prober implements Stoppable {
@@ -32,7 +33,10 @@ export class Prober implements Stoppable {
   /** When the last probe of an endpoint began. */
   readonly #asked = new Map<string, number>();
   readonly #asking = new Set<string>();
-  #unusedIntervals = 0;
+  /** The intervals since the service was last called, had a request in flight, or had an endpoint that was not well. */
+  #quietIntervals = 0;
+  /** Ends the pause before the next interval. */
+  #pause = new AbortController();
   readonly #running: Promise<void>;
 
   constructor(balancer: Balancer, options: ProberOptions) {
@@ -43,15 +47,16 @@ export class Prober implements Stoppable {
 
   stop(): Promise<void> {
     this.#stopping.abort();
+    this.#pause.abort();
     return this.#running;
   }
 
   /**
-   * Records that the service is in use. A readiness check does not count, since a gateway makes one whenever it is
-   * probed itself.
+   * Records that the service is in use. The first call to an unused service has its endpoints probed at once. A
+   * readiness check does not count, since a gateway makes one whenever it is probed itself.
    */
   noteCall(path: string): void {
-    if (path !== PATH) this.#unusedIntervals = 0;
+    if (path !== PATH) this.resume();
   }
 
   /**
@@ -76,21 +81,52 @@ export class Prober implements Stoppable {
     const { clock, random, intervalMs } = this.#options;
     while (!this.#stopping.signal.aborted) {
       const { endpoints } = this.#balancer;
-      if (endpoints.length > 1 && this.#beginInterval()) for (const { origin } of endpoints) this.ask(origin);
+      if (endpoints.length > 1 && this.#beginInterval()) for (const { origin } of this.#choose()) this.ask(origin);
       for (const origin of this.#asked.keys())
         if (!endpoints.some((endpoint) => endpoint.origin === origin)) this.#asked.delete(origin);
-      await clock.sleep(intervalMs * (0.8 + 0.4 * random.next()), this.#stopping.signal);
+      const intervals = this.#isUnused ? UNUSED_INTERVALS : 1;
+      await clock.sleep(intervals * intervalMs * (0.8 + 0.4 * random.next()), this.#pause.signal);
     }
   }
 
   /**
-   * Starts the next probe interval.
+   * Starts the next probe interval. While no request depends on the endpoints, they are probed in every second one: at
+   * a low rate of calls, the probes would otherwise cost many times more than the calls.
    * @returns whether the endpoints are probed in it
    */
   #beginInterval(): boolean {
-    const areWell = this.#balancer.endpoints.every(({ health }) => health.status === 'active');
-    this.#unusedIntervals = areWell ? this.#unusedIntervals + 1 : 0;
-    return this.#unusedIntervals < UNUSED_AFTER || this.#unusedIntervals % UNUSED_EVERY === 0;
+    const isQuiet = this.#balancer.endpoints.every((each) => isActive(each) && each.inFlight === 0);
+    const before = isQuiet ? this.#quietIntervals : 0;
+    this.#quietIntervals = before + 1;
+    return before % 2 === 0 || this.#isUnused;
+  }
+
+  /**
+   * Chooses the endpoints to probe. A healthy standby is probed only once in `UNUSED_INTERVALS` intervals, as long as
+   * two endpoints serve and all those answer. Otherwise it may be needed, to take over or to prove that others hang.
+   */
+  #choose(): readonly EndpointStatus[] {
+    const { clock, intervalMs } = this.#options;
+    const { endpoints } = this.#balancer;
+    const serving = endpoints.filter(({ tier }) => tier === 0);
+    if (serving.length < 2 || serving.some((each) => !isActive(each) || this.#asking.has(each.origin)))
+      return endpoints;
+    const staleBefore = clock.elapsed() - UNUSED_INTERVALS * intervalMs;
+    const isStale = ({ origin }: EndpointStatus) => (this.#asked.get(origin) ?? -Infinity) < staleBefore;
+    return endpoints.filter((each) => each.tier === 0 || !isActive(each) || isStale(each));
+  }
+
+  get #isUnused(): boolean {
+    return this.#quietIntervals > UNUSED_INTERVALS;
+  }
+
+  /** Returns to the usual interval, at once if the service was unused. */
+  resume(): void {
+    const wasUnused = this.#isUnused;
+    this.#quietIntervals = 0;
+    if (!wasUnused || this.#stopping.signal.aborted) return;
+    this.#pause.abort();
+    this.#pause = new AbortController();
   }
 
   #isInDoubt(origin: string): boolean {

@@ -112,8 +112,12 @@ class Peer {
       endpoints,
       strategy: createStrategy(strategy, random),
       clock,
-      onProbeWanted: (origin) => this.#prober?.ask(origin),
+      onProbeWanted: (origin) => {
+        this.#prober?.ask(origin);
+        this.#prober?.resume();
+      },
       onChange: ({ origin, health }) => {
+        this.#prober?.resume();
         if (health.status === 'ejected') {
           this.#ejections += 1;
           logger.warn({ service, origin, cause: health.cause }, 'a replica gets no requests');
