@@ -10,6 +10,8 @@ export interface PartitionConsumerContext {
   store: Pick<GroupStore, 'commit'>;
   handle(batch: LogRecord[]): Promise<void>;
   position?(topic: string, partition: number): Promise<number | undefined>;
+  /** The least time between two commits of a position. Default: `COMMIT_INTERVAL_MS`. */
+  commitIntervalMs?: number;
   /** Whether the member's lease is still valid, by its own clock. */
   hasValidLease(): boolean;
   /** Called when the partition can take the next batch. */
@@ -160,9 +162,10 @@ export class PartitionConsumer {
 
   /** Commits at the same moments as the other partitions of this process, so that their commits share a statement. */
   async #commitSoon(): Promise<void> {
-    const { clock } = this.#context;
+    const { clock, commitIntervalMs = 0 } = this.#context;
     for (let committed = true; committed && this.#committed !== this.#position;) {
-      await clock.sleep(this.#commitIntervalMs - (clock.now() % this.#commitIntervalMs), this.#stopping.signal);
+      const intervalMs = Math.max(commitIntervalMs, this.#commitIntervalMs);
+      await clock.sleep(intervalMs - (clock.now() % intervalMs), this.#stopping.signal);
       const beganAt = clock.elapsed();
       committed = await this.#commit(this.#position);
       this.#commitIntervalMs =

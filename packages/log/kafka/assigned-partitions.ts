@@ -7,6 +7,9 @@ import type { CommittedOffset } from './broker-connection.ts';
 import { fetchCommittedOffsets } from './positions.ts';
 import type { KafkaGroupRuntime, GroupSession } from './session.ts';
 
+/** A commit costs the brokers as much as a replicated record. Kafka's own consumer commits every 5 s. */
+const COMMIT_INTERVAL_MS = 1_000;
+
 /** `startOffsets`: where to start in partitions without a committed offset, by partition name. */
 export interface KafkaSubscribeOptions extends SubscribeOptions {
   startOffsets: Map<string, number>;
@@ -58,6 +61,7 @@ export class AssignedPartitions {
       handle,
       position: loadPosition,
       store: { commit: async (lease, next) => requireCommitResult(await this.#commits.add({ lease, next })) },
+      commitIntervalMs: COMMIT_INTERVAL_MS,
       hasValidLease: () => session.hasValidLease,
       onIdle: () => this.#prefetcher.schedule(),
       listen: () => () => undefined,
