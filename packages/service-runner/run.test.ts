@@ -106,6 +106,24 @@ test('the admin port tells how the service is, and changes what it logs', async 
   await drop();
 });
 
+test('a readiness probe that prefers to wait is held while the service starts, and not once it is up', async () => {
+  const { url, drop } = await testDatabase();
+  const probe = async (port: number, headers = {}) => {
+    const began = performance.now();
+    const { status } = await fetch(`http://127.0.0.1:${port}/health/ready`, { headers });
+    return { status, isHeld: performance.now() - began > 2_900 };
+  };
+  const ADMIN_PORT = await findFreePort();
+  const stuck = play({ DATABASE_URL: 'postgres://me@127.0.0.1:1/toy', ADMIN_PORT: String(ADMIN_PORT) });
+  while (!stuck.said().err.includes('"waiting"')) await sleep(20);
+  expect(await probe(ADMIN_PORT)).toEqual({ status: 503, isHeld: false });
+  expect(await probe(ADMIN_PORT, { prefer: 'wait=3' })).toEqual({ status: 503, isHeld: true });
+  const other = await findFreePort();
+  await listening(play({ DATABASE_URL: url, ADMIN_PORT: String(other) }));
+  expect(await probe(other, { prefer: 'wait=3' })).toEqual({ status: 200, isHeld: false });
+  await drop();
+});
+
 test('the process stops when its parent is gone', async () => {
   const { url: DATABASE_URL, drop } = await testDatabase();
   const toy = play({ DATABASE_URL }, true);

@@ -129,6 +129,7 @@ function createComponents<M extends RunnableService>({
   const shared = file === undefined ? undefined : new SharedPort({ port, host, file, ...runtime });
   let state: 'starting' | 'standby' | 'up' | 'draining' = 'starting';
   registerActivity(runtime.metrics, () => state === 'up');
+  const started = new AbortController();
   let service: M | undefined;
   let limited: LimitedHandler | undefined;
   const readiness = new Readiness(
@@ -137,10 +138,11 @@ function createComponents<M extends RunnableService>({
   );
   const health: Health = {
     unreadyReasons: () => readiness.unreadyReasons(),
+    untilStarted: (withinMs) => clock.sleep(withinMs, started.signal),
     readinessDetails: async () =>
       state === 'up' ? { ...(limited && { load: limited.load() }), ...(await service?.readinessDetails?.()) } : {},
   };
-  // Readiness is cached for callers: each probes four times a second, and most of a probe's cost would be the database
+  // Readiness is cached for callers: each probes up to four times a second, and most of a probe's cost would be the database
   // ping.
   const healthForCallers: Health = {
     ...health,
@@ -162,6 +164,7 @@ function createComponents<M extends RunnableService>({
       });
       runtime.logger.info({ url: listening.url }, 'listening');
       state = 'up';
+      started.abort();
       return listening;
     },
     {

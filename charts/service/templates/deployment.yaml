@@ -67,8 +67,9 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 3
           {{- end }}
+          # A starting service holds the answer until it is ready, so that it need not wait for the next probe.
           readinessProbe:
-            httpGet: { path: /health/ready, port: admin }
+            httpGet: { path: /health/ready, port: admin, httpHeaders: [{ name: Prefer, value: wait=2 }] }
             periodSeconds: 3
             timeoutSeconds: 3
             failureThreshold: 2

@@ -6,15 +6,20 @@ import { jsonResponse } from './json-response.ts';
 export interface Health extends Pick<Service, 'unreadyReasons' | 'readinessDetails'> {
   /** Returns the failures that only a restart fixes. Without this method, a process that answers is live. */
   stuckReasons?(): string[];
+  /** Resolves when the start is over, or after this time. A readiness probe with `Prefer: wait=SECONDS` waits for that. */
+  untilStarted?(withinMs: number): Promise<void>;
 }
 
 const LIVE = '/health/live';
 const READY = '/health/ready';
+const WAIT = /^wait=(\d)$/;
 
 /** Adds `/health/live` and `/health/ready` (200, or 503 with the reasons) in front of a handler. */
 export function withHealth(handler: Handler, service: Health): Handler {
-  const describe = async (path: string): Promise<RawResponse> => {
+  const describe = async ({ path, headers }: Parameters<Handler>[0]): Promise<RawResponse> => {
     if (path === LIVE) return describeLiveness(service);
+    const [, seconds] = WAIT.exec(String(headers['prefer'])) ?? [];
+    if (seconds) await service.untilStarted?.(1_000 * Number(seconds));
     const reasons = await findUnreadyReasons(() => service.unreadyReasons());
     const more = await service.readinessDetails?.();
     return reasons.length
@@ -24,7 +29,7 @@ export function withHealth(handler: Handler, service: Health): Handler {
   return (request) => {
     const { method, path } = request;
     const isProbe = (path === LIVE || path === READY) && (method === 'GET' || method === 'HEAD');
-    return isProbe ? describe(path) : handler(request);
+    return isProbe ? describe(request) : handler(request);
   };
 }
 
