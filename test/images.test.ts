@@ -33,9 +33,13 @@ test("services' images are built by one recipe, so that they share their layers"
   ).toEqual(['COPY', 'CMD']);
 });
 
-test.each(services)('the image of %s has every workspace that its code needs, and no other service', (folder) => {
-  const copied = lastStage(recipeOf(folder)).flatMap(([, rest]) => /^--from=code \/app\/(\S+) /.exec(rest)?.[1] ?? []);
-  expect(copied).toEqual(['packages', 'services/contracts', 'services/shop/manifest.json', folder]);
+test.each(services)('the bundle of %s has every workspace that its code needs, and no other service', (folder) => {
+  const bundling =
+    recipeOf(folder)
+      .split(/^FROM /m)
+      .find((stage) => /^\S+ AS bundled$/m.test(stage)) ?? '';
+  const copied = [...bundling.matchAll(/^COPY --from=code \/app\/(\S+) /gm)].map(([, place]) => place);
+  expect(copied).toEqual(['platform/bundle', 'packages', 'services/contracts', folder]);
   const { dependencies } = JSON.parse(readFileSync(path.join(ROOT, folder, 'package.json'), 'utf8')) as {
     dependencies: object;
   };

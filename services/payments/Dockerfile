@@ -1,5 +1,5 @@
-# Written by `tradewind generate` (b8d806da). Once you edit it, it is left alone.
-# Every service's Dockerfile comes from services/shop/deploy/Dockerfile.template, so that the images share all layers but the last. Each
+# Written by `tradewind generate` (d4ca0d31). Once you edit it, it is left alone.
+# Every service's Dockerfile comes from services/shop/deploy/Dockerfile.template, so that the images share their first layers. Each
 # service has its own copy, because a Dockerfile cannot include another, and so that `docker build --file services/NAME/Dockerfile .`
 # needs no build argument.
 FROM node:24-bookworm-slim AS code
@@ -12,14 +12,14 @@ FROM code AS manifests
 RUN printf -- '--workspace %s\n' $(dirname services/*/main.ts) >/workspaces \
  && find . -type f ! -name package.json ! -name package-lock.json ! -name .npmrc -delete
 
-# The npm packages of all services, in one layer that is rebuilt when a package.json or the lock file changes. Files that only editors
-# and tests read are removed.
+# The npm packages of all services and the bundler, in one layer that is rebuilt when a package.json or the lock file changes. Files that
+# only editors and tests read are removed.
 FROM node:24-bookworm-slim AS modules
 WORKDIR /app
 COPY --from=manifests /app .
 COPY --from=manifests /workspaces /workspaces
 RUN --mount=type=cache,target=/root/.npm \
-    npm ci --omit=dev --include-workspace-root=false $(cat /workspaces) --no-audit --no-fund --loglevel=error \
+    npm ci --omit=dev --include-workspace-root=false $(cat /workspaces) --workspace platform/bundle --no-audit --no-fund --loglevel=error \
  && find . -regex '.*\.\(map\|d\.[cm]?ts\)' -delete \
  && rm -rf node_modules/*/test node_modules/*/docs node_modules/zod/src \
  && rm -rf platform package-lock.json .npmrc
@@ -35,30 +35,37 @@ EXPOSE 8080 9090
 ENTRYPOINT ["node"]
 CMD ["--max-semi-space-size=6", "platform/kubernetes/restart/main.ts", "services/payments/main.ts", "packages", "services/contracts", "services/shop", "services/payments"]
 
-# Fills the compile cache, for a faster start. Node.js reuses the cache for the same user, version and flags. The service loads its
-# modules here, and then exits at its first missing setting.
-FROM node:24-bookworm-slim AS compiled
-ENV NODE_ENV=production NODE_COMPILE_CACHE=/tmp/compiled
-WORKDIR /app
-COPY --from=modules /app .
+# What a bundle cannot hold: migrations, the files of the API's page, and binary code. Each package keeps its licence, and its package.json
+# for scanners.
+FROM modules AS files
+COPY --from=code /app/packages packages
+RUN rm -rf node_modules/esbuild node_modules/@esbuild node_modules/.bin node_modules/@tradewind services operator \
+ && find . -type f ! -name package.json ! -iname 'licen[cs]e*' ! -iname 'notice*' ! -name '*.sql' ! -name '*.wasm' ! -path '*/@node-rs/*' \
+      ! -path './packages/gateway/express/docs/*' ! -regex '.*/swagger-ui-dist/\(swagger-ui\.css\|swagger-ui-bundle\.js\|favicon.*\)' -delete \
+ && find . -type d -empty -delete
+
+# Each main.ts of the service becomes a link into its bundle.
+FROM modules AS bundled
+COPY --from=code /app/platform/bundle platform/bundle
 COPY --from=code /app/packages packages
 COPY --from=code /app/services/contracts services/contracts
-COPY --from=code /app/services/shop/manifest.json services/shop/
 COPY --from=code /app/services/payments services/payments
+RUN node platform/bundle/main.ts service $(find services/payments -name main.ts) \
+ && find services/payments -type f -name '*.ts' -delete \
+ && find services/payments -type d -empty -delete
+
+# Fills the compile cache, for a faster start. Node.js reuses the cache for the same user, version and flags.
+FROM bundled AS compiled
 USER 1000:1000
-# Two modules are imported explicitly, because the service loads them only after its settings. A single file that is missing from the
-# cache would load the compiler into memory.
-RUN node --max-semi-space-size=6 --import ./packages/log/kafka/kafkajs/broker-connection.ts \
-      --import ./packages/chassis/http/express/pages.ts services/payments/main.ts 2>/dev/null; [ "$(find "$NODE_COMPILE_CACHE" -type f | wc -l)" -gt 100 ]
+RUN NODE_COMPILE_CACHE=/tmp/compiled node --max-semi-space-size=6 platform/.bundles/service/compile.mjs
 
 FROM node:24-bookworm-slim
 ENV NODE_ENV=production NODE_COMPILE_CACHE=/app/.compiled
 WORKDIR /app
-COPY --from=modules /app .
-COPY --from=code /app/packages packages
-COPY --from=code /app/services/contracts services/contracts
+COPY --from=files /app .
 COPY --from=code /app/services/shop/manifest.json services/shop/
-COPY --from=code /app/services/payments services/payments
+COPY --from=bundled /app/services/payments services/payments
+COPY --from=bundled /app/platform/.bundles platform/.bundles
 COPY --from=compiled /tmp/compiled .compiled
 USER 1000:1000
 EXPOSE 8080 9090
