@@ -9,6 +9,8 @@ export SEED SEEDS FROM ORDER TRACE THREADS MUTANTS ORDERS REPLICAS PORT DATA ONC
 CLUSTER ?= tradewind
 TAG ?= dev
 KUBE_CONTEXT = kind-$(CLUSTER)
+# kind's kube-proxy requests no CPU. A busy node then gives it almost none, and Services lead to pods that are gone.
+FAVOUR_PROXY = kubectl --context $(KUBE_CONTEXT) --namespace kube-system set resources daemonset --selector k8s-app=kube-proxy --requests cpu=50m >/dev/null
 INTO ?= .packages
 IMAGES := gateway orders customers inventory payments notifications order-history platform
 STRIMZI := 1.2.0
@@ -49,6 +51,7 @@ down: ## delete the kind cluster and all its data (CLUSTER=name)
 
 cluster: ## create a kind cluster with one control plane and three workers, unless it exists (CLUSTER=name)
 	@kind get clusters 2>/dev/null | grep -qx $(CLUSTER) || kind create cluster --name $(CLUSTER) --config kind-config.yaml
+	@$(FAVOUR_PROXY)
 
 addons: ## install Strimzi, the Prometheus operator and Grafana in the kind cluster
 	helm --kube-context $(KUBE_CONTEXT) upgrade --install strimzi-cluster-operator oci://quay.io/strimzi-helm/strimzi-kafka-operator --version $(STRIMZI) \
@@ -69,6 +72,7 @@ sbom: ## write a CycloneDX bill of materials for each image to .sbom/ (TAG=dev)
 install: ## load the images into the kind cluster, unless LOAD_IMAGES=0, and install the shop's Helm chart (VALUES=file TAG=dev)
 	@[ "$(LOAD_IMAGES)" = 0 ] || { workers=$$(kind get nodes --name $(CLUSTER) | grep -v control-plane | paste -s -d , -); \
 	  kind load docker-image --name $(CLUSTER) $${workers:+--nodes "$$workers"} $(IMAGES:%=tradewind/%:$(TAG)); }
+	@$(FAVOUR_PROXY)
 	@kubectl --context $(KUBE_CONTEXT) apply --filename k8s/namespace.yaml
 	@kubectl --context $(KUBE_CONTEXT) apply --server-side --force-conflicts --filename charts/operator/crds
 	@helm dependency build $(CHART) >/dev/null

@@ -66,8 +66,7 @@ Beside the orders, ${readsPerSecond} reads a second go to the services in turn, 
 | orders | those that were sent, and how many requests for them failed. An order is sent again until it is answered, so it can fail many times |
 | goal | where a fault has one: no request fails, and the last request comes within 1 s, or 2 s for a node. A miss fails the test |
 
-On two cores, pods that start take the CPU from those that serve, until probes time out and healthy pods count as unready.
-That was seen where goals are missed, but no machine with more cores was measured to show that it is the only cause.
+\`make install\` gives kube-proxy a CPU request. Without one it starves on a busy node, and Services lead to pods that are gone.
 `;
 
 /** Renders docs/evidence/e2e.md from the saved results. */

@@ -33,6 +33,9 @@ export async function ensureKindCluster({ root }: Project, name: string, say: Sa
   if ((await runProgram('kind', ['get', 'clusters'])).split('\n').includes(name)) return;
   say(`Making the kind cluster ${name}`);
   await runProgram('kind', ['create', 'cluster', '--name', name, '--config', path.join(root, KIND_CONFIG)]);
+  // kind's kube-proxy requests no CPU. A busy node then gives it almost none, and Services lead to pods that are gone.
+  const system = { context: `kind-${name}`, namespace: 'kube-system' };
+  await kubectl(system, ['set', 'resources', 'daemonset', '--selector', 'k8s-app=kube-proxy', '--requests', 'cpu=50m']);
 }
 
 /** Detects whether Strimzi and the Prometheus operator are installed in a cluster. */
