@@ -1,4 +1,4 @@
-import { BrokerConnectionError, type BrokerAddress, type BrokerConnectionOptions } from './broker-connection.ts';
+import { BrokerConnectionError, CONNECT_TIMEOUT_MS, type BrokerAddress, type BrokerConnectionOptions } from './broker-connection.ts';
 import { errorCodeOf } from './error-codes.ts';
 
 /** The TLS alerts by which a server refuses a client's certificate, as Node.js names them. */
@@ -20,6 +20,19 @@ export function explainRefusal(
   return reason === undefined
     ? undefined
     : new BrokerConnectionError('credentials-refused', `${host}:${port} ${reason}`, { cause: failure });
+}
+
+/**
+ * Closes a connection that takes too long to open, and then has the error to throw. A client library reports a login
+ * that was cut off as refused credentials, which nobody would retry.
+ */
+export function limitConnecting({ host, port }: BrokerAddress, close: () => void) {
+  const overdue: { error?: BrokerConnectionError; cancel(): void } = { cancel: () => clearTimeout(timer) };
+  const timer = setTimeout(() => {
+    overdue.error = new BrokerConnectionError('disconnected', `${host}:${port} did not answer within ${CONNECT_TIMEOUT_MS} ms`);
+    close();
+  }, CONNECT_TIMEOUT_MS);
+  return overdue;
 }
 
 function reasonFor(code: unknown, { tls, sasl }: BrokerConnectionOptions): string | undefined {

@@ -1,12 +1,11 @@
 import type { TopicPartition } from '../../group/store.ts';
 import { errorCodeOf } from '../error-codes.ts';
 import { decodeFetchResponse, FETCH_VERSION } from '../fetch-response.ts';
-import { explainRefusal } from '../refusal.ts';
+import { explainRefusal, limitConnecting } from '../refusal.ts';
 import { requireSupportedBroker, type VersionRange } from '../supported-broker.ts';
 import {
   groupPartitionsByTopic,
   isolationLevel,
-  CONNECT_TIMEOUT_MS,
   ALL_REPLICAS,
   SET,
   TOPIC_RESOURCE,
@@ -52,7 +51,7 @@ export async function connectKafkajs(
   const connection = new inner.Connection(connectionOptions(address, options));
   withoutIdleTimers(connection);
   const exchange = <Decoded>(made: RequestExchange<Decoded>) => sendExchange(connection, address, made);
-  const overdue = setTimeout(() => close(connection), CONNECT_TIMEOUT_MS);
+  const overdue = limitConnecting(address, () => close(connection));
   try {
     await connection.connect();
     const { apiVersions } = await exchange(
@@ -70,9 +69,9 @@ export async function connectKafkajs(
     return createConnection({ inner, connection, versions, exchange });
   } catch (error) {
     close(connection);
-    throw explainRefusal(error, address, options) ?? toConnectionError(error, address);
+    throw overdue.error ?? explainRefusal(error, address, options) ?? toConnectionError(error, address);
   } finally {
-    clearTimeout(overdue);
+    overdue.cancel();
   }
 }
 

@@ -27,7 +27,7 @@ import {
 import type { TopicPartition } from '../../group/store.ts';
 import { errorCodeOf } from '../error-codes.ts';
 import { decodeFetchResponse, FETCH_VERSION } from '../fetch-response.ts';
-import { explainRefusal } from '../refusal.ts';
+import { explainRefusal, limitConnecting } from '../refusal.ts';
 import { requireSupportedBroker } from '../supported-broker.ts';
 import {
   tlsOptions,
@@ -86,7 +86,7 @@ export async function connectPlatformatic(
       }
     },
   };
-  const overdue = setTimeout(() => connection.socket?.destroy(), CONNECT_TIMEOUT_MS);
+  const overdue = limitConnecting(address, () => connection.socket?.destroy());
   let versions: Map<number, number>;
   try {
     await connection.connect(address.host, address.port);
@@ -95,9 +95,9 @@ export async function connectPlatformatic(
     requireSupportedBroker(address, apiKeys);
   } catch (error) {
     connection.socket?.destroy();
-    throw explainRefusal(socketError ?? error, address, options) ?? toConnectionError(error, address);
+    throw overdue.error ?? explainRefusal(socketError ?? error, address, options) ?? toConnectionError(error, address);
   } finally {
-    clearTimeout(overdue);
+    overdue.cancel();
   }
   return {
     get open() {
