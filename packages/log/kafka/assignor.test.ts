@@ -80,6 +80,21 @@ test('no partition moves that need not', () => {
   ]);
 });
 
+test('members that join one by one end with the same partitions of each topic, and small topics stay spread', () => {
+  const topics = ['customers', 'inventory', 'orders', 'payments'];
+  const join = (count: number) =>
+    ['a', 'b', 'c', 'd'].reduce<SubscribedMember[]>(
+      (readers, member) =>
+        settle([...readers, { member, topics, owned: [] }], new Map(topics.map((topic) => [topic, count]))),
+      [],
+    );
+  const numbers = join(4).map(({ owned }) => [...new Set(owned.map(({ partition }) => partition))]);
+  expect(numbers.sort()).toEqual([[0], [1], [2], [3]]);
+  const members = ['a', 'b', 'c', 'd'].map((member) => ({ member, topics, owned: [] }));
+  const small = settle(members, new Map(topics.map((topic) => [topic, 1])));
+  expect(small.filter(({ owned }) => owned.length > 0).length).toBeGreaterThan(1);
+});
+
 test('what members tell each other comes back as it was', () => {
   const partitions = fc.uniqueArray(
     fc.record({ topic: fc.constantFrom('orders', 'customers', 'payments'), partition: fc.nat(1_000) }),

@@ -21,12 +21,25 @@ export function assignPartitions(
   const inHand = new Map<string, string>();
   for (const { member, owned } of readers) for (const each of owned) inHand.set(partitionName(each), member);
   for (const [topic, count] of partitions)
-    for (const [partition, member] of targetOwners(topic, count, { readers, inHand }).entries()) {
+    for (const [partition, member] of targetOwners(modelOf(topic, partitions, readers), count, { readers, inHand }).entries()) {
       const owner = inHand.get(partitionName({ topic, partition }));
       if (member !== undefined && (owner === undefined || owner === member))
         assigned.get(member)?.push({ topic, partition });
     }
   return assigned;
+}
+
+/**
+ * Returns the topic whose owners this one takes. Topics of one size that divide evenly among the same members have the
+ * same owners, so that one process gets a key's records from all of them. Otherwise each answer to a saga would reach
+ * another process, which must read the saga's state again.
+ */
+function modelOf(topic: string, partitions: Map<string, number>, readers: SubscribedMember[]): string {
+  const count = partitions.get(topic) ?? 0;
+  if (count % readers.filter(({ topics }) => topics.includes(topic)).length !== 0) return topic;
+  const isAlike = (other: string) =>
+    partitions.get(other) === count && readers.every(({ topics }) => topics.includes(other) === topics.includes(topic));
+  return [...partitions.keys()].sort().find(isAlike) ?? topic;
 }
 
 /** Returns the member that should own each partition of a topic. */
