@@ -21,7 +21,10 @@ export function assignPartitions(
   const inHand = new Map<string, string>();
   for (const { member, owned } of readers) for (const each of owned) inHand.set(partitionName(each), member);
   for (const [topic, count] of partitions)
-    for (const [partition, member] of targetOwners(modelOf(topic, partitions, readers), count, { readers, inHand }).entries()) {
+    for (const [partition, member] of targetOwners(modelOf(topic, partitions, readers), count, {
+      readers,
+      inHand,
+    }).entries()) {
       const owner = inHand.get(partitionName({ topic, partition }));
       if (member !== undefined && (owner === undefined || owner === member))
         assigned.get(member)?.push({ topic, partition });

@@ -1,4 +1,9 @@
-import { BrokerConnectionError, CONNECT_TIMEOUT_MS, type BrokerAddress, type BrokerConnectionOptions } from './broker-connection.ts';
+import {
+  BrokerConnectionError,
+  CONNECT_TIMEOUT_MS,
+  type BrokerAddress,
+  type BrokerConnectionOptions,
+} from './broker-connection.ts';
 import { errorCodeOf } from './error-codes.ts';
 
 /** The TLS alerts by which a server refuses a client's certificate, as Node.js names them. */
@@ -29,7 +34,10 @@ export function explainRefusal(
 export function limitConnecting({ host, port }: BrokerAddress, close: () => void) {
   const overdue: { error?: BrokerConnectionError; cancel(): void } = { cancel: () => clearTimeout(timer) };
   const timer = setTimeout(() => {
-    overdue.error = new BrokerConnectionError('disconnected', `${host}:${port} did not answer within ${CONNECT_TIMEOUT_MS} ms`);
+    overdue.error = new BrokerConnectionError(
+      'disconnected',
+      `${host}:${port} did not answer within ${CONNECT_TIMEOUT_MS} ms`,
+    );
     close();
   }, CONNECT_TIMEOUT_MS);
   return overdue;
