@@ -74,4 +74,5 @@ const method =
   'with the same settings, flush before they go on, and have their books checked afterwards. CPU is that of all their processes. Commits, rows ' +
   'and WAL are PostgreSQL’s, so they leave out Restate’s own log.';
 
-const limits = '';
+const limits =
+  'A booking alone waits for six commits in a row, and no function takes much of Node’s time. It writes 8 events, 4 commands, 3 receipts, 3 timers and about 10 rows of its view. Under load, the appends of a store take turns, so a slow flush holds all of them up.';
