@@ -12,6 +12,7 @@ import { waitUntilSettled } from '@tradewind/ledger/wait.ts';
 import pg from 'pg';
 import { shop } from '@tradewind/shop/loaded.ts';
 import { consoleHeaders } from './console/headers.ts';
+import { waitUntil } from './wait-until.ts';
 
 const SETTLE_WITHIN_MS = 60_000;
 
@@ -243,6 +244,16 @@ export class RunningPlatform {
 
   /** Counts the rows of each table in each database. */
   async countRows(): Promise<Record<string, number>> {
+    let counts: Record<string, number> = {};
+    // A command that was handled in memory keeps its row until the relay's next pass.
+    await waitUntil('no command is in an outbox', async () => {
+      counts = await this.#countRowsNow();
+      return Object.entries(counts).every(([table, rows]) => !table.endsWith('.outbox_tasks') || rows === 0);
+    });
+    return counts;
+  }
+
+  async #countRowsNow(): Promise<Record<string, number>> {
     const counted = await Promise.all(
       Object.entries(this.databases).map(([name, url]) =>
         withClient(url, async (client) => {

@@ -5,7 +5,8 @@ import type { Deployment, KubernetesObject, Pod } from '../kubernetes/objects.ts
 import { isPodOf } from '../kubernetes/pods.ts';
 import { isScaled, type ScaledService } from '../resource/resilient-service.ts';
 import { openSignal } from '../signals/open-signal.ts';
-import type { CancelWatch, SignalReaders, SignalSource } from '../signals/signal-source.ts';
+import type { CancelWatch } from '../signals/idle-groups.ts';
+import type { SignalReaders, SignalSource } from '../signals/signal-source.ts';
 import type { Decision } from '../explain/decision.ts';
 import { ContestReporter } from './contest-reporter.ts';
 import { writeDeletionCosts } from './deletion-cost.ts';

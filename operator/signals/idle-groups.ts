@@ -2,7 +2,8 @@ import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { OffsetSurvey, SurveySubjects } from '@tradewind/log/kafka/offset-survey.ts';
 import { standsStill, type Standstill } from '../plan/standstill.ts';
 import { RECONCILES_PER_SECOND } from '../reconcile/intervals.ts';
-import type { CancelWatch } from './signal-source.ts';
+
+export type CancelWatch = () => void;
 
 export interface IdleGroup {
   group: string;

@@ -7,7 +7,8 @@ import type { Pace } from '../plan/pace.ts';
 import type { Reading } from '../plan/plan.ts';
 import type { GroupMemory, KafkaLagSpec } from '../resource/signals.ts';
 import { desiredReplicas } from './desired-replicas.ts';
-import type { CancelWatch, Replicas, SignalReaders, SignalSource } from './signal-source.ts';
+import type { CancelWatch } from './idle-groups.ts';
+import type { Replicas, SignalReaders, SignalSource } from './signal-source.ts';
 
 /** The state that an earlier leader saved about the consumer group. */
 interface EarlierWatch extends GroupMemory {

@@ -10,9 +10,8 @@ import { ServiceResources } from '@tradewind/service-runner/resources.ts';
 import { GroupWatch } from '../plan/group-watch.ts';
 import type { Unreadable } from '../plan/plan.ts';
 import type { KafkaLagSpec } from '../resource/signals.ts';
-import { IdleGroups, type IdleGroup } from './idle-groups.ts';
+import { IdleGroups, type CancelWatch, type IdleGroup } from './idle-groups.ts';
 import { OpenedLate } from './opened-late.ts';
-import type { CancelWatch } from './signal-source.ts';
 
 /**
  * The records that wait for a consumer group. `lag` is empty if the group has committed only in topics that the signal

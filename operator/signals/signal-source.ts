@@ -1,10 +1,8 @@
 import type { Pod } from '../kubernetes/objects.ts';
 import type { Reading } from '../plan/plan.ts';
-import type { IdleGroup } from './idle-groups.ts';
+import type { CancelWatch, IdleGroup } from './idle-groups.ts';
 import type { ConsumerGroup, GroupReading } from './kafka-lag.ts';
 import type { QueueReader } from './queue-reader.ts';
-
-export type CancelWatch = () => void;
 
 /** Reads one scaling signal of one resource. It may keep state between readings. */
 export interface SignalSource {

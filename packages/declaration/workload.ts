@@ -95,23 +95,29 @@ const MAX_VISITS = 1_000;
 
 /** Declares what users do in the simulation. @throws CodedError `declaration-invalid` */
 export function workload(definition: WorkloadDefinition): Workload {
-  const { visits, checks = {}, sometimes = {}, begins, count = 1 } = definition ?? {};
-  const isFunctions = (all: unknown) => Object.values(asRecord(all)).every((each) => typeof each === 'function');
+  const { visits, checks, sometimes, begins, count = 1 } = definition ?? {};
   if (Object.keys(asRecord(visits)).length === 0 || !isFunctions(visits))
     refuseDeclaration('a workload needs "visits", each a function under its name');
-  for (const [name, all] of Object.entries({ checks, sometimes }))
-    if (!isFunctions(all)) refuseDeclaration(`the "${name}" of a workload must be functions, each under its sentence`);
-  if (
-    !z
-      .union([z.iso.date(), z.iso.datetime({ offset: true })])
-      .optional()
-      .safeParse(begins).success ||
-    Date.parse(begins ?? '') < 0
-  )
-    refuseDeclaration(
-      '"begins" of a workload must be a date from 1970 on, such as 2026-03-28, or a time such as 2026-03-28T23:59:00+01:00',
-    );
+  checkSentences({ checks, sometimes });
+  if (begins !== undefined) checkBeginning(begins);
   if (!Number.isInteger(count) || count < 1 || count > MAX_VISITS)
     refuseDeclaration(`the "count" of a workload must be a whole number from 1 to ${MAX_VISITS}`);
   return { ...definition, kind: 'workload' };
+}
+
+function isFunctions(all: unknown): boolean {
+  return Object.values(asRecord(all)).every((each) => typeof each === 'function');
+}
+
+function checkSentences(fields: Record<string, unknown>): void {
+  for (const [name, all] of Object.entries(fields))
+    if (!isFunctions(all)) refuseDeclaration(`the "${name}" of a workload must be functions, each under its sentence`);
+}
+
+function checkBeginning(begins: string): void {
+  const dateOrTime = z.union([z.iso.date(), z.iso.datetime({ offset: true })]);
+  if (!dateOrTime.safeParse(begins).success || Date.parse(begins) < 0)
+    refuseDeclaration(
+      '"begins" of a workload must be a date from 1970 on, such as 2026-03-28, or a time such as 2026-03-28T23:59:00+01:00',
+    );
 }

@@ -41,11 +41,12 @@ export async function withOldVersion<Result>(
 export function acceptOldVersion(old: OldVersion): void {
   const [root = '', newRoot = ''] = [old.root, old.newRoot].map((folder) => `${pathToFileURL(folder).href}/`);
   if (root === newRoot) return;
+  const isOld = (url: string) =>
+    url.startsWith(root) && !(newRoot.startsWith(root) && url.startsWith(newRoot)) && isUsersFile(url);
   module.registerHooks({
     resolve(specifier, context, nextResolve) {
       const { parentURL = '' } = context;
-      const isOld = parentURL.startsWith(root) && !(newRoot.startsWith(root) && parentURL.startsWith(newRoot));
-      if (!isOld || !isUsersFile(parentURL) || /^[./#]|:/.test(specifier)) return nextResolve(specifier, context);
+      if (!isOld(parentURL) || /^[./#]|:/.test(specifier)) return nextResolve(specifier, context);
       try {
         if (!/^(tradewind($|\/)|@tradewind\/)/.test(specifier)) return nextResolve(specifier, context);
       } catch {

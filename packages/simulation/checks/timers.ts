@@ -43,18 +43,23 @@ function classify({ name: service, parts }: DeclaredService, timer: Timer): Awai
   const { dueAt } = timer;
   const sagas = parts.filter(isSaga);
   if (sagas.length === 0) return { for: 'time', dueAt, what: `${service} waits for its timer ${timer.id}` };
-  const { saga: name, id = timer.id, awaited = [] } = timer.data as TimerData;
-  const saga = sagas.find((each) => [each.name, each.storedAs].includes(name ?? ''));
+  const { saga: stored = '', id = timer.id, awaited = [] } = timer.data as TimerData;
+  const saga = sagas.find((each) => [each.name, each.storedAs].includes(stored));
+  const { name, definition } = saga ?? { name: stored };
   const failed = toFailedSaga(timer);
   if (failed)
     return {
       for: 'operator',
-      saga: saga?.name ?? name ?? '',
+      saga: name,
       id: failed.id,
       what: `${failed.step} of ${name} ${id} has failed: ${failed.detail}`,
     };
   const what = `${name} ${id} waits at ${awaited.map(({ step }) => step).join(' and ')}`;
-  const kinds = awaited.map(({ step }) => waitOf(findStep(saga?.definition.steps, step)));
+  const kinds = awaited.map(({ step }) => waitOf(findStep(definition?.steps, step)));
+  return toAwaited(kinds, { dueAt, what });
+}
+
+function toAwaited(kinds: ReturnType<typeof waitOf>[], { dueAt, what }: { dueAt: number; what: string }): AwaitedTimer {
   if (kinds.length === 0 || kinds.includes('answer')) return { for: 'answer', what };
   return kinds.includes('time') ? { for: 'time', dueAt, what } : { for: 'ever', what };
 }

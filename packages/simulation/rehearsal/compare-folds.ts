@@ -61,7 +61,12 @@ export async function compareFolds({ versions, data, findings, onProgress }: Opt
         );
     }
   }
-  for (const name of new Set([...olds.keys(), ...news.keys()])) compare(olds.get(name), news.get(name), findings);
+  for (const [name, next] of news) noteErrors(olds.get(name), next, findings);
+  for (const [name, old] of olds) {
+    const next = news.get(name);
+    if (next) compare(old, next, findings);
+    else noteMissing(old, findings);
+  }
   const count = (noun: Folding['noun']) => sizeOf([...olds.values()].filter((each) => each.noun === noun));
   return { events, aggregates: count('aggregate'), rows: count('view') };
 }
@@ -126,25 +131,24 @@ function foldingsOf({ services }: System): Map<string, Folding> {
   return foldings;
 }
 
-function compare(old: Folding | undefined, next: Folding | undefined, findings: Findings): void {
-  if (!next) {
-    const level = old?.noun === 'view' ? 'note' : 'difference';
-    for (const id of old?.values.keys() ?? [])
-      findings.add({ level, subject: old?.subject ?? '', what: 'the new version does not have it' }, id);
-    return;
+function noteMissing({ noun, subject, values }: Folding, findings: Findings): void {
+  const level = noun === 'view' ? 'note' : 'difference';
+  for (const id of values.keys()) findings.add({ level, subject, what: 'the new version does not have it' }, id);
+}
+
+function noteErrors(old: Folding | undefined, { subject, errors }: Folding, findings: Findings): void {
+  for (const [stream, error] of errors) {
+    const what = old?.errors.has(stream) ? BOTH_THROW : 'the new version throws';
+    findings.add({ level: 'difference', subject, what }, stream, error);
   }
-  const { subject } = next;
-  for (const [stream, error] of next.errors)
-    findings.add(
-      { level: 'difference', subject, what: old?.errors.has(stream) ? BOTH_THROW : 'the new version throws' },
-      stream,
-      error,
-    );
-  if (!old) return;
+}
+
+function compare(old: Folding, next: Folding, findings: Findings): void {
+  const { subject, noun } = next;
   for (const id of new Set([...old.values.keys(), ...next.values.keys()]))
     if (!old.errors.has(id) && !next.errors.has(id))
       for (const { detail, ...kind } of describeChanges(old, next, id))
-        findings.add({ ...kind, subject }, next.noun === 'view' ? describeKey(id) : id, detail);
+        findings.add({ ...kind, subject }, noun === 'view' ? describeKey(id) : id, detail);
 }
 
 type Described = Pick<Finding, 'level' | 'what'> & { detail?: string };

@@ -1,3 +1,4 @@
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { Timer } from '@tradewind/event-store/port.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
@@ -39,15 +40,13 @@ const engineEvents = new Decoder(Object.values<EventType>(engine.events));
 export async function chooseOpenSagas({ services }: PreparedSystem, data: RealData, most: number) {
   const byStep = new Map<string, OpenSaga[]>();
   let open = 0;
-  for (const { name: service, parts } of services)
-    for await (const timer of data.get(service)?.timers() ?? []) {
-      const { saga: name, id = timer.id, needs, awaited = [] } = asRecord(timer.data) as TimerData;
-      const saga = parts.filter(isSaga).find((each) => [each.name, each.storedAs].includes(name ?? ''));
-      if (!saga || isNudge(timer)) continue;
-      const step = `${service} ${needs} ${awaited[0]?.step}`;
-      const own = byStep.get(step) ?? [];
-      if (own.length < most) own.push({ service, saga: saga.name, stream: `${saga.storedAs}-${id}`, id, timer });
-      byStep.set(step, own);
+  for (const service of services)
+    for await (const timer of data.get(service.name)?.timers() ?? []) {
+      const found = toOpenSaga(service, timer);
+      if (!found) continue;
+      const own = byStep.get(found.step) ?? [];
+      if (own.length < most) own.push(found);
+      byStep.set(found.step, own);
       open += 1;
     }
   const ranked = [...byStep.values()].flatMap((own) => own.map((saga, rank) => ({ saga, rank })));
@@ -57,6 +56,24 @@ export async function chooseOpenSagas({ services }: PreparedSystem, data: RealDa
       .sort((a, b) => a.rank - b.rank)
       .slice(0, most)
       .map(({ saga }) => saga),
+  };
+}
+
+/** Returns the saga that a timer belongs to, if any, with a text that is equal for those that wait at one step. */
+function toOpenSaga(
+  { name: service, parts }: DeclaredService,
+  timer: Timer,
+): (OpenSaga & { step: string }) | undefined {
+  const { saga: name = '', id = timer.id, needs, awaited = [] } = asRecord(timer.data) as TimerData;
+  const saga = parts.filter(isSaga).find((each) => [each.name, each.storedAs].includes(name));
+  if (!saga || isNudge(timer)) return undefined;
+  return {
+    service,
+    saga: saga.name,
+    stream: `${saga.storedAs}-${id}`,
+    id,
+    timer,
+    step: `${service} ${needs} ${awaited[0]?.step}`,
   };
 }
 
@@ -105,9 +122,13 @@ function endingOf(simulation: Simulation, { service, stream, timer }: OpenSaga):
   const left = timers.get(timer.id);
   if (!left) return { what: reason === undefined ? 'ends confirmed' : `ends cancelled (${reason})` };
   const { awaited = [], parked } = left.data as TimerData;
-  const errors = simulation.trace.moments?.filter((each) => each.kind === 'error').filter(({ who }) => who === service);
   return {
     what: parked ? `needs an operator at ${parked.step}` : `still waits at ${awaited[0]?.step}`,
-    error: errors?.[0] && `${service} has logged: ${firstLineOf(errors[0].error)}`,
+    error: describeFirstError(simulation, service),
   };
+}
+
+function describeFirstError({ trace }: Simulation, service: string): string | undefined {
+  const first = trace.moments?.filter((each) => each.kind === 'error').find(({ who }) => who === service);
+  return first && `${service} has logged: ${firstLineOf(first.error)}`;
 }

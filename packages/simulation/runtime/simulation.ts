@@ -64,7 +64,7 @@ export class Simulation {
   /** The versions that have read with each consumer group, during a release. */
   readonly readers = new Map<string, Set<Version>>();
   /** Wraps each service's store, beneath the faults. */
-  aroundStore = <Store extends EventStore>(store: Store, _service: string): Store => store;
+  aroundStore: <Store extends EventStore>(store: Store, service: string) => Store = (store) => store;
   /** The driver's run. It is set before the first process starts. */
   driven: DriverRun | undefined;
   /** The simulation's true clock, without any machine's skew. */

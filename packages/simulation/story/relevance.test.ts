@@ -2,14 +2,14 @@ import { expect, test } from '@jest/globals';
 import type { Moment } from './moment.ts';
 import { keepRelevant } from './relevance.ts';
 
-const commit = (id: string, stream: string) =>
+const commit = (id: string, stream: string): Moment =>
   ({
     kind: 'commit',
     service: 'rooms',
     streams: [stream],
     events: [{ correlationid: id }],
     commands: [],
-  }) as unknown as Moment;
+  }) as never;
 const booking = (id: string, roomId: string): Moment[] => [
   {
     kind: 'request',

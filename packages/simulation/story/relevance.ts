@@ -11,13 +11,7 @@ export function keepRelevant<Timed extends Moment>(
   moments: readonly Timed[],
   { subject, detail }: Pick<Breach, 'subject' | 'detail'>,
 ): { kept: Timed[]; leftOut: string[] } {
-  const streamsOf = new Map<string, Set<string>>();
-  for (const moment of moments)
-    for (const id of idsOf(moment))
-      streamsOf.set(
-        id,
-        new Set([...(streamsOf.get(id) ?? []), ...(moment.kind === 'commit' ? (moment.streams ?? []) : [])]),
-      );
+  const streamsOf = streamsById(moments);
   const ids = [...streamsOf.keys()];
   const named = (id: string) => [id, ...(streamsOf.get(id) ?? [])].some((each) => hasId(`${subject} ${detail}`, each));
   const relevant = new Set(ids.filter(named));
@@ -35,6 +29,13 @@ export function keepRelevant<Timed extends Moment>(
     );
   };
   return { kept: moments.filter(isKept), leftOut };
+}
+
+function streamsById(moments: readonly Moment[]): Map<string, Set<string>> {
+  const all = new Map<string, Set<string>>();
+  for (const commit of moments.filter((each) => each.kind === 'commit'))
+    for (const id of idsOf(commit)) all.set(id, new Set([...(all.get(id) ?? []), ...(commit.streams ?? [])]));
+  return all;
 }
 
 /** Whether a request comes from a visit that is left out, as `guest-3` does if its saga has that id. */

@@ -92,14 +92,9 @@ export class DirectDeliveries {
    * @param store publishes them. `servedIn` returns the queue that needs no copy of a message.
    */
   async publish(messages: Task[], store: (servedIn: (message: Task) => string | undefined) => Promise<void>) {
-    const offers = new Map<Offered, Task>();
-    const releases: Offered['release'][] = [];
-    for (const message of messages) {
-      const offered = this.#offered.get(identify(message));
-      // Later offers must not overtake a message on its way into the table. One that was sent twice was offered once.
-      if (!offered) releases.push(this.#route(message)?.[1]?.holdOffers());
-      else if (!offers.has(offered)) offers.set(offered, message);
-    }
+    const { offers, unoffered } = this.#findOffers(messages);
+    // Later offers must not overtake a message on its way into the table.
+    const releases = unoffered.map((message) => this.#route(message)?.[1]?.holdOffers());
     try {
       const all = [...offers.keys()];
       await this.#awaitEnds(all, all.length < messages.length || all.some(({ isUrgent }) => isUrgent));
@@ -112,6 +107,17 @@ export class DirectDeliveries {
     } finally {
       for (const release of releases) release?.();
     }
+  }
+
+  /** Finds the offer of each message. A message that was sent twice was offered once. */
+  #findOffers(messages: Task[]): { offers: Map<Offered, Task>; unoffered: Task[] } {
+    const [offers, unoffered] = [new Map<Offered, Task>(), new Array<Task>()];
+    for (const message of messages) {
+      const offered = this.#offered.get(identify(message));
+      if (!offered) unoffered.push(message);
+      else if (!offers.has(offered)) offers.set(offered, message);
+    }
+    return { offers, unoffered };
   }
 
   #reserve(message: Task, hurry: () => void): Offered | undefined {

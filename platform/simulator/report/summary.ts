@@ -28,20 +28,24 @@ export class SeedSummary {
   add(results: ScenarioResult[]): void {
     this.seeds += 1;
     for (const { scenario, outcome, cpuMs } of results) {
-      const { counts, faults, simulatedMs, drainedMs, hash, seen = {} } = outcome;
+      const { counts, faults, simulatedMs, drainedMs, hash } = outcome;
       outcome.warnings?.forEach((warning) => this.warnings.add(warning));
       if (scenario !== 'calls') this.#cpuMs += cpuMs;
       for (const [what, count] of Object.entries({ ...counts, [`${scenario} faults`]: sum(Object.values(faults)) }))
         append(this.#counts, what, count);
       for (const [kind, times] of Object.entries(faults)) append(this.#byKind, kind, times);
-      for (const [what, times] of Object.entries(seen)) this.seen.set(what, (this.seen.get(what) ?? 0) + times);
-      for (const [says, times] of Object.entries(outcome.sometimes ?? {}))
-        this.sometimes.set(says, (this.sometimes.get(says) ?? 0) + Math.sign(times));
+      this.#addSeen(outcome);
       if (drainedMs !== undefined) this.#drained.push(drainedMs);
       this.#simulatedMs += simulatedMs;
       // XOR makes the combined hash independent of the order in which seeds end.
       this.#hash ^= parseInt(hash.slice(0, 8), 16);
     }
+  }
+
+  #addSeen({ seen = {}, sometimes = {} }: ScenarioResult['outcome']): void {
+    for (const [what, times] of Object.entries(seen)) this.seen.set(what, (this.seen.get(what) ?? 0) + times);
+    for (const [says, times] of Object.entries(sometimes))
+      this.sometimes.set(says, (this.sometimes.get(says) ?? 0) + Math.sign(times));
   }
 
   end(): void {
