@@ -9395,7 +9395,7 @@ declare module 'tradewind/simulation/runtime/simulation.ts' {
     /** The versions that have read with each consumer group, during a release. */
     readonly readers: Map<string, Set<Version>>;
     /** Wraps each service's store, beneath the faults. */
-    aroundStore: <Store extends EventStore>(store: Store, _service: string) => Store;
+    aroundStore: <Store extends EventStore>(store: Store, service: string) => Store;
     /** The driver's run. It is set before the first process starts. */
     driven: DriverRun | undefined;
     /** The simulation's true clock, without any machine's skew. */
