@@ -45,7 +45,8 @@ describe.each(versions)('messages with an attribute that $name does not know', (
 
   beforeAll(async () => {
     say(`Messages with a further attribute go to ${version.name}`);
-    running = await RunningVersion.start(version);
+    // In one process, today's commands pass through memory, where no trigger can extend them.
+    running = await RunningVersion.start(version, version === today ? { settings: { REPLICAS: '2' } } : {});
     shop = await Shop.create(running);
   });
   afterAll(() => running.stop());
