@@ -39,13 +39,16 @@ export function listTicks({ system, durable, schedules }: Simulation): { at: num
     }));
 }
 
+/** Finds the saga that a timer names. A renamed saga's timers have its stored name. */
+export function findSaga(parts: DeclaredService['parts'], named: string) {
+  return parts.filter(isSaga).find(({ name, storedAs }) => named === name || named === storedAs);
+}
+
 function classify({ name: service, parts }: DeclaredService, timer: Timer): AwaitedTimer {
   const { dueAt } = timer;
-  const sagas = parts.filter(isSaga);
-  if (sagas.length === 0) return { for: 'time', dueAt, what: `${service} waits for its timer ${timer.id}` };
+  if (!parts.some(isSaga)) return { for: 'time', dueAt, what: `${service} waits for its timer ${timer.id}` };
   const { saga: stored = '', id = timer.id, awaited = [] } = timer.data as TimerData;
-  const saga = sagas.find((each) => [each.name, each.storedAs].includes(stored));
-  const { name, definition } = saga ?? { name: stored };
+  const { name, definition } = findSaga(parts, stored) ?? { name: stored };
   const failed = toFailedSaga(timer);
   if (failed)
     return {

@@ -2,6 +2,7 @@ import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import type { Port } from '@tradewind/declaration/part.ts';
 import { closeAdapter, simulateOwnPorts } from '@tradewind/declaration/runtime/own-ports.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import { storedNameOf } from '@tradewind/declaration/stored-names.ts';
 import { viewStore } from '@tradewind/views/store/declared-port.ts';
 import type { Version } from '../plan/plan.ts';
 import { databaseOf, leadsOutside } from '../plan/targets.ts';
@@ -42,11 +43,10 @@ export function plainAdapters(
 /** During a release, both versions of a port keep their state under the one that the run ends with. */
 function findTwin(simulation: Simulation, port: Port, version: Version | undefined): Port | undefined {
   if (!version) return undefined;
-  const storedAs = (each: Port) => each.formerly ?? each.name;
   return simulation
     .systemOf(version)
     .services.flatMap(({ name, ports }) => (ports.includes(port) && simulation.declarationOf(name)?.ports) || [])
-    .find((each) => storedAs(each) === storedAs(port));
+    .find((each) => storedNameOf(each) === storedNameOf(port));
 }
 
 /** Creates a process's adapters for its service's own ports. Faults can delay or fail their calls. */

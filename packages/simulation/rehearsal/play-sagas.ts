@@ -5,8 +5,7 @@ import { Decoder } from '@tradewind/messages/codec.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
 import { engine, type EngineEvent } from '@tradewind/sagas/domain/events.ts';
 import { isNudge, type TimerData } from '@tradewind/sagas/runtime/timer.ts';
-import { isSaga } from '@tradewind/sagas/saga.ts';
-import { listTimers } from '../checks/timers.ts';
+import { findSaga, listTimers } from '../checks/timers.ts';
 import { Clients } from '../client/clients.ts';
 import { Operators } from '../client/operators.ts';
 import { Drain, LIVENESS_TIMEOUT_MS, runUntil, timeLimit } from '../runtime/drain.ts';
@@ -65,7 +64,7 @@ function toOpenSaga(
   timer: Timer,
 ): (OpenSaga & { step: string }) | undefined {
   const { saga: name = '', id = timer.id, needs, awaited = [] } = asRecord(timer.data) as TimerData;
-  const saga = parts.filter(isSaga).find((each) => [each.name, each.storedAs].includes(name));
+  const saga = findSaga(parts, name);
   if (!saga || isNudge(timer)) return undefined;
   return {
     service,
