@@ -1,4 +1,5 @@
 import { createHmac, generateKeyPairSync, randomUUID } from 'node:crypto';
+import { connect } from 'node:net';
 import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
 import { openLocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
 import type { OpenApiDocument } from '@tradewind/chassis/http/openapi/document.ts';
@@ -427,19 +428,25 @@ test('each operation needs a token, or none, as the document says', async () => 
   expect(answers).toEqual(operations);
 });
 
+const ifListening = (port: number) =>
+  new Promise<number[]>((resolve) => {
+    const socket = connect(port, '127.0.0.1', () => {
+      socket.end();
+      resolve([port]);
+    }).on('error', () => resolve([]));
+  });
+
 test("whoever finds a service's own port is nobody there, whatever they call themselves", async () => {
   const handles = (
     process.report.getReport() as {
       libuv: { type: string; localEndpoint?: { port: number }; remoteEndpoint?: unknown }[];
     }
   ).libuv;
-  const ports = [
-    ...new Set(
-      handles.flatMap(({ type, localEndpoint, remoteEndpoint }) =>
-        type === 'tcp' && localEndpoint && !remoteEndpoint ? [localEndpoint.port] : [],
-      ),
-    ),
-  ];
+  // A client's socket that was reset has no remote end either, so each port is tried first.
+  const candidates = handles.flatMap(({ type, localEndpoint, remoteEndpoint }) =>
+    type === 'tcp' && localEndpoint && !remoteEndpoint ? [localEndpoint.port] : [],
+  );
+  const ports = (await Promise.all([...new Set(candidates)].map(ifListening))).flat();
   const body = JSON.stringify({ creditLimit: { amount: 9_000_000_000, currency: 'EUR' } });
   const answers = await Promise.all(
     ports.map(async (port) => {
