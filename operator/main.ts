@@ -11,6 +11,7 @@ import { exitWithError } from '@tradewind/service-runner/exit-with-error.ts';
 import { listenHost } from '@tradewind/service-runner/config.ts';
 import { listener } from '@tradewind/service-runner/listener.ts';
 import { collectDefaultMetrics, Registry } from 'prom-client';
+import { registerCanaryMetrics } from './canary/metrics.ts';
 import { config } from './config.ts';
 import { withDecisions } from './explain/serve-decisions.ts';
 import { ApiServer } from './kubernetes/api-server.ts';
@@ -65,6 +66,7 @@ try {
     pods: () => controller.pods,
     probed: () => controller.probed,
   });
+  registerCanaryMetrics(metrics, () => controller.releases);
   const election = new LeaderElection({
     ...runtime,
     api,

@@ -67,9 +67,17 @@ export class SmallApiServer {
     if (pathname.includes('/leases')) return this.#answerLease(request, response);
     const podOfStatus = /\/pods\/([^/]+)\/status$/.exec(pathname);
     if (podOfStatus) return this.#answerPodStatus(podOfStatus[1], request, response);
-    const single = /\/(?:pods|deployments|resilientservices)\/([^/]+)$/.exec(pathname);
+    const single = /\/(?:pods|deployments|replicasets|resilientservices)\/([^/]+)$/.exec(pathname);
     if (single) return this.#answerSingle(single[1], request, response);
+    if (request.method === 'POST' && pathname.endsWith('/replicasets')) return this.#createReplicaSet(request, response);
     this.#answerCollection(pathname, searchParams, response);
+  }
+
+  async #createReplicaSet(request, response) {
+    const object = JSON.parse(Buffer.concat(await request.toArray()).toString());
+    if (this.objects.has(object.metadata.name)) return reply(response, 409, {});
+    this.put(object.metadata.name, { ...object, kind: 'ReplicaSet' });
+    reply(response, 201, object);
   }
 
   #answerCollection(pathname, searchParams, response) {
@@ -91,7 +99,9 @@ export class SmallApiServer {
     const parts = await request.toArray();
     const object = this.objects.get(name);
     if (!object) return reply(response, 404, {});
-    if (request.method === 'PATCH') this.put(name, mergePatch(object, JSON.parse(Buffer.concat(parts).toString())));
+    const patch = request.method === 'PATCH' && JSON.parse(Buffer.concat(parts).toString());
+    if (isStale(patch, object)) return reply(response, 409, { message: 'the object has been modified' });
+    if (patch) this.put(name, mergePatch(object, patch));
     if (request.method === 'DELETE') this.remove(name);
     reply(response, 200, object);
   }
@@ -124,6 +134,10 @@ export class SmallApiServer {
     this.lease = wanted;
     reply(response, 200, wanted);
   }
+}
+
+function isStale({ metadata }, object) {
+  return object.kind === 'Deployment' && ![undefined, object.metadata.resourceVersion].includes(metadata?.resourceVersion);
 }
 
 function isIn(path, { kind }) {

@@ -191,6 +191,11 @@ const scenarios: [what: string, series: GivenSeries, firing: Record<string, stri
     { '12m': ['TradewindSagaParked warning'], '28m': ['TradewindSagaWaits warning'], '44m': [] },
   ],
   [
+    'a canary is aborted',
+    { ...busy, 'canary_phase{namespace="tradewind",deployment="orders",phase="Aborted",why="It parks."}': meanwhile(0, 1) },
+    { '26m': ['TradewindCanaryAborted warning'], '44m': [] },
+  ],
+  [
     'the log takes nothing',
     { ...busy, [outbox]: meanwhile(0, 90) },
     { '26m': ['TradewindOutboxWaits warning'], '44m': [] },

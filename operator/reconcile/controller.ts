@@ -1,4 +1,6 @@
 import type { Random } from '@tradewind/chassis/random.ts';
+import { CanaryReconciler } from '../canary/canary-reconciler.ts';
+import type { ReleaseReport } from '../canary/canary-status.ts';
 import type { Decision } from '../explain/decision.ts';
 import { FailoverReconciler } from '../failover/failover-reconciler.ts';
 import { Cleaner } from '../health/cleaner.ts';
@@ -40,6 +42,7 @@ export class Controller {
   readonly #loops = new Map<string, ReconcileLoop[]>();
   #cleaning: ReconcileLoop | undefined;
   readonly #decisions = new Map<string, Decision>();
+  readonly #releases = new Map<string, ReleaseReport>();
   readonly #witnesses = new Map<string, readonly Witness[]>();
   #leaderState: LeaderState = 'follows';
 
@@ -99,6 +102,11 @@ export class Controller {
     return names.map((name) => `the reconcile of ${name} does not end`);
   }
 
+  /** The latest release of each resource with a canary; none unless this process is the leader. */
+  get releases(): ReleaseReport[] {
+    return this.#leaderState === 'leads' ? [...this.#releases.values()] : [];
+  }
+
   /** All pods of the namespace. */
   get pods(): Pod[] {
     return this.#pods.values();
@@ -151,6 +159,7 @@ export class Controller {
       pods: this.#pods,
       autoscalers: this.#autoscalers,
       decisions: this.#decisions,
+      releases: this.#releases,
       witnesses: this.#witnesses,
       wake: () => this.#wake(name),
     };
@@ -158,6 +167,7 @@ export class Controller {
       new Scaler(name, options),
       reachesPods ? new HealthReconciler(name, options) : new OutOfReachReconciler(name, 'health', options),
       reachesPods ? new FailoverReconciler(name, options) : new OutOfReachReconciler(name, 'failover', options),
+      new CanaryReconciler(name, options),
     ];
     return reconcilers.map(
       (reconciler) => new ReconcileLoop({ clock, random, logger, everyMs: () => this.#everyMs(), reconciler }),

@@ -47,6 +47,7 @@ export function customResourceDefinition(): object {
             { name: 'Ready', type: 'string', jsonPath: '.status.conditions[?(@.type=="Ready")].status' },
             { name: 'Reason', type: 'string', jsonPath: '.status.conditions[?(@.type=="Ready")].reason' },
             { name: 'Healthy', type: 'string', jsonPath: '.status.conditions[?(@.type=="Healthy")].status' },
+            { name: 'Release', type: 'string', jsonPath: '.status.conditions[?(@.type=="Released")].reason', priority: 1 },
             { name: 'Active', type: 'string', jsonPath: '.status.activePod', priority: 1 },
             { name: 'Age', type: 'date', jsonPath: '.metadata.creationTimestamp' },
           ],
@@ -54,7 +55,7 @@ export function customResourceDefinition(): object {
             openAPIV3Schema: {
               type: 'object',
               description:
-                'Scales a Deployment to its load, replaces unresponsive pods, and can keep exactly one pod active.',
+                'Scales a Deployment to its load, replaces unresponsive pods, can keep exactly one pod active, and tries releases in a canary.',
               required: ['spec'],
               properties: { spec: schemaOf(resilientServiceSpec), status: schemaOf(resilientServiceStatus) },
             },

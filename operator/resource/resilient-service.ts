@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { ObjectMeta } from '../kubernetes/objects.ts';
+import { canary } from './canary.ts';
 import { failover } from './failover.ts';
 import { health } from './health.ts';
 import { groupMemory, signals } from './signals.ts';
@@ -44,13 +45,14 @@ export const resilientServiceSpec = z
       .describe('How long fewer replicas must have been enough before any is taken away.'),
     health: health.optional(),
     failover: failover.optional(),
+    canary: canary.optional(),
   })
-  .describe('The Deployment to manage, and its desired scaling, health checks and failover.')
+  .describe('The Deployment to manage, and its desired scaling, health checks, failover and canary.')
   .meta({
     'x-kubernetes-validations': [
       {
-        rule: 'has(self.signals) || has(self.health) || has(self.failover)',
-        message: 'there is nothing to do: give signals, health or failover',
+        rule: 'has(self.signals) || has(self.health) || has(self.failover) || has(self.canary)',
+        message: 'there is nothing to do: give signals, health, failover or canary',
       },
       { rule: 'has(self.signals) == has(self.maxReplicas)', message: 'signals and maxReplicas need each other' },
       { rule: 'has(self.signals) || !has(self.replicas)', message: 'without signals, scale the Deployment itself' },
@@ -101,7 +103,7 @@ export const resilientServiceStatus = z
       .optional()
       .meta({ 'x-kubernetes-list-type': 'map', 'x-kubernetes-list-map-keys': ['type'] })
       .describe(
-        '`Ready` says whether the signals decide, `ReplicasContested` whether somebody else sets the size, `Healthy` whether all pods answer, `Active` which pod serves, and each otherwise what to do.',
+        '`Ready` says whether the signals decide, `ReplicasContested` whether somebody else sets the size, `Healthy` whether all pods answer, `Active` which pod serves, `Released` what became of the latest pod template, and each otherwise what to do.',
       ),
   })
   .describe('Written by the operator.');

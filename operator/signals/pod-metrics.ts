@@ -27,9 +27,11 @@ export async function readPodMetrics({ metadata: { name }, status }: Pod, port: 
 
 /**
  * Returns the sum of a metric over its labels.
- * @returns undefined when there is none of that name
+ * @param labels leaves out the series whose labels do not match it
+ * @returns undefined when there is no such series
  */
-export function sumMetric(text: string, name: string): number | undefined {
-  const samples = [...text.matchAll(new RegExp(`^${name}(?:\\{.*\\})? +(\\S+)`, 'gm'))];
-  return samples.length > 0 ? samples.reduce((sum, [, value]) => sum + Number(value), 0) : undefined;
+export function sumMetric(text: string, name: string, labels = /^/): number | undefined {
+  const all = [...text.matchAll(new RegExp(`^${name}(\\{.*\\})? +(\\S+)`, 'gm'))];
+  const samples = all.filter(([, given = '']) => labels.test(given));
+  return samples.length > 0 ? samples.reduce((sum, [, , value]) => sum + Number(value), 0) : undefined;
 }

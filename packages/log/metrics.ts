@@ -1,9 +1,10 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { shareRead } from '@tradewind/chassis/share-read.ts';
+import { registerTallied } from '@tradewind/chassis/tallied-metrics.ts';
 import { Gauge, type Registry } from 'prom-client';
 import type { GroupLag, Log, Subscription } from './port.ts';
 
-/** Wraps the log's `subscribe` with metrics for each consumer group's lag and this process's partitions. */
+/** Wraps the log's `subscribe` with metrics for each consumer group's lag, and this process's partitions and records. */
 export function measureConsumers(
   log: Pick<Log, 'subscribe' | 'lag'>,
   { clock, metrics }: { clock: Clock; metrics: Registry },
@@ -34,9 +35,15 @@ export function measureConsumers(
         for (const { topic } of reading.assigned()) this.inc({ group, topic });
     },
   });
+  const help = 'Records of the log that this process has handled or parked for a consumer group.';
+  const tallyOf = registerTallied('counter', { name: 'log_records_handled_total', help, labelNames: ['group'] }, metrics);
   return async (subscription, handle) => {
     const { group } = subscription;
-    const reading = await log.subscribe(subscription, handle);
+    const handled = tallyOf({ group });
+    const reading = await log.subscribe(subscription, async (batch) => {
+      await handle(batch);
+      handled.value += batch.length;
+    });
     consumers.push({ group, readLag: shareRead(clock, () => log.lag(group)), reading });
     return reading;
   };

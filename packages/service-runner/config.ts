@@ -99,6 +99,10 @@ export const processConfig = {
     .string()
     .optional()
     .describe('Host names that need not prove `CALLERS_SECRET`, separated by commas: gateways of older releases'),
+  TRADEWIND_CANARY: z
+    .enum(['true', 'false'])
+    .default('false')
+    .describe('Leave what fails here to the other replicas. The operator sets it for [a canary](/operator/docs/canary.md)'),
 };
 
 /** Settings of a service that calls others. */

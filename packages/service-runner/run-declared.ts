@@ -3,6 +3,7 @@ import { announceRoutes } from '@tradewind/declaration/public-route.ts';
 import { createService, type ServicePorts, type SettingValues } from '@tradewind/declaration/runtime/create-service.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { isSameDatabase } from '@tradewind/event-store/continuity/examine.ts';
+import { asCanary } from './canary.ts';
 import {
   peerVariable,
   type LogConfig,
@@ -37,7 +38,8 @@ export function runDeclared(
       config: configOf(declared),
       async open(config, resources) {
         const ports = await openPorts(declared, config as Config, resources);
-        const service = createService(declared, ports, resources.runtime, config);
+        const isCanary = config.TRADEWIND_CANARY === 'true';
+        const service = createService(declared, isCanary ? asCanary(ports) : ports, resources.runtime, config);
         return { ...service, routes: [...service.routes, announceRoutes(service)] };
       },
     },

@@ -1,7 +1,8 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { shareRead } from '@tradewind/chassis/share-read.ts';
+import { registerTallied } from '@tradewind/chassis/tallied-metrics.ts';
 import { Gauge, type Registry } from 'prom-client';
-import type { QueueSpec, Tasks } from './port.ts';
+import type { DeliveryOutcome, QueueSpec, Tasks } from './port.ts';
 
 /** Registers gauges for the depth of these queues. Every consumer of a queue reports the same values. */
 export function registerQueueMetrics(
@@ -22,4 +23,28 @@ export function registerQueueMetrics(
         for (const [state, count] of Object.entries(counts)) if (count !== null) this.set({ queue, state }, count);
     },
   });
+}
+
+/** Wraps `consume` with a count of the deliveries that this process handles. */
+export function countDeliveries(tasks: Pick<Tasks, 'consume'>, metrics: Registry): Tasks['consume'] {
+  return (queue, options, handle) => {
+    const tallyOf = registerTallied(
+      'counter',
+      {
+        name: 'tasks_handled_total',
+        help: 'Deliveries that this process has tried to handle: done, failed and to be tried again, or given up as dead.',
+        labelNames: ['outcome'],
+      },
+      metrics,
+    );
+    const tallies = { done: tallyOf({ outcome: 'done' }), retry: tallyOf({ outcome: 'failed' }), dead: tallyOf({ outcome: 'dead' }) };
+    const count = (outcome: DeliveryOutcome) => {
+      if (outcome.type !== 'retry' || !outcome.postponed) tallies[outcome.type].value += 1;
+    };
+    return tasks.consume(queue, options, (delivery) => {
+      const handling = handle(delivery);
+      handling.then(count, () => (tallies.retry.value += 1));
+      return handling;
+    });
+  };
 }

@@ -135,9 +135,9 @@ export type DeliveryOutcome =
   | { type: 'done' }
   /**
    * The message is delivered again after `delayMs`, or the policy's delay, until its attempts are used up. An
-   * `uncounted` retry does not use up an attempt.
+   * `uncounted` retry does not use up an attempt. A `postponed` message was not tried at all.
    */
-  | { type: 'retry'; reason: string; delayMs?: number; uncounted?: boolean }
+  | { type: 'retry'; reason: string; delayMs?: number; uncounted?: boolean; postponed?: boolean }
   | { type: 'dead'; reason: string };
 
 export interface Consumer {

@@ -41,3 +41,7 @@ metadata:
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ .Values.name }} }
 subjects:
   - { kind: ServiceAccount, name: {{ include "operator.account" . }}, namespace: {{ .Release.Namespace }} }
+{{- with .Values.canaries }}
+---
+{{- include "operator.canaryRights" (list $ (printf "%s-canaries" $.Values.name) .) }}
+{{- end }}

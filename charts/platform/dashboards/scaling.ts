@@ -11,7 +11,7 @@ const bySignal = ['deployment', 'signal'];
 export const scaling = dashboard({
   uid: 'tradewind-scaling',
   title: 'Tradewind / Scaling',
-  about: 'What the operator does: how many pods each Deployment has, and why.',
+  about: 'What the operator does: how many pods each Deployment has and why, and what became of its releases.',
   rows: {
     Size: [
       {
@@ -46,6 +46,20 @@ export const scaling = dashboard({
         about: 'Pods that are silent or slow. They get no traffic until they answer in time or are replaced.',
         unit: 'short',
         queries: { '{{deployment}}': podCount('pods_suspended') },
+      },
+    ],
+    Releases: [
+      {
+        title: 'Canaries',
+        about: 'The phase of the latest release of each Deployment that has a canary. The legend says why one was aborted.',
+        unit: 'short',
+        queries: { '{{deployment}}: {{phase}} {{why}}': max(['deployment', 'phase', 'why'], 'canary_phase') },
+      },
+      {
+        title: 'Canary beside stable pods',
+        about: 'The share of requests, commands and events that went wrong since the analysis began.',
+        unit: 'percentunit',
+        queries: { '{{deployment}}: {{metric}}, {{side}}': max(['deployment', 'metric', 'side'], 'canary_failure_ratio') },
       },
     ],
   },

@@ -60,6 +60,10 @@
   for: 15m
   labels: { severity: warning }
   annotations: { summary: "Sagas still need a person, at {{ "{{ $labels.step }}" }}: tradewind sagas list" }
+- alert: TradewindCanaryAborted
+  expr: max by (deployment, why) (canary_phase{ {{- $here }}, phase="Aborted"}) > 0
+  labels: { severity: warning }
+  annotations: { summary: "{{ "{{ $labels.deployment }}" }} runs its previous release. {{ "{{ $labels.why }}" }}" }
 - alert: TradewindOutboxWaits
   expr: max by (service, lane) (outbox_oldest_seconds{ {{- $here }}}) > 60
   for: 2m

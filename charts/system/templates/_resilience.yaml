@@ -4,6 +4,7 @@
 {{- range $name, $scope := .Subcharts }}
 {{- if $scope.Values.activePassive }}{{ $_ := get $services $name | default dict | merge (dict "failover" dict) | set $services $name }}{{ end }}
 {{- end }}
+{{- $canaries := list }}
 {{- range $name, $spec := $services }}
 {{- $scope := get $.Subcharts $name }}
 {{- if not $scope }}{{ fail (printf "resilience.services: there is no service %s" $name) }}{{ end }}
@@ -19,6 +20,7 @@ spec:
   {{- toYaml $spec | nindent 2 }}
 {{- $ports := list }}
 {{- if or (hasKey $spec "health") (hasKey $spec "failover") }}{{ $ports = append $ports (dig "health" "port" 9090 $spec) }}{{ end }}
+{{- if hasKey $spec "canary" }}{{ $ports = append $ports (dig "canary" "port" 9090 $spec) }}{{ $canaries = append $canaries (include "service.name" $scope) }}{{ end }}
 {{- if $spec.signals }}{{ $ports = append $ports 9090 }}{{ end }}
 {{- range $spec.signals }}{{ $ports = append $ports (dig "requestsInFlight" "port" 9090 .) }}{{ end }}
 {{- if and $ports $.Values.global.networkPolicy.enabled }}
@@ -42,6 +44,11 @@ spec:
         - { port: {{ . }}, protocol: TCP }
         {{- end }}
 {{- end }}
+{{- end }}
+{{- with $canaries }}
+{{- $operator := get $.Subcharts "tradewind-operator" }}
+---
+{{- include "operator.canaryRights" (list $operator (printf "%s-service-canaries" $operator.Values.name) .) }}
 {{- end }}
 {{- end }}
 {{- end }}

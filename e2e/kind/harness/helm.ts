@@ -27,7 +27,7 @@ function helm({ context, namespace }: Cluster, args: string[]): Promise<string> 
 }
 
 /** Changes values of the release, and waits until its pods are ready. @param values as `orders.replicas=2` */
-export async function upgrade(cluster: Cluster, values: string[]): Promise<string> {
+export async function upgrade(cluster: Cluster, values: string[], { wait = true } = {}): Promise<string> {
   await helm(cluster, ['dependency', 'build', CHART]);
   return helm(cluster, [
     'upgrade',
@@ -35,7 +35,7 @@ export async function upgrade(cluster: Cluster, values: string[]): Promise<strin
     CHART,
     '--reset-then-reuse-values',
     ...values.flatMap((value) => ['--set', value]),
-    ...WAIT,
+    ...(wait ? WAIT : []),
   ]);
 }
 

@@ -1,13 +1,16 @@
 import { execFile } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
+import { applyPatch } from '@tradewind/simulator/mutants/apply-patch.ts';
+import type { Patch } from '@tradewind/simulator/mutants/mutant.ts';
 import { exportRelease } from '../../../compat/checkout.ts';
 import type { Release } from '../../../compat/releases.ts';
 import { workersOf } from './nodes.ts';
 
+const ROOT = path.join(import.meta.dirname, '../../..');
 const run = promisify(execFile);
 
 /** Builds an image from the text of a Dockerfile. @throws Error with docker's message */
@@ -25,6 +28,23 @@ export async function buildRelease(release: Release, service: string): Promise<s
     await exportRelease(release, cwd);
     await run('docker', ['build', '--quiet', '--tag', image, '--file', `services/${service}/Dockerfile`, '.'], { cwd });
     return image;
+  } finally {
+    rmSync(cwd, { recursive: true, force: true });
+  }
+}
+
+/** Builds a service from a copy of this checkout, with these changes to its source. */
+export async function buildPatched(image: string, service: string, patches: Patch[]): Promise<void> {
+  const cwd = mkdtempSync(path.join(tmpdir(), 'tradewind-patched-'));
+  try {
+    const { stdout } = await run('git', ['ls-files', '-z'], { cwd: ROOT });
+    for (const file of stdout.split('\0').filter((each) => each !== '' && existsSync(path.join(ROOT, each))))
+      cpSync(path.join(ROOT, file), path.join(cwd, file), { verbatimSymlinks: true });
+    for (const patch of patches) {
+      const file = path.join(cwd, patch.file);
+      writeFileSync(file, applyPatch(readFileSync(file, 'utf8'), patch));
+    }
+    await run('docker', ['build', '--quiet', '--tag', image, '--file', `services/${service}/Dockerfile`, '.'], { cwd });
   } finally {
     rmSync(cwd, { recursive: true, force: true });
   }

@@ -8,7 +8,7 @@ export const POLL_MS = 2_000;
 /** The fields of a pod that are used here. */
 export interface Pod {
   metadata: { name: string; uid: string; deletionTimestamp?: string; labels: Record<string, string> };
-  spec: { nodeName?: string };
+  spec: { nodeName?: string; containers: { image: string }[] };
   status: {
     podIP?: string;
     conditions?: { type: string; status: string }[];

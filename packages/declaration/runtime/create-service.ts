@@ -7,7 +7,7 @@ import { PartitionWatch } from '@tradewind/log/partition-watch.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { readDuration } from '@tradewind/messages/duration.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
-import { registerQueueMetrics } from '@tradewind/tasks/metrics.ts';
+import { countDeliveries, registerQueueMetrics } from '@tradewind/tasks/metrics.ts';
 import { z } from 'zod';
 import { taskTopologyOf, topicsOf } from '../access.ts';
 import { createFeed } from './feed/route.ts';
@@ -167,6 +167,7 @@ function createPartsOn(
     ports.log && needs.groups.length > 0
       ? { ...ports.log, subscribe: measureConsumers(ports.log, runtime) }
       : ports.log;
+  const tasks = ports.tasks && { ...ports.tasks, consume: countDeliveries(ports.tasks, runtime.metrics) };
   const context: PartContext = {
     contract,
     runtime,
@@ -183,7 +184,7 @@ function createPartsOn(
       return given(log, 'the log (reads)');
     },
     get tasks() {
-      return given(ports.tasks, 'the work queue (handles, sends)');
+      return given(tasks, 'the work queue (handles, sends)');
     },
     get lot() {
       return given(ports.lot, 'a parking lot (groups)');

@@ -97,7 +97,8 @@ export function postponedForLimit(ageMs: number, random: Random): OutcomeError {
 }
 
 function postponed(what: string, delayMs: number): OutcomeError {
-  return new OutcomeError({ type: 'retry', reason: `the command waits for ${what}`, delayMs, uncounted: true });
+  const reason = `the command waits for ${what}`;
+  return new OutcomeError({ type: 'retry', reason, delayMs, uncounted: true, postponed: true });
 }
 
 /** Returns milliseconds, or NaN for a text that is no wait. */

@@ -1,0 +1,94 @@
+import type { Verdict } from './analysis.ts';
+import { holds, type Release } from './release.ts';
+
+/** A ReplicaSet, with the revision of its pod template. */
+export interface ObservedSet {
+  name: string;
+  revision: string;
+  replicas: number;
+  available: number;
+}
+
+export interface Observed {
+  /** Whether the resource asks for a canary. */
+  isWanted: boolean;
+  /** The revision of the Deployment's pod template. */
+  revision: string;
+  isPaused: boolean;
+  release: Release | 'retry' | undefined;
+  /** The Deployment's own ReplicaSets. */
+  sets: ObservedSet[];
+  /** The ReplicaSets that the operator has made for canaries. */
+  canaries: ObservedSet[];
+  /** The outcome of the analysis of this revision, if one is under way. */
+  verdict: Verdict | undefined;
+}
+
+/** The next change. Each is one request, after which the cluster is observed again. */
+export type Change =
+  /** Writes the release to the Deployment, and pauses or resumes it accordingly. Without a release, it forgets the last. */
+  | { type: 'record'; release: Release | undefined }
+  | { type: 'delete'; replicaSet: string }
+  | { type: 'start-canary' };
+
+/** Decides on the next change of a Deployment's release, if one is due. */
+export function planRelease(observed: Observed): Change | undefined {
+  const { isWanted, isPaused, release } = observed;
+  if (release === 'retry') return record(isWanted ? begin(observed) : undefined);
+  if (holds(release)) return decide(release, observed) ?? arrange(release, observed);
+  // A Deployment that somebody else has paused rolls nothing out.
+  const begun = isWanted && !isPaused && !isCleared(release, observed) ? begin(observed) : undefined;
+  return begun ? record(begun) : remove(observed.canaries);
+}
+
+/** The release that has passed needs no second canary, nor does a rollback to what ran before it. */
+function isCleared(release: Release | undefined, { revision }: Observed): boolean {
+  return release !== undefined && (release.revision === revision || release.stable.includes(revision));
+}
+
+/** Begins a release if pods of another template run. */
+function begin({ revision, sets }: Observed): Release | undefined {
+  const old = sets.filter((each) => each.revision !== revision && each.replicas > 0);
+  if (old.length === 0) return undefined;
+  const begun = { revision, stable: old.map((each) => each.revision) };
+  const [before, after] = [countAvailable(old), countAvailable(sets.filter((each) => each.revision === revision))];
+  if (before === 0) return { ...begun, phase: 'Skipped', because: 'no stable pod was available to compare it with' };
+  // To hold the rollout now would take most of the pods away at once.
+  if (after >= before) return { ...begun, phase: 'Skipped', because: 'half of the pods had it before an operator saw it' };
+  return { ...begun, phase: 'Progressing' };
+}
+
+/** Decides whether a release that holds the Deployment moves to another phase. */
+function decide(release: Release, { isWanted, isPaused, revision, verdict }: Observed): Change | undefined {
+  const { stable } = release;
+  if (!isWanted || stable.includes(revision)) return record(undefined);
+  if (revision !== release.revision) return record({ phase: 'Progressing', revision, stable });
+  if (!isPaused) return record({ ...release, phase: 'Promoted', because: 'somebody resumed the Deployment' });
+  if (release.phase === 'Aborted') return undefined;
+  if (verdict?.phase === 'Failed') return record({ ...release, phase: 'Aborted', because: verdict.because });
+  if (verdict?.phase === 'Successful') return record({ ...release, phase: 'Promoted', because: verdict.because });
+  return undefined;
+}
+
+/** Sees that only the stable pods run, and one canary while the release progresses. */
+function arrange({ phase, stable }: Release, { revision, sets, canaries }: Observed): Change | undefined {
+  // The new template's ReplicaSet goes even if it is empty, since a paused Deployment that grows from 0 would choose it.
+  const strays = sets.filter((each) => !stable.includes(each.revision) && (each.replicas > 0 || each.revision === revision));
+  const hasStable = sets.some((each) => stable.includes(each.revision));
+  const isRunning = phase === 'Progressing' && sets.some((each) => each.replicas > 0);
+  const stale = canaries.filter((each) => !isRunning || each.revision !== revision);
+  const start = isRunning && canaries.length === 0 ? ({ type: 'start-canary' } as const) : undefined;
+  return remove([...(hasStable ? strays : []), ...stale]) ?? start;
+}
+
+function record(release: Release | undefined): Change {
+  return { type: 'record', release };
+}
+
+function remove([first]: ObservedSet[]): Change | undefined {
+  return first && { type: 'delete', replicaSet: first.name };
+}
+
+function countAvailable(sets: ObservedSet[]): number {
+  return sets.reduce((sum, { available }) => sum + available, 0);
+}
