@@ -69,7 +69,8 @@ export class SmallApiServer {
     if (podOfStatus) return this.#answerPodStatus(podOfStatus[1], request, response);
     const single = /\/(?:pods|deployments|replicasets|resilientservices)\/([^/]+)$/.exec(pathname);
     if (single) return this.#answerSingle(single[1], request, response);
-    if (request.method === 'POST' && pathname.endsWith('/replicasets')) return this.#createReplicaSet(request, response);
+    if (request.method === 'POST' && pathname.endsWith('/replicasets'))
+      return this.#createReplicaSet(request, response);
     this.#answerCollection(pathname, searchParams, response);
   }
 
@@ -137,7 +138,9 @@ export class SmallApiServer {
 }
 
 function isStale({ metadata }, object) {
-  return object.kind === 'Deployment' && ![undefined, object.metadata.resourceVersion].includes(metadata?.resourceVersion);
+  return (
+    object.kind === 'Deployment' && ![undefined, object.metadata.resourceVersion].includes(metadata?.resourceVersion)
+  );
 }
 
 function isIn(path, { kind }) {

@@ -192,7 +192,10 @@ const scenarios: [what: string, series: GivenSeries, firing: Record<string, stri
   ],
   [
     'a canary is aborted',
-    { ...busy, 'canary_phase{namespace="tradewind",deployment="orders",phase="Aborted",why="It parks."}': meanwhile(0, 1) },
+    {
+      ...busy,
+      'canary_phase{namespace="tradewind",deployment="orders",phase="Aborted",why="It parks."}': meanwhile(0, 1),
+    },
     { '26m': ['TradewindCanaryAborted warning'], '44m': [] },
   ],
   [

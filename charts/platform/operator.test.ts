@@ -144,13 +144,18 @@ describeWith('helm', () => {
 
 describeWith('helm', () => {
   const rulesOf = (manifests: Manifest[]) =>
-    manifests.flatMap((each) => (each.kind === 'Role' ? JSON.stringify(each).match(/\{[^{]*"replicasets"|"resourceNames":[^\]]*\]/g) ?? [] : []));
+    manifests.flatMap((each) =>
+      each.kind === 'Role' ? (JSON.stringify(each).match(/\{[^{]*"replicasets"|"resourceNames":[^\]]*\]/g) ?? []) : [],
+    );
 
   test('only those who ask for a canary grant its rights, and for the named Deployments', () => {
     const granted = (name: string) => [`"resourceNames":["${name}"]`, expect.stringContaining('replicasets')];
     expect(rulesOf(alone({}))).toEqual([]);
     expect(rulesOf(alone({ canaries: ['web'] }))).toEqual(granted('web'));
-    const platform = renderManifests([], ...valueArguments({ resilience: { enabled: true, services: { orders: { canary: {} } } } }));
+    const platform = renderManifests(
+      [],
+      ...valueArguments({ resilience: { enabled: true, services: { orders: { canary: {} } } } }),
+    );
     expect(rulesOf(platform)).toEqual(expect.arrayContaining(granted('orders')));
     expect(policyIn(platform, 'orders-operator').ingress).toEqual([expect.objectContaining(tcp(9090))]);
   });

@@ -36,7 +36,8 @@ const untilRelease = (...reasons: string[]) =>
   });
 const imagesOfPods = async () =>
   new Set((await podsOf(testBed.cluster, 'orders')).map(({ spec }) => spec.containers[0]?.image));
-const deploy = (image: string) => upgrade(testBed.cluster, [`orders.image.tag=${image.split(':')[1]}`], { wait: false });
+const deploy = (image: string) =>
+  upgrade(testBed.cluster, [`orders.image.tag=${image.split(':')[1]}`], { wait: false });
 const say = (line: string) => process.stdout.write(`${line}\n`);
 
 beforeAll(async () => {
@@ -72,7 +73,9 @@ test('a release that throws on one event in twenty is taken back, and the stable
   const { reason, message } = (await released()) ?? {};
   say(`Taken back after ${(tookMs / 1_000).toFixed(1)} s. ${message}`);
   expect([reason, message]).toEqual(['Aborted', expect.stringContaining('events were parked')]);
-  expect(await kubectl(testBed.cluster, ['get', 'events', '--field-selector', 'reason=CanaryAborted'])).toContain(message);
+  expect(await kubectl(testBed.cluster, ['get', 'events', '--field-selector', 'reason=CanaryAborted'])).toContain(
+    message,
+  );
   if (assertsGoals) expect(tookMs).toBeLessThanOrEqual(60_000);
 
   // The same upgrade again, as a sync of Argo CD would make it, does not bring the wrong release back.
@@ -99,9 +102,13 @@ test('a right release goes through, although the operator dies during the analys
     waitUntilHealthy: () => Promise.resolve(),
   });
   expect(await imagesOfPods()).toEqual(new Set([RIGHT]));
-  expect(await kubectl(testBed.cluster, ['get', 'replicasets', '--selector', 'tradewind.dev/canary', '--output', 'name'])).toBe('');
+  expect(
+    await kubectl(testBed.cluster, ['get', 'replicasets', '--selector', 'tradewind.dev/canary', '--output', 'name']),
+  ).toBe('');
   const { spec, metadata } = await read('deployment/orders');
   expect(spec.paused).toBeUndefined();
   const owned = metadata.managedFields.filter(({ manager }) => manager === 'tradewind-operator');
-  expect(owned.flatMap(({ fieldsV1 }) => Object.keys(fieldsV1['f:spec'] ?? {})).filter((field) => field !== 'f:replicas')).toEqual([]);
+  expect(
+    owned.flatMap(({ fieldsV1 }) => Object.keys(fieldsV1['f:spec'] ?? {})).filter((field) => field !== 'f:replicas'),
+  ).toEqual([]);
 });

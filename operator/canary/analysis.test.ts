@@ -72,7 +72,10 @@ http_request_duration_seconds_bucket{le="+Inf",route="/a"} 9
 parked_total{group="g",code="handler-failed"} 1
 parked_total{group="g",code="waits-behind"} 5
 `);
-  const within = new Map([[0.1, 5], [Infinity, 9]]);
+  const within = new Map([
+    [0.1, 5],
+    [Infinity, 9],
+  ]);
   expect(counts).toEqual({ ...NO_COUNTS, requests: 9, failedRequests: 2, parked: 1, within });
   expect(addGrowth(counts, counts, NO_COUNTS)).toEqual(counts);
 });

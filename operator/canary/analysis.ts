@@ -56,10 +56,16 @@ export function analyze({ counts, readyForMs, breakdown, problem }: Evidence, sp
   if (!isOver) return { phase: 'Running' };
   const { requests, commands, events } = counts.canary;
   if (requests + commands + events < spec.minSamples)
-    return { phase: 'Inconclusive', because: `it has handled fewer than ${spec.minSamples} requests, commands and events` };
+    return {
+      phase: 'Inconclusive',
+      because: `it has handled fewer than ${spec.minSamples} requests, commands and events`,
+    };
   const doubtful = compared.find(isDoubtful);
   if (doubtful) return { phase: 'Inconclusive', because: `more ${doubtful.what} in it, but chance may explain that` };
-  return { phase: 'Successful', because: `${requests} requests, ${commands} commands and ${events} events went no worse in it` };
+  return {
+    phase: 'Successful',
+    because: `${requests} requests, ${commands} commands and ${events} events went no worse in it`,
+  };
 }
 
 /** Lists the shares by which the two sides are compared. */
@@ -71,9 +77,21 @@ export function compare(counts: Sides<Counts>): Comparison[] {
     return { bad: of - (within.get(bound) ?? of), of };
   };
   return [
-    { metric: 'parked events', what: 'events were parked', ...both((each) => ({ bad: each.parked, of: Math.max(each.parked, each.events) })) },
-    { metric: 'dead letters', what: 'commands were given up', ...both((each) => ({ bad: each.deadLetters, of: each.commands })) },
-    { metric: 'failed commands', what: 'commands failed', ...both((each) => ({ bad: each.failedCommands, of: each.commands })) },
+    {
+      metric: 'parked events',
+      what: 'events were parked',
+      ...both((each) => ({ bad: each.parked, of: Math.max(each.parked, each.events) })),
+    },
+    {
+      metric: 'dead letters',
+      what: 'commands were given up',
+      ...both((each) => ({ bad: each.deadLetters, of: each.commands })),
+    },
+    {
+      metric: 'failed commands',
+      what: 'commands failed',
+      ...both((each) => ({ bad: each.failedCommands, of: each.commands })),
+    },
     { metric: 'errors', what: 'requests failed', ...both((each) => ({ bad: each.failedRequests, of: each.requests })) },
     { metric: 'latency', what: `requests took over ${bound} s`, ...both(slow) },
   ];

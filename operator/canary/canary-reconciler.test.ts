@@ -10,7 +10,10 @@ import { ApiServer } from '../kubernetes/api-server.ts';
 import { Controller } from '../reconcile/controller.ts';
 
 const labels = { app: 'web' };
-const template = (image: string, more = {}) => ({ metadata: { labels: { ...labels, ...more } }, spec: { containers: [{ name: 'web', image }] } });
+const template = (image: string, more = {}) => ({
+  metadata: { labels: { ...labels, ...more } },
+  spec: { containers: [{ name: 'web', image }] },
+});
 /** The analysis is timed by `elapsed`, which runs ten times as fast here. */
 const clock = { ...systemClock, elapsed: () => 10 * systemClock.elapsed() };
 let server: SmallApiServer;
@@ -26,17 +29,30 @@ const untilPhase = (phase: string) => until(phase, () => controller.releases[0]?
 function putPod(name: string, owner: string, more = {}): void {
   const ownerReferences = [{ kind: 'ReplicaSet', name: owner }];
   const metadata = { uid: name, labels: { ...labels, 'pod-template-hash': '1' }, ownerReferences };
-  server.put(name, { kind: 'Pod', metadata, spec: {}, status: { conditions: [{ type: 'Ready', status: 'True' }], ...more } });
+  server.put(name, {
+    kind: 'Pod',
+    metadata,
+    spec: {},
+    status: { conditions: [{ type: 'Ready', status: 'True' }], ...more },
+  });
 }
 
 function putReplicaSet(hash: string, image: string, availableReplicas: number): void {
   const spec = { replicas: 1, template: template(image, { 'pod-template-hash': hash }) };
-  server.put(`web-${hash}`, { kind: 'ReplicaSet', metadata: { ownerReferences: [{ uid: 'web' }] }, spec, status: { availableReplicas } });
+  server.put(`web-${hash}`, {
+    kind: 'ReplicaSet',
+    metadata: { ownerReferences: [{ uid: 'web' }] },
+    spec,
+    status: { availableReplicas },
+  });
 }
 
 function deploy(image: string): void {
   const before = server.objects.get('web') ?? { kind: 'Deployment', metadata: { uid: 'web' } };
-  server.put('web', { ...before, spec: { ...before.spec, selector: { matchLabels: labels }, template: template(image) } });
+  server.put('web', {
+    ...before,
+    spec: { ...before.spec, selector: { matchLabels: labels }, template: template(image) },
+  });
 }
 
 async function startOperator(): Promise<void> {
@@ -62,7 +78,11 @@ beforeEach(async () => {
   putReplicaSet('1', 'old', 1);
   putPod('old', 'web-1');
   const canary = { analysisSeconds: 4, minSamples: 10, port: 9090 };
-  server.put('release', { kind: 'ResilientService', metadata: { uid: 'release' }, spec: { deployment: 'web', canary } });
+  server.put('release', {
+    kind: 'ResilientService',
+    metadata: { uid: 'release' },
+    spec: { deployment: 'web', canary },
+  });
   await startOperator();
   await untilPhase('Stable');
 });
@@ -102,7 +122,9 @@ test('a canary that crashes is aborted', async () => {
   const lastState = { terminated: { reason: 'OOMKilled', exitCode: 137 } };
   await startCanary({ containerStatuses: [{ name: 'web', restartCount: 1, lastState }] });
   await untilPhase('Aborted');
-  expect(controller.releases[0]?.condition.message).toContain('its container web was restarted (OOMKilled, exit code 137)');
+  expect(controller.releases[0]?.condition.message).toContain(
+    'its container web was restarted (OOMKilled, exit code 137)',
+  );
 });
 
 test('a Deployment at rest costs no requests, and missing rights are reported', async () => {
@@ -110,7 +132,8 @@ test('a Deployment at rest costs no requests, and missing rights are reported', 
   const before = lists();
   await systemClock.sleep(1_200);
   expect(lists()).toBe(before);
-  server.fault = ({ url }, response) => url?.includes('/replicasets') === true && Boolean(response.writeHead(403).end('{}'));
+  server.fault = ({ url }, response) =>
+    url?.includes('/replicasets') === true && Boolean(response.writeHead(403).end('{}'));
   deploy('new');
   await untilPhase('RequestFailed');
   expect(controller.releases[0]?.condition.message).toContain('`canaries`');

@@ -109,7 +109,9 @@ export class CanaryReconciler implements Reconciler {
     const { service, deployment } = pair;
     const { api, namespace } = this.#options;
     const { matchLabels = {} } = deployment.spec.selector;
-    const labelSelector = Object.entries(matchLabels).map((label) => label.join('=')).join();
+    const labelSelector = Object.entries(matchLabels)
+      .map((label) => label.join('='))
+      .join();
     const { items } = await api.apps.listNamespacedReplicaSet({ namespace, labelSelector });
     const [revision, canaries] = [revisionOf(deployment.spec.template), findOwned(items, service)];
     const release = parseRelease(deployment.metadata.annotations?.[CANARY]);
@@ -144,8 +146,10 @@ export class CanaryReconciler implements Reconciler {
   async #apply(change: Change, pair: Pair): Promise<void> {
     const { api, namespace, wake } = this.#options;
     if (change.type === 'record') await this.#record(change.release, pair);
-    else if (change.type === 'delete') await api.apps.deleteNamespacedReplicaSet({ namespace, name: change.replicaSet });
-    else await api.apps.createNamespacedReplicaSet({ namespace, body: canaryReplicaSet(pair.service, pair.deployment) });
+    else if (change.type === 'delete')
+      await api.apps.deleteNamespacedReplicaSet({ namespace, name: change.replicaSet });
+    else
+      await api.apps.createNamespacedReplicaSet({ namespace, body: canaryReplicaSet(pair.service, pair.deployment) });
     wake();
   }
 
@@ -180,6 +184,8 @@ function isConcerned({ spec, status }: ResilientService): boolean {
 
 function describeRefusal(error: unknown): { reason: string; message: string } {
   const isForbidden = error instanceof ApiServerError && error.status === FORBIDDEN;
-  const advice = isForbidden ? " The operator's chart grants the rights for the Deployments in its value `canaries`." : '';
+  const advice = isForbidden
+    ? " The operator's chart grants the rights for the Deployments in its value `canaries`."
+    : '';
   return { reason: 'RequestFailed', message: `${errorMessage(error)}.${advice}` };
 }

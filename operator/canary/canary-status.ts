@@ -22,10 +22,18 @@ export function describeRelease(deployment: string, release: Release | undefined
   switch (phase) {
     case 'Progressing':
       return verdict?.phase === 'Inconclusive'
-        ? { status: 'Unknown', reason: verdict.phase, message: `The canary ${revision} goes on, since ${verdict.because}. ${resume}.` }
+        ? {
+            status: 'Unknown',
+            reason: verdict.phase,
+            message: `The canary ${revision} goes on, since ${verdict.because}. ${resume}.`,
+          }
         : { status: 'Unknown', reason: phase, message: `The canary ${revision} is compared with the stable pods.` };
     case 'Aborted':
-      return { status: 'False', reason: phase, message: `The canary ${revision} is aborted: ${because}. The stable pods serve until the template changes.` };
+      return {
+        status: 'False',
+        reason: phase,
+        message: `The canary ${revision} is aborted: ${because}. The stable pods serve until the template changes.`,
+      };
     case 'Promoted':
       return { status: 'True', reason: phase, message: `The canary ${revision} is promoted: ${because}.` };
     case 'Skipped':

@@ -81,7 +81,9 @@ function containersOf(pods: Pod[]) {
 function findCrash(pods: Pod[]): string | undefined {
   const crashed = containersOf(pods).find(({ restartCount }) => restartCount > 0);
   const end = crashed?.lastState?.terminated;
-  return crashed && `its container ${crashed.name} was restarted${end ? ` (${end.reason}, exit code ${end.exitCode})` : ''}`;
+  return (
+    crashed && `its container ${crashed.name} was restarted${end ? ` (${end.reason}, exit code ${end.exitCode})` : ''}`
+  );
 }
 
 function describeLateness(pods: Pod[], seconds: number): string {

@@ -12,7 +12,10 @@ export function registerCanaryMetrics(metrics: Registry, releases: () => Release
     collect() {
       this.reset();
       for (const { deployment, condition } of releases())
-        this.set({ deployment, phase: condition.reason, why: condition.status === 'False' ? condition.message : '' }, 1);
+        this.set(
+          { deployment, phase: condition.reason, why: condition.status === 'False' ? condition.message : '' },
+          1,
+        );
     },
   });
   new Gauge({

@@ -2,13 +2,26 @@ import { expect, test } from '@jest/globals';
 import { planRelease, type Observed } from './plan.ts';
 import type { Release } from './release.ts';
 
-const set = (revision: string, replicas: number, available = replicas) => ({ name: `web-${revision}`, revision, replicas, available });
+const set = (revision: string, replicas: number, available = replicas) => ({
+  name: `web-${revision}`,
+  revision,
+  replicas,
+  available,
+});
 const canary = (revision: string) => ({ ...set(revision, 1), name: `canary-${revision}` });
 const release = (phase: Release['phase'], more = {}): Release => ({ phase, revision: 'b', stable: ['a'], ...more });
 const record = (given?: Release) => ({ type: 'record', release: given });
 const remove = (replicaSet: string) => ({ type: 'delete', replicaSet });
 const because = expect.any(String);
-const free: Observed = { isWanted: true, revision: 'b', isPaused: false, release: undefined, sets: [set('a', 2), set('b', 1, 0)], canaries: [], verdict: undefined };
+const free: Observed = {
+  isWanted: true,
+  revision: 'b',
+  isPaused: false,
+  release: undefined,
+  sets: [set('a', 2), set('b', 1, 0)],
+  canaries: [],
+  verdict: undefined,
+};
 const held = { isPaused: true, release: release('Progressing'), sets: [set('a', 2)], canaries: [canary('b')] };
 const aborted = { ...held, release: release('Aborted'), canaries: [] };
 
@@ -21,14 +34,22 @@ test.each<[string, Partial<Observed>, unknown]>([
   ["the Deployment's own new pod", { ...held, sets: free.sets, canaries: [] }, remove('web-b')],
   ['no canary yet', { ...held, canaries: [] }, { type: 'start-canary' }],
   ['an analysis under way', { ...held, verdict: { phase: 'Inconclusive', because: 'x' } }, undefined],
-  ['a success', { ...held, verdict: { phase: 'Successful', because: 'x' } }, record(release('Promoted', { because: 'x' }))],
+  [
+    'a success',
+    { ...held, verdict: { phase: 'Successful', because: 'x' } },
+    record(release('Promoted', { because: 'x' })),
+  ],
   ['a failure', { ...held, verdict: { phase: 'Failed', because: 'x' } }, record(release('Aborted', { because: 'x' }))],
   ['a promoted rollout', { release: release('Promoted'), canaries: [canary('b')] }, remove('canary-b')],
   ['a rollback by one release', { release: release('Promoted'), revision: 'a', sets: [set('b', 2)] }, undefined],
   ['an aborted canary', { ...aborted, canaries: [canary('b')] }, remove('canary-b')],
   ['an aborted release stays so', { ...aborted, verdict: { phase: 'Successful', because: 'x' } }, undefined],
   ['a fix after an abort', { ...aborted, revision: 'c' }, record(release('Progressing', { revision: 'c' }))],
-  ['the canary of an earlier template', { ...held, revision: 'c', release: release('Progressing', { revision: 'c' }) }, remove('canary-b')],
+  [
+    'the canary of an earlier template',
+    { ...held, revision: 'c', release: release('Progressing', { revision: 'c' }) },
+    remove('canary-b'),
+  ],
   ['a revert', { ...aborted, revision: 'a' }, record()],
   ['a resume by hand', { ...aborted, isPaused: false }, record(release('Promoted', { because }))],
   ['a retry', { ...aborted, release: 'retry' }, record(release('Progressing'))],

@@ -27,9 +27,7 @@ export interface Observed {
 /** The next change. Each is one request, after which the cluster is observed again. */
 export type Change =
   /** Writes the release to the Deployment, and pauses or resumes it accordingly. Without a release, it forgets the last. */
-  | { type: 'record'; release: Release | undefined }
-  | { type: 'delete'; replicaSet: string }
-  | { type: 'start-canary' };
+  { type: 'record'; release: Release | undefined } | { type: 'delete'; replicaSet: string } | { type: 'start-canary' };
 
 /** Decides on the next change of a Deployment's release, if one is due. */
 export function planRelease(observed: Observed): Change | undefined {
@@ -54,7 +52,8 @@ function begin({ revision, sets }: Observed): Release | undefined {
   const [before, after] = [countAvailable(old), countAvailable(sets.filter((each) => each.revision === revision))];
   if (before === 0) return { ...begun, phase: 'Skipped', because: 'no stable pod was available to compare it with' };
   // To hold the rollout now would take most of the pods away at once.
-  if (after >= before) return { ...begun, phase: 'Skipped', because: 'half of the pods had it before an operator saw it' };
+  if (after >= before)
+    return { ...begun, phase: 'Skipped', because: 'half of the pods had it before an operator saw it' };
   return { ...begun, phase: 'Progressing' };
 }
 
@@ -73,7 +72,9 @@ function decide(release: Release, { isWanted, isPaused, revision, verdict }: Obs
 /** Sees that only the stable pods run, and one canary while the release progresses. */
 function arrange({ phase, stable }: Release, { revision, sets, canaries }: Observed): Change | undefined {
   // The new template's ReplicaSet goes even if it is empty, since a paused Deployment that grows from 0 would choose it.
-  const strays = sets.filter((each) => !stable.includes(each.revision) && (each.replicas > 0 || each.revision === revision));
+  const strays = sets.filter(
+    (each) => !stable.includes(each.revision) && (each.replicas > 0 || each.revision === revision),
+  );
   const hasStable = sets.some((each) => stable.includes(each.revision));
   const isRunning = phase === 'Progressing' && sets.some((each) => each.replicas > 0);
   const stale = canaries.filter((each) => !isRunning || each.revision !== revision);

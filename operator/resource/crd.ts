@@ -47,7 +47,12 @@ export function customResourceDefinition(): object {
             { name: 'Ready', type: 'string', jsonPath: '.status.conditions[?(@.type=="Ready")].status' },
             { name: 'Reason', type: 'string', jsonPath: '.status.conditions[?(@.type=="Ready")].reason' },
             { name: 'Healthy', type: 'string', jsonPath: '.status.conditions[?(@.type=="Healthy")].status' },
-            { name: 'Release', type: 'string', jsonPath: '.status.conditions[?(@.type=="Released")].reason', priority: 1 },
+            {
+              name: 'Release',
+              type: 'string',
+              jsonPath: '.status.conditions[?(@.type=="Released")].reason',
+              priority: 1,
+            },
             { name: 'Active', type: 'string', jsonPath: '.status.activePod', priority: 1 },
             { name: 'Age', type: 'date', jsonPath: '.metadata.creationTimestamp' },
           ],

@@ -36,7 +36,11 @@ export function measureConsumers(
     },
   });
   const help = 'Records of the log that this process has handled or parked for a consumer group.';
-  const tallyOf = registerTallied('counter', { name: 'log_records_handled_total', help, labelNames: ['group'] }, metrics);
+  const tallyOf = registerTallied(
+    'counter',
+    { name: 'log_records_handled_total', help, labelNames: ['group'] },
+    metrics,
+  );
   return async (subscription, handle) => {
     const { group } = subscription;
     const handled = tallyOf({ group });

@@ -13,7 +13,12 @@ import { VirtualClock } from '../../test/virtual-clock.ts';
 import { asCanary } from './canary.ts';
 
 const wakeup = { wake: () => undefined, listen: () => () => undefined };
-const createRuntime = () => ({ clock: new VirtualClock(), random: seededRandom(1), logger: systemLogger({ level: 'silent' }), metrics: new Registry() });
+const createRuntime = () => ({
+  clock: new VirtualClock(),
+  random: seededRandom(1),
+  logger: systemLogger({ level: 'silent' }),
+  metrics: new Registry(),
+});
 
 test('a stable replica handles the record that a canary has parked', async () => {
   const runtime = createRuntime();
@@ -22,7 +27,11 @@ test('a stable replica handles the record that a canary has parked', async () =>
   const ofCanary = new Parking({ ...runtime, lot: asCanary({ lot, wakeup }).lot!, group: 'g', policy });
   const fail = () => Promise.reject(new TypeError('a mistake'));
   const redrivers = [startRedriver({ ...runtime, parking: ofCanary, handle: fail, everyMs: 1 })];
-  await ofCanary.handleBatch([{ ...message('key', 1), topic: 't', partition: 0, offset: 7, at: 0 }], { width: 1 }, fail);
+  await ofCanary.handleBatch(
+    [{ ...message('key', 1), topic: 't', partition: 0, offset: 7, at: 0 }],
+    { width: 1 },
+    fail,
+  );
   await runtime.clock.until(() => runtime.clock.elapsed() > 100);
   const handled: number[] = [];
   const handle = async ({ offset }: { offset: number }) => void handled.push(offset);

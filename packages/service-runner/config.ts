@@ -102,7 +102,9 @@ export const processConfig = {
   TRADEWIND_CANARY: z
     .enum(['true', 'false'])
     .default('false')
-    .describe('Leave what fails here to the other replicas. The operator sets it for [a canary](/operator/docs/canary.md)'),
+    .describe(
+      'Leave what fails here to the other replicas. The operator sets it for [a canary](/operator/docs/canary.md)',
+    ),
 };
 
 /** Settings of a service that calls others. */

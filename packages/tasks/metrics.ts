@@ -37,7 +37,11 @@ export function countDeliveries(tasks: Pick<Tasks, 'consume'>, metrics: Registry
       },
       metrics,
     );
-    const tallies = { done: tallyOf({ outcome: 'done' }), retry: tallyOf({ outcome: 'failed' }), dead: tallyOf({ outcome: 'dead' }) };
+    const tallies = {
+      done: tallyOf({ outcome: 'done' }),
+      retry: tallyOf({ outcome: 'failed' }),
+      dead: tallyOf({ outcome: 'dead' }),
+    };
     const count = (outcome: DeliveryOutcome) => {
       if (outcome.type !== 'retry' || !outcome.postponed) tallies[outcome.type].value += 1;
     };

@@ -43,7 +43,11 @@ describeWith('prometheus', () => {
     api.put('cache', deployment);
     api.put('health-of-cache', { ...resource, spec: { deployment: 'cache', health: { silentForMs: 600 } } });
     const owned = { ownerReferences: [{ uid: 'shop' }] };
-    api.put('shop', { ...deployment, metadata: { uid: 'shop' }, spec: { ...deployment.spec, template: { spec: { containers: [] } } } });
+    api.put('shop', {
+      ...deployment,
+      metadata: { uid: 'shop' },
+      spec: { ...deployment.spec, template: { spec: { containers: [] } } },
+    });
     api.put('shop-1', { kind: 'ReplicaSet', metadata: owned, spec: { replicas: 1 }, status: { availableReplicas: 1 } });
     const canary = { analysisSeconds: 60, minSamples: 100, port: 9090 };
     api.put('canary-of-shop', { ...resource, spec: { deployment: 'shop', canary } });

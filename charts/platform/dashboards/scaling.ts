@@ -51,7 +51,8 @@ export const scaling = dashboard({
     Releases: [
       {
         title: 'Canaries',
-        about: 'The phase of the latest release of each Deployment that has a canary. The legend says why one was aborted.',
+        about:
+          'The phase of the latest release of each Deployment that has a canary. The legend says why one was aborted.',
         unit: 'short',
         queries: { '{{deployment}}: {{phase}} {{why}}': max(['deployment', 'phase', 'why'], 'canary_phase') },
       },
@@ -59,7 +60,9 @@ export const scaling = dashboard({
         title: 'Canary beside stable pods',
         about: 'The share of requests, commands and events that went wrong since the analysis began.',
         unit: 'percentunit',
-        queries: { '{{deployment}}: {{metric}}, {{side}}': max(['deployment', 'metric', 'side'], 'canary_failure_ratio') },
+        queries: {
+          '{{deployment}}: {{metric}}, {{side}}': max(['deployment', 'metric', 'side'], 'canary_failure_ratio'),
+        },
       },
     ],
   },
