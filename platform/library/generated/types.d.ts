@@ -9823,13 +9823,14 @@ declare module 'tradewind/tasks/port.ts' {
   }
   /**
    * The message is delivered again after `delayMs`, or the policy's delay, until its attempts are used up. An
-   * `uncounted` retry does not use up an attempt.
+   * `uncounted` retry does not use up an attempt. A `postponed` message was not tried at all.
    */
    | {
     type: 'retry';
     reason: string;
     delayMs?: number;
     uncounted?: boolean;
+    postponed?: boolean;
   } | {
     type: 'dead';
     reason: string;
