@@ -4,8 +4,10 @@ import { analyze } from './analysis.ts';
 import { addGrowth, NO_COUNTS, parseCounts, type Counts } from './counts.ts';
 
 const spec = { analysisSeconds: 60, minSamples: 100, port: 9090 };
-const judge = (canary: Partial<Counts>, stable: Partial<Counts>, readyForMs = 60_000) =>
-  analyze({ counts: { canary: { ...NO_COUNTS, ...canary }, stable: { ...NO_COUNTS, ...stable } }, readyForMs }, spec);
+function judge(canary: Partial<Counts>, stable: Partial<Counts>, readyForMs = 60_000) {
+  const counts = { canary: { ...NO_COUNTS, ...canary }, stable: { ...NO_COUNTS, ...stable } };
+  return analyze({ counts, recent: counts, readyForMs }, spec);
+}
 const requests = (failedRequests: number, of: number) => ({ requests: of, failedRequests });
 /** Builds 200 requests, of which `slow` take 0.3 s and the others 30 ms. */
 const timed = (slow: number) => ({
@@ -28,6 +30,9 @@ test.each([
   ['events that both park', { events: 500, parked: 3 }, { events: 500, parked: 2 }, 'Successful'],
   ['one command given up', { commands: 500, deadLetters: 1 }, { commands: 500 }, 'Failed'],
   ['commands that fail', { commands: 200, failedCommands: 10 }, { commands: 200 }, 'Failed'],
+  ['events that are read again and again', { events: 200, failedEvents: 20 }, { events: 200 }, 'Failed'],
+  ['a consumer that hangs', { requests: 500, partitions: 2 }, { events: 500 }, 'Inconclusive'],
+  ['a consumer without partitions', { requests: 500 }, { events: 500 }, 'Successful'],
   ['slow requests', timed(60), timed(2), 'Failed'],
   ['a few slow requests', timed(15), timed(2), 'Successful'],
 ])('%s', (_, canary, stable, phase) => {

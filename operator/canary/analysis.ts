@@ -9,6 +9,8 @@ export interface Sides<Value> {
 /** What the canary and the stable pods have done since the analysis began. */
 export interface Evidence {
   counts: Sides<Counts>;
+  /** The part of these counts from the second half of the analysis on, when the canary has warmed up. */
+  recent: Sides<Counts>;
   /** How long the canary has been seen ready. */
   readyForMs: number;
   /** Why the canary is of no use, if it crashes or does not start. */
@@ -31,7 +33,7 @@ export interface Share {
 }
 
 export interface Comparison extends Sides<Share> {
-  metric: 'errors' | 'failed commands' | 'dead letters' | 'parked events' | 'latency';
+  metric: 'errors' | 'failed commands' | 'failed events' | 'dead letters' | 'parked events' | 'latency';
   /** What is counted, such as `requests failed`. */
   what: string;
 }
@@ -44,23 +46,33 @@ const LEAST_DOUBTFUL_SHARE = 0.005;
 /** A request is slow if it takes `WORSE_BY` times as long as nine in ten of the stable pods' requests do, and this long. */
 const LEAST_SLOW_SECONDS = 0.1;
 const USUAL_SHARE = 0.9;
+/** If the stable pods handle this many commands or events, the canary is expected to handle some. */
+const PLENTY = 30;
 
 /** Decides whether the canary has failed, has passed, or needs more time. */
-export function analyze({ counts, readyForMs, breakdown, problem }: Evidence, spec: CanarySpec): Verdict {
+export function analyze(evidence: Evidence, spec: CanarySpec): Verdict {
+  const { readyForMs, breakdown, problem } = evidence;
   if (breakdown !== undefined) return { phase: 'Failed', because: breakdown };
   const isOver = readyForMs >= spec.analysisSeconds * 1_000;
-  const compared = compare(counts).filter(({ metric }) => isOver || metric !== 'latency');
+  const compared = compare(evidence).filter(({ metric }) => isOver || metric !== 'latency');
   const worse = compared.find(isWorse);
   if (worse) return { phase: 'Failed', because: describe(worse) };
   if (problem !== undefined) return { phase: 'Inconclusive', because: problem };
-  if (!isOver) return { phase: 'Running' };
+  return isOver ? conclude(evidence, spec) : { phase: 'Running' };
+}
+
+/** Decides whether a canary that has not failed in its time has shown enough. */
+function conclude(evidence: Evidence, spec: CanarySpec): Verdict {
+  const { counts } = evidence;
+  const stalled = findStalled(evidence);
+  if (stalled) return { phase: 'Inconclusive', because: `it handles no ${stalled}, though the stable pods do` };
   const { requests, commands, events } = counts.canary;
   if (requests + commands + events < spec.minSamples)
     return {
       phase: 'Inconclusive',
       because: `it has handled fewer than ${spec.minSamples} requests, commands and events`,
     };
-  const doubtful = compared.find(isDoubtful);
+  const doubtful = compare(evidence).find(isDoubtful);
   if (doubtful) return { phase: 'Inconclusive', because: `more ${doubtful.what} in it, but chance may explain that` };
   return {
     phase: 'Successful',
@@ -68,10 +80,19 @@ export function analyze({ counts, readyForMs, breakdown, problem }: Evidence, sp
   };
 }
 
+/** Finds a kind of work of which the canary gets some, and ends none, as when a handler hangs. */
+function findStalled({ counts, recent: { canary, stable } }: Evidence): string | undefined {
+  const kinds = counts.canary.partitions > 0 ? (['commands', 'events'] as const) : (['commands'] as const);
+  return kinds.find((kind) => canary[kind] === 0 && stable[kind] >= PLENTY);
+}
+
 /** Lists the shares by which the two sides are compared. */
-export function compare(counts: Sides<Counts>): Comparison[] {
-  const both = (share: (counts: Counts) => Share) => ({ canary: share(counts.canary), stable: share(counts.stable) });
-  const bound = findSlowBound(counts.stable);
+export function compare({ counts, recent }: Pick<Evidence, 'counts' | 'recent'>): Comparison[] {
+  const both = (share: (counts: Counts) => Share, of = counts) => ({
+    canary: share(of.canary),
+    stable: share(of.stable),
+  });
+  const bound = findSlowBound(recent.stable);
   const slow = ({ within }: Counts) => {
     const of = within.get(Infinity) ?? 0;
     return { bad: of - (within.get(bound) ?? of), of };
@@ -92,8 +113,13 @@ export function compare(counts: Sides<Counts>): Comparison[] {
       what: 'commands failed',
       ...both((each) => ({ bad: each.failedCommands, of: each.commands })),
     },
+    {
+      metric: 'failed events',
+      what: 'events failed',
+      ...both((each) => ({ bad: each.failedEvents, of: each.events })),
+    },
     { metric: 'errors', what: 'requests failed', ...both((each) => ({ bad: each.failedRequests, of: each.requests })) },
-    { metric: 'latency', what: `requests took over ${bound} s`, ...both(slow) },
+    { metric: 'latency', what: `requests took over ${bound} s`, ...both(slow, recent) },
   ];
 }
 

@@ -73,7 +73,7 @@ async function startCanary(status = {}): Promise<void> {
 beforeEach(async () => {
   server = new SmallApiServer();
   api = new ApiServer({ url: await server.start(), clock: systemClock, metrics: new Registry() });
-  metrics = { old: 'parked_total{code="handler-failed"} 3' };
+  metrics = { old: 'log_records_handled_total{outcome="done"} 25' };
   deploy('old');
   putReplicaSet('1', 'old', 1);
   putPod('old', 'web-1');
@@ -111,11 +111,19 @@ test('a new leader aborts a canary that failed while no operator ran, and a reve
   metrics['new'] = 'parked_total{code="handler-failed"} 1\nlog_records_handled_total{group="g"} 20';
   await startOperator();
   await untilPhase('Aborted');
-  expect(controller.releases[0]?.condition.message).toContain('1 of 20 events were parked in it, and 0 of 0');
+  expect(controller.releases[0]?.condition.message).toContain('1 of 20 events were parked in it, and 0 of 25');
   expect([isPaused(), canaries()]).toEqual([true, []]);
   deploy('old');
   await untilPhase('Stable');
   expect([isPaused(), server.objects.get('web').metadata.annotations]).toEqual([false, {}]);
+});
+
+test('a resource that no longer asks for a canary needs no rights for it', async () => {
+  server.requests = [];
+  const status = { conditions: [{ type: 'Released' }] };
+  server.put('release', { ...server.objects.get('release'), spec: { deployment: 'web' }, status });
+  await until('no report', () => controller.releases.length === 0);
+  expect(server.requests).not.toContain('GET replicasets');
 });
 
 test('a canary that crashes is aborted', async () => {

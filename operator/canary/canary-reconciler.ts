@@ -60,7 +60,7 @@ export class CanaryReconciler implements Reconciler {
     if (!service || service.metadata.deletionTimestamp !== undefined) return;
     const deployment = this.#options.deployments.get(service.spec.deployment);
     const obstacle = this.#findObstacle(service, deployment);
-    if (!deployment || obstacle || !isConcerned(service)) {
+    if (!deployment || obstacle || !isConcerned(service, deployment)) {
       [this.isSettled, this.#unchanged] = [true, undefined];
       return this.#report(service, obstacle && { status: 'False', ...obstacle });
     }
@@ -139,7 +139,7 @@ export class CanaryReconciler implements Reconciler {
     const sides = { canary: staying.filter(isCanary), stable: staying.filter((pod) => isPodOf(pod, deployment)) };
     const { progressDeadlineSeconds = PROGRESS_DEADLINE_SECONDS } = deployment.spec;
     const evidence = await measurement.take(sides, spec.canary, progressDeadlineSeconds);
-    this.#comparisons = compare(evidence.counts);
+    this.#comparisons = compare(evidence);
     return analyze(evidence, spec.canary);
   }
 
@@ -165,7 +165,9 @@ export class CanaryReconciler implements Reconciler {
     if (!release) return;
     logger.info({ deployment: name, ...release }, 'the release is in a new phase');
     const type = release.phase === 'Aborted' || release.phase === 'Skipped' ? 'Warning' : 'Normal';
-    const { message } = describeRelease(name, release);
+    const condition = describeRelease(name, release);
+    if (release.phase === 'Progressing') await this.#report(service, condition);
+    const { message } = condition;
     await writeEvent(service, { type, reason: `Canary${release.phase}`, message }, this.#options);
   }
 
@@ -177,9 +179,11 @@ export class CanaryReconciler implements Reconciler {
   }
 }
 
-/** Whether the resource asks for a canary, or has done so and may still hold the Deployment. */
-function isConcerned({ spec, status }: ResilientService): boolean {
-  return spec.canary !== undefined || status?.conditions?.some(({ type }) => type === 'Released') === true;
+/** Whether the resource asks for a canary, or has done so and still holds the Deployment. */
+function isConcerned({ spec, status }: ResilientService, deployment: Deployment): boolean {
+  if (spec.canary) return true;
+  const isHeld = deployment.spec.paused === true && deployment.metadata.annotations?.[CANARY] !== undefined;
+  return isHeld && status?.conditions?.some(({ type }) => type === 'Released') === true;
 }
 
 function describeRefusal(error: unknown): { reason: string; message: string } {

@@ -8,6 +8,9 @@ const COUNTERS = {
   failedCommands: ['tasks_handled_total', /\boutcome="(failed|dead)"/],
   deadLetters: ['tasks_handled_total', /\boutcome="dead"/],
   events: ['log_records_handled_total'],
+  failedEvents: ['log_records_handled_total', /\boutcome="failed"/],
+  // This is a gauge. Its growth says only whether a new pod has had a partition.
+  partitions: ['log_partitions_assigned'],
   // A record that waits behind a parked one has not failed.
   parked: ['parked_total', /\bcode="(?!waits-behind")/],
 } satisfies Record<string, [string, RegExp?]>;

@@ -10,14 +10,17 @@ import { addGrowth, NO_COUNTS, parseCounts, type Counts } from './counts.ts';
 type Side = keyof Sides<unknown>;
 
 /**
- * Adds up what the canary and the stable pods handle during one analysis. The canary counts from its own start, so a new
- * leader still sees what it has got wrong. A stable pod counts from its first reading.
+ * Adds up what the canary and the stable pods handle during one analysis. The canary counts from its own start, and a stable pod
+ * from its first reading. If a new leader finds the canary ready, all count from their start, so that its failures are
+ * neither forgotten nor compared with nothing.
  */
 export class Measurement {
   readonly #clock: Clock;
   readonly #readMetrics: SignalReaders['readMetrics'];
   readonly #begunAt: number;
   readonly #counts: Sides<Counts> = { canary: NO_COUNTS, stable: NO_COUNTS };
+  readonly #recent: Sides<Counts> = { canary: NO_COUNTS, stable: NO_COUNTS };
+  #isTakenOver: boolean | undefined;
   /** The latest reading of each pod, by its UID. */
   readonly #latest = new Map<string, Counts>();
   #readyForMs = 0;
@@ -35,38 +38,32 @@ export class Measurement {
    * @param deadlineSeconds how long the canary may be unready
    */
   async take(pods: Sides<Pod[]>, spec: CanarySpec, deadlineSeconds: number): Promise<Evidence> {
-    const read = (side: Side) => pods[side].filter(isReady).map((pod) => this.#read(side, pod, spec.port));
+    this.#isTakenOver ??= pods.canary.some(isReady);
+    const read = (side: Side) => pods[side].filter(isReady).map((pod) => this.#read(side, pod, spec));
     const problems = await Promise.all([...read('canary'), ...read('stable')]);
-    const [now, wasWarm] = [this.#clock.elapsed(), this.#isWarm(spec)];
+    const now = this.#clock.elapsed();
     const isSeen = pods.canary.some(isReady) && problems[0] === undefined;
     if (isSeen) this.#readyForMs += now - (this.#readyAt ?? now);
     this.#readyAt = isSeen ? now : undefined;
-    if (!wasWarm) this.#forgetLatency();
     const isLate = !pods.canary.some(isReady) && now - this.#begunAt - this.#readyForMs > deadlineSeconds * 1_000;
     return {
       counts: { ...this.#counts },
+      recent: { ...this.#recent },
       readyForMs: isSeen ? this.#readyForMs : 0,
       breakdown: findCrash(pods.canary) ?? (isLate ? describeLateness(pods.canary, deadlineSeconds) : undefined),
       problem: problems.find((each) => each !== undefined),
     };
   }
 
-  /** A process that has just started is slow, so latency counts only in the second half of the analysis. */
-  #isWarm({ analysisSeconds }: CanarySpec): boolean {
-    return this.#readyForMs >= (analysisSeconds * 1_000) / 2;
-  }
-
-  #forgetLatency(): void {
-    for (const side of ['canary', 'stable'] as const) this.#counts[side] = { ...this.#counts[side], within: new Map() };
-  }
-
   /** @returns the problem, if the pod shows no metrics */
-  async #read(side: Side, pod: Pod, port: number): Promise<string | undefined> {
+  async #read(side: Side, pod: Pod, { port, analysisSeconds }: CanarySpec): Promise<string | undefined> {
     try {
       const after = parseCounts(await this.#readMetrics(pod, port));
-      const before = this.#latest.get(pod.metadata.uid) ?? (side === 'canary' ? NO_COUNTS : after);
+      const before = this.#latest.get(pod.metadata.uid) ?? (side === 'canary' || this.#isTakenOver ? NO_COUNTS : after);
       this.#latest.set(pod.metadata.uid, after);
       this.#counts[side] = addGrowth(this.#counts[side], before, after);
+      if (this.#readyForMs >= (analysisSeconds * 1_000) / 2)
+        this.#recent[side] = addGrowth(this.#recent[side], before, after);
       return undefined;
     } catch (error) {
       return errorMessage(error);

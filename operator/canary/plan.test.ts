@@ -53,9 +53,21 @@ test.each<[string, Partial<Observed>, unknown]>([
   ['a revert', { ...aborted, revision: 'a' }, record()],
   ['a resume by hand', { ...aborted, isPaused: false }, record(release('Promoted', { because }))],
   ['a retry', { ...aborted, release: 'retry' }, record(release('Progressing'))],
-  ['a canary that is no longer wanted', { ...held, isWanted: false }, record()],
+  ['a retry at 0 replicas', { ...aborted, release: 'retry', sets: [set('a', 0)] }, record(release('Progressing'))],
+  ['a canary that is no longer wanted', { ...held, isWanted: false }, remove('canary-b')],
+  ['a hold that is no longer wanted', { ...aborted, isWanted: false }, record()],
+  [
+    'a release that went by unseen',
+    { ...aborted, isPaused: false, revision: 'c', sets: [set('a', 0), set('c', 4)] },
+    record(),
+  ],
+  [
+    'other pods that serve in the place of the stable ones',
+    { ...aborted, sets: [set('a', 0), set('c', 4)] },
+    undefined,
+  ],
   ['a Deployment that is scaled to 0', { ...held, sets: [set('a', 0)] }, remove('canary-b')],
-  ['another version that grows from 0', { ...aborted, sets: [set('a', 0), set('z', 1)] }, remove('web-z')],
+  ['another version that grows from 0', { ...aborted, sets: [set('a', 0), set('z', 1, 0)] }, remove('web-z')],
 ])('%s', (_, observed, change) => {
   expect(planRelease({ ...free, ...observed })).toEqual(change);
 });

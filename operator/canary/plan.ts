@@ -31,12 +31,21 @@ export type Change =
 
 /** Decides on the next change of a Deployment's release, if one is due. */
 export function planRelease(observed: Observed): Change | undefined {
-  const { isWanted, isPaused, release } = observed;
-  if (release === 'retry') return record(isWanted ? begin(observed) : undefined);
+  const { isWanted, isPaused, release, canaries } = observed;
+  if (!isWanted) return remove(canaries) ?? record(undefined);
+  if (release === 'retry') return record(isPaused ? retry(observed) : begin(observed));
   if (holds(release)) return decide(release, observed) ?? arrange(release, observed);
   // A Deployment that somebody else has paused rolls nothing out.
-  const begun = isWanted && !isPaused && !isCleared(release, observed) ? begin(observed) : undefined;
-  return begun ? record(begun) : remove(observed.canaries);
+  const begun = !isPaused && !isCleared(release, observed) ? begin(observed) : undefined;
+  return begun ? record(begun) : remove(canaries);
+}
+
+/** Begins a release again, which stays held even if no pod runs. */
+function retry({ revision, sets }: Observed): Release | undefined {
+  const others = sets.filter((each) => each.revision !== revision);
+  const running = others.filter(({ replicas }) => replicas > 0);
+  const stable = (running.length > 0 ? running : others).map((each) => each.revision);
+  return stable.length > 0 ? { phase: 'Progressing', revision, stable } : undefined;
 }
 
 /** The release that has passed needs no second canary, nor does a rollback to what ran before it. */
@@ -58,10 +67,13 @@ function begin({ revision, sets }: Observed): Release | undefined {
 }
 
 /** Decides whether a release that holds the Deployment moves to another phase. */
-function decide(release: Release, { isWanted, isPaused, revision, verdict }: Observed): Change | undefined {
+function decide(release: Release, observed: Observed): Change | undefined {
+  const { isPaused, revision, verdict } = observed;
   const { stable } = release;
-  if (!isWanted || stable.includes(revision)) return record(undefined);
-  if (revision !== release.revision) return record({ phase: 'Progressing', revision, stable });
+  if (stable.includes(revision)) return record(undefined);
+  // Once the Deployment has been resumed, other pods may have become the stable ones.
+  if (revision !== release.revision)
+    return record(isPaused ? { phase: 'Progressing', revision, stable } : begin(observed));
   if (!isPaused) return record({ ...release, phase: 'Promoted', because: 'somebody resumed the Deployment' });
   if (release.phase === 'Aborted') return undefined;
   if (verdict?.phase === 'Failed') return record({ ...release, phase: 'Aborted', because: verdict.because });
@@ -75,11 +87,13 @@ function arrange({ phase, stable }: Release, { revision, sets, canaries }: Obser
   const strays = sets.filter(
     (each) => !stable.includes(each.revision) && (each.replicas > 0 || each.revision === revision),
   );
-  const hasStable = sets.some((each) => stable.includes(each.revision));
+  const kept = sets.filter((each) => stable.includes(each.revision));
+  // Pods that serve are never deleted in favour of fewer.
+  const mayGo = kept.length > 0 && countAvailable(strays) <= countAvailable(kept);
   const isRunning = phase === 'Progressing' && sets.some((each) => each.replicas > 0);
   const stale = canaries.filter((each) => !isRunning || each.revision !== revision);
   const start = isRunning && canaries.length === 0 ? ({ type: 'start-canary' } as const) : undefined;
-  return remove([...(hasStable ? strays : []), ...stale]) ?? start;
+  return remove([...(mayGo ? strays : []), ...stale]) ?? start;
 }
 
 function record(release: Release | undefined): Change {

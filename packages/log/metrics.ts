@@ -35,18 +35,23 @@ export function measureConsumers(
         for (const { topic } of reading.assigned()) this.inc({ group, topic });
     },
   });
-  const help = 'Records of the log that this process has handled or parked for a consumer group.';
+  const help =
+    'Records of the log that this process has tried to handle: done, which includes parked, or failed and to be read again.';
   const tallyOf = registerTallied(
     'counter',
-    { name: 'log_records_handled_total', help, labelNames: ['group'] },
+    { name: 'log_records_handled_total', help, labelNames: ['group', 'outcome'] },
     metrics,
   );
   return async (subscription, handle) => {
     const { group } = subscription;
-    const handled = tallyOf({ group });
-    const reading = await log.subscribe(subscription, async (batch) => {
-      await handle(batch);
-      handled.value += batch.length;
+    const [done, failed] = [tallyOf({ group, outcome: 'done' }), tallyOf({ group, outcome: 'failed' })];
+    const reading = await log.subscribe(subscription, (batch) => {
+      const handling = handle(batch);
+      handling.then(
+        () => (done.value += batch.length),
+        () => (failed.value += batch.length),
+      );
+      return handling;
     });
     consumers.push({ group, readLag: shareRead(clock, () => log.lag(group)), reading });
     return reading;
