@@ -7,20 +7,27 @@ import { measureInTurns } from './embedded/turns.ts';
 
 const PROGRAM = 'embedded/tradewind.ts';
 
-/** Measures the cost of an order, against each release. */
+/** Measures the cost of an order in one process, with either layout of the log, beside the newest release. */
 export const released: Benchmark = async ({ short, say }) => {
-  const options = sizes(short, [{ window: 80, warmUpMs: 5_000, measureMs: 7_000, counted: true }]);
-  const theirs = await releasedSides(releases, PROGRAM, say);
+  const options = sizes(short, [
+    { window: 80, warmUpMs: 5_000, measureMs: 6_000, counted: true },
+    { window: 80, perSecond: 10, warmUpMs: 2_000, measureMs: 6_000 },
+  ]);
+  const theirs = await releasedSides(releases.slice(-1), PROGRAM, say);
   if (Object.keys(theirs).length === 0) return undefined;
-  const [busy] = await measureInTurns({ ...options, sides: { [OURS]: side(PROGRAM), ...theirs }, say });
+  const withLayout = (layout: string) => ({ ...side(PROGRAM), env: { LOG_LAYOUT: layout } });
+  const sides = { [OURS]: withLayout('stores'), 'with copies': withLayout('copies'), ...theirs };
+  const [busy, steady] = await measureInTurns({ ...options, sides, say });
   return {
-    title: 'An order, beside the releases',
+    title: 'An order, beside the newest release',
     method:
-      'The embedded platform and each release, in a checkout of its own, get the load of the order saga. They take turns, ' +
+      'The shop runs in one process with `LOG_LAYOUT=stores`, with `copies`, and as the newest release. They take turns, ' +
       'each from an empty database. WAL and rows are PostgreSQL’s own counts for all databases.',
     runs: options.runs,
-    ratiosOnly: ['ours'],
-    rows: rows(busy, '80 in flight', { rate: {}, cpu: {}, memory: {}, rows: {}, wal: {} }),
+    rows: [
+      ...rows(busy, '80 in flight', { rate: {}, cpu: {}, memory: {}, rows: {}, wal: {} }),
+      ...rows(steady, '10 a second', { p50: {}, cpu: {} }),
+    ],
     limits: 'Node and PostgreSQL share the processors, so the rate follows what an order costs them.',
   };
 };
