@@ -16,6 +16,7 @@ export default workload({
       await post(`/bookings/${id}/cancel`);
     },
   },
+  away: '3d',
   checks: {
     'a guest pays once for a confirmed booking, and for no other': async ({ get, use }) => {
       const paid = await use(bank).paid();

@@ -1,6 +1,6 @@
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
-import type { Duration } from '@tradewind/messages/duration.ts';
+import { toMilliseconds, type Duration } from '@tradewind/messages/duration.ts';
 import { z } from 'zod';
 import type { Port } from './part.ts';
 
@@ -64,7 +64,7 @@ export interface WorkloadDefinition {
    */
   setUp?(visitor: Visitor): Promise<unknown>;
   /**
-   * The users' sessions, by name. A simulation run plays each equally often, concurrently, while faults happen. A visit
+   * The users' sessions, by name. Each seed plays its own mix of them, concurrently, while faults happen. A visit
    * that throws fails the run.
    */
   visits: Record<string, (visitor: Visitor) => Promise<unknown>>;
@@ -74,6 +74,8 @@ export interface WorkloadDefinition {
    * Final checks, keyed by a sentence that says what must be true. Each returns true, or else false or what is wrong.
    */
   checks?: Record<string, (inspector: Inspector) => boolean | string | Promise<boolean | string>>;
+  /** What must be true of the ports at every moment. Each is asked after each call of a port, and again with the checks. */
+  always?: Record<string, (inspector: Omit<Inspector, 'get'>) => boolean | string | Promise<boolean | string>>;
   /**
    * What must happen in at least one seed, so that the visits are known to get there, keyed by a sentence. Each is asked
    * after the checks, and returns whether it has happened in this seed.
@@ -81,6 +83,8 @@ export interface WorkloadDefinition {
   sometimes?: Record<string, (inspector: Inspector) => boolean | Promise<boolean>>;
   /** When each seed begins: a date such as `2026-03-28`, which is midnight in UTC, or a time with its offset. Default: `2026-01-01`. */
   begins?: string;
+  /** In some seeds, a service or port stays away for up to this long, such as `3d`. Default: no outage lasts over seconds. */
+  away?: Duration;
   /** Values of settings, as the environment would give them. All others have their defaults. */
   settings?: Record<string, string>;
   /** Names of invariants whose breaches are not reported. */
@@ -95,10 +99,11 @@ const MAX_VISITS = 1_000;
 
 /** Declares what users do in the simulation. @throws CodedError `declaration-invalid` */
 export function workload(definition: WorkloadDefinition): Workload {
-  const { visits, checks, sometimes, begins, count = 1 } = definition ?? {};
+  const { visits, checks, always, sometimes, begins, away, count = 1 } = definition ?? {};
   if (Object.keys(asRecord(visits)).length === 0 || !isFunctions(visits))
     refuseDeclaration('a workload needs "visits", each a function under its name');
-  checkSentences({ checks, sometimes });
+  checkSentences({ checks, always, sometimes });
+  if (away !== undefined) toMilliseconds(away, 'the "away" of a workload');
   if (begins !== undefined) checkBeginning(begins);
   if (!Number.isInteger(count) || count < 1 || count > MAX_VISITS)
     refuseDeclaration(`the "count" of a workload must be a whole number from 1 to ${MAX_VISITS}`);

@@ -8,6 +8,8 @@ import { get } from '@tradewind/declaration/routes/route.ts';
 import { service } from '@tradewind/declaration/service.ts';
 import { assembleSystem, system } from '@tradewind/declaration/system.ts';
 import { workload, type WorkloadDefinition } from '@tradewind/declaration/workload.ts';
+import { audit } from '@tradewind/ledger/audit.ts';
+import { Breaches } from '@tradewind/ledger/breaches.ts';
 import { contract } from '@tradewind/messages/contract.ts';
 import { saga } from '@tradewind/sagas/saga.ts';
 import { z } from 'zod';
@@ -145,6 +147,100 @@ test('a check sees the state of a port, with the settings of the workload, and i
   const { breaches } = await play({ visits: borrow, checks, settings: { GREETING: 'Dear' } });
   expect(breaches).toMatchObject([{ says: 'no mail is sent', detail: 'Dear reader-1' }]);
   expect((await play({ visits: borrow, checks, ignore: ['no mail is sent'] })).breaches).toEqual([]);
+});
+
+test('what must always hold is checked after each call of a port, also if it holds again at the end', async () => {
+  const late = Date.parse('2026-02-01');
+  const always: WorkloadDefinition['always'] = {
+    'no early mail': ({ use, now }) => now() > late || use(mail).sent.length === 0,
+  };
+  expect((await play({ visits: borrow, checks: always })).breaches).toEqual([]);
+  expect((await play({ visits: borrow, always })).breaches).toMatchObject([{ says: 'no early mail' }]);
+});
+
+test('the ledger checks what always holds during the run too', async () => {
+  const declared = library();
+  let checks = 0;
+  const firstOnly = audit({
+    from: [],
+    begin: () => ({
+      findings() {
+        const breaches = new Breaches();
+        if ((checks += 1) === 1) breaches.add('a row', 'is wrong for a while');
+        return [{ name: 'right', says: 'it is right', kind: 'always', judged: 1, of: 'rows', inFlight: 0, breaches }];
+      },
+    }),
+  });
+  const { breaches } = await play({ visits: borrow }, [], { ...declared, invariants: [firstOnly] });
+  expect([checks, breaches]).toMatchObject([2, [{ invariant: 'right', subject: 'a row' }]]);
+});
+
+test('a port stays away for days, and its dead letters are redriven when it is back', async () => {
+  const away: Fault = { kind: 'away', at: 0, absentee: 'port:mail', awayMs: 15 * 86_400_000 };
+  const { breaches, story } = await play({ visits: borrow }, [away]);
+  expect(breaches).toEqual([]);
+  expect(story).toEqual(expect.arrayContaining(['mail goes away for 15 d', 'mail is back']));
+  const sentAt = story.findIndex((line) => line.startsWith('mail.letters.send'));
+  expect(sentAt).toBeGreaterThan(story.findIndex((line) => line.includes('sends Remind')));
+});
+
+test('a service stays away for days, and its users wait for it', async () => {
+  const waitedMs: number[] = [];
+  const visits: WorkloadDefinition['visits'] = {
+    async reader({ id, post, now, sleep }) {
+      await sleep(1_000);
+      const askedAt = now();
+      await post('/returns', { loanId: id });
+      waitedMs.push(now() - askedAt);
+    },
+  };
+  const { breaches, story } = await play({ visits }, [
+    { kind: 'away', at: 0, absentee: 'desk', awayMs: 2 * 86_400_000 },
+  ]);
+  expect([breaches, Math.round(waitedMs[0]! / 86_400_000)]).toEqual([[], 2]);
+  expect(story.filter((line) => line.endsWith(' pass'))).toHaveLength(1);
+});
+
+test('a fault can wait for a deadline, days later', async () => {
+  const replica = { service: 'loans', index: 0 };
+  const crash = {
+    kind: 'crash',
+    replica,
+    calls: 1,
+    operation: 'store:loans.append',
+    after: false,
+    silent: false,
+    downMs: 50,
+  } as const;
+  const { breaches, story } = await play({ visits: borrow }, [{ ...crash, at: 6_500, afterDeadlineMs: -10 }]);
+  expect(breaches).toEqual([]);
+  expect(story[story.indexOf('14 d pass') + 1]).toMatch(/^loans crashes before a commit/);
+});
+
+test('a visit that sleeps as long as a timeout often wakes within milliseconds of it', async () => {
+  const lateMs: number[] = [];
+  const visits: WorkloadDefinition['visits'] = {
+    async reader({ id, post, now, sleep }) {
+      await post('/loans', { loanId: id });
+      const until = now() + 14 * 86_400_000;
+      await sleep('14d');
+      lateMs.push(now() - until);
+    },
+  };
+  await play({ visits, count: 20 });
+  // The wait begins a few milliseconds after the answer. By chance alone, two of twenty would wake within 100 ms.
+  expect(lateMs.filter((ms) => ms < 100).length).toBeGreaterThanOrEqual(7);
+});
+
+test('each seed plays its own mix of visits and faults', () => {
+  const visits = { a: borrow['reader']!, b: borrow['reader']!, c: borrow['reader']! };
+  const simulated = toSimulated(library(), workload({ visits, count: 30 }));
+  const plans = Array.from({ length: 100 }, (_, seed) => createPlan(seed, simulated));
+  const names = plans.map(({ steps }) => new Set(steps.map((step) => Reflect.get(step, 'name'))).size);
+  expect(new Set(names)).toEqual(new Set([1, 2, 3]));
+  const crashes = plans.map(({ faults }) => faults.filter(({ kind }) => kind === 'crash').length);
+  expect([Math.min(...crashes), Math.max(...crashes) > 10]).toEqual([0, true]);
+  expect(plans.flatMap(({ faults }) => faults).filter(({ kind }) => kind === 'away')).toEqual([]);
 });
 
 test('a workload chooses its first day, and its checks read the clock', async () => {

@@ -1,6 +1,7 @@
 import { errorStack } from '@tradewind/chassis/error-message.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import { nameOf } from '@tradewind/messages/contract.ts';
+import { checkDuringRun } from './checks/during-run.ts';
 import { countBranches } from './checks/branches.ts';
 import type { Breach } from './checks/breach.ts';
 import { findBreaches } from './checks/find-breaches.ts';
@@ -9,6 +10,7 @@ import { findWarnings } from './checks/warnings.ts';
 import { Clients } from './client/clients.ts';
 import { Operators } from './client/operators.ts';
 import type { Driver } from './driver.ts';
+import { Absence } from './faults/absence.ts';
 import { injectFault, type FaultContext } from './faults/inject-fault.ts';
 import { lastFaultEndsAt } from './plan/faults.ts';
 import { createPlan, createRestorePlan, type Plan } from './plan/plan.ts';
@@ -71,12 +73,15 @@ async function runPlan(simulation: Simulation, driver: Driver): Promise<SeedOutc
   const failed = await setUp(simulation, driven, clients);
   if (failed) return { ...resultSoFar(simulation), breaches: [failed] };
   const rollOut = simulation.plan.release && new RollOut(simulation, supervisor, simulation.plan.release);
-  await playFaults(simulation, driven, { supervisor, operators, clients });
+  const absence = new Absence(simulation, supervisor, clients);
+  await playFaults(simulation, driven, { supervisor, operators, clients, absence });
+  await absence.end();
   const stuck = await rollOut?.end();
   if (stuck) return { ...resultSoFar(simulation), breaches: [stuck] };
   const calmAt = clock.now();
   const drain = new Drain(simulation, clients, operators);
   const left = await drain.run();
+  simulation.activeFaults.end();
   const drainedMs = clock.now() - calmAt - drain.jumpedMs;
   const restless = left.length > 0 ? notAtRest('comes-to-rest', left) : undefined;
   const { breaches, ledger } = await whileTimePasses(simulation, findBreaches(simulation, restless));
@@ -91,7 +96,7 @@ async function runPlan(simulation: Simulation, driver: Driver): Promise<SeedOutc
       'duplicates in the log': ledger.duplicatesDelivered,
       ...(simulation.plan.restorable && simulation.restores.counts),
     },
-    simulatedMs: result.simulatedMs - drain.jumpedMs,
+    simulatedMs: result.simulatedMs - drain.jumpedMs - absence.jumpedMs,
     drainedMs,
     seen: { ...Object.fromEntries(clients.gateway.answers), ...countEvents(simulation), ...countBranches(simulation) },
     optional: clients.optional,
@@ -123,6 +128,7 @@ async function playFaults(
   for (const step of plan.steps) scheduler.after(step.at * 1_000, () => driven.perform(step));
   for (const fault of plan.faults)
     scheduler.after(fault.at * 1_000, () => injectFault(fault, { simulation, ...means }));
+  if (plan.checksAt !== undefined) scheduler.after(plan.checksAt * 1_000, () => checkDuringRun(simulation));
   const lastStepAt = plan.steps.reduce((last, { at }) => Math.max(last, at), 0);
   await runUntil(
     simulation,

@@ -1,7 +1,7 @@
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
 import { strategyNames, type StrategyName } from '@tradewind/balancer/strategies/strategy.ts';
-import { between, chance, oneOf, shuffle, weighted } from '../plan/draw.ts';
+import { between, chance, oneOf, shuffle, swarm, weighted } from '../plan/draw.ts';
 
 /** A burst of calls that one process makes without waiting for the responses. */
 export interface CallBurst {
@@ -43,6 +43,7 @@ export function createCallsPlan(seed: number): CallsPlan {
   const random = seededRandom(`${seed}:calls`);
   const replicas = between(random, 2, 5);
   const callers = between(random, 1, 2);
+  const mix = { kinds: swarm(random, FAULT_WEIGHTS), reach: swarm(random, REACH_WEIGHTS) };
   return {
     seed,
     replicas,
@@ -50,7 +51,7 @@ export function createCallsPlan(seed: number): CallsPlan {
     strategy: oneOf(random, strategyNames),
     limit: oneOf(random, [20, 100, 1_000]),
     steps: Array.from({ length: between(random, 20, 40) }, () => drawBurst(random, callers)).sort(byInstant),
-    faults: Array.from({ length: between(random, 2, 5) }, () => drawFault(random, replicas)).sort(byInstant),
+    faults: Array.from({ length: between(random, 2, 5) }, () => drawFault(random, replicas, mix)).sort(byInstant),
   };
 }
 
@@ -87,10 +88,16 @@ const FAULT_WEIGHTS: Record<CallFault['kind'], number> = {
   breaks: 3,
 };
 
-/** Draws a random fault. It usually hits one replica, and sometimes all but one, or all. */
-function drawFault(random: Random, replicas: number): CallFault {
-  const kind = weighted(random, FAULT_WEIGHTS);
-  const hit = { one: 1, most: Math.max(1, replicas - 1), all: replicas }[weighted(random, { one: 6, most: 2, all: 2 })];
+/** A fault usually hits one replica, and sometimes all but one, or all. */
+const REACH_WEIGHTS = { one: 6, most: 2, all: 2 };
+
+function drawFault(
+  random: Random,
+  replicas: number,
+  mix: { kinds: typeof FAULT_WEIGHTS; reach: typeof REACH_WEIGHTS },
+): CallFault {
+  const kind = weighted(random, mix.kinds);
+  const hit = { one: 1, most: Math.max(1, replicas - 1), all: replicas }[weighted(random, mix.reach)];
   const fault = {
     at: drawInstant(random, CALLS_MS - 1_000),
     replicas: shuffle(random, [...Array(replicas).keys()]).slice(0, hit),

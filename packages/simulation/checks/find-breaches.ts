@@ -39,7 +39,7 @@ export async function findBreaches(
   return { breaches: breaches.filter((breach) => isReported(breach) && !isExcused(simulation, breach)), ledger };
 }
 
-function ledgerBreaches({ invariants }: CheckResult): Breach[] {
+export function ledgerBreaches({ invariants }: Pick<CheckResult, 'invariants'>): Breach[] {
   return invariants.flatMap(({ name, says, breaches }) =>
     breaches.first.map((each) => ({ invariant: name, says, ...each })),
   );

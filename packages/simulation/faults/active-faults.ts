@@ -41,6 +41,7 @@ export class ActiveFaults {
   /** Ids of tasks that no service can handle. */
   readonly poisonTaskIds = new Set<string>();
   readonly poisonRecords: PoisonRecords;
+  hasEnded = false;
   readonly #down = new Map<Dependency, number>();
   readonly #losing = new Map<Dependency, AnswerLoss & { calls: number }>();
   readonly #armed = new Map<string, ArmedFault[]>();
@@ -108,6 +109,12 @@ export class ActiveFaults {
   clear(): void {
     for (const each of [this.#down, this.#losing, this.#armed, this.#publishFaults]) each.clear();
     this.poisonRecords.clear();
+  }
+
+  /** Ends every fault for good, once the run has come to rest. A fault that still waits for a deadline is dropped. */
+  end(): void {
+    this.hasEnded = true;
+    this.clear();
   }
 
   /**

@@ -105,6 +105,8 @@ function ofInstant(fault: Exclude<OfDependency, { ms: number }>): string {
       return `an operator ${(fault.how ? REBUILD_ACTIONS[fault.how] : 'rebuilds %').replace('%', fault.path)}`;
     case 'log-lost':
       return 'the log loses all its records and positions';
+    case 'away':
+      return `${fault.absentee.replace('port:', '')} goes away for ${formatSpan(fault.awayMs)}`;
     case 'poison':
       return `a message of an unknown type is in the queue ${fault.queue}`;
     default:

@@ -6,6 +6,8 @@ import type { Operators } from '../client/operators.ts';
 import type { Dependency } from '../plan/targets.ts';
 import { injectDisaster } from '../restores/disasters.ts';
 import { faultSource } from '../runtime/trace.ts';
+import type { Absence } from './absence.ts';
+import { atDeadline } from './deadlines.ts';
 import { describeFault, describeOperation, type ToldFault } from './describe-fault.ts';
 import { expireGroupLeases, presumeDead } from './presumed-dead.ts';
 import type { Replica } from '../runtime/replica.ts';
@@ -18,10 +20,18 @@ export interface FaultContext {
   supervisor: Supervisor;
   operators: Operators;
   clients: Clients;
+  absence: Absence;
 }
 
 /** Injects a fault now. A fault with a duration heals by itself. */
 export function injectFault(fault: Fault, means: FaultContext): void {
+  const { simulation } = means;
+  if (fault.afterDeadlineMs !== undefined && 'replica' in fault)
+    atDeadline(simulation, fault.replica.service, fault.afterDeadlineMs, () => injectNow(fault, means));
+  else injectNow(fault, means);
+}
+
+function injectNow(fault: Fault, means: FaultContext): void {
   const { simulation } = means;
   simulation.trace.note(
     faultSource,
@@ -191,10 +201,10 @@ function injectPoisonRecord(
   });
 }
 
-/** Injects a fault that has no duration. */
+/** Injects a fault that does not heal by itself. */
 function injectInstantFault(
-  fault: Extract<DependencyFault, { kind: 'relay-moved' | 'leases-lost' | 'rebuild' | 'poison' }>,
-  { simulation, operators }: FaultContext,
+  fault: Extract<DependencyFault, { kind: 'relay-moved' | 'leases-lost' | 'rebuild' | 'poison' | 'away' }>,
+  { simulation, operators, absence }: FaultContext,
 ): void {
   if (fault.kind === 'relay-moved') return moveRelayLease(fault, simulation);
   simulation.activeFaults.countInjected(fault.kind);
@@ -203,6 +213,8 @@ function injectInstantFault(
       return expireGroupLeases(fault.group, simulation);
     case 'rebuild':
       return operators.rebuild(fault.path, fault.how);
+    case 'away':
+      return absence.begin(fault);
     case 'poison':
       enqueuePoisonTask(fault.queue, simulation);
   }

@@ -1,5 +1,5 @@
 import type { Random } from '@tradewind/chassis/random.ts';
-import { between, BURSTS_AT_MS, chance, drawInstant, oneOf, weighted } from './draw.ts';
+import { between, BURSTS_AT_MS, chance, drawInstant, oneOf, swarm, weighted } from './draw.ts';
 import type {
   Disaster,
   Fault,
@@ -13,7 +13,7 @@ import { GATEWAY, type Dependency, type FaultTargets } from './targets.ts';
 
 /** How many replicas each service has. */
 type Replicas = Record<string, number>;
-type WeightedKind = Exclude<FaultKind, 'poison-record' | Disaster['kind']>;
+type WeightedKind = Exclude<FaultKind, 'poison-record' | 'away' | Disaster['kind']>;
 
 /** The relative frequency of each kind of fault. Poison records are drawn separately. */
 const FAULT_WEIGHTS: Record<WeightedKind, number> = {
@@ -37,13 +37,21 @@ const FAULT_WEIGHTS: Record<WeightedKind, number> = {
   poison: 2,
 };
 
+/** How often one seed has each kind of fault, and hits each service. */
+interface Mix {
+  kinds: Record<WeightedKind, number>;
+  services: Record<string, number>;
+}
+
 const LAST_FAULT_AT_MS = 6_500;
 const LANES = ['log', 'tasks'] as const;
 
 export function drawFaults(random: Random, replicas: Replicas, targets: FaultTargets): Fault[] {
-  return Array.from({ length: between(random, 10, 17) }, () => drawFault(random, replicas, targets)).sort(
-    (a, b) => a.at - b.at,
-  );
+  const mix = {
+    kinds: swarm(random, weightsFor(targets)),
+    services: swarm(random, Object.fromEntries(targets.services.map(({ name, weight }) => [name, weight]))),
+  };
+  return Array.from({ length: between(random, 10, 17) }, () => drawFault(random, replicas, targets, mix));
 }
 
 /** Leaves out the kinds of fault for which the system has no target. */
@@ -55,19 +63,62 @@ function weightsFor({ stores, databases, groups, queues, rebuildable }: FaultTar
   return { ...FAULT_WEIGHTS, ...Object.fromEntries(lacking.map(([kind]) => [kind, 0])) };
 }
 
-function drawFault(random: Random, replicas: Replicas, targets: FaultTargets): Fault {
-  const weights = targets.services.map(({ name, weight }) => [name, weight] as const);
-  const replica = drawReplica(random, weighted(random, Object.fromEntries(weights)), replicas);
-  const kind = weighted(random, weightsFor(targets));
+function drawFault(random: Random, replicas: Replicas, targets: FaultTargets, mix: Mix): Fault {
+  const replica = drawReplica(random, weighted(random, mix.services), replicas);
+  const kind = weighted(random, mix.kinds);
   const at = chance(random, 0.5)
     ? between(random, 0, LAST_FAULT_AT_MS)
     : oneOf(random, BURSTS_AT_MS) + between(random, 0, 150);
-  return {
-    at,
-    ...(kind === 'presumed-dead'
+  const fault =
+    kind === 'presumed-dead'
       ? drawPresumedDead(random, replica, replicas)
-      : (drawProcessFault(random, kind, replica) ?? drawDependencyFault(random, kind, targets))),
-  };
+      : (drawProcessFault(random, kind, replica) ?? drawDependencyFault(random, kind, targets));
+  return { at, ...('calls' in fault && chance(random, 0.6) ? aimAtWork(random, fault, targets) : fault) };
+}
+
+/** Aims a fault at the first calls of an operation that does work. Most of a process's calls are polls that find nothing. */
+function aimAtWork(
+  random: Random,
+  fault: Extract<UntimedFault, { calls: number }>,
+  targets: FaultTargets,
+): UntimedFault {
+  const operations = targets.services.find(({ name }) => name === fault.replica.service)?.work ?? [];
+  if (operations.length === 0) return fault;
+  return { ...fault, operation: oneOf(random, operations), calls: between(random, 1, 4) };
+}
+
+/** Draws faults that wait for a deadline which a service has set, and hit that service just then. */
+export function drawDeadlineFaults(random: Random, replicas: Replicas, { services }: FaultTargets): Fault[] {
+  const withSagas = services.filter(({ hasSagas }) => hasSagas);
+  return Array.from({ length: withSagas.length === 0 ? 0 : between(random, 0, 2) }, (): Fault => {
+    const { name } = oneOf(random, withSagas);
+    const replica = drawReplica(random, name, replicas);
+    const timing = { at: drawInstant(random) + between(random, 0, 300), afterDeadlineMs: between(random, -50, 20) };
+    const aim = { replica, calls: 1, operation: `store:${name}.append` };
+    return oneOf<Fault>(random, [
+      {
+        ...timing,
+        ...aim,
+        kind: 'crash',
+        after: chance(random, 0.5),
+        silent: false,
+        downMs: between(random, 20, 1_500),
+      },
+      { ...timing, ...aim, kind: 'presumed-dead', ms: between(random, 100, 2_000) },
+      { ...timing, replica, kind: 'clock-jump', ms: 1_000, byMs: between(random, -2_000, 2_000) },
+    ]);
+  });
+}
+
+/** Draws, in one seed of five, a service or port that stays away for a minute up to `longestMs`. */
+export function drawAbsence(random: Random, { services, ports }: FaultTargets, longestMs: number | undefined): Fault[] {
+  if (longestMs === undefined || !chance(random, 0.2)) return [];
+  const all = [
+    ...services.map(({ name }) => name).filter((name) => name !== GATEWAY),
+    ...ports.map(({ target }) => target),
+  ];
+  const awayMs = chance(random, 0.5) ? longestMs : between(random, Math.min(60_000, longestMs), longestMs);
+  return [{ kind: 'away', at: drawInstant(random) + between(random, 0, 100), absentee: oneOf(random, all), awayMs }];
 }
 
 function drawReplica(random: Random, service: string, replicas: Replicas): ReplicaId {

@@ -33,6 +33,20 @@ export function weighted<Name extends string>(random: Random, weights: Record<Na
   return oneOf(random, all)[0];
 }
 
+/**
+ * Varies weights for one seed, as swarm testing does: about half of the names are switched off, and the others are skewed.
+ * A bug that needs much of one thing, or none of another, hardly ever meets an even mix. One seed in four keeps the mix.
+ */
+export function swarm<Name extends string>(random: Random, weights: Record<Name, number>): Record<Name, number> {
+  if (chance(random, 0.25)) return weights;
+  const kept = weighted(random, weights);
+  const varied = (Object.entries(weights) as [Name, number][]).map(([name, weight]) => [
+    name,
+    chance(random, 0.5) || name === kept ? weight * 4 ** random.next() : 0,
+  ]);
+  return Object.fromEntries(varied) as Record<Name, number>;
+}
+
 /** All steps begin within this time after the set-up. */
 const WORKLOAD_MS = 6_000;
 /** Half of all steps and faults come just after one of these times, so that they overlap. */

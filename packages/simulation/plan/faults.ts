@@ -55,6 +55,8 @@ export type UntimedFault =
   | { kind: 'rebuild'; path: string; how?: RebuildAction }
   /** A message of an unknown type is in a queue. */
   | { kind: 'poison'; queue: string }
+  /** A service, or a port such as `port:bank`, is away for `awayMs`, which outlasts all other faults. */
+  | { kind: 'away'; absentee: string; awayMs: number }
   | PoisonRecordFault
   | Disaster;
 
@@ -80,8 +82,11 @@ export function isDisaster(fault: Fault): fault is Fault & Disaster {
   return fault.kind === 'log-lost' || fault.kind === 'database-restored';
 }
 
-/** A fault with its start time. `at` is in milliseconds after the set-up. */
-export type Fault = { at: number } & UntimedFault;
+/**
+ * A fault with its start time. `at` is in milliseconds after the set-up. With `afterDeadlineMs`, the fault then picks a timer
+ * of its replica's service, and starts that long after the timer is due.
+ */
+export type Fault = { at: number; afterDeadlineMs?: number } & UntimedFault;
 
 /**
  * A fault in which, for `ms`, a consumer group's service cannot handle the events of one saga or aggregate: either the

@@ -1,7 +1,15 @@
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
-import { drawFaults, drawPoisonRecords, drawPortFaults, drawQuestionFaults, drawRebuilds } from './draw-faults.ts';
+import {
+  drawAbsence,
+  drawDeadlineFaults,
+  drawFaults,
+  drawPoisonRecords,
+  drawPortFaults,
+  drawQuestionFaults,
+  drawRebuilds,
+} from './draw-faults.ts';
 import { drawDisasters } from './draw-disasters.ts';
-import { oneOf } from './draw.ts';
+import { between, drawInstant, oneOf } from './draw.ts';
 import type { Fault, ReplicaId } from './faults.ts';
 import type { FaultTargets } from './targets.ts';
 
@@ -13,6 +21,8 @@ export interface Step {
 export interface Planner<S extends Step = Step> {
   /** Generates the steps for a seed. Any `poisonRecords` that it returns replace the randomly drawn ones. */
   plan(seed: number): { steps: S[]; poisonRecords?: Fault[] };
+  /** The longest time for which a service or port stays away. Without it, none does. */
+  readonly awayMs?: number | undefined;
 }
 
 export type Version = 'old' | 'new';
@@ -39,6 +49,8 @@ export interface Plan {
   steps: Step[];
   /** The faults, sorted by time. */
   faults: Fault[];
+  /** When the ledger checks the invariants that always hold, in ms after the set-up. */
+  checksAt?: number;
   /** Set in the scenario `restores`. Only then do services compare their stores with the log, which takes port calls. */
   restorable?: true;
   /** Set if the run upgrades the system from an old version. */
@@ -72,6 +84,8 @@ export function createPlan(seed: number, { targets, driver }: { targets: FaultTa
     ...drawPortFaults(seededRandom(`${seed}:ports`), replicas, targets),
     ...drawQuestionFaults(seededRandom(`${seed}:questions`), replicas, targets),
     ...drawRebuilds(seededRandom(`${seed}:rebuilds`), replicas, targets),
+    ...drawDeadlineFaults(seededRandom(`${seed}:deadlines`), replicas, targets),
+    ...drawAbsence(seededRandom(`${seed}:absence`), targets, driver.awayMs),
   ];
   return {
     seed,
@@ -79,6 +93,7 @@ export function createPlan(seed: number, { targets, driver }: { targets: FaultTa
     stepTimeoutMs: oneOf(seededRandom(`${seed}:settings`), STEP_TIMEOUTS_MS),
     steps,
     faults: faults.sort((a, b) => a.at - b.at),
+    checksAt: drawInstant(random) + between(random, 0, 300),
   };
 }
 
@@ -86,6 +101,9 @@ export function createPlan(seed: number, { targets, driver }: { targets: FaultTa
 export function createRestorePlan(seed: number, system: { targets: FaultTargets; driver: Planner }): Plan {
   const plan = createPlan(seed, system);
   const random = seededRandom(`${seed}:disasters`);
-  const faults = [...drawDisasters(random, system.targets), ...plan.faults.filter(() => random.next() < 1 / 3)];
+  const faults = [
+    ...drawDisasters(random, system.targets),
+    ...plan.faults.filter(({ kind }) => random.next() < 1 / 3 && kind !== 'away'),
+  ];
   return { ...plan, restorable: true, faults: faults.sort((a, b) => a.at - b.at) };
 }

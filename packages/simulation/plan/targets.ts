@@ -15,8 +15,8 @@ export type Dependency = Database | `port:${string}` | OutboxLane | 'http' | 'to
 
 /** The services, stores, groups and queues of a system that faults can hit, by name. */
 export interface FaultTargets {
-  /** The services in start order, with the gateway. Faults hit each in proportion to its weight. */
-  services: { name: string; weight: number; hasSagas: boolean }[];
+  /** The services in start order, with the gateway. Faults hit each in proportion to its weight. `work` has the operations in which it does its work. */
+  services: { name: string; weight: number; hasSagas: boolean; work: string[] }[];
   /** Services that have an event store. */
   stores: string[];
   databases: Database[];
@@ -33,8 +33,13 @@ export interface FaultTargets {
 export function faultTargetsOf({ services }: System, manifest: Manifest): FaultTargets {
   return {
     services: [
-      ...services.map((each) => ({ name: each.name, weight: weightOf(each), hasSagas: each.parts.some(isSaga) })),
-      { name: GATEWAY, weight: 6, hasSagas: false },
+      ...services.map((each) => ({
+        name: each.name,
+        weight: weightOf(each),
+        hasSagas: each.parts.some(isSaga),
+        work: workOf(each, manifest),
+      })),
+      { name: GATEWAY, weight: 6, hasSagas: false, work: ['http.send'] },
     ],
     stores: services.filter(({ needs }) => needs.store).map(({ name }) => name),
     databases: manifest.services
@@ -64,6 +69,15 @@ function weightOf({ parts, ports, needs }: DeclaredService): number {
   if (parts.some(isSaga)) return 30;
   if (ports.some(leadsOutside)) return 16;
   return needs.store || needs.groups.length > 0 ? 14 : 6;
+}
+
+function workOf({ name, needs }: DeclaredService, { services }: Manifest): string[] {
+  const hasQueues = services.some((each) => each.name === name && each.queues.length > 0);
+  return [
+    ...(needs.store ? [`store:${name}.append`, `store:${name}.append`, 'log.publish'] : []),
+    ...(needs.groups.length > 0 ? ['log.handle', 'log.commit'] : []),
+    ...(hasQueues ? ['tasks.handle'] : []),
+  ];
 }
 
 /** Finds the views and read models that can be rebuilt, by their routes for managing generations. */

@@ -72,7 +72,7 @@ export function ownAdapters(
  * alone.
  */
 function createInterceptor(
-  { trace, promising }: Simulation,
+  { trace, promising, driven }: Simulation,
   process: SimulatedProcess,
   { name: service, needs }: DeclaredService,
   port: Port,
@@ -80,6 +80,7 @@ function createInterceptor(
   const callPort = createPortCaller(process);
   const target = leadsOutside(port) ? (`port:${port.name}` as const) : databaseOf(service, needs.store);
   const isTold = trace.moments !== undefined && port !== viewStore;
+  const check = () => driven?.checkAlways?.();
   return ({ method, args, isAsync, invoke }) => {
     if (method === 'close') return invoke();
     const operation = portOperation(target, method, port.errors);
@@ -95,6 +96,7 @@ function createInterceptor(
           args: given,
           result: text,
         }));
+      if (port !== viewStore) result.then(check, check);
       if (isTold)
         result.then(
           (value) => say(value === undefined ? '' : `→ ${formatValue(value, 60)}`),

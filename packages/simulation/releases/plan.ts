@@ -12,8 +12,8 @@ export interface ReleaseRules {
   rollsBack: boolean;
 }
 
-/** These faults park or reject messages on purpose, or need routes that only one version may have. */
-const LEFT_OUT: FaultKind[] = ['poison', 'poison-record', 'rebuild'];
+/** These faults park or reject messages on purpose, need routes that only one version may have, or would hold up the roll-out. */
+const LEFT_OUT: FaultKind[] = ['poison', 'poison-record', 'rebuild', 'away'];
 
 /** Creates the plan of a seed in the scenario `release`: the old version's users, a third of its faults, and an upgrade. */
 export function createReleasePlan(

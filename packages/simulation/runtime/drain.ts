@@ -12,7 +12,7 @@ import type { Simulation } from './simulation.ts';
 export const LIVENESS_TIMEOUT_MS = 60_000;
 const POLL_INTERVAL_US = 250_000;
 /** The clocks jump only over waits of at least this length. */
-const LEAST_JUMP_MS = 5_000;
+export const LEAST_JUMP_MS = 5_000;
 /** Short waits that keep repeating for this long, as when a visit polls, no longer prevent a clock jump. */
 const MOST_POLLING_MS = 10_000;
 /**

@@ -84,10 +84,10 @@ export class Supervisor {
     );
   }
 
-  /** Stops all processes but the gateway's, and resolves once they have ended. */
-  async stopServices(): Promise<void> {
+  /** Stops the processes of one service, or all but the gateway's, and resolves once they have ended. */
+  async stopServices(only?: string): Promise<void> {
     const { replicas, clock } = this.#simulation;
-    this.#stopped = replicas.filter(({ id }) => id.service !== GATEWAY);
+    this.#stopped = replicas.filter(({ id }) => (only === undefined ? id.service !== GATEWAY : id.service === only));
     for (const replica of this.#stopped)
       if (replica.running?.handler) this.restart(replica, 0);
       else this.crash(replica, { silent: false, downMs: 0 });

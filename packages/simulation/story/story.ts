@@ -43,12 +43,18 @@ export function tellStory(
   const commits = new CommitTeller(system);
   const lines: StoryLine[] = [];
   let jumpedMs = 0;
+  /** The length of the jumps since the last line of another kind. They are told as one. */
+  let inARowMs = 0;
   for (const moment of moments) {
     const atMs = moment.atMs - jumpedMs;
     if (moment.kind === 'skip') jumpedMs += moment.ms;
-    const told = withVersion(tellMoment(moment, commits, options), moment);
+    if (moment.kind === 'skip') inARowMs = moment.ms + (lines.at(-1)?.kind === 'skip' && lines.pop() ? inARowMs : 0);
+    const told = withVersion(
+      tellMoment(moment.kind === 'skip' ? { ...moment, ms: inARowMs } : moment, commits, options),
+      moment,
+    );
     if (!told) continue;
-    const same = findRepeated(lines, told, moment.kind);
+    const same = moment.kind !== 'skip' && findRepeated(lines, told, moment.kind);
     if (same) same.times = (same.times ?? 1) + 1;
     else lines.push({ atMs, kind: moment.kind, ...told });
   }

@@ -11,7 +11,8 @@ import { playedTenants, TenantWatch } from '../checks/tenants.ts';
 import { OPERATOR, type Clients } from '../client/clients.ts';
 import type { GatewayReply, GatewayRequest } from '../client/gateway-client.ts';
 import type { Driver } from '../driver.ts';
-import { between, drawInstant, oneOf } from '../plan/draw.ts';
+import { drawLatenessMs } from '../faults/deadlines.ts';
+import { between, drawInstant, swarm, weighted } from '../plan/draw.ts';
 import type { Step } from '../plan/plan.ts';
 import { plainAdapters } from '../ports/own-ports.ts';
 import type { DriverRun } from '../runtime/driver-run.ts';
@@ -32,11 +33,10 @@ type Content = Pick<GatewayRequest, 'as' | 'key' | 'body' | 'raw'>;
 export type PlayedWorkload = Workload & { isGuessed?: true };
 
 /**
- * A sleep of at least this length ends a little late, so that a visit that sleeps as long as a timeout comes before it
- * in some seeds and after it in others.
+ * A sleep of at least this length ends a little late, often just at a deadline. So a visit that sleeps as long as a timeout
+ * comes before it in some seeds, and after it in others.
  */
 const LONG_SLEEP_MS = 5_000;
-const MOST_LATENESS_MS = 1_000;
 const SET_UP = 'set-up';
 /** Thrown to end a visit at a request that shrinking has left out. */
 const OMITTED = Symbol('omitted');
@@ -46,19 +46,21 @@ const OMITTED = Symbol('omitted');
  * others.
  */
 export function driverOf(workload: PlayedWorkload): Driver<Visit> {
-  const { visits, count, settings, ignore, begins } = workload;
+  const { visits, count, settings, ignore, begins, away } = workload;
   return {
     kind: 'driver',
     settings,
     ignore,
     beginsAt: begins === undefined ? undefined : Date.parse(begins),
+    awayMs: away === undefined ? undefined : toMilliseconds(away, 'the "away" of a workload'),
     plan(seed) {
       const random = seededRandom(`${seed}:steps`);
       const instants = Array.from({ length: count ?? between(random, 10, 14) }, () => drawInstant(random));
+      const weights = swarm(random, Object.fromEntries(Object.keys(visits).map((name) => [name, 1])));
       const steps = instants
         .sort((a, b) => a - b)
         .map((at, index) => {
-          const name = oneOf(random, Object.keys(visits));
+          const name = weighted(random, weights);
           return { at, name, id: `${name}-${index + 1}` };
         });
       return { steps };
@@ -106,7 +108,40 @@ class WorkloadRun implements DriverRun<Visit> {
     return [...(leaks ?? []), ...checked];
   }
 
+  checkAlways(): void {
+    const { always } = this.#workload;
+    if (!always) return;
+    const { breaches } = this.#simulation;
+    const isNew = (breach: Breach) => !breaches.some(({ invariant }) => invariant === breach.invariant);
+    for (const tenant of this.#tenants)
+      void this.#judge(always, tenant).then((found) => breaches.push(...found.filter(isNew)));
+  }
+
   async #check(tenant: string | undefined): Promise<Breach[]> {
+    const { checks, always, sometimes } = this.#workload;
+    return [
+      ...(await this.#judge({ ...always, ...checks }, tenant)),
+      ...(await this.#askEach(sometimes, tenant, (says, hasHappened) => {
+        this.sometimes[says] = (this.sometimes[says] ?? 0) + Number(Boolean(hasHappened));
+        return undefined;
+      })),
+    ];
+  }
+
+  #judge(checks: Checks<boolean | string>, tenant: string | undefined): Promise<Breach[]> {
+    return this.#askEach(checks, tenant, (says, verdict) => {
+      if (verdict === true) return undefined;
+      const detail = verdict && typeof verdict === 'string' ? verdict : `the check returns ${String(verdict)}`;
+      return { invariant: says, says, subject: tenant ?? '', detail, needsWorkload: true };
+    });
+  }
+
+  /** Asks one check after another. A check that throws is a breach too. */
+  async #askEach<Result>(
+    all: Checks<Result> | undefined,
+    tenant: string | undefined,
+    toBreach: (says: string, result: Result) => Breach | undefined,
+  ): Promise<Breach[]> {
     const inspector: Inspector = {
       tenant,
       get: (path, options) => this.#send({ method: 'GET', path, as: callerOf(tenant, options) }, tenant),
@@ -114,29 +149,15 @@ class WorkloadRun implements DriverRun<Visit> {
       use: (port) => this.#adapterOf(port),
     };
     const breaches: Breach[] = [];
-    const askEach = async <Result>(all: Checks<Result> = {}, take: (says: string, result: Result) => void) => {
-      for (const [says, check] of Object.entries(all)) {
-        try {
-          take(says, await check(inspector));
-        } catch (error) {
-          this.#simulation.trace.tell(() => ({ kind: 'error', who: 'check', error }));
-          breaches.push({
-            invariant: 'checks-succeed',
-            subject: says,
-            detail: firstLineOf(error),
-            needsWorkload: true,
-          });
-        }
+    for (const [says, check] of Object.entries(all ?? {})) {
+      try {
+        const breach = toBreach(says, await check(inspector));
+        if (breach) breaches.push(breach);
+      } catch (error) {
+        this.#simulation.trace.tell(() => ({ kind: 'error', who: 'check', error }));
+        breaches.push({ invariant: 'checks-succeed', subject: says, detail: firstLineOf(error), needsWorkload: true });
       }
-    };
-    await askEach(this.#workload.checks, (says, verdict) => {
-      const detail = verdict && typeof verdict === 'string' ? verdict : `the check returns ${String(verdict)}`;
-      if (verdict !== true)
-        breaches.push({ invariant: says, says, subject: tenant ?? '', detail, needsWorkload: true });
-    });
-    await askEach(this.#workload.sometimes, (says, hasHappened) => {
-      this.sometimes[says] = (this.sometimes[says] ?? 0) + Number(Boolean(hasHappened));
-    });
+    }
     return breaches;
   }
 
@@ -185,9 +206,10 @@ class WorkloadRun implements DriverRun<Visit> {
       deliver: (path, body, headers = {}) =>
         ask('POST', path, () => ({ raw: { body: Buffer.from(body), headers: inLowerCase(headers) } })),
       now: () => this.#simulation.clock.now(),
-      sleep: (time) => {
+      sleep: async (time) => {
         const ms = typeof time === 'number' ? time : toMilliseconds(time, 'a sleep');
-        return this.#clients.sleep(ms < LONG_SLEEP_MS ? ms : ms + between(lateness, 0, MOST_LATENESS_MS), id);
+        await this.#clients.sleep(ms, id);
+        if (ms >= LONG_SLEEP_MS) await this.#clients.sleep(drawLatenessMs(this.#simulation, id, lateness), id);
       },
     };
   }

@@ -61,7 +61,7 @@ export class RebuildReconciler implements Rebuildable<Comparison> {
     const stored = await catalogues.own();
     if (!isEmpty(stored)) checkIndexes(view, stored);
     const ready = new AbortController();
-    this.#onReady = () => ready.abort();
+    this.#onReady = () => ready.abort('ready');
     if (stored.live !== undefined) await this.#consume(true);
     this.worker.start();
     await runtime.clock.sleep(START_WAIT_MS, ready.signal);
