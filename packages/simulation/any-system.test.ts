@@ -198,7 +198,7 @@ test('a service stays away for days, and its users wait for it', async () => {
     { kind: 'away', at: 0, absentee: 'desk', awayMs: 2 * 86_400_000 },
   ]);
   expect([breaches, Math.round(waitedMs[0]! / 86_400_000)]).toEqual([[], 2]);
-  expect(story.filter((line) => line.endsWith(' pass'))).toHaveLength(1);
+  expect(story).toContain('2 d pass');
 });
 
 test('a fault can wait for a deadline, days later', async () => {

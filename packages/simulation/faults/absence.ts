@@ -16,6 +16,8 @@ const FIRST_JUMP_MS = 10_000;
 const JUMP_GROWTH = 3;
 /** After this many jumps, a visit with a short sleep is taken to poll, and holds up no further jump. */
 const PATIENT_JUMPS = 5;
+/** Retries have become rare by the end of an absence, so the clocks jump over the waits of a command and of its saga. */
+const BACKOFFS_MS = [30_000, 30_000, 300_000];
 /** An absence is cut short after this many jumps, as a frequent schedule would need. */
 const MOST_JUMPS = 100;
 
@@ -47,14 +49,19 @@ export class Absence {
     const { absentee, until } = this.#away;
     const { clock, activeFaults, trace } = this.#simulation;
     if (isPort(absentee)) activeFaults.takeDown(absentee);
-    for (let jumps = 0; jumps < MOST_JUMPS && clock.now() < until; jumps += 1) {
-      this.#jump(Math.min(until - clock.now(), FIRST_JUMP_MS * JUMP_GROWTH ** jumps), jumps >= PATIENT_JUMPS);
-      await runUntil(this.#simulation, timeLimit(this.#simulation, BETWEEN_JUMPS_MS));
-    }
+    for (let jumps = 0; jumps < MOST_JUMPS && clock.now() < until; jumps += 1)
+      await this.#pass(Math.min(until - clock.now(), FIRST_JUMP_MS * JUMP_GROWTH ** jumps), jumps >= PATIENT_JUMPS);
     if (isPort(absentee)) activeFaults.heal(absentee);
     else this.#supervisor.startServices();
     trace.tell(() => ({ kind: 'fault', text: `${absentee.replace('port:', '')} is back` }));
     await this.#redrive();
+    await this.#pass(0, true);
+    for (const ms of BACKOFFS_MS) await this.#pass(ms, true);
+  }
+
+  async #pass(mostMs: number, passesPolls: boolean): Promise<void> {
+    this.#jump(mostMs, passesPolls);
+    await runUntil(this.#simulation, timeLimit(this.#simulation, BETWEEN_JUMPS_MS));
   }
 
   /** Jumps by up to `mostMs`, and stops at each time that a saga, a schedule or a visit waits for. */
