@@ -18,7 +18,7 @@ const JUMP_GROWTH = 3;
 const PATIENT_JUMPS = 5;
 /** Retries have become rare by the end of an absence, so the clocks jump over the waits of a command and of its saga. */
 const BACKOFFS_MS = [30_000, 30_000, 300_000];
-/** An absence is cut short after this many jumps, as a frequent schedule would need. */
+/** An absence is cut short after this many jumps, which a frequent schedule or visit can use up. */
 const MOST_JUMPS = 100;
 
 /** Keeps a service or port away for hours or days, while the rest of the system goes on. */
@@ -53,7 +53,8 @@ export class Absence {
       await this.#pass(Math.min(until - clock.now(), FIRST_JUMP_MS * JUMP_GROWTH ** jumps), jumps >= PATIENT_JUMPS);
     if (isPort(absentee)) activeFaults.heal(absentee);
     else this.#supervisor.startServices();
-    trace.tell(() => ({ kind: 'fault', text: `${absentee.replace('port:', '')} is back` }));
+    const early = clock.now() < until ? ` early, since the clocks have jumped ${MOST_JUMPS} times` : '';
+    trace.tell(() => ({ kind: 'fault', text: `${absentee.replace('port:', '')} is back${early}` }));
     await this.#redrive();
     await this.#pass(0, true);
     for (const ms of BACKOFFS_MS) await this.#pass(ms, true);

@@ -188,11 +188,10 @@ function injectPoisonRecord(
       const view = rebuildable.find((each) => each.service === service) ?? rebuildable[0];
       return void (view && scheduler.after(2 * PARKING_DELAY_US, () => operators.rebuild(view.path)));
     }
-    activeFaults.arm(machine, {
-      ...crash,
-      effect: 'crash-after',
-      inject: () => supervisor.crash(replica, { silent: false, downMs: 300 }),
-    });
+    const inject = () => supervisor.crash(replica, { silent: false, downMs: 300 });
+    const arm = () => activeFaults.arm(machine, { ...crash, effect: 'crash-after', inject });
+    if (crash.operation) activeFaults.poisonRecords.afterBatch(arm);
+    else arm();
   });
   scheduler.after(ms * 500, () => operators.redrive(group));
   healAfter(simulation, ms, `${kind} ${fault.of} of ${group}`, () => {

@@ -27,6 +27,7 @@ export class PoisonRecords {
   readonly #ever = new Set<string>();
   /** The keys that were parked legitimately, as pairs of consumer group and key. */
   readonly #parked = new Set<string>();
+  #afterBatch: (() => void)[] = [];
 
   constructor(services: readonly DeclaredService[]) {
     this.#services = services;
@@ -68,6 +69,22 @@ export class PoisonRecords {
     }
     const isNewer = hits.some(({ as }) => as !== 'bug');
     return { ...holder, envelope: { ...envelope, type: isNewer ? `${type}${FUTURE_VERSION}` : type } };
+  }
+
+  /** Runs `task` once the batch that is being read now has been handled, its poisoned records parked. */
+  afterBatch(task: () => void): void {
+    this.#afterBatch.push(task);
+  }
+
+  /** Hands a batch to `consume` as the service sees it. */
+  consume<Holder extends { envelope: Envelope }>(
+    { service, machine, batch }: { service: string; machine: string; batch: Holder[] },
+    consume: (batch: Holder[]) => Promise<void>,
+  ): Promise<void> {
+    this.#afterBatch = [];
+    const seen = batch.map((each) => this.read(service, machine, each));
+    const tasks = this.#afterBatch.splice(0);
+    return tasks.length === 0 ? consume(seen) : consume(seen).then(() => tasks.forEach((task) => task()));
   }
 
   /** Whether a bug hits a write to the stream of a saga. @param causes ids of the messages that led to the write. */

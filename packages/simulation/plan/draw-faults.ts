@@ -280,15 +280,20 @@ export function drawQuestionFaults(random: Random, replicas: Replicas, { asked }
   });
 }
 
-/** Draws the poison records of a plan. About half of the seeds have none. */
+/** Draws the poison records of a plan. */
 export function drawPoisonRecords(random: Random, { groups }: FaultTargets): Fault[] {
   const parking = groups.filter(({ parks }) => parks);
-  const count = parking.length === 0 || chance(random, 0.5) ? 0 : between(random, 1, 3);
+  const count = parking.length === 0 ? 0 : drawPoisonCount(random);
   return Array.from({ length: count }, () => {
     const { name: group, ofSaga } = oneOf(random, parking);
     const as = ofSaga && chance(random, 0.4) ? 'bug' : 'its-type';
     return drawPoisonRecord(random, { at: drawInstant(random), group, of: between(random, 1, 6), as });
   });
+}
+
+/** Draws how many records a seed poisons: none in half of the seeds, and many in some. */
+export function drawPoisonCount(random: Random): number {
+  return chance(random, 0.5) ? 0 : between(random, 1, oneOf(random, [3, 3, 10]));
 }
 
 /** Adds how long a poison record lasts, and whether a crash follows it. */

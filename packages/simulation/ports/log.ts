@@ -30,8 +30,8 @@ export function faultyLog(simulation: Simulation, process: SimulatedProcess, ser
     wakeup: simulation.wakeups.forProcess(process),
     wrapStore: (store) => faultyGroupStore(withCommitCheck(simulation, store), callPort),
   });
-  const asRead = (record: LogRecord) =>
-    simulation.activeFaults.poisonRecords.read(service, process.machine.name, record);
+  const { poisonRecords } = simulation.activeFaults;
+  const asRead = (record: LogRecord) => poisonRecords.read(service, process.machine.name, record);
   return {
     features: log.features,
     ...faultyMethods(callPort, log, operations),
@@ -51,7 +51,7 @@ export function faultyLog(simulation: Simulation, process: SimulatedProcess, ser
           log.subscribe(subscription, (batch) =>
             deliver(process, {
               operation: handleOperation,
-              work: () => consume(batch.map(asRead)),
+              work: () => poisonRecords.consume({ service, machine: process.machine.name, batch }, consume),
               about: () => describeBatch(subscription.group, batch),
               onLostAnswer: () => Promise.reject(logErrors.error('log-unavailable', 'the position was not committed')),
             }),

@@ -80,7 +80,7 @@ function createInterceptor(
   const callPort = createPortCaller(process);
   const target = leadsOutside(port) ? (`port:${port.name}` as const) : databaseOf(service, needs.store);
   const isTold = trace.moments !== undefined && port !== viewStore;
-  const check = () => driven?.checkAlways?.();
+  const check = () => void (port !== viewStore && driven?.checkAlways?.());
   return ({ method, args, isAsync, invoke }) => {
     if (method === 'close') return invoke();
     const operation = portOperation(target, method, port.errors);
@@ -96,7 +96,7 @@ function createInterceptor(
           args: given,
           result: text,
         }));
-      if (port !== viewStore) result.then(check, check);
+      if (driven?.checkAlways) result.then(check, check);
       if (isTold)
         result.then(
           (value) => say(value === undefined ? '' : `→ ${formatValue(value, 60)}`),
@@ -107,7 +107,7 @@ function createInterceptor(
     const name = `${port.name}.${method}`;
     if (isAsync || promising.has(name)) return callPort(operation, () => tell(given, toPromise(invoke)));
     const result = invoke();
-    if (!(result instanceof Promise)) return result;
+    if (!(result instanceof Promise)) return (check(), result);
     // Only this first call reveals that the method returns a promise. It has taken effect, so it cannot be refused.
     promising.add(name);
     tell(given, result).catch(() => undefined);

@@ -19,7 +19,7 @@ export interface DriverRun<S extends Step = Step> {
   setUp(): void;
   perform(step: S): void;
   /** Runs the driver's checks that must hold at every moment. It is called after each call of a user-defined port. */
-  checkAlways?(): void;
+  readonly checkAlways?: (() => void) | undefined;
   /** Runs the driver's own checks once the system has settled. Virtual time passes meanwhile. */
   findBreaches(): Promise<Breach[]>;
   /** Ids that clients were told are accepted, for the ledger. */

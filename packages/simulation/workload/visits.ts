@@ -71,6 +71,7 @@ export function driverOf(workload: PlayedWorkload): Driver<Visit> {
 
 class WorkloadRun implements DriverRun<Visit> {
   readonly sometimes: Record<string, number> = {};
+  readonly checkAlways: (() => void) | undefined;
   readonly #workload: PlayedWorkload;
   readonly #simulation: Simulation;
   readonly #clients: Clients;
@@ -81,6 +82,7 @@ class WorkloadRun implements DriverRun<Visit> {
     this.#workload = workload;
     this.#simulation = simulation;
     this.#clients = clients;
+    this.checkAlways = workload.always && (() => this.#checkAlways());
     const { tenants } = simulation.system;
     this.#tenants = playedTenants(tenants);
     this.#watch = tenants && new TenantWatch(simulation, tenants);
@@ -108,19 +110,22 @@ class WorkloadRun implements DriverRun<Visit> {
     return [...(leaks ?? []), ...checked];
   }
 
-  checkAlways(): void {
-    const { always } = this.#workload;
-    if (!always) return;
+  #checkAlways(): void {
+    for (const tenant of this.#tenants) void this.#judgeAlways(tenant);
+  }
+
+  /** Reports the first breach of each check that must always hold. */
+  async #judgeAlways(tenant: string | undefined): Promise<void> {
     const { breaches } = this.#simulation;
-    const isNew = (breach: Breach) => !breaches.some(({ invariant }) => invariant === breach.invariant);
-    for (const tenant of this.#tenants)
-      void this.#judge(always, tenant).then((found) => breaches.push(...found.filter(isNew)));
+    const found = await this.#judge(this.#workload.always, tenant);
+    breaches.push(...found.filter((each) => !breaches.some(({ invariant }) => invariant === each.invariant)));
   }
 
   async #check(tenant: string | undefined): Promise<Breach[]> {
-    const { checks, always, sometimes } = this.#workload;
+    const { checks, sometimes } = this.#workload;
+    await this.#judgeAlways(tenant);
     return [
-      ...(await this.#judge({ ...always, ...checks }, tenant)),
+      ...(await this.#judge(checks, tenant)),
       ...(await this.#askEach(sometimes, tenant, (says, hasHappened) => {
         this.sometimes[says] = (this.sometimes[says] ?? 0) + Number(Boolean(hasHappened));
         return undefined;
@@ -128,7 +133,7 @@ class WorkloadRun implements DriverRun<Visit> {
     ];
   }
 
-  #judge(checks: Checks<boolean | string>, tenant: string | undefined): Promise<Breach[]> {
+  #judge(checks: Checks<boolean | string> | undefined, tenant: string | undefined): Promise<Breach[]> {
     return this.#askEach(checks, tenant, (says, verdict) => {
       if (verdict === true) return undefined;
       const detail = verdict && typeof verdict === 'string' ? verdict : `the check returns ${String(verdict)}`;

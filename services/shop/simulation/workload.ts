@@ -1,5 +1,5 @@
 import type { Random } from '@tradewind/chassis/random.ts';
-import { drawPoisonRecord } from '@tradewind/simulation/plan/draw-faults.ts';
+import { drawPoisonCount, drawPoisonRecord } from '@tradewind/simulation/plan/draw-faults.ts';
 import { between, chance, drawInstant, oneOf, shuffle, weighted } from '@tradewind/simulation/plan/draw.ts';
 import type { Fault } from '@tradewind/simulation/plan/faults.ts';
 
@@ -140,7 +140,7 @@ const POISONED_EVENT_TYPES = {
 /** Draws poison records, each for an order that is placed at about the same time. About half of the seeds get none. */
 export function drawPoisonedOrders(random: Random, steps: WorkloadStep[]): Fault[] {
   const placed = steps.filter((step) => step.type === 'place');
-  return Array.from({ length: chance(random, 0.5) ? 0 : between(random, 1, 3) }, () => {
+  return Array.from({ length: drawPoisonCount(random) }, () => {
     const group = oneOf(random, ['orders.saga', 'order-history'] as const);
     const { order, at } = oneOf(random, placed);
     const as = group === 'orders.saga' && chance(random, 0.4) ? 'bug' : oneOf(random, POISONED_EVENT_TYPES[group]);
