@@ -169,6 +169,8 @@ function injectDependencyFault(fault: DependencyFault, means: FaultContext): voi
 
 /** About the time from reading the first poison record to parking it. */
 const PARKING_DELAY_US = 15_000;
+/** A process commits the offsets of all its partitions at one moment. They have taken effect after this time. */
+const COMMITS_TAKE_US = 5_000;
 
 /** Injects a poison record. A simulated person redrives it too early, and again after the upgrade that fixes it. */
 function injectPoisonRecord(
@@ -189,9 +191,9 @@ function injectPoisonRecord(
       return void (view && scheduler.after(2 * PARKING_DELAY_US, () => operators.rebuild(view.path)));
     }
     const inject = () => supervisor.crash(replica, { silent: false, downMs: 300 });
-    const arm = () => activeFaults.arm(machine, { ...crash, effect: 'crash-after', inject });
-    if (crash.operation) activeFaults.poisonRecords.afterBatch(arm);
-    else arm();
+    if (!crash.operation) return activeFaults.arm(machine, { ...crash, effect: 'crash-after', inject });
+    const injectSoon = () => void scheduler.after(COMMITS_TAKE_US, inject);
+    activeFaults.poisonRecords.afterBatch(() => activeFaults.arm(machine, { ...crash, effect: 'stalls', inject: injectSoon }));
   });
   scheduler.after(ms * 500, () => operators.redrive(group));
   healAfter(simulation, ms, `${kind} ${fault.of} of ${group}`, () => {

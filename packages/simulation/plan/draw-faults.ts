@@ -312,5 +312,5 @@ export function drawPoisonRecord(
 function drawCrashAfterPoison(random: Random): NonNullable<PoisonRecordFault['crash']> {
   return chance(random, 0.5)
     ? { calls: between(random, 1, 6) }
-    : { calls: between(random, 1, 2), operation: 'log.commit' };
+    : { calls: 1, operation: 'log.commit' };
 }

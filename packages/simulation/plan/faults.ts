@@ -91,7 +91,7 @@ export type Fault = { at: number; afterDeadlineMs?: number } & UntimedFault;
 /**
  * A fault in which, for `ms`, a consumer group's service cannot handle the events of one saga or aggregate: either the
  * events of one type have a version that the service does not know yet, or a bug hits all of them. With `crash`, the
- * process that reads the first such record crashes `crash.calls` port calls later, or that many offset commits after its batch. Without `crash`,
+ * process that reads the first such record crashes `crash.calls` port calls later, or just after the offset commits that follow its batch. Without `crash`,
  * the group's leases end soon after, and a view is rebuilt meanwhile.
  */
 export interface PoisonRecordFault {
