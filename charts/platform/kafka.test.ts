@@ -95,6 +95,16 @@ describeWith('helm', () => {
     });
   });
 
+  test.each([
+    [true, ['kafka']],
+    [false, []],
+  ])('with kafka.keep=%s, the NetworkPolicies that outlive the release are %j', (keep, names) => {
+    const kept = renderManifests([], '--set', `kafka.keep=${keep}`).filter(
+      ({ kind, metadata }) => kind === 'NetworkPolicy' && metadata.annotations?.['helm.sh/resource-policy'] === 'keep',
+    );
+    expect(kept.map(({ metadata }) => metadata.name)).toEqual(names);
+  });
+
   test('what outlives the release keeps its passwords: a Secret of Strimzi goes with its user', () => {
     const kept = (manifests: Manifest[]) =>
       Object.entries(

@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (638729ad). Put your changes into a file of values.
+# Written by `tradewind generate` (f671d9ef). Put your changes into a file of values.
 
 # -- The only entry for clients. It also serves the console, which hands an operator's token to whoever may forward a port: set `settings.CONSOLE_URL` to "" in production. This and the following services take the values of charts/service.
 # @default -- its dependencies
@@ -301,7 +301,7 @@ kafka:
   enabled: true
   # -- Version of Kafka; Strimzi's operator must support it.
   version: 4.3.1
-  # -- Number of nodes, one or three; each is broker and controller.
+  # -- Number of nodes, one or three; each is broker and controller. Fewer than run are refused.
   brokers: 1
   # -- Storage; without a class, the cluster's default.
   storage: { size: 2Gi, className: "" }
@@ -334,7 +334,7 @@ kafka:
   minInSyncReplicas: 1
   # -- Namespace of Strimzi's operator, which reaches the brokers.
   operatorNamespace: strimzi
-  # -- Whether Kafka, its topics and its users with their passwords stay when the release is uninstalled, as the volumes of the other servers do.
+  # -- Whether Kafka, its NetworkPolicy, its topics and its users with their passwords stay when the release is uninstalled, as the volumes of the other servers do.
   keep: true
   # -- Whether Kafka's listener lists the clients that may reach it. Otherwise Strimzi's operator opens it to every pod in the cluster, despite this chart's own policy,
   # unless it is told to make no policies (its `generateNetworkPolicy: false`), as `make addons` does.

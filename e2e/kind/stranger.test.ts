@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { resolveCluster } from '@tradewind/kubernetes/kubectl/cluster.ts';
-import { kubectl } from '@tradewind/kubernetes/kubectl.ts';
 import { runJob } from '@tradewind/kubernetes/job/run.ts';
 import { serviceNames } from '../../test/shop-processes.ts';
+import { connectAsStranger, platformImage, PROBE } from './harness/stranger.ts';
 
 const cluster = resolveCluster('kind', process.env);
 const { namespace } = cluster;
@@ -15,48 +15,6 @@ const servers = [...at('postgres', 5432), ...at('rabbitmq', 5671, 15671), ...at(
 const traces = [...at('collector', OTLP), ...at('console-headless', OTLP)];
 const everything = [...SERVICES.flatMap((name) => at(name, HTTP, ADMIN)), ...traces, ...servers];
 
-/** A script that prints, as JSON, which of its arguments accept a connection. */
-const PROBE = `
-  const { connect } = require('node:net');
-  const open = (target) => new Promise((resolve) => {
-    const [host, port] = target.split(':');
-    const socket = connect({ host, port: Number(port), timeout: 4000 });
-    const end = (is) => () => { socket.destroy(); resolve(is ? target : undefined); };
-    socket.on('connect', end(true)).on('timeout', end(false)).on('error', end(false));
-  });
-  Promise.all(process.argv.slice(1).map(open)).then((all) => console.log(JSON.stringify(all.filter(Boolean))));
-`;
-
-/** Connects from a pod in another namespace, which no network policy of the platform selects. */
-async function fromAStranger(targets: string[]): Promise<string[]> {
-  const name = `stranger-${Date.now().toString(36)}`;
-  const spec = {
-    restartPolicy: 'Never',
-    automountServiceAccountToken: false,
-    enableServiceLinks: false,
-    containers: [
-      {
-        name: 'stranger',
-        image: 'tradewind/platform:dev',
-        imagePullPolicy: 'IfNotPresent',
-        args: ['-e', PROBE, ...targets],
-      },
-    ],
-  };
-  const elsewhere = { ...cluster, namespace: 'default' };
-  await kubectl(
-    elsewhere,
-    ['create', '--filename', '-'],
-    JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name }, spec }),
-  );
-  try {
-    await kubectl(elsewhere, ['wait', `pod/${name}`, '--for=jsonpath={.status.phase}=Succeeded', '--timeout=90s']);
-    return JSON.parse(await kubectl(elsewhere, ['logs', name])) as string[];
-  } finally {
-    await kubectl(elsewhere, ['delete', 'pod', name, '--wait=false']);
-  }
-}
-
 async function fromAJobOf(cronJob: string, targets: string[]): Promise<string[]> {
   const lines: string[] = [];
   expect(await runJob(cluster, { cronJob, args: ['-e', PROBE, ...targets], onLine: (text) => lines.push(text) })).toBe(
@@ -66,7 +24,7 @@ async function fromAJobOf(cronJob: string, targets: string[]): Promise<string[]>
 }
 
 test('a pod from elsewhere reaches no service and no server', async () => {
-  expect(await fromAStranger(everything)).toEqual([]);
+  expect(await connectAsStranger(cluster, await platformImage(cluster), everything)).toEqual([]);
 });
 
 test('who is to reach a server does, and no more', async () => {

@@ -4,6 +4,14 @@
 {{- $kafka := .Values.kafka }}
 {{- $authentication := .Values.global.kafka.authentication | default "scram-sha-512" }}
 {{- if ne $authentication "scram-sha-512" }}{{ fail (printf "global.kafka.authentication is %s, but the chart's own Kafka takes only scram-sha-512: set kafka.enabled to false, and global.kafka.brokers to yours" $authentication) }}{{ end }}
+{{- $running := dict }}
+{{- if .Capabilities.APIVersions.Has "kafka.strimzi.io/v1" }}
+{{- $running = lookup "kafka.strimzi.io/v1" "KafkaNodePool" .Release.Namespace "brokers" | default dict }}
+{{- end }}
+{{- $size := dig "spec" "replicas" 0 $running | int }}
+{{- if gt $size (int $kafka.brokers) }}
+{{- fail (printf "kafka.brokers is %d, but Kafka has %d brokers, and its controllers would lose their majority: set kafka.brokers to %d" (int $kafka.brokers) $size $size) }}
+{{- end }}
 {{- if gt (int $kafka.replication) (int $kafka.brokers) }}{{ fail "kafka.replication is more than kafka.brokers" }}{{ end }}
 {{- if gt (int $kafka.minInSyncReplicas) (int $kafka.replication) }}{{ fail "kafka.minInSyncReplicas is more than kafka.replication: nothing could be written" }}{{ end }}
 apiVersion: kafka.strimzi.io/v1
@@ -57,6 +65,9 @@ metadata:
     {{- include "platform.strimziLabels" (list . "kafka") | nindent 4 }}
     strimzi.io/cluster: {{ $cluster }}
   {{- include "platform.kafkaKeep" . | nindent 2 }}
+    {{- if and $kafka.keep .Values.global.networkPolicy.enabled }}
+    tradewind.dev/keeps-network-policy: "true"
+    {{- end }}
 spec:
   replicas: {{ $kafka.brokers }}
   roles: [controller, broker]
@@ -85,12 +96,13 @@ spec:
 {{- include "platform.topicsAndUsers" . }}
 {{- if .Values.global.networkPolicy.enabled }}
 ---
-# These rules add to any NetworkPolicies that Strimzi's operator creates.
+# These rules add to any NetworkPolicies that Strimzi's operator creates. They stay for as long as the brokers do.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   name: kafka
   labels: {{- include "platform.labels" (list . "kafka") | nindent 4 }}
+  {{- include "platform.kafkaKeep" . | nindent 2 }}
 spec:
   podSelector:
     matchLabels: { strimzi.io/cluster: {{ $cluster }}, strimzi.io/name: {{ $cluster }}-kafka }
@@ -122,6 +134,19 @@ spec:
     {{- with .Values.global.networkPolicy.egress }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
+{{- else if dig "metadata" "annotations" "tradewind.dev/keeps-network-policy" "" $running }}
+---
+# Helm deletes no kept resource, not even in the upgrade that switches NetworkPolicies off. That upgrade therefore makes the policy
+# select no pod, and the next upgrade deletes the policy.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: kafka
+  labels: {{- include "platform.labels" (list . "kafka") | nindent 4 }}
+spec:
+  podSelector:
+    matchLabels: { tradewind.dev/no-pod: "true" }
+  policyTypes: [Ingress, Egress]
 {{- end }}
 {{- if and $kafka.metrics .Values.global.monitoring.enabled }}
 {{- $labels := include "platform.labels" (list . "kafka") | replace "component: server" "component: metrics" }}

@@ -9,10 +9,11 @@ const WAIT = ['--wait', '--timeout', '5m'];
 
 /**
  * Runs helm.
+ * @param input for its standard input.
  * @returns its output.
  * @throws Error with helm's message
  */
-function helm({ context, namespace }: Cluster, args: string[]): Promise<string> {
+function helm({ context, namespace }: Cluster, args: string[], input?: string): Promise<string> {
   return new Promise((resolve, reject) => {
     execFile(
       'helm',
@@ -22,7 +23,7 @@ function helm({ context, namespace }: Cluster, args: string[]): Promise<string> 
         if (error) reject(new Error(stderr.trim() || error.message, { cause: error }));
         else resolve(stdout);
       },
-    );
+    ).stdin?.end(input);
   });
 }
 
@@ -37,6 +38,20 @@ export async function upgrade(cluster: Cluster, values: string[]): Promise<strin
     ...values.flatMap((value) => ['--set', value]),
     ...WAIT,
   ]);
+}
+
+/** Uninstalls the release. @returns a function that installs it again with the same values, and waits for its pods */
+export async function uninstall(cluster: Cluster): Promise<() => Promise<void>> {
+  const values = await helm(cluster, ['get', 'values', RELEASE, '--output', 'yaml']);
+  await helm(cluster, ['dependency', 'build', CHART]);
+  await helm(cluster, ['uninstall', RELEASE, ...WAIT]);
+  return async () => void (await helm(cluster, ['install', RELEASE, CHART, '--values', '-', ...WAIT], values));
+}
+
+/** Renders an installation with the chart's defaults, which looks up what the namespace has, and changes nothing. */
+export async function tryInstall(cluster: Cluster): Promise<void> {
+  await helm(cluster, ['dependency', 'build', CHART]);
+  await helm(cluster, ['install', RELEASE, CHART, '--dry-run=server']);
 }
 
 /** Brings the operator's CRD up to date. Helm 4 owns the fields of a CRD that it installed, hence the force. */

@@ -45,13 +45,16 @@ export async function loadArtifacts(target: SkaffoldTarget, tags: Tags): Promise
 }
 
 /**
- * Returns the pipeline that `skaffold dev` runs. If the existing release has three RabbitMQ nodes, values-failures.yaml
- * is added, so that its brokers and their data stay.
+ * Returns the pipeline that `skaffold dev` runs. If three RabbitMQ nodes or three Kafka brokers run,
+ * values-failures.yaml is added, since the chart refuses fewer.
  */
 export async function pipelineFor(target: SkaffoldTarget): Promise<Pipeline> {
   const config = pipeline();
   const replicas = ['--ignore-not-found', '--output', 'jsonpath={.spec.replicas}'];
-  if ((await kubectl(target, ['get', 'statefulset', 'rabbitmq', ...replicas])) === '3')
+  const sizes = ['statefulset/rabbitmq', 'kafkanodepool/brokers'].map((each) =>
+    kubectl(target, ['get', each, ...replicas]),
+  );
+  if ((await Promise.all(sizes)).includes('3'))
     config.deploy.helm.releases[0]?.valuesFiles?.unshift('charts/platform/values-failures.yaml');
   return config;
 }

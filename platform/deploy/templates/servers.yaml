@@ -66,7 +66,7 @@ kafka:
   enabled: true
   # -- Version of Kafka; Strimzi's operator must support it.
   version: 4.3.1
-  # -- Number of nodes, one or three; each is broker and controller.
+  # -- Number of nodes, one or three; each is broker and controller. Fewer than run are refused.
   brokers: 1
   # -- Storage; without a class, the cluster's default.
   storage: { size: 2Gi, className: "" }
@@ -99,7 +99,7 @@ kafka:
   minInSyncReplicas: 1
   # -- Namespace of Strimzi's operator, which reaches the brokers.
   operatorNamespace: strimzi
-  # -- Whether Kafka, its topics and its users with their passwords stay when the release is uninstalled, as the volumes of the other servers do.
+  # -- Whether Kafka, its NetworkPolicy, its topics and its users with their passwords stay when the release is uninstalled, as the volumes of the other servers do.
   keep: true
   # -- Whether Kafka's listener lists the clients that may reach it. Otherwise Strimzi's operator opens it to every pod in the cluster, despite this chart's own policy,
   # unless it is told to make no policies (its `generateNetworkPolicy: false`), as `make addons` does.
