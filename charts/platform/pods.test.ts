@@ -28,6 +28,17 @@ describeWith('helm', () => {
       expect(containerOf(manifests, kind, name)).toMatchObject({ resources: { requests: { cpu } } });
   });
 
+  test.each([
+    ['nothing', {}, '900000'],
+    ['settings', { 'orders.settings.START_WITHIN_MS': 5 }, '5'],
+    ['global.env', { 'global.env': [variable('START_WITHIN_MS', '5')] }, '5'],
+    ['envFrom', { 'global.envFrom': [{ configMapRef: { name: 'mine' } }] }, undefined],
+  ])('a service waits long for its servers, unless the values say how long: by %s', (_, values, withinMs) => {
+    const { env = [] } = containerOf(renderManifests([], ...valueArguments(values)));
+    expect(env.find(({ name }) => name === 'START_WITHIN_MS')?.value).toBe(withinMs);
+    expect(env).toContainEqual(variable('ON_START_REFUSED', 'wait'));
+  });
+
   test("a free variable reaches services and jobs, each once: the service's own before the chart's, that before one for all", () => {
     const manifests = renderManifests(
       [],

@@ -60,6 +60,12 @@ export const processConfig = {
     .default('info')
     .describe('Lowest level that is logged, as JSON lines on standard error'),
   START_WITHIN_MS: milliseconds.default(60_000).describe('How long the start retries while a server does not answer'),
+  ON_START_REFUSED: z
+    .enum(['exit', 'wait'])
+    .default('exit')
+    .describe(
+      'With `wait`, the start also retries while a server refuses the user or lacks a topic, as it does until an installation has created them',
+    ),
   EVENT_LOOP_SAMPLE_MS: milliseconds
     .refine((ms) => ms > 0, 'must be 1 or more')
     .default(10)

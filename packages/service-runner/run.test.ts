@@ -159,3 +159,12 @@ test('a server that refuses is one line and exit 2; one that does not answer is 
   );
   await drop();
 });
+
+test('with ON_START_REFUSED=wait, a refusal is logged with its cause until the time is over, and then is exit 2', async () => {
+  const { url, drop } = await testDatabase();
+  const DATABASE_URL = url.replace(/\/test_\w+/, '/nowhere');
+  const toy = play({ DATABASE_URL, ON_START_REFUSED: 'wait', START_WITHIN_MS: '3000' });
+  expect(await toy.ended).toBe(2);
+  expect(toy.said().err).toMatch(/"code":"server-refused","reason":"PostgreSQL, database nowhere .*"waiting"/);
+  await drop();
+});

@@ -124,7 +124,10 @@ function createComponents<M extends RunnableService>({
   const host = listenHost(settings);
   const levels = new LogLevels(clock);
   levels.add(name, runtime.logger);
-  const resources = new ServiceResources(name, runtime, createRetryWindow(settings.START_WITHIN_MS, runtime));
+  const resources = new ServiceResources(name, runtime, {
+    ...createRetryWindow(settings.START_WITHIN_MS, runtime),
+    waitsOnRefusal: settings.ON_START_REFUSED === 'wait',
+  });
   const proof = readCallerVerification(settings, runtime);
   const shared = file === undefined ? undefined : new SharedPort({ port, host, file, ...runtime });
   let state: 'starting' | 'standby' | 'up' | 'draining' = 'starting';
@@ -193,7 +196,7 @@ function createComponents<M extends RunnableService>({
       name: 'service',
       async start() {
         service = await open(resources);
-        await service.start();
+        await service.start((what, step) => resources.retry(what, step));
         limited = service.handler
           ? undefined
           : limitLoad(verifyCallers(createServiceHandler(service, runtime), proof, runtime), clock);

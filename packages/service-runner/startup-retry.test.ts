@@ -1,5 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
+import { logErrors } from '@tradewind/log/port.ts';
+import { tasksErrors } from '@tradewind/tasks/port.ts';
 import { VirtualClock } from '../../test/virtual-clock.ts';
 import { startupErrors } from './errors.ts';
 import { retryUntilOpen } from './startup-retry.ts';
@@ -46,4 +48,18 @@ test('retries end with their window, and at once if the server refuses', async (
     ),
   ).rejects.toMatchObject({ message: 'not you' });
   expect(tries).toBe(1);
+});
+
+test.each([
+  startupErrors.error('server-refused'),
+  logErrors.error('log-credentials-refused'),
+  logErrors.error('log-forbidden'),
+  tasksErrors.error('tasks-credentials-refused'),
+  tasksErrors.error('tasks-forbidden'),
+])('a start that waits on refusals outwaits $code, and ends with that error if it stays', async (refusal) => {
+  const patient = () => ({ ...retryWindow(1_000), waitsOnRefusal: true });
+  let tries = 0;
+  const open = () => ((tries += 1) < 3 ? Promise.reject(refusal) : Promise.resolve('open'));
+  expect(await retryUntilOpen('it', open, patient())).toBe('open');
+  await expect(retryUntilOpen('it', () => Promise.reject(refusal), patient())).rejects.toBe(refusal);
 });

@@ -11,6 +11,8 @@ export interface StartupRetryWindow {
   until: number;
   /** Aborting this signal ends the window at once. */
   signal: AbortSignal;
+  /** Whether the start also waits for a server that refuses it. */
+  waitsOnRefusal?: boolean;
 }
 
 /** Creates a retry window from now on; SIGTERM and SIGINT end it. */
@@ -27,24 +29,48 @@ const FIRST_DELAY_MS = 100;
 const MAX_DELAY_MS = 2_000;
 
 /**
+ * The errors of a server that runs, but does not have the service's user, rights, database, topics or exchanges yet. A
+ * client cannot tell that state from a wrong setting.
+ */
+const REFUSALS = [
+  'server-refused',
+  'log-credentials-refused',
+  'log-forbidden',
+  'topic-unknown',
+  'tasks-credentials-refused',
+  'tasks-forbidden',
+  'exchange-unknown',
+];
+
+/**
  * Opens a connection to a server, and retries while the server does not answer.
  * @param what is opened, for messages.
- * @throws CodedError `server-unreachable` when the retry window ends; any error that no retry would change.
+ * @throws CodedError `server-unreachable` or the server's refusal when the retry window ends; any error that no retry
+ * would change.
  */
 export async function retryUntilOpen<T>(
   what: string,
   open: () => Promise<T>,
-  { clock, logger, until, signal }: StartupRetryWindow,
+  { clock, logger, until, signal, waitsOnRefusal = false }: StartupRetryWindow,
 ): Promise<T> {
   for (let delay = FIRST_DELAY_MS; ; delay = Math.min(delay * 2, MAX_DELAY_MS)) {
     try {
       return await open();
     } catch (error) {
-      if (!(error instanceof CodedError && error.canRetry)) throw error;
-      if (signal.aborted || clock.elapsed() + delay > until)
-        throw startupErrors.error('server-unreachable', `${what} does not answer: ${error.message}`, { cause: error });
-      logger.warn({ what, reason: error.message }, 'waiting');
+      if (!isWorthWaiting(error, waitsOnRefusal)) throw error;
+      if (signal.aborted || clock.elapsed() + delay > until) throw toFinalError(what, error);
+      logger.warn({ what, code: error.code, reason: error.message }, 'waiting');
       await clock.sleep(delay, signal);
     }
   }
+}
+
+function isWorthWaiting(error: unknown, waitsOnRefusal: boolean): error is CodedError {
+  return error instanceof CodedError && (error.canRetry || (waitsOnRefusal && REFUSALS.includes(error.code)));
+}
+
+function toFinalError(what: string, error: CodedError): CodedError {
+  return error.canRetry
+    ? startupErrors.error('server-unreachable', `${what} does not answer: ${error.message}`, { cause: error })
+    : error;
 }

@@ -4,6 +4,7 @@
 {{- if eq .Values.workload "Deployment" -}}
 {{- $plain = dict "HOST" "0.0.0.0" "DUAL_STACK" "true" "PORT" "8080" "ADMIN_PORT" "9090" "DRAIN_MS" (toString .Values.drain.drainMs) "STOP_WITHIN_MS" (toString .Values.drain.stopWithinMs) -}}
 {{- end -}}
+{{- $plain = merge $plain (include "service.patience" . | fromJson) -}}
 {{- /* `tradewind serve` has no DUAL_STACK: its default is every address of both families. */ -}}
 {{- if eq .Chart.Name "oneDatabase" }}{{ $plain = omit $plain "HOST" "DUAL_STACK" }}{{ end -}}
 {{- range .Values.asks }}{{ $_ := set $plain (printf "%s_URL" (. | replace "-" "_" | upper)) (include "service.addressOf" (list $ .)) }}{{ end -}}
@@ -29,6 +30,20 @@
 {{- range $name, $value := .Values.settings }}{{ $_ := set $plain $name (include "service.text" $value) }}{{ end -}}
 {{- range $name, $value := $plain }}{{ if or (hasKey $.Values.secrets $name) (eq $value "") }}{{ $_ := unset $plain $name }}{{ end }}{{ end -}}
 {{ toJson $plain }}
+{{- end }}
+
+{{/*
+The variables by which a service outwaits the installation of its servers, as JSON. Unlike the chart's other variables they yield
+to `global.env`. A pod with `envFrom` gets no START_WITHIN_MS, which would hide a value from there.
+*/}}
+{{- define "service.patience" -}}
+{{- $patience := dict -}}
+{{- if and (eq .Values.workload "Deployment") (ne .Chart.Name "oneDatabase") -}}
+{{- $patience = dict "START_WITHIN_MS" "900000" "ON_START_REFUSED" "wait" -}}
+{{- end -}}
+{{- range .Values.global.env }}{{ $_ := unset $patience .name }}{{ end -}}
+{{- if include "service.envFrom" . }}{{ $_ := unset $patience "START_WITHIN_MS" }}{{ end -}}
+{{ toJson $patience }}
 {{- end }}
 
 {{/* The path under which clients reach the gateway, without a slash at its end. */}}

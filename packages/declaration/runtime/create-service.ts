@@ -66,10 +66,10 @@ export function createService(
     ...(declared.needs.store && { keysKept }),
     routes: routes.map((route) => pausable?.wrapRoute(route) ?? route),
     problems: Object.assign({}, ...created.map(({ problems }) => problems)) as Service['problems'],
-    async start() {
+    async start(retry = (_, step) => step()) {
       for (const warning of warningsIn(declared)) runtime.logger.warn({ code: 'declaration-doubtful' }, warning);
       if (declared.tenants && given.store) await checkStoredData(declared.name, declared.tenants, given.store);
-      await declareBrokers(declared, ports);
+      await declareBrokers(declared, ports, retry);
       if (pausable) running.push(await pausable.start());
       const agreesWithLog = pausable?.check.hold === undefined;
       const holdsLog = await ports.placeLog?.({ derivesEvents: partsOf !== undefined, agreesWithLog });
@@ -79,8 +79,8 @@ export function createService(
       const startParts = async () => {
         for (; waiting[0]; waiting.shift()) running.push(...((await waiting[0].start?.()) ?? []));
       };
-      if (pausable) running.push(await pausable.startParts(startParts));
-      else await startParts();
+      if (pausable) running.push(await retry('a server', () => pausable.startParts(startParts)));
+      else await retry('a server', startParts);
     },
     async stop() {
       while (running.length > 0) await running.pop()?.stop();
@@ -95,11 +95,15 @@ export function createService(
   };
 }
 
-async function declareBrokers(declared: DeclaredService, { log, tasks, partitions }: ServicePorts): Promise<void> {
+async function declareBrokers(
+  declared: DeclaredService,
+  { log, tasks, partitions }: ServicePorts,
+  retry: NonNullable<Parameters<Service['start']>[0]>,
+): Promise<void> {
   const topics = topicsOf(declared, partitions);
   const topology = taskTopologyOf(declared);
-  if (topics.length > 0) await log?.ensureTopics(topics);
-  if (topology.exchanges.length > 0) await tasks?.declare(topology);
+  if (log && topics.length > 0) await retry('the log', () => log.ensureTopics(topics));
+  if (tasks && topology.exchanges.length > 0) await retry('the work queue', () => tasks.declare(topology));
 }
 
 /**

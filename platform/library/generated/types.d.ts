@@ -865,8 +865,11 @@ declare module 'tradewind/chassis/service.ts' {
     correlatedBy?: string | undefined;
     /** How long the service keeps idempotency keys, for its OpenAPI document. Default `24h`. */
     keysKept?: string;
-    /** Subscribes and starts background work. Rejects if a port does not answer. */
-    start(): Promise<void>;
+    /**
+     * Subscribes and starts background work. Rejects if a port does not answer.
+     * @param retry runs each step that needs a server, and may repeat a step that fails. By default a step runs once.
+     */
+    start(retry?: <T>(what: string, step: () => Promise<T>) => Promise<T>): Promise<void>;
     /** Accepts no new work, finishes what is in progress, and releases leases. */
     stop(): Promise<void>;
     /** Ends pending long polls, so that they do not delay closing the service's port. */
