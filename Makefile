@@ -183,7 +183,7 @@ e2e-tickets: ## run examples/tickets from the tarball, kill it six times under l
 	@./scripts/install complete
 	@$(NODE) e2e/tickets/main.ts
 
-e2e-restore: ## under load, restore each database and then all from backups, lose the log, and recover each time: docs/operate/backups.md (TOPOLOGY=embedded|compose ONLY=orders,all LOAD=n)
+e2e-restore: ## under load, restore each database and then all from backups, lose the log, and recover each time: docs/operate/backups.md (TOPOLOGY=embedded|compose|kind ONLY=orders,all LOAD=n)
 	@./scripts/install complete
 	@$(NODE) e2e/restore/main.ts
 

@@ -26,10 +26,19 @@ const refuse = (why) => {
   process.exit(1);
 };
 
+/** Refuses a Lease that was written since its writer read it, or any Lease if `play.json` has `forbidsLeases`. */
+function admitLease({ metadata }) {
+  if (read('play.json').forbidsLeases) refuse('(Forbidden) leases are forbidden');
+  const there = existsSync(file('lease', metadata.name)) ? read(`lease-${metadata.name}.json`).metadata : {};
+  if (there.resourceVersion !== metadata.resourceVersion) refuse(verb === 'create' ? '(AlreadyExists)' : '(Conflict)');
+  metadata.resourceVersion = String(Number(metadata.resourceVersion ?? 0) + 1);
+}
+
 function create() {
   const given = JSON.parse(readFileSync(0, 'utf8'));
   for (const object of given.items ?? [given]) {
     object.metadata.uid = 'uid-1';
+    if (object.kind === 'Lease') admitLease(object);
     writeFileSync(file(object.kind.toLowerCase(), object.metadata.name), JSON.stringify(object));
   }
   print(given);

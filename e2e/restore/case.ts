@@ -1,3 +1,5 @@
+import type { Ended } from './command-line.ts';
+
 /** The shop's databases that have events. Each is named after its service. */
 export const STORES = ['customers', 'inventory', 'payments', 'orders'];
 
@@ -10,11 +12,13 @@ export interface Case<Site = never> {
   prepare(site: Site): Promise<() => Promise<void>>;
   /** An extra run of `recover` before the successful one: a dry run, or a run that is interrupted by this signal. */
   first?: 'dry-run' | 'SIGINT' | 'SIGKILL';
+  /** Wraps the successful run of `recover`, for a case that does more at that time. */
+  recover?(site: Site, run: () => Promise<Ended>): Promise<Ended>;
   /** Whether the case must lead to a saga that is lost and compensated. */
   losesSagas?: true;
   /**
-   * Set if the services cannot detect the loss, because their permission to read the log was lost together with the
-   * log.
+   * Set if the services cannot detect the loss, because they are stopped, or because their permission to read the log
+   * was lost together with the log.
    */
   isHidden?: true;
 }

@@ -1,6 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { databasesOf } from '@tradewind/access/databases.ts';
 import { shop } from '@tradewind/shop/loaded.ts';
+import type { KindSite } from '../kind/harness/restore-site.ts';
+import { recoverWithRivals } from '../kind/harness/rival-recoveries.ts';
 import { STORES, type Case } from './case.ts';
 import type { ComposeSite } from './compose.ts';
 import type { Site } from './site.ts';
@@ -31,7 +33,19 @@ export const composeCases: Case<ComposeSite>[] = [
   { name: 'kafka-lost', lost: ['log'], isHidden: true, prepare: async (site) => site.loseKafkaVolume },
 ];
 
-function restoring(name: string, lost: string[]): Case<Site> {
+export const kindCases: Case<KindSite>[] = [
+  restoring('inventory', ['inventory']),
+  { ...restoring('orders-rivals', ['orders']), recover: ({ cluster }, run) => recoverWithRivals(cluster, run) },
+  {
+    name: 'volume',
+    lost: DATABASES,
+    isHidden: true,
+    prepare: (site) => site.backUpForNewVolume(),
+    recover: (site, run) => run().finally(() => site.startServices()),
+  },
+];
+
+function restoring(name: string, lost: string[]): Case<Pick<Site, 'backUp'>> {
   return { name, lost, prepare: (site) => site.backUp(lost) };
 }
 

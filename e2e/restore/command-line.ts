@@ -9,7 +9,7 @@ import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { runTradewind } from '../../test/run-tradewind.ts';
 
 const TRADEWIND = fileURLToPath(new URL('../../platform/cli/tradewind', import.meta.url));
-const RECOVER_WITHIN_MS = 180_000;
+const RECOVER_WITHIN_MS = 300_000;
 
 export interface Ended {
   /** The exit code, or the signal that ended the process. */
@@ -24,9 +24,12 @@ export interface Ended {
  */
 export class CommandLine {
   readonly #folder: string;
+  readonly #env: Record<string, string>;
 
-  constructor(folder: string) {
+  /** @param env the variables that say where the platform runs */
+  constructor(folder: string, env: Record<string, string>) {
     this.#folder = folder;
+    this.#env = { DATA: folder, TRADEWIND_OPERATOR: 'olga', ...env };
   }
 
   async token(): Promise<string> {
@@ -34,7 +37,7 @@ export class CommandLine {
   }
 
   async status(): Promise<PlatformSummary & { code: number }> {
-    const { code, out } = await runTradewind(this.#folder, ['status', '--json']);
+    const { code, out } = await runTradewind(this.#folder, ['status', '--json'], { env: this.#env });
     return { ...(JSON.parse(out || '{}') as PlatformSummary), code };
   }
 
@@ -49,9 +52,7 @@ export class CommandLine {
   }
 
   recover(...flags: string[]): { ended: Promise<Ended>; kill(signal: NodeJS.Signals): void } {
-    // TOPOLOGY is cleared: here it only selects the test cases, and the command learns the topology from the data
-    // folder.
-    const env = { ...process.env, TOPOLOGY: '', DATA: this.#folder };
+    const env = { ...process.env, ...this.#env };
     const child = spawn(TRADEWIND, ['recover', '--json', ...flags], { env, timeout: RECOVER_WITHIN_MS });
     const ended = Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]).then(([out, err]) => ({
       end: child.exitCode ?? child.signalCode!,
@@ -62,7 +63,7 @@ export class CommandLine {
   }
 
   async #json<Result>(...args: string[]): Promise<Result> {
-    const { code, out, err } = await runTradewind(this.#folder, [...args, '--json']);
+    const { code, out, err } = await runTradewind(this.#folder, [...args, '--json'], { env: this.#env });
     if (out === '') throw new Error(`tradewind ${args.slice(0, 2).join(' ')} ended with ${code}: ${err}`);
     return JSON.parse(out) as Result;
   }

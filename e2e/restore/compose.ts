@@ -7,6 +7,7 @@ import { findFreePorts } from '@tradewind/host/ports.ts';
 import { waitUntil } from '../../test/wait-until.ts';
 import { prepareCompose } from '../harness/compose-test-bed.ts';
 import removeContainersAtExit from '../harness/containers.js';
+import { dumpCommands, replaceCommands } from './dumps.ts';
 import type { Site } from './site.ts';
 
 const KAFKA_DATA = '/var/lib/kafka/log';
@@ -35,11 +36,11 @@ export async function openComposeSite(): Promise<ComposeSite> {
   const site: ComposeSite = {
     folder,
     async backUp(databases) {
-      await dump(postgres!, databases);
-      return () => replace(postgres!, databases);
+      await run(postgres!, dumpCommands(databases));
+      return () => run(postgres!, replaceCommands(databases));
     },
     async backUpForLoadInPlace(database) {
-      await dump(postgres!, [database]);
+      await run(postgres!, dumpCommands([database]));
       return () =>
         run(postgres!, [`pg_restore --clean --single-transaction --dbname ${database} /tmp/${database}.dump`]);
     },
@@ -61,30 +62,6 @@ export async function openComposeSite(): Promise<ComposeSite> {
     close: () => site.stopServices().finally(() => composeDown(project, { volumes: true })),
   };
   return site;
-}
-
-/** Dumps one database after the other, so that each dump shows another moment. */
-function dump(postgres: ComposeContainer, databases: string[]): Promise<void> {
-  return run(
-    postgres,
-    databases.map((name) => `pg_dump --format custom --file /tmp/${name}.dump ${name}`),
-  );
-}
-
-/**
- * Recreates the databases from their dumps. Their owners cannot log in meanwhile, so that no service writes to a
- * half-restored database.
- */
-function replace(postgres: ComposeContainer, databases: string[]): Promise<void> {
-  const names = databases.map((name) => `'${name}'`).join(', ');
-  const setOwners = (right: string) =>
-    `printf '%s\\n' "select format('alter role %s ${right}', datdba::regrole) from pg_database where datname in (${names}) \\\\gexec" | psql --set ON_ERROR_STOP=1`;
-  return run(postgres, [
-    setOwners('nologin'),
-    ...databases.map((name) => `dropdb --force ${name}`),
-    ...databases.map((name) => `pg_restore --create --exit-on-error --dbname postgres /tmp/${name}.dump`),
-    setOwners('login'),
-  ]);
 }
 
 /** Runs shell commands in PostgreSQL's container, as its superuser. */

@@ -1,18 +1,16 @@
-import { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
+import type { Reach } from './reach.ts';
 
 // No API route shows that a database was left unchanged, so these read-only queries go directly to PostgreSQL.
 
 /** Counts the events of a store that were made after a time. */
-export async function countEventsSince(url: string, since: Date): Promise<number> {
-  return (await select(url, `select from events where envelope ->> 'time' > $1`, since.toISOString())).length;
+export async function countEventsSince(reach: Reach, store: string, since: Date): Promise<number> {
+  return (await reach.select(store, `select from events where envelope ->> 'time' > '${since.toISOString()}'`)).length;
 }
 
 /** Counts the events of these stores that were made before a time. */
-export async function countEventsBefore(urls: string[], before: Date): Promise<number> {
-  const found = urls.map((url) =>
-    select(url, `select from events where envelope ->> 'time' < $1`, before.toISOString()),
-  );
-  return (await Promise.all(found)).flat().length;
+export async function countEventsBefore(reach: Reach, stores: string[], before: Date): Promise<number> {
+  const query = `select from events where envelope ->> 'time' < '${before.toISOString()}'`;
+  return (await Promise.all(stores.map((store) => reach.select(store, query)))).flat().length;
 }
 
 /**
@@ -27,19 +25,13 @@ const DIGESTS = `select name, (xpath('/row/digest/text()', query_to_xml(format($
 /** A digest of the rows of each table, by names such as `orders:public.events`. */
 export type Digests = Map<string, string>;
 
-export async function digestTables(urls: Record<string, string>): Promise<Digests> {
-  const digests = Object.entries(urls).map(async ([database, url]) =>
-    (await select(url, DIGESTS)).map(({ name, digest }) => [`${database}:${name}`, digest!] as const),
+export async function digestTables(reach: Reach): Promise<Digests> {
+  const digests = reach.databases.map(async (database) =>
+    (await reach.select(database, DIGESTS)).map(({ name, digest }) => [`${database}:${name}`, digest!] as const),
   );
   return new Map((await Promise.all(digests)).flat());
 }
 
 export function findChangedTables(before: Digests, after: Digests): string[] {
   return [...new Set([...before.keys(), ...after.keys()])].filter((table) => before.get(table) !== after.get(table));
-}
-
-async function select(url: string, text: string, ...values: string[]): Promise<Record<string, string>[]> {
-  const client = new PostgresClient({ url, queryTimeoutMs: 60_000 });
-  await client.connect();
-  return (await client.query<Record<string, string>>(text, values).finally(() => client.end())).rows;
 }

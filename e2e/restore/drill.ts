@@ -1,17 +1,15 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Announcement } from '@tradewind/access/connection-info.ts';
-import { readAnnouncement } from '@tradewind/access/data-folder.ts';
-import { STATUS_PATH, type ProcessReport } from '@tradewind/chassis/http/status.ts';
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { formatCheckResult } from '@tradewind/ledger/format.ts';
 import type { SystemReport } from '@tradewind/recovery/system/report.ts';
 import { waitUntil } from '../../test/wait-until.ts';
 import { Orders } from '../harness/orders.ts';
 import { STORES, type Case, type Outcome } from './case.ts';
-import { CommandLine, type Ended } from './command-line.ts';
+import type { CommandLine, Ended } from './command-line.ts';
 import { Customer } from './customer.ts';
 import { countEventsBefore, countEventsSince, digestTables, findChangedTables } from './databases.ts';
 import { findLost, judge, type Evidence } from './judge.ts';
+import { reachFolder, type Reach } from './reach.ts';
 
 /**
  * The least time that the load goes on between the restore and `recover`. It is long enough for a service that missed
@@ -19,7 +17,7 @@ import { findLost, judge, type Evidence } from './judge.ts';
  */
 const EXPOSED_MS = 1_500;
 const NOTICED_WITHIN_MS = 60_000;
-const CASE_WITHIN_MS = 400_000;
+const CASE_WITHIN_MS = 600_000;
 
 interface DrillOptions {
   perSecond: number;
@@ -30,17 +28,17 @@ interface DrillOptions {
  * Plays one case on the running shop: backup, more orders, the loss, `recover`, and the checks.
  * @param options `perSecond`: the rate of orders; `say` is told of each step that has ended
  */
-export async function drill<Site extends { folder: string }>(
+export async function drill<Site extends { folder: string; reach?: Reach }>(
   site: Site,
   played: Case<Site>,
   { perSecond, say = () => undefined }: DrillOptions,
 ): Promise<Outcome> {
-  const { folder } = site;
-  const orders = new Orders(readAnnouncement(folder)!.gateway, await new CommandLine(folder).token());
+  const reach = site.reach ?? reachFolder(site.folder);
+  const orders = new Orders(reach.gateway, await reach.tradewind.token());
   const late = setTimeout(() => orders.close(), CASE_WITHIN_MS);
-  const run = new Drill(folder, played, orders);
+  const run = new Drill(site, reach, played, orders);
   try {
-    await run.play(() => played.prepare(site), { perSecond, say });
+    await run.play({ perSecond, say });
   } catch (error) {
     run.outcome.problems.push(error instanceof Error ? error.message : String(error));
   } finally {
@@ -50,22 +48,24 @@ export async function drill<Site extends { folder: string }>(
   return { ...run.outcome, orders: orders.accepted.size };
 }
 
-class Drill {
+class Drill<Site> {
   readonly outcome: Omit<Outcome, 'orders'>;
-  readonly #folder: string;
-  readonly #case: Case;
+  readonly #site: Site;
+  readonly #reach: Reach;
+  readonly #case: Case<Site>;
   readonly #orders: Orders;
   readonly #customer: Customer;
   readonly #tradewind: CommandLine;
   /** The event stores that this case restores from a backup. */
   readonly #behind: string[];
 
-  constructor(folder: string, played: Case, orders: Orders) {
-    this.#folder = folder;
+  constructor(site: Site, reach: Reach, played: Case<Site>, orders: Orders) {
+    this.#site = site;
+    this.#reach = reach;
     this.#case = played;
     this.#orders = orders;
     this.#customer = new Customer(orders);
-    this.#tradewind = new CommandLine(folder);
+    this.#tradewind = reach.tradewind;
     this.#behind = STORES.filter((store) => played.lost.includes(store));
     const figures = {
       noticedMs: undefined,
@@ -79,9 +79,9 @@ class Drill {
     this.outcome = { name: played.name, ...figures, problems: [] };
   }
 
-  async play(prepare: () => Promise<() => Promise<void>>, { perSecond, say }: Required<DrillOptions>): Promise<void> {
+  async play({ perSecond, say }: Required<DrillOptions>): Promise<void> {
     const endLoad = await this.#customer.start(perSecond);
-    const lose = await prepare();
+    const lose = await this.#case.prepare(this.#site);
     const backedUpAt = new Date();
     say('saved');
     await this.#customer.buyUp();
@@ -100,10 +100,6 @@ class Drill {
     await this.#checkEnd(report);
   }
 
-  get #platform(): Announcement {
-    return readAnnouncement(this.#folder)!;
-  }
-
   #expect(holds: boolean, problem: string): void {
     if (!holds) this.outcome.problems.push(problem);
   }
@@ -114,7 +110,7 @@ class Drill {
     const isLog = this.#case.lost.includes('log');
     const [held, reason] = isLog ? [STORES, 'log-behind-store'] : [this.#behind, 'store-behind-log'];
     if (held.length === 0 || this.#case.isHidden) return sleep(EXPOSED_MS);
-    const isHeld = () => this.#findHeld(reason).then((found) => held.every((service) => found.includes(service)));
+    const isHeld = () => this.#findHeld(held, reason).then((found) => held.every((service) => found.includes(service)));
     await waitUntil(`${held.join(', ')} to be unready with ${reason}`, isHeld, { withinMs: NOTICED_WITHIN_MS }).then(
       () => (this.outcome.noticedMs = performance.now() - lostAt),
       (error: Error) => this.outcome.problems.push(error.message),
@@ -126,36 +122,33 @@ class Drill {
     const { code, processes = [] } = await this.#tradewind.status();
     this.#expect(code !== 0 && JSON.stringify(processes).includes(reason), `tradewind status does not show ${reason}.`);
     for (const service of held) {
-      const written = await countEventsSince(this.#platform.databases[service]!, since);
+      const written = await countEventsSince(this.#reach, service, since);
       this.#expect(written === 0, `${service} has written ${written} events before the recovery.`);
     }
   }
 
-  /** Asks each process which of its services are unready for this reason. */
-  async #findHeld(reason: string): Promise<string[]> {
-    const reports = Object.values(this.#platform.admin ?? {}).map((origin) =>
-      fetch(origin + STATUS_PATH, { signal: AbortSignal.timeout(5_000) })
-        .then(async (answer) => Object.entries(((await answer.json()) as ProcessReport).services))
-        .catch(() => []),
-    );
-    return (await Promise.all(reports))
-      .flat()
+  /** Asks the processes of these services which of their services are unready for this reason. */
+  async #findHeld(services: string[], reason: string): Promise<string[]> {
+    return (await this.#reach.readReports(services))
+      .flatMap((report) => Object.entries(report.services))
       .filter(([, { ready, missing }]) => !ready && missing.some((each) => each.reason.startsWith(reason)))
       .map(([service]) => service);
   }
 
   async #recover(backedUpAt: Date): Promise<SystemReport> {
     const { first } = this.#case;
-    const [urls, now] = [this.#behind.map((store) => this.#platform.databases[store]!), new Date()];
-    const had = await countEventsBefore(urls, now);
+    const [stores, now] = [this.#behind, new Date()];
+    const had = await countEventsBefore(this.#reach, stores, now);
     const foreseen = first === 'dry-run' ? await this.#dryRun() : undefined;
     const isInterrupted = first === 'SIGINT' || first === 'SIGKILL';
     if (isInterrupted) await this.#interrupt(first, backedUpAt);
     const begun = performance.now();
-    const report = readReport(await this.#tradewind.recover().ended, [0, 1]);
+    const run = () => this.#tradewind.recover().ended;
+    const report = readReport(await (this.#case.recover?.(this.#site, run) ?? run()), [0, 1]);
     const recoverMs = performance.now() - begun;
     // The events are counted in the stores, since the report omits those that an interrupted run had recovered.
-    const recovered = urls.length > 0 ? (await countEventsBefore(urls, now)) - had : countRecovered(report);
+    const recovered =
+      stores.length > 0 ? (await countEventsBefore(this.#reach, stores, now)) - had : countRecovered(report);
     const emptied = report.topics.flatMap(({ replaced }) => replaced).length;
     Object.assign(this.outcome, { recovered, emptied, compensated: report.counts.compensated, recoverMs });
     for (const each of isInterrupted ? [] : [foreseen ?? report, report])
@@ -173,7 +166,7 @@ class Drill {
    * the shop itself changes no rows meanwhile.
    */
   async #dryRun(): Promise<SystemReport> {
-    const digest = () => digestTables(this.#platform.databases);
+    const digest = () => digestTables(this.#reach);
     let before = await digest();
     const isAtRest = async () => findChangedTables(before, (before = await sleep(1_000).then(digest))).length === 0;
     await waitUntil('the databases to come to rest', isAtRest);
@@ -187,8 +180,7 @@ class Drill {
   /** Starts `recover`, and sends it a signal as soon as it has copied events back into one store. */
   async #interrupt(signal: NodeJS.Signals, backedUpAt: Date): Promise<void> {
     const running = this.#tradewind.recover();
-    const url = this.#platform.databases[this.#behind[0]!]!;
-    const hasBegun = async () => (await countEventsSince(url, backedUpAt)) > 0;
+    const hasBegun = async () => (await countEventsSince(this.#reach, this.#behind[0]!, backedUpAt)) > 0;
     await waitUntil('recover to take events back', hasBegun, { everyMs: 20 }).finally(() => running.kill(signal));
     const { end, err } = await running.ended;
     this.#expect(end === (signal === 'SIGINT' ? 130 : signal), `recover ended with ${end} after ${signal}: ${err}`);

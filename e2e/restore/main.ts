@@ -1,8 +1,9 @@
 import { rmSync } from 'node:fs';
 import { readWholeNumber } from '@tradewind/host/read-whole-number.ts';
 import { compileCache } from '../../test/compile-cache.ts';
+import { openKindSite } from '../kind/harness/restore-site.ts';
 import type { Case, Outcome } from './case.ts';
-import { composeCases, embeddedCases } from './cases.ts';
+import { composeCases, embeddedCases, kindCases } from './cases.ts';
 import { openComposeSite } from './compose.ts';
 import { drill } from './drill.ts';
 import { openEmbeddedSite } from './embedded.ts';
@@ -12,8 +13,12 @@ import { formatOutcomes, formatVerdict, showSteps } from './table.ts';
 // The script of `make e2e-restore`: it restores a running shop's databases from backups under load, and recovers them.
 
 /** Plays the cases that ONLY names, or all, one after the other on one platform. @returns the exit code */
-async function play<S extends Site>(open: () => Promise<S>, cases: Case<S>[]): Promise<number> {
-  const perSecond = readWholeNumber(process.env, 'LOAD', { fallback: 5, low: 1, high: 1_000 });
+async function play<S extends Pick<Site, 'folder' | 'close'>>(
+  open: () => Promise<S>,
+  cases: Case<S>[],
+  load = 5,
+): Promise<number> {
+  const perSecond = readWholeNumber(process.env, 'LOAD', { fallback: load, low: 1, high: 1_000 });
   const chosen = choose(cases, process.env.ONLY);
   const site = await open();
   const outcomes: Outcome[] = [];
@@ -47,7 +52,9 @@ function choose<S>(cases: Case<S>[], only: string | undefined): Case<S>[] {
 async function playTopology(topology: string): Promise<number> {
   if (topology === 'embedded') return play(openEmbeddedSite, embeddedCases);
   if (topology === 'compose') return play(openComposeSite, composeCases);
-  throw new Error(`TOPOLOGY must be embedded or compose, not ${JSON.stringify(topology)}`);
+  // The clients' retries pile up while a cluster's pods stop and start, and all pass through one port-forward.
+  if (topology === 'kind') return play(openKindSite, kindCases, 1);
+  throw new Error(`TOPOLOGY must be embedded, compose or kind, not ${JSON.stringify(topology)}`);
 }
 
 // The services' processes start again in each case.

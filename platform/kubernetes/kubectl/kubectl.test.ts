@@ -6,6 +6,7 @@ import { runTradewind } from '../../../test/run-tradewind.ts';
 import { waitUntil } from '../../../test/wait-until.ts';
 import { runJob } from '../job/run.ts';
 import { mapAdminPorts } from './admin-ports.ts';
+import { takeLease } from './lease.ts';
 import { openPortForward } from './port-forward.ts';
 
 // Some tests start dozens of Node.js processes, one after another.
@@ -164,7 +165,7 @@ test('recover stops the services only for a repair, and starts them as they were
   const recover = (...more: string[]) => runTradewind(folder, ['recover', '--topology', 'kubernetes', ...more]);
   const changes = () =>
     calls().flatMap((call) => {
-      if (call.includes('create')) return 'Job';
+      if (call.includes('create') && call.includes('--output')) return 'Job';
       return call.includes('patch') ? `${call.at(-5)} ${/"replicas":(\d+)/.exec(call.join())?.[1]}` : [];
     });
   deployment('orders', 3);
@@ -197,6 +198,34 @@ test('a recover that is refused leaves the services stopped for as long as the J
   put('play.json', { lines: [], code: 0, otherJobs: [ended, job('--dry-run')] });
   expect((await recover()).code).toBe(0);
   expect(orders()).toMatchObject({ spec: { replicas: 3 } });
+});
+
+test('a recover is refused while another holds the Lease, and makes no Job', async () => {
+  put('play.json', { lines: [], code: 0 });
+  const recover = (...more: string[]) => runTradewind(folder, ['recover', '--topology', 'kubernetes', ...more]);
+  const other = await takeLease(cluster, 'recover', { signal: new AbortController().signal, onWait: () => undefined });
+  if ('holder' in other) throw new Error('the Lease is taken');
+  try {
+    expect(await recover()).toMatchObject({ code: 2, err: expect.stringContaining(`process ${process.pid}`) });
+    expect(calls().filter((call) => !call.includes('lease') && !call.includes('--filename'))).toEqual([]);
+    expect((await recover('--dry-run')).code).toBe(0);
+  } finally {
+    await other.release();
+  }
+  expect((await recover()).code).toBe(0);
+});
+
+test('a recover takes over the Lease of one that has died, and runs without a Lease if it may write none', async () => {
+  const recover = () => runTradewind(folder, ['recover', '--topology', 'kubernetes']);
+  put('play.json', { lines: ['all agrees'], code: 0 });
+  put('lease-recover.json', {
+    metadata: { name: 'recover', resourceVersion: '7' },
+    spec: { holderIdentity: 'dead', leaseDurationSeconds: 1 },
+  });
+  expect(await recover()).toMatchObject({ code: 0, out: 'all agrees' });
+  expect(readdirSync(folder)).not.toContain('lease-recover.json');
+  put('play.json', { lines: ['all agrees'], code: 0, forbidsLeases: true });
+  expect(await recover()).toMatchObject({ code: 0, out: 'all agrees', err: expect.stringContaining('Leases') });
 });
 
 test('the admin port of each pod is reached by itself, and let go of', async () => {

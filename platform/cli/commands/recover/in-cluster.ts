@@ -1,8 +1,9 @@
 import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import { isJobUnderway } from '@tradewind/kubernetes/job/underway.ts';
+import { takeLease, type HeldLease } from '@tradewind/kubernetes/kubectl/lease.ts';
 import { pauseDeployments } from '@tradewind/kubernetes/kubectl/pause.ts';
 import { runCommandInCluster, withoutTargetOptions } from '../../run-command-in-cluster.ts';
-import { INTERRUPTED, type CommandContext } from '../../terminal.ts';
+import { INTERRUPTED, UserError, type CommandContext } from '../../terminal.ts';
 
 /** The exit code of a run that found something to recover, but repaired nothing because the services still run. */
 export const NOT_DONE = 3;
@@ -12,33 +13,70 @@ const SERVICES_STOPPED = '--services-stopped';
 /**
  * Recovers a platform in a cluster. A first Job checks for damage while the services run. If it finds any, their
  * Deployments are scaled to zero, a second Job repairs, and they are scaled up again. This process does the scaling,
- * since the Jobs have no rights on the Kubernetes API.
+ * since the Jobs have no rights on the Kubernetes API. It holds a Lease throughout, since a Job's lock in the database
+ * does not cover the scaling.
  */
 export async function recoverInCluster(
   cluster: Cluster,
   { dryRun }: { dryRun?: true },
   context: CommandContext,
 ): Promise<void> {
-  const run = async (...more: string[]): Promise<number> => {
-    let code = 0;
-    const args = [...withoutTargetOptions(context.args), ...more];
-    const err = (line: string) => (line.includes(SERVICES_STOPPED) ? undefined : context.err(line));
-    await runCommandInCluster(
-      cluster,
-      { cronJob: 'recover', args },
-      { ...context, err, exit: (value) => (code = value) },
-    );
-    return code;
-  };
-  const found = await run();
-  if (dryRun || found === 2 || found === INTERRUPTED) return context.exit(found);
+  if (dryRun) return context.exit(await runRecoveryJob(cluster, context));
   const signal = context.interrupted();
+  let lease: HeldLease | undefined;
+  try {
+    lease = await excludeOthers(cluster, signal, context);
+    context.exit(await checkAndRepair(cluster, { lease, signal }, context));
+  } catch (error) {
+    if (!signal.aborted) throw error;
+    context.exit(INTERRUPTED);
+  } finally {
+    await lease?.release();
+  }
+}
+
+/**
+ * Takes the Lease `recover`.
+ * @returns undefined if the user has no rights on Leases.
+ * @throws UserError if another recovery runs
+ */
+async function excludeOthers(
+  cluster: Cluster,
+  signal: AbortSignal,
+  { err }: CommandContext,
+): Promise<HeldLease | undefined> {
+  const onWait = (seconds: number) =>
+    err(`An earlier \`tradewind recover\` seems to have died. This one takes over in ${seconds} s.`);
+  const taken = await takeLease(cluster, 'recover', { signal, onWait }).catch((error: unknown) => {
+    if (!String(error).includes('(Forbidden)')) throw error;
+    err('You may not write Leases, so see to it yourself that no other `tradewind recover` runs.');
+    return undefined;
+  });
+  if (taken && 'holder' in taken)
+    throw new UserError(
+      `another \`tradewind recover\` is running on this platform (${taken.holder}); wait until it has ended`,
+    );
+  return taken;
+}
+
+/** Runs the two Jobs, with the services stopped for the second. @returns the exit code */
+async function checkAndRepair(
+  cluster: Cluster,
+  { lease, signal }: { lease: HeldLease | undefined; signal: AbortSignal },
+  context: CommandContext,
+): Promise<number> {
+  const found = await runRecoveryJob(cluster, context);
+  if (found === 2 || found === INTERRUPTED) return found;
   const deployments = pauseDeployments(cluster, signal);
-  // If two `recover` commands run at once, the one whose Job ends last starts the services. This command's own Job is
-  // deleted by now, so a Job that is underway belongs to the other.
+  const isReplaced = async () => (await lease?.isHeld()) === false;
+  const requireLease = async () => {
+    if (await isReplaced()) throw new UserError('another `tradewind recover` has taken over from this one');
+  };
   const resume = async (): Promise<boolean> => {
-    // If the Jobs cannot be listed, the services are started: a service that is being repaired refuses writes anyway.
-    if (await isJobUnderway(cluster, 'recover', SERVICES_STOPPED).catch(() => false)) {
+    // This command's own Job is deleted by now, so a Job that is underway belongs to a command without the Lease.
+    const isOtherAtWork = async () => (await isReplaced()) || isJobUnderway(cluster, 'recover', SERVICES_STOPPED);
+    // If the cluster does not tell, the services are started: a service that is being repaired refuses writes anyway.
+    if (await isOtherAtWork().catch(() => false)) {
       context.err('Another `tradewind recover` is repairing, and starts the services when it ends.');
       return false;
     }
@@ -46,15 +84,27 @@ export async function recoverInCluster(
     return true;
   };
   // An earlier command may have been killed before it had started the services again.
-  if (found !== NOT_DONE) return resume().then(() => context.exit(found));
+  if (found !== NOT_DONE) return resume().then(() => found);
+  await requireLease();
   try {
     context.err('Stopping the services until the recovery ends.');
     await deployments.pause();
-    context.exit(await run(SERVICES_STOPPED));
-  } catch (error) {
-    if (!signal.aborted) throw error;
-    context.exit(INTERRUPTED);
+    await requireLease();
+    return await runRecoveryJob(cluster, context, SERVICES_STOPPED);
   } finally {
     if (await resume()) context.err('The services are starting again.');
   }
+}
+
+/** Runs this command as a Job, with further arguments. @returns its exit code */
+async function runRecoveryJob(cluster: Cluster, context: CommandContext, ...more: string[]): Promise<number> {
+  let code = 0;
+  const args = [...withoutTargetOptions(context.args), ...more];
+  const err = (line: string) => (line.includes(SERVICES_STOPPED) ? undefined : context.err(line));
+  await runCommandInCluster(
+    cluster,
+    { cronJob: 'recover', args },
+    { ...context, err, exit: (value) => (code = value) },
+  );
+  return code;
 }

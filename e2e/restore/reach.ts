@@ -1,0 +1,39 @@
+import { readAnnouncement } from '@tradewind/access/data-folder.ts';
+import { STATUS_PATH, type ProcessReport } from '@tradewind/chassis/http/status.ts';
+import { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
+import { CommandLine } from './command-line.ts';
+
+/** The ways by which a drill reaches a running shop. */
+export interface Reach {
+  gateway: string;
+  tradewind: CommandLine;
+  /** The names of the shop's databases. */
+  databases: string[];
+  select(database: string, query: string): Promise<Record<string, string>[]>;
+  /** Returns the reports of the processes that answer, among them all that run one of these services. */
+  readReports(services: string[]): Promise<ProcessReport[]>;
+}
+
+/** Reaches the shop that runs on a data folder. Addresses are read anew for each call, since a restart changes them. */
+export function reachFolder(folder: string): Reach {
+  const platform = () => readAnnouncement(folder)!;
+  return {
+    gateway: platform().gateway,
+    // TOPOLOGY is cleared: here it only selects the test cases, and the commands learn the topology from the folder.
+    tradewind: new CommandLine(folder, { TOPOLOGY: '' }),
+    databases: Object.keys(platform().databases),
+    async select(database, query) {
+      const client = new PostgresClient({ url: platform().databases[database]!, queryTimeoutMs: 60_000 });
+      await client.connect();
+      return (await client.query<Record<string, string>>(query).finally(() => client.end())).rows;
+    },
+    readReports: async () => (await Promise.all(Object.values(platform().admin ?? {}).map(fetchReports))).flat(),
+  };
+}
+
+/** Asks an admin port for its process's report. @returns no report if the port does not answer */
+export function fetchReports(origin: string): Promise<ProcessReport[]> {
+  return fetch(origin + STATUS_PATH, { signal: AbortSignal.timeout(5_000) })
+    .then(async (answer) => [(await answer.json()) as ProcessReport])
+    .catch(() => []);
+}
