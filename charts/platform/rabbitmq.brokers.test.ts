@@ -16,15 +16,19 @@ describeWith('helm', () => {
   const folder = mkdtempSync('/var/tmp/tradewind-rabbitmq-');
   chmodSync(folder, 0o755); // The server's user must be able to read the folder.
   const containers: string[] = [];
-  let network: string | undefined;
+  const networks: string[] = [];
   afterEach(async () => {
     for (const id of containers.splice(0)) await docker('rm', '--force', '--volumes', id);
   });
   afterAll(async () => {
-    if (network !== undefined) await docker('network', 'rm', network);
+    for (const id of networks) await docker('network', 'rm', id);
     rmSync(folder, { recursive: true });
   });
   const ctl = (...words: string[]) => docker('exec', containers[0] ?? '', 'rabbitmqctl', '--quiet', ...words);
+  const runningNodes = async () =>
+    (
+      JSON.parse(await ctl('cluster_status', '--formatter', 'json')) as { running_nodes: string[] }
+    ).running_nodes.sort();
 
   /** Starts a container with the files, variables and command of the chart's pod. `env` goes before the chart's. */
   async function startNode(manifests: Manifest[], env: Record<string, string>, options: string[]): Promise<void> {
@@ -63,7 +67,7 @@ describeWith('helm', () => {
       host: `rabbitmq-${at}.rabbitmq-nodes.tradewind.svc.cluster.local`,
       address: `${SUBNET}1${at}`,
     }));
-    network = await docker(
+    const network = await docker(
       'network',
       'create',
       '--internal',
@@ -72,6 +76,7 @@ describeWith('helm', () => {
       `${SUBNET}/64`,
       path.basename(folder),
     );
+    networks.push(network);
     const hosts = nodes.flatMap(({ host, address }) => ['--add-host', `${host}:${address}`]);
     // Two of the three are a majority.
     for (const { pod, host, address } of nodes.slice(0, 2)) {
@@ -86,11 +91,49 @@ describeWith('helm', () => {
       );
     for (const port of [5671, 15_671, 15_692])
       await waitUntil(`port ${port} answers`, () => answers(port), { withinMs: 240_000, everyMs: 1_000 });
-    const { running_nodes: running } = JSON.parse(await ctl('cluster_status', '--formatter', 'json')) as {
-      running_nodes: string[];
-    };
-    expect(running.sort()).toEqual(nodes.slice(0, 2).map(({ host }) => `rabbit@${host}`));
+    expect(await runningNodes()).toEqual(nodes.slice(0, 2).map(({ host }) => `rabbit@${host}`));
   }, 360_000);
+
+  test('a new node that gives up on a slow first node takes no clients, and joins it later', async () => {
+    const manifests = renderManifests([], '--set', 'rabbitmq.replicas=3');
+    const { startupProbe } = podOf(findManifest(manifests, 'StatefulSet', 'rabbitmq'))!.spec.containers[0]!;
+    const own = await docker('network', 'create', '--internal', `${path.basename(folder)}-slow`);
+    networks.push(own);
+    const hostOf = (at: number) => `rabbitmq-${at}.rabbitmq-nodes.tradewind.svc.cluster.local`;
+    const start = (at: number, from: Manifest[], ...options: string[]) => {
+      const env = { POD_NAME: `rabbitmq-${at}`, POD_IP: '127.0.0.1', RABBITMQ_NODENAME: `rabbit@${hostOf(at)}` };
+      return startNode(from, env, ['--network', own, '--network-alias', hostOf(at), ...options]);
+    };
+    const hasStarted = (at: number) =>
+      docker('exec', containers[at] ?? '', ...(startupProbe?.exec?.command ?? [])).then(
+        () => true,
+        () => false,
+      );
+    const patience = { withinMs: 240_000, everyMs: 1_000 };
+    // One attempt of the peer discovery takes the place of RabbitMQ's 30, which last a minute.
+    const hasty = path.join(folder, 'hasty.conf');
+    writeFileSync(hasty, 'cluster_formation.discovery_retry_limit = 1\n');
+
+    // The first node starts with the files of a single-node installation, so that it does not look for absent nodes.
+    const single = findManifest(renderManifests(), 'ConfigMap', 'rabbitmq');
+    await start(0, manifests.with(manifests.indexOf(findManifest(manifests, 'ConfigMap', 'rabbitmq')), single));
+    await waitUntil('the first node to start', () => hasStarted(0), patience);
+    await ctl('stop_app'); // Its distribution port stays open, as during a slow start.
+    await start(1, manifests, '--volume', `${hasty}:/etc/rabbitmq/conf.d/40-hasty.conf:ro`);
+    const isAlone = async () => {
+      expect(await hasStarted(1)).toBe(false);
+      return (await docker('logs', containers[1] ?? '')).includes('is not in the cluster of');
+    };
+    await waitUntil('the second node to start alone', isAlone, { ...patience, everyMs: 300 });
+    await ctl('start_app');
+    await waitUntil('the second node to join', () => hasStarted(1), patience);
+    expect(await runningNodes()).toEqual([0, 1].map((at) => `rabbit@${hostOf(at)}`));
+
+    await docker('stop', '--time', '60', ...containers);
+    await docker('start', ...containers);
+    for (const at of [0, 1]) await waitUntil(`node ${at} to start again`, () => hasStarted(at), patience);
+    expect(await runningNodes()).toHaveLength(2);
+  }, 600_000);
 
   test("a node on data that use none of its version's features starts with the chart's definitions, and uses them all soon", async () => {
     const env = { POD_NAME: 'rabbitmq-0', POD_IP: '127.0.0.1', RABBITMQ_FEATURE_FLAGS: '' };

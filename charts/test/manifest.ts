@@ -27,7 +27,7 @@ export interface Container {
   livenessProbe?: Probe;
   readinessProbe?: Probe;
 }
-type Probe = Record<string, unknown>;
+type Probe = Record<string, unknown> & { exec?: { command: string[] } };
 
 export interface PodSpec {
   serviceAccountName?: string;

@@ -64,9 +64,6 @@ rabbitmq.conf: |
   {{- if gt (len $nodes) 1 }}
   cluster_partition_handling = pause_minority
   cluster_formation.peer_discovery_backend = classic_config
-  {{- range $index, $node := $nodes }}
-  cluster_formation.classic_config.nodes.{{ add1 $index }} = rabbit@{{ $node }}
-  {{- end }}
   # A queue that was declared while nodes were missing grows to all of them.
   quorum_queue.continuous_membership_reconciliation.enabled = true
   quorum_queue.continuous_membership_reconciliation.auto_remove = false
@@ -107,14 +104,38 @@ start.sh: |
     printf '%s\n' 'management.ssl.ip = ::' 'prometheus.tcp.ip = ::' > /etc/rabbitmq/conf.d/20-ipv6.conf
   fi
   first={{ first $nodes }}
-  # A new node waits until it can reach the first node, so that two clusters cannot form. It waits only for the distribution port, not
-  # for a complete start, because a new first node looks for all other nodes before it completes its start.
+  # Only the first node may found a cluster. It looks for all nodes, in case it has lost its volume. The others look only for the first.
+  peers=($first)
+  if [ "$POD_NAME" = rabbitmq-0 ]; then peers=({{ join " " $nodes }}); fi
+  {{- if gt (len $nodes) 1 }}
+  for at in "${!peers[@]}"; do
+    echo "cluster_formation.classic_config.nodes.$((at + 1)) = rabbit@${peers[at]}"
+  done > /etc/rabbitmq/conf.d/30-peers.conf
+  {{- end }}
+  # This file marks a new node until it is a member of the first node's cluster. The startup probe keeps clients away meanwhile.
+  joining=/var/lib/rabbitmq/joining
   if [ "$POD_NAME" != rabbitmq-0 ] && [ ! -d "/var/lib/rabbitmq/mnesia/$RABBITMQ_NODENAME" ]; then
+    touch $joining
+    # The wait is only for the distribution port, because a new first node looks for other nodes before it completes its start.
     trap 'exit 0' TERM # A process with PID 1 ignores signals for which it has no handler.
     until (exec 3<>"/dev/tcp/$first/25672") 2>/dev/null; do sleep 1; done
   fi
+  # RabbitMQ's peer discovery gives up after 30 attempts, and the node then starts as a cluster of its own. Such a node is joined here.
+  join_first() {
+    until rabbitmqctl --quiet cluster_status --formatter json | grep -F "\"rabbit@$first\"" > /dev/null; do
+      echo "This node is not in the cluster of $first yet, and takes no clients until it has joined."
+      rabbitmqctl --quiet stop_app || true
+      until rabbitmqctl --quiet join_cluster "rabbit@$first" > /dev/null; do sleep 5; done
+      rabbitmqctl --quiet start_app || true
+    done
+    rm $joining
+  }
   # Data from an older version keeps its format until the new feature flags are enabled, and the next version may refuse such data.
   # Enabling succeeds only when all nodes support the flags, so the last node of an upgrade enables them for all.
-  (until (exec 3<>/dev/tcp/127.0.0.1/5671) 2>/dev/null; do sleep 2; done; rabbitmqctl --quiet enable_feature_flag all) &
+  (
+    until (exec 3<>/dev/tcp/127.0.0.1/5671) 2>/dev/null; do sleep 2; done
+    if [ -e $joining ]; then join_first; fi
+    rabbitmqctl --quiet enable_feature_flag all
+  ) &
   exec docker-entrypoint.sh rabbitmq-server
 {{- end }}

@@ -168,8 +168,15 @@ spec:
             preStop:
               # The hook waits until every queue keeps its quorum without this node, and then moves the clients to other nodes.
               exec: { command: [bash, -c, "rabbitmq-upgrade await_online_quorum_plus_one -t 60; rabbitmq-upgrade drain -t 20; true"] }
-          {{- end }}
+          # A new node has started only when it has joined the first node's cluster, which start.sh tells by removing a file.
+          startupProbe:
+            exec: { command: [bash, -c, "exec 3<>/dev/tcp/127.0.0.1/5671 && [ ! -e /var/lib/rabbitmq/joining ]"] }
+            periodSeconds: 3
+            timeoutSeconds: 3
+            failureThreshold: 200
+          {{- else }}
           startupProbe: { tcpSocket: { port: amqps }, periodSeconds: 1, failureThreshold: 300 }
+          {{- end }}
           readinessProbe: { tcpSocket: { port: amqps }, periodSeconds: 3, timeoutSeconds: 2 }
           # The probe requests a page that needs no login. A TCP probe would miss a frozen process, which still accepts connections.
           livenessProbe: { httpGet: { path: /, port: management, scheme: HTTPS }, periodSeconds: 15, timeoutSeconds: 10, failureThreshold: 4 }
