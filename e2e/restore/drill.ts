@@ -143,8 +143,7 @@ class Drill<Site> {
     const isInterrupted = first === 'SIGINT' || first === 'SIGKILL';
     if (isInterrupted) await this.#interrupt(first, backedUpAt);
     const begun = performance.now();
-    const run = () => this.#tradewind.recover().ended;
-    const report = readReport(await (this.#case.recover?.(this.#site, run) ?? run()), [0, 1]);
+    const report = readReport(await this.#runRecover(), [0, 1]);
     const recoverMs = performance.now() - begun;
     // The events are counted in the stores, since the report omits those that an interrupted run had recovered.
     const recovered =
@@ -159,6 +158,11 @@ class Drill<Site> {
     this.#expect(!isInterrupted || report.needed, 'The interrupted run has left nothing to do.');
     this.#expect(!this.#case.losesSagas || report.counts.compensated > 0, 'No saga was compensated.');
     return report;
+  }
+
+  #runRecover(): Promise<Ended> {
+    const run = () => this.#tradewind.recover().ended;
+    return this.#case.recover?.(this.#site, run) ?? run();
   }
 
   /**

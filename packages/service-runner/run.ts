@@ -27,7 +27,7 @@ import { listener } from './listener.ts';
 import { limitLoad, type LimitedHandler } from './load-limit.ts';
 import { exitWithError } from './exit-with-error.ts';
 import { ServiceResources } from './resources.ts';
-import { createRetryWindow } from './startup-retry.ts';
+import { createRetryWindow, type StartupRetryWindow } from './startup-retry.ts';
 
 const READY_FOR_MS = 1_000;
 
@@ -124,10 +124,7 @@ function createComponents<M extends RunnableService>({
   const host = listenHost(settings);
   const levels = new LogLevels(clock);
   levels.add(name, runtime.logger);
-  const resources = new ServiceResources(name, runtime, {
-    ...createRetryWindow(settings.START_WITHIN_MS, runtime),
-    waitsOnRefusal: settings.ON_START_REFUSED === 'wait',
-  });
+  const resources = new ServiceResources(name, runtime, openRetryWindow(settings, runtime));
   const proof = readCallerVerification(settings, runtime);
   const shared = file === undefined ? undefined : new SharedPort({ port, host, file, ...runtime });
   let state: 'starting' | 'standby' | 'up' | 'draining' = 'starting';
@@ -208,6 +205,13 @@ function createComponents<M extends RunnableService>({
     },
     shared ? standBy(http, shared, (error) => exitWithError(name, error)) : http,
   ];
+}
+
+function openRetryWindow(
+  { START_WITHIN_MS, ON_START_REFUSED }: Pick<ProcessConfig, 'START_WITHIN_MS' | 'ON_START_REFUSED'>,
+  runtime: ServiceRuntime,
+): StartupRetryWindow {
+  return { ...createRetryWindow(START_WITHIN_MS, runtime), waitsOnRefusal: ON_START_REFUSED === 'wait' };
 }
 
 /** Builds the settings that decide whether the process trusts the identity in a request's `x-caller` header. */
