@@ -42,11 +42,11 @@ const say = (line: string) => process.stdout.write(`${line}\n`);
 
 beforeAll(async () => {
   testBed = await openKindTestBed({ timeouts: LONG_TIMEOUTS });
+  ({ number: before } = await revision(testBed.cluster));
   await buildPatched(WRONG, 'orders', [ONE_IN_TWENTY]);
   await buildPatched(RIGHT, 'orders', []);
   await loadImages(testBed.cluster, [WRONG, RIGHT]);
   await applyCrd(testBed.cluster);
-  ({ number: before } = await revision(testBed.cluster));
   await upgrade(testBed.cluster, ['resilience.enabled=true', 'resilience.services.orders.canary.analysisSeconds=30']);
   await untilRelease('Stable');
 });

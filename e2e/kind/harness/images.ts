@@ -39,7 +39,7 @@ export async function buildPatched(image: string, service: string, patches: Patc
   try {
     const { stdout } = await run('git', ['ls-files', '-z'], { cwd: ROOT });
     for (const file of stdout.split('\0').filter((each) => each !== '' && existsSync(path.join(ROOT, each))))
-      cpSync(path.join(ROOT, file), path.join(cwd, file), { verbatimSymlinks: true });
+      cpSync(path.join(ROOT, file), path.join(cwd, file), { recursive: true, verbatimSymlinks: true });
     for (const patch of patches) {
       const file = path.join(cwd, patch.file);
       writeFileSync(file, applyPatch(readFileSync(file, 'utf8'), patch));
