@@ -7,7 +7,7 @@ import type { FaultTargets } from './targets.ts';
  * The relative frequency of each kind of data loss. With `both`, the log is lost and refilled before a database is
  * restored from its backup.
  */
-const WEIGHTS = { 'one-store': 50, 'any-database': 10, 'all-databases': 15, log: 15, both: 10 };
+const WEIGHTS = { 'one-store': 50, 'any-database': 10, 'all-databases': 15, log: 15, both: 10, 'read-and-lost': 12 };
 
 /** Draws the data losses for a seed of the scenario `restores`, and the timing of the recovery from them. */
 export function drawDisasters(random: Random, targets: FaultTargets): Fault[] {
@@ -27,7 +27,23 @@ export function drawDisasters(random: Random, targets: FaultTargets): Fault[] {
       const restore = drawRestore(random, [oneOf(random, targets.stores)]);
       return [restore, drawLogLoss(random, restore.at + between(random, 0, restore.ms - 1))];
     }
+    case 'read-and-lost':
+      return drawLossOfReadEvents(random, oneOf(random, targets.stores));
   }
+}
+
+/**
+ * Draws the loss of events that others have read. A relay crashes before it has recorded a publish, so the refill of a lost
+ * log leaves those events to the relay. Their database is restored before it has published them again.
+ */
+function drawLossOfReadEvents(random: Random, service: string): Fault[] {
+  const at = oneOf(random, BURSTS_AT_MS) - 1;
+  const crash = { calls: 1, operation: `store:${service}.removePublished`, after: false, silent: false, downMs: 5_000 };
+  return [
+    { ...drawRestore(random, [service]), at, ms: 500, unpublishedMs: 100 },
+    { kind: 'crash', at, replica: { service, index: 0 }, ...crash },
+    drawLogLoss(random, at + between(random, 200, 499)),
+  ];
 }
 
 function drawRestore(random: Random, services: string[]): Fault & Extract<Disaster, { kind: 'database-restored' }> {
