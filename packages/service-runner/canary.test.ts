@@ -24,7 +24,7 @@ test('a stable replica handles the record that a canary has parked', async () =>
   const runtime = createRuntime();
   const lot = memoryParkingLot(runtime);
   const policy = { attempts: 1, firstDelayMs: 1 };
-  const ofCanary = new Parking({ ...runtime, lot: asCanary({ lot, wakeup }).lot!, group: 'g', policy });
+  const ofCanary = new Parking({ ...runtime, lot: asCanary({ lot, wakeup }, runtime.clock).lot!, group: 'g', policy });
   const fail = () => Promise.reject(new TypeError('a mistake'));
   const redrivers = [startRedriver({ ...runtime, parking: ofCanary, handle: fail, everyMs: 1 })];
   await ofCanary.handleBatch(
@@ -41,6 +41,21 @@ test('a stable replica handles the record that a canary has parked', async () =>
   expect([handled, await lot.list('g', { limit: 10 })]).toEqual([[7], []]);
 });
 
+test('a canary asks once for the redrive of what others have just parked, and leaves older records to a person', async () => {
+  const { clock } = createRuntime();
+  const lot = memoryParkingLot({ clock });
+  const failure = (at: number) => ({ code: 'handler-failed', reason: '', attempts: 1, firstAt: at, lastAt: at });
+  for (const [offset, key, at] of [[1, 'old', clock.now() - 3_600_000], [2, 'new', clock.now() - 5_000]] as const)
+    await lot.park('g', { record: { ...message(key, 1), topic: 't', partition: 0, offset, at }, key, failure: failure(at), at });
+  const ofCanary = asCanary({ lot, wakeup }, clock).lot!;
+  await ofCanary.standing('g');
+  const claimed = await lot.claim('g', 'stable', { ttlMs: 1_000, limit: 10 });
+  expect(claimed.map(({ key }) => key)).toEqual(['new']);
+  await lot.fail('g', claimed[0]!.id, failure(clock.now()));
+  await ofCanary.standing('g');
+  expect((await lot.standing('g')).wanted).toBe(false);
+});
+
 test('a command that a canary gives up is counted, and keeps its attempts for a stable replica', async () => {
   const runtime = createRuntime();
   const tasks = memoryTasks(runtime);
@@ -51,7 +66,7 @@ test('a command that a canary gives up is counted, and keeps its attempts for a 
   });
   await tasks.publish([task('e', 'q', 1)]);
   let tries = 0;
-  const consume = countDeliveries(asCanary({ tasks, wakeup }).tasks!, runtime.metrics);
+  const consume = countDeliveries(asCanary({ tasks, wakeup }, runtime.clock).tasks!, runtime.metrics);
   const canary = await consume('q', { prefetch: 1 }, async () => {
     if ((tries += 1) === 1) throw new TypeError('a mistake');
     return { type: 'dead', reason: 'a mistake' };
