@@ -98,11 +98,15 @@ export class CanaryReconciler implements Reconciler {
     const change = planRelease(observed);
     if (stopped.aborted) return;
     if (change) return this.#apply(change, pair);
-    const { release, revision, verdict } = observed;
+    this.isSettled = !(await this.#reportRelease(observed, pair));
+    this.#unchanged = { versions, until: this.isSettled ? Infinity : at + MEASURE_EVERY_MS };
+  }
+
+  /** @returns whether an analysis is under way */
+  async #reportRelease({ release, revision, verdict }: Observed, { service, deployment }: Pair): Promise<boolean> {
     const own = release !== 'retry' && release?.revision === revision ? release : undefined;
     await this.#report(service, service.spec.canary && describeRelease(deployment.metadata.name, own, verdict));
-    this.isSettled = own?.phase !== 'Progressing';
-    this.#unchanged = { versions, until: this.isSettled ? Infinity : at + MEASURE_EVERY_MS };
+    return own?.phase === 'Progressing';
   }
 
   async #gather(pair: Pair): Promise<Observed> {

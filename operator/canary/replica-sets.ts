@@ -19,9 +19,9 @@ export function findOwned(all: V1ReplicaSet[], owner: KubernetesObject): Observe
   return all
     .filter(({ metadata }) => metadata?.ownerReferences?.some(({ uid }) => uid === owner.metadata.uid))
     .filter(({ metadata }) => metadata?.deletionTimestamp === undefined)
-    .map(({ metadata, spec, status }) => ({
-      name: metadata?.name ?? '',
-      revision: metadata?.labels?.[CANARY] ?? revisionOf(spec?.template),
+    .map(({ metadata = {}, spec, status }) => ({
+      name: metadata.name ?? '',
+      revision: metadata.labels?.[CANARY] ?? revisionOf(spec?.template),
       replicas: spec?.replicas ?? 1,
       available: status?.availableReplicas ?? 0,
     }));

@@ -45,8 +45,16 @@ test('a canary asks once for the redrive of what others have just parked, and le
   const { clock } = createRuntime();
   const lot = memoryParkingLot({ clock });
   const failure = (at: number) => ({ code: 'handler-failed', reason: '', attempts: 1, firstAt: at, lastAt: at });
-  for (const [offset, key, at] of [[1, 'old', clock.now() - 3_600_000], [2, 'new', clock.now() - 5_000]] as const)
-    await lot.park('g', { record: { ...message(key, 1), topic: 't', partition: 0, offset, at }, key, failure: failure(at), at });
+  for (const [offset, key, at] of [
+    [1, 'old', clock.now() - 3_600_000],
+    [2, 'new', clock.now() - 5_000],
+  ] as const)
+    await lot.park('g', {
+      record: { ...message(key, 1), topic: 't', partition: 0, offset, at },
+      key,
+      failure: failure(at),
+      at,
+    });
   const ofCanary = asCanary({ lot, wakeup }, clock).lot!;
   await ofCanary.standing('g');
   const claimed = await lot.claim('g', 'stable', { ttlMs: 1_000, limit: 10 });

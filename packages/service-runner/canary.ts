@@ -14,7 +14,11 @@ const RELEASE_BEGAN_WITHIN_MS = 300_000;
  */
 export function asCanary(ports: ServicePorts, clock: Pick<Clock, 'now'>): ServicePorts {
   const { lot, tasks } = ports;
-  return { ...ports, ...(lot && { lot: withRedrives(lot, clock.now() - RELEASE_BEGAN_WITHIN_MS) }), ...(tasks && { tasks: withoutDeadLetters(tasks) }) };
+  return {
+    ...ports,
+    ...(lot && { lot: withRedrives(lot, clock.now() - RELEASE_BEGAN_WITHIN_MS) }),
+    ...(tasks && { tasks: withoutDeadLetters(tasks) }),
+  };
 }
 
 /**

@@ -39,7 +39,12 @@ export function runDeclared(
       async open(config, resources) {
         const ports = await openPorts(declared, config as Config, resources);
         const isCanary = config.TRADEWIND_CANARY === 'true';
-        const service = createService(declared, isCanary ? asCanary(ports, resources.runtime.clock) : ports, resources.runtime, config);
+        const service = createService(
+          declared,
+          isCanary ? asCanary(ports, resources.runtime.clock) : ports,
+          resources.runtime,
+          config,
+        );
         return { ...service, routes: [...service.routes, announceRoutes(service)] };
       },
     },

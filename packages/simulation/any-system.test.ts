@@ -173,7 +173,10 @@ test('the ledger checks what always holds during the run too', async () => {
   });
   const { breaches } = await play({ visits: borrow }, [], { ...declared, invariants: [firstOnly] });
   expect([checks, breaches]).toMatchObject([2, [{ invariant: 'right', subject: 'a row' }]]);
-  const atRestOnly = audit({ from: [], begin: () => ({ findings: () => ((checks += 1) === 3 ? JSON.parse('') : []) }) });
+  const atRestOnly = audit({
+    from: [],
+    begin: () => ({ findings: () => ((checks += 1) === 3 ? JSON.parse('') : []) }),
+  });
   expect((await play({ visits: borrow }, [], { ...declared, invariants: [atRestOnly] })).breaches).toEqual([]);
 });
 

@@ -71,7 +71,9 @@ export class Absence {
     const dues = [
       ...listTimers(this.#simulation).flatMap((timer) => (timer.for === 'time' ? timer.dueAt : [])),
       ...listTicks(this.#simulation).map(({ at }) => at),
-      ...this.#clients.sleepers.flatMap(({ until }) => (passesPolls && until - clock.now() < LEAST_JUMP_MS ? [] : until)),
+      ...this.#clients.sleepers.flatMap(({ until }) =>
+        passesPolls && until - clock.now() < LEAST_JUMP_MS ? [] : until,
+      ),
     ];
     const ms = Math.min(mostMs, ...dues.map((due) => due - clock.now()).filter((each) => each > 0));
     if (ms < BETWEEN_JUMPS_MS) return;

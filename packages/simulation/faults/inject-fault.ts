@@ -193,7 +193,9 @@ function injectPoisonRecord(
     const inject = () => supervisor.crash(replica, { silent: false, downMs: 300 });
     if (!crash.operation) return activeFaults.arm(machine, { ...crash, effect: 'crash-after', inject });
     const injectSoon = () => void scheduler.after(COMMITS_TAKE_US, inject);
-    activeFaults.poisonRecords.afterBatch(() => activeFaults.arm(machine, { ...crash, effect: 'stalls', inject: injectSoon }));
+    activeFaults.poisonRecords.afterBatch(() =>
+      activeFaults.arm(machine, { ...crash, effect: 'stalls', inject: injectSoon }),
+    );
   });
   scheduler.after(ms * 500, () => operators.redrive(group));
   healAfter(simulation, ms, `${kind} ${fault.of} of ${group}`, () => {

@@ -310,7 +310,5 @@ export function drawPoisonRecord(
  * would lose a record that is not parked yet.
  */
 function drawCrashAfterPoison(random: Random): NonNullable<PoisonRecordFault['crash']> {
-  return chance(random, 0.5)
-    ? { calls: between(random, 1, 6) }
-    : { calls: 1, operation: 'log.commit' };
+  return chance(random, 0.5) ? { calls: between(random, 1, 6) } : { calls: 1, operation: 'log.commit' };
 }

@@ -47,14 +47,15 @@ export function tellStory(
   let inARowMs = 0;
   for (const moment of moments) {
     const atMs = moment.atMs - jumpedMs;
-    if (moment.kind === 'skip') jumpedMs += moment.ms;
-    if (moment.kind === 'skip') inARowMs = moment.ms + (lines.at(-1)?.kind === 'skip' && lines.pop() ? inARowMs : 0);
-    const told = withVersion(
-      tellMoment(moment.kind === 'skip' ? { ...moment, ms: inARowMs } : moment, commits, options),
-      moment,
-    );
+    if (moment.kind === 'skip') {
+      jumpedMs += moment.ms;
+      inARowMs = moment.ms + (lines.at(-1)?.kind === 'skip' && lines.pop() ? inARowMs : 0);
+      lines.push({ atMs, kind: 'skip', ...toNote('time', undefined, `${formatSpan(inARowMs)} pass`) });
+      continue;
+    }
+    const told = withVersion(tellMoment(moment, commits, options), moment);
     if (!told) continue;
-    const same = moment.kind !== 'skip' && findRepeated(lines, told, moment.kind);
+    const same = findRepeated(lines, told, moment.kind);
     if (same) same.times = (same.times ?? 1) + 1;
     else lines.push({ atMs, kind: moment.kind, ...told });
   }
@@ -73,7 +74,11 @@ function findRepeated(lines: StoryLine[], told: Told, kind: Moment['kind']): Sto
   return kind === 'call' && same.length < 2 ? undefined : same.at(-1);
 }
 
-function tellMoment(moment: Moment, commits: CommitTeller, { withReads, locate }: StoryOptions): Told | undefined {
+function tellMoment(
+  moment: Exclude<Moment, { kind: 'skip' }>,
+  commits: CommitTeller,
+  { withReads, locate }: StoryOptions,
+): Told | undefined {
   switch (moment.kind) {
     case 'request':
       commits.noteRequest(moment);
@@ -85,8 +90,6 @@ function tellMoment(moment: Moment, commits: CommitTeller, { withReads, locate }
     case 'fault':
     case 'release':
       return toNote(moment.kind, moment.service, moment.text);
-    case 'skip':
-      return toNote('time', undefined, `${formatSpan(moment.ms)} pass`);
     case 'error':
       return tellError(moment.who, moment.error, locate(moment.error));
   }

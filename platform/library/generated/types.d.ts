@@ -2294,7 +2294,7 @@ declare module 'tradewind/declaration/system.ts' {
 }
 
 declare module 'tradewind/declaration/workload.ts' {
-  import type { Duration } from 'tradewind/messages/duration.ts';
+  import { type Duration } from 'tradewind/messages/duration.ts';
   import type { Port } from 'tradewind/declaration/part.ts';
   /** An HTTP response from the gateway. */
   export interface Answer {
@@ -2351,7 +2351,7 @@ declare module 'tradewind/declaration/workload.ts' {
      */
     setUp?(visitor: Visitor): Promise<unknown>;
     /**
-     * The users' sessions, by name. A simulation run plays each equally often, concurrently, while faults happen. A visit
+     * The users' sessions, by name. Each seed plays its own mix of them, concurrently, while faults happen. A visit
      * that throws fails the run.
      */
     visits: Record<string, (visitor: Visitor) => Promise<unknown>>;
@@ -2361,6 +2361,8 @@ declare module 'tradewind/declaration/workload.ts' {
      * Final checks, keyed by a sentence that says what must be true. Each returns true, or else false or what is wrong.
      */
     checks?: Record<string, (inspector: Inspector) => boolean | string | Promise<boolean | string>>;
+    /** What must be true of the ports at every moment. Each is asked after each call of a port, and again with the checks. */
+    always?: Record<string, (inspector: Omit<Inspector, 'get'>) => boolean | string | Promise<boolean | string>>;
     /**
      * What must happen in at least one seed, so that the visits are known to get there, keyed by a sentence. Each is asked
      * after the checks, and returns whether it has happened in this seed.
@@ -2368,6 +2370,8 @@ declare module 'tradewind/declaration/workload.ts' {
     sometimes?: Record<string, (inspector: Inspector) => boolean | Promise<boolean>>;
     /** When each seed begins: a date such as `2026-03-28`, which is midnight in UTC, or a time with its offset. Default: `2026-01-01`. */
     begins?: string;
+    /** In some seeds, a service or port stays away for up to this long, such as `3d`. Default: no outage lasts over seconds. */
+    away?: Duration;
     /** Values of settings, as the environment would give them. All others have their defaults. */
     settings?: Record<string, string>;
     /** Names of invariants whose breaches are not reported. */
@@ -8753,10 +8757,11 @@ declare module 'tradewind/simulation/faults/active-faults.ts' {
   export class ActiveFaults {
     #private;
     /** How often each kind of fault took effect. */
-    readonly injected: Map<"crash" | "restart" | "pause" | "presumed-dead" | "slow" | "clock-jump" | "network-cut" | "outage" | "postgres-down" | "lost-answers" | "duplicates" | "reordering" | "partial-publish" | "redelivery" | "relay-moved" | "leases-lost" | "rebuild" | "poison" | "poison-record" | "log-lost" | "database-restored", number>;
+    readonly injected: Map<"crash" | "restart" | "pause" | "presumed-dead" | "slow" | "clock-jump" | "network-cut" | "outage" | "postgres-down" | "lost-answers" | "duplicates" | "reordering" | "partial-publish" | "redelivery" | "relay-moved" | "leases-lost" | "rebuild" | "poison" | "away" | "poison-record" | "log-lost" | "database-restored", number>;
     /** Ids of tasks that no service can handle. */
     readonly poisonTaskIds: Set<string>;
     readonly poisonRecords: PoisonRecords;
+    hasEnded: boolean;
     constructor(services?: readonly DeclaredService[]);
     countInjected(kind: FaultKind): void;
     /**
@@ -8780,6 +8785,8 @@ declare module 'tradewind/simulation/faults/active-faults.ts' {
     takePublishFault(kind: PublishFault, lane: OutboxLane): boolean;
     /** Ends every fault, also those that wait for a call. */
     clear(): void;
+    /** Ends every fault for good, once the run has come to rest. A fault that still waits for a deadline is dropped. */
+    end(): void;
     /**
      * Decides which fault, if any, hits a port call.
      * @param machine name of the machine that the caller runs on
@@ -8820,6 +8827,16 @@ declare module 'tradewind/simulation/faults/poison-records.ts' {
     read<Holder extends {
       envelope: Envelope;
     }>(service: string, machine: string, holder: Holder): Holder;
+    /** Runs `task` once the batch that is being read now has been handled, its poisoned records parked. */
+    afterBatch(task: () => void): void;
+    /** Hands a batch to `consume` as the service sees it. */
+    consume<Holder extends {
+      envelope: Envelope;
+    }>({ service, machine, batch }: {
+      service: string;
+      machine: string;
+      batch: Holder[];
+    }, consume: (batch: Holder[]) => Promise<void>): Promise<void>;
     /** Whether a bug hits a write to the stream of a saga. @param causes ids of the messages that led to the write. */
     hasBug(stream: string, causes: string[]): boolean;
   }
@@ -8949,6 +8966,12 @@ declare module 'tradewind/simulation/plan/faults.ts' {
    | {
     kind: 'poison';
     queue: string;
+  }
+  /** A service, or a port such as `port:bank`, is away for `awayMs`, which outlasts all other faults. */
+   | {
+    kind: 'away';
+    absentee: string;
+    awayMs: number;
   } | PoisonRecordFault | Disaster;
   /** A loss of durable data, which only `tradewind recover` repairs. Only the scenario `restores` has these faults. */
   export type Disaster = Recovering & ({
@@ -8972,14 +8995,18 @@ declare module 'tradewind/simulation/plan/faults.ts' {
     interruptedAt?: number;
   }
   export function isDisaster(fault: Fault): fault is Fault & Disaster;
-  /** A fault with its start time. `at` is in milliseconds after the set-up. */
+  /**
+   * A fault with its start time. `at` is in milliseconds after the set-up. With `afterDeadlineMs`, the fault then picks a timer
+   * of its replica's service, and starts that long after the timer is due.
+   */
   export type Fault = {
     at: number;
+    afterDeadlineMs?: number;
   } & UntimedFault;
   /**
    * A fault in which, for `ms`, a consumer group's service cannot handle the events of one saga or aggregate: either the
    * events of one type have a version that the service does not know yet, or a bug hits all of them. With `crash`, the
-   * process that reads the first such record crashes `crash.calls` port calls or offset commits later. Without `crash`,
+   * process that reads the first such record crashes `crash.calls` port calls later, or just after the offset commits that follow its batch. Without `crash`,
    * the group's leases end soon after, and a view is rebuilt meanwhile.
    */
   export interface PoisonRecordFault {
@@ -9019,6 +9046,8 @@ declare module 'tradewind/simulation/plan/plan.ts' {
       steps: S[];
       poisonRecords?: Fault[];
     };
+    /** The longest time for which a service or port stays away. Without it, none does. */
+    readonly awayMs?: number | undefined;
   }
   export type Version = 'old' | 'new';
   /** A rolling upgrade. All replicas begin with the old version. */
@@ -9048,6 +9077,8 @@ declare module 'tradewind/simulation/plan/plan.ts' {
     steps: Step[];
     /** The faults, sorted by time. */
     faults: Fault[];
+    /** When the ledger checks the invariants that always hold, in ms after the set-up. */
+    checksAt?: number;
     /** Set in the scenario `restores`. Only then do services compare their stores with the log, which takes port calls. */
     restorable?: true;
     /** Set if the run upgrades the system from an old version. */
@@ -9080,11 +9111,12 @@ declare module 'tradewind/simulation/plan/targets.ts' {
   export type Dependency = Database | `port:${string}` | OutboxLane | 'http' | 'tokens';
   /** The services, stores, groups and queues of a system that faults can hit, by name. */
   export interface FaultTargets {
-    /** The services in start order, with the gateway. Faults hit each in proportion to its weight. */
+    /** The services in start order, with the gateway. Faults hit each in proportion to its weight. `work` has the operations in which it does its work. */
     services: {
       name: string;
       weight: number;
       hasSagas: boolean;
+      work: string[];
     }[];
     /** Services that have an event store. */
     stores: string[];
@@ -9186,6 +9218,8 @@ declare module 'tradewind/simulation/runtime/driver-run.ts' {
   export interface DriverRun<S extends Step = Step> {
     setUp(): void;
     perform(step: S): void;
+    /** Runs the driver's checks that must hold at every moment. It is called after each call of a user-defined port. */
+    readonly checkAlways?: (() => void) | undefined;
     /** Runs the driver's own checks once the system has settled. Virtual time passes meanwhile. */
     findBreaches(): Promise<Breach[]>;
     /** Ids that clients were told are accepted, for the ledger. */
