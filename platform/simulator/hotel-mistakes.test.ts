@@ -119,7 +119,7 @@ test('code that reads the real clock, randomness or network is named, with file 
   const { holds, lines } = await simulateHotel(
     [
       inBookings(CHARGE, `${escapes} ${CHARGE}`),
-      inRooms('Release: (hold) =>', 'Release: (hold) => Math.random() < 2 &&'),
+      inRooms('exists && !taken', 'Math.random() < 2 && exists && !taken'),
       inBank(
         "import { port } from 'tradewind';",
         "import { port } from 'tradewind'; import { stat } from 'node:fs'; Date.now();",
@@ -141,7 +141,7 @@ test('code that reads the real clock, randomness or network is named, with file 
     `${charge} draws real randomness (crypto.randomUUID)`,
     `${charge} reads the real clock (new Date())`,
     `${charge} uses the real network (fetch)`,
-    `examples/hotel/rooms.ts:${lineOf('rooms.ts', 'Release:')} draws real randomness (Math.random)`,
+    `examples/hotel/rooms.ts:${lineOf('rooms.ts', 'exists && !taken')} draws real randomness (Math.random)`,
   ]);
 }, 120_000);
 
