@@ -16,9 +16,8 @@ import { formatOutcomes, formatVerdict, showSteps } from './table.ts';
 async function play<S extends Pick<Site, 'folder' | 'close'>>(
   open: () => Promise<S>,
   cases: Case<S>[],
-  load = 5,
+  perSecond = readWholeNumber(process.env, 'LOAD', { fallback: 5, low: 1, high: 1_000 }),
 ): Promise<number> {
-  const perSecond = readWholeNumber(process.env, 'LOAD', { fallback: load, low: 1, high: 1_000 });
   const chosen = choose(cases, process.env.ONLY);
   const site = await open();
   const outcomes: Outcome[] = [];
@@ -53,7 +52,8 @@ async function playTopology(topology: string): Promise<number> {
   if (topology === 'embedded') return play(openEmbeddedSite, embeddedCases);
   if (topology === 'compose') return play(openComposeSite, composeCases);
   // The clients' retries pile up while a cluster's pods stop and start, and all pass through one port-forward.
-  if (topology === 'kind') return play(openKindSite, kindCases, 1);
+  if (topology === 'kind')
+    return play(openKindSite, kindCases, readWholeNumber(process.env, 'LOAD', { fallback: 1, low: 1, high: 1_000 }));
   throw new Error(`TOPOLOGY must be embedded, compose or kind, not ${JSON.stringify(topology)}`);
 }
 

@@ -64,3 +64,11 @@ test("a chart's new value for a dependency is a break if it changes that depende
   expect(withReplicas('orders', 1)).toEqual([]);
   expect(withReplicas('shipping', 0)).toEqual([]);
 });
+
+test.each([
+  [['has(a) || has(b)'], 0],
+  [['has(a) && has(b)'], 1],
+  [['has(a)', 'has(b)'], 1],
+])('a rule has(a) of a CRD that becomes %j gives %i breaks', (rules, breaks) => {
+  expect(compareFacts({ spec: { rules: ['has(a)'] } }, { spec: { rules } })).toHaveLength(breaks);
+});

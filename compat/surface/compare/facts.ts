@@ -68,8 +68,14 @@ function compareAttribute(name: string, before: Json | undefined, now: Json | un
   const member = GROWING[name];
   if (member !== undefined && Array.isArray(before))
     return missing(before, Array.isArray(now) ? now : []).map((each) => `lost the ${member} ${String(each)}`);
-  if (before === undefined || show(before) === show(now)) return [];
+  if (before === undefined || show(before) === show(now) || (name === 'rules' && isLooser(before, now))) return [];
   return [`${name} was ${show(before)}, is ${show(now)}`];
+}
+
+/** Whether each CEL rule is one that the release had, perhaps with further alternatives. */
+function isLooser(before: Json, now: Json | undefined): boolean {
+  if (!Array.isArray(before) || !Array.isArray(now)) return false;
+  return now.every((rule) => before.some((old) => rule === old || String(rule).startsWith(`${String(old)} || `)));
 }
 
 function missing<Value>(wanted: Value[] | undefined, present: Value[]): Value[] {
