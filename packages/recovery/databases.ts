@@ -6,7 +6,7 @@ import { Run } from './run.ts';
 import { Reconciliation } from './sagas/reconciliation.ts';
 
 /** While services are running, a message younger than this may still be in flight, and does not count as lost. */
-const IN_FLIGHT_MS = 5_000;
+export const IN_FLIGHT_MS = 5_000;
 
 /**
  * Brings the databases of a system up to date from the log, and repairs its sagas. No service may run meanwhile, except

@@ -1,5 +1,6 @@
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { isOutage } from '@tradewind/log/parking/redelivery.ts';
+import { IN_FLIGHT_MS } from '@tradewind/recovery/databases.ts';
 import { readMark } from '@tradewind/recovery/mark.ts';
 import type { RecoveryOptions } from '@tradewind/recovery/options.ts';
 import { recoverSystem } from '@tradewind/recovery/system/recover.ts';
@@ -37,7 +38,9 @@ const AGAIN_AFTER_MS = 1_000;
 export async function recover({ interruptedAt }: Recovering, context: OperatorContext): Promise<void> {
   const { simulation, supervisor } = context;
   const { restores, trace, clock } = simulation;
-  await runCommand(context, { dryRun: true });
+  const found = await runCommand(context, { dryRun: true });
+  // A loss looks like work in flight for some seconds. A real restore takes longer than that, and a simulated one does not.
+  if (!found?.needed) await clock.sleep(IN_FLIGHT_MS);
   for (let options: CommandOptions = { interruptedAt }; ;) {
     trace.tell(() => ({ kind: 'fault', text: 'an operator runs tradewind recover' }));
     const report = await runCommand(context, options);

@@ -44,6 +44,12 @@ test.each([
   expect(result.counts['events recovered']).toBeGreaterThan(0);
 });
 
+test('notifications that a restore has just lost are made again', async () => {
+  const plan = restoresScenario(simulated).createPlan(98);
+  expect(plan.faults).toContainEqual(expect.objectContaining({ services: ['notifications'] }));
+  expect((await runSimulation(plan)).breaches).toEqual([]);
+});
+
 test('a plan has ten faults at least', () => {
   for (const seed of daily) expect(createPlan(seed).faults.length).toBeGreaterThanOrEqual(10);
 });
