@@ -52,7 +52,6 @@ export default workload({
       else await deliver('/webhooks/card-blocked', notice, { 'Bank-Signature': sign(notice) });
     },
   },
-  away: '1d',
   checks: {
     'an order pays for its seats if it is confirmed, and each show gets what it has earned': async ({
       get,
