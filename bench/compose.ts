@@ -45,4 +45,4 @@ const method =
 
 const profile =
   '`node bench/profile-compose.ts` shows the CPU by process and thread, with Docker’s port proxies and health checks, which the table does not count. Each process pays for a request rather than a message, and 80 orders spread over a dozen steps make small batches. ' +
-  'In one of ten turns, on another machine, orders took over 20 s while these processes used 0.7 cores. Its books held, and its cause is not known: what the rest of that machine did was not recorded.';
+  'In one of ten turns, on another machine, orders took over 20 s while these processes used 0.7 cores. Its books held, and its cause is not known: what the rest of that machine did was not recorded. It has not come again in 30 runs, half of them on a quiet machine.';
