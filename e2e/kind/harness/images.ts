@@ -20,34 +20,35 @@ export async function buildImage(tag: string, dockerfile: string): Promise<void>
   await building;
 }
 
-/** Builds a service as it was released. @returns the image, whose tag is the release's commit */
-export async function buildRelease(release: Release, service: string): Promise<string> {
-  const image = `tradewind/${service}:${release.commit}`;
-  const cwd = mkdtempSync(path.join(tmpdir(), 'tradewind-released-'));
+/** Builds a service's image in a temporary folder, which `fill` gives the source. */
+async function buildService(image: string, service: string, fill: (folder: string) => Promise<void>): Promise<void> {
+  const cwd = mkdtempSync(path.join(tmpdir(), 'tradewind-image-'));
   try {
-    await exportRelease(release, cwd);
+    await fill(cwd);
     await run('docker', ['build', '--quiet', '--tag', image, '--file', `services/${service}/Dockerfile`, '.'], { cwd });
-    return image;
   } finally {
     rmSync(cwd, { recursive: true, force: true });
   }
 }
 
+/** Builds a service as it was released. @returns the image, whose tag is the release's commit */
+export async function buildRelease(release: Release, service: string): Promise<string> {
+  const image = `tradewind/${service}:${release.commit}`;
+  await buildService(image, service, (folder) => exportRelease(release, folder));
+  return image;
+}
+
 /** Builds a service from a copy of this checkout, with these changes to its source. */
-export async function buildPatched(image: string, service: string, patches: Patch[]): Promise<void> {
-  const cwd = mkdtempSync(path.join(tmpdir(), 'tradewind-patched-'));
-  try {
+export function buildPatched(image: string, service: string, patches: Patch[]): Promise<void> {
+  return buildService(image, service, async (folder) => {
     const { stdout } = await run('git', ['ls-files', '-z'], { cwd: ROOT });
     for (const file of stdout.split('\0').filter((each) => each !== '' && existsSync(path.join(ROOT, each))))
-      cpSync(path.join(ROOT, file), path.join(cwd, file), { recursive: true, verbatimSymlinks: true });
+      cpSync(path.join(ROOT, file), path.join(folder, file), { recursive: true, verbatimSymlinks: true });
     for (const patch of patches) {
-      const file = path.join(cwd, patch.file);
+      const file = path.join(folder, patch.file);
       writeFileSync(file, applyPatch(readFileSync(file, 'utf8'), patch));
     }
-    await run('docker', ['build', '--quiet', '--tag', image, '--file', `services/${service}/Dockerfile`, '.'], { cwd });
-  } finally {
-    rmSync(cwd, { recursive: true, force: true });
-  }
+  });
 }
 
 /** Loads local images into the workers of a kind cluster. @throws Error with kind's message */
