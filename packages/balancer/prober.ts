@@ -5,7 +5,7 @@ import type { Stoppable } from '@tradewind/chassis/service.ts';
 import type { Balancer } from './balancer.ts';
 import { isActive } from './eligible.ts';
 import type { EndpointStatus } from './endpoint.ts';
-import { readReadiness } from './readiness.ts';
+import { READINESS_PATH, readReadiness } from './readiness.ts';
 
 export interface ProberOptions {
   http: HttpClient;
@@ -17,7 +17,6 @@ export interface ProberOptions {
   timeoutMs?: number;
 }
 
-const PATH = '/health/ready';
 /** An endpoint that has not answered a probe within this time, while others did, gets no requests until it does. */
 const SILENT_MS = 200;
 /** The minimum interval between two probes of an endpoint, however often its health is in doubt. */
@@ -56,7 +55,7 @@ export class Prober implements Stoppable {
    * readiness check does not count, since a gateway makes one whenever it is probed itself.
    */
   noteCall(path: string): void {
-    if (path !== PATH) this.resume();
+    if (path !== READINESS_PATH) this.resume();
   }
 
   /**
@@ -138,7 +137,7 @@ export class Prober implements Stoppable {
     const { http, clock, timeoutMs } = this.#options;
     const begun = clock.elapsed();
     const cancel = clock.after(SILENT_MS, () => this.#balancer.observeSilence(origin, begun, false));
-    const request = { service: origin, method: 'GET', path: PATH, headers: {} };
+    const request = { service: origin, method: 'GET', path: READINESS_PATH, headers: {} };
     const answer = http.send({ ...request, deadline: clock.now() + timeoutMs }).finally(cancel);
     await answer.then(
       (response) => this.#take(origin, response),

@@ -12,7 +12,7 @@ export interface Clock {
   /** Runs `task` once after `ms`; the returned function cancels it. */
   after(ms: number, task: () => void): () => void;
   /** The clock for polls and heartbeats, if this process can hold them back while there is nothing to do: see `Rest`. */
-  polling?: Clock;
+  polling?: Clock & { keepsLeases?: boolean };
 }
 
 /** Returns the clock for a poll or a heartbeat, whose timers may be late for as long as the system has nothing to do. */

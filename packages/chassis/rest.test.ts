@@ -52,3 +52,13 @@ test('a rest begins only after a quiet time', async () => {
   rest.beginAfter(1_000);
   expect(rest.isResting).toBe(true);
 });
+
+test('a rest can leave slow polls alone', async () => {
+  const real = new VirtualClock();
+  const rest = new Rest(real, { holdsBelowMs: 1_000 });
+  const fired: number[] = [];
+  rest.beginAfter(0);
+  for (const ms of [999, 1_000]) pollingClock(rest.clock).after(ms, () => void fired.push(ms));
+  await real.sleep(60_000);
+  expect(fired).toEqual([1_000]);
+});

@@ -1,10 +1,24 @@
 import type { Clock } from './clock.ts';
+import type { Stoppable } from './service.ts';
 
+/** A rest begins after this long without work. */
+export const QUIET_MS = 1_000;
+/** During a rest, the databases are asked for work this often. */
+export const RESTING_LOOK_MS = 2_000;
+/** Work that is due this soon counts as pending. It is longer than the time between two looks during a rest. */
+export const DUE_SOON_MS = 3_000;
 /** After a rest, polls wait this long at most, so that the work which ended the rest has the database to itself first. */
 const RESUME_WITHIN_MS = 250;
 
+interface RestOptions {
+  /** Only polls with a shorter interval are held back. Default: all. */
+  holdsBelowMs?: number;
+  /** Whether a relay renews its lease during a rest. Default false. */
+  keepsLeases?: boolean;
+}
+
 /**
- * Holds back the polls and heartbeats of a process while its whole system has nothing to do. To each of them, a rest looks
+ * Holds back the polls and heartbeats of a process while there is nothing to do. To each of them, a rest looks
  * like a pause of the process, which they must survive anyway. Whoever begins a rest must watch for work, and end it.
  */
 export class Rest {
@@ -15,7 +29,7 @@ export class Rest {
   #isResting = false;
   #stirredAt: number;
 
-  constructor(real: Clock) {
+  constructor(real: Clock, { holdsBelowMs = Infinity, keepsLeases = false }: RestOptions = {}) {
     this.#real = real;
     this.#stirredAt = real.elapsed();
     const withTimers = (timer: Clock['after']): Clock => ({
@@ -26,7 +40,10 @@ export class Rest {
     });
     this.clock = {
       ...withTimers((ms, task) => real.after(ms, task)),
-      polling: withTimers((ms, task) => this.#after(ms, task)),
+      polling: {
+        ...withTimers((ms, task) => (ms < holdsBelowMs ? this.#after(ms, task) : real.after(ms, task))),
+        keepsLeases,
+      },
     };
   }
 
@@ -51,6 +68,30 @@ export class Rest {
   /** Begins a rest, unless there has been work within the last `quietMs`. */
   beginAfter(quietMs: number): void {
     this.#isResting ||= this.quietMs >= quietMs;
+  }
+
+  /** Begins and ends rests by asking `hasWork`, which is not asked while work stirs this process. */
+  watch(hasWork: () => Promise<boolean>): Stoppable {
+    const stopping = new AbortController();
+    const look = async () => {
+      // A database that does not answer is reported by the services, so they must not rest then.
+      if (await hasWork().catch(() => true)) this.stir();
+      else this.beginAfter(QUIET_MS);
+    };
+    const run = async () => {
+      while (!stopping.signal.aborted) {
+        if (this.quietMs >= QUIET_MS) await look();
+        await this.#real.sleep(this.#isResting ? RESTING_LOOK_MS : QUIET_MS, stopping.signal);
+      }
+    };
+    const running = run();
+    return {
+      stop: async () => {
+        stopping.abort();
+        await running;
+        this.stir();
+      },
+    };
   }
 
   #after(ms: number, task: () => void): () => void {

@@ -25,7 +25,10 @@ export interface StorageOptions {
   near?: { log: PostgresLog; layout: LogLayout; offer?: PostgresEventStoreOptions['offer'] } | undefined;
 }
 
-type Storage = Pick<ServicePorts, 'store' | 'lot' | 'keys' | 'adapters' | 'continuity' | 'restorable' | 'placeLog'>;
+export type Storage = Pick<
+  ServicePorts,
+  'store' | 'lot' | 'keys' | 'adapters' | 'continuity' | 'restorable' | 'placeLog'
+> & { hasPendingWork?: ((soon: number) => Promise<boolean>) | undefined };
 
 /**
  * Opens a service's own storage in any topology: its event store, its parking lot, personal keys and its own ports.
@@ -84,7 +87,8 @@ async function openAdapters(
   const keys = await openKeys(settings[KEYS_VARIABLE], resources);
   const placing =
     opened && near && placeLog({ ...near, service: name, url: url('DATABASE_URL'), store: opened.holder });
-  return { store: opened, continuity: opened?.continuity, restorable: true, placeLog: placing, lot, keys, adapters };
+  const { continuity, hasPendingWork } = opened ?? {};
+  return { store: opened, continuity, hasPendingWork, restorable: true, placeLog: placing, lot, keys, adapters };
 }
 
 async function openKeys(url: unknown, resources: ServiceResources): Promise<ServicePorts['keys']> {

@@ -14,10 +14,11 @@ import {
 } from './config.ts';
 import { configOf } from './declared-config.ts';
 import { openLog, openLogInPostgres } from './open-log.ts';
-import { openStorage } from './open-storage.ts';
+import { openStorage, type Storage } from './open-storage.ts';
 import { openTasks } from './open-tasks.ts';
 import { openPeers } from './peers.ts';
 import type { ServiceResources } from './resources.ts';
+import { restWithoutWork } from './rest.ts';
 import { runService, type RunOptions } from './run.ts';
 
 /**
@@ -37,14 +38,10 @@ export function runDeclared(
       name: declared.name,
       config: configOf(declared),
       async open(config, resources) {
-        const ports = await openPorts(declared, config as Config, resources);
+        const { hasPendingWork, ...ports } = await openPorts(declared, config as Config, resources);
         const isCanary = config.TRADEWIND_CANARY === 'true';
-        const service = createService(
-          declared,
-          isCanary ? asCanary(ports, resources.runtime.clock) : ports,
-          resources.runtime,
-          config,
-        );
+        const runtime = hasPendingWork ? await restWithoutWork(resources, hasPendingWork) : resources.runtime;
+        const service = createService(declared, isCanary ? asCanary(ports, runtime.clock) : ports, runtime, config);
         return { ...service, routes: [...service.routes, announceRoutes(service)] };
       },
     },
@@ -57,7 +54,7 @@ async function openPorts(
   declared: DeclaredService,
   config: Config,
   resources: ServiceResources,
-): Promise<ServicePorts> {
+): Promise<ServicePorts & Storage> {
   const access = accessOf(declared);
   const hasPeers = access.calls.some((service) => config[peerVariable(service)] !== undefined);
   const http = hasPeers ? await openPeers(config, resources) : undefined;

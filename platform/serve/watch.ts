@@ -4,9 +4,8 @@ import type { OneDatabase } from '@tradewind/access/one-database/open.ts';
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { Precondition } from '@tradewind/chassis/postgres/shared/preface.ts';
-import { Rest } from '@tradewind/chassis/rest.ts';
+import { QUIET_MS, Rest, RESTING_LOOK_MS } from '@tradewind/chassis/rest.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
-import { QUIET_MS, RESTING_LOOK_MS } from '@tradewind/embedded/rest/rest-watch.ts';
 import { Signal } from '@tradewind/log/group/signal.ts';
 
 /** What the database says that its processes should do. */

@@ -18,6 +18,7 @@ import { postgresLogHolder, type LogHolder } from './hold-log.ts';
 import { trackLeadership } from './leadership.ts';
 import { migrate as migrateStore } from './migrate.ts';
 import { postgresOutbox } from './outbox.ts';
+import { hasPendingWork } from './pending-work.ts';
 import { takeBack } from './take-back.ts';
 import { traceAppend } from './trace-append.ts';
 import { findEventIds, listLevels, listStreams, readAll, saveSnapshot } from './read.ts';
@@ -73,7 +74,9 @@ const HASTEN_TIMERS = { name: 'hasten-timers', text: 'update timers set due_at =
  */
 export async function openPostgresEventStore(
   options: PostgresEventStoreOptions,
-): Promise<EventStore & Outbox & { continuity: Continuity; holder: LogHolder }> {
+): Promise<
+  EventStore & Outbox & { continuity: Continuity; holder: LogHolder; hasPendingWork(soon: number): Promise<boolean> }
+> {
   const { url, clock, wakeup, connections = 2, notify = true, migrate = migrateStore } = options;
   await migrate(url).catch((error: unknown) => {
     throw toStoreError(error);
@@ -89,6 +92,7 @@ export async function openPostgresEventStore(
     ...store,
     continuity: { identify, advancePositions, bind },
     holder: postgresLogHolder(url, database, store),
+    hasPendingWork: (soon) => hasPendingWork(database, soon),
   };
 }
 

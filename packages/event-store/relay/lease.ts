@@ -90,6 +90,21 @@ export class LaneLease {
     }
   }
 
+  /** Renews the lease at half of its time during a wait, which a rest may make long. Most waits end before that. */
+  async holdThrough(wait: Promise<void>): Promise<void> {
+    if (!this.#held) return wait;
+    const { clock, ttlMs } = this.#options;
+    let renewal: { ended: AbortController; renewing: Promise<void> } | undefined;
+    const cancel = clock.after(Math.max(0, this.#held.expiresAt - ttlMs / 2 - clock.elapsed()), () => {
+      const ended = new AbortController();
+      renewal = { ended, renewing: this.#renewUntil(Infinity, ended.signal, ttlMs / 6) };
+    });
+    await wait;
+    cancel();
+    renewal?.ended.abort('waited');
+    await renewal?.renewing;
+  }
+
   /**
    * Releases the lease of a relay that reaches its database but not its broker. Otherwise it would renew the lease
    * between its attempts, and keep out a relay that could publish.
@@ -130,11 +145,12 @@ export class LaneLease {
     onTakeover();
   }
 
-  async #renewUntil(deadline: number, ended: AbortSignal): Promise<void> {
+  /** @param lateMs how long after the usual time each renewal is made */
+  async #renewUntil(deadline: number, ended: AbortSignal, lateMs = 0): Promise<void> {
     const { clock } = this.#options;
     try {
       while (this.#held && this.#held.renewAt < deadline) {
-        await clock.sleep(Math.max(0, this.#held.renewAt - clock.elapsed()), ended);
+        await clock.sleep(Math.max(0, this.#held.renewAt + lateMs - clock.elapsed()), ended);
         if (ended.aborted || this.epoch === undefined) return;
         await this.#acquire();
       }

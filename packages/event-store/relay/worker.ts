@@ -127,6 +127,8 @@ export class RelayWorker {
   async #waitForHint(ms: number): Promise<void> {
     if (this.#hinted || this.#stopping.signal.aborted) return;
     this.#nudge = new AbortController();
-    await pollingClock(this.#options.clock).sleep(ms, this.#nudge.signal);
+    const { clock } = this.#options;
+    const sleeping = pollingClock(clock).sleep(ms, this.#nudge.signal);
+    await (clock.polling?.keepsLeases ? this.#lease.holdThrough(sleeping) : sleeping);
   }
 }

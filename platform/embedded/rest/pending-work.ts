@@ -1,9 +1,8 @@
 import { schemaNamed, schemaOf } from '@tradewind/chassis/postgres/schema.ts';
+import { DUE_SOON_MS } from '@tradewind/chassis/rest.ts';
 import { databaseName, hasParkingLot } from '@tradewind/declaration/access.ts';
 import type { System } from '@tradewind/declaration/system.ts';
-
-/** Work that is due this soon counts as pending. It is longer than the time between two looks during a rest. */
-const AHEAD_MS = 3_000;
+import { toPendingWorkOfStore } from '@tradewind/event-store/postgres/pending-work.ts';
 
 type Databases = Record<string, string>;
 
@@ -36,7 +35,7 @@ export function toPendingWorkByDatabase(
   databases: Databases,
   now: string,
 ): Map<string, string[]> {
-  const soon = `${now}::float8 + ${AHEAD_MS}`;
+  const soon = `${now}::float8 + ${DUE_SOON_MS}`;
   const brokers = urlIn(databases, 'brokers');
   const tasks = schemaNamed(brokers, 'tasks');
   const ofTasks = [
@@ -47,20 +46,9 @@ export function toPendingWorkByDatabase(
   const ofServices = services.map((each): [string, string[]] => {
     const url = urlIn(databases, each.name);
     const ofLot = hasParkingLot(each) ? [`exists (select from ${schemaNamed(url, 'parking')}.keys where wanted)`] : [];
-    return [url, [...(each.needs.store ? inStore(schemaOf(url) ?? 'public', soon) : []), ...ofLot]];
+    return [url, [...(each.needs.store ? toPendingWorkOfStore(schemaOf(url) ?? 'public', soon) : []), ...ofLot]];
   });
   return new Map([[brokers, ofTasks], ...ofServices.filter(([, conditions]) => conditions.length > 0)]);
 }
 
 const urlIn = (databases: Databases, name: string): string => databases[databaseName(name)] ?? '';
-
-function inStore(schema: string, soon: string): string[] {
-  return [
-    `exists (select from ${schema}.outbox_tasks)`,
-    `exists (select from ${schema}.outbox_log)`,
-    `exists (select from ${schema}.relay_position r, lateral (
-        select position from ${schema}.events e where e.position > r.position order by e.position offset 0) e
-      where e.position <> all(r.ahead) and not exists (select from ${schema}.published_ahead where id = e.position offset 0))`,
-    `coalesce((select min(due_at) from ${schema}.timers) < ${soon}, false)`,
-  ];
-}

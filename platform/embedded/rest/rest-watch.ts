@@ -4,11 +4,6 @@ import type { Stoppable } from '@tradewind/chassis/service.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import type { Log } from '@tradewind/log/port.ts';
 
-/** The system rests after this long without work. */
-export const QUIET_MS = 1_000;
-/** During a rest, the databases are asked for work this often. */
-export const RESTING_LOOK_MS = 2_000;
-
 const SETTINGS = { plan_cache_mode: 'force_generic_plan', enable_seqscan: 'off', jit: 'off' };
 
 interface Watched {
@@ -23,7 +18,6 @@ interface Watched {
  * so the groups are asked only before a rest.
  */
 export function watchForWork(rest: Rest, { conditions, log, groups }: Watched): Stoppable {
-  const stopping = new AbortController();
   const looks = [...conditions].map(([url, own]) => ({
     pool: new PostgresPool({ url, connections: 1, settings: SETTINGS, queryTimeoutMs: 5_000 }),
     text: `select $1::float8 where ${own.join(' or ')}`,
@@ -36,23 +30,10 @@ export function watchForWork(rest: Rest, { conditions, log, groups }: Watched): 
     const lags = rest.isResting ? [] : await Promise.all(groups().map((group) => log.lag(group)));
     return lags.flat().some(({ committed, next }) => committed < next);
   };
-  const look = async () => {
-    // A database that does not answer is reported by the services, so they must not rest then.
-    if (await hasWork().catch(() => true)) rest.stir();
-    else rest.beginAfter(QUIET_MS);
-  };
-  const run = async () => {
-    while (!stopping.signal.aborted) {
-      if (rest.quietMs >= QUIET_MS) await look();
-      await clock.sleep(rest.isResting ? RESTING_LOOK_MS : QUIET_MS, stopping.signal);
-    }
-  };
-  const running = run();
+  const watching = rest.watch(hasWork);
   return {
     async stop() {
-      stopping.abort();
-      await running;
-      rest.stir();
+      await watching.stop();
       await Promise.all(looks.map(({ pool }) => pool.close()));
     },
   };
