@@ -62,3 +62,20 @@ test('a rest can leave slow polls alone', async () => {
   await real.sleep(60_000);
   expect(fired).toEqual([1_000]);
 });
+
+test('a look that hangs ends a rest, and none begins for a while after it', async () => {
+  const { real, rest } = setUp();
+  let lookMs = 0;
+  const watching = rest.watch(() => real.sleep(lookMs).then(() => false));
+  await real.sleep(2_000);
+  expect(rest.isResting).toBe(true);
+  lookMs = 5_000;
+  await real.sleep(2_000);
+  expect(rest.isResting).toBe(false);
+  lookMs = 0;
+  await real.sleep(10_000);
+  expect(rest.isResting).toBe(false);
+  await real.sleep(10_000);
+  expect(rest.isResting).toBe(true);
+  await watching.stop();
+});

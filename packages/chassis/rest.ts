@@ -7,6 +7,11 @@ export const QUIET_MS = 1_000;
 export const RESTING_LOOK_MS = 2_000;
 /** Work that is due this soon counts as pending. It is longer than the time between two looks during a rest. */
 export const DUE_SOON_MS = 3_000;
+/**
+ * A slow look ends a rest for a while: it may hang, or walk through deleted rows that an old snapshot keeps and that the polls
+ * skip.
+ */
+const SLOW_LOOK = { fromMs: 250, pauseMs: 15_000 };
 /** After a rest, polls wait this long at most, so that the work which ended the rest has the database to itself first. */
 const RESUME_WITHIN_MS = 250;
 
@@ -73,15 +78,10 @@ export class Rest {
   /** Begins and ends rests by asking `hasWork`, which is not asked while work stirs this process. */
   watch(hasWork: () => Promise<boolean>): Stoppable {
     const stopping = new AbortController();
-    const look = async () => {
-      // A database that does not answer is reported by the services, so they must not rest then.
-      if (await hasWork().catch(() => true)) this.stir();
-      else this.beginAfter(QUIET_MS);
-    };
     const run = async () => {
       while (!stopping.signal.aborted) {
-        if (this.quietMs >= QUIET_MS) await look();
-        await this.#real.sleep(this.#isResting ? RESTING_LOOK_MS : QUIET_MS, stopping.signal);
+        const pauseMs = this.quietMs >= QUIET_MS ? await this.#look(hasWork) : QUIET_MS;
+        await this.#real.sleep(pauseMs, stopping.signal);
       }
     };
     const running = run();
@@ -94,6 +94,22 @@ export class Rest {
     };
   }
 
+  /** Makes one look. @returns the time until the next */
+  async #look(hasWork: () => Promise<boolean>): Promise<number> {
+    let isSlow = false;
+    const cancel = this.#real.after(SLOW_LOOK.fromMs, () => {
+      isSlow = true;
+      this.stir();
+    });
+    // A database that does not answer is reported by the services, so they must not rest then.
+    const isBusy = await hasWork().catch(() => true);
+    cancel();
+    if (isSlow) return SLOW_LOOK.pauseMs;
+    if (isBusy) this.stir();
+    else this.beginAfter(QUIET_MS);
+    return this.#isResting ? RESTING_LOOK_MS : QUIET_MS;
+  }
+
   #after(ms: number, task: () => void): () => void {
     const resume = () => void (cancel = this.#real.after(Math.min(ms, RESUME_WITHIN_MS), task));
     let cancel = this.#real.after(ms, () => (this.#isResting ? this.#held.add(resume) : task()));
@@ -102,6 +118,21 @@ export class Rest {
       cancel();
     };
   }
+}
+
+/** Sleeps until a poll that a rest may hold back for a limited time only. */
+export function sleepPolling(
+  clock: Clock,
+  { usuallyMs, atMostMs }: { usuallyMs: number; atMostMs: number },
+  signal: AbortSignal,
+): Promise<void> {
+  const { polling } = clock;
+  if (!polling) return clock.sleep(usuallyMs, signal);
+  const either: Clock['after'] = (ms, task) => {
+    const cancels = [polling.after(ms, task), clock.after(Math.max(ms, atMostMs), task)];
+    return () => cancels.forEach((cancel) => cancel());
+  };
+  return sleepBy(either, usuallyMs, signal);
 }
 
 /** Implements `Clock.sleep` by a clock's `after`. */

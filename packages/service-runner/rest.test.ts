@@ -89,3 +89,9 @@ test('an event and a timer that no wakeup announces end a rest', async () => {
   await silent.append([], { timers: { set: [{ id: 'soon', dueAt: clock.now() + 3_000, data: {} }] } });
   await waitUntil('the leader polls again', () => !leader.isResting(), WAITING);
 }, 60_000);
+
+test('a replica that sets a timer ends its rest, without waiting for a look', async () => {
+  const { standby } = await startRestingReplicas();
+  await standby.store.append([], { timers: { set: [{ id: 'later', dueAt: clock.now() + 60_000, data: {} }] } });
+  await waitUntil('the replica polls again', () => !standby.isResting(), WAITING);
+}, 60_000);

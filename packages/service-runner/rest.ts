@@ -1,6 +1,7 @@
 import { DUE_SOON_MS, Rest } from '@tradewind/chassis/rest.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { outboxChannel } from '@tradewind/event-store/outbox.ts';
+import { timersChannel } from '@tradewind/event-store/postgres/pending-work.ts';
 import type { ServiceResources } from './resources.ts';
 
 /** Only the relay and the timers poll more often than this. The work of slower polls is not in the store's look. */
@@ -17,7 +18,8 @@ export async function restWithoutWork(
 ): Promise<ServiceRuntime> {
   const { name, runtime, wakeup } = resources;
   const rest = new Rest(runtime.clock, { holdsBelowMs: QUICK_POLL_MS, keepsLeases: true });
-  for (const lane of ['log', 'tasks'] as const) wakeup.listen(outboxChannel(name, lane), () => rest.stir());
+  for (const channel of [outboxChannel(name, 'log'), outboxChannel(name, 'tasks'), timersChannel(name)])
+    wakeup.listen(channel, () => rest.stir());
   await resources.open('the look for work', async () => {
     const watching = rest.watch(() => hasPendingWork(runtime.clock.now() + DUE_SOON_MS));
     return { close: () => watching.stop() };

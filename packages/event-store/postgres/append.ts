@@ -34,6 +34,8 @@ interface Options {
   committed(lane: OutboxLane): void;
   /** Called instead of that for events, if the store holds its topic. */
   placed(records: PlacedRecord[]): void;
+  /** Called after a commit that has changed timers. */
+  timed(): void;
   /** Offers an append's tasks to the consumers of this process, if that is possible now. */
   offer(tasks: OutgoingTask[]): Offer | undefined;
   /** Whether those consumers may begin with tasks that have just been committed. */
@@ -112,7 +114,7 @@ export class Appender {
   }
 
   #reportCommitted(group: PreparedAppend[], { results, places }: Sent): void {
-    const { committed, placed } = this.#options;
+    const { committed, placed, timed } = this.#options;
     const written = group.flatMap((append, at) => {
       const result = results[at];
       return result?.status === 'fulfilled' ? { append, versions: result.value } : [];
@@ -120,6 +122,7 @@ export class Appender {
     if (places.length > 0) placed(toRecords(written, places));
     else if (written.some(({ append }) => append.writes.some(({ keys }) => keys.length > 0))) committed('log');
     if (written.some(({ append }) => append.tasks.length > 0 && !append.isOffered)) committed('tasks');
+    if (written.some(({ append }) => append.timers.length > 0)) timed();
   }
 
   /**

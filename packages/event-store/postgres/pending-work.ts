@@ -17,6 +17,9 @@ export function toPendingWorkOfStore(schema: string | undefined, soon: string): 
   ];
 }
 
+/** The channel on which a store tells its own process that timers have changed. */
+export const timersChannel = (store: string): string => `timers:${store}`;
+
 const LANE_WITHOUT_LEADER = `(select count(*) from relay_leases where lane in ('log', 'tasks') and expires_at > clock_timestamp()) < 2`;
 const LOOK = {
   name: 'look',

@@ -18,7 +18,7 @@ import { postgresLogHolder, type LogHolder } from './hold-log.ts';
 import { trackLeadership } from './leadership.ts';
 import { migrate as migrateStore } from './migrate.ts';
 import { postgresOutbox } from './outbox.ts';
-import { hasPendingWork } from './pending-work.ts';
+import { hasPendingWork, timersChannel } from './pending-work.ts';
 import { takeBack } from './take-back.ts';
 import { traceAppend } from './trace-append.ts';
 import { findEventIds, listLevels, listStreams, readAll, saveSnapshot } from './read.ts';
@@ -126,6 +126,7 @@ function createStore(
     size: groupSize,
     committed,
     placed: (records) => onPlaced?.(records),
+    timed: () => wakeup?.wake(timersChannel(name)),
     offer: (tasks) => offer?.(tasks, () => committed('tasks')),
     mayBegin: () => leadership.mayBegin,
   });

@@ -90,14 +90,17 @@ export class LaneLease {
     }
   }
 
-  /** Renews the lease at half of its time during a wait, which a rest may make long. Most waits end before that. */
-  async holdThrough(wait: Promise<void>): Promise<void> {
+  /**
+   * Renews the lease at half of its time during a wait, which a rest may make long.
+   * @param endWait is called when the renewals end, so that the relay's next pass deals with one that has failed.
+   */
+  async holdThrough(wait: Promise<void>, endWait: () => void): Promise<void> {
     if (!this.#held) return wait;
     const { clock, ttlMs } = this.#options;
     let renewal: { ended: AbortController; renewing: Promise<void> } | undefined;
     const cancel = clock.after(Math.max(0, this.#held.expiresAt - ttlMs / 2 - clock.elapsed()), () => {
       const ended = new AbortController();
-      renewal = { ended, renewing: this.#renewUntil(Infinity, ended.signal, ttlMs / 6) };
+      renewal = { ended, renewing: this.#renewUntil(Infinity, ended.signal, ttlMs / 6).then(endWait) };
     });
     await wait;
     cancel();

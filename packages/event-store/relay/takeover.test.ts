@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
+import { Rest } from '@tradewind/chassis/rest.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import { logErrors } from '@tradewind/log/port.ts';
 import { memoryLog } from '@tradewind/log/memory/log.ts';
@@ -73,6 +74,29 @@ test.each([1, 2])('while the broker is away for all of %i relays, the lead mostl
   expect(await total('outbox_takeovers_total')).toBeLessThan(SECONDS / 20);
   expect(attempts).toBeLessThan(SECONDS);
   expect((await store.backlog('log')).rows).toBe(1);
+});
+
+test('a resting relay that keeps its leases renews them, also after a renewal has failed, and scans nothing else', async () => {
+  const [real, wakeup, metrics] = [new VirtualClock(), localWakeup(), new Registry()];
+  const rest = new Rest(real, { keepsLeases: true });
+  const store = memoryEventStore({ topic: TOPIC, name: 'test', clock: real, wakeup });
+  let [calls, failures] = [0, 0];
+  const outbox = before(async () => {
+    calls += 1;
+    if (failures-- > 0) throw new Error('The connection was reset.');
+  }, store);
+  const brokers = { log: memoryLog({ clock: real }), tasks: { publish: async () => undefined } };
+  const runtime = { clock: rest.clock, random: seededRandom(1), metrics, logger: silent };
+  const relay = startRelay({ ...brokers, ...runtime, name: 'test', outbox, wakeup });
+  rest.beginAfter(0);
+  await real.sleep(5_100);
+  calls = 0;
+  await real.sleep(10_000);
+  expect(calls).toBe(20);
+  failures = 2;
+  await real.sleep(10_000);
+  expect((await metrics.getSingleMetric('outbox_leader')!.get()).values.map(({ value }) => value)).toEqual([1, 1]);
+  await Promise.all([relay.stop(), brokers.log.close()]);
 });
 
 /** Runs two relays with their default settings under load. @returns virtual ms from the fault to the takeover, for each lane */

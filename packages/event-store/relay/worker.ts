@@ -129,6 +129,6 @@ export class RelayWorker {
     this.#nudge = new AbortController();
     const { clock } = this.#options;
     const sleeping = pollingClock(clock).sleep(ms, this.#nudge.signal);
-    await (clock.polling?.keepsLeases ? this.#lease.holdThrough(sleeping) : sleeping);
+    await (clock.polling?.keepsLeases ? this.#lease.holdThrough(sleeping, () => this.#nudge.abort('lease')) : sleeping);
   }
 }

@@ -1,4 +1,5 @@
-import { pollingClock, type Clock } from '@tradewind/chassis/clock.ts';
+import type { Clock } from '@tradewind/chassis/clock.ts';
+import { sleepPolling } from '@tradewind/chassis/rest.ts';
 import type { HttpClient } from '@tradewind/chassis/http/client.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import { changesPath, type ChangesPage, type Subject } from '@tradewind/declaration/runtime/live/protocol.ts';
@@ -83,14 +84,7 @@ export class ChangeFeed {
   #pause(quietMs: number, signal: AbortSignal): Promise<void> {
     const { clock } = this.#options;
     const ms = Math.min(Math.max(PAUSE.share * quietMs, PAUSE.minMs), PAUSE.maxMs);
-    const over = new AbortController();
-    const end = () => over.abort();
-    signal.addEventListener('abort', end);
-    const sleeps = [pollingClock(clock).sleep(ms, over.signal), clock.sleep(RESTING_PAUSE_MS, over.signal)];
-    return Promise.race(sleeps).finally(() => {
-      signal.removeEventListener('abort', end);
-      end();
-    });
+    return sleepPolling(clock, { usuallyMs: ms, atMostMs: RESTING_PAUSE_MS }, signal);
   }
 
   async #read(cursor: string | undefined): Promise<ChangesPage | undefined> {

@@ -1,6 +1,7 @@
-import { pollingClock, type Clock } from '@tradewind/chassis/clock.ts';
+import type { Clock } from '@tradewind/chassis/clock.ts';
 import { messageFields } from '@tradewind/chassis/log-fields.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
+import { sleepPolling } from '@tradewind/chassis/rest.ts';
 import type { Stoppable } from '@tradewind/chassis/service.ts';
 import type { EventStore, Timer } from '@tradewind/event-store/port.ts';
 import { isOutage } from '@tradewind/log/parking/redelivery.ts';
@@ -22,6 +23,8 @@ interface Parts {
 
 const BATCH_SIZE = 100;
 const RESCHEDULE_INTERVAL_MS = 10_000;
+/** No look for work finds a timer that is due too late, so there is a round this often even during a rest. */
+const RESTING_INTERVAL_MS = 60_000;
 /** How long a timer is skipped after its handling failed, and the most timers that are skipped. */
 const PASS_OVER_MS = 30_000;
 const MAX_PASSED_OVER = 20_000;
@@ -71,7 +74,7 @@ export function startTimerPoller(
   async function loop(): Promise<void> {
     while (!stopping.signal.aborted) {
       await round().catch((error: unknown) => logger.warn({ err: error }, 'due timers cannot be read'));
-      await pollingClock(clock).sleep(intervalMs, stopping.signal);
+      await sleepPolling(clock, { usuallyMs: intervalMs, atMostMs: RESTING_INTERVAL_MS }, stopping.signal);
     }
   }
 
