@@ -60,7 +60,7 @@ Beside the orders, ${readsPerSecond} reads a second go to the services in turn, 
 
 | column | meaning |
 | --- | --- |
-| last request | time from the failure of pods behind the gateway until the last request was sent to one of them or to the name of their Service, read every 0.25 s |
+| last request | time from the failure of pods behind the gateway until the last request was sent to one of them or to the name of their Service |
 | reads | those that were sent, and how many of them got an error or no answer |
 | slowest read | longest time until an answer |
 | orders | those that were sent, and how many requests for them failed. An order is sent again until it is answered, so it can fail many times |

@@ -291,3 +291,14 @@ test('a replica that is ejected tells the requests that still wait there, in wha
     }),
   );
 });
+
+test('the last request to a replica is remembered, and for two minutes if the replica has gone', () => {
+  const { balancer, time, chosen } = open(endpoints(2));
+  time.now = 5;
+  chosen(2);
+  balancer.update(endpoints(1));
+  time.now = 120_000;
+  expect(Object.fromEntries(balancer.lastRequests)).toEqual({ r0: 5, r1: 5 });
+  time.now = 120_006;
+  expect(Object.fromEntries(balancer.lastRequests)).toEqual({ r0: 5 });
+});

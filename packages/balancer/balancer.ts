@@ -23,6 +23,8 @@ import type { Candidate, Strategy } from './strategies/strategy.ts';
 const FAIR_MS = 200;
 /** An endpoint that was ejected for its error rate is on probation until it has given this many error-free answers. */
 const PROBATION = 20;
+/** The last request to an endpoint that has left the list is remembered until it is this old. */
+const LAST_REQUEST_KEPT_MS = 120_000;
 const SIGNS_OF_LIFE = new Set<HealthEvent>(['answered', 'probe-passed', 'draining']);
 
 export type AttemptEnd =
@@ -62,6 +64,7 @@ export class Balancer {
   readonly #lively = new LivelyTime();
   #endpoints = new Map<string, KnownEndpoint>();
   #all: readonly KnownEndpoint[] = [];
+  readonly #lastRequests = new Map<string, number>();
 
   constructor(options: BalancerOptions) {
     this.#options = options;
@@ -78,6 +81,7 @@ export class Balancer {
       }),
     );
     this.#all = [...this.#endpoints.values()];
+    this.#forgetLastRequests();
     // A single endpoint gets all requests whatever its health, since there is no alternative.
     if (this.#all.length === 1)
       for (const endpoint of this.#all) Object.assign(endpoint, { health: neverAway, silent: false, hungUp: false });
@@ -85,6 +89,12 @@ export class Balancer {
 
   get endpoints(): readonly EndpointStatus[] {
     return this.#all;
+  }
+
+  /** When each endpoint was last sent a request, by `Clock.elapsed`. */
+  get lastRequests(): ReadonlyMap<string, number> {
+    this.#forgetLastRequests();
+    return this.#lastRequests;
   }
 
   /**
@@ -99,6 +109,7 @@ export class Balancer {
     endpoint.inFlight += 1;
     endpoint.requests += 1;
     const begun = this.#options.clock.elapsed();
+    this.#lastRequests.set(endpoint.origin, begun);
     let waiter: Waiter | undefined;
     return {
       origin: endpoint.origin,
@@ -178,6 +189,12 @@ export class Balancer {
   /** Asks for a probe of an endpoint whose health is in doubt. */
   requestProbe(origin: string): void {
     if (this.#endpoints.size > 1) this.#options.onProbeWanted?.(origin);
+  }
+
+  #forgetLastRequests(): void {
+    const keptFrom = this.#options.clock.elapsed() - LAST_REQUEST_KEPT_MS;
+    for (const [origin, at] of this.#lastRequests)
+      if (at < keptFrom && !this.#endpoints.has(origin)) this.#lastRequests.delete(origin);
   }
 
   #end(endpoint: KnownEndpoint, end: AttemptEnd, begun: number): void {

@@ -74,6 +74,14 @@ const gauges: Metric[] = [
     }),
   },
   {
+    name: 'balancer_last_request_timestamp_seconds',
+    aggregator: 'max',
+    help: 'When the last request was sent to a replica of another service. A replica that has gone stays for two minutes.',
+    labels: ['endpoint'],
+    read: (_, { lastRequests = {} }) =>
+      Object.entries(lastRequests).map(([endpoint, at]) => [{ endpoint }, at / 1_000]),
+  },
+  {
     name: 'balancer_breaker_state',
     aggregator: 'max',
     help: 'State of the circuit breaker of another service: 1 for the current state.',

@@ -54,6 +54,8 @@ export interface ServiceStatus extends CallStatus {
   ejections: number;
   /** How often the breaker opened. */
   openings: number;
+  /** When each endpoint, also one that has left lately, was last sent a request, in epoch ms. */
+  lastRequests?: Record<string, number>;
 }
 
 /**

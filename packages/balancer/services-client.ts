@@ -147,8 +147,12 @@ class Peer {
   }
 
   get status(): ServiceStatus {
+    const { clock } = this.#options;
+    const toEpoch = ([origin, at]: [string, number]) =>
+      [origin, Math.round(clock.now() - clock.elapsed() + at)] as const;
     return {
       endpoints: this.#balancer.endpoints,
+      lastRequests: Object.fromEntries([...this.#balancer.lastRequests].map(toEpoch)),
       ejections: this.#ejections,
       openings: this.#openings,
       ...this.#calls.status,

@@ -21,6 +21,8 @@ export class ServiceResources {
   readonly watch: WatchConnections;
   readonly #retryWindow: StartupRetryWindow;
   readonly #opened: Closable[] = [];
+  /** The URLs of the databases whose last connection has succeeded. */
+  readonly #answering = new Set<string>();
 
   /** @param wakeup is shared where several services are in one process. */
   constructor(name: string, world: ServiceRuntime, retryWindow: StartupRetryWindow, wakeup = localWakeup()) {
@@ -50,21 +52,28 @@ export class ServiceResources {
     return retryUntilOpen(what, work, this.#retryWindow);
   }
 
-  /** Opens an adapter on a database, which is checked first: adapters do not tell a refusal from an outage. */
+  /**
+   * Opens an adapter on a database, which is checked first: adapters do not tell a refusal from an outage. A database that has
+   * just answered is not checked again, since each connection delays the start.
+   */
   openDatabase<T extends Closable>(url: string, open: (url: string) => Promise<T>): Promise<T> {
     return this.open('PostgreSQL', async () => {
-      await checkDatabase(url);
-      return open(url);
+      if (!this.#answering.delete(url)) await checkDatabase(url);
+      const opened = await open(url);
+      this.#answering.add(url);
+      return opened;
     });
   }
 
   /** Waits while `tradewind move` is filling a database. @throws as `open` */
-  awaitMove(url: string): Promise<void> {
-    return this.retry('PostgreSQL', () => awaitMove(url, this.#retryWindow));
+  async awaitMove(url: string): Promise<void> {
+    await this.retry('PostgreSQL', () => awaitMove(url, this.#retryWindow));
+    this.#answering.add(url);
   }
 
   /** Closes every adapter, even if one fails. @throws the first error */
   async close(): Promise<void> {
+    this.#answering.clear();
     let failure: { error: unknown } | undefined;
     for (const each of this.#opened.splice(0).reverse()) {
       try {

@@ -26,6 +26,7 @@ const FILES = {
   ].join('\n'),
   'lib/store/001.sql': 'create table rooms',
   'program/main.ts': `
+    import { METHODS } from 'node:http';
     import counter from 'counter';
     import { Refusal } from '../lib/refusal.ts';
     const { advice, read, here } = await import('../lib/store/migrate.ts');
@@ -34,6 +35,7 @@ const FILES = {
       own.decide();
     } catch (error) {
       const found = { advice, sql: read('001.sql'), here: here(), stack: error.stack };
+      found.http = [METHODS.includes('GET'), process.moduleLoadList.some((name) => name.includes('undici'))];
       console.log(JSON.stringify({ ...found, isRefusal: error instanceof Refusal, isOneCopy: own.counter === counter }));
     }`,
   'project/service.ts': [
@@ -77,6 +79,10 @@ test('stack traces name the lines of the sources, inside the bundle and outside'
     expect.stringContaining(`file://${root}/project/service.ts:3:`),
   ]);
   expect(printed.here).toContain(`file://${root}/lib/store/migrate.ts:5:27`);
+});
+
+test("an import of node:http works, and does not load Node's fetch", () => {
+  expect(printed.http).toEqual([true, false]);
 });
 
 test("a project's code gets the same classes and packages as the bundle", () => {

@@ -27,6 +27,17 @@ const FOR_NODE = {
   tsconfigRaw: { compilerOptions: { verbatimModuleSyntax: true } },
 } satisfies BuildOptions;
 
+/** An esbuild plugin that loads `node:http` by `require`. An import reads all its exports, and one of those loads Node's `fetch`. */
+const requireHttp: Plugin = {
+  name: 'require-http',
+  setup({ onResolve, onLoad }) {
+    onResolve({ filter: /^node:http$/ }, ({ path: name, kind }) =>
+      kind === 'import-statement' ? { path: name, namespace: 'required' } : undefined,
+    );
+    onLoad({ filter: /./, namespace: 'required' }, () => ({ contents: "module.exports = require('node:http');" }));
+  },
+};
+
 /**
  * Bundles programs, with a chunk for what each `import()` loads, and with source maps. It also writes `compile.mjs`,
  * which fills the compile cache.
@@ -51,7 +62,7 @@ export async function bundlePrograms({ folder, programs, shared, packages }: Bun
     metafile: true,
     external: NEVER_BUNDLED,
     banner: { js: "const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);" },
-    plugins: [leaveOut(packages), keepLocations],
+    plugins: [requireHttp, leaveOut(packages), keepLocations],
   });
   const chunks = Object.keys(metafile.outputs).filter((file) => file.endsWith('.mjs'));
   writeCompiler(folder, chunks);

@@ -3,6 +3,8 @@ import { registerHooks } from 'node:module';
 import { findSource, type SourceMap } from './source-map.ts';
 
 const FRAME = /(file:\/\/[^\s()]+\.mjs):(\d+):(\d+)/g;
+/** amqplib takes a trace by this function whenever a channel closes, as in each start. Mapping it would take 0.1 s. */
+const UNREPORTED = 'stackCapture';
 
 /**
  * Prepares a process for the bundle in a folder.
@@ -32,7 +34,10 @@ function nameSourcesInStacks(folder: string): void {
     return known;
   };
   const format = Error.prepareStackTrace.bind(Error);
-  Error.prepareStackTrace = (error, sites) => String(format(error, sites)).replaceAll(FRAME, toSource);
+  Error.prepareStackTrace = (error, sites) => {
+    const trace = String(format(error, sites));
+    return sites[0]?.getFunctionName() === UNREPORTED ? trace : trace.replaceAll(FRAME, toSource);
+  };
 }
 
 function locate(file: string, line: number, column: number): string | undefined {

@@ -83,6 +83,7 @@ test('replicas take turns, and metrics tell the share of each', async () => {
   expect(answers).toEqual(['a', 'b', 'a', 'b']);
   const text = await metrics.metrics();
   expect(text.match(/^balancer_requests_total\{.*\} 2$/gm)).toHaveLength(2);
+  expect(text.match(/^balancer_last_request_timestamp_seconds\{.*\} [\d.]+$/gm)).toHaveLength(2);
   expect(text.match(/^balancer_endpoint_active\{.*\} 1$/gm)).toHaveLength(2);
 });
 

@@ -1,7 +1,6 @@
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import { accessOf } from '@tradewind/declaration/access.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
-import { checkDatabase } from './check-database.ts';
 import { checkOrphans } from './orphans.ts';
 import { checkOwnership, claimOwnership, type ServiceDatabase } from './ownership.ts';
 import { withConnection } from './with-connection.ts';
@@ -32,13 +31,12 @@ export async function admit<T>(admission: Admission, open: () => Promise<T>): Pr
   const url = admission.url('DATABASE_URL');
   const inDatabase = (work: (database: ServiceDatabase) => Promise<void>) =>
     withConnection(url, (connection) => work({ declared, url, connection }));
-  await retry(async () => {
-    await checkDatabase(url);
-    await inDatabase(async (database) => {
+  await retry(() =>
+    inDatabase(async (database) => {
       const others = await checkOwnership(database);
       if (others.length > 0) logger.warn({ others }, 'the database has data of other services: check DATABASE_URL');
-    });
-  });
+    }),
+  );
   const opened = await open();
   await retry(() =>
     inDatabase(async (database) => {

@@ -1,6 +1,5 @@
 import type { Connection } from '@tradewind/chassis/postgres/connection.ts';
 import type { StartupRetryWindow } from '../startup-retry.ts';
-import { checkDatabase } from './check-database.ts';
 import { withConnection } from './with-connection.ts';
 
 /**
@@ -24,7 +23,6 @@ const IS_AWAITED = `
  * @throws CodedError `server-refused` · `server-unreachable`; Error if the process is told to stop meanwhile
  */
 export async function awaitMove(url: string, { clock, logger, signal }: StartupRetryWindow): Promise<void> {
-  await checkDatabase(url);
   const isComplete = await withConnection(url, async (connection) => {
     if ((await connection.query(HAS_STATE)).rowCount === 0 || !(await isAwaited(connection))) return true;
     logger.warn('the start waits until `tradewind move` has filled the database');

@@ -1,4 +1,4 @@
-import { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
+import { PostgresClient, type PostgresClientOptions } from '@tradewind/chassis/postgres/client.ts';
 import { databaseOf, parameterOf, splitHosts } from '@tradewind/chassis/postgres/hosts.ts';
 import { startupErrors } from '../errors.ts';
 
@@ -14,12 +14,21 @@ const TLS_ERRORS = /CERT|SIGNED|VERIFY|^ERR_TLS|ENOENT|EACCES/;
  * @throws CodedError `server-refused` · `server-unreachable` (canRetry)
  */
 export async function checkDatabase(url: string): Promise<void> {
+  await (await connectChecked({ url, queryTimeoutMs: TIMEOUT_MS })).end();
+}
+
+/**
+ * Opens a connection, and tells a server that refuses it from one that does not answer.
+ * @throws CodedError `server-refused` · `server-unreachable` (canRetry)
+ */
+export async function connectChecked(options: PostgresClientOptions): Promise<PostgresClient> {
+  const { url } = options;
   const target = describeDatabase(url);
   try {
-    const client = new PostgresClient({ url, queryTimeoutMs: TIMEOUT_MS });
+    const client = new PostgresClient(options);
     client.on('error', () => undefined);
     await client.connect();
-    await client.end();
+    return client;
   } catch (cause) {
     const { code = '', message } = cause as { code?: string; message: string };
     const permanent = TLS_ERRORS.test(code) || PERMANENT_SQLSTATES.some((prefix) => code.startsWith(prefix));

@@ -1,20 +1,19 @@
-import { applySessionSettings, PostgresClient } from '@tradewind/chassis/postgres/client.ts';
+import { applySessionSettings } from '@tradewind/chassis/postgres/client.ts';
 import type { Connection } from '@tradewind/chassis/postgres/connection.ts';
 import { mapTransientErrors } from '@tradewind/chassis/postgres/errors.ts';
 import { startupErrors } from '../errors.ts';
+import { connectChecked } from './check-database.ts';
 
 const QUERY_TIMEOUT_MS = 30_000;
 const toStartupError = mapTransientErrors(startupErrors, 'server-unreachable');
 
 /**
  * Runs `work` on a connection of its own.
- * @throws CodedError `server-unreachable` (canRetry), or what `work` throws
+ * @throws CodedError `server-refused` · `server-unreachable` (canRetry), or what `work` throws
  */
 export async function withConnection<T>(url: string, work: (connection: Connection) => Promise<T>): Promise<T> {
-  const client = new PostgresClient({ url, schemas: ['views'], queryTimeoutMs: QUERY_TIMEOUT_MS });
-  client.on('error', () => undefined);
+  const client = await connectChecked({ url, schemas: ['views'], queryTimeoutMs: QUERY_TIMEOUT_MS });
   try {
-    await client.connect();
     await applySessionSettings(client, { synchronous_commit: 'on', enable_seqscan: 'off', jit: 'off' });
     return await work(client);
   } catch (error) {
