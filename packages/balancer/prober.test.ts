@@ -4,7 +4,7 @@ import { systemLogger } from '@tradewind/chassis/system/logger.ts';
 import { VirtualClock } from '../../test/virtual-clock.ts';
 import { createServicesClient, type ServicesClient } from './services-client.ts';
 
-const endpoints = [{ origin: 'a' }, { origin: 'b' }, { origin: 'standby', tier: 1 }];
+let endpoints: { origin: string; tier?: number }[];
 let clock: VirtualClock;
 let client: ServicesClient;
 let probed: string[];
@@ -12,6 +12,7 @@ let statuses: Record<string, number | 'hangs'>;
 
 beforeEach(() => {
   [clock, probed, statuses] = [new VirtualClock(), [], {}];
+  endpoints = [{ origin: 'a' }, { origin: 'b' }, { origin: 'standby', tier: 1 }];
   const answer = (origin: string) => {
     const status = statuses[origin] ?? 200;
     if (status === 'hangs') return new Promise<never>(() => undefined);
@@ -65,6 +66,14 @@ test('the first call to an unused service finds a hung replica at once', async (
   statuses.b = 'hangs';
   await Promise.all([call(), clock.sleep(210)]);
   expect(stateOf('b')?.silent).toBe(true);
+});
+
+test('a replica that has left an unused service is not probed any more', async () => {
+  await Promise.all([call(), clock.sleep(30_000)]);
+  endpoints = [{ origin: 'b' }, { origin: 'c' }];
+  probed = [];
+  await clock.sleep(30_000);
+  expect(new Set(probed)).toEqual(new Set(['b', 'c']));
 });
 
 test('a standby is probed seldom, until a replica that serves fails', async () => {

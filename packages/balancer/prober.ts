@@ -5,7 +5,7 @@ import type { Stoppable } from '@tradewind/chassis/service.ts';
 import type { Balancer } from './balancer.ts';
 import { isActive } from './eligible.ts';
 import type { EndpointStatus } from './endpoint.ts';
-import { READINESS_PATH, readReadiness } from './readiness.ts';
+import { readReadiness } from './readiness.ts';
 
 export interface ProberOptions {
   http: HttpClient;
@@ -15,8 +15,11 @@ export interface ProberOptions {
   intervalMs?: number;
   /** The timeout of a probe, in ms. Default 500. */
   timeoutMs?: number;
+  /** Brings the balancer's endpoints up to date before each interval, since an unused service has no call that does. */
+  refresh?(): void;
 }
 
+const PATH = '/health/ready';
 /** An endpoint that has not answered a probe within this time, while others did, gets no requests until it does. */
 const SILENT_MS = 200;
 /** The minimum interval between two probes of an endpoint, however often its health is in doubt. */
@@ -40,7 +43,7 @@ export class Prober implements Stoppable {
 
   constructor(balancer: Balancer, options: ProberOptions) {
     this.#balancer = balancer;
-    this.#options = { intervalMs: 250, timeoutMs: 500, ...options };
+    this.#options = { intervalMs: 250, timeoutMs: 500, refresh: () => undefined, ...options };
     this.#running = this.#run();
   }
 
@@ -52,10 +55,10 @@ export class Prober implements Stoppable {
 
   /**
    * Records that the service is in use. The first call to an unused service has its endpoints probed at once. A
-   * readiness check does not count, since a gateway makes one whenever it is probed itself.
+   * readiness check does not count, since a gateway makes one when a load balancer probes it.
    */
   noteCall(path: string): void {
-    if (path !== READINESS_PATH) this.resume();
+    if (path !== PATH) this.resume();
   }
 
   /**
@@ -85,6 +88,7 @@ export class Prober implements Stoppable {
         if (!endpoints.some((endpoint) => endpoint.origin === origin)) this.#asked.delete(origin);
       const intervals = this.#isUnused ? UNUSED_INTERVALS : 1;
       await clock.sleep(intervals * intervalMs * (0.8 + 0.4 * random.next()), this.#pause.signal);
+      this.#options.refresh();
     }
   }
 
@@ -137,7 +141,7 @@ export class Prober implements Stoppable {
     const { http, clock, timeoutMs } = this.#options;
     const begun = clock.elapsed();
     const cancel = clock.after(SILENT_MS, () => this.#balancer.observeSilence(origin, begun, false));
-    const request = { service: origin, method: 'GET', path: READINESS_PATH, headers: {} };
+    const request = { service: origin, method: 'GET', path: PATH, headers: {} };
     const answer = http.send({ ...request, deadline: clock.now() + timeoutMs }).finally(cancel);
     await answer.then(
       (response) => this.#take(origin, response),

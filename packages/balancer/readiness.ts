@@ -3,8 +3,6 @@ import { z } from 'zod';
 import type { Load } from './endpoint.ts';
 import type { HealthEvent } from './health.ts';
 
-export const READINESS_PATH = '/health/ready';
-
 const body = z.object({
   reasons: z.array(z.string()).catch([]),
   load: z.object({ inFlight: z.number(), limit: z.number() }).optional().catch(undefined),

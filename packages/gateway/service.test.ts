@@ -563,6 +563,8 @@ test('ready says which services answer', async () => {
     };
     expect(await askReadiness(url, services)).toMatchObject({ status: 200, json: { status: 'ready', services } });
     expect(await get(`${url}/health/live`)).toMatchObject({ status: 200, json: { status: 'live' } });
+    const ofKubelet = await fetch(`${url}/health/ready`, { headers: { 'user-agent': 'kube-probe/1.34' } });
+    expect(await ofKubelet.json()).toEqual({ status: 'ready' });
   });
 });
 

@@ -1,7 +1,6 @@
 import type { Address } from '@tradewind/balancer/discovery/address.ts';
 import { Discovery } from '@tradewind/balancer/discovery/discovery.ts';
 import { createLook } from '@tradewind/balancer/system/look.ts';
-import { READINESS_PATH } from '@tradewind/balancer/readiness.ts';
 import type { ServicesClient } from '@tradewind/balancer/services-client.ts';
 import { openServicesClient } from '@tradewind/balancer/undici/services-client.ts';
 import { signCallers } from '@tradewind/chassis/http/caller-proof.ts';
@@ -71,10 +70,6 @@ async function openClient(
   const client = openServicesClient({ endpointsOf, strategy, maxInFlight, ...runtime });
   return {
     ...client,
-    send(request) {
-      if (request.path !== READINESS_PATH) (byService.get(request.service) ?? find(request.service))?.noteCall();
-      return client.send(request);
-    },
     async close() {
       for (const peer of peers.values()) peer.close();
       await client.close();

@@ -42,11 +42,14 @@ export async function failPods(
     const printed = await Promise.all(
       callers.map(({ metadata: { name } }) => kubectl(cluster, ['exec', name, '--', 'bash', '-c', PRINT_TIMES])),
     );
-    const times = [...printed.join('\n').matchAll(/endpoint="([^"]+)".* ([\d.]+)$/gm)]
-      .filter(([, origin = '']) => hosts.includes(new URL(origin).hostname))
-      .map(([, , seconds]) => Math.round(1_000 * Number(seconds)));
-    if (times.length === 0) throw new Error('No caller has ever sent a request to the pods that failed.');
-    return Math.max(0, Math.max(...times) - failedAt);
+    const requests = [...printed.join('\n').matchAll(/endpoint="([^"]+)".* ([\d.]+)$/gm)];
+    if (requests.length === 0) throw new Error('The callers do not tell when they have sent their requests.');
+    const [last] = requests
+      .map(([, origin = '', seconds]) => ({ origin, afterMs: Math.round(1_000 * Number(seconds)) - failedAt }))
+      .filter(({ origin, afterMs }) => afterMs > 0 && hosts.includes(new URL(origin).hostname))
+      .sort((one, other) => other.afterMs - one.afterMs);
+    if (last) process.stdout.write(`The last request went to ${last.origin}.\n`);
+    return last?.afterMs ?? 0;
   };
   const lastRequest = measure();
   lastRequest.catch(() => undefined); // The promise is awaited after the recovery.

@@ -87,22 +87,3 @@ test('the endpoints of a file stay while it is empty', async () => {
   expect(discovery.endpoints).toEqual([{ origin: 'http://1', tier: 0 }]);
   discovery.close();
 });
-
-test('the name of an unused service is looked up less often, and at once at the next call', async () => {
-  const clock = new VirtualClock();
-  const looks = { dns: 0, file: 0 };
-  const look = async ({ type }: { type: 'dns' | 'file' }) => ((looks[type] += 1), [{ origin: `http://${type}` }]);
-  const logger = systemLogger({ level: 'silent' });
-  const discovery = new Discovery(parseAddresses('dns+http://pods,file:/orders'), { look, clock, logger });
-  const countFor = async (ms: number) => {
-    Object.assign(looks, { dns: 0, file: 0 });
-    await clock.sleep(ms);
-    return looks;
-  };
-  await clock.sleep(10_500);
-  expect(await countFor(40_000)).toEqual({ dns: 10, file: 40 });
-  discovery.noteCall();
-  expect(await countFor(1)).toEqual({ dns: 1, file: 1 });
-  expect(await countFor(8_000)).toEqual({ dns: 8, file: 8 });
-  discovery.close();
-});

@@ -14,10 +14,6 @@ export interface DiscoveryOptions {
 
 /** The interval between two lookups of an address. */
 const INTERVAL_MS = 1_000;
-/** A service that was not called for this long counts as unused. */
-const UNUSED_AFTER_MS = 10_000;
-/** The interval for the name of an unused service. It is shorter than the time in which a pod of the charts drains. */
-const UNUSED_INTERVAL_MS = 4_000;
 
 interface Source {
   address: Address;
@@ -30,18 +26,14 @@ interface Source {
 /** Keeps the endpoints of a service up to date, by looking up its addresses periodically. */
 export class Discovery {
   readonly #options: DiscoveryOptions;
+  readonly #closing = new AbortController();
   readonly #sources: Source[];
   #endpoints: readonly Endpoint[] = [];
-  #calledAt: number;
-  #isClosed = false;
-  /** Ends the pauses before the next lookups. */
-  #pause = new AbortController();
   /** Resolves when each address has been looked up once, successfully or not. */
   readonly started: Promise<unknown>;
 
   constructor(addresses: Address[], options: DiscoveryOptions) {
     this.#options = options;
-    this.#calledAt = options.clock.elapsed();
     this.#sources = addresses.map((address) => ({
       address,
       endpoints: address.type === 'origin' ? [{ origin: address.origin }] : [],
@@ -62,29 +54,14 @@ export class Discovery {
     return this.#endpoints;
   }
 
-  /** Records that the service is in use. The first call to an unused service has its addresses looked up at once. */
-  noteCall(): void {
-    const wasUnused = this.#isUnused;
-    this.#calledAt = this.#options.clock.elapsed();
-    if (!wasUnused) return;
-    this.#pause.abort();
-    this.#pause = new AbortController();
-  }
-
   close(): void {
-    this.#isClosed = true;
-    this.#pause.abort();
-  }
-
-  get #isUnused(): boolean {
-    return this.#options.clock.elapsed() - this.#calledAt >= UNUSED_AFTER_MS;
+    this.#closing.abort();
   }
 
   async #repeat(address: ChangingAddress, source: Source): Promise<void> {
-    while (!this.#isClosed) {
-      const canWait = address.type === 'dns' && source.last === 'found' && this.#isUnused;
-      await this.#options.clock.sleep(canWait ? UNUSED_INTERVAL_MS : INTERVAL_MS, this.#pause.signal);
-      if (!this.#isClosed) await this.#look(address, source);
+    while (!this.#closing.signal.aborted) {
+      await this.#options.clock.sleep(INTERVAL_MS, this.#closing.signal);
+      if (!this.#closing.signal.aborted) await this.#look(address, source);
     }
   }
 

@@ -13,6 +13,8 @@ export interface Health extends Pick<Service, 'unreadyReasons' | 'readinessDetai
 const LIVE = '/health/live';
 const READY = '/health/ready';
 const WAIT = /^wait=(\d)$/;
+/** A kubelet reads only the status. For the details, a gateway would call each service every few seconds. */
+const KUBELET = /^kube-probe\//;
 
 /** Adds `/health/live` and `/health/ready` (200, or 503 with the reasons) in front of a handler. */
 export function withHealth(handler: Handler, service: Health): Handler {
@@ -21,7 +23,7 @@ export function withHealth(handler: Handler, service: Health): Handler {
     const [, seconds] = WAIT.exec(String(headers['prefer'])) ?? [];
     if (seconds) await service.untilStarted?.(1_000 * Number(seconds));
     const reasons = await findUnreadyReasons(() => service.unreadyReasons());
-    const more = await service.readinessDetails?.();
+    const more = KUBELET.test(String(headers['user-agent'])) ? {} : await service.readinessDetails?.();
     return reasons.length
       ? jsonResponse(503, { status: 'unready', reasons, ...more })
       : jsonResponse(200, { status: 'ready', ...more });
