@@ -57,7 +57,12 @@ export function createServicesClient({
     if (!endpoints) return undefined;
     const known = peers.get(service);
     if (known) return known.update(endpoints);
-    const peer = new Peer(service, endpoints, { ...options, http: traced, probes, refresh: () => void peerOf(service) });
+    const peer = new Peer(service, endpoints, {
+      ...options,
+      http: traced,
+      probes,
+      refresh: () => void peerOf(service),
+    });
     peers.set(service, peer);
     return peer;
   };
@@ -91,7 +96,8 @@ export function createServicesClient({
   };
 }
 
-type PeerOptions = Omit<ServicesClientOptions, 'endpointsOf' | 'metrics' | 'tracer'> & EndpointClients & { refresh(): void };
+type PeerOptions = Omit<ServicesClientOptions, 'endpointsOf' | 'metrics' | 'tracer'> &
+  EndpointClients & { refresh(): void };
 
 /** The balancer, prober and call policies for one called service. */
 class Peer {
@@ -177,6 +183,7 @@ class Peer {
 
   #startProber(): void {
     const { probes, clock, random, refresh } = this.#options;
-    if (this.#endpoints.length > 1) this.#prober ??= new Prober(this.#balancer, { http: probes, clock, random, refresh });
+    if (this.#endpoints.length > 1)
+      this.#prober ??= new Prober(this.#balancer, { http: probes, clock, random, refresh });
   }
 }

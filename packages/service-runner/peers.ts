@@ -64,12 +64,17 @@ async function openClient(
     if (peer) byService.set(service, peer);
     return peer;
   };
-  const endpointsOf = (service: string) => (byService.get(service) ?? find(service))?.endpoints;
+  const discoveryOf = (service: string) => byService.get(service) ?? find(service);
+  const endpointsOf = (service: string) => discoveryOf(service)?.endpoints;
   const { BALANCING: strategy, SERVICE_IN_FLIGHT = MAX_SHARE * (config.IN_FLIGHT ?? Infinity) } = config;
   const maxInFlight = typeof SERVICE_IN_FLIGHT === 'number' ? Math.ceil(SERVICE_IN_FLIGHT) : SERVICE_IN_FLIGHT;
   const client = openServicesClient({ endpointsOf, strategy, maxInFlight, ...runtime });
   return {
     ...client,
+    send(request) {
+      const catchingUp = discoveryOf(request.service)?.noteCall();
+      return catchingUp ? catchingUp.then(() => client.send(request)) : client.send(request);
+    },
     async close() {
       for (const peer of peers.values()) peer.close();
       await client.close();

@@ -87,3 +87,34 @@ test('the endpoints of a file stay while it is empty', async () => {
   expect(discovery.endpoints).toEqual([{ origin: 'http://1', tier: 0 }]);
   discovery.close();
 });
+
+test('the name of an unused service is looked up less often, and the next call waits for a lookup, but not for long', async () => {
+  const clock = new VirtualClock();
+  const looks = { dns: 0, file: 0 };
+  let [host, lookMs] = ['old', 0];
+  const look = async ({ type }: { type: 'dns' | 'file' }) => {
+    looks[type] += 1;
+    if (lookMs > 0) await clock.sleep(lookMs);
+    return [{ origin: `http://${type}.${host}` }];
+  };
+  const logger = systemLogger({ level: 'silent' });
+  const discovery = new Discovery(parseAddresses('dns+http://pods,file:/orders'), { look, clock, logger });
+  const countFor = async (ms: number) => {
+    Object.assign(looks, { dns: 0, file: 0 });
+    await clock.sleep(ms);
+    return looks;
+  };
+  await clock.sleep(10_500);
+  expect(await countFor(40_000)).toEqual({ dns: 10, file: 40 });
+  host = 'new';
+  await discovery.noteCall();
+  expect(discovery.endpoints[0]?.origin).toBe('http://dns.new');
+  expect(discovery.noteCall()).toBeUndefined();
+  expect(await countFor(8_000)).toEqual({ dns: 8, file: 8 });
+  await clock.sleep(10_000);
+  lookMs = 5_000;
+  const calledAt = clock.elapsed();
+  await discovery.noteCall();
+  expect(clock.elapsed() - calledAt).toBe(100);
+  discovery.close();
+});

@@ -14,6 +14,12 @@ export interface DiscoveryOptions {
 
 /** The interval between two lookups of an address. */
 const INTERVAL_MS = 1_000;
+/** A service that was not called for this long counts as unused. */
+const UNUSED_AFTER_MS = 10_000;
+/** The interval for the names of an unused service. It is shorter than the time in which a pod of the charts drains. */
+const UNUSED_INTERVAL_MS = 4_000;
+/** The first calls to an unused service wait for a lookup, but no longer than this. */
+const WAIT_FOR_LOOKUP_MS = 100;
 
 interface Source {
   address: Address;
@@ -29,11 +35,14 @@ export class Discovery {
   readonly #closing = new AbortController();
   readonly #sources: Source[];
   #endpoints: readonly Endpoint[] = [];
+  #calledAt: number;
+  #catchingUp: Promise<unknown> | undefined;
   /** Resolves when each address has been looked up once, successfully or not. */
   readonly started: Promise<unknown>;
 
   constructor(addresses: Address[], options: DiscoveryOptions) {
     this.#options = options;
+    this.#calledAt = options.clock.elapsed();
     this.#sources = addresses.map((address) => ({
       address,
       endpoints: address.type === 'origin' ? [{ origin: address.origin }] : [],
@@ -54,14 +63,33 @@ export class Discovery {
     return this.#endpoints;
   }
 
+  /**
+   * Records that the service is called.
+   * @returns what the call should wait for, if the service was unused, and its names may have other addresses by now
+   */
+  noteCall(): Promise<unknown> | undefined {
+    const { clock } = this.#options;
+    const stale = this.#isUnused ? this.#sources.filter(mayRest) : [];
+    this.#calledAt = clock.elapsed();
+    if (stale.length === 0) return this.#catchingUp;
+    const looks = Promise.all(stale.map((source) => this.#look(source.address, source)));
+    const waited = Promise.race([looks, clock.sleep(WAIT_FOR_LOOKUP_MS)]);
+    return (this.#catchingUp = waited.finally(() => (this.#catchingUp = undefined)));
+  }
+
   close(): void {
     this.#closing.abort();
   }
 
+  get #isUnused(): boolean {
+    return this.#options.clock.elapsed() - this.#calledAt >= UNUSED_AFTER_MS;
+  }
+
   async #repeat(address: ChangingAddress, source: Source): Promise<void> {
-    while (!this.#closing.signal.aborted) {
+    for (let round = 1; !this.#closing.signal.aborted; round += 1) {
       await this.#options.clock.sleep(INTERVAL_MS, this.#closing.signal);
-      if (!this.#closing.signal.aborted) await this.#look(address, source);
+      const isSkipped = this.#isUnused && mayRest(source) && (round * INTERVAL_MS) % UNUSED_INTERVAL_MS !== 0;
+      if (!this.#closing.signal.aborted && !isSkipped) await this.#look(address, source);
     }
   }
 
@@ -86,6 +114,11 @@ export class Discovery {
       source.last = 'failed';
     }
   }
+}
+
+/** Whether an address is looked up less often while its service is unused: a name that has addresses. */
+function mayRest(source: Source): source is Source & { address: ChangingAddress } {
+  return source.address.type === 'dns' && source.last === 'found';
 }
 
 /** Merges the endpoints of all addresses. One that several addresses name is a standby only if all of them say so. */
