@@ -50,7 +50,7 @@ A cluster with two pods a service, three brokers of Kafka, three nodes of Rabbit
 - While services are rolled, a node is drained, or the release is upgraded, no request may fail. There, clients wait 5 s
   and 20 s, since they know the gateway's deadline.
 - All four nodes share the cores of one machine, and the idle cluster takes about one of its two. That is why the load is low.
-- A new pod is ready after 3 to 5 s in the idle cluster. Under load the cores are full, and its start of about 1 s of CPU gets little more than its request of 75m.`,
+- A new pod is ready in 3 to 5 s without load. With load, its start gets only the 75m that it requests.`,
 };
 
 const describeSingleTries = (readsPerSecond: string) => `### Clients that do not try again

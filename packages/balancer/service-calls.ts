@@ -68,6 +68,8 @@ export const RESERVE = 200;
  * soon, so that a service that restarts does not wait for its callers.
  */
 export const BREAKER = { windowMs: 2_000, minCalls: 20, failureRate: 0.95, openMs: 500, maxOpenMs: 1_000 };
+/** Without calls, no trial would close the breaker, and it would show an outage long after its end. */
+const BREAKER_FORGETS_MS = 30_000;
 
 /** Applies the policies to the calls to one service: a concurrency limit, a circuit breaker, and retries. */
 export class ServiceCalls {
@@ -94,6 +96,7 @@ export class ServiceCalls {
     this.#breaker = new CircuitBreaker({
       clock,
       ...BREAKER,
+      forgetMs: BREAKER_FORGETS_MS,
       isFailure: hasFailed,
       onChange: ({ status }) => onBreaker?.(status),
     });

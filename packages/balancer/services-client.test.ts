@@ -72,6 +72,18 @@ test('a service that is down sees a few calls now and then, and all of them soon
   await client.close();
 });
 
+test('a breaker that is open when the calls end closes after 30 s', async () => {
+  const { clock, client } = open(1, async () => answer(503));
+  const ask = () =>
+    client.send({ service: 'shop', method: 'GET', path: '/', headers: {}, deadline: clock.now() + 1_000 });
+  for (let call = 0; call < 20; call += 1) await ask();
+  await clock.sleep(29_000);
+  expect(client.services()['shop']?.breaker).toBe('open');
+  await clock.sleep(1_000);
+  expect(client.services()['shop']?.breaker).toBe('closed');
+  await client.close();
+});
+
 test('metrics count how often a replica was ejected and a breaker opened', async () => {
   const metrics = new Registry();
   const serve = (origin: string) =>

@@ -43,6 +43,8 @@ export interface CircuitBreakerOptions extends Partial<BreakerLimits> {
   clock: Pick<Clock, 'now' | 'elapsed'>;
   /** Whether an outcome counts as a failure. Default: a rejection does. */
   isFailure?(outcome: Outcome): boolean;
+  /** The breaker closes once it has had no call for this long, since its verdict is outdated. Default: never. */
+  forgetMs?: number;
   onChange?(state: BreakerState, before: BreakerState): void;
 }
 
@@ -55,13 +57,21 @@ export class CircuitBreaker implements Policy {
   #state: BreakerState = { status: 'closed', since: -Infinity, openings: 0 };
   /** The number of status changes so far, used to ignore the outcomes of older calls. */
   #phase = 0;
+  #calledAt = -Infinity;
 
   constructor(options: CircuitBreakerOptions) {
-    this.#options = { ...defaultBreakerLimits, isFailure: isRejected, onChange: () => undefined, ...options };
+    this.#options = {
+      ...defaultBreakerLimits,
+      isFailure: isRejected,
+      forgetMs: Infinity,
+      onChange: () => undefined,
+      ...options,
+    };
     this.#window = new SlidingWindow(this.#options.windowMs);
   }
 
   get state(): BreakerState {
+    this.#forget();
     return this.#state;
   }
 
@@ -71,6 +81,8 @@ export class CircuitBreaker implements Policy {
    */
   run<T>(operation: Operation<T>, call: Call): Promise<T> {
     const begun = this.#options.clock.elapsed();
+    this.#forget();
+    this.#calledAt = begun;
     const refused = this.#state.status === 'closed' ? undefined : this.#probe(begun, call);
     if (refused) return Promise.reject(refused);
     const phase = this.#phase;
@@ -105,6 +117,12 @@ export class CircuitBreaker implements Policy {
       this.#window.add(now, failed, slow);
       if (failed || slow) this.#change(afterFailure(this.#state, this.#window.tallyAt(now), now, this.#options));
     }
+  }
+
+  #forget(): void {
+    if (this.#state.status === 'closed') return;
+    const now = this.#options.clock.elapsed();
+    if (now - this.#calledAt >= this.#options.forgetMs) this.#change({ status: 'closed', since: now, openings: 0 });
   }
 
   #change(state: BreakerState): void {

@@ -54,12 +54,16 @@ export class ServiceResources {
 
   /**
    * Opens an adapter on a database, which is checked first: adapters do not tell a refusal from an outage. A database that has
-   * just answered is not checked again, since each connection delays the start.
+   * answered before is checked only if the adapter fails, since each connection delays the start.
    */
   openDatabase<T extends Closable>(url: string, open: (url: string) => Promise<T>): Promise<T> {
     return this.open('PostgreSQL', async () => {
-      if (!this.#answering.delete(url)) await checkDatabase(url);
-      const opened = await open(url);
+      const hasAnswered = this.#answering.delete(url);
+      if (!hasAnswered) await checkDatabase(url);
+      const opened = await open(url).catch(async (error: unknown) => {
+        if (hasAnswered) await checkDatabase(url);
+        throw error;
+      });
       this.#answering.add(url);
       return opened;
     });

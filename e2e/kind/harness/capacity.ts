@@ -16,23 +16,22 @@ const SATURATED_SHARE = 0.6;
 const INTRODUCTION = `# What a cluster carries
 
 Written by \`make e2e-rate TOPOLOGY=kind\`. A Job in the cluster sends orders at a steady rate, and kubelets measure the CPU and
-memory of pods. The cluster keeps up with a rate when 99 of 100 orders settle within 5 s, and no more of them are in flight at
+memory of pods. A rate is kept up with when 99 of 100 orders settle within 5 s, and no more of them are in flight at
 the end than at the start. A minute of load comes first and does not count, and all orders of one rate settle before the next.
 Kubernetes itself, Kafka, RabbitMQ, PostgreSQL and the load share the same cores. On a shared host, rates vary by a quarter or more from
 hour to hour.
 
 An order costs more here than in [the compose topology](/docs/evidence/benchmarks.md#the-order-saga-in-the-compose-topology):
 
-- Kubernetes takes a quarter to a third of two cores, so fewer orders come, and fewer share a commit or a request. The tables show how the
-  cost falls as the rate rises.
+- Kubernetes takes a quarter to a third of two cores, so fewer orders come, and fewer share a commit or a request.
 - With replicas, three brokers store each message, and two pods of a service each make batches of half the size. A pod also reads a saga or
   a customer again after the other one has changed it, and callers probe each pod.
 - On a full node, each step of an order waits for a processor. Pods get them in proportion to their \`resources.requests.cpu\`, so request
   what the tables show, divided by the number of pods.
 
-*One of everything* is the chart's \`values.yaml\`, and *With replicas* its \`values-failures.yaml\`. All nodes share two cores here, so replicas
-only add cost; more cores were not measured. For more orders, add cores first, and start from \`values-production.yaml\`. A topic has four
-[partitions](/docs/operate/scaling.md#partitions) by default, and at most as many pods of a service read it. To lower the idle cost of a small installation, copy \`EVENT_LOOP_SAMPLE_MS\`,
+*One of everything* is the chart's \`values.yaml\`, and *With replicas* its \`values-failures.yaml\`. On these two cores replicas
+only add cost; more were not measured. For more orders, add cores first, and start from \`values-production.yaml\`. The
+[partitions](/docs/operate/scaling.md#partitions) limit the pods of a service. To lower the idle cost of a small installation, copy \`EVENT_LOOP_SAMPLE_MS\`,
 \`rabbitmq.schedulers\` and \`kafka.config\` from \`values-failures.yaml\`.
 `;
 const SECTION = /^(?=## )/m;

@@ -1,16 +1,16 @@
+import { isIP } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { kubectl, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import type { Pod } from './pods.ts';
 
 /**
- * A script that prints when a caller sent its last request to each replica. It runs in the caller's pod, since only
+ * A script that prints when a caller started, and when it sent its last request to each replica. It runs in the caller's pod, since only
  * Prometheus may reach the admin port from outside, and in bash, since a second Node.js would exceed the pod's memory.
- * The metric's heading is printed too, since grep fails without a match.
  */
 const PRINT_TIMES = String.raw`
   exec 3<>/dev/tcp/127.0.0.1/9090
   printf 'GET /metrics HTTP/1.0\r\n\r\n' >&3
-  grep '^\(# TYPE \)\?balancer_last_request_timestamp_seconds' <&3
+  grep -E '^(process_start_time|balancer_last_request_timestamp)_seconds' <&3
 `;
 
 export interface PodFailure {
@@ -43,10 +43,13 @@ export async function failPods(
       callers.map(({ metadata: { name } }) => kubectl(cluster, ['exec', name, '--', 'bash', '-c', PRINT_TIMES])),
     );
     const requests = [...printed.join('\n').matchAll(/endpoint="([^"]+)".* ([\d.]+)$/gm)];
-    if (requests.length === 0) throw new Error('The callers do not tell when they have sent their requests.');
+    if (!requests.some(([, origin = '']) => isIP(hostOf(origin))))
+      throw new Error('The callers tell of no request to the address of any pod.');
+    if (printed.some((text) => 1_000 * Number(/^process_start_time_seconds (\d+)/m.exec(text)?.[1]) > failedAt))
+      throw new Error('A caller has restarted, and has forgotten its requests.');
     const [last] = requests
       .map(([, origin = '', seconds]) => ({ origin, afterMs: Math.round(1_000 * Number(seconds)) - failedAt }))
-      .filter(({ origin, afterMs }) => afterMs > 0 && hosts.includes(new URL(origin).hostname))
+      .filter(({ origin, afterMs }) => afterMs > 0 && hosts.includes(hostOf(origin)))
       .sort((one, other) => other.afterMs - one.afterMs);
     if (last) process.stdout.write(`The last request went to ${last.origin}.\n`);
     return last?.afterMs ?? 0;
@@ -55,3 +58,5 @@ export async function failPods(
   lastRequest.catch(() => undefined); // The promise is awaited after the recovery.
   return { lastRequest };
 }
+
+const hostOf = (origin: string): string => new URL(origin).hostname.replaceAll(/[[\]]/g, '');

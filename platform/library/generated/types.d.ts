@@ -70,7 +70,9 @@ declare module 'tradewind/chassis/clock.ts' {
     /** Runs `task` once after `ms`; the returned function cancels it. */
     after(ms: number, task: () => void): () => void;
     /** The clock for polls and heartbeats, if this process can hold them back while there is nothing to do: see `Rest`. */
-    polling?: Clock;
+    polling?: Clock & {
+      keepsLeases?: boolean;
+    };
   }
   /** Returns the clock for a poll or a heartbeat, whose timers may be late for as long as the system has nothing to do. */
   export function pollingClock(clock: Clock): Clock;
@@ -3739,6 +3741,11 @@ declare module 'tradewind/internal/event-store/relay/lease.ts' {
      * still loses the lease.
      */
     holdDuring(publish: () => Promise<unknown>): Promise<void>;
+    /**
+     * Renews the lease at half of its time during a wait, which a rest may make long.
+     * @param endWait is called when the renewals end, so that the relay's next pass deals with one that has failed.
+     */
+    holdThrough(wait: Promise<void>, endWait: () => void): Promise<void>;
     /**
      * Releases the lease of a relay that reaches its database but not its broker. Otherwise it would renew the lease
      * between its attempts, and keep out a relay that could publish.
