@@ -1,3 +1,4 @@
+import { MAX_BODY_LIMIT } from '@tradewind/chassis/http/body-rules.ts';
 import { mayNameHeader } from '@tradewind/chassis/http/named-headers.ts';
 import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
 import type { Service } from '@tradewind/chassis/service.ts';
@@ -17,6 +18,10 @@ export interface PublicRoute {
   priority?: number;
   /** The lower-case names of the headers that the gateway forwards besides its usual ones. */
   headers?: string[];
+  /** The largest body that the route takes, in bytes. Default 100 KB. */
+  bodyLimit?: number;
+  /** The name of the webhook that the route belongs to. */
+  webhook?: string;
   /** For a `GET` that the gateway can serve as an event stream: the name of its source of changes. */
   live?: string;
 }
@@ -37,7 +42,14 @@ export function toPublicRoute({ service, route }: { service: string; route: Rout
     ...(priority !== undefined && { priority }),
     ...(headers && { headers }),
     ...(live && { live }),
+    ...toBodyFields(route),
   };
+}
+
+function toBodyFields({ method, path, bodyLimit, webhook }: Route): Pick<PublicRoute, 'bodyLimit' | 'webhook'> {
+  if (bodyLimit !== undefined && !(Number.isInteger(bodyLimit) && bodyLimit > 0 && bodyLimit <= MAX_BODY_LIMIT))
+    refuseDeclaration(`the bodyLimit of ${method} ${path} must be a number of bytes, from 1 to ${MAX_BODY_LIMIT}`);
+  return { ...(bodyLimit !== undefined && { bodyLimit }), ...(webhook !== undefined && { webhook }) };
 }
 
 /** The path at which a service lists its public routes, for a gateway whose manifest does not have the service. */

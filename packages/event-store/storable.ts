@@ -29,7 +29,9 @@ export function storableJson(value: unknown, what: string): string {
 export function storableMessageJson(value: unknown, what: string): string {
   const json = storableJson(value, what);
   if (json.length * 3 > MAX_MESSAGE_BYTES && Buffer.byteLength(json) > MAX_MESSAGE_BYTES)
-    throw invalid(`${what} is over ${MAX_MESSAGE_BYTES} bytes`);
+    throw storeErrors.error('event-invalid', `${what} is over ${MAX_MESSAGE_BYTES} bytes`, {
+      details: { maxBytes: MAX_MESSAGE_BYTES },
+    });
   return json;
 }
 

@@ -1,10 +1,12 @@
 import { registerKeyMetrics } from '@tradewind/chassis/auth/metrics.ts';
 import type { TokenVerifier } from '@tradewind/chassis/auth/token-verifier.ts';
 import { createBaseHandler } from '@tradewind/chassis/http/base-handler.ts';
+import { DEFAULT_BODY_LIMIT, type BodyRules, type RequestLine } from '@tradewind/chassis/http/body-rules.ts';
 import { authorize } from '@tradewind/chassis/http/caller.ts';
 import { httpErrors, type HttpClient, type HttpRequest, type HttpResponse } from '@tradewind/chassis/http/client.ts';
 import { endToEndHeaders } from '@tradewind/chassis/http/end-to-end.ts';
 import { applyPreconditions } from '@tradewind/chassis/http/preconditions.ts';
+import { generalProblems } from '@tradewind/chassis/http/problem.ts';
 import type { Handler, RawRequest, RawResponse } from '@tradewind/chassis/http/raw.ts';
 import type { Caller } from '@tradewind/chassis/http/route.ts';
 import { answerUnrouted, createRouter, splitTarget } from '@tradewind/chassis/http/router.ts';
@@ -25,6 +27,7 @@ import { isOutcomePending, OutcomeWaits, type OutcomeHints } from './http/outcom
 import { createPathPrefix, prefixLinks, type PathPrefix } from './http/path-prefix.ts';
 import { Places } from './http/places.ts';
 import { createReadinessCheck } from './http/readiness.ts';
+import { WebhookRefusals } from './http/webhook-refusals.ts';
 import { LiveStreams } from './live/live-streams.ts';
 import { prefersEventStream } from './live/request.ts';
 import type { StreamLimits } from './live/stream-places.ts';
@@ -53,7 +56,7 @@ export interface GatewaySettings {
   maxInFlight: number;
   /** The limits of event streams, which do not count as requests in flight. */
   streams: StreamLimits;
-  /** The largest request body, in bytes. */
+  /** The largest request body of a route that has no limit of its own, in bytes. */
   bodyLimit: number;
   /** Proxies whose headers are trusted, as in `createClientAddress`. */
   proxies: string[];
@@ -68,7 +71,7 @@ const DEFAULTS: GatewaySettings = {
   rate: { perSecond: 2_000, burst: 4_000 },
   maxInFlight: 1_000,
   streams: { inAll: 10_000, ofCaller: 100 },
-  bodyLimit: 100 * 1024,
+  bodyLimit: DEFAULT_BODY_LIMIT,
   proxies: [],
   clientHeader: 'x-forwarded-for',
 };
@@ -93,7 +96,7 @@ export function gateway(
   { http, tokens, sharedRate, directory, outcomes: hints }: GatewayPorts,
   runtime: ServiceRuntime,
   settings: Partial<GatewaySettings> = {},
-): Service & { handler: Handler; prefix: PathPrefix } {
+): Service & { handler: Handler; bodies: BodyRules; prefix: PathPrefix } {
   const { timeoutMs, rate, maxInFlight, streams, bodyLimit, proxies, clientHeader } = { ...DEFAULTS, ...settings };
   const { services } = manifest;
   const correlators = new Map(services.map(({ name, correlatedBy }) => [name, correlatedBy]));
@@ -168,7 +171,7 @@ export function gateway(
     name: 'gateway',
     routes: [],
     problems: {},
-    handler,
+    ...watchRequests(handler, { find, bodyLimit, runtime }),
     prefix,
     start: () => Promise.resolve(),
     stop: () => Promise.resolve(),
@@ -180,6 +183,37 @@ export function gateway(
       ...(tokens.keys && { keys: tokens.keys() }),
     }),
   };
+}
+
+interface WatchOptions {
+  find: ReturnType<typeof createChangingRouter>;
+  bodyLimit: number;
+  runtime: ServiceRuntime;
+}
+
+/** Gives each request the body limit of its route, and notes the requests to webhooks that are refused. */
+function watchRequests(handler: Handler, { find, bodyLimit, runtime }: WatchOptions) {
+  const refusals = new WebhookRefusals(runtime);
+  const routeOf = ({ method, path }: RequestLine): FoundRoute | undefined => {
+    const match = find(method, splitTarget(path).path);
+    return match.type === 'found' && isServiceRoute(match.entry) ? match.entry : undefined;
+  };
+  // A webhook is found whatever the method, so that a provider's challenge by `GET` is noted if it gets 405.
+  const webhookOf = ({ path }: RequestLine) => routeOf({ method: 'POST', path })?.webhook;
+  const bodies: BodyRules = {
+    limitOf: (request) => routeOf(request)?.bodyLimit ?? bodyLimit,
+    onRefused(request, { code, message: detail }) {
+      const webhook = webhookOf(request);
+      if (webhook) refusals.note(webhook, { status: generalProblems[code]?.status ?? 500, code, detail });
+    },
+  };
+  const watched: Handler = async (request) => {
+    const response = await handler(request);
+    const webhook = response.status >= 400 && webhookOf(request);
+    if (webhook) refusals.noteResponse(webhook, response);
+    return response;
+  };
+  return { handler: watched, bodies };
 }
 
 /** Creates the function that admits a request, and builds the request to its service. It throws as `admit`. */

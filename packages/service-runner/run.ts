@@ -2,6 +2,7 @@ import { registerActivity } from '@tradewind/chassis/activity.ts';
 import { readConfig } from '@tradewind/chassis/config.ts';
 import { serveAdmin } from '@tradewind/chassis/http/express/admin.ts';
 import { listen, type ListenOptions } from '@tradewind/chassis/http/express/listen.ts';
+import { bodyRulesOf, type BodyRules } from '@tradewind/chassis/http/body-rules.ts';
 import { createServiceHandler } from '@tradewind/chassis/http/handler.ts';
 import { withHealth, type Health } from '@tradewind/chassis/http/health.ts';
 import { verifyCallers, type CallerVerification } from '@tradewind/chassis/http/caller-proof.ts';
@@ -31,8 +32,8 @@ import { createRetryWindow, type StartupRetryWindow } from './startup-retry.ts';
 
 const READY_FOR_MS = 1_000;
 
-/** A service; `handler` replaces the usual one that serves its routes. */
-export type RunnableService = Service & { handler?: Handler };
+/** A service; `handler` and `bodies` replace the usual ones, which follow from its routes. */
+export type RunnableService = Service & { handler?: Handler; bodies?: BodyRules };
 
 type Schema = z.ZodObject<typeof processConfig>;
 
@@ -88,6 +89,7 @@ export async function runService<Config extends Schema, M extends RunnableServic
       runtime,
       open: (resources) => definition.open(config, resources),
       front: (service) => ({
+        bodies: service.bodies ?? bodyRulesOf(service.routes),
         rewrite: definition.rewrite?.(service),
         mounts: definition.mounts?.(config, service),
         middleware: definition.middleware?.(config),
@@ -106,8 +108,8 @@ interface ComponentsOptions<M> {
   settings: ProcessConfig;
   runtime: ServiceRuntime;
   open(resources: ServiceResources): Promise<M>;
-  /** Returns the rewriting, pages and middleware that come before the service. */
-  front(service: M): Pick<ListenOptions, 'rewrite' | 'mounts' | 'middleware'>;
+  /** Returns the limits, rewriting, pages and middleware that come before the service. */
+  front(service: M): Pick<ListenOptions, 'bodies' | 'rewrite' | 'mounts' | 'middleware'>;
 }
 
 /**

@@ -15,6 +15,7 @@ import { noteImport } from '@tradewind/access/user-modules.ts';
 import { readConfig } from '@tradewind/chassis/config.ts';
 import { watchConnections } from '@tradewind/chassis/connections.ts';
 import { listen, type ListeningServer, type ListenOptions } from '@tradewind/chassis/http/express/listen.ts';
+import { bodyRulesOf } from '@tradewind/chassis/http/body-rules.ts';
 import { withHealth } from '@tradewind/chassis/http/health.ts';
 import { openLocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
 import { createJoseTokenVerifier } from '@tradewind/chassis/jose/token-verifier.ts';
@@ -176,11 +177,14 @@ async function start(
   };
   const components = [
     ...services.map((each) =>
-      composer.callsDirectly ? each.service : toComponent(each, composer.origins, { port: 0 }),
+      composer.callsDirectly
+        ? each.service
+        : toComponent(each, composer.origins, { port: 0, bodies: bodyRulesOf(each.service.routes) }),
     ),
     toComponent(front, composer.origins, {
       port,
       keepAliveTimeoutMs: admission.KEEP_ALIVE_TIMEOUT_MS,
+      bodies: door.bodies,
       rewrite: door.prefix.strip,
       mounts(app) {
         mountMetrics(app, [...services, front], brokers.metrics);

@@ -6,6 +6,7 @@ import type { OneDatabase } from '@tradewind/access/one-database/open.ts';
 import type { TokenVerifier } from '@tradewind/chassis/auth/token-verifier.ts';
 import { readConfig } from '@tradewind/chassis/config.ts';
 import { watchConnections } from '@tradewind/chassis/connections.ts';
+import { bodyRulesOf, type BodyRules } from '@tradewind/chassis/http/body-rules.ts';
 import type { Health } from '@tradewind/chassis/http/health.ts';
 import { mapErrorToProblem } from '@tradewind/chassis/http/map-error.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
@@ -43,6 +44,7 @@ export interface RunSystemOptions extends Pick<ServicesOptions, 'collect' | 'def
 export interface RunningSystem {
   /** The gateway. While the services are stopped for a command, it answers 503. */
   handler: Handler;
+  bodies: BodyRules;
   /** Serves `/status` and `/log-levels`. */
   admin: Handler;
   health: Health;
@@ -98,7 +100,14 @@ export async function runSystem(options: RunSystemOptions): Promise<RunningSyste
   let stopping: Promise<void> | undefined;
   const stop = () => (stopping ??= closeAll([() => supervisor.stop(), () => database.close()]));
   await untilStarted(supervisor.start(), stop, signal);
+  // While the services are stopped, a request still gets the limit of its route, and then 503.
+  let last = supervisor.services?.gateway.bodies ?? bodyRulesOf([]);
+  const bodies = () => (last = supervisor.services?.gateway.bodies ?? last);
   return {
+    bodies: {
+      limitOf: (request) => bodies().limitOf(request),
+      onRefused: (...refused) => bodies().onRefused?.(...refused),
+    },
     handler: stirOnWrites(
       (request) => supervisor.services?.gateway.handler(request) ?? refuse(),
       () => watch.stir(),

@@ -112,6 +112,7 @@ function openApiPort(
     clock,
     lightSignals: true,
     keepAliveTimeoutMs: config.KEEP_ALIVE_TIMEOUT_MS,
+    bodies: running.bodies,
     rewrite: prefix?.strip,
     middleware: createCors(config.CORS_ORIGINS ?? []),
     mounts(app) {

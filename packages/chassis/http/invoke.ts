@@ -1,3 +1,4 @@
+import { CodedError } from '@tradewind/messages/errors.ts';
 import { toNativeSignal } from '../light-signal.ts';
 import { authorize, decodeCaller } from './caller.ts';
 import { readIdempotencyKey } from './idempotency.ts';
@@ -39,7 +40,7 @@ export async function invoke(
   checkStorable(params, 'path');
   const json = route.body ? parseBody(raw) : undefined;
   const idempotency = route.idempotent ? { idempotency: readIdempotencyKey(route, caller, raw, json) } : {};
-  return route.handle({
+  const handled = route.handle({
     params: route.params ? validate(route.params, params, 'path') : params,
     query: route.query ? validate(route.query, parseQuery(query), 'query') : {},
     body: route.body ? validate(route.body, json, 'body') : undefined,
@@ -50,6 +51,17 @@ export async function invoke(
     ...(route.raw ? { raw: withNativeSignal(raw) } : readVersionCheck(route, raw.headers)),
     ...idempotency,
   });
+  return route.bodyLimit === undefined ? handled : handled.catch(blameBody);
+}
+
+/** A route with a limit of its own may take a body that is too large for one message of the store. */
+function blameBody(error: unknown): never {
+  const maxBytes = error instanceof CodedError ? error.details?.['maxBytes'] : undefined;
+  if (typeof maxBytes !== 'number') throw error;
+  throw new Problem(
+    'body-too-large',
+    `The body leads to a message of more than ${maxBytes} bytes, which cannot be stored.`,
+  );
 }
 
 /** Gives the request a native AbortSignal, since a route may pass the signal on to any library. */

@@ -82,7 +82,11 @@ export const generalProblems: ProblemKinds = {
   },
   'route-unknown': { status: 404, title: 'No such resource', help: 'See /openapi.json.' },
   'method-not-allowed': { status: 405, title: 'This resource has no such method', help: '`Allow` lists those it has.' },
-  'body-too-large': { status: 413, title: 'The body is too large', help: 'Send at most 100 KB.' },
+  'body-too-large': {
+    status: 413,
+    title: 'The body is too large',
+    help: 'Send at most 100 KB, or what the `bodyLimit` of the route allows.',
+  },
   'headers-too-large': {
     status: 431,
     title: "The request's headers are too large",

@@ -114,6 +114,10 @@ export interface Route<
   rawBody?: string;
   /** Headers that a request must have, and that the gateway forwards besides its usual ones. `handle` checks them. */
   headers?: readonly string[];
+  /** The largest body that the route takes, in bytes. Default 100 KB. */
+  bodyLimit?: number;
+  /** The name of the webhook that the route belongs to. The gateway counts and logs its refused requests. */
+  webhook?: string;
   /** For a `GET` that the gateway can serve as an event stream: the name of its source of changes. */
   live?: string;
   params?: P;

@@ -34,6 +34,7 @@ export function router(path: string, create: CreateRouter, options: RouterOption
     summary = 'Answered by an Express router.',
     roles: given,
     tenanted = false,
+    bodyLimit,
     ...needs
   } = options;
   const { params, roles } = toRouteSpec('get', path, given ? { roles: given } : {});
@@ -57,6 +58,7 @@ export function router(path: string, create: CreateRouter, options: RouterOption
         audience: 'public',
         roles,
         tenanted,
+        ...(bodyLimit !== undefined && { bodyLimit }),
         raw: true,
         responses: { 200: { description: 'What the router answers.' } },
         problems: Object.keys(problems),

@@ -180,9 +180,18 @@ export function findAggregate({ parts }: PartContext, command: CommandType, { pa
 
 /** Builds the fields of a route definition that all declared routes share. */
 export function describeRoute({ contract }: PartContext, route: RouteSpec, summary: string) {
-  const { path, operationId, roles, tenanted = false } = route;
+  const { path, operationId, roles, tenanted = false, bodyLimit } = route;
   const tag = pascalCase(contract.service);
-  return { path, operationId, roles, tenanted, tag, summary: route.summary ?? summary, audience: 'public' as const };
+  return {
+    path,
+    operationId,
+    roles,
+    tenanted,
+    tag,
+    summary: route.summary ?? summary,
+    audience: 'public' as const,
+    ...(bodyLimit !== undefined && { bodyLimit }),
+  };
 }
 
 function unknown(name: string): Problem {

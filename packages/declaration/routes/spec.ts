@@ -18,6 +18,8 @@ export interface RouteOptions {
   owner?: string;
   /** Says that every customer is meant to reach everybody's data here, so that the start does not warn of it. */
   shared?: boolean;
+  /** For a route that takes a body: its largest size in bytes, up to 16 MiB. Default 100 KB. */
+  bodyLimit?: number;
   /** The route's summary in the OpenAPI document. */
   summary?: string;
 }

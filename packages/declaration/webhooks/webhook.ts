@@ -56,6 +56,8 @@ interface WebhookDefinition<Header extends string, Delivery, Key, Result> extend
   handle(delivery: NoInfer<Delivery>): Result;
   /** If `handle` returns events: their field with the id of the saga, or other thing, that they are about. */
   key?: Key;
+  /** The largest body in bytes, up to 16 MiB. Default 100 KB. */
+  bodyLimit?: number;
   /** The route's summary in the OpenAPI document. */
   summary?: string;
 }
@@ -79,10 +81,10 @@ export function webhook<
   definition: WebhookDefinition<Header, Delivery, Key, Result>,
 ): Part<undefined, NamesIn<Result> & keyof C['events']> {
   checkName('a webhook', name);
-  const { path, headers, uses = [], key, summary = `The webhook ${name}.` } = definition;
+  const { path, headers, uses = [], key, bodyLimit, summary = `The webhook ${name}.` } = definition;
   if (!Array.isArray(headers) || [definition.verify, definition.id, definition.handle].some((each) => !each))
     refuseDeclaration(`the webhook ${name} needs a list of headers, and the functions verify, id and handle`);
-  const route = toRouteSpec('post', path, { roles: [] });
+  const route = toRouteSpec('post', path, { roles: [], ...(bodyLimit !== undefined && { bodyLimit }) });
   if (route.params.length > 0) refuseDeclaration(`the path ${path} of the webhook ${name} cannot have parameters`);
   const storedAs = toStoredName('webhook', name, definition);
   return {
@@ -119,7 +121,8 @@ export function webhook<
         method: 'POST',
         raw: true,
         tenanted: 'by-content',
-        rawBody: 'The delivery as its provider has signed it, of at most 100 KB.',
+        webhook: name,
+        rawBody: `The delivery as its provider has signed it, of at most ${bodyLimit ? `${bodyLimit} bytes` : '100 KB'}.`,
         headers,
         responses: {
           200: { description: 'The delivery is verified.', schema: z.strictObject({ outcome: z.enum(OUTCOMES) }) },

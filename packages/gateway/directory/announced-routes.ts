@@ -1,4 +1,5 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
+import { MAX_BODY_LIMIT } from '@tradewind/chassis/http/body-rules.ts';
 import type { HttpClient } from '@tradewind/chassis/http/client.ts';
 import { ANNOUNCEMENT_PATH } from '@tradewind/declaration/public-route.ts';
 import { z } from 'zod';
@@ -23,6 +24,8 @@ const announcement = z.object({
       idempotent: z.boolean().exactOptional(),
       priority: z.number().exactOptional(),
       headers: z.array(z.string()).exactOptional(),
+      bodyLimit: z.int().positive().max(MAX_BODY_LIMIT).exactOptional(),
+      webhook: z.string().exactOptional(),
       live: z.string().exactOptional(),
     }),
   ),

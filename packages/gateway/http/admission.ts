@@ -1,4 +1,5 @@
 import type { TokenVerifier } from '@tradewind/chassis/auth/token-verifier.ts';
+import { bodyTooLarge } from '@tradewind/chassis/http/body-rules.ts';
 import { encodeCaller } from '@tradewind/chassis/http/caller.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { RawRequest } from '@tradewind/chassis/http/raw.ts';
@@ -14,7 +15,7 @@ export interface AdmissionOptions {
   tokens: TokenVerifier;
   limiter: RateLimiter;
   rate: Rate;
-  /** The largest request body, in bytes. */
+  /** The largest request body of a route that has no limit of its own, in bytes. */
   bodyLimit: number;
 }
 
@@ -44,7 +45,8 @@ export function createAdmission({ tokens, limiter, rate, bodyLimit }: AdmissionO
       });
     if (caller.role === 'listener' && !entry.tokenOptional && !isLogRoute(entry))
       throw new Problem('forbidden', 'The role listener may only read the log.');
-    if (body.length > bodyLimit) throw new Problem('body-too-large', `The body is larger than ${bodyLimit} bytes.`);
+    const limit = entry.bodyLimit ?? bodyLimit;
+    if (body.length > limit) throw bodyTooLarge(limit);
     return caller;
   };
 }

@@ -2,6 +2,7 @@ import type { IncomingMessage, OutgoingHttpHeader, ServerResponse } from 'node:h
 import type { DeclaredCallers } from '@tradewind/chassis/auth/claims.ts';
 import type { TokenVerifier } from '@tradewind/chassis/auth/token-verifier.ts';
 import { configErrors } from '@tradewind/chassis/config.ts';
+import type { BodyRules } from '@tradewind/chassis/http/body-rules.ts';
 import { exchange } from '@tradewind/chassis/http/node/exchange.ts';
 import { mapErrorToProblem } from '@tradewind/chassis/http/map-error.ts';
 import type { Handler, RawRequest, RawResponse } from '@tradewind/chassis/http/raw.ts';
@@ -14,15 +15,13 @@ import { toCaller, type Ask } from './caller.ts';
 import { StreamCloser } from './stream-closer.ts';
 import type { AppRequest, AppResponse, HandlerOptions } from './types.ts';
 
-/** The gateway's limit. */
-const BODY_LIMIT = 100 * 1024;
-
 interface HandlerContext {
   ask: Ask;
   /** Verifies the tokens that the command line issues, which takes the right to write to the database. */
   commandLine: TokenVerifier;
   logger: Logger;
   declared: DeclaredCallers;
+  bodies: BodyRules;
 }
 
 /**
@@ -30,7 +29,7 @@ interface HandlerContext {
  * @throws CodedError `config-invalid`
  */
 export function createRequestHandler<Request extends AppRequest>(
-  { ask, commandLine, logger, declared }: HandlerContext,
+  { ask, commandLine, logger, declared, bodies }: HandlerContext,
   options: HandlerOptions<Request>,
 ): (request: Request, response: AppResponse) => Promise<void> {
   const prefix = readOptions(options);
@@ -40,6 +39,7 @@ export function createRequestHandler<Request extends AppRequest>(
     const { body: parsed, baseUrl = '' } = request as { body?: unknown; baseUrl?: string };
     const mountedAt = prefix || (parsePathPrefix(baseUrl) ?? '');
     const isRead = incoming.readableEnded;
+    const toOwnPath = (target: string) => (baseUrl === '' ? withoutPrefix(target, prefix) : target);
     const handler: Handler = async (raw) => {
       try {
         const found = toCaller(await options.caller(request), declared);
@@ -48,7 +48,7 @@ export function createRequestHandler<Request extends AppRequest>(
           found.role === 'anonymous'
             ? await authenticate(raw.headers['authorization'], commandLine).catch(() => found)
             : found;
-        const path = baseUrl === '' ? withoutPrefix(raw.path, prefix) : raw.path;
+        const path = toOwnPath(raw.path);
         const headers = isRead ? withoutEncoding(raw.headers) : raw.headers;
         const answer = await ask(caller, { ...raw, path, headers });
         if (answer.rest) streams.add(answer.rest, incoming);
@@ -59,7 +59,11 @@ export function createRequestHandler<Request extends AppRequest>(
       }
     };
     const body = isRead ? toBytes(incoming, parsed) : undefined;
-    return exchange(incoming, takeOver(response), { handler, body, bodyLimit: BODY_LIMIT, closing: () => false });
+    const mounted: BodyRules = {
+      limitOf: ({ method, path }) => bodies.limitOf({ method, path: toOwnPath(path) }),
+      onRefused: ({ method, path }, problem) => bodies.onRefused?.({ method, path: toOwnPath(path) }, problem),
+    };
+    return exchange(incoming, takeOver(response), { handler, body, bodies: mounted, closing: () => false });
   };
 }
 

@@ -32,7 +32,8 @@ export async function startEmbedded(file: string | URL, options: EmbedOptions): 
   const context = { ask, findRoute, enqueue: createEnqueue(running.database), secret, clock, random };
   return {
     as: (caller) => createHandle(context, toCaller(caller, system)),
-    handler: (settings) => createRequestHandler({ ask, commandLine, logger, declared: system }, settings),
+    handler: (settings) =>
+      createRequestHandler({ ask, commandLine, logger, declared: system, bodies: running.bodies }, settings),
     unreadyReasons: () => running.health.unreadyReasons(),
     metrics: async () => (await running.current()?.readMetrics()) ?? '',
     async stop() {

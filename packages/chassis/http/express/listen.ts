@@ -5,10 +5,12 @@ import type { Express } from 'express';
 import type { Clock } from '../../clock.ts';
 import type { Stoppable } from '../../service.ts';
 import { createEndOfTurn } from '../../system/end-of-turn.ts';
+import { DEFAULT_BODY_LIMIT, type BodyRules } from '../body-rules.ts';
 import { isTooLarge } from '../node/body.ts';
 import { refuseTunnel, respondToClientError } from '../node/client-error.ts';
 import { exchange } from '../node/exchange.ts';
 import { acceptHead, chain, type Middleware } from '../node/middleware.ts';
+import { toOriginForm } from '../node/target.ts';
 import type { Handler } from '../raw.ts';
 
 export interface ListenOptions {
@@ -22,6 +24,8 @@ export interface ListenOptions {
   clock: Clock;
   /** Largest body in bytes. Default 100 KB. */
   bodyLimit?: number;
+  /** Gives each request a limit of its own, in the place of `bodyLimit`. */
+  bodies?: BodyRules | undefined;
   /** How long a client may take to send the headers of a request, in ms. Default 10 s. */
   headersTimeoutMs?: number;
   /** How long an idle connection stays open, in ms. Default 65 s. */
@@ -72,12 +76,12 @@ const SERVER_OPTIONS = {
  * @throws CodedError `port-in-use` · `port-refused`
  */
 export async function listen(handler: Handler, options: ListenOptions): Promise<ListeningServer> {
-  const { host = '127.0.0.1', bodyLimit = 100 * 1024, graceMs = 10_000 } = options;
-  const { clock, mounts, middleware = [], lightSignals } = options;
+  const { host = '127.0.0.1', bodyLimit = DEFAULT_BODY_LIMIT, graceMs = 10_000 } = options;
+  const { clock, mounts, middleware = [], lightSignals, bodies = { limitOf: () => bodyLimit } } = options;
   let [draining, stopping] = [false, false];
   const settings = {
     handler,
-    bodyLimit,
+    bodies,
     lightSignals,
     endOfTurn: createEndOfTurn(),
     closing: () => draining || stopping,
@@ -100,7 +104,9 @@ export async function listen(handler: Handler, options: ListenOptions): Promise<
   // The number of headers is not limited, since Node would drop the excess silently. Their total size is.
   server.maxHeadersCount = 0;
   server.on('checkContinue', (request: IncomingMessage, response: ServerResponse) => {
-    if (!isTooLarge(request, bodyLimit)) response.writeContinue();
+    const { method = 'GET', url = '/', headers } = request;
+    const path = toOriginForm(options.rewrite?.(url) ?? url, headers.host);
+    if (!isTooLarge(request, bodies.limitOf({ method, path }))) response.writeContinue();
     server.emit('request', request, response);
   });
   server.on('clientError', respondToClientError);

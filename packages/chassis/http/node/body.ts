@@ -1,12 +1,17 @@
 import type { IncomingMessage } from 'node:http';
+import { MAX_BODY_LIMIT } from '../body-rules.ts';
 
 /**
  * Up to this size, the rest of a body that is too large is read and dropped: many clients read no response while they
  * are sending.
  */
-const MAX_DISCARDED_BYTES = 16 * 1024 * 1024;
+const MAX_DISCARDED_BYTES = MAX_BODY_LIMIT;
 
-const none = Buffer.alloc(0);
+export const NO_BODY = Buffer.alloc(0);
+
+export function hasBody({ headers }: IncomingMessage): boolean {
+  return Number(headers['content-length'] ?? 0) !== 0 || headers['transfer-encoding'] !== undefined;
+}
 
 /** Whether the request announces a body larger than `limit`. */
 export function isTooLarge({ headers }: IncomingMessage, limit: number): boolean {
@@ -14,15 +19,14 @@ export function isTooLarge({ headers }: IncomingMessage, limit: number): boolean
 }
 
 /**
- * Reads the body of a request, at once if it has none; `'too-large'` if it exceeds `limit`, `'gone'` if the client
+ * Reads the body of a request; `'too-large'` if it exceeds `limit`, `'gone'` if the client
  * disconnected.
  */
 export function readBody(
   request: IncomingMessage,
   limit: number,
-): Buffer | 'too-large' | Promise<Buffer | 'too-large' | 'gone'> {
+): 'too-large' | Promise<Buffer | 'too-large' | 'gone'> {
   const announced = Number(request.headers['content-length'] ?? 0);
-  if (announced === 0 && request.headers['transfer-encoding'] === undefined) return none;
   // With `Expect: 100-continue` the client has not sent the body yet.
   const waits = request.headers.expect !== undefined && isTooLarge(request, limit);
   if (waits || announced > MAX_DISCARDED_BYTES) return 'too-large';
@@ -36,7 +40,7 @@ export function readBody(
       if (size > MAX_DISCARDED_BYTES) resolve('too-large');
     });
     request.on('end', () =>
-      resolve(size > limit ? 'too-large' : chunks.length === 1 ? (chunks[0] ?? none) : Buffer.concat(chunks)),
+      resolve(size > limit ? 'too-large' : chunks.length === 1 ? (chunks[0] ?? NO_BODY) : Buffer.concat(chunks)),
     );
     request.on('error', () => resolve('gone'));
     request.on('close', () => resolve('gone'));

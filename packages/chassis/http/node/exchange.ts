@@ -1,15 +1,15 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { LightSignal } from '../../light-signal.ts';
+import { bodyTooLarge, type BodyRules, type RequestLine } from '../body-rules.ts';
 import { mapErrorToProblem } from '../map-error.ts';
 import { Problem } from '../problem.ts';
 import type { Handler, RawRequest, RawResponse } from '../raw.ts';
-import { readBody } from './body.ts';
+import { hasBody, NO_BODY, readBody } from './body.ts';
 import { sendResponse } from './send.ts';
 
 export interface ExchangeOptions {
   handler: Handler;
-  /** Largest body in bytes. */
-  bodyLimit: number;
+  bodies: BodyRules;
   /** The body, if the request's stream has been read already. The handler must then check its size. */
   body?: Buffer | undefined;
   /** Whether connections are closed after their next response. */
@@ -24,13 +24,15 @@ export interface ExchangeOptions {
 export async function exchange(
   request: IncomingMessage,
   response: ServerResponse,
-  { handler, body: given, bodyLimit, closing, lightSignals, endOfTurn }: ExchangeOptions,
+  { handler, body: given, bodies, closing, lightSignals, endOfTurn }: ExchangeOptions,
 ): Promise<void> {
   try {
-    const read = given ?? readBody(request, bodyLimit);
+    const line = { method: request.method ?? 'GET', path: request.url ?? '/' };
+    const read = given ?? (hasBody(request) ? readBody(request, bodies.limitOf(line)) : NO_BODY);
     const body = read instanceof Promise ? await read : read;
     if (body === 'gone') return;
-    if (body === 'too-large') return sendResponse(response, refuseBody(bodyLimit), true);
+    if (body === 'too-large')
+      return sendResponse(response, refuse(bodies, line, bodyTooLarge(bodies.limitOf(line))), true);
     const raw = toRawRequest(request, body, signalOfLeaving(response, lightSignals));
     await endOfTurn?.();
     const answer = await handler(raw);
@@ -70,8 +72,9 @@ function toRawRequest(
   return raw;
 }
 
-function refuseBody(limit: number): RawResponse {
-  return mapErrorToProblem(new Problem('body-too-large', `The body is larger than ${limit} bytes.`)).response;
+function refuse(bodies: BodyRules, line: RequestLine, problem: Problem): RawResponse {
+  bodies.onRefused?.(line, problem);
+  return mapErrorToProblem(problem).response;
 }
 
 /** Treats a request's headers as plain strings. Only `set-cookie` is a list, and requests do not have it. */
