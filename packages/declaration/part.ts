@@ -9,6 +9,7 @@ import type { PartsOf } from '@tradewind/event-store/relay/publish.ts';
 import type { ParkingLot } from '@tradewind/log/parking/port.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import type { CommandType, Contract, EventType } from '@tradewind/messages/contract.ts';
+import type { Duration } from '@tradewind/messages/duration.ts';
 import type { PersonalField } from '@tradewind/messages/personal.ts';
 import type { QuestionType } from '@tradewind/messages/question.ts';
 import type { Personal } from '@tradewind/privacy/personal-data.ts';
@@ -176,6 +177,7 @@ export interface Settings<Shape extends z.ZodRawShape = z.ZodRawShape> extends P
 export interface Port<Adapter = unknown> extends Omit<Part<Adapter, never>, 'uses'>, PortDefinition<Adapter> {
   readonly kind: 'port';
   readonly name: string;
+  simulate(context: SimulateContext & { deliver?: DeliverWebhook | undefined }): Adapter;
 }
 
 export interface PortDefinition<Adapter> extends Renamable {
@@ -188,7 +190,7 @@ export interface PortDefinition<Adapter> extends Renamable {
   /** Opens the real adapter. If the adapter has a `close` method, that is called at shutdown. */
   open(context: OpenContext): Adapter | Promise<Adapter>;
   /** Makes an adapter that does no I/O, for tests and for the simulation. */
-  simulate(context: SimulateContext): Adapter;
+  simulate(context: SimulateContext & { deliver: DeliverWebhook }): Adapter;
   /**
    * The errors that the real adapter throws when a call was `refused` and had no effect, and when its response was
    * `lost`. The simulation throws the same. Default: errors with the codes `port-unavailable` and `port-timeout`.
@@ -204,6 +206,17 @@ export interface OpenContext {
   watch: WatchConnections;
   use<Value>(part: Part<Value>): Value;
 }
+
+/**
+ * Sends a webhook from a simulated port, in the background, as its provider would: again if it is refused, and sometimes twice.
+ * @param headers a function gets the time of each attempt in epoch milliseconds, for a signature that expires.
+ */
+export type DeliverWebhook = (
+  path: string,
+  body: string | Uint8Array,
+  headers?: Record<string, string> | ((now: number) => Record<string, string>),
+  options?: { after?: Duration },
+) => void;
 
 export interface SimulateContext {
   runtime: ServiceRuntime;

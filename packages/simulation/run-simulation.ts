@@ -9,6 +9,7 @@ import { pendingWork } from './checks/pending-work.ts';
 import { findWarnings } from './checks/warnings.ts';
 import { Clients } from './client/clients.ts';
 import { Operators } from './client/operators.ts';
+import { Providers } from './client/providers.ts';
 import type { Driver } from './driver.ts';
 import { Absence } from './faults/absence.ts';
 import { injectFault, type FaultContext } from './faults/inject-fault.ts';
@@ -67,6 +68,7 @@ async function runPlan(simulation: Simulation, driver: Driver): Promise<SeedOutc
   const { clock } = simulation;
   const supervisor = new Supervisor(simulation);
   const clients = new Clients(simulation);
+  simulation.providers = new Providers(simulation, clients);
   const operators = new Operators(clients);
   const driven = (simulation.driven = driver.begin(simulation, clients));
   for (const replica of simulation.replicas) supervisor.start(replica);

@@ -10,7 +10,17 @@ export function port<Adapter>(name: string, definition: PortDefinition<Adapter>)
   checkName('a port', name);
   if (typeof definition.open !== 'function' || typeof definition.simulate !== 'function')
     refuseDeclaration(`the port ${name} needs both adapters, open and simulate`);
-  return { ...definition, kind: 'port', name, storedAs: toStoredName('port', name, definition), create: () => ({}) };
+  const noGateway = (): never => {
+    throw new Error(`the port ${name} can deliver a webhook only in a simulation`);
+  };
+  return {
+    ...definition,
+    kind: 'port',
+    name,
+    storedAs: toStoredName('port', name, definition),
+    simulate: (context) => definition.simulate({ ...context, deliver: context?.deliver ?? noGateway }),
+    create: () => ({}),
+  };
 }
 
 export function isPort(part: { kind: string }): part is Port {

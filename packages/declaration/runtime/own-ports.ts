@@ -1,5 +1,5 @@
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
-import type { OpenContext, Part, Port } from '../part.ts';
+import type { DeliverWebhook, OpenContext, Part, Port } from '../part.ts';
 import { isPort } from '../parts/port.ts';
 import type { DeclaredService } from '../service.ts';
 import type { SettingValues } from './create-service.ts';
@@ -25,12 +25,14 @@ interface SimulatedPortsOptions {
   durable: Map<Port, unknown>;
   /** Returns the port under which a port's state is kept, if that is another. */
   keyOf?(port: Port): Port;
+  /** Returns the function by which a port sends webhooks. Only a simulation has a gateway for them. */
+  deliverOf?(port: Port): DeliverWebhook | undefined;
 }
 
 /** Makes the simulated adapters of a service's own ports. */
 export function simulateOwnPorts(
   { ports }: DeclaredService,
-  { runtime, settings, durable, keyOf = (port) => port }: SimulatedPortsOptions,
+  { runtime, settings, durable, keyOf = (port) => port, deliverOf }: SimulatedPortsOptions,
 ): Map<Port, unknown> {
   const adapters = new Map<Port, unknown>();
   for (const port of ports) {
@@ -39,7 +41,10 @@ export function simulateOwnPorts(
       if (!durable.has(key)) durable.set(key, create());
       return durable.get(key) as State;
     };
-    adapters.set(port, port.simulate({ runtime, durable: keep, use: createUse(adapters, settings) }));
+    adapters.set(
+      port,
+      port.simulate({ runtime, durable: keep, use: createUse(adapters, settings), deliver: deliverOf?.(port) }),
+    );
   }
   return adapters;
 }

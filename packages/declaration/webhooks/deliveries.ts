@@ -1,9 +1,13 @@
 import { hash } from 'node:crypto';
 import type { RouteRequest } from '@tradewind/chassis/http/route.ts';
+import { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
+import { mapInBatches } from '@tradewind/chassis/map-in-batches.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
+import { Refusal } from '@tradewind/messages/decider.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
-import { scopedId } from '@tradewind/messages/tenant.ts';
+import { CodedError } from '@tradewind/messages/errors.ts';
+import { scopedId, tenantField } from '@tradewind/messages/tenant.ts';
 import type { Executor } from '../runtime/commands/guard.ts';
 import { checkEvents, checkMadeData, EventWriter } from '../commands/own-events.ts';
 import { NO_RECEIPT, receiptSettings, ReceiptStore } from '../runtime/commands/receipt-store.ts';
@@ -15,7 +19,20 @@ import { toLineage } from '../routes/write-request.ts';
 
 export const OUTCOMES = ['done', 'repeated', 'ignored'] as const;
 
+type Outcome = (typeof OUTCOMES)[number];
+
+/** How many entries of a batch are taken at once, so that their appends can share commits. */
+const ENTRIES_AT_ONCE = 32;
+
+/** A delivery, or one item of a batch. Each function calls the user's code. */
+export interface Entry {
+  id(): string;
+  tenant(): string | undefined;
+  messages(): Named[];
+}
+
 interface Source {
+  name: string;
   /** The webhook's name in receipts and streams. */
   storedAs: string;
   /** The field by which the webhook's events are ordered. */
@@ -31,7 +48,7 @@ interface Addressed {
 }
 
 /**
- * Gives each delivery of a webhook one effect. A delivery leaves a receipt, as a saga's command does: unlike the
+ * Gives each message of a webhook's deliveries one effect. A message leaves a receipt, as a saga's command does: unlike the
  * response under an idempotency key, a receipt is never pruned. The events name the receipt as their cause, so a
  * recovery writes it again.
  */
@@ -47,13 +64,54 @@ export class Deliveries {
   }
 
   /**
-   * Commits the effect of a delivery with its receipt, unless that receipt exists.
+   * Takes the entries of a request. Those about one thing keep their order. An entry that fails holds up no other,
+   * since a provider may put it into every further batch.
+   * @throws the error of an entry that has failed, so that the provider sends the request again
+   */
+  async take(entries: Entry[], request: RouteRequest): Promise<Outcome> {
+    const turns = new KeyedQueue();
+    const failures: unknown[] = [];
+    const outcomes = await mapInBatches(entries, ENTRIES_AT_ONCE, async (entry) => {
+      try {
+        return await this.#takeEntry(entry, request, turns);
+      } catch (error) {
+        // While the store is away, each further entry would only wait for its own timeout.
+        if (error instanceof CodedError && error.canRetry) throw error;
+        if (error instanceof Refusal) this.#logRefusal(entry, error);
+        failures.push(error);
+        return 'ignored';
+      }
+    });
+    // A mistake in the code comes before a refusal, so that the log has it.
+    if (failures.length > 0) throw failures.find((error) => !(error instanceof Refusal)) ?? failures[0];
+    return OUTCOMES.find((outcome) => outcomes.includes(outcome)) ?? 'ignored';
+  }
+
+  /** Checks all messages of an entry, and then commits them in their order. A refusal ends that. */
+  async #takeEntry(entry: Entry, request: RouteRequest, turns: KeyedQueue): Promise<Outcome> {
+    const messages = entry.messages();
+    if (messages.length === 0) return 'ignored';
+    const tenant = entry.tenant();
+    const receiptId = this.#receiptIdOf(entry.id(), tenant);
+    const all = messages.map((message) => this.#address(message, tenant));
+    const scoped = { ...request, ...tenantField(tenant) };
+    return turns.run([receiptId, ...all.map(({ id }) => id)], async () => {
+      let outcome: Outcome = 'repeated';
+      // No id has a slash before a number, so the receipts of further messages are those of no other entry.
+      for (const [index, addressed] of all.entries())
+        if (await this.#takeOnce(index === 0 ? receiptId : `${receiptId}/${index}`, addressed, scoped))
+          outcome = 'done';
+      return outcome;
+    });
+  }
+
+  /**
+   * Commits the effect of a message with its receipt, unless that receipt exists.
+   * @returns whether the message was new
    * @throws Refusal of the aggregate. It leaves no receipt, so the provider's retry is decided again.
    */
-  async takeOnce(deliveryId: string, made: Named, request: RouteRequest): Promise<'done' | 'repeated'> {
-    const causationid = this.#receiptIdOf(deliveryId, request.tenant);
+  async #takeOnce(causationid: string, { message, id, executor }: Addressed, request: RouteRequest): Promise<boolean> {
     const isTaken = async () => (await this.#receipts.find(causationid)).revision > 0;
-    const { message, id, executor } = this.#address(made, request.tenant);
     const lineage: Lineage = { ...toLineage(id, request), causationid };
     const attempt = async () => {
       if (await isTaken()) return false;
@@ -67,7 +125,14 @@ export class Deliveries {
       return true;
     };
     const isNew = await executor.inTurn(message, lineage, () => retryOnConflict(this.#context.runtime, attempt));
-    return isNew === true ? 'done' : 'repeated';
+    return isNew === true;
+  }
+
+  /** The refusal's text is left out, since it may quote the delivery. */
+  #logRefusal(entry: Entry, { code }: Refusal): void {
+    const { name } = this.#source;
+    const fields = { code, webhook: name, delivery: readId(entry) };
+    this.#context.runtime.logger.warn(fields, `a delivery of the webhook ${name} was refused with ${code}`);
   }
 
   /** An id that does not fit into a name is hashed. The slash keeps its digest apart from the ids that fit. */
@@ -105,5 +170,14 @@ export class Deliveries {
       },
     };
     return { message, id, executor };
+  }
+}
+
+/** Returns an entry's id for the log. `handle` may have refused the entry because it has none. */
+function readId(entry: Entry): string | undefined {
+  try {
+    return entry.id();
+  } catch {
+    return undefined;
   }
 }

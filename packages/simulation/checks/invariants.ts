@@ -4,6 +4,7 @@ import type { Breach } from './breach.ts';
 const INVARIANTS: Record<string, string> = {
   'the-set-up-works': 'the services start, and the set-up succeeds',
   'visits-succeed': 'no visit throws',
+  'webhooks-are-taken': 'each webhook that a simulated port sends is taken in the end',
   'checks-succeed': 'no check throws',
   'no-internal-error': 'no request is answered with a status of 500',
   'no-uncaught-error': 'no error goes unhandled',

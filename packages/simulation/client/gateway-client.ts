@@ -134,6 +134,15 @@ export class GatewayClient {
   }
 }
 
+/** Returns a webhook's request as its provider sends it. */
+export function toRawContent(
+  body: string | Uint8Array,
+  headers: Record<string, string>,
+): NonNullable<GatewayRequest['raw']> {
+  const inLowerCase = Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value] as const);
+  return { body: Buffer.from(body), headers: Object.fromEntries(inLowerCase) };
+}
+
 function toContent({ as, key, body, accept, raw }: GatewayRequest): Pick<HttpRequest, 'headers' | 'body'> {
   const headers = {
     ...(as !== undefined && { authorization: `Bearer ${as}` }),

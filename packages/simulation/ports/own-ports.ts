@@ -37,6 +37,7 @@ export function plainAdapters(
     settings: simulation.settingsOf(declared.name, version),
     durable,
     keyOf,
+    deliverOf: (port) => simulation.providers?.deliverAs(port.name),
   });
 }
 

@@ -96,6 +96,8 @@ export async function playSagas(
     );
     for (const { timer } of own) simulation.durable.of(service).store.timers.set(timer.id, timer);
   }
+  // A rehearsal plays only what the stored sagas do by themselves, and no provider's webhook.
+  simulation.providers = { deliverAs: () => () => undefined };
   const supervisor = new Supervisor(simulation);
   for (const replica of simulation.replicas) supervisor.start(replica);
   const areUp = () => simulation.replicasDown.length === 0;

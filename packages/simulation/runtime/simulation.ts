@@ -4,6 +4,7 @@ import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { Manifest, PublicRoute } from '@tradewind/declaration/manifest.ts';
 import type { SettingValues } from '@tradewind/declaration/runtime/create-service.ts';
 import { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';
+import type { DeliverWebhook } from '@tradewind/declaration/part.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
@@ -67,6 +68,8 @@ export class Simulation {
   aroundStore: <Store extends EventStore>(store: Store, service: string) => Store = (store) => store;
   /** The driver's run. It is set before the first process starts. */
   driven: DriverRun | undefined;
+  /** Sends the webhooks of simulated ports. It is set before the first process starts. */
+  providers: { deliverAs(port: string): DeliverWebhook } | undefined;
   /** The simulation's true clock, without any machine's skew. */
   readonly clock = createClock({
     now: () => this.beginsAt + Math.floor(this.scheduler.now / 1_000),

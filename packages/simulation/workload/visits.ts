@@ -9,7 +9,7 @@ import { Registry } from 'prom-client';
 import type { Breach } from '../checks/breach.ts';
 import { playedTenants, TenantWatch } from '../checks/tenants.ts';
 import { OPERATOR, type Clients } from '../client/clients.ts';
-import type { GatewayReply, GatewayRequest } from '../client/gateway-client.ts';
+import { toRawContent, type GatewayReply, type GatewayRequest } from '../client/gateway-client.ts';
 import type { Driver } from '../driver.ts';
 import { drawLatenessMs } from '../faults/deadlines.ts';
 import { between, drawInstant, swarm, weighted } from '../plan/draw.ts';
@@ -208,8 +208,7 @@ class WorkloadRun implements DriverRun<Visit> {
       get: (path, options) => send('GET', path, undefined, options),
       post: (path, body, options) => send('POST', path, body, options),
       send,
-      deliver: (path, body, headers = {}) =>
-        ask('POST', path, () => ({ raw: { body: Buffer.from(body), headers: inLowerCase(headers) } })),
+      deliver: (path, body, headers = {}) => ask('POST', path, () => ({ raw: toRawContent(body, headers) })),
       now: () => this.#simulation.clock.now(),
       sleep: async (time) => {
         const ms = typeof time === 'number' ? time : toMilliseconds(time, 'a sleep');
@@ -239,10 +238,6 @@ function callerOf(tenant: string | undefined, { customer, roles }: RequestOption
   if (roles && customer === undefined) throw new TypeError('a request with roles needs customer, the id of the user');
   const user = customer === undefined ? OPERATOR : `customer:${customer}`;
   return user + (tenant ? `;tenant=${tenant}` : '') + (roles ? `;roles=${roles.join(',')}` : '');
-}
-
-function inLowerCase(headers: Record<string, string>): Record<string, string> {
-  return Object.fromEntries(Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value]));
 }
 
 function toKey(name: string): string {
