@@ -473,6 +473,10 @@ declare module 'tradewind/chassis/http/route.ts' {
     rawBody?: string;
     /** Headers that a request must have, and that the gateway forwards besides its usual ones. `handle` checks them. */
     headers?: readonly string[];
+    /** The largest body that the route takes, in bytes. Default 100 KB. */
+    bodyLimit?: number;
+    /** The name of the webhook that the route belongs to. The gateway counts and logs its refused requests. */
+    webhook?: string;
     /** For a `GET` that the gateway can serve as an event stream: the name of its source of changes. */
     live?: string;
     params?: P;
@@ -1486,6 +1490,7 @@ declare module 'tradewind/declaration/part.ts' {
   import type { ParkingLot } from 'tradewind/log/parking/port.ts';
   import type { Log } from 'tradewind/log/port.ts';
   import type { CommandType, Contract, EventType } from 'tradewind/messages/contract.ts';
+  import type { Duration } from 'tradewind/messages/duration.ts';
   import type { PersonalField } from 'tradewind/messages/personal.ts';
   import type { QuestionType } from 'tradewind/internal/messages/question.ts';
   import type { Personal } from 'tradewind/privacy/personal-data.ts';
@@ -1660,6 +1665,9 @@ declare module 'tradewind/declaration/part.ts' {
   export interface Port<Adapter = unknown> extends Omit<Part<Adapter, never>, 'uses'>, PortDefinition<Adapter> {
     readonly kind: 'port';
     readonly name: string;
+    simulate(context: SimulateContext & {
+      deliver?: DeliverWebhook | undefined;
+    }): Adapter;
   }
   export interface PortDefinition<Adapter> extends Renamable {
     /** The settings and other ports that this port's adapters get from `use`. */
@@ -1671,7 +1679,9 @@ declare module 'tradewind/declaration/part.ts' {
     /** Opens the real adapter. If the adapter has a `close` method, that is called at shutdown. */
     open(context: OpenContext): Adapter | Promise<Adapter>;
     /** Makes an adapter that does no I/O, for tests and for the simulation. */
-    simulate(context: SimulateContext): Adapter;
+    simulate(context: SimulateContext & {
+      deliver: DeliverWebhook;
+    }): Adapter;
     /**
      * The errors that the real adapter throws when a call was `refused` and had no effect, and when its response was
      * `lost`. The simulation throws the same. Default: errors with the codes `port-unavailable` and `port-timeout`.
@@ -1689,6 +1699,13 @@ declare module 'tradewind/declaration/part.ts' {
     watch: WatchConnections;
     use<Value>(part: Part<Value>): Value;
   }
+  /**
+   * Sends a webhook from a simulated port, in the background, as its provider would: again if it is refused, and sometimes twice.
+   * @param headers a function gets the time of each attempt in epoch milliseconds, for a signature that expires.
+   */
+  export type DeliverWebhook = (path: string, body: string | Uint8Array, headers?: Record<string, string> | ((now: number) => Record<string, string>), options?: {
+    after?: Duration;
+  }) => void;
   export interface SimulateContext {
     runtime: ServiceRuntime;
     /** Returns state that survives a simulated crash. `create` is called once for all processes of the service. */
@@ -1901,6 +1918,10 @@ declare module 'tradewind/declaration/public-route.ts' {
     priority?: number;
     /** The lower-case names of the headers that the gateway forwards besides its usual ones. */
     headers?: string[];
+    /** The largest body that the route takes, in bytes. Default 100 KB. */
+    bodyLimit?: number;
+    /** The name of the webhook that the route belongs to. */
+    webhook?: string;
     /** For a `GET` that the gateway can serve as an event stream: the name of its source of changes. */
     live?: string;
   }
@@ -3184,6 +3205,8 @@ declare module 'tradewind/internal/declaration/routes/spec.ts' {
     owner?: string;
     /** Says that every customer is meant to reach everybody's data here, so that the start does not warn of it. */
     shared?: boolean;
+    /** For a route that takes a body: its largest size in bytes, up to 16 MiB. Default 100 KB. */
+    bodyLimit?: number;
     /** The route's summary in the OpenAPI document. */
     summary?: string;
   }
@@ -3666,11 +3689,9 @@ declare module 'tradewind/internal/declaration/tenants/tenants.ts' {
   export {};
 }
 
-declare module 'tradewind/internal/declaration/webhooks/webhook.ts' {
-  import type { Contract, EventIn } from 'tradewind/messages/contract.ts';
-  import type { NamesIn } from 'tradewind/declaration/commands/own-events.ts';
-  import type { Part, PartContext } from 'tradewind/declaration/part.ts';
-  import { type Renamable } from 'tradewind/internal/declaration/stored-names.ts';
+declare module 'tradewind/internal/declaration/webhooks/verifier.ts' {
+  import type { RouteRequest, RouteResponse } from 'tradewind/chassis/http/route.ts';
+  import type { PartContext } from 'tradewind/declaration/part.ts';
   /** A webhook's request, as its sender has sent it. */
   interface WebhookRequest<Header extends string> {
     body: Buffer;
@@ -3682,35 +3703,81 @@ declare module 'tradewind/internal/declaration/webhooks/webhook.ts' {
     now: number;
   }
   type Unverified = false | null | undefined;
+  /** A text is sent as it is, and an object as JSON. The other values mean that the request is no challenge. */
+  type ChallengeAnswer = string | object | Unverified;
+  /** The functions that answer a provider who tests a webhook's address before it sends deliveries. */
+  interface Challenge<Delivery> {
+    /** Gets the query of a request without a body, by `GET` or `POST`. Nothing has verified that request. */
+    inQuery?(query: Record<string, string | undefined>, context: VerifyContext): ChallengeAnswer | Promise<ChallengeAnswer>;
+    /** Gets each delivery that `verify` has returned, before `handle` does. */
+    inDelivery?(delivery: Delivery, context: VerifyContext): ChallengeAnswer | Promise<ChallengeAnswer>;
+  }
+  export interface Verification<Header extends string, Delivery> {
+    /** The headers that `verify` gets. A request that lacks one of them is refused. */
+    headers: readonly Header[];
+    /** Checks that the request is the provider's, and returns its content. To refuse it, throw, or return `false`. */
+    verify(request: WebhookRequest<Header>, context: VerifyContext): Delivery | Unverified | Promise<Delivery | Unverified>;
+    challenge?: Challenge<NoInfer<Delivery>>;
+  }
+  /** Tells a provider's deliveries from its challenges, and from the requests of others. */
+  export class Verifier<Header extends string, Delivery> {
+    #private;
+    constructor(context: PartContext, name: string, definition: Verification<Header, Delivery>);
+    /**
+     * Returns the delivery of a `POST`, or the answer if it is a challenge.
+     * @throws Problem `webhook-unverified`
+     */
+    read(request: RouteRequest): Promise<{
+      delivery: Delivery;
+    } | {
+      answer: RouteResponse;
+    }>;
+    /**
+     * Answers a `GET`, which can only be a challenge.
+     * @throws Problem `webhook-unverified`
+     */
+    answerChallenge(request: RouteRequest): Promise<RouteResponse>;
+  }
+  export {};
+}
+
+declare module 'tradewind/internal/declaration/webhooks/webhook.ts' {
+  import type { Contract, EventIn } from 'tradewind/messages/contract.ts';
+  import type { Decided, NamesIn } from 'tradewind/declaration/commands/own-events.ts';
+  import type { Part } from 'tradewind/declaration/part.ts';
+  import { type Renamable } from 'tradewind/internal/declaration/stored-names.ts';
+  import { type Verification } from 'tradewind/internal/declaration/webhooks/verifier.ts';
   /** A command of a contract, or an event of it that has the field `Key`. */
   type WebhookMessage<C extends Contract, Key extends string> = ReturnType<C['commands'][keyof C['commands']]> | (EventIn<C> & {
     data: Record<Key, string>;
   });
-  interface WebhookDefinition<Header extends string, Delivery, Key, Result> extends Renamable {
+  interface WebhookDefinition<Header extends string, Delivery, Key, Result, Item> extends Renamable, Verification<Header, Delivery> {
     /** The path of the `POST` route. It has no parameters. */
     path: string;
-    /** The headers that `verify` gets. A request that lacks one of them is refused. */
-    headers: readonly Header[];
     /** Ports and settings that `verify` gets from `use`. */
     uses?: readonly Part[];
-    /** Checks that the request is the provider's, and returns its content. To refuse it, throw, or return `false`. */
-    verify(request: WebhookRequest<Header>, context: VerifyContext): Delivery | Unverified | Promise<Delivery | Unverified>;
-    /** Returns the provider's id of the delivery, which its retries keep. */
-    id(delivery: NoInfer<Delivery>): string;
+    /** For a provider that sends batches: returns the items of a delivery. `id`, `tenant` and `handle` then get each item. */
+    split?(delivery: NoInfer<Delivery>): readonly Item[];
+    /** Returns the provider's id of the delivery or item, which its retries keep. */
+    id(delivery: NoInfer<Item>): string;
     /** In a system with tenants: returns the tenant that a delivery is for. Take it from what the provider has signed. */
-    tenant?(delivery: NoInfer<Delivery>): string;
-    /** Returns a command of an aggregate, an event, or `undefined` to ignore the delivery. It must be pure. */
-    handle(delivery: NoInfer<Delivery>): Result;
+    tenant?(delivery: NoInfer<Item>): string;
+    /**
+     * Returns a command of an aggregate, an event, a list of those, or `undefined` to ignore the delivery. It must be pure.
+     */
+    handle(delivery: NoInfer<Item>): Result;
     /** If `handle` returns events: their field with the id of the saga, or other thing, that they are about. */
     key?: Key;
+    /** The largest body in bytes, up to 16 MiB. Default 100 KB. */
+    bodyLimit?: number;
     /** The route's summary in the OpenAPI document. */
     summary?: string;
   }
   /**
-   * Declares a route for a provider's callbacks. A verified delivery becomes a command or an event, once for its id.
+   * Declares a route for a provider's callbacks. A verified delivery becomes commands or events, once for its id.
    * @throws CodedError `declaration-invalid`
    */
-  export function webhook<C extends Contract, Header extends string, Delivery extends object, Result extends WebhookMessage<C, NoInfer<Key>> | undefined, Key extends string = 'the field that the option key names'>(contract: C, name: string, definition: WebhookDefinition<Header, Delivery, Key, Result>): Part<undefined, NamesIn<Result> & keyof C['events']>;
+  export function webhook<C extends Contract, Header extends string, Delivery extends object, Result extends Decided<WebhookMessage<C, NoInfer<Key>>>, Key extends string = 'the field that the option key names', Item = Delivery>(contract: C, name: string, definition: WebhookDefinition<Header, Delivery, Key, Result, Item>): Part<undefined, NamesIn<Result> & keyof C['events']>;
   export {};
 }
 
@@ -8710,6 +8777,8 @@ declare module 'tradewind/simulation/client/gateway-client.ts' {
     sendOnce(asked: GatewayRequest): Promise<GatewayReply | undefined>;
     happens(probability: number): boolean;
   }
+  /** Returns a webhook's request as its provider sends it. */
+  export function toRawContent(body: string | Uint8Array, headers: Record<string, string>): NonNullable<GatewayRequest['raw']>;
 }
 
 declare module 'tradewind/simulation/driver.ts' {
@@ -9383,6 +9452,7 @@ declare module 'tradewind/simulation/runtime/simulation.ts' {
   import type { Manifest, PublicRoute } from 'tradewind/declaration/manifest.ts';
   import type { SettingValues } from 'tradewind/declaration/runtime/create-service.ts';
   import { SystemMemory } from 'tradewind/declaration/runtime/memory-ports.ts';
+  import type { DeliverWebhook } from 'tradewind/declaration/part.ts';
   import type { DeclaredService } from 'tradewind/declaration/service.ts';
   import type { System } from 'tradewind/declaration/system.ts';
   import type { EventStore } from 'tradewind/event-store/port.ts';
@@ -9442,6 +9512,10 @@ declare module 'tradewind/simulation/runtime/simulation.ts' {
     aroundStore: <Store extends EventStore>(store: Store, service: string) => Store;
     /** The driver's run. It is set before the first process starts. */
     driven: DriverRun | undefined;
+    /** Sends the webhooks of simulated ports. It is set before the first process starts. */
+    providers: {
+      deliverAs(port: string): DeliverWebhook;
+    } | undefined;
     /** The simulation's true clock, without any machine's skew. */
     readonly clock: import("tradewind/chassis/clock.ts").Clock;
     constructor(plan: Plan, system: PreparedSystem, traced: boolean);
