@@ -20,7 +20,7 @@ export CLUSTER CONTEXT NAMESPACE
 export DOCKER_BUILDKIT := 1
 export SYSTEM LOAD READS E2E_KEEP E2E_SHORT E2E_LOGS KAFKA_PORT RABBITMQ_PORT RABBITMQ_MANAGEMENT_PORT POSTGRES_PORT
 
-.PHONY: help site demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak e2e-failover e2e-serve e2e-live e2e-page e2e-tickets e2e-restore e2e-move e2e-own-system e2e-rate simulate packages test test-scenarios release-check test-brokers test-packages test-insights compat compat-surface compat-planted compat-add compat-behaviour compat-rolling lint docs schemas bench figures clean
+.PHONY: help site demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak e2e-failover e2e-serve e2e-live e2e-page e2e-tickets e2e-restore e2e-move e2e-own-system e2e-rate simulate explore packages test test-scenarios release-check test-brokers test-packages test-insights compat compat-surface compat-planted compat-add compat-behaviour compat-rolling lint docs schemas bench figures clean
 
 help: ## print this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-17s %s\n", $$1, $$2 }' Makefile
@@ -98,6 +98,10 @@ demo-crash: ## kill -9 the platform at random moments under load, and check the 
 simulate: ## run all services on virtual time, with faults chosen by a seed: docs/build/simulation.md (SEEDS=n, SEED=n replays one, MUTANTS=1 for planted bugs, COVERAGE=1)
 	@./scripts/install $(if $(COVERAGE),complete,production)
 	@$(if $(COVERAGE),node_modules/.bin/c8) $(NODE) scripts/simulate.ts
+
+explore: ## search long for faults with drawn inputs, as `make test` does briefly: test/explore/README.md (ONLY=name RUNS=n SEED=n)
+	@./scripts/install complete
+	@EXPLORE=1 RUNS='$(or $(RUNS),$(SEEDS))' npm test --silent -- test/explore/$(ONLY)
 
 packages: ## pack the reusable packages as npm tarballs: messages, events, log, tasks, event-store, chassis, resilience (INTO=folder)
 	@./scripts/install complete

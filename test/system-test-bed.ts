@@ -39,12 +39,15 @@ export class SystemTestBed {
   readonly clock = new VirtualClock();
   readonly random = seededRandom(7);
   readonly memory = new SystemMemory();
+  /** The messages of the warnings and errors that the replicas have logged. */
+  readonly warnings: string[] = [];
   readonly #running = new Set<Replica>();
 
   /** Starts another replica of a service. */
   async start(declared: DeclaredService, { settings = {}, ports: change }: StartOptions = {}): Promise<Replica> {
     const { clock, random } = this;
-    const runtime = { clock, random, logger: pino({ level: 'silent' }), metrics: new Registry() };
+    const write = (line: string) => void this.warnings.push((JSON.parse(line) as { msg: string }).msg);
+    const runtime = { clock, random, logger: pino({ level: 'warn' }, { write }), metrics: new Registry() };
     const ports = this.memory.portsOf(declared, runtime, { settings });
     const service = createService(declared, { ...ports, ...change?.(ports) }, runtime, settings);
     const replica: Replica = {

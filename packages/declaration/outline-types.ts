@@ -56,6 +56,7 @@ export interface ScheduleOutline {
   when: string;
   zone: string;
   missed: string;
+  retired?: true;
   /** The saga that each tick starts. */
   starts?: string;
   /** The command that each tick sends, as `SERVICE.NAME`. */

@@ -6,6 +6,7 @@ import type { Express, RequestHandler, Response } from 'express';
 import { answerWith, HEADERS } from './answer.ts';
 import type { Bundle } from './bundle.ts';
 import { readDeadLetters } from './dead-letters.ts';
+import { nextTicksOf } from './next-ticks.ts';
 import { requireOperator, sessionOf } from './require-operator.ts';
 import { requireSecret } from './require-secret.ts';
 import {
@@ -94,6 +95,7 @@ export function mountConsole(
   app.get('/console/api/status', (_request, response) =>
     answerWith(response, () => sources.status(sessionOf(response)?.token)),
   );
+  get('ticks', () => nextTicksOf(sources.system, Date.now()));
   get('ledger', sources.ledger);
   get('traffic', measureTraffic(sources));
   mountSession(app, sources);

@@ -1,7 +1,9 @@
 import { DescribedFault } from '@tradewind/access/faults/describe-fault.ts';
 import { loadSystemFile } from '@tradewind/access/load-system.ts';
 import { readLocalConfig, type Environment } from '@tradewind/access/local-config.ts';
+import { nextTicksOf } from '@tradewind/console/next-ticks.ts';
 import { manifestOf } from '@tradewind/declaration/manifest.ts';
+import { outlineOf } from '@tradewind/declaration/outline.ts';
 import type { ServingTerminal } from '@tradewind/host/serve-until-signal.ts';
 import { ensureEnding } from './ensure-ending.ts';
 import { startEmbedded } from './start.ts';
@@ -32,7 +34,9 @@ export async function servePlatform(
     throw new DescribedFault(cause);
   });
   const { origin, folder, consoleSecret } = platform;
-  const serving = { origin, folder, consoleSecret, manifest: manifestOf(system), inOneProcess: !config.replicas };
+  const manifest = manifestOf(system);
+  const ticks = nextTicksOf(outlineOf(system, manifest), Date.now());
+  const serving = { origin, folder, consoleSecret, manifest, ticks, inOneProcess: !config.replicas };
   say(formatUp(serving));
   onReady?.(serving);
   await stopRequested;

@@ -9,6 +9,8 @@ export interface Serving {
   consoleSecret?: string | undefined;
   manifest: Manifest;
   inOneProcess: boolean;
+  /** The next ticks of the schedules, by `SERVICE.NAME`. */
+  ticks?: Record<string, string[]>;
 }
 
 export function formatUp(serving: Serving): string {
@@ -19,7 +21,7 @@ export function formatUp(serving: Serving): string {
  * Formats the welcome text after a start: the system's routes, how to get a token, and where to look when something
  * goes wrong.
  */
-export function formatWelcome({ origin, folder, manifest, inOneProcess }: Serving): string {
+export function formatWelcome({ origin, folder, manifest, inOneProcess, ticks = {} }: Serving): string {
   const { name, services } = manifest;
   const generated = manifest.routes.filter((route) => isForOperators(route, manifest));
   const routes = manifest.routes.filter((route) => !generated.includes(route));
@@ -35,6 +37,7 @@ export function formatWelcome({ origin, folder, manifest, inOneProcess }: Servin
     ...(generated.length > 0
       ? [`  and ${generated.length} for operators under ${rootsOf(generated)}: see ${origin}/docs`]
       : []),
+    ...Object.entries(ticks).map(([schedule, times]) => `  the schedule ${schedule} ticks next at ${times.join(', ')}`),
     '',
     `  call     npx tradewind call GET ${samplePath(routes)}${asCaller}`,
     ...(post

@@ -198,6 +198,15 @@ describe('time', () => {
     (at) => void given(reminding, { ...cartOf(), at }).thenCancelled('wait-invalid'),
   );
 
+  test.each([1_800_000_000, new Date(1_800_000_000), 86_400_000])(
+    'epoch seconds or a duration in the place of a date cancel the saga: %j',
+    (date) => void given(buying.waitUntil(() => date).step(box.Call, call), cartOf()).thenCancelled('wait-invalid'),
+  );
+
+  test('a wait until 0 ends at once', () => {
+    given(buying.waitUntil(() => 0).step(box.Call, call), cartOf()).whenTimePasses('1ms').thenSent(box.Call(c));
+  });
+
   test.each(['2131-04-03', '2131-04-03T10:00Z', '2131-04-03T10:00:00.123456+02:00'])(
     'ISO 8601 text is a date: %s',
     (at) => void given(reminding, { ...cartOf(), at }).thenWaitsFor('wait'),

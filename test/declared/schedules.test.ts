@@ -99,11 +99,23 @@ test('a changed cron takes effect from the release on, after a tick that the for
   expect(times()).toEqual(['01:00:00', '02:00:20', '02:00:40']);
 });
 
+test.each([
+  ['all', ['00:00:02', '00:00:04', '00:00:06', '00:00:09', '00:00:39']],
+  ['latest', ['00:00:06', '00:00:09', '00:00:39']],
+] as const)('with missed: %s, a former cron has no tick after the start, and the new one misses none', async (missed, ticks) => {
+  await runFor(1_000, ticking('*/2 * * * * *', { missed }));
+  await bed.clock.sleep(6_000);
+  await runFor(45_000, ticking('9,39 * * * * *', { missed }));
+  expect(times()).toEqual(ticks);
+  await expectLedgerToHold(bed, ticking('9,39 * * * * *'));
+});
+
 test('an old process follows the cron of the new one', async () => {
   await bed.start(ticking('0 1 * * *'));
   await runFor(1_000, ticking('*/5 * * * * *'));
   await bed.clock.sleep(10_000);
   expect(times()).toEqual(['00:00:05', '00:00:10']);
+  expect(bed.warnings).toEqual([expect.stringContaining('ticks by "*/5 * * * * *" (UTC), which another release')]);
 });
 
 test('a timer that is months ahead is not written again and again', async () => {

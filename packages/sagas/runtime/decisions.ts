@@ -21,6 +21,9 @@ const MAX_INSTANCES = 10_000;
 /** ISO 8601 text, in which operators see the end of a wait, has four digits for the year. */
 const END_OF_DATES = Date.UTC(10_000, 0);
 
+/** A time in the first months of 1970 comes from epoch seconds, or from a duration. 0 is a way to say "at once". */
+const MISTAKEN = { from: 2, to: 10_000_000_000 };
+
 /** `Date` would guess at any other text, and read a time without a zone in the zone of the process. */
 const pointInTime = z.union([
   z.number(),
@@ -82,6 +85,10 @@ function holds({ when }: StepDefinition, { input, answers, has }: Arguments, occ
 function toTime(value: unknown, { due }: StepDefinition, now: number): number {
   const isDate = due?.returns === 'date';
   const time = isDate ? readDate(value) : now + (readDuration(String(value)) ?? Number.NaN);
+  if (isDate && time >= MISTAKEN.from && time < MISTAKEN.to && now >= MISTAKEN.to) {
+    const meant = new Date(time * 1_000).toISOString();
+    throw new Unusable(`got ${JSON.stringify(value)}, a time in 1970: give epoch milliseconds. As seconds it is ${meant}`);
+  }
   if (time < END_OF_DATES) return time;
   const wanted = isDate ? 'date such as 2027-01-31T09:00:00Z' : 'duration such as 10s or 3d';
   throw new Unusable(`got ${JSON.stringify(value)}, which is no ${wanted}`);

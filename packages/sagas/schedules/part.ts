@@ -14,6 +14,7 @@ import { scheduleEvents } from './events.ts';
 import { streamOf, toScheduleTimer, type ScheduleTimer } from './names.ts';
 import { ReadProgress } from './read-progress.ts';
 import { ScheduleRuns } from './runs.ts';
+import { describeNextTicks, describeRule, doubtsOf } from './ticks.ts';
 
 const PAGE = 200;
 /** The wait after the first review of the stored rules, and after one that could not change them all. */
@@ -45,21 +46,19 @@ export class Schedule<Emits extends string = string> implements Part<undefined, 
   }
 
   warnings(): string[] {
-    const { name, rule } = this.definition;
-    const [day = '', month] = 'cron' in rule ? rule.cron.trim().split(/\s+/).slice(-3) : [];
-    const leavesOut = ['29', '30', '31'].includes(day) && month === '*';
-    return leavesOut ? [`the schedule ${name} leaves out months without a day ${day}: L is each month's last day`] : [];
+    return doubtsOf(`the schedule ${this.name}`, this.definition.rule);
   }
 
   outline({ service }: Contract): ScheduleOutline {
-    const { name, rule, missed, target, each } = this.definition;
+    const { name, rule, missed, target, each, retired } = this.definition;
     return {
       kind: 'schedule',
       service,
       name,
-      when: 'cron' in rule ? rule.cron : `every ${rule.every}`,
+      when: describeRule(rule),
       zone: rule.zone,
       missed,
+      ...(retired && { retired }),
       ...('send' in target ? { sends: nameOf(target.send) } : { starts: target.start.name }),
       ...(each && { each: { key: each.key, startsOn: nameOf(each.startOn), endsOn: each.endOn.map(nameOf) } }),
     };
@@ -78,9 +77,23 @@ export class Schedule<Emits extends string = string> implements Part<undefined, 
     });
     return {
       ...served,
-      start: async () => [...(await start()), this.#startReviews(context, runs)],
+      start: async () => {
+        const started = await start();
+        if (!retired) this.#announce(context);
+        return [...started, this.#startReviews(context, runs)];
+      },
       recovery: { implied: (event) => this.#impliedBy(event) },
     };
+  }
+
+  /** Logs when the schedule ticks, so that a reader sees how its rule is understood. */
+  #announce({ runtime: { clock, logger } }: PartContext): void {
+    const { name, rule } = this.definition;
+    const when =
+      'cron' in rule
+        ? `next at ${describeNextTicks(rule, clock.now()).join(', ')}`
+        : `every ${rule.every} from the moment at which it began`;
+    logger.info({ schedule: name }, `the schedule ${name} ticks ${when} (${rule.zone})`);
   }
 
   get #triggers(): EventType[] {
@@ -145,6 +158,7 @@ export class Schedule<Emits extends string = string> implements Part<undefined, 
     const update = async ({ id, rule: stored }: ScheduleTimer) =>
       retired ? runs.retire(id).then(() => true) : isDeepStrictEqual(stored, rule) || runs.adoptRule(id);
     let isDone = true;
+    runs.beginAdoption();
     for (let after = streamOf(name, ''); !signal.aborted;) {
       const page = await store.listTimers(after, PAGE);
       const own = page.flatMap((timer) => toScheduleTimer(timer) ?? []).filter(({ schedule }) => schedule === name);
@@ -152,6 +166,7 @@ export class Schedule<Emits extends string = string> implements Part<undefined, 
       if (own.length < PAGE) break;
       after = page.at(-1)?.id ?? '';
     }
+    if (isDone) runs.endAdoption();
     return isDone;
   }
 

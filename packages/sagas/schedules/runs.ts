@@ -15,7 +15,7 @@ import type { ScheduleDefinition } from './definition.ts';
 import { isNews, scheduleEvents, scheduleFold } from './events.ts';
 import type { Running, ScheduleEvent, ScheduleState } from './events.ts';
 import { LONGEST_TIMER_MS, runIdOf, streamOf, type ScheduleTimer } from './names.ts';
-import { chooseTick, ticksOf } from './ticks.ts';
+import { chooseTick, describeRule, ticksOf } from './ticks.ts';
 
 const { ScheduleBegan, ScheduleChanged, ScheduleTicked, ScheduleEnded } = scheduleEvents;
 const ownEvents = new Decoder<EventType>(Object.values(scheduleEvents.events));
@@ -39,10 +39,17 @@ export class ScheduleRuns {
   readonly #context: PartContext;
   readonly #states: Aggregates<ScheduleState, ScheduleEvent>;
   readonly #triggers: Decoder<EventType>;
+  /**
+   * While this process gives the stored schedules its rule: the time from which that rule holds. At other times the
+   * process follows the stored rule, which may be that of a newer release.
+   */
+  #adoptsFrom: number | undefined;
+  #hasWarned = false;
 
   constructor(definition: ScheduleDefinition, context: PartContext) {
     const { each } = (this.#definition = definition);
     this.#context = context;
+    this.#adoptsFrom = this.#now;
     this.#triggers = new Decoder(each ? [each.startOn, ...each.endOn] : []);
     this.#states = new Aggregates({
       store: context.store,
@@ -73,21 +80,28 @@ export class ScheduleRuns {
     });
   }
 
+  /** Lets the declared rule hold from now on, unless it holds from an earlier time already. */
+  beginAdoption(): void {
+    this.#adoptsFrom ??= this.#now;
+  }
+
+  endAdoption(): void {
+    this.#adoptsFrom = undefined;
+  }
+
   /**
-   * Gives a running schedule the declared rule, from now on.
-   * @returns false if that must wait, since a tick of the former rule is due.
+   * Gives a running schedule the declared rule.
+   * @returns false if a tick of the former rule must run first. The rule then changes with the last such tick.
    */
   async adoptRule(id: string): Promise<boolean> {
-    const { rule } = this.#definition;
-    let isDue = false;
+    let isDone = true;
     await this.#change(id, async (before) => {
       const { running } = before.state;
-      if (!running || isDeepStrictEqual(running.rule, rule)) return;
-      isDue = (running.next ?? Infinity) <= this.#now;
-      const next = ticksOf(rule, running.began)(this.#now);
-      if (!isDue) await this.#commit(id, before, { events: [ScheduleChanged({ rule, next })] });
+      const events = running ? this.#adoptionOf(running) : [];
+      isDone = !running || this.#endOfRule(running) === Infinity || events.length > 0;
+      if (events.length > 0) await this.#commit(id, before, { events });
     });
-    return !isDue;
+    return isDone;
   }
 
   retire(id: string): Promise<void> {
@@ -136,14 +150,46 @@ export class ScheduleRuns {
     }
   }
 
-  /** @returns undefined if no tick is due by `until`. */
+  /** @returns undefined if no tick is due by `until`, and the rule stays. */
   async #tick(id: string, before: Loaded, until: number): Promise<Loaded | undefined> {
     const { running } = before.state;
-    if (!running || running.next === null || running.next > until) return undefined;
-    const times = { first: running.next, until, now: this.#now };
+    if (!running) return undefined;
+    const adoption = this.#adoptionOf(running);
+    if (adoption.length > 0) return this.#commit(id, before, { events: adoption });
+    if (running.next === null || running.next > until) return undefined;
+    this.#warnOfOtherRule(running);
+    const times = { first: running.next, until: Math.min(until, this.#endOfRule(running)), now: this.#now };
     const { at, runs, next } = chooseTick(ticksOf(running.rule, running.began), this.#definition.missed, times);
     const tasks = runs ? await this.#run(id, running, at) : [];
-    return this.#commit(id, before, { events: [ScheduleTicked({ at, ran: runs, next })], tasks });
+    const events = [ScheduleTicked({ at, ran: runs, next }), ...this.#adoptionOf({ ...running, next })];
+    return this.#commit(id, before, { events, tasks });
+  }
+
+  /** Returns the last time at which the stored rule of a schedule holds. */
+  #endOfRule({ rule, began }: Running): number {
+    if (this.#adoptsFrom === undefined || isDeepStrictEqual(rule, this.#definition.rule)) return Infinity;
+    return Math.max(this.#adoptsFrom, began);
+  }
+
+  /** Returns the event that changes a schedule's rule, once the former rule has no tick left. */
+  #adoptionOf(running: Running): ScheduleEvent[] {
+    const { rule } = this.#definition;
+    const end = this.#endOfRule(running);
+    if ((running.next ?? Infinity) <= end) return [];
+    // An old process may have run ticks since, and no tick may lie before one that has run.
+    const hasTickedSince = ticksOf(running.rule, running.began)(end) !== running.next;
+    const next = ticksOf(rule, running.began)(hasTickedSince ? Math.max(end, this.#now) : end);
+    return [ScheduleChanged({ rule, next })];
+  }
+
+  #warnOfOtherRule({ rule }: Running): void {
+    const { name, rule: declared } = this.#definition;
+    if (this.#hasWarned || this.#adoptsFrom !== undefined || isDeepStrictEqual(rule, declared)) return;
+    this.#hasWarned = true;
+    this.#context.runtime.logger.warn(
+      { schedule: name },
+      `the schedule ${name} ticks by "${describeRule(rule)}" (${rule.zone}), which another release has stored: if that release is gone, restart this process`,
+    );
   }
 
   /**

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { id } from '@tradewind/messages/id.ts';
 import { isNews, type Rule } from './events.ts';
 import { runIdOf } from './names.ts';
-import { chooseTick, ticksOf } from './ticks.ts';
+import { chooseTick, describeNextTicks, doubtsOf, ticksOf, toRule } from './ticks.ts';
 
 const zone = 'Europe/Berlin';
 const ms = (time: string) => Date.parse(`${time}Z`);
@@ -42,6 +42,18 @@ test.each<[string, Rule, string, string[]]>([
     { cron: '30 2 * * *', zone },
     '2027-10-31T01:10',
     ['2027-11-01T01:30'],
+  ],
+  [
+    'a list of hours has the time that spring leaves out',
+    { cron: '30 2,14 * * *', zone },
+    '2027-03-27T22:00',
+    ['2027-03-28T01:00', '2027-03-28T12:30'],
+  ],
+  [
+    'a list of hours has the time that autumn repeats once',
+    { cron: '30 2,14 * * *', zone },
+    '2027-10-30T22:00',
+    ['2027-10-31T00:30', '2027-10-31T13:30'],
   ],
   [
     'an hourly schedule has each real hour in spring',
@@ -116,3 +128,51 @@ test.each([
 ])('of the events that start and end a schedule, %s', (_, trigger, counts) => {
   expect(isNews({ seen: { s: 2 }, last: { stream: 's', version: 2, key: 'k', at: 10 } }, trigger)).toBe(counts);
 });
+
+test('the next ticks are written as the clocks of the zone show them', () => {
+  expect(describeNextTicks({ cron: '30 2,14 * * *', zone }, ms('2027-10-30T22:00'))).toEqual([
+    'Sun 2027-10-31 02:30:00 +02:00',
+    'Sun 2027-10-31 14:30:00 +01:00',
+    'Mon 2027-11-01 02:30:00 +01:00',
+  ]);
+});
+
+test.each([
+  ['0 12 * * ? *', '0 12 * * *'],
+  ['cron(0/15 8-17 ? * 2-6 *)', '*/15 8-17 * * MON-FRI'],
+  ['0 8 1 * ? *', '0 8 1 * *'],
+  ['0 8 * * * 2027', '0 8 * * *'],
+  ['0 15 10 ? * 6#3 2027', '15 10 * * FRI#3'],
+  ['30 5/20 10 ? * 6L *', '30 5-59/20 10 * * FRIL'],
+])('the cron %s of AWS or Quartz is refused, and %s is suggested', (cron, meant) => {
+  expect(() => toRule('it', { cron })).toThrow(`You probably mean "${meant}"`);
+  expect(doubtsOf('it', toRule('it', { cron: meant }))).toEqual([]);
+});
+
+test.each([
+  ['BST', 'that would be the time of Asia/Dhaka, so use an IANA name, such as Europe/London'],
+  ['ast', 'America/Halifax'],
+  ['PDT', 'America/Los_Angeles'],
+])('the zone %s is refused', (name, message) => {
+  expect(() => toRule('it', { cron: '0 3 * * *', zone: name })).toThrow(message);
+});
+
+test.each([
+  [{ zone: 'EST' }, 'has no summer time: use an IANA name, such as America/New_York'],
+  [{ zone: 'CST' }, 'is taken for America/Chicago'],
+  [{ zone: 'Etc/GMT+5' }, '5 h behind UTC'],
+  [{ cron: '0 0 12 ? * 2' }, 'ticks on TUE, but in Quartz the weekday 2 is MON'],
+  [{ cron: '0 9 1-7 * MON' }, 'write +MON for the days that are both'],
+  [{ cron: '*/45 * * * *' }, 'but at the minutes 0,45'],
+  [{ cron: '0 0 */14 * *' }, 'but at the days 1,15,29'],
+  [{ cron: '* 3 * * *' }, 'ticks in each minute of the hour 3'],
+  [{ cron: '* */5 * * * *' }, 'ticks in each second of the minute */5'],
+])('%j gets a warning', (options, message) => {
+  const rule = toRule('it', { cron: '0 3 * * *', ...options });
+  expect(doubtsOf('it', rule)).toEqual([expect.stringContaining(message)]);
+});
+
+test.each(['0 0 12 * * ?', '0 0 12 ? * MON', '0 9 1-7 * +MON', '* 9-17 * * 1-5', '* * * * * *', '0 */6 * * *', '@daily'])(
+  'the cron %s gets no warning',
+  (cron) => expect(doubtsOf('it', toRule('it', { cron, zone: 'CET' }))).toEqual([]),
+);

@@ -27,8 +27,8 @@ export class RetryAfter extends Error {
   readonly wait: string | null | undefined;
 
   /**
-   * @param wait a duration such as `30s`, or the value of a `Retry-After` header: seconds or a date. Anything else makes
-   * this an ordinary failure.
+   * @param wait a duration such as `30s`, or the value of a `Retry-After` header: seconds or a date. A time in epoch
+   * seconds or milliseconds is a date too. Anything else makes this an ordinary failure.
    */
   constructor(wait: string | null | undefined, options?: ErrorOptions) {
     super(`the worker asks to be tried again after ${wait}`, options);
@@ -103,5 +103,13 @@ function postponed(what: string, delayMs: number): OutcomeError {
 
 /** Returns milliseconds, or NaN for a text that is no wait. */
 function readWait(text: string, now: number): number {
-  return readDuration(text) ?? readDuration(`${text}s`) ?? (/\d\d:\d\d/.test(text) ? Date.parse(text) - now : NaN);
+  // Headers such as `X-RateLimit-Reset` give a time in epoch seconds or milliseconds. No wait has that many digits.
+  if (/^\d{10}(\.\d+)?$/.test(text)) return Math.ceil(1_000 * Number(text)) - now;
+  if (/^\d{13}$/.test(text)) return Number(text) - now;
+  return readDuration(text) ?? readDuration(`${text}s`) ?? (/\d\d:\d\d/.test(text) ? readDate(text) - now : NaN);
+}
+
+/** A date of HTTP is in UTC even if it names no zone, where `Date` would take the zone of the process. */
+function readDate(text: string): number {
+  return Date.parse(/:\d\d(\.\d+)?( \d{4})?$/.test(text) && !/[+-]\d\d:\d\d$/.test(text) ? `${text}Z` : text);
 }

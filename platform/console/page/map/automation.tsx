@@ -1,25 +1,31 @@
 import type { ScheduleOutline } from '@tradewind/declaration/outline-types.ts';
 import { href } from '../address.ts';
+import { ask } from '../api.ts';
 import { Panel, ServiceLink } from '../parts/layout.tsx';
 import { Table } from '../parts/table.tsx';
 import { usePlatform } from '../platform.ts';
+import { usePolled } from '../poll.ts';
 
 /** Lists the schedules and reactions of one service, or of all. Without any, it shows nothing. */
 export function Automation({ service }: { service?: string }) {
   const { schedules = [], reactions = [] } = usePlatform().system;
   const parts = [...schedules, ...reactions].filter((part) => service === undefined || part.service === service);
+  const hasTicks = parts.some(({ kind }) => kind === 'schedule');
+  const load = async () => (hasTicks ? ask<Record<string, string[]>>('ticks') : {});
+  const { value: ticks = {} } = usePolled(load, 5_000, hasTicks);
   if (parts.length === 0) return null;
   return (
     <Panel title="Schedules and reactions">
       <Table
         label="Schedules and reactions"
-        columns={['service', 'part', 'when', 'does']}
+        columns={['service', 'part', 'when', 'next ticks', 'does']}
         rows={parts.map((part) => ({
           key: `${part.service} ${part.kind} ${part.name}`,
           cells: [
             <ServiceLink name={part.service} />,
             `${part.kind} ${part.name}`,
             <span class="prose">{part.kind === 'schedule' ? describeTicks(part) : `on ${part.on}`}</span>,
+            part.kind === 'schedule' ? <NextTicks of={part} times={ticks[`${part.service}.${part.name}`]} /> : '',
             describeEffect(part),
           ],
         }))}
@@ -27,6 +33,12 @@ export function Automation({ service }: { service?: string }) {
       />
     </Panel>
   );
+}
+
+function NextTicks({ of: { when, retired, each }, times = [] }: { of: ScheduleOutline; times: string[] | undefined }) {
+  if (retired) return <>none: it is retired</>;
+  if (when.startsWith('every ')) return <span class="prose">by the start of {each ? 'each id' : 'the schedule'}</span>;
+  return <>{times.map((time) => <div key={time}>{time}</div>)}</>;
 }
 
 function describeTicks({ when, zone, missed, each }: ScheduleOutline): string {
