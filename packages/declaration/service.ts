@@ -7,6 +7,7 @@ import { SubjectErased } from '@tradewind/privacy/erasure-journal.ts';
 import { personalSettings } from '@tradewind/privacy/personal-data.ts';
 import { PersonalMessages } from '@tradewind/privacy/personal-messages.ts';
 import type { z } from 'zod';
+import { findGuessedConversions } from './guessed-conversions.ts';
 import type { Needs, Part, Port } from './part.ts';
 import { isPort } from './parts/port.ts';
 import { isSettings } from './parts/settings.ts';
@@ -87,8 +88,8 @@ export function service(contract: Contract, listed: readonly Part[], options: Se
 }
 
 /** Lists what is probably a mistake in the declaration of a service, a sentence for each. */
-export function warningsIn({ parts }: Pick<DeclaredService, 'parts'>): string[] {
-  return parts.flatMap((each) => each.warnings?.() ?? []);
+export function warningsIn({ parts, contract }: Pick<DeclaredService, 'parts'> & { contract?: Contract }): string[] {
+  return [...parts.flatMap((each) => each.warnings?.() ?? []), ...(contract ? findGuessedConversions(contract, parts) : [])];
 }
 
 function settingsOf(parts: Part[], needs: ServiceNeeds, personal: PersonalMessages | undefined): z.ZodRawShape {

@@ -15,6 +15,9 @@ const NUMBERS = [0.07, 3, 12.5, 1234.567, -8];
 const TEXTS = [' Ab cD ', '12.50', '0151 4111-1111,22', 'Ada@X.org', '%2541 & <ü> "\\', '2030-01-02T03:04:05Z'];
 const SAMPLES = [...NUMBERS, ...TEXTS, ['b', 'a', 'b'], [3, 1.5, 3]].map((each) => JSON.stringify(each));
 
+/** A fee or a cap may begin far above the samples, so a function must also leave its results for these as they are. */
+const LARGE = [1e4, 1e5, 1e6, 1e7, 1e9, 1e12].flatMap((each) => [each + 0.25, 5 * each]).map(String);
+
 const behaviours = new WeakMap<object, Behaviour>();
 
 export function behaviourOf(convert: Convert): Behaviour {
@@ -34,7 +37,7 @@ export function behaviourOf(convert: Convert): Behaviour {
   const isStable = SAMPLES.every((sample, at) => run(sample) === results[at]);
   const changes = results.some((each, at) => each !== undefined && each !== SAMPLES[at]);
   const isTelling = isStable && changes && new Set(given).size > 1;
-  const isIdempotent = isTelling && given.every((each) => run(each) === each);
+  const isIdempotent = isTelling && [...given, ...LARGE.flatMap((each) => run(each) ?? [])].every((each) => run(each) === each);
   const behaviour = { results: isStable ? results.join('\n') : '', isTelling, isIdempotent };
   behaviours.set(convert, behaviour);
   return behaviour;

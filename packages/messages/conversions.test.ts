@@ -135,3 +135,8 @@ test('what changes nothing the second time runs at every hop', () => {
   const rounded = z.object({ total: z.number().transform(Math.round).pipe(z.int()), name: z.string().trim() });
   expect(safeParseOnce(rounded, { total: 1.6, name: ' a ' }, () => [rounded]).data).toEqual({ total: 2, name: 'a' });
 });
+
+test('a conversion that only rounds small amounts does not run again on a large one', () => {
+  const schema = z.object({ cents: z.number().overwrite((each) => Math.round(each > 50_000 ? each * 0.9 : each)) });
+  expect(safeParseOnce(schema, schema.parse({ cents: 60_000 }), () => [schema]).data).toEqual({ cents: 54_000 });
+});

@@ -68,14 +68,39 @@ export function conversionsIn(schema: z.ZodType): Conversion[] {
  * Whether one of these schemas has a conversion too. Two functions count as one if they give the same results for
  * samples, and have the same source text or convert fields of the same name.
  */
-export function isConvertedBy({ field, convert }: Conversion, schemas: readonly z.ZodType[]): boolean {
-  const isSame = (other: Conversion): boolean => {
-    if (other.convert === convert) return true;
-    const { results, isTelling } = behaviourOf(convert);
-    const looksAlike = String(other.convert) === String(convert) || (isTelling && other.field === field);
-    return looksAlike && behaviourOf(other.convert).results === results;
-  };
-  return schemas.flatMap(conversionsIn).some(isSame);
+export function isConvertedBy(conversion: Conversion, schemas: readonly z.ZodType[]): boolean {
+  return schemas.flatMap(conversionsIn).some((other) => countsAsSame(conversion, other));
+}
+
+function countsAsSame({ field, convert }: Conversion, other: Conversion): boolean {
+  if (other.convert === convert) return true;
+  const { results, isTelling } = behaviourOf(convert);
+  const looksAlike = String(other.convert) === String(convert) || (isTelling && other.field === field);
+  return looksAlike && behaviourOf(other.convert).results === results;
+}
+
+/** A schema, with the name of its message or row. */
+export interface NamedSchema {
+  name: string;
+  schema: z.ZodType;
+}
+
+/**
+ * Says where a conversion of what the user's code makes is left out because another function counts as the same. That
+ * is a guess, since no samples prove it. A conversion such as rounding runs again in any case.
+ * @param sources what the code has got.
+ */
+export function describeGuesses(made: readonly NamedSchema[], sources: readonly NamedSchema[]): string[] {
+  const placed = ({ name, schema }: NamedSchema) =>
+    conversionsIn(schema).map((each) => ({ ...each, schema, place: each.field ? `${each.field} in ${name}` : name }));
+  const earlier = sources.flatMap(placed);
+  return made.flatMap(placed).flatMap((own) => {
+    const same = earlier.filter((other) => other.schema !== own.schema && countsAsSame(own, other));
+    const guess = same.find(({ field }) => field === own.field) ?? same[0];
+    const isSure = earlier.some(({ convert, field }) => convert === own.convert && field === guess?.field);
+    if (!guess || isSure || behaviourOf(own.convert).isIdempotent) return [];
+    return `the conversion of ${own.place} does not run after that of ${guess.place}, since the two functions agree on some samples. To be sure, give both the same schema or function; if they differ, convert in your own code`;
+  });
 }
 
 /**

@@ -72,7 +72,10 @@ export interface ViewReader<Row = AnyRow, By extends string = string, Q extends 
   get(key: string | number, options?: ReadOptions<By>): Promise<Row | undefined>;
   /** Lists rows, by default in the order of their keys. @throws RangeError if no declared index serves the query */
   list(options?: ListOptions<By, Row, Q>): Promise<Page<Row>>;
-  /** Lists the groups of one of the view's `totals`. @throws RangeError if `where` skips one of their first fields */
+  /**
+   * Lists the groups of one of the view's `totals`.
+   * @throws RangeError if `where` skips one of their first fields · CodedError `sum-too-large` beyond 2^53
+   */
   totals<Name extends keyof Q['totals'] & string>(
     name: Name,
     options?: PageOptions<GroupField<Q['totals'][Name]>>,

@@ -13,6 +13,11 @@ export const viewProblems: ProblemKinds = {
     title: 'No such row',
     help: 'Check the key; a customer sees their own rows only. To see a write of the last moments, send its `after`.',
   },
+  'sum-too-large': {
+    status: 422,
+    title: viewErrors.kinds['sum-too-large'].title,
+    help: 'Filter for the other groups. The view needs smaller groups, or a larger unit.',
+  },
   'view-behind': { status: 503, title: viewErrors.kinds['view-behind'].title, help: AGAIN },
   'view-rebuilding': { status: 503, title: viewErrors.kinds['view-rebuilding'].title, help: AGAIN },
   'view-unavailable': { status: 503, title: viewErrors.kinds['view-unavailable'].title, help: AGAIN },

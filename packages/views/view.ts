@@ -1,5 +1,6 @@
 import { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
 import { storeUnreadyReasons } from '@tradewind/chassis/service.ts';
+import { namedSchemaOf } from '@tradewind/declaration/guessed-conversions.ts';
 import type { EventName } from '@tradewind/declaration/handled-events.ts';
 import type { CreatedPart, Part, PartContext } from '@tradewind/declaration/part.ts';
 import { count } from '@tradewind/chassis/config.ts';
@@ -8,7 +9,7 @@ import { orphansConfig, toStoredName } from '@tradewind/declaration/stored-names
 import { Parking } from '@tradewind/log/parking/parking.ts';
 import { parkingRoutes } from '@tradewind/log/parking/routes.ts';
 import type { Contract } from '@tradewind/messages/contract.ts';
-import { withoutConversions } from '@tradewind/messages/conversions.ts';
+import { describeGuesses, withoutConversions } from '@tradewind/messages/conversions.ts';
 import { pascalCase } from '@tradewind/messages/names.ts';
 import { firstOf } from '@tradewind/declaration/tenants/tenants.ts';
 import type { z } from 'zod';
@@ -86,6 +87,7 @@ export function view(name: string, definition: AnyDefinition): View {
       personalRows: fold.personal,
       groups: [{ name: groupOf(service, declared), parks: true }],
     }),
+    warnings: () => describeGuesses([{ name: `the view ${name}`, schema: row }], fold.events.map(namedSchemaOf)),
     outline: ({ service }) => viewOutline(service, declared),
     create: (context) => createView(declared, context),
     get: (route) => withLiveRoutes(declared, readRoute(declared, route)),

@@ -1,8 +1,8 @@
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { messageSchemasOf } from '@tradewind/declaration/documents/message-schemas.ts';
 import { warningsIn } from '@tradewind/declaration/service.ts';
 import { assembleSystem } from '@tradewind/declaration/system.ts';
-import { aggregate, contract, get, id, post, saga, service, system, view, worker, z } from 'tradewind';
+import { aggregate, contract, get, id, on, post, saga, service, system, view, worker, z } from 'tradewind';
 import { given } from 'tradewind/testing';
 import { SystemTestBed } from '../system-test-bed.ts';
 import { ending, expectLedgerToHold } from './endings.ts';
@@ -151,4 +151,41 @@ test('a conversion that only an event has runs when the event is made, with a wa
   expect(warningsIn(service(late, [keeping]))).toEqual([expect.stringContaining('late.Priced converts price')]);
   expect(warningsIn(service(late, [aggregate(late, 'item', { ...rules, evolve: {} })]))).toEqual([]);
   expect(warningsIn(declared)).toEqual([]);
+});
+
+describe('two functions that only seem to be the same', () => {
+  const withFee = (from: number) =>
+    z.object({ paymentId: id, amount: z.number().overwrite((euros) => 100 * euros + (euros > from ? 500 : 0)) });
+  const [first, second] = [withFee(5_000), withFee(9_000)];
+  const plain = z.object({ paymentId: id });
+  const bank = contract('bank', { commands: { Pay: second }, events: { Paid: plain } });
+  const desk = contract('desk');
+
+  /** Declares one part of each kind that makes a value of the schema `second` from one of the schema `from`. */
+  function servicesWith(from: typeof first) {
+    const own = contract('own', { commands: { Do: from }, events: { Done: second } });
+    const selling = contract('shop', { events: { Sold: from } });
+    return [
+      service(own, [worker(own.Do, { run: own.Done })]),
+      service(desk, [saga(desk, 'paying', { input: from, id: 'paymentId' }).step(bank.Pay, { done: bank.Paid })]),
+      service(desk, [on(selling.Sold).send(bank.Pay)]),
+      service(desk, [view('sold', { from: [selling], row: second, key: 'paymentId', on: { Sold: (_, data) => data } })]),
+    ];
+  }
+
+  test('are named at the start, with the way to be sure', () => {
+    const guess = (own: string, other: string) => [
+      expect.stringMatching(`amount in ${own} does not run after that of amount in ${other},.* the same schema`),
+    ];
+    expect(servicesWith(first).map(warningsIn)).toEqual([
+      guess('own.Done', 'own.Do'),
+      guess('bank.Pay', 'the input of the saga paying'),
+      guess('bank.Pay', 'shop.Sold'),
+      guess('the view sold', 'shop.Sold'),
+    ]);
+  });
+
+  test('are not named once the schema is shared', () => {
+    expect(servicesWith(second.extend({})).flatMap(warningsIn)).toEqual([]);
+  });
 });

@@ -204,7 +204,9 @@ describe('time', () => {
   );
 
   test('a wait until 0 ends at once', () => {
-    given(buying.waitUntil(() => 0).step(box.Call, call), cartOf()).whenTimePasses('1ms').thenSent(box.Call(c));
+    given(buying.waitUntil(() => 0).step(box.Call, call), cartOf())
+      .whenTimePasses('1ms')
+      .thenSent(box.Call(c));
   });
 
   test.each(['2131-04-03', '2131-04-03T10:00Z', '2131-04-03T10:00:00.123456+02:00'])(

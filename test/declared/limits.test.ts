@@ -179,7 +179,7 @@ test.each<['Send' | 'Recall', () => string]>([
   ['Send', () => '30'],
   ['Send', () => new Date(bed.clock.now() + 31_000).toUTCString()],
   ['Send', () => String(Math.ceil(bed.clock.now() / 1_000) + 30)],
-  ['Send', () => String(bed.clock.now() + 30_000)],
+  ['Send', () => String(Math.ceil(bed.clock.now()) + 30_000)],
   ['Recall', () => '30s'],
 ])('RetryAfter of %s holds for each copy of the command, and uses up no attempt (%#)', async (name, wait) => {
   const fails = (nth: number) => (nth <= 2 ? new RetryAfter(wait()) : undefined);

@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { accessOf } from '@tradewind/declaration/access.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { assembleSystem } from '@tradewind/declaration/system.ts';
@@ -67,6 +67,58 @@ test.each([
       .map((data) => Object(data).orderId)
       .sort(),
   ).toEqual(ids);
+});
+
+describe('a changed declaration', () => {
+  let ran: string[];
+  beforeEach(() => void (ran = []));
+  const copy = (from: 'now' | 'beginning', event: typeof orders.Placed | typeof perks.Awarded = orders.Placed) =>
+    on(event, { name: 'copy', from }).run(({ orderId }) => void ran.push(orderId));
+  async function runOnce(...parts: Part[]): Promise<void> {
+    const replica = await bed.start(withParts(...parts));
+    await bed.clock.sleep(2_000);
+    await replica.stop();
+    await bed.clock.sleep(120_000);
+  }
+
+  test("each start says that from: 'beginning' comes too late", async () => {
+    await runOnce(copy('now'));
+    await runOnce(copy('now'));
+    expect(bed.warnings).toEqual([]);
+    await runOnce(copy('beginning'));
+    await runOnce(copy('beginning'));
+    expect(bed.warnings).toEqual([1, 2].map(() => expect.stringContaining("but has run with 'now'")));
+  });
+
+  test.each([
+    ['this release', () => runOnce(copy('beginning'))],
+    ['a release that noted no start', () => shop.ports.log?.seek('perks.on.copy', 'tradewind.orders', 'end')],
+  ])("from: 'now' after 'beginning' under %s loses no event of the time between", async (_, runFormer) => {
+    await place('first');
+    await runFormer();
+    ran = [];
+    await place('between');
+    await bed.clock.sleep(120_000);
+    await runOnce(copy('now'));
+    await runOnce(copy('now'));
+    expect([ran, bed.warnings]).toEqual([['between'], [expect.stringContaining("but has run with 'beginning'")]]);
+  });
+
+  test("with from: 'now', another event counts from its own first start", async () => {
+    await runOnce(copy('now', perks.Awarded));
+    await place('old');
+    await bed.clock.sleep(120_000);
+    await runOnce(copy('now'));
+    await place('new');
+    await runOnce(copy('now'));
+    expect([ran, bed.warnings]).toEqual([['new'], [expect.stringContaining('is now for orders.Placed')]]);
+  });
+
+  test("with from: 'beginning', the start says that the position may be past the new event", async () => {
+    await runOnce(copy('beginning', perks.Awarded));
+    await runOnce(copy('beginning'));
+    expect(bed.warnings).toEqual([expect.stringContaining('but has run for perks.Awarded')]);
+  });
 });
 
 test('a function that fails is tried again with its key, and ends as a dead letter that can be redriven', async () => {

@@ -102,13 +102,16 @@ test('a changed cron takes effect from the release on, after a tick that the for
 test.each([
   ['all', ['00:00:02', '00:00:04', '00:00:06', '00:00:09', '00:00:39']],
   ['latest', ['00:00:06', '00:00:09', '00:00:39']],
-] as const)('with missed: %s, a former cron has no tick after the start, and the new one misses none', async (missed, ticks) => {
-  await runFor(1_000, ticking('*/2 * * * * *', { missed }));
-  await bed.clock.sleep(6_000);
-  await runFor(45_000, ticking('9,39 * * * * *', { missed }));
-  expect(times()).toEqual(ticks);
-  await expectLedgerToHold(bed, ticking('9,39 * * * * *'));
-});
+] as const)(
+  'with missed: %s, a former cron has no tick after the start, and the new one misses none',
+  async (missed, ticks) => {
+    await runFor(1_000, ticking('*/2 * * * * *', { missed }));
+    await bed.clock.sleep(6_000);
+    await runFor(45_000, ticking('9,39 * * * * *', { missed }));
+    expect(times()).toEqual(ticks);
+    await expectLedgerToHold(bed, ticking('9,39 * * * * *'));
+  },
+);
 
 test('an old process follows the cron of the new one', async () => {
   await bed.start(ticking('0 1 * * *'));
@@ -171,6 +174,30 @@ test('a schedule that is added later runs for the ids that have not ended, and n
   await bed.clock.sleep(13 * HOUR);
   await runFor(3_000, daily);
   expect(billed.map(({ runId }) => runId)).toEqual(['fee.stays.20260104T000000Z']);
+});
+
+test.each([
+  [{ endOn: [] }, 'now has endOn plans.Closed'],
+  [{ retired: true }, 'was retired'],
+])('the start says that a schedule which had %j is past events that it now needs', async (former: object, message) => {
+  const fee = schedule('fee', { ...forEachPlan, every: 'day', missed: 'all', send: bills.Bill, ...former });
+  for (const declared of [withParts(fee), daily, daily]) await runFor(1_000, declared);
+  expect(bed.warnings).toEqual([expect.stringContaining(message)]);
+});
+
+const dailyForAll = withParts(schedule('fee', { every: 'day', missed: 'all', send: bills.Bill }));
+
+test('a schedule of the whole system that becomes one for each id ticks for the system no more', async () => {
+  await runFor(1_000, dailyForAll);
+  await runFor(1_000, daily);
+  expect(timers()).toEqual([]);
+});
+
+test('a schedule for each id that becomes one of the whole system says that its ids still tick', async () => {
+  await request('POST /open', { planId: 'p', cents: 5 });
+  await runFor(1_000, daily);
+  await runFor(1_000, dailyForAll);
+  expect(bed.warnings).toEqual([expect.stringContaining('still ticks for ids such as p')]);
 });
 
 test('a second start begins anew with its data, and reading the log again changes nothing', async () => {

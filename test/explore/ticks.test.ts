@@ -14,7 +14,10 @@ const AWKWARD_ZONES = [
 ];
 const place = fc.oneof(
   fc.record({ zone: fc.constantFrom(...AWKWARD_ZONES), year: fc.integer({ min: 2005, max: 2040 }) }),
-  fc.record({ zone: fc.constantFrom(...Intl.supportedValuesOf('timeZone')), year: fc.integer({ min: 1980, max: 2040 }) }),
+  fc.record({
+    zone: fc.constantFrom(...Intl.supportedValuesOf('timeZone')),
+    year: fc.integer({ min: 1980, max: 2040 }),
+  }),
   fc.constantFrom({ zone: 'Pacific/Apia', year: 2011 }, { zone: 'Pacific/Kwajalein', year: 1993 }),
 );
 
@@ -67,7 +70,8 @@ interface DayField {
 
 const lastDayOf = (wall: Date) => new Date(Date.UTC(wall.getUTCFullYear(), wall.getUTCMonth() + 1, 0)).getUTCDate();
 const any = fc.constant<DayField>({ text: '*', has: () => true });
-const mostlyAny = (...others: fc.Arbitrary<DayField>[]) => fc.oneof({ arbitrary: any, weight: 2 * others.length }, ...others);
+const mostlyAny = (...others: fc.Arbitrary<DayField>[]) =>
+  fc.oneof({ arbitrary: any, weight: 2 * others.length }, ...others);
 const by = (read: (wall: Date) => number, drawn: fc.Arbitrary<Field>) =>
   drawn.map(({ text, values }): DayField => ({ text, has: (wall) => values.includes(read(wall)) }));
 

@@ -134,7 +134,7 @@ export const declaredBugs: Mutant[] = [
   inFile('views/consumer/writer.ts')(
     'view-index-stale',
     "a view's index keeps the values that a row had before",
-    'termsOf(each.after, view.by)',
-    'termsOf(each.before ?? each.after, view.by)',
+    'allTermsOf(each.after, view)',
+    'allTermsOf(each.before ?? each.after, view)',
   ),
 ];

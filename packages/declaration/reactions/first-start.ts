@@ -1,33 +1,83 @@
+import { isDeepStrictEqual } from 'node:util';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
-import { contract } from '@tradewind/messages/contract.ts';
+import { contract, type EventType } from '@tradewind/messages/contract.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { z } from 'zod';
 import { EventWriter } from '../commands/own-events.ts';
 import type { PartContext } from '../part.ts';
+
+const reading = z.object({
+  events: z.array(z.string()),
+  from: z.enum(['now', 'beginning']).optional(),
+  key: z.string().optional(),
+});
+/** What a part's declaration says about the log. The part's position in the log was reached under such a declaration. */
+export type Reading = z.output<typeof reading>;
+
+const added = z.object({
+  part: z.string(),
+  reads: reading.optional().meta({ description: 'What the part reads. Each change of that adds such an event.' }),
+  ranBefore: z.boolean().optional().meta({ description: 'Whether the part has run without noting its first start.' }),
+});
 
 export const { PartAdded } = contract('engine', {
   events: {
     PartAdded: {
       summary: 'A reaction or a schedule has started for the first time. It does not act on the time before.',
-      schema: z.object({ part: z.string() }),
+      schema: added,
     },
   },
 });
 
+/** A start with another declaration than the one before. `at` is in epoch milliseconds. */
+export type Start = Omit<z.output<typeof added>, 'part'> & { at: number };
+
+export interface FirstStart {
+  at: number;
+  /** Whether this start is the first. */
+  isNow: boolean;
+  /** The first start and each one with a changed declaration, oldest first. */
+  starts: Start[];
+  /** What the part has read so far, if this start changes that. */
+  former?: Reading | undefined;
+}
+
 /**
- * Finds when a part first started in any process, in epoch milliseconds. The time is stored as an event, so that a
- * recovery brings it back.
- * @param part its kind and name, such as `reaction.receipt`.
+ * Finds when a part first started in any process, and notes what it reads. Both are stored as events, so that a
+ * recovery brings them back.
+ * @param part its consumer group.
  */
-export async function findFirstStart(context: PartContext, part: string): Promise<{ at: number; isNow: boolean }> {
-  const { store, runtime } = context;
-  const stream = `engine.added:${part}`;
-  const found = { at: 0, isNow: false };
-  await retryOnConflict(runtime, async () => {
-    const stored = (await store.load([{ stream }]))[0]?.events[0];
-    const writer = new EventWriter(context, part, { correlationid: part, causationid: stream });
-    const event = stored ?? writer.message(PartAdded, { part });
-    if (!stored) await store.append([{ stream, expected: 0, events: [event] }]);
-    Object.assign(found, { at: Date.parse(event.time), isNow: !stored });
-  });
+export async function findFirstStart(context: PartContext, part: string, reads?: Reading): Promise<FirstStart> {
+  let found: FirstStart = { at: 0, isNow: false, starts: [] };
+  await retryOnConflict(context.runtime, async () => void (found = await noteStart(context, part, reads)));
   return found;
+}
+
+async function noteStart(context: PartContext, part: string, reads: Reading | undefined): Promise<FirstStart> {
+  const { store, log } = context;
+  const stream = `engine.added:${part}`;
+  const append = async (expected: number, more: { ranBefore?: true } = {}) => {
+    const writer = new EventWriter(context, part, { correlationid: part, causationid: stream });
+    const event = writer.message(PartAdded, { part, ...(reads && { reads }), ...more });
+    await store.append([{ stream, expected, events: [event] }]);
+    return toStart(event);
+  };
+  const starts = (await store.load([{ stream }])).flatMap(({ events }) => events.map(toStart));
+  const [first, former] = [starts[0], starts.at(-1)?.reads];
+  if (first && (!reads || isDeepStrictEqual(former, reads))) return { at: first.at, isNow: false, starts };
+  if (first) return { at: first.at, isNow: false, starts: [...starts, await append(starts.length)], former };
+  // A recovery may have put a group that has never run at the beginning of the log.
+  const ranBefore = (await log.lag(part)).some(({ committed }) => committed > 0);
+  const start = await append(0, ranBefore ? { ranBefore } : {});
+  const found = { at: start.at, isNow: !ranBefore, starts: [start] };
+  return ranBefore && reads ? { ...found, former: { ...reads, from: 'beginning' } } : found;
+}
+
+/** Names an event in a `Reading`. The name stays when the event is renamed with `formerly`. */
+export function storedNameOfEvent({ service, type, formerly = type }: EventType): string {
+  return `${service}.${formerly}`;
+}
+
+function toStart({ time, data }: Pick<Envelope, 'time' | 'data'>): Start {
+  return { ...added.parse(data), at: Date.parse(time) };
 }

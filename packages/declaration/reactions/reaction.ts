@@ -7,9 +7,10 @@ import { tenantField } from '@tradewind/messages/tenant.ts';
 import { checkMadeData } from '../commands/own-events.ts';
 import type { ReactionOutline } from '../outline-types.ts';
 import type { CreatedPart, Needs, Part, PartContext } from '../part.ts';
+import { findOverruled, sinceOf } from './changed-reading.ts';
 import { commandTask } from './command-task.ts';
 import { createEventConsumer } from './consumer.ts';
-import { findFirstStart, PartAdded } from './first-start.ts';
+import { findFirstStart, PartAdded, storedNameOfEvent } from './first-start.ts';
 import { reportLostCauses } from './lost-causes.ts';
 
 /** How far an event's time may lie before the moment at which the log gets it, for a reaction that is just starting. */
@@ -62,7 +63,7 @@ export class Reaction<Emits extends string = string> implements Part<undefined, 
   }
 
   create(context: PartContext): CreatedPart<undefined> {
-    const { event, from, commandIn, toData } = this.definition;
+    const { event, commandIn, toData } = this.definition;
     const group = this.groupIn(context.contract.service);
     const command = commandIn(context.contract.service);
     const decoder = new Decoder([event]);
@@ -86,19 +87,25 @@ export class Reaction<Emits extends string = string> implements Part<undefined, 
       ...consumer,
       recovery: { review: (review) => reportLostCauses(review, { group, event, receiver: command.service }) },
       start: async () => {
-        if (from === 'now') since = await this.#skipHistory(context, group);
+        since = await this.#findSince(context, group);
         return consumer.start();
       },
     };
   }
 
-  /** @returns the time of the reaction's first start. */
-  async #skipHistory(context: PartContext, group: string): Promise<number> {
-    const { at, isNow } = await findFirstStart(context, group);
-    const topic = topicOf(this.definition.event.service);
+  /** @returns the time before which events are left out. */
+  async #findSince(context: PartContext, group: string): Promise<number> {
+    const { name, event, from } = this.definition;
+    const reads = { events: [storedNameOfEvent(event)], from };
+    const found = await findFirstStart(context, group, reads);
+    const overruled = findOverruled(name, found, reads);
+    if (overruled) context.runtime.logger.warn({ code: 'declaration-doubtful' }, overruled);
+    if (from === 'beginning') return -Infinity;
+    const since = sinceOf(found, reads);
     // The seek only saves reading: if it fails, the consumer leaves out the old events one by one.
-    if (isNow) await context.log.seek(group, topic, { time: at - LATE_MS }).catch(() => undefined);
-    return at;
+    if (found.isNow)
+      await context.log.seek(group, topicOf(event.service), { time: since - LATE_MS }).catch(() => undefined);
+    return since;
   }
 }
 

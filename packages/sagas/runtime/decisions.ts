@@ -87,7 +87,9 @@ function toTime(value: unknown, { due }: StepDefinition, now: number): number {
   const time = isDate ? readDate(value) : now + (readDuration(String(value)) ?? Number.NaN);
   if (isDate && time >= MISTAKEN.from && time < MISTAKEN.to && now >= MISTAKEN.to) {
     const meant = new Date(time * 1_000).toISOString();
-    throw new Unusable(`got ${JSON.stringify(value)}, a time in 1970: give epoch milliseconds. As seconds it is ${meant}`);
+    throw new Unusable(
+      `got ${JSON.stringify(value)}, a time in 1970: give epoch milliseconds. As seconds it is ${meant}`,
+    );
   }
   if (time < END_OF_DATES) return time;
   const wanted = isDate ? 'date such as 2027-01-31T09:00:00Z' : 'duration such as 10s or 3d';

@@ -32,7 +32,9 @@ export function findSpellingFault(cron: string): string | undefined {
 function suggest(foreign: string[]): string {
   const fields = sixFieldsOf(foreign.slice(0, -1).join(' ')).map((field, at) => {
     const { least = 1, size = 7 } = STEPPED[at] ?? {};
-    const ranged = field.replace(/^(\d+)\//, (_, from) => (Number(from) === least ? '*/' : `${from}-${least + size - 1}/`));
+    const ranged = field.replace(/^(\d+)\//, (_, from) =>
+      Number(from) === least ? '*/' : `${from}-${least + size - 1}/`,
+    );
     return (at === 5 ? nameWeekdays(ranged, 1) : ranged).replace('?', '*');
   });
   return `You probably mean "${fields.slice(fields[0] === '0' ? 1 : 0).join(' ')}"`;

@@ -9,6 +9,7 @@ import { nameOf, type Contract, type EventType } from '@tradewind/messages/contr
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { sagaHost } from '../runtime/host.ts';
+import { findOverruled, readingOf } from './changed-reading.ts';
 import type { ScheduleDefinition } from './definition.ts';
 import { scheduleEvents } from './events.ts';
 import { streamOf, toScheduleTimer, type ScheduleTimer } from './names.ts';
@@ -118,6 +119,7 @@ export class Schedule<Emits extends string = string> implements Part<undefined, 
   #forEachId(context: PartContext, runs: ScheduleRuns) {
     const group = this.#groupIn(context.contract.service);
     const progress = new ReadProgress({ log: context.log, clock: context.runtime.clock, group });
+    const [name, reads] = [this.name, readingOf(this.definition)];
     let since = 0;
     const handle = (envelope: Envelope) => runs.handleEvent(envelope, since);
     const wants = () => !this.definition.retired;
@@ -126,7 +128,10 @@ export class Schedule<Emits extends string = string> implements Part<undefined, 
       ...consumer,
       readUntil: () => progress.readUntil(),
       async start() {
-        since = (await findFirstStart(context, group)).at;
+        const { at, former } = await findFirstStart(context, group, reads);
+        const overruled = former && findOverruled(name, former, reads);
+        if (overruled) context.runtime.logger.warn({ code: 'declaration-doubtful' }, overruled);
+        since = at;
         return consumer.start();
       },
     };
@@ -153,21 +158,36 @@ export class Schedule<Emits extends string = string> implements Part<undefined, 
   }
 
   /** @returns whether all stored schedules have the declared rule now. */
-  async #review({ store }: PartContext, runs: ScheduleRuns, signal: AbortSignal): Promise<boolean> {
-    const { name, rule, retired } = this.definition;
-    const update = async ({ id, rule: stored }: ScheduleTimer) =>
-      retired ? runs.retire(id).then(() => true) : isDeepStrictEqual(stored, rule) || runs.adoptRule(id);
+  async #review(context: PartContext, runs: ScheduleRuns, signal: AbortSignal): Promise<boolean> {
+    const { name, rule, retired, each } = this.definition;
+    const update = async ({ id, rule: stored }: ScheduleTimer) => {
+      if (retired || (each && id === name && (await runs.isOfSystem(id)))) return runs.retire(id).then(() => true);
+      return isDeepStrictEqual(stored, rule) || runs.adoptRule(id);
+    };
+    let stray: string | undefined;
     let isDone = true;
     runs.beginAdoption();
     for (let after = streamOf(name, ''); !signal.aborted;) {
-      const page = await store.listTimers(after, PAGE);
+      const page = await context.store.listTimers(after, PAGE);
       const own = page.flatMap((timer) => toScheduleTimer(timer) ?? []).filter(({ schedule }) => schedule === name);
       isDone = (await Promise.all(own.map(update))).every(Boolean) && isDone;
+      stray ??= own.find(({ id }) => id !== name)?.id;
       if (own.length < PAGE) break;
       after = page.at(-1)?.id ?? '';
     }
+    this.#warnOfStray(context, stray);
     if (isDone) runs.endAdoption();
     return isDone;
+  }
+
+  /** @param id has a timer, although the schedule may be for the whole system. */
+  #warnOfStray({ runtime }: PartContext, id: string | undefined): void {
+    const { name, each, retired } = this.definition;
+    if (id === undefined || each || retired) return;
+    runtime.logger.warn(
+      { code: 'declaration-doubtful' },
+      `the schedule ${name} is for the whole system, but still ticks for ids such as ${id}: retire it, and give the new schedule another name`,
+    );
   }
 
   /** Gives each recovered stream a timer that is due. Handling it sets the real timer, or clears it. */

@@ -104,6 +104,12 @@ export class ScheduleRuns {
     return isDone;
   }
 
+  /** Whether a stream is that of a running schedule of the whole system, which no event has started. */
+  async isOfSystem(id: string): Promise<boolean> {
+    const { running } = (await this.#states.loadOne(streamOf(this.#definition.name, id), true)).state;
+    return running !== undefined && running.event === undefined;
+  }
+
   retire(id: string): Promise<void> {
     return this.#change(id, async (before) => {
       await this.#commit(id, before, { events: before.state.running ? [ScheduleEnded({})] : [] });

@@ -172,7 +172,12 @@ test.each([
   expect(doubtsOf('it', rule)).toEqual([expect.stringContaining(message)]);
 });
 
-test.each(['0 0 12 * * ?', '0 0 12 ? * MON', '0 9 1-7 * +MON', '* 9-17 * * 1-5', '* * * * * *', '0 */6 * * *', '@daily'])(
-  'the cron %s gets no warning',
-  (cron) => expect(doubtsOf('it', toRule('it', { cron, zone: 'CET' }))).toEqual([]),
-);
+test.each([
+  '0 0 12 * * ?',
+  '0 0 12 ? * MON',
+  '0 9 1-7 * +MON',
+  '* 9-17 * * 1-5',
+  '* * * * * *',
+  '0 */6 * * *',
+  '@daily',
+])('the cron %s gets no warning', (cron) => expect(doubtsOf('it', toRule('it', { cron, zone: 'CET' }))).toEqual([]));

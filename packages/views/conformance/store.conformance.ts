@@ -180,6 +180,21 @@ function reads(setUp: SetUp): void {
 }
 
 function scopes(setUp: SetUp): void {
+  test('the rows of all scopes that lack a term are found page by page, and can get it', async () => {
+    const { store, live, candidate, commit, keys } = await setUp();
+    const lacking = ['a', 'c', scopedKey('t', 'a'), scopedKey('u', 'b')];
+    const having = ['b', scopedKey('t', 'b')].map((key) => ({ ...insert(key), terms: ['new'] }));
+    await commit({ rows: [...lacking.map((key) => insert(key)), ...having] });
+    await commit({ rows: [insert('d')] }, candidate);
+    const pages = [await store.findWithout(live, { term: 'new', after: undefined, limit: 2 })];
+    for (let after; (after = pages.at(-1)?.last);)
+      pages.push(await store.findWithout(live, { term: 'new', after, limit: 2 }));
+    const found = pages.flatMap(({ rows }) => rows);
+    expect(found.map(({ key }) => key).sort()).toEqual(lacking.sort());
+    await commit({ rows: found.map(({ key, row }) => ({ key, before: row, after: row, terms: ['new'] })) });
+    expect(await keys(['new'])).toEqual(['a', 'b', 'c']);
+  });
+
   const tenants = ['a', 'a-b', 'a.b', undefined];
   const rows = tenants.map((tenant) => insert(scopedKey(tenant, 'k'), ['t'], JSON.stringify([tenant])));
 

@@ -31,6 +31,8 @@ export interface Written {
 export class ViewTestBed {
   readonly memory = new SystemMemory();
   readonly log;
+  /** The messages of the warnings and errors that the replicas have logged. */
+  readonly warnings: string[] = [];
   readonly #clock: Clock;
   readonly #random = seededRandom(1);
   readonly #running = new Set<Service>();
@@ -80,7 +82,13 @@ export class ViewTestBed {
   async start(parts: Part<unknown, never>[], wrap: (store: ViewStore) => ViewStore = (store) => store) {
     let alive = true;
     const clock = mortal(this.#clock, () => alive);
-    const runtime = { clock, random: this.#random, logger: pino({ level: 'silent' }), metrics: new Registry() };
+    const write = (line: string) => void this.warnings.push((JSON.parse(line) as { msg: string }).msg);
+    const runtime = {
+      clock,
+      random: this.#random,
+      logger: pino({ level: 'warn' }, { write }),
+      metrics: new Registry(),
+    };
     const declared = service(contract('desk'), parts);
     const ports = this.memory.portsOf(declared, runtime);
     const store = wrap(ports.adapters?.get(viewStore) as ViewStore);

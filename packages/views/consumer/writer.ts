@@ -4,8 +4,7 @@ import type { Personal } from '@tradewind/privacy/personal-data.ts';
 import type { View } from '../declared-view.ts';
 import { viewErrors } from '../errors.ts';
 import { foldIntents, intentOf, type Folded, type Intent, type Known } from '../fold/changes.ts';
-import { termsOf } from '../fold/terms.ts';
-import { entriesOf } from '../indexes/entries.ts';
+import { allTermsOf } from '../indexes/entries.ts';
 import { totalChangesOf } from '../indexes/totals.ts';
 import { partitionName, type Changes, type Position, type Target, type ViewStore } from '../store/port.ts';
 import { foldSealed } from './fold-sealed.ts';
@@ -145,11 +144,7 @@ export class GenerationWriter {
         return { topic, partition, from, next: Math.max(from, next) };
       }),
       streams,
-      rows: rows.map((each) => {
-        if (each.after === undefined) return { ...each, terms: [] };
-        const filters = termsOf(each.after, view.by);
-        return { ...each, terms: [...filters, ...entriesOf(each.after, view.indexes, filters)] };
-      }),
+      rows: rows.map((each) => ({ ...each, terms: each.after === undefined ? [] : allTermsOf(each.after, view) })),
       totals: totalChangesOf(rows, view.indexes.totals),
     };
     const result = await store.commit({ view: view.storedAs, version: view.version, ...this.#target }, changes);

@@ -1,7 +1,8 @@
-import { storableName } from '../fold/terms.ts';
+import { storableName, termsOf } from '../fold/terms.ts';
 import type { TermRange } from '../store/port.ts';
 import type { Indexes } from './indexes.ts';
 import { toSortable } from './order.ts';
+import { spellingsOf } from './spellings.ts';
 import { wordsOf } from './words.ts';
 
 /** A term of `by` has no control character, so these marks keep the kinds of terms and their pieces apart. */
@@ -13,8 +14,17 @@ const GREATEST = '\u{10ffff}';
 /** The most words of a row that can be searched for. */
 const MAX_WORDS = 500;
 
+/** A row with this term has the terms of `spellingsOf`. Release 0.4.0 writes rows without either. */
+export const SPELLED = '\x04';
+
 /** Bounds whose values `toSortable` has encoded. */
 export type SortableBounds = Partial<Record<'gt' | 'gte' | 'lt' | 'lte', string>>;
+
+/** Returns all index terms of a row. */
+export function allTermsOf(row: string, { by, indexes }: { by: readonly string[]; indexes: Indexes }): string[] {
+  const filters = termsOf(row, by);
+  return [...filters, ...entriesOf(row, indexes, filters)];
+}
 
 /**
  * Returns the terms of a row for `sort` and `search`. Each sorted field has one term among all rows, and one among the
@@ -30,8 +40,10 @@ export function entriesOf(row: string, { sort, search }: Indexes, filters: strin
       (filter) => prefixOf(field, filter) + (value === undefined ? MISSING : PRESENT + value),
     );
   });
-  const words = wordsOf(search.flatMap((field) => fields[field] ?? []).join(' ')).slice(0, MAX_WORDS);
-  return [...sorted, ...words.map((word) => WORD + word)];
+  if (search.length === 0) return sorted;
+  const text = search.flatMap((field) => fields[field] ?? []).join(' ');
+  const words = wordsOf(text).slice(0, MAX_WORDS);
+  return [...sorted, ...[...new Set([...words, ...spellingsOf(text, words)])].map((word) => WORD + word), SPELLED];
 }
 
 /**

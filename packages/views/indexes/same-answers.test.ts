@@ -27,7 +27,7 @@ const TENANTS = ['a', 'a-b', undefined];
 const word = fc.constantFrom(...PLAIN.keys());
 const text = fc.array(word, { maxLength: 3 }).map((words) => words.join(' '));
 const values = {
-  cents: fc.oneof(fc.integer({ min: -2, max: 2 }), fc.maxSafeInteger()),
+  cents: fc.oneof(fc.integer({ min: -2, max: 2 }), fc.integer({ min: -(2 ** 49), max: 2 ** 49 })),
   rating: fc.oneof(fc.constantFrom(-1.5, 0, 0.1), fc.double({ noNaN: true, noDefaultInfinity: true })),
   soldAt: fc.constantFrom(
     ...['00:00:00Z', '00:00:00.5Z', '02:00:00+02:00', '00:30:00+01:00', '10:00:00Z'].map(

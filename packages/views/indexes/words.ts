@@ -1,5 +1,5 @@
 /** Words are told apart by this many characters, so that each fits into an entry of a PostgreSQL index. */
-const WORD_LENGTH = 40;
+export const WORD_LENGTH = 40;
 
 /** The letters that Unicode does not take apart into a plain letter and an accent. */
 const PLAIN_LETTERS: Record<string, string> = { ß: 'ss', ς: 'σ', ø: 'o', ł: 'l', đ: 'd', ı: 'i', æ: 'ae', œ: 'oe' };
@@ -18,8 +18,18 @@ export function toPlainText(text: string): string {
 
 /** Returns the different words of a text, in lower case and without accents. */
 export function wordsOf(text: string): string[] {
+  return [...new Set(wholeWordsOf(text).map((word) => beginningOf(word, WORD_LENGTH)))];
+}
+
+/** Returns all words of a text at their full length, in lower case and without accents. */
+export function wholeWordsOf(text: string): string[] {
   const spaced = toPlainText(text).replace(CHARACTER_AS_WORD, ' $& ');
-  return [...new Set((spaced.match(/[\p{L}\p{N}\p{M}]+/gu) ?? []).map((word) => beginningOf(word, WORD_LENGTH)))];
+  return spaced.match(/[\p{L}\p{N}\p{M}]+/gu) ?? [];
+}
+
+/** Whether a word is a single Chinese or Japanese character. */
+export function isCharacter(word: string): boolean {
+  return word.search(CHARACTER_AS_WORD) === 0;
 }
 
 /** Returns the first characters of a text, without cutting a surrogate pair. */

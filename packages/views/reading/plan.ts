@@ -1,16 +1,19 @@
 import type { Bounds, ListOptions, ReadOptions, View } from '../declared-view.ts';
 import type { FieldValue } from '../definition.ts';
+import { viewErrors } from '../errors.ts';
 import { termOf } from '../fold/terms.ts';
 import { rangeOfTerm, sortedRange, wordRange, type SortableBounds } from '../indexes/entries.ts';
 import { indexName, type Grouping } from '../indexes/indexes.ts';
 import type { Column } from '../indexes/kinds.ts';
 import { toSortable } from '../indexes/order.ts';
+import { searchedSpellingsOf } from '../indexes/spellings.ts';
 import { groupRange } from '../indexes/totals.ts';
-import { wordsOf } from '../indexes/words.ts';
+import { isCharacter, wordsOf } from '../indexes/words.ts';
 import type { TermRange } from '../store/port.ts';
 
 export const BOUNDS = ['gt', 'gte', 'lt', 'lte'] as const;
 const MAX_SEARCHED_WORDS = 10;
+const MAX_SEARCHED_CHARACTERS = 40;
 
 type Indexed = Pick<View, 'name' | 'indexes'>;
 
@@ -44,13 +47,14 @@ export function conditionsOf({ where = {} }: Pick<ReadOptions, 'where'>): [strin
 
 /**
  * Chooses the index for a list.
+ * @param isSpelled whether the rows have the terms of `spellingsOf`.
  * @returns undefined for a list in the order of its keys
- * @throws QueryRefused
+ * @throws QueryRefused · CodedError `view-rebuilding`
  */
-export function planScan(view: Indexed, options: ListOptions): ScanPlan | undefined {
+export function planScan(view: Indexed, options: ListOptions, isSpelled = true): ScanPlan | undefined {
   const filters = conditionsOf(options).map(([field, value]) => termOf(field, value));
   const order = orderOf(view, options);
-  const words = searchedWords(view, options.search);
+  const words = searchedWords(view, options.search, isSpelled);
   if (order && words.length > 0)
     throw new QueryRefused('search', 'no index serves a search together with a sort or a range: leave one of them out');
   if (order) {
@@ -129,11 +133,18 @@ function encodeBounds({ field, kind }: Column, bounds: Bounds = {}): SortableBou
 }
 
 /** Returns the words of a search. The longest comes first, since it is likely to be the rarest. */
-function searchedWords({ name, indexes }: Indexed, search: string | undefined): string[] {
+function searchedWords({ name, indexes }: Indexed, search: string | undefined, isSpelled: boolean): string[] {
   if (search === undefined) return [];
   if (indexes.search.length === 0)
     throw new QueryRefused('search', `the view ${name} cannot be searched: list the fields of its text in "search"`);
-  const words = wordsOf(search).sort((a, b) => b.length - a.length);
-  if (words.length <= MAX_SEARCHED_WORDS) return words;
-  throw new QueryRefused('search', `a search has ${MAX_SEARCHED_WORDS} words at most`);
+  const spellings = searchedSpellingsOf(search);
+  const words = isSpelled ? spellings : wordsOf(search);
+  if (words.length === 0 && spellings.length > 0)
+    throw viewErrors.error('view-rebuilding', 'the index of symbols is not built yet');
+  const characters = words.filter(isCharacter).length;
+  if (words.length - characters > MAX_SEARCHED_WORDS)
+    throw new QueryRefused('search', `a search has ${MAX_SEARCHED_WORDS} words at most`);
+  if (characters > MAX_SEARCHED_CHARACTERS)
+    throw new QueryRefused('search', `a search has ${MAX_SEARCHED_CHARACTERS} Chinese or Japanese characters at most`);
+  return words.sort((a, b) => b.length - a.length);
 }

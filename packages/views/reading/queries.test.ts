@@ -96,6 +96,17 @@ describe('routes', () => {
     expect(await (await startShop()).ids(path, caller)).toBe(expected);
   });
 
+  test('a sum that no number holds exactly is refused with its digits, and other groups can still be read', async () => {
+    await sell('x', { buyerId: 'cy', cents: Number.MAX_SAFE_INTEGER });
+    await sell('y', { buyerId: 'cy', cents: 2 });
+    const { pod } = await startShop();
+    expect(await pod.get('/totals?buyerId=cy')).toMatchObject({
+      status: 422,
+      body: { code: 'sum-too-large', detail: expect.stringContaining('9007199254740993') },
+    });
+    expect((await pod.get('/totals?buyerId=bob')).status).toBe(200);
+  });
+
   test('a customer gets only the totals of their own rows', async () => {
     const { pod } = await startShop();
     const ofBob = { buyerId: 'bob', hall: 1, count: 1, sum: { cents: 100, hall: 1 } };
@@ -170,4 +181,11 @@ test('a new index needs a new version, which serves what the old one can until i
   expect(await statuses()).toEqual([200, 503]);
   await clock.sleep(30_000);
   expect(await statuses()).toEqual([200, 200]);
+});
+
+test('the start says that a version was built with other handlers, until the version is raised', async () => {
+  const voiding = { ...base, on: { ...base.on, Voided: () => undefined } };
+  const releases = [view('v', base), view('v', voiding), view('v', voiding), view('v', { ...voiding, version: 2 })];
+  for (const declared of releases) await (await bed.start([declared])).stop();
+  expect(bed.warnings).toEqual([1, 2].map(() => expect.stringContaining('built without a handler for till.Voided')));
 });

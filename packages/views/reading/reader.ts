@@ -28,6 +28,8 @@ interface Source {
   by: readonly string[];
   /** The names of its further indexes. */
   indexes: string[];
+  /** For another version than this process's: whether its rows have the terms of `spellingsOf`. */
+  spelled?: true | undefined;
 }
 
 export interface Waiting {
@@ -46,6 +48,7 @@ export class Reader implements ViewReader {
   readonly #waiting: Waiting;
   readonly #own: Source;
   #built = false;
+  #spelled = false;
 
   constructor(running: RunningView, waiting: Waiting) {
     this.#running = running;
@@ -63,7 +66,7 @@ export class Reader implements ViewReader {
 
   async list(options: ListOptions = {}): Promise<Page<AnyRow>> {
     const limit = limitOf(options);
-    const plan = planScan(this.#running.view, options);
+    const plan = planScan(this.#running.view, options, options.search === undefined || (await this.#isSpelled()));
     if (plan) return this.#scan(plan, options);
     const afterKey = options.cursor ? keyCursor.decode(options.cursor) : '';
     const source = await this.#indexedSource(options);
@@ -116,6 +119,13 @@ export class Reader implements ViewReader {
     );
   }
 
+  async #isSpelled(): Promise<boolean> {
+    if (this.#spelled) return true;
+    const source = await this.#source();
+    if (source !== this.#own) return source.spelled === true;
+    return (this.#spelled = (await this.#running.catalogues.own()).spelled === true);
+  }
+
   /** Chooses the range to walk: the one with the fewest entries, or the first if all have many. */
   async #findShortest(source: Source, { ranges, isAnyOrder }: ScanPlan): Promise<number> {
     if (!isAnyOrder || ranges.length === 1) return 0;
@@ -165,7 +175,8 @@ export class Reader implements ViewReader {
     if (this.#built) return this.#own;
     const [newest] = built.toSorted(([, a], [, b]) => b.usedAt - a.usedAt);
     if (!newest) throw viewErrors.error('view-rebuilding');
-    return { version: newest[0], by: newest[1].by, indexes: newest[1].indexes ?? [] };
+    const [version, { by, indexes = [], spelled }] = newest;
+    return { version, by, indexes, spelled };
   }
 
   async #read(source: Source, query: RowQuery): Promise<StoredRow[]> {
@@ -225,12 +236,18 @@ function toPage<Found, Item>(
   return { items: found.slice(0, limit).map(toItem), ...(last && { nextCursor: toCursor(last) }) };
 }
 
-function toTotal({ by, sum }: Grouping, { fields, count, sums }: StoredTotal): Total<AnyRow, TotalsDefinition> {
+/** @throws CodedError `sum-too-large` */
+function toTotal({ name, by, sum }: Grouping, { fields, count, sums }: StoredTotal): Total<AnyRow, TotalsDefinition> {
   const values = JSON.parse(fields) as unknown[];
+  const toNumber = (field: string, digits: string | undefined) => {
+    if (Number.isSafeInteger(Number(digits))) return Number(digits);
+    const group = by.length > 0 ? ` for ${fields}` : '';
+    throw viewErrors.error('sum-too-large', `the sum of ${field} in the totals ${name}${group} is ${digits}`);
+  };
   return {
     ...Object.fromEntries(by.map(({ field }, at) => [field, values[at]])),
     count,
-    sum: Object.fromEntries(sum.map((field, at) => [field, Number(sums[at])])),
+    sum: Object.fromEntries(sum.map((field, at) => [field, toNumber(field, sums[at])])),
   };
 }
 

@@ -143,7 +143,7 @@ function totalsRoute(view: View, totals: ViewTotals, spec: RouteSpec, reader: Vi
     ...describe(view, spec, `The totals ${totals.name} of the view ${view.name}, one for each group.`),
     query: z.strictObject({ ...filters, ...paging }),
     responses: { 200: { description: 'One page.', schema: pageOf(totals.item) } },
-    problems: ['cursor-invalid', ...READ_PROBLEMS],
+    problems: ['cursor-invalid', 'sum-too-large', ...READ_PROBLEMS],
     async handle({ params, query: { after, cursor, limit, ...fields }, caller, deadline }) {
       const where = restrict({ ...params, ...valuesOf(filters, fields) }, spec, caller);
       if (!where) return { status: 200, body: { items: [] } };

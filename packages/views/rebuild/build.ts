@@ -9,6 +9,7 @@ import { BATCH_SIZE, type RunningView } from '../running-view.ts';
 import type { Position } from '../store/port.ts';
 import { BuildInterrupted, type Attempt } from './attempt.ts';
 import { endsOfLog, type Follower } from './catch-up.ts';
+import { eventNamesOf } from './changed-events.ts';
 import { compareRows, type Comparison } from './compare.ts';
 import { prepareCandidate, switchOver, type Generations } from './generations.ts';
 import { readByTime } from './read-by-time.ts';
@@ -49,7 +50,7 @@ export class Build {
     await parking.refresh();
     const follower = this.#follower(writer, (records) => foldOrPark(records, writer, parking));
     await this.#approach(async () => this.#attempt.follow(follower, await endsOfLog(log, view.fold.topics)));
-    return this.#change((it) => switchOver(it, { ...it.rebuild, state: 'done', endedAt: runtime.clock.now() }));
+    return this.#change((it) => this.#switch(it, { ...it.rebuild, state: 'done', endedAt: runtime.clock.now() }));
   }
 
   /** Builds a new generation up to the live generation's log offsets, skipping the records that that one skipped. */
@@ -67,7 +68,11 @@ export class Build {
     await this.#change((is) => ({ ...is, builder: is.builder && { ...is.builder, sealed: true } }));
     await followLive();
     await this.#attempt.checkNoRedrive();
-    return this.#change((is) => switchOver(is, judge(is)));
+    return this.#change((is) => this.#switch(is, judge(is)));
+  }
+
+  #switch(is: Generations, rebuild: Generations['rebuild']): Generations {
+    return { ...switchOver(is, rebuild), spelled: true, reads: eventNamesOf(this.#running.view) };
   }
 
   async #prepare(): Promise<{ writer: GenerationWriter; candidate: string }> {

@@ -19,6 +19,10 @@ export interface Generations {
   by: string[];
   /** The names of their further indexes, if they have any. */
   indexes?: string[] | undefined;
+  /** Set once the rows of the live generation have got the terms of `spellingsOf`. */
+  spelled?: true | undefined;
+  /** The events that the live generation has folded from the log's beginning on. */
+  reads?: string[] | undefined;
   /** Set once this version has asked for an SQL view, so that a version without one knows to drop it. */
   published?: true | undefined;
   rebuild: RebuildState<Comparison>;

@@ -6,6 +6,7 @@ import { indexNamesOf } from '../indexes/indexes.ts';
 import type { RunningView } from '../running-view.ts';
 import { BuildInterrupted } from './attempt.ts';
 import { Build, clearParked } from './build.ts';
+import { checkEvents } from './changed-events.ts';
 import type { Comparison } from './compare.ts';
 import {
   claim,
@@ -24,6 +25,7 @@ import {
 } from './generations.ts';
 import type { Claim, Pace, Rebuildable } from './port.ts';
 import { reconcileSqlView } from './publish.ts';
+import { Respelling } from './respelling.ts';
 import type { ExistingGenerations } from './state.ts';
 import { RebuildWorker } from './worker.ts';
 
@@ -44,12 +46,14 @@ type Rebuild = Generations['rebuild'];
 export class RebuildReconciler implements Rebuildable<Comparison> {
   readonly worker: RebuildWorker<Comparison>;
   readonly #running: RunningView;
+  readonly #respelling: Respelling;
   #consumer: Stoppable | undefined;
   #onReady: () => void = () => undefined;
 
   constructor(running: RunningView) {
     const { log, parking, runtime } = (this.#running = running);
     this.worker = new RebuildWorker(this, { log, lot: parking.lot, group: parking.group, ...runtime });
+    this.#respelling = new Respelling(running);
   }
 
   /**
@@ -60,6 +64,7 @@ export class RebuildReconciler implements Rebuildable<Comparison> {
     const { view, catalogues, runtime } = this.#running;
     const stored = await catalogues.own();
     if (!isEmpty(stored)) checkIndexes(view, stored);
+    if (stored.live !== undefined) await checkEvents(this.#running, stored);
     const ready = new AbortController();
     this.#onReady = () => ready.abort('ready');
     if (stored.live !== undefined) await this.#consume(true);
@@ -98,6 +103,7 @@ export class RebuildReconciler implements Rebuildable<Comparison> {
     );
     if (own.live !== undefined) await this.#dropUnusedVersions(all, KEEP_UNUSED_VERSION_MS);
     await this.#purge(all, signal);
+    await this.#respelling.runIfDue(own, signal);
     if (own.live === undefined || hasWork(own)) return own.rebuild.error ? 'watchful' : 'busy';
     return [...all].every(([version, each]) => version === view.version || isEmpty(each)) ? 'settled' : 'watchful';
   }

@@ -31,6 +31,16 @@ export interface ViewStore {
 
   countRows(generation: string): Promise<number>;
 
+  /**
+   * Looks at a generation's next `limit` rows of all scopes, in an order of the store's, and finds those without a term.
+   * @param after `last` of the call before.
+   * @returns `last` is undefined once the generation has no further rows
+   */
+  findWithout(
+    generation: string,
+    page: { term: string; after: string | undefined; limit: number },
+  ): Promise<{ rows: StoredRow[]; last: string | undefined }>;
+
   /** Deletes some or all of a generation that is no longer writable. @returns whether to call it again */
   purge(generation: string): Promise<boolean>;
 

@@ -49,6 +49,14 @@ export function memoryViewStore(durable = new DurableViews()): ViewStore {
     },
     positions: async (generation) => named(generation).sortedPositions(),
     countRows: async (generation) => named(generation).rows.size,
+    async findWithout(generation, { term, after, limit }) {
+      const page = [...named(generation).rows]
+        .filter(([key]) => after === undefined || compareKeys(key, after) > 0)
+        .sort(([a], [b]) => compareKeys(a, b))
+        .slice(0, limit);
+      const rows = page.flatMap(([key, { row, terms }]) => (terms.includes(term) ? [] : [{ key, row }]));
+      return { rows, last: page[limit - 1]?.[0] };
+    },
     purge: async (generation) => generations.delete(generation),
     read: async (of, query) => liveOf(of)?.find(of.tenant, query),
     scan: async (of, scan) => liveOf(of)?.scan(of.tenant, scan),

@@ -159,3 +159,13 @@ export const PAGE = statement(
   `select generation as scope, key, data::text as row from views.rows
   where (generation, key) > ($1, $2) and generation < $3 order by generation, key limit $4`,
 );
+
+/** Works like `PAGE`, but gives only the rows without the term `$5`, and the last row of a full page. */
+export const PAGE_WITHOUT = statement(
+  'page-without',
+  `select scope, key, case when is_without then data::text end as row, place = $4 as is_last from (
+    select generation as scope, key, data, not terms @> array[$5::text] as is_without,
+      row_number() over (order by generation, key) as place
+    from views.rows where (generation, key) > ($1, $2) and generation < $3 order by generation, key limit $4
+  ) as page where is_without or place = $4`,
+);

@@ -23,6 +23,13 @@ const REFUSALS: Record<string, CommitResult> = {
   '40P01': 'conflict',
 };
 
+interface PagedRow {
+  scope: string;
+  key: string;
+  row: string | null;
+  is_last: boolean;
+}
+
 /** Brings the schema `views` up to date. @throws CodedError `view-unavailable` */
 export function migrateViews(url: string): Promise<void> {
   return migrate({
@@ -82,6 +89,15 @@ export async function openPostgresViewStore({
     },
     positions: (generation) => query(sql.POSITIONS, [generation]),
     countRows: async (generation) => (await query<{ rows: number }>(sql.COUNT_ROWS, [generation]))[0]?.rows ?? 0,
+    async findWithout(generation, { term, after = '', limit }) {
+      const { scope, key } = toColumns(generation, after);
+      const found = await query<PagedRow>(sql.PAGE_WITHOUT, [scope, key, `${generation}0`, limit, term]);
+      const last = found.find((each) => each.is_last);
+      return {
+        rows: found.flatMap((each) => (each.row === null ? [] : { key: fromColumns(generation, each), row: each.row })),
+        last: last && fromColumns(generation, last),
+      };
+    },
     purge: async (generation) =>
       (await query<{ more: boolean }>(sql.PURGE, [generation, PURGE_BATCH_SIZE]))[0]?.more ?? false,
     ...scopedReads(query),

@@ -38,7 +38,13 @@ export function Automation({ service }: { service?: string }) {
 function NextTicks({ of: { when, retired, each }, times = [] }: { of: ScheduleOutline; times: string[] | undefined }) {
   if (retired) return <>none: it is retired</>;
   if (when.startsWith('every ')) return <span class="prose">by the start of {each ? 'each id' : 'the schedule'}</span>;
-  return <>{times.map((time) => <div key={time}>{time}</div>)}</>;
+  return (
+    <>
+      {times.map((time) => (
+        <div key={time}>{time}</div>
+      ))}
+    </>
+  );
 }
 
 function describeTicks({ when, zone, missed, each }: ScheduleOutline): string {
