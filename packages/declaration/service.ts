@@ -89,7 +89,10 @@ export function service(contract: Contract, listed: readonly Part[], options: Se
 
 /** Lists what is probably a mistake in the declaration of a service, a sentence for each. */
 export function warningsIn({ parts, contract }: Pick<DeclaredService, 'parts'> & { contract?: Contract }): string[] {
-  return [...parts.flatMap((each) => each.warnings?.() ?? []), ...(contract ? findGuessedConversions(contract, parts) : [])];
+  return [
+    ...parts.flatMap((each) => each.warnings?.() ?? []),
+    ...(contract ? findGuessedConversions(contract, parts) : []),
+  ];
 }
 
 function settingsOf(parts: Part[], needs: ServiceNeeds, personal: PersonalMessages | undefined): z.ZodRawShape {

@@ -37,7 +37,8 @@ export function behaviourOf(convert: Convert): Behaviour {
   const isStable = SAMPLES.every((sample, at) => run(sample) === results[at]);
   const changes = results.some((each, at) => each !== undefined && each !== SAMPLES[at]);
   const isTelling = isStable && changes && new Set(given).size > 1;
-  const isIdempotent = isTelling && [...given, ...LARGE.flatMap((each) => run(each) ?? [])].every((each) => run(each) === each);
+  const isIdempotent =
+    isTelling && [...given, ...LARGE.flatMap((each) => run(each) ?? [])].every((each) => run(each) === each);
   const behaviour = { results: isStable ? results.join('\n') : '', isTelling, isIdempotent };
   behaviours.set(convert, behaviour);
   return behaviour;

@@ -169,7 +169,9 @@ describe('two functions that only seem to be the same', () => {
       service(own, [worker(own.Do, { run: own.Done })]),
       service(desk, [saga(desk, 'paying', { input: from, id: 'paymentId' }).step(bank.Pay, { done: bank.Paid })]),
       service(desk, [on(selling.Sold).send(bank.Pay)]),
-      service(desk, [view('sold', { from: [selling], row: second, key: 'paymentId', on: { Sold: (_, data) => data } })]),
+      service(desk, [
+        view('sold', { from: [selling], row: second, key: 'paymentId', on: { Sold: (_, data) => data } }),
+      ]),
     ];
   }
 

@@ -1409,6 +1409,7 @@ declare module 'tradewind/declaration/outline-types.ts' {
     when: string;
     zone: string;
     missed: string;
+    retired?: true;
     /** The saga that each tick starts. */
     starts?: string;
     /** The command that each tick sends, as `SERVICE.NAME`. */
@@ -2233,7 +2234,9 @@ declare module 'tradewind/declaration/service.ts' {
    */
   export function service<C extends Contract, Parts extends readonly Part[] | []>(contract: C, listed: Parts & AllEventsSent<C, Parts[number]>, options?: ServiceOptions): DeclaredService & Endpoints<Parts[number], EventIn<C>>;
   /** Lists what is probably a mistake in the declaration of a service, a sentence for each. */
-  export function warningsIn({ parts }: Pick<DeclaredService, 'parts'>): string[];
+  export function warningsIn({ parts, contract }: Pick<DeclaredService, 'parts'> & {
+    contract?: Contract;
+  }): string[];
   /** Whether a command is sent through the shared command exchange, to a queue named after the command. */
   export function hasOwnQueue({ exchange }: {
     exchange: {
@@ -3587,8 +3590,8 @@ declare module 'tradewind/internal/declaration/runtime/workers/retries.ts' {
     readonly name: string;
     readonly wait: string | null | undefined;
     /**
-     * @param wait a duration such as `30s`, or the value of a `Retry-After` header: seconds or a date. Anything else makes
-     * this an ordinary failure.
+     * @param wait a duration such as `30s`, or the value of a `Retry-After` header: seconds or a date. A time in epoch
+     * seconds or milliseconds is a date too. Anything else makes this an ordinary failure.
      */
     constructor(wait: string | null | undefined, options?: ErrorOptions);
   }
@@ -4692,8 +4695,18 @@ declare module 'tradewind/internal/sagas/schedules/ticks.ts' {
   export type Missed = 'all' | 'latest' | 'skip';
   /** Returns the first tick after a time, or null if there is none. Times are epoch milliseconds. */
   export type TickAfter = (time: number) => number | null;
-  /** @param began the time whose day and time of day a rule with `every` repeats. */
+  /**
+   * Croner finds the wall times, and knows nothing of the zone, since its treatment of a change of the clocks depends on
+   * how a pattern is spelled.
+   * @param began the time whose day and time of day a rule with `every` repeats.
+   */
   export function ticksOf(rule: Rule, began: number): TickAfter;
+  /** Writes the next three ticks of a cron as the clocks of its zone show them. */
+  export function describeNextTicks(rule: Extract<Rule, {
+    cron: string;
+  }>, now: number): string[];
+  /** Writes a rule's pattern, or its period such as `every month`. */
+  export function describeRule(rule: Rule): string;
   /**
    * Chooses which of the ticks from `first` up to `until` comes next, and whether it runs.
    * @param first a tick that is not after `until`.
@@ -4716,6 +4729,8 @@ declare module 'tradewind/internal/sagas/schedules/ticks.ts' {
     every?: string;
     zone?: string;
   }): Rule;
+  /** Lists what is probably a mistake in a valid rule, a sentence for each. */
+  export function doubtsOf(subject: string, rule: Rule): string[];
 }
 
 declare module 'tradewind/internal/sagas/step-flow.ts' {
@@ -10283,7 +10298,10 @@ declare module 'tradewind/views/declared-view.ts' {
     get(key: string | number, options?: ReadOptions<By>): Promise<Row | undefined>;
     /** Lists rows, by default in the order of their keys. @throws RangeError if no declared index serves the query */
     list(options?: ListOptions<By, Row, Q>): Promise<Page<Row>>;
-    /** Lists the groups of one of the view's `totals`. @throws RangeError if `where` skips one of their first fields */
+    /**
+     * Lists the groups of one of the view's `totals`.
+     * @throws RangeError if `where` skips one of their first fields · CodedError `sum-too-large` beyond 2^53
+     */
     totals<Name extends keyof Q['totals'] & string>(name: Name, options?: PageOptions<GroupField<Q['totals'][Name]>>): Promise<Page<Total<Row, Q['totals'][Name]>>>;
   }
   export interface ReadOptions<By extends string = string> {
