@@ -11,7 +11,7 @@ export function Automation({ service }: { service?: string }) {
   const { schedules = [], reactions = [] } = usePlatform().system;
   const parts = [...schedules, ...reactions].filter((part) => service === undefined || part.service === service);
   const hasTicks = parts.some(({ kind }) => kind === 'schedule');
-  const load = async () => (hasTicks ? ask<Record<string, string[]>>('ticks') : {});
+  const load = async (): Promise<Record<string, string[]>> => (hasTicks ? ask('ticks') : {});
   const { value: ticks = {} } = usePolled(load, 5_000, hasTicks);
   if (parts.length === 0) return null;
   return (
