@@ -39,14 +39,19 @@ export class SystemTestBed {
   readonly clock = new VirtualClock();
   readonly random = seededRandom(7);
   readonly memory = new SystemMemory();
-  /** The messages of the warnings and errors that the replicas have logged. */
-  readonly warnings: string[] = [];
+  /** The warnings and errors that the replicas have logged, as lines of JSON. */
+  readonly logged: string[] = [];
   readonly #running = new Set<Replica>();
+
+  /** The messages of the lines in `logged`. */
+  get warnings(): string[] {
+    return this.logged.map((line) => (JSON.parse(line) as { msg: string }).msg);
+  }
 
   /** Starts another replica of a service. */
   async start(declared: DeclaredService, { settings = {}, ports: change }: StartOptions = {}): Promise<Replica> {
     const { clock, random } = this;
-    const write = (line: string) => void this.warnings.push((JSON.parse(line) as { msg: string }).msg);
+    const write = (line: string) => void this.logged.push(line);
     const runtime = { clock, random, logger: pino({ level: 'warn' }, { write }), metrics: new Registry() };
     const ports = this.memory.portsOf(declared, runtime, { settings });
     const service = createService(declared, { ...ports, ...change?.(ports) }, runtime, settings);

@@ -43,15 +43,21 @@ export default service(
     member,
     monthly,
     cardBlocked,
-    post('/orders', ordering, own),
+    post('/orders', ordering, {
+      ...own,
+      takes: ['orderId', 'card', 'seats'],
+      // An order's id is that of its payment too, and the ids that the schedule gives to monthly fees have dots.
+      allow: (_, { orderId }) => !orderId.includes('.'),
+    }),
     get('/orders', orders, own),
     get('/order-counts', orders.totals.perStatus, { roles: ['organiser'] }),
     get('/orders/{orderId}', ordering, {
       roles: ['customer', 'organiser'],
       allow: (caller, order) => caller.roles.includes('organiser') || caller.id === order.customerId,
+      shows: ['orderId', 'customerId', 'seats'],
     }),
     post('/orders/{orderId}/cancel', ordering.cancel, own),
-    post('/subscriptions', sales.Subscribe, own),
+    post('/subscriptions', sales.Subscribe, { ...own, takes: ['card'], shows: ['customerId'] }),
     post('/subscriptions/{customerId}/end', sales.Unsubscribe, own),
   ],
   venues,

@@ -38,6 +38,7 @@ export default system('tickets', {
   services: ['./shows.ts', './sales.ts', './billing.ts'],
   ...venues,
   roles: ['organiser'],
+  platformRole: 'platform',
   invariants: [soldOnce, heldIfConfirmed, chargedOnce],
   workload: './workload.ts',
 });

@@ -68,6 +68,9 @@ export const RESERVE = 200;
  * soon, so that a service that restarts does not wait for its callers.
  */
 export const BREAKER = { windowMs: 2_000, minCalls: 20, failureRate: 0.95, openMs: 500, maxOpenMs: 1_000 };
+/** The part of a fixed limit by which the calls of those who are within their share may exceed it. */
+const SHARES_RESERVE = 0.2;
+
 /** Without calls, no trial would close the breaker, and it would show an outage long after its end. */
 const BREAKER_FORGETS_MS = 30_000;
 
@@ -79,6 +82,8 @@ export class ServiceCalls {
   readonly #breaker: CircuitBreaker;
   readonly #budget = new RetryBudget({ reserve: RESERVE });
   readonly #admission: Policy;
+  /** Admits those who are within their share while others fill a fixed limit. */
+  readonly #reserve: Policy | undefined;
   readonly #retry: Retry;
   readonly #hedge: Hedge;
   readonly #refused = { 'breaker-open': 0, 'bulkhead-full': 0, overloaded: 0 };
@@ -101,6 +106,10 @@ export class ServiceCalls {
       onChange: ({ status }) => onBreaker?.(status),
     });
     this.#admission = compose(this.#limit, this.#breaker, budget);
+    this.#reserve =
+      maxInFlight === 'adaptive'
+        ? undefined
+        : compose(new Bulkhead({ clock, limit: Math.ceil(maxInFlight * SHARES_RESERVE) }), this.#breaker, budget);
     this.#retry = new Retry({
       clock,
       random,
@@ -135,7 +144,9 @@ export class ServiceCalls {
     try {
       // If the call's signal is a LightSignal, the signals that its attempts derive from it are too.
       const { deadline, signal = this.#lightSignals ? new LightSignal() : undefined, priority } = request;
-      return await this.#admission.run((call) => this.#attempt(request, call), { deadline, signal, priority });
+      const usesReserve = request.isWithinShare && this.#limit.state.status !== 'free';
+      const admission = (usesReserve && this.#reserve) || this.#admission;
+      return await admission.run((call) => this.#attempt(request, call), { deadline, signal, priority });
     } catch (error) {
       for (const reason of refusalReasons) if (policyErrors.is(error, reason)) this.#refused[reason] += 1;
       throw error;

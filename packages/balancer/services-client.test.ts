@@ -120,6 +120,14 @@ test('a service that hangs leaves room for the others', async () => {
   await client.close();
 });
 
+test('a request within its share gets in beside those that fill the limit, as far as the reserve goes', async () => {
+  const { client, ask } = open(1, () => new Promise<never>(() => undefined), { maxInFlight: 5 });
+  const modest = { isWithinShare: true };
+  const answers = await Promise.all([{}, {}, {}, {}, {}, {}, modest, modest].map((each) => ask(each)));
+  expect(answers.slice(4)).toEqual(['http-timeout', 'bulkhead-full', 'http-timeout', 'bulkhead-full']);
+  await client.close();
+});
+
 test('a read that waits at a replica is answered by another; a write waits', async () => {
   const { clock, client, ask } = open(2, async (origin, time) => {
     await time.sleep(origin === 'shop-0' ? 2_000 : 5);

@@ -7,8 +7,8 @@ export const HIDDEN = '[hidden]';
 
 /** Matches the field names whose values are not redacted: ids, by which logs are searched, and currency codes. */
 const PUBLIC_KEY = /(^id|Ids?|^currency)$/;
-/** If the data has more strings than this, an error's message is hidden as a whole. */
-const MAX_TEXTS = 2_000;
+/** If the data has more strings than this, in all their spellings, an error's message is hidden as a whole. */
+const MAX_TEXTS = 5_000;
 /** If an error's message quotes a longer string, it is hidden as a whole. V8 compiles no literal of 32,768 characters. */
 const MAX_TEXT_LENGTH = 10_000;
 /** Strings shorter than this are redacted only as whole words, since they are often part of other words. */
@@ -67,11 +67,16 @@ export function withoutTexts(error: unknown, given: unknown, causes = MAX_CAUSES
   }) as Error;
 }
 
-/** Collects all strings in a value, also in their JSON-escaped form, since a message may quote the whole value. */
+/** Collects all strings in a value, also as JSON and as a URL write them, since a message may quote those. */
 function collectTexts(value: unknown, texts: Set<string>): void {
   if (typeof value === 'string') {
     if (value.trim() === '') return;
+    const whole = value.toWellFormed();
     texts.add(value).add(JSON.stringify(value).slice(1, -1));
+    texts
+      .add(encodeURIComponent(whole))
+      .add(encodeURI(whole))
+      .add(new URLSearchParams([['', whole]]).toString().slice(1));
   } else if (typeof value === 'object' && value !== null) {
     for (const [key, each] of Object.entries(value)) if (!PUBLIC_KEY.test(key)) collectTexts(each, texts);
   }

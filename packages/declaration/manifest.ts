@@ -16,7 +16,10 @@ import type { DeclaredService } from './service.ts';
 import type { System } from './system.ts';
 
 /** A system described as JSON, so that the gateway, the charts and tools can use it without loading its code. */
-export interface Manifest extends Pick<System, 'name' | 'title' | 'version' | 'description' | 'counts' | 'roles'> {
+export interface Manifest extends Pick<
+  System,
+  'name' | 'title' | 'version' | 'description' | 'counts' | 'roles' | 'platformRole'
+> {
   /** Whether the system has tenants. */
   tenants?: true;
   services: ServiceManifest[];
@@ -43,7 +46,8 @@ const TAKEN_PATH = /^\/(openapi\.json$|calls$|metrics$|(docs|console|health)(\/|
  * Builds a system's manifest.
  * @throws CodedError `declaration-invalid` for routes that cannot all be served
  */
-export function manifestOf({ name, title, version, description, counts, roles, tenants, services }: System): Manifest {
+export function manifestOf(system: System): Manifest {
+  const { name, title, version, description, counts, roles, tenants, platformRole, services } = system;
   const routes = services.flatMap((each) => inspect(each).routes.map((route) => ({ service: each.name, route })));
   checkRoutes(routes);
   checkTails(routes);
@@ -62,7 +66,7 @@ export function manifestOf({ name, title, version, description, counts, roles, t
     ...(description !== undefined && { description }),
     ...(counts !== undefined && { counts }),
     ...(roles && { roles }),
-    ...(tenants && { tenants: true }),
+    ...(tenants && { tenants: true, ...(platformRole !== undefined && { platformRole }) }),
     services: services.map(toServiceManifest),
     routes: offered,
   };

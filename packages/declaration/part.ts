@@ -10,6 +10,7 @@ import type { ParkingLot } from '@tradewind/log/parking/port.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import type { CommandType, Contract, EventType } from '@tradewind/messages/contract.ts';
 import type { Duration } from '@tradewind/messages/duration.ts';
+import type { KnownOptions } from '@tradewind/messages/options.ts';
 import type { PersonalField } from '@tradewind/messages/personal.ts';
 import type { QuestionType } from '@tradewind/messages/question.ts';
 import type { Personal } from '@tradewind/privacy/personal-data.ts';
@@ -67,6 +68,26 @@ export interface Needs {
   /** Questions of the service's contract that the part answers. */
   answers?: readonly QuestionType[];
 }
+
+/** The needs, which hand-written parts take as options. */
+export const NEEDS: KnownOptions<Needs> = {
+  store: 'plain',
+  storeMigration: 'plain',
+  streams: 'plain',
+  handles: 'plain',
+  queues: 'plain',
+  sends: 'plain',
+  publishes: 'plain',
+  reads: 'plain',
+  awaits: 'plain',
+  groups: 'plain',
+  leavesSealed: 'plain',
+  input: 'plain',
+  personalRows: 'plain',
+  calls: 'plain',
+  asks: 'plain',
+  answers: 'plain',
+};
 
 /**
  * A piece of a service: an aggregate, a saga, a view, some routes, or anything written by hand on the ports.

@@ -3,6 +3,7 @@ import { pruningConfig } from '@tradewind/event-store/pruning.ts';
 import { nameOf, type Contract, type EventIn } from '@tradewind/messages/contract.ts';
 import { findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { commandExchange } from '@tradewind/messages/names.ts';
+import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import { SubjectErased } from '@tradewind/privacy/erasure-journal.ts';
 import { personalSettings } from '@tradewind/privacy/personal-data.ts';
 import { PersonalMessages } from '@tradewind/privacy/personal-messages.ts';
@@ -43,6 +44,8 @@ export interface DeclaredService extends ServiceOptions {
   readonly settings: z.ZodRawShape;
   /** Where the personal values are in what the service stores, sends and reads; absent if there are none. */
   readonly personal?: PersonalMessages;
+  /** What is probably a mistake in the options of the service and of its messages. `warningsIn` adds those of its parts. */
+  readonly warnings?: readonly string[];
 }
 
 type Retired<Events> = { [Name in keyof Events]: Events[Name] extends { retired: true } ? Name : never }[keyof Events];
@@ -53,6 +56,8 @@ type Unsent<C extends Contract, P extends Part> = Exclude<
 type AllEventsSent<C extends Contract, P extends Part> = [Unsent<C, P>] extends [never]
   ? unknown
   : { 'no part of this service publishes': Unsent<C, P> };
+
+const OPTIONS: KnownOptions<ServiceOptions> = { correlatedBy: 'plain', abandoned: 'plain', tenants: 'guard' };
 
 /**
  * Declares a service: its contract, and the parts that fulfil it. An event that no part publishes is a type error.
@@ -67,6 +72,7 @@ export function service<C extends Contract, Parts extends readonly Part[] | []>(
 export function service(contract: Contract, listed: readonly Part[], options: ServiceOptions = {}): DeclaredService {
   if (typeof contract?.service !== 'string') refuseDeclaration('a service needs its contract first, then its parts');
   const { service: name } = contract;
+  const warnings = reviewOptions(`the service ${name}`, options, OPTIONS);
   const parts = withUsedParts(name, listed);
   const repeated = findRepeated(parts.flatMap((each) => (each.name ? [`${each.kind} ${each.name}`] : [])));
   if (repeated) refuseDeclaration(`${name} declares the ${repeated} twice`);
@@ -76,7 +82,7 @@ export function service(contract: Contract, listed: readonly Part[], options: Se
   checkHandlers(contract, ofParts);
   checkAnswers(contract, ofParts);
   checkStreams(name, ofParts);
-  const personal = findPersonal(contract, ofParts);
+  const personal = findPersonal(contract, ofParts, options);
   const needs = mergeNeeds(contract, personal ? [...ofParts, erasureNeeds(contract, ofParts)] : ofParts);
   const foreign = needs.groups.find((group) => group.name !== name && !group.name.startsWith(`${name}.`));
   if (foreign) refuseDeclaration(`the consumer group ${foreign.name} of ${name} must start with "${name}."`);
@@ -84,15 +90,16 @@ export function service(contract: Contract, listed: readonly Part[], options: Se
   if (stray) refuseDeclaration(`the queue ${stray.name} of ${name} must start with "${name}."`);
   const settings = settingsOf(parts, needs, personal);
   const ports = parts.filter(isPort);
-  return { ...options, kind: 'service', name, contract, parts, needs, ports, settings, ...(personal && { personal }) };
+  warnings.push(...(contract.warnings ?? []), ...(personal?.fields.flatMap((field) => field.warnings ?? []) ?? []));
+  const declared = { name, contract, parts, needs, ports, settings, warnings };
+  return { ...options, kind: 'service', ...declared, ...(personal && { personal }) };
 }
 
 /** Lists what is probably a mistake in the declaration of a service, a sentence for each. */
-export function warningsIn({ parts, contract }: Pick<DeclaredService, 'parts'> & { contract?: Contract }): string[] {
-  return [
-    ...parts.flatMap((each) => each.warnings?.() ?? []),
-    ...(contract ? findGuessedConversions(contract, parts) : []),
-  ];
+export function warningsIn(declared: Pick<DeclaredService, 'parts' | 'warnings'> & { contract?: Contract }): string[] {
+  const { parts, contract, warnings = [] } = declared;
+  const ofParts = parts.flatMap((each) => each.warnings?.() ?? []);
+  return [...new Set([...warnings, ...ofParts, ...(contract ? findGuessedConversions(contract, parts) : [])])];
 }
 
 function settingsOf(parts: Part[], needs: ServiceNeeds, personal: PersonalMessages | undefined): z.ZodRawShape {
@@ -103,13 +110,18 @@ function settingsOf(parts: Part[], needs: ServiceNeeds, personal: PersonalMessag
   return Object.assign({}, ...ofRuntime, ...parts.filter(isSettings).map(({ shape }) => shape)) as z.ZodRawShape;
 }
 
-function findPersonal({ commands, events }: Contract, ofParts: Needs[]): PersonalMessages | undefined {
+function findPersonal(
+  { commands, events }: Contract,
+  ofParts: Needs[],
+  { tenants }: ServiceOptions,
+): PersonalMessages | undefined {
   const opening = ofParts.map((needs) => (needs.leavesSealed ? { ...needs, reads: [] } : needs));
   const { handles, sends, publishes, reads } = mergeNeeds({ events }, opening);
   const personal = new PersonalMessages({
     messages: [...Object.values(commands), ...Object.values(events), ...handles, ...sends, ...publishes, ...reads],
     inputs: ofParts.flatMap(({ streams, input }) => (streams && input ? [{ streams, input }] : [])),
     rows: ofParts.flatMap(({ personalRows = [] }) => personalRows),
+    hasTenants: tenants !== undefined,
   });
   return personal.fields.length > 0 ? personal : undefined;
 }

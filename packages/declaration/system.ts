@@ -1,7 +1,9 @@
 import { nameOf, type Contract } from '@tradewind/messages/contract.ts';
 import { checkName, findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import { accessOf } from './access.ts';
 import type { Objective } from './objective.ts';
+import { checkPlatformRole } from './routes/roles.ts';
 import { hasOwnQueue, type DeclaredService } from './service.ts';
 import { checkAbandoned } from './stored-names.ts';
 import { checkSameTenants, type Tenants } from './tenants/tenants.ts';
@@ -12,6 +14,8 @@ export interface SystemInvariant {
   readonly kind: string;
   /** The contracts of the services whose events the invariant reads. */
   readonly from: readonly Contract[];
+  /** What is probably a mistake in the invariant's options. */
+  readonly warnings?: readonly string[];
 }
 
 export interface SystemDefinition {
@@ -24,6 +28,11 @@ export interface SystemDefinition {
   roles?: readonly string[];
   /** Gives all data to tenants, and keeps them apart. Each service needs the same option. */
   tenants?: Tenants;
+  /**
+   * The role that an operator or a listener needs as well to reach all tenants, spelled as tokens spell it. Without this
+   * option, a token reaches all tenants by naming none.
+   */
+  platformRole?: string;
   /**
    * The users' behaviour in the simulation, or the path of a file that default-exports it. Default: requests generated
    * from the routes' schemas.
@@ -61,6 +70,8 @@ export interface SystemDefinition {
 export interface SystemDeclaration extends SystemDefinition {
   readonly kind: 'system';
   readonly name: string;
+  /** What is probably a mistake in the options of the system and of its invariants. */
+  readonly warnings?: readonly string[];
 }
 
 /** A system whose services are loaded and have been checked against each other. */
@@ -69,13 +80,50 @@ export interface System extends Omit<SystemDeclaration, 'services'> {
   services: readonly DeclaredService[];
 }
 
+const OPTIONS: KnownOptions<SystemDefinition> = {
+  services: 'plain',
+  invariants: 'guard',
+  roles: 'plain',
+  tenants: 'guard',
+  platformRole: 'guard',
+  workload: 'plain',
+  title: 'plain',
+  version: 'plain',
+  description: 'plain',
+  counts: 'plain',
+  console: 'plain',
+  external: 'plain',
+  partOf: 'plain',
+  objectives: 'plain',
+  replicated: 'plain',
+  abandoned: 'plain',
+};
+
+const OBJECTIVE: KnownOptions<Objective> = {
+  name: 'plain',
+  description: 'plain',
+  percent: 'plain',
+  within: 'plain',
+  alert: 'plain',
+  summary: 'plain',
+  measuresTime: 'plain',
+  measure: 'plain',
+};
+
 /** Declares a system: a list of services. */
 export function system(name: string, definition: SystemDefinition): SystemDeclaration {
   checkName('a system', name);
   if (definition?.partOf !== undefined) checkName(`the system that ${name} is part of`, definition.partOf);
   if (!Array.isArray(definition?.services) || definition.services.length === 0)
     refuseDeclaration(`the system ${name} needs a list of services`);
-  return { ...definition, kind: 'system', name };
+  const { invariants, objectives } = definition;
+  const warnings = [
+    ...reviewOptions(`the system ${name}`, definition, OPTIONS),
+    ...[objectives ?? []].flat().flatMap((each) => reviewOptions(`an objective of ${name}`, each, OBJECTIVE)),
+    ...[invariants ?? []].flat().flatMap((each) => each?.warnings ?? []),
+  ];
+  checkPlatformRole(name, definition);
+  return { ...definition, kind: 'system', name, warnings };
 }
 
 /** Names that services may not use, because the platform has processes and databases with these names. */

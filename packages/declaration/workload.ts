@@ -1,6 +1,7 @@
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { toMilliseconds, type Duration } from '@tradewind/messages/duration.ts';
+import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import { z } from 'zod';
 import type { Port } from './part.ts';
 
@@ -93,9 +94,24 @@ export interface WorkloadDefinition {
 
 export interface Workload extends WorkloadDefinition {
   readonly kind: 'workload';
+  /** What is probably a mistake in the workload's options. */
+  readonly warnings?: readonly string[];
 }
 
 const MAX_VISITS = 1_000;
+
+const OPTIONS: KnownOptions<WorkloadDefinition> = {
+  setUp: 'plain',
+  visits: 'plain',
+  count: 'plain',
+  checks: 'guard',
+  always: 'guard',
+  sometimes: 'guard',
+  begins: 'plain',
+  away: 'plain',
+  settings: 'plain',
+  ignore: 'plain',
+};
 
 /** Declares what users do in the simulation. @throws CodedError `declaration-invalid` */
 export function workload(definition: WorkloadDefinition): Workload {
@@ -107,7 +123,7 @@ export function workload(definition: WorkloadDefinition): Workload {
   if (begins !== undefined) checkBeginning(begins);
   if (!Number.isInteger(count) || count < 1 || count > MAX_VISITS)
     refuseDeclaration(`the "count" of a workload must be a whole number from 1 to ${MAX_VISITS}`);
-  return { ...definition, kind: 'workload' };
+  return { ...definition, kind: 'workload', warnings: reviewOptions('the workload', definition, OPTIONS) };
 }
 
 function isFunctions(all: unknown): boolean {

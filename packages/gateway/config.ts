@@ -1,5 +1,6 @@
 import { count } from '@tradewind/chassis/config.ts';
 import { defaultClaims, LISTENER_ROLE, TENANT_CLAIM } from '@tradewind/chassis/auth/claims.ts';
+import { DEFAULT_UNFINISHED_BYTES } from '@tradewind/chassis/http/node/unfinished-bodies.ts';
 import {
   addressesOf,
   databaseConfig,
@@ -140,6 +141,12 @@ export const admissionConfig = {
   RATE_PER_SECOND: count.default(2_000).describe('Requests per second of one caller'),
   RATE_BURST: count.default(4_000).describe('Burst of requests that one caller may send'),
   IN_FLIGHT: count.default(1_000).describe('Concurrent requests of all callers'),
+  WAITING: count
+    .default(1_000)
+    .describe("Requests of all callers that wait for a saga's outcome, and as many that wait for `after`"),
+  UNFINISHED_BODY_BYTES: count
+    .default(DEFAULT_UNFINISHED_BYTES)
+    .describe('Memory for request bodies that have not arrived in full'),
   EVENT_STREAMS: count
     .default(10_000)
     .describe('Open [event streams](/docs/build/frontends.md#live-changes) of all callers'),
@@ -192,6 +199,8 @@ export function toGatewaySettings(config: AdmissionConfig): Omit<GatewaySettings
   return {
     timeoutMs: config.DEADLINE_MS,
     maxInFlight: config.IN_FLIGHT,
+    maxWaiting: config.WAITING,
+    unfinishedBytes: config.UNFINISHED_BODY_BYTES,
     streams: { inAll: config.EVENT_STREAMS, ofCaller: config.EVENT_STREAMS_PER_CALLER },
     proxies: config.TRUSTED_PROXIES,
     clientHeader: config.CLIENT_ADDRESS_HEADER.toLowerCase(),

@@ -18,6 +18,7 @@ import { RateLimiter, type SharedRateLimit } from '@tradewind/resilience/rate-li
 import type { Rate } from '@tradewind/resilience/token-buckets.ts';
 import type { Directory, FoundRoute } from './directory/route-directory.ts';
 import { createAdmission } from './http/admission.ts';
+import { warnOfOmission, watchOmissions } from './http/all-tenants.ts';
 import { describeCalls } from './http/calls.ts';
 import { clientNetwork, createClientAddress } from './http/client-address.ts';
 import { createPublicDocument, withServer, type PublicApi } from './http/openapi.ts';
@@ -26,7 +27,10 @@ import { isLogRoute, LogReaders } from './http/log-readers.ts';
 import { isOutcomePending, OutcomeWaits, type OutcomeHints } from './http/outcome-waits.ts';
 import { createPathPrefix, prefixLinks, type PathPrefix } from './http/path-prefix.ts';
 import { Places } from './http/places.ts';
+import { ReadWaits } from './http/read-waits.ts';
 import { createReadinessCheck } from './http/readiness.ts';
+import { partyOf } from './http/shares.ts';
+import { Turns } from './http/turns.ts';
 import { WebhookRefusals } from './http/webhook-refusals.ts';
 import { LiveStreams } from './live/live-streams.ts';
 import { prefersEventStream } from './live/request.ts';
@@ -34,7 +38,7 @@ import type { StreamLimits } from './live/stream-places.ts';
 
 /** The parts of a system's manifest that the gateway reads. */
 export type GatewayManifest = PublicApi &
-  Pick<Manifest, 'roles' | 'tenants'> & { services: Pick<ServiceManifest, 'name' | 'correlatedBy'>[] };
+  Pick<Manifest, 'roles' | 'tenants' | 'platformRole'> & { services: Pick<ServiceManifest, 'name' | 'correlatedBy'>[] };
 
 export interface GatewayPorts {
   http: HttpClient;
@@ -54,6 +58,10 @@ export interface GatewaySettings {
   rate: Rate;
   /** Concurrent requests of all callers; those with a priority may take a tenth more. */
   maxInFlight: number;
+  /** The most requests that wait for an outcome, and the most reads that wait for a write. */
+  maxWaiting: number;
+  /** The most bytes of request bodies that have not arrived in full. */
+  unfinishedBytes?: number;
   /** The limits of event streams, which do not count as requests in flight. */
   streams: StreamLimits;
   /** The largest request body of a route that has no limit of its own, in bytes. */
@@ -70,6 +78,7 @@ const DEFAULTS: GatewaySettings = {
   timeoutMs: 10_000,
   rate: { perSecond: 2_000, burst: 4_000 },
   maxInFlight: 1_000,
+  maxWaiting: 1_000,
   streams: { inAll: 10_000, ofCaller: 100 },
   bodyLimit: DEFAULT_BODY_LIMIT,
   proxies: [],
@@ -97,12 +106,13 @@ export function gateway(
   runtime: ServiceRuntime,
   settings: Partial<GatewaySettings> = {},
 ): Service & { handler: Handler; bodies: BodyRules; prefix: PathPrefix } {
-  const { timeoutMs, rate, maxInFlight, streams, bodyLimit, proxies, clientHeader } = { ...DEFAULTS, ...settings };
+  const chosen = { ...DEFAULTS, ...settings };
+  const { timeoutMs, rate, maxInFlight, bodyLimit, unfinishedBytes, proxies, clientHeader } = chosen;
   const { services } = manifest;
   const correlators = new Map(services.map(({ name, correlatedBy }) => [name, correlatedBy]));
   const { clock } = runtime;
   const limiter = new RateLimiter({ clock, rate, ...(sharedRate && { shared: sharedRate }) });
-  const admit = createAdmission({ tokens, limiter, rate, bodyLimit });
+  const admit = createAdmission({ tokens: watchOmissions(tokens, runtime), limiter, rate, bodyLimit });
   const places = new Places(maxInFlight);
   const prepare = createPrepare(admit, createClientAddress(proxies, clientHeader));
   const document = createPublicDocument({ http, clock, api: publicApiOf(manifest, directory) });
@@ -111,41 +121,12 @@ export function gateway(
   const find = createChangingRouter(routes);
   const prefix = createPathPrefix({ configured: settings.pathPrefix ?? '', proxies, routes, logger: runtime.logger });
   registerKeyMetrics(tokens, runtime.metrics);
-  const ask = createAsk(http, runtime);
-  const askListener = createAskListener(directory?.http ?? http, runtime);
-  const logReaders = new LogReaders({ http, ask, clock, timeoutMs });
-  const outcomes = new OutcomeWaits({ ask, clock, timeoutMs, hints });
-  const live = new LiveStreams({ http, ask, runtime, timeoutMs, limits: streams });
+  const { forward, interruptWaits } = createForwarding({ http, directory, outcomes: hints, places }, runtime, chosen);
   let id: string | undefined;
 
-  const serve = (entry: FoundRoute, raw: RawRequest, arrival: Arrival): Promise<RawResponse> => {
-    const { live: source } = entry;
-    if (source === undefined || raw.method !== 'GET' || !prefersEventStream(raw.headers))
-      return forward(entry, raw, arrival);
-    return prepare(entry, raw, arrival)
-      .then((asked) => live.open({ ...asked, source }))
-      .then((answer) => toClientResponse(answer, prefix.of(raw)));
-  };
-
-  const forward = async (entry: FoundRoute, raw: RawRequest, arrival: Arrival): Promise<RawResponse> => {
-    const readsLog = isLogRoute(entry);
-    const leave = readsLog ? () => undefined : places.enter(entry.priority);
-    let rest: RawResponse['rest'];
-    try {
-      const { caller, request } = await prepare(entry, raw, arrival);
-      const answer = await (entry.listener
-        ? askListener(request, caller, entry.listener)
-        : readsLog
-          ? logReaders.read(request, caller)
-          : ask(request, caller));
-      rest = answer.rest;
-      if (!entry.idempotent || !isOutcomePending(answer)) return toClientResponse(answer, prefix.of(raw));
-      // The wait is not awaited here, so that the request gives up its place.
-      return outcomes.wait({ raw, request, caller }, answer).then((last) => toClientResponse(last, prefix.of(raw)));
-    } finally {
-      if (rest && !rest.closed) rest.once('close', leave);
-      else leave();
-    }
+  const serve = async (entry: FoundRoute, raw: RawRequest, arrival: Arrival): Promise<RawResponse> => {
+    const asked = await places.identify(() => prepare(entry, raw, arrival));
+    return toClientResponse(await forward(entry, asked), prefix.of(raw));
   };
 
   const handler = createBaseHandler({ name: 'gateway', problems: {} }, runtime, (raw) => {
@@ -171,11 +152,11 @@ export function gateway(
     name: 'gateway',
     routes: [],
     problems: {},
-    ...watchRequests(handler, { find, bodyLimit, runtime }),
+    ...watchRequests(handler, { find, bodyLimit, unfinishedBytes, runtime }),
     prefix,
-    start: () => Promise.resolve(),
+    start: async () => warnOfOmission(manifest, runtime),
     stop: () => Promise.resolve(),
-    interruptWaits: () => [logReaders, outcomes, live].forEach((waits) => waits.interruptWaits()),
+    interruptWaits,
     unreadyReasons: untilReached(readiness),
     readinessDetails: async () => ({
       services: await readiness(),
@@ -188,11 +169,12 @@ export function gateway(
 interface WatchOptions {
   find: ReturnType<typeof createChangingRouter>;
   bodyLimit: number;
+  unfinishedBytes: number | undefined;
   runtime: ServiceRuntime;
 }
 
 /** Gives each request the body limit of its route, and notes the requests to webhooks that are refused. */
-function watchRequests(handler: Handler, { find, bodyLimit, runtime }: WatchOptions) {
+function watchRequests(handler: Handler, { find, bodyLimit, unfinishedBytes, runtime }: WatchOptions) {
   const refusals = new WebhookRefusals(runtime);
   const routeOf = ({ method, path }: RequestLine): FoundRoute | undefined => {
     const match = find(method, splitTarget(path).path);
@@ -202,6 +184,7 @@ function watchRequests(handler: Handler, { find, bodyLimit, runtime }: WatchOpti
   const webhookOf = ({ path }: RequestLine) => routeOf({ method: 'POST', path })?.webhook;
   const bodies: BodyRules = {
     limitOf: (request) => routeOf(request)?.bodyLimit ?? bodyLimit,
+    unfinishedBytes,
     onRefused(request, { code, message: detail }) {
       const webhook = webhookOf(request);
       if (webhook) refusals.note(webhook, { status: generalProblems[code]?.status ?? 500, code, detail });
@@ -214,6 +197,37 @@ function watchRequests(handler: Handler, { find, bodyLimit, runtime }: WatchOpti
     return response;
   };
   return { handler: watched, bodies };
+}
+
+/** Creates the function that gets the answer to an admitted request. Whatever waits, waits here without a place. */
+function createForwarding(
+  { http, directory, outcomes: hints, places }: Omit<GatewayPorts, 'tokens'> & { places: Places },
+  runtime: ServiceRuntime,
+  { timeoutMs, maxWaiting: limit, streams }: GatewaySettings,
+) {
+  const { clock } = runtime;
+  const ask = createAsk(http, runtime);
+  const askListener = createAskListener(directory?.http ?? http, runtime);
+  const turns = new Turns(clock);
+  const logReaders = new LogReaders({ http, ask, clock, timeoutMs });
+  const reads = new ReadWaits({ clock, turns, limit });
+  const outcomes = new OutcomeWaits({ ask, clock, timeoutMs, hints, turns, limit });
+  const live = new LiveStreams({ http, ask, runtime, timeoutMs, reads, limits: streams });
+  const forward = async (entry: FoundRoute, asked: Awaited<ReturnType<ReturnType<typeof createPrepare>>>) => {
+    const { raw, request, caller } = asked;
+    const { live: source, listener } = entry;
+    const party = partyOf(caller, request.client);
+    if (listener) return places.send(party, request, (each) => askListener(each, caller, listener));
+    if (isLogRoute(entry)) return logReaders.read(request, caller);
+    const send = (sent: HttpRequest) => places.send(party, sent, (each) => ask(each, caller));
+    if (source !== undefined)
+      return raw.method === 'GET' && prefersEventStream(raw.headers)
+        ? live.open({ ...asked, source })
+        : reads.read(party, request, send);
+    const answer = await send(request);
+    return entry.idempotent && isOutcomePending(answer) ? outcomes.wait({ ...asked, party }, answer) : answer;
+  };
+  return { forward, interruptWaits: () => [logReaders, outcomes, live].forEach((waits) => waits.interruptWaits()) };
 }
 
 /** Creates the function that admits a request, and builds the request to its service. It throws as `admit`. */

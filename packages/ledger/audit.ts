@@ -2,6 +2,7 @@ import type { System, SystemInvariant } from '@tradewind/declaration/system.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
 import type { Contract, EventIn, Named } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import type { Breaches } from './breaches.ts';
 import type { CheckResult, InvariantResult } from './check-result.ts';
 import type { SagaProgress } from './saga-progress.ts';
@@ -98,6 +99,14 @@ export interface Finding extends Omit<InvariantResult, 'holds' | 'breaches'> {
 /** The union of all events of the given contracts. */
 export type EventFrom<C extends Contract> = C extends Contract ? EventIn<C> : never;
 
+const OPTIONS: KnownOptions<AuditDefinition<[], never>> = {
+  from: 'plain',
+  first: 'plain',
+  levels: 'plain',
+  resumable: 'plain',
+  begin: 'plain',
+};
+
 /** Declares invariants that are written by hand. @throws CodedError `declaration-invalid` */
 export function audit<const From extends readonly Contract[]>(
   definition: AuditDefinition<From, EventFrom<From[number]>>,
@@ -106,5 +115,6 @@ export function audit<const From extends readonly Contract[]>(
   if (!Array.isArray(from) || from.some((each: Contract) => typeof each?.service !== 'string'))
     refuseDeclaration('an audit needs `from`, a list of contracts');
   if (typeof begin !== 'function') refuseDeclaration('an audit needs a function `begin`');
-  return { ...definition, kind: 'audit', begin: begin as Audit['begin'] };
+  const warnings = reviewOptions('an audit', definition, OPTIONS);
+  return { ...definition, kind: 'audit', warnings, begin: begin as Audit['begin'] };
 }

@@ -7,6 +7,7 @@ import {
 } from '@tradewind/declaration/handled-events.ts';
 import type { Contract } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import type { Audit } from './audit.ts';
 import { findNonJson } from './json.ts';
 import { KeyedRun, type KeyedFold } from './keyed-run.ts';
@@ -51,6 +52,18 @@ export interface InvariantDefinition<C extends Contract, State, Name extends str
   of?: string;
 }
 
+const OPTIONS: KnownOptions<InvariantDefinition<Contract, unknown, never>> = {
+  from: 'plain',
+  key: 'plain',
+  initial: 'plain',
+  on: 'plain',
+  holds: 'plain',
+  settled: 'plain',
+  always: 'guard',
+  name: 'plain',
+  of: 'plain',
+};
+
 /**
  * Declares something that must be true of each key, as a fold over events.
  * @param says what must be true, in a sentence.
@@ -73,6 +86,7 @@ export function invariant<C extends Contract, State, Name extends EventName<C>>(
     kind: 'audit',
     from: from.filter(({ service }) => services.has(service)),
     resumable: true,
+    warnings: reviewOptions(subject, definition, OPTIONS),
     text: JSON.stringify({ ...definition, from: undefined }, (_, value: unknown) =>
       typeof value === 'function' ? String(value) : value,
     ),

@@ -2,7 +2,7 @@ import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import type { EventFacts } from '@tradewind/declaration/handled-events.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
-import { scopedId } from '@tradewind/messages/tenant.ts';
+import { scopedText } from '@tradewind/messages/tenant.ts';
 import type { AuditContext, AuditRun, Finding, Handlers } from './audit.ts';
 import type { Breach } from './breaches.ts';
 import { Correlations } from './correlations.ts';
@@ -60,7 +60,7 @@ export class KeyedRun implements AuditRun {
       const { subject: stream, time, correlationid: id } = envelope;
       const facts = { service, type: event.type, stream, time };
       for (const own of this.#keysOf(event.data, facts, envelope.id)) {
-        const key = scopedId(envelope.tenant, own);
+        const key = scopedText(envelope.tenant, own, this.#context.system.tenants !== undefined);
         this.#apply(key, found.handle, event.data, { ...facts, key: own });
         if (!this.#fold.always && id !== key) this.#correlations.add(id, key);
       }

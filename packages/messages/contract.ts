@@ -3,6 +3,7 @@ import { withoutConversions } from './conversions.ts';
 import { checkName, declarationErrors, findRepeated, refuseDeclaration } from './declaration-error.ts';
 import { defineMessage, type MessageDefinition } from './define-message.ts';
 import { commandExchange, kebabCase, type Exchange } from './names.ts';
+import { reviewOptions, type KnownOptions } from './options.ts';
 import type { Questions, QuestionSpec, QuestionType } from './question.ts';
 import type { Versioned } from './versions.ts';
 
@@ -80,6 +81,8 @@ export interface Contract<Service extends string = string> {
   readonly commands: Readonly<Record<string, CommandType>>;
   readonly events: Readonly<Record<string, EventType>>;
   readonly questions?: Readonly<Record<string, QuestionType>>;
+  /** What is probably a mistake in the options of the contract and of its messages; absent if nothing is. */
+  readonly warnings?: readonly string[];
 }
 
 /** Any event of a contract, as the domain sees it. */
@@ -107,6 +110,25 @@ export type ContractOf<S extends string, C, E, Q extends Record<string, Question
     readonly questions: Questions<Q>;
   };
 
+const KINDS: KnownOptions<Omit<Contract, 'service' | 'warnings'>> = {
+  commands: 'plain',
+  events: 'plain',
+  questions: 'plain',
+};
+
+const MESSAGE: KnownOptions<DetailedSpec> = {
+  schema: 'plain',
+  earlier: 'plain',
+  summary: 'plain',
+  type: 'plain',
+  formerly: 'plain',
+  retired: 'plain',
+  exchange: 'plain',
+  routingKey: 'plain',
+};
+
+const QUESTION: KnownOptions<QuestionSpec> = { question: 'plain', answer: 'plain', summary: 'plain' };
+
 /**
  * Declares the commands that a service takes, the events that it publishes, and the questions that it answers.
  * @throws CodedError `declaration-invalid`
@@ -131,14 +153,27 @@ export function contract<
     findRepeated([...all, ...questions].map(({ type }) => type)) ??
     findRepeated(all.map((each) => each.definition.type));
   if (repeated) refuseDeclaration(`${service} has two messages that are called ${repeated}`);
+  const warnings = reviewContract(service, messages);
   const declared: Contract = {
     ...byName([...all, ...questions]),
     service,
     commands: byName(commands),
     events: byName(events),
     questions: byName(questions),
+    ...(warnings.length > 0 && { warnings }),
   };
   return declared as ContractOf<S, C, E, Q>;
+}
+
+function reviewContract(service: string, messages: { commands?: Specs; events?: Specs; questions?: object }): string[] {
+  const { commands, events, questions = {} } = messages;
+  return [
+    ...reviewOptions(`the contract ${service}`, messages, KINDS),
+    ...Object.entries({ ...commands, ...events }).flatMap(([name, spec]) =>
+      reviewOptions(`${service}.${name}`, detailsOf(spec), MESSAGE),
+    ),
+    ...Object.entries(questions).flatMap(([name, spec]) => reviewOptions(`${service}.${name}`, spec, QUESTION)),
+  ];
 }
 
 function byName<Message extends { type: string }>(messages: Message[]): Record<string, Message> {

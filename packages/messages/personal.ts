@@ -2,7 +2,8 @@ import { asRecord } from './as-record.ts';
 import type { z } from 'zod';
 import { safeParseOnce } from './conversions.ts';
 import { refuseDeclaration } from './declaration-error.ts';
-import { scopedId, unscopedId } from './tenant.ts';
+import { reviewOptions, type KnownOptions } from './options.ts';
+import { scopedText, unscopedId } from './tenant.ts';
 
 /** What code sees in the place of an erased value, unless its field names another placeholder. */
 export const ERASED = '[erased]';
@@ -27,6 +28,8 @@ export interface PersonalField extends PersonalOptions {
   subjectDepth: number;
   /** The path as a text, such as `guests.*.name`. */
   name: string;
+  /** What is probably a mistake in the field's options. */
+  warnings?: string[];
 }
 
 /** One value of a personal field, sealed or not. */
@@ -38,6 +41,8 @@ export interface PersonalValue {
 
 /** Returns what is to stand in the place of a personal value. */
 export type Replace = (found: PersonalValue) => unknown;
+
+const OPTIONS: KnownOptions<PersonalOptions> = { subject: 'plain', erased: 'plain', setting: 'plain' };
 
 /**
  * Marks a field as personal data, which is stored and sent only sealed with its subject's key. The schema accepts the
@@ -51,7 +56,8 @@ export function personal<Schema extends z.ZodType>(schema: Schema, options: Pers
   checkPlaceholder(`a personal field of ${subject}`, schema, erased);
   if (setting !== undefined && !/^[A-Z][A-Z0-9_]*$/.test(setting))
     refuseDeclaration(`${JSON.stringify(setting)} cannot name a setting: use capitals, digits and underscores`);
-  const mark: PersonalOptions = { subject, erased, ...(setting !== undefined && { setting }) };
+  const warnings = reviewOptions(`a personal field of ${subject}`, options, OPTIONS);
+  const mark = { subject, erased, ...(setting !== undefined && { setting }), ...(warnings.length > 0 && { warnings }) };
   // Input with the field `$sealed` would be taken for ciphertext and stored as it is, and every reader would then wait
   // for a key that does not exist.
   const checked = takesAnyField(schema)
@@ -157,22 +163,25 @@ function nameOf(path: PersonalField['path']): string {
 /**
  * Replaces each personal value in some data. It copies only what changes. Absent values and `null` stay.
  * @param tenant scopes the people in the data, so that one id in two tenants has two keys.
+ * @param hasTenants whether data without a tenant is that of a first tenant, beside others.
  */
+// eslint-disable-next-line max-params -- Released callers pass the tenant alone.
 export function replacePersonal<Data>(
   fields: readonly PersonalField[],
   data: Data,
   replace: Replace,
   tenant?: string,
+  hasTenants = false,
 ): Data {
-  const scoped: Replace = (found) => replace({ ...found, subject: scopeSubject(found, tenant) });
+  const scoped: Replace = (found) => replace({ ...found, subject: scopeSubject(found, tenant, hasTenants) });
   return fields.reduce((each, field) => replaceField(field, each, scoped) as Data, data);
 }
 
 /** A sealed value names its scoped subject, so that it can be opened where its tenant is not at hand. */
-function scopeSubject({ subject, value }: PersonalValue, tenant: string | undefined): string {
+function scopeSubject({ subject, value }: PersonalValue, tenant: string | undefined, hasTenants: boolean): string {
   const { $sealed, subject: named } = (value ?? {}) as { $sealed?: unknown; subject?: unknown };
-  const isNamed = $sealed !== undefined && typeof named === 'string' && unscopedId(named) === subject;
-  return isNamed && tenant === undefined ? named : scopedId(tenant, subject);
+  const isNamed = $sealed !== undefined && typeof named === 'string' && [named, unscopedId(named)].includes(subject);
+  return isNamed && tenant === undefined ? named : scopedText(tenant, subject, hasTenants);
 }
 
 function replaceField(field: PersonalField, data: unknown, replace: Replace): unknown {

@@ -7,6 +7,14 @@ export function scopedId(tenant: string | undefined, id: string): string {
   return tenant === undefined ? id : `${tenant}/${id}`;
 }
 
+/**
+ * Works like `scopedId` for any text, such as a person's id or a key. In a system with tenants, a text of the first
+ * tenant that has a slash gets a slash in front, since it would otherwise be the name of another tenant's text.
+ */
+export function scopedText(tenant: string | undefined, text: string, hasTenants = true): string {
+  return scopedId(tenant ?? (hasTenants && text.includes('/') ? '' : undefined), text);
+}
+
 /** Returns the tenant of a scoped id. */
 export function tenantOf(scoped: string): string | undefined {
   const slash = scoped.indexOf('/');

@@ -108,6 +108,8 @@ export function createPersonalData({ contract, messages, ports, runtime, setting
       tasks: tasks && brokers.tasks(tasks),
       lot: lot && brokers.lot(lot),
     },
+    /** Takes personal values out of error texts. */
+    known: sealer.known,
     personal: createPersonal(messages, sealer, store),
     part: {
       routes: personalDataRoutes({ contract, store, messages, sealer, hasKeys: keys !== undefined, runtime }),
@@ -144,7 +146,9 @@ function createPersonal(messages: PersonalMessages, sealer: Sealer, raw: EventSt
     async rows(verb, fields, rows) {
       const tenant = currentTenant();
       const parsed = rows.map((row): unknown => JSON.parse(row));
-      const after = await sealer[verb]((replace) => parsed.map((row) => replacePersonal(fields, row, replace, tenant)));
+      const after = await sealer[verb]((replace) =>
+        parsed.map((row) => replacePersonal(fields, row, replace, tenant, messages.hasTenants)),
+      );
       return after.map((row) => JSON.stringify(row));
     },
   };

@@ -27,6 +27,8 @@ export interface Described {
   inputs: readonly { streams: string; input: MessageType }[];
   /** The personal fields of the rows of views. */
   rows: readonly PersonalField[];
+  /** Whether the service has tenants. */
+  hasTenants?: boolean;
 }
 
 /** A traversal of the personal values in some data. It returns the data with each of them replaced. */
@@ -36,11 +38,13 @@ export type Walk<Data> = (replace: Replace) => Data;
 export class PersonalMessages {
   /** All personal fields of the service. */
   readonly fields: readonly PersonalField[];
+  readonly hasTenants: boolean;
   readonly #byType: Map<string, PersonalField[]>;
   readonly #inputs: { prefix: string; byType: Map<string, PersonalField[]> }[];
 
   /** @throws CodedError `declaration-invalid` */
-  constructor({ messages, inputs, rows }: Described) {
+  constructor({ messages, inputs, rows, hasTenants = false }: Described) {
+    this.hasTenants = hasTenants;
     this.#byType = new Map([...new Set(messages)].flatMap(fieldsByVersion));
     this.#inputs = inputs.map(({ streams, input }) => ({
       prefix: `${streams}-`,
@@ -61,7 +65,7 @@ export class PersonalMessages {
     if (!fields && !type?.startsWith(ENGINE)) return message;
     const own = fields ?? this.#inputs.find(({ prefix }) => subject?.startsWith(prefix))?.byType.get(type);
     const after = own
-      ? replacePersonal(own, data, replace, tenant)
+      ? replacePersonal(own, data, replace, tenant, this.hasTenants)
       : this.replaceEmbedded(data, replace, subject, tenant);
     return after === data ? message : { ...message, data: after };
   }

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { formatCaller } from '@tradewind/chassis/http/caller.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
-import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
+import { defineRoute, type Caller, type Route } from '@tradewind/chassis/http/route.ts';
 import { traceFields } from '@tradewind/chassis/log-fields.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
@@ -9,9 +9,10 @@ import { Decoder } from '@tradewind/messages/codec.ts';
 import type { Contract } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { pascalCase } from '@tradewind/messages/names.ts';
-import { scopedId } from '@tradewind/messages/tenant.ts';
+import { scopedId, scopedText } from '@tradewind/messages/tenant.ts';
 import { z } from 'zod';
 import { isSealed } from './cipher.ts';
+import { isSealedWithoutTenant } from './earlier-names.ts';
 import { erasureSchema } from './erasure-journal.ts';
 import { privacyErrors } from './errors.ts';
 import { mentions } from './mentions.ts';
@@ -71,10 +72,12 @@ function findRoute(parts: RouteParts): Route {
     responses: { 200: { description: 'One page.', schema: pageSchema } },
     problems: [],
     async handle({ query, tenant }) {
-      const person = scopedId(tenant, query.subject);
-      const state = await keyStateOf(parts, person);
-      const { events, ...rest } = await scan(parts, { ...query, tenant });
-      const found = await Promise.all(events.map((event) => describe(parts, event, person)));
+      // The events are those of one tenant, so in them either spelling names this person.
+      const names = [scopedText(tenant, query.subject, parts.messages.hasTenants), scopedId(tenant, query.subject)];
+      const { events, ...rest } = await scan(parts, { ...query, tenant }, names);
+      const sealedAs = events.flatMap((event) => parts.messages.keysIn(event)).map((key) => key.subject);
+      const state = await keyStateOf(parts, names.find((name) => sealedAs.includes(name)) ?? names[0] ?? '');
+      const found = await Promise.all(events.map((event) => describe(parts, event, names)));
       const key = typeof state === 'string' ? { key: state } : { key: 'erased' as const, erasure: state };
       return { status: 200, body: { ...key, found, ...rest } };
     },
@@ -94,15 +97,38 @@ function eraseRoute(parts: RouteParts): Route {
     responses: { 200: { description: 'The key is destroyed.', schema: erasureSchema } },
     problems: ['sealing-off'],
     async handle({ body, caller, traceparent, tenant }) {
-      const person = scopedId(tenant, body.subject);
-      if (!messages.fields.some(sealer.seals) && (await keyStateOf(parts, person)) === 'none')
+      const person = scopedText(tenant, body.subject, messages.hasTenants);
+      await checkOwnKey(parts, caller, tenant);
+      const earlier = person === scopedId(tenant, body.subject) ? undefined : await earlierNameOf(parts, body.subject);
+      if (!messages.fields.some(sealer.seals) && (await keyStateOf(parts, earlier ?? person)) === 'none')
         throw new Problem('sealing-off', `${contract.service} seals nothing, and this person has no key.`);
       const asked = { subject: person, by: formatCaller(caller) };
-      const erasure = await sealer.keyring.erase({ ...asked, at: new Date(runtime.clock.now()).toISOString() });
+      const at = new Date(runtime.clock.now()).toISOString();
+      if (earlier !== undefined) await sealer.keyring.erase({ ...asked, subject: earlier, at });
+      const erasure = await sealer.keyring.erase({ ...asked, at });
       runtime.logger.warn({ ...asked, ...traceFields(traceparent) }, 'a person was erased');
       return { status: 200, body: erasure };
     },
   });
+}
+
+/** Returns an id with a slash if the first tenant has data that is sealed under it, without a slash in front. */
+async function earlierNameOf(parts: RouteParts, id: string): Promise<string | undefined> {
+  const hasKey = (await keyStateOf(parts, id)) === 'live';
+  return hasKey && (await isSealedWithoutTenant(parts, (name) => name === id)) ? id : undefined;
+}
+
+/**
+ * Keeps the operator of a tenant `users` from erasing the first tenant's `users/42`. Ids of one form show among the oldest events.
+ * @throws Problem `forbidden`
+ */
+async function checkOwnKey(parts: RouteParts, caller: Caller, tenant: string | undefined): Promise<void> {
+  if (tenant === undefined || caller.tenant === undefined) return;
+  if (await isSealedWithoutTenant(parts, (name) => name.startsWith(scopedId(tenant, '')), SCAN.pageSize))
+    throw new Problem(
+      'forbidden',
+      'Ids of the first tenant begin with the name of yours. Ask an operator of the platform.',
+    );
 }
 
 async function keyStateOf({ hasKeys, sealer }: RouteParts, person: string) {
@@ -112,13 +138,13 @@ async function keyStateOf({ hasKeys, sealer }: RouteParts, person: string) {
 async function scan(
   { store, messages }: RouteParts,
   asked: { subject: string; after: number; tenant: string | undefined },
+  names: string[],
 ) {
   const { subject: id, after, tenant } = asked;
-  const person = scopedId(tenant, id);
   const concerns = (event: Envelope) =>
     event.tenant === tenant &&
     (mentions(event.data, id) ||
-      valuesOf((replace) => messages.replace(event, replace)).some((found) => found.subject === person));
+      valuesOf((replace) => messages.replace(event, replace)).some((found) => names.includes(found.subject)));
   const events: Envelope[] = [];
   let [next, read] = [after, 0];
   for (let pages = 0; pages < SCAN.pages && events.length < SCAN.enough; pages += 1) {
@@ -131,9 +157,9 @@ async function scan(
 }
 
 /** Decrypts one person's values in an event. The values of other people become their placeholders. */
-async function describe(parts: RouteParts, stored: Envelope, person: string): Promise<FoundEvent> {
+async function describe(parts: RouteParts, stored: Envelope, names: string[]): Promise<FoundEvent> {
   const { messages, sealer } = parts;
-  const own = messages.replace(stored, ({ field, subject: of, value }) => (of === person ? value : field.erased));
+  const own = messages.replace(stored, ({ field, subject: of, value }) => (names.includes(of) ? value : field.erased));
   const event = await sealer
     .open((replace) => messages.replace(own, replace))
     .catch((error: unknown) => {
@@ -147,7 +173,7 @@ async function describe(parts: RouteParts, stored: Envelope, person: string): Pr
   const before = valuesIn(own);
   const values = before.length > 0 ? valuesIn(event) : valuesIn(upcast(parts, own));
   const personal = values.flatMap(({ field, subject: of, value }, at) =>
-    of !== person || isDeepStrictEqual(value, field.erased)
+    !names.includes(of) || isDeepStrictEqual(value, field.erased)
       ? []
       : [{ field: field.name, kept: isSealed(before[at]?.value) ? ('sealed' as const) : ('clear' as const), value }],
   );

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { PersonalField, PersonalValue } from '@tradewind/messages/personal.ts';
 import { decrypt, encrypt, isSealed, joinSecrets, NONCE_BYTES, type Sealed, type SealedBox } from './cipher.ts';
 import type { Keyring, Secrets } from './keyring.ts';
+import { KnownValues } from './known-values.ts';
 import { keysOf, valuesOf, type Walk } from './personal-messages.ts';
 
 /**
@@ -12,10 +13,13 @@ export class Sealer {
   readonly keyring: Keyring;
   /** Whether new values of a field are encrypted. Values that are encrypted already are decrypted either way. */
   readonly seals: (field: PersonalField) => boolean;
+  /** The values that have passed here in clear. */
+  readonly known: KnownValues;
 
   constructor(keyring: Keyring, seals: (field: PersonalField) => boolean) {
     this.keyring = keyring;
     this.seals = seals;
+    this.known = new KnownValues(keyring);
   }
 
   /** Seals the values that are not sealed yet. A value of an erased person becomes its placeholder. */
@@ -33,7 +37,7 @@ export class Sealer {
     return walk(({ field, subject, value }) => {
       if (!isSealed(value)) return value;
       const secret = secretOf(keys?.get(subject), value.key);
-      return secret === undefined ? field.erased : decrypt(value.$sealed, secret, [subject, field.name]);
+      return secret === undefined ? field.erased : this.#noted(decrypt(value.$sealed, secret, [subject, field.name]));
     });
   }
 
@@ -62,6 +66,11 @@ export class Sealer {
     return secrets.length < keys.length ? undefined : decrypt($sealed, joinSecrets(secrets), place);
   }
 
+  #noted(value: unknown): unknown {
+    this.known.add(value);
+    return value;
+  }
+
   #sealValue({ field, subject, value }: PersonalValue, secrets: Secrets | undefined): unknown {
     const { key, secret } = firstOf(secrets);
     if (key === undefined || secret === undefined) {
@@ -70,7 +79,7 @@ export class Sealer {
       if (!isDeepStrictEqual(value, field.erased)) this.keyring.forget();
       return field.erased;
     }
-    const $sealed = encrypt(value, secret, [subject, field.name], this.keyring.randomBytes(NONCE_BYTES));
+    const $sealed = encrypt(this.#noted(value), secret, [subject, field.name], this.keyring.randomBytes(NONCE_BYTES));
     return { $sealed, subject, key } satisfies Sealed;
   }
 }

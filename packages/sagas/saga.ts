@@ -15,6 +15,7 @@ import {
 } from '@tradewind/messages/contract.ts';
 import { checkName, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { Duration } from '@tradewind/messages/duration.ts';
+import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import type { Versioned } from '@tradewind/messages/versions.ts';
 import type { z } from 'zod';
 import { addBranch, addCheck, addRepeat, type Block } from './blocks.ts';
@@ -185,7 +186,9 @@ export class Saga<
     event: OneOrMore<Event>,
     options: PlacementOptions & WhenOption<Input, Answers, Known> & WaitForOptions<Input, Given<Answers, Known>, Event>,
   ): Saga<Input, With<Answers, Event>, Emits, Names> {
-    return new Saga(addStep(this.definition, eventStep(this.name, event, options), options));
+    return new Saga(
+      addStep(this.#reviewed('waitFor', options, WAIT_FOR), eventStep(this.name, event, options), options),
+    );
   }
 
   /** Waits for some time. A function computes it when the saga gets here. */
@@ -193,7 +196,7 @@ export class Saga<
     duration: Duration | Decide<Input, Given<Answers, NoInfer<Known>>, Duration>,
     options: PlacementOptions & WhenOption<Input, Answers, Known> = {},
   ): Saga<Input, Answers, Emits, Names> {
-    return new Saga(addStep(this.definition, timeStep(this.name, duration, options), options));
+    return new Saga(addStep(this.#reviewed('wait', options, WAIT), timeStep(this.name, duration, options), options));
   }
 
   /** Waits until a date, which is computed when the saga gets here. A date in the past ends the wait at once. */
@@ -201,7 +204,9 @@ export class Saga<
     date: Decide<Input, Given<Answers, NoInfer<Known>>, PointInTime>,
     options: PlacementOptions & WhenOption<Input, Answers, Known> = {},
   ): Saga<Input, Answers, Emits, Names> {
-    return new Saga(addStep(this.definition, timeStep(this.name, date, options, 'date'), options));
+    return new Saga(
+      addStep(this.#reviewed('waitUntil', options, WAIT), timeStep(this.name, date, options, 'date'), options),
+    );
   }
 
   /** Runs the steps of `then` if a condition holds, and else those of `otherwise`. */
@@ -282,6 +287,10 @@ export class Saga<
     return sagaNeeds(this.definition, contract);
   }
 
+  warnings(): string[] {
+    return this.definition.warnings ?? [];
+  }
+
   outline(): SagaOutline {
     return sagaOutline(this.definition);
   }
@@ -302,6 +311,12 @@ export class Saga<
     };
   }
 
+  /** Returns the definition with the warnings about a wait's options. The other steps refuse every unknown option. */
+  #reviewed(method: string, options: object, known: typeof WAIT): Draft {
+    const found = reviewOptions(`a ${method} of the saga ${this.name}`, options, known);
+    return { ...this.definition, warnings: [...this.warnings(), ...found] };
+  }
+
   #withTrigger(trigger: Trigger): this {
     return new Saga({ ...this.definition, triggers: [...this.definition.triggers, trigger] }) as this;
   }
@@ -313,6 +328,29 @@ function toBlock(declare: (saga: never) => unknown): Block {
     return result instanceof Saga ? result.definition : undefined;
   };
 }
+
+const OPTIONS: KnownOptions<SagaOptions<Contract, z.ZodType, never, never, never>> = {
+  input: 'plain',
+  id: 'plain',
+  started: 'plain',
+  confirmed: 'plain',
+  cancelled: 'plain',
+  inputAliases: 'plain',
+  subject: 'plain',
+  format: 'plain',
+  dormant: 'plain',
+  operatorRoutes: 'plain',
+  formerly: 'plain',
+};
+
+const WAIT: KnownOptions<PlacementOptions & { when: unknown }> = {
+  name: 'plain',
+  alongside: 'plain',
+  retired: 'plain',
+  when: 'guard',
+};
+
+const WAIT_FOR = { ...WAIT, key: 'plain', timeout: 'guard', until: 'guard', tolerated: 'plain' } as const;
 
 /**
  * Declares a saga of a service. Its steps follow as calls of its methods, such as `step` and `undo`.
@@ -344,7 +382,8 @@ export function saga<
   const plan = { steps: [], afterwards: [], undo: {} };
   const names = { name: toStoredName('saga', name, options), title: name };
   const definition = { ...options, ...names, contract, input, plan, steps: new Map(), triggers: [] } as SagaDefinition;
-  return new Saga({ ...definition, section: 'steps', last: undefined });
+  const warnings = reviewOptions(`the saga ${name}`, options, OPTIONS);
+  return new Saga({ ...definition, section: 'steps', last: undefined, warnings });
 }
 
 export function isSaga(part: { kind: string }): part is Saga {

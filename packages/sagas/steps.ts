@@ -16,6 +16,8 @@ export interface Draft extends SagaDefinition {
   last: { name: string; planned: boolean } | undefined;
   /** The repeat that the next step is part of. */
   within?: string | undefined;
+  /** What is probably a mistake in the options of the saga and of its steps. */
+  warnings?: string[];
 }
 
 const MAX_NAME_LENGTH = 48;

@@ -25,7 +25,8 @@ export function toSimulated(system: System, given: Workload | Driver | undefined
   const driver = given?.kind === 'driver' ? given : driverOf(given ?? workloadFromRoutes(system));
   const settings = readSettings(system, driver.settings ?? {});
   const findRoute = createRouter(manifest.routes);
-  return { ...system, manifest, findRoute, targets: faultTargetsOf(system, manifest), driver, settings };
+  const warnings = [...(system.warnings ?? []), ...((given?.kind === 'workload' && given.warnings) || [])];
+  return { ...system, warnings, manifest, findRoute, targets: faultTargetsOf(system, manifest), driver, settings };
 }
 
 function readSettings({ services }: System, given: Record<string, string>): Map<string, SettingValues> {

@@ -89,6 +89,8 @@ export interface ReadOptions<By extends string = string> {
   after?: string | undefined;
   /** Epoch milliseconds at which to stop waiting for `after`, if that is before the usual limit. */
   deadline?: number;
+  /** How long the gateway has waited for `after`, if it does the waiting. */
+  waitedMs?: number | undefined;
 }
 
 export interface PageOptions<By extends string = string> extends ReadOptions<By> {

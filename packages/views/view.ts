@@ -12,11 +12,20 @@ import type { Contract } from '@tradewind/messages/contract.ts';
 import { describeGuesses, withoutConversions } from '@tradewind/messages/conversions.ts';
 import { pascalCase } from '@tradewind/messages/names.ts';
 import { firstOf } from '@tradewind/declaration/tenants/tenants.ts';
+import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import type { z } from 'zod';
 import { checkDefinition } from './check-definition.ts';
 import { parkingKey } from './consumer/fold-or-park.ts';
 import { groupOf, type View, type ViewReader, type ViewTypes } from './declared-view.ts';
-import type { AnyDefinition, LookupField, SortField, TextField, TotalsOf, ViewDefinition } from './definition.ts';
+import type {
+  AnyDefinition,
+  TotalsDefinition,
+  LookupField,
+  SortField,
+  TextField,
+  TotalsOf,
+  ViewDefinition,
+} from './definition.ts';
 import { createFold } from './fold/fold.ts';
 import { indexesOf } from './indexes/indexes.ts';
 import { columnsOf } from './indexes/kinds.ts';
@@ -45,6 +54,22 @@ const viewMetrics: Part<ViewMetrics, never> = {
   create: ({ runtime }) => ({ value: new ViewMetrics(runtime) }),
 };
 
+const OPTIONS: KnownOptions<AnyDefinition> = {
+  from: 'plain',
+  row: 'plain',
+  key: 'plain',
+  by: 'plain',
+  sort: 'plain',
+  search: 'plain',
+  totals: 'plain',
+  sql: 'plain',
+  version: 'plain',
+  on: 'plain',
+  formerly: 'plain',
+};
+
+const TOTALS: KnownOptions<TotalsDefinition> = { by: 'plain', sum: 'plain' };
+
 /**
  * Declares a view: rows that are folded from events, and that `get` shows by key or as a list.
  * @throws CodedError `declaration-invalid`
@@ -65,6 +90,12 @@ export function view<
 export function view(name: string, definition: AnyDefinition): View {
   checkDefinition(name, definition);
   const { row, key, by = [], version = 1 } = definition;
+  const doubts = [
+    ...reviewOptions(`the view ${name}`, definition, OPTIONS),
+    ...Object.values(definition.totals ?? {}).flatMap((each) =>
+      reviewOptions(`a total of the view ${name}`, each, TOTALS),
+    ),
+  ];
   const fold = createFold(name, definition);
   const isPlain = (field: string) => !fold.personal.some(({ path }) => path[0] === field);
   const indexes = indexesOf(definition);
@@ -87,7 +118,10 @@ export function view(name: string, definition: AnyDefinition): View {
       personalRows: fold.personal,
       groups: [{ name: groupOf(service, declared), parks: true }],
     }),
-    warnings: () => describeGuesses([{ name: `the view ${name}`, schema: row }], fold.events.map(namedSchemaOf)),
+    warnings: () => [
+      ...doubts,
+      ...describeGuesses([{ name: `the view ${name}`, schema: row }], fold.events.map(namedSchemaOf)),
+    ],
     outline: ({ service }) => viewOutline(service, declared),
     create: (context) => createView(declared, context),
     get: (route) => withLiveRoutes(declared, readRoute(declared, route)),

@@ -132,6 +132,7 @@ async function start(
   const personalKeys = localKeysUrl(folder, env);
   const url = (name: string) => requireDatabaseUrl(withKeyStore({ databases, personalKeys }), name);
   const { logger, levels, traces, rest, runtimeOf } = await openRuntimes(options, closing, observe);
+  for (const warning of system.warnings ?? []) logger.warn({ code: 'declaration-doubtful' }, warning);
   const { groups, ...brokers } = await openSharedBrokers(url('brokers'), { logger, rest }, closing);
   const composer = new ServiceComposer({ ...brokers, databases, env: { ...env, PERSONAL_KEYS_URL: personalKeys } });
   closing.push(() => composer.close());

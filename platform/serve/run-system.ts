@@ -106,6 +106,7 @@ export async function runSystem(options: RunSystemOptions): Promise<RunningSyste
   return {
     bodies: {
       limitOf: (request) => bodies().limitOf(request),
+      unfinishedBytes: last.unfinishedBytes,
       onRefused: (...refused) => bodies().onRefused?.(...refused),
     },
     handler: stirOnWrites(

@@ -88,6 +88,7 @@ async function start(options: ServicesOptions, closing: Closing) {
     tracer: tracers.of(name),
     holder: watch.holder,
   });
+  for (const warning of system.warnings ?? []) logger.warn({ code: 'declaration-doubtful' }, warning);
   const { groups, evict, ...brokers } = await openBrokers(options, sameRun, closing);
   const settings = { ...env, PERSONAL_KEYS_URL: personalKeys };
   const isAlone = () => watch.isAlone;

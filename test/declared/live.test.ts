@@ -274,7 +274,7 @@ test('streams have limits of their own, and leave the places of other requests f
   door = openGateway({ streams: { inAll: 3, ofCaller: 2 } });
   expect((await ask('/cards/none', 'customer:ada')).status).toBe(404);
   const answers = [];
-  for (const name of ['ada', 'ada', 'ada', 'bob', 'eve']) answers.push(await ask('/cards', `customer:${name}`));
+  for (const name of ['ada', 'ada', 'ada', 'bob', 'bob']) answers.push(await ask('/cards', `customer:${name}`));
   expect(answers.map(({ status }) => status)).toEqual([200, 200, 429, 200, 503]);
   expect([answers[2]!.headers['retry-after'], answers[4]!.headers['retry-after']]).toEqual(['1', '1']);
   const plain = await ask('/cards', 'customer:ada', { accept: 'application/json', 'x-depends-on': '?' });

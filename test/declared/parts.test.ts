@@ -66,6 +66,8 @@ test.each([
   ['every bike', (options: object) => get('/bikes/{id}', bike, options)],
   ['every lending', (options: object) => get('/lendings/{id}', lending, options)],
   ['every lending', (options: object) => post('/lendings/{id}/cancel', lending.cancel, options)],
+  ['whatever the input of a lending names', (options: object) => post('/lendings', lending, options)],
+  ['whatever shed.Lend names', (options: object) => post('/loans', shed.Lend, options)],
 ])('a route by which every customer reaches %s gets a warning, unless it means it', (reach, route) => {
   const warningsWith = (options: object) => warningsIn(shedWith(route(options)));
   const roles = ['customer'];

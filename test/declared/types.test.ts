@@ -54,9 +54,11 @@ const API = `${SHED}
   const made = view('made', { from: [shed], row: rider, key: (data) => data.riderId + data.age, by: ['age'], on: { Joined: (_, data) => data } });
   const trip = saga(shed, 'trip', { input: rider.extend({ tripId: id, km: z.string().transform(Number).pipe(z.number()) }), id: 'tripId' }).wait('1s');
   const writes = service(shed, [riders, bikes, part({ create: () => ({}) }), post('/riders', shed.Join),
-    post('/trips', trip, { owner: 'riderId' }), get('/trips/{id}', trip)]);
+    post('/trips', trip, { owner: 'riderId' }), get('/trips/{id}', trip),
+    post('/juniors', shed.Join, { fixed: { age: 7 }, shows: ['age'] }), post('/laps', trip, { owner: 'riderId', takes: ['km'], fixed: { age: 7 } }),
+    get('/laps/{id}', trip, { shows: ['km'] })]);
   const lists = [get('/riders', ages), get('/riders/{riderId}', ages), get('/ages/{age}', made),
-    get('/counts', ages.totals.perAge), get('/mine/{riderId}', mine)];
+    get('/counts', ages.totals.perAge), get('/mine/{riderId}', mine), get('/names', ages, { shows: ['riderId'] })];
   const reads = service(contract('reports'), lists);
   const api = createClient<typeof writes | typeof reads>({ url: '' });
 `;
@@ -71,6 +73,13 @@ const RUNNING: Record<string, string> = {
       if (id === '') return [counts.items[0]!.count, sorted.items[0]!.age, (await api.get('/mine/{riderId}', { riderId: 'a' })).age];
       for await (const { items } of api.watch('/ages/{age}', { age: 7, limit: 1 })) return items.map(({ age }) => age);
       return outcome ? [input.km] : [(await api.get('/riders/{riderId}', { riderId: 'a' })).age];
+    }
+    export default system('k', { services: [writes, reads] });`,
+  'a client of routes that choose their fields': `${API}
+    export async function use(): Promise<unknown[]> {
+      const { id } = await api.post('/laps', { km: '1' });
+      const [joined] = (await api.post('/juniors', { riderId: 'a' })).events;
+      return [(await api.get('/laps/{id}', { id })).input.km, (await api.get('/names')).items[0]!.riderId, joined?.type === 'Joined' && joined.data.age];
     }
     export default system('k', { services: [writes, reads] });`,
   'lists of routes and of services that grow, or depend on a condition': `${SHED}
@@ -159,6 +168,15 @@ const MISTAKES: Record<string, [source: string, says: string]> = {
   ],
   'a call without the parameter of its path': [callWith(`api.get('/riders/{riderId}', {})`), `'riderId' is missing`],
   'a filter that the view lacks': [callWith(`api.get('/riders', { riderId: 'a' })`), `'riderId' does not exist`],
+  'a field that the route fixes': [callWith(`api.post('/juniors', { riderId: 'a', age: 1 })`), `'age' does not exist`],
+  'a field that the route does not take': [
+    callWith(`api.post('/laps', { km: '1', tripId: 'a' })`),
+    `'tripId' does not exist`,
+  ],
+  'a field that the route does not show': [
+    callWith(`api.get('/names').then(({ items }) => items[0]!.age)`),
+    `'age' does not exist`,
+  ],
   'a body without one of its fields': [callWith(`api.post('/trips', { km: '1' })`), `'age' is missing`],
   'a field as the schema returns it, not as it takes it': [
     callWith(`api.post('/trips', { age: 1, km: 1 })`),

@@ -39,6 +39,7 @@ test.each<[string, object, Partial<ClaimMapping>, object | undefined]>([
   expect(callerFromClaims(payload, { ...defaultClaims, ...settings })).toEqual(caller);
 });
 
+const unbound = { ...ann, byOmission: true };
 const venues = { tenants: true, roles: ['organiser', 'usher'] };
 
 test.each<[string, object, object | undefined]>([
@@ -46,7 +47,7 @@ test.each<[string, object, object | undefined]>([
   ['a whole number', { tenant: 0 }, { ...ann, tenant: '0' }],
   ['a text that is no id', { tenant: 'a/b;roles=x' }, { ...ann, tenant: '_.a.2Fb.3Broles.3Dx' }],
   ["another tenant's encoded name", { tenant: '_.a.2Fb' }, { ...ann, tenant: '_._.2Ea.2E2Fb' }],
-  ['absent', {}, ann],
+  ['absent', {}, unbound],
 ])('a tenant claim may be %s', (_, claims, caller) => {
   expect(callerFromClaims({ sub: 'ann', role: 'operator', ...claims }, defaultClaims, venues)).toEqual(caller);
 });
@@ -62,11 +63,11 @@ test.each<[string, unknown, object | undefined]>([
   ['/org/id', [{ id: 'north' }], undefined],
   ['/org/id', 'north', undefined],
   ['/org/id', null, undefined],
-  ['/org/id', {}, ann],
-  ['/org/id', undefined, ann],
+  ['/org/id', {}, unbound],
+  ['/org/id', undefined, unbound],
   ['/org/0', 'north', undefined],
   ['/org/0', ['north'], { ...ann, tenant: 'north' }],
-  ['/org/0', [], ann],
+  ['/org/0', [], unbound],
 ])('the tenant at %s in %j is absent only if the claim has the shape of the pointer', (tenant, org, caller) => {
   expect(callerFromClaims({ sub: 'ann', role: 'operator', org }, { ...defaultClaims, tenant }, venues)).toEqual(caller);
 });
@@ -81,11 +82,34 @@ test('the tenant comes from the configured claim alone, and only in a system wit
 test.each<[unknown, object | undefined]>([
   ['organiser', { ...ada, roles: ['organiser'] }],
   [['usher', 'admin', 'customer'], { ...ada, roles: ['customer', 'usher'] }],
-  [['organiser', 'operator'], { role: 'operator', name: 'ada', roles: ['operator', 'organiser'] }],
-  [['organiser', 'tradewind-listener'], { role: 'listener', name: 'ada' }],
+  [['organiser', 'operator'], { role: 'operator', name: 'ada', roles: ['operator', 'organiser'], byOmission: true }],
+  [['organiser', 'tradewind-listener'], { role: 'listener', name: 'ada', byOmission: true }],
   [['customer', 'service'], ada],
   ['Organiser', undefined],
   ['organiser usher', undefined],
 ])('the role claim %j gives only roles that the system knows', (role, caller) => {
   expect(callerFromClaims({ sub: 'ada', role }, defaultClaims, venues)).toEqual(caller);
+});
+
+test.each<[object, object | undefined]>([
+  [{ role: 'operator' }, undefined],
+  [{ role: 'operator', tennant: 'north' }, undefined],
+  [{ role: 'tradewind-listener' }, undefined],
+  [{ role: 'operator', tradewind_all_tenants: 'true' }, undefined],
+  [{ role: ['operator', 'platform'] }, ann],
+  [{ role: 'operator', tradewind_all_tenants: true }, ann],
+  [
+    { role: ['operator', 'platform'], tenant: 'north' },
+    { ...ann, tenant: 'north' },
+  ],
+  [{ role: ['customer', 'platform'] }, { role: 'customer', customerId: 'ann' }],
+  [{ role: 'platform' }, undefined],
+])('where reaching all tenants takes a role, %j is %j', (claims, caller) => {
+  expect(callerFromClaims({ sub: 'ann', ...claims }, defaultClaims, { ...venues, platformRole: 'platform' })).toEqual(
+    caller,
+  );
+});
+
+test('the role for all tenants is not asked of a system without tenants', () => {
+  expect(callerFromClaims({ sub: 'ann', role: 'operator' }, defaultClaims, { platformRole: 'platform' })).toEqual(ann);
 });

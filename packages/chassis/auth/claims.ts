@@ -19,9 +19,14 @@ export interface ClaimMapping {
 export interface DeclaredCallers {
   roles?: readonly string[] | undefined;
   tenants?: unknown;
+  /** The role that an operator or a listener needs as well to reach all tenants. */
+  platformRole?: string | undefined;
 }
 
 export const TENANT_CLAIM = 'tenant';
+
+/** The claim by which the platform's own issuer lets its operators and listeners reach all tenants. */
+export const ALL_TENANTS_CLAIM = 'tradewind_all_tenants';
 
 /** The role has a prefix, since an identity provider may already give the role `listener` to people who must not read the log. */
 export const LISTENER_ROLE = 'tradewind-listener';
@@ -31,13 +36,28 @@ export const defaultClaims: ClaimMapping = { id: 'sub', role: 'role', customer: 
 /**
  * Derives the caller from a token's claims. Of several roles, `operator` wins over `listener`, and `listener` over
  * `customer` and the system's own. The result is undefined if a claim is missing, has no known role, or names a tenant
- * that cannot be read.
+ * that cannot be read, and for a token that would reach all tenants without the system's `platformRole`.
  */
 export function callerFromClaims(
   payload: object,
   mapping: ClaimMapping,
   declared: DeclaredCallers = {},
 ): Caller | undefined {
+  const caller = readCaller(payload, mapping, declared);
+  if (!caller || !lacksPlatformRole(payload, mapping, declared)) return caller;
+  return declared.platformRole === undefined ? { ...caller, byOmission: true } : undefined;
+}
+
+/** Whether a token would reach all tenants only because it names none. */
+export function lacksPlatformRole(payload: object, mapping: ClaimMapping, declared: DeclaredCallers = {}): boolean {
+  const caller = declared.tenants ? readCaller(payload, mapping, declared) : undefined;
+  if (!caller || caller.role === 'customer' || caller.tenant !== undefined) return false;
+  const { platformRole } = declared;
+  const hasRole = platformRole !== undefined && [findClaim(payload, mapping.role)].flat().includes(platformRole);
+  return !hasRole && findClaim(payload, ALL_TENANTS_CLAIM) !== true;
+}
+
+function readCaller(payload: object, mapping: ClaimMapping, declared: DeclaredCallers): Caller | undefined {
   const subject = findClaim(payload, mapping.id);
   const tenant = declared.tenants ? readTenant(payload, mapping.tenant ?? TENANT_CLAIM) : {};
   if (!isSubject(subject) || !tenant) return undefined;

@@ -16,6 +16,8 @@ export interface RequestLine {
 /** Tells a server how large the body of each request may be, and learns of the requests that no handler gets. */
 export interface BodyRules {
   limitOf(request: RequestLine): number;
+  /** The most bytes that the server holds of all bodies that have not arrived in full. Default 64 MB. */
+  unfinishedBytes?: number | undefined;
   /** Is called when the server refuses a request for its body. */
   onRefused?(request: RequestLine, problem: Problem): void;
 }

@@ -30,6 +30,8 @@ export interface HttpRequest {
   signal?: AbortSignal;
   /** Requests of a lower priority are refused first when there are too many. Default 0. */
   priority?: number;
+  /** Set if the request's caller has less in flight than others. It may then exceed a fixed limit by a reserve. */
+  isWithinShare?: boolean;
   /** Whether a large response may be streamed as `rest`. The caller must then read or cancel that stream. */
   acceptsRest?: boolean;
 }

@@ -22,6 +22,8 @@ export interface Membership {
   tenant?: string;
   /** All roles of a caller who has some of the system's own. Other callers have their `role` alone. */
   roles?: readonly string[];
+  /** Set at the gateway if the caller reaches all tenants only because their token names none. */
+  byOmission?: true;
 }
 
 export type Role = Caller['role'];

@@ -11,7 +11,7 @@ import {
   type JSONWebKeySet,
   type JWK,
 } from 'jose';
-import { LISTENER_ROLE } from '../auth/claims.ts';
+import { ALL_TENANTS_CLAIM, LISTENER_ROLE } from '../auth/claims.ts';
 import { tokenErrors, type TokenClaims } from '../auth/token-verifier.ts';
 import type { Clock } from '../clock.ts';
 
@@ -91,7 +91,7 @@ async function createIssuer(
     jwks: { keys: [...new Map(published.map((each) => [each.kid, each])).values()] },
     issue(subject, ttlMs = 3_600_000) {
       const now = Math.floor(clock.now() / 1000);
-      return new SignJWT({ ...claimsOf(subject), ...tenantField(subject.tenant) })
+      return new SignJWT({ ...claimsOf(subject), ...reachOf(subject) })
         .setProtectedHeader({ alg: ALGORITHM, kid })
         .setIssuer(issuer)
         .setAudience(audience)
@@ -111,6 +111,12 @@ function claimsOf(subject: TokenSubject): TokenClaims {
   if ('customer' in subject) return { sub: subject.customer, role: subject.roles ?? 'customer' };
   if ('listener' in subject) return { sub: subject.listener, role: LISTENER_ROLE };
   return { sub: subject.operator, role: 'operator', ...(subject.actor && { act: { sub: subject.actor } }) };
+}
+
+function reachOf(subject: TokenSubject): object {
+  return subject.tenant !== undefined || 'customer' in subject
+    ? tenantField(subject.tenant)
+    : { [ALL_TENANTS_CLAIM]: true };
 }
 
 function requireEd25519(key: JWK): JWK {

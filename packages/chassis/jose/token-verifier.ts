@@ -4,6 +4,8 @@ import {
   callerFromClaims,
   defaultClaims,
   isForAudience,
+  lacksPlatformRole,
+  TENANT_CLAIM,
   type ClaimMapping,
   type DeclaredCallers,
 } from '../auth/claims.ts';
@@ -104,8 +106,10 @@ function requireAudience(payload: JWTPayload, claim: string, audiences: string[]
 
 function requireCaller(payload: JWTPayload, claims: ClaimMapping, declared?: DeclaredCallers): Caller {
   const caller = callerFromClaims(payload, claims, declared);
-  if (!caller) throw tokenInvalid('claims');
-  return caller;
+  if (caller) return caller;
+  if (!lacksPlatformRole(payload, claims, declared)) throw tokenInvalid('claims');
+  const message = `The token names no tenant in the claim \`${claims.tenant ?? TENANT_CLAIM}\`, and lacks the role that reaches all tenants.`;
+  throw tokenErrors.error('token-invalid', message, { details: { reason: 'claims' } });
 }
 
 function evictOldest(believed: Map<string, unknown>): void {

@@ -3,8 +3,9 @@ import type { ProblemKinds } from '@tradewind/chassis/http/problem.ts';
 import type { Route } from '@tradewind/chassis/http/route.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { pascalCase } from '@tradewind/messages/names.ts';
+import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import type { RequestHandler } from 'express';
-import type { Needs, Part, PartContext } from '../part.ts';
+import { NEEDS, type Needs, type Part, type PartContext } from '../part.ts';
 import { toRouteSpec, type RouteOptions } from '../routes/route.ts';
 
 export { callerOf } from '@tradewind/chassis/http/express/serve-in-memory.ts';
@@ -18,6 +19,16 @@ interface RouterOptions extends Omit<RouteOptions, 'owner' | 'shared'>, Needs {
   /** The codes of the `Problem`s and `Refusal`s that the router throws, besides the general ones. */
   problems?: ProblemKinds;
 }
+
+const OPTIONS: KnownOptions<RouterOptions> = {
+  ...NEEDS,
+  roles: 'guard',
+  tenanted: 'plain',
+  summary: 'plain',
+  bodyLimit: 'plain',
+  uses: 'plain',
+  problems: 'plain',
+};
 
 type CreateRouter = (context: PartContext) => RequestHandler;
 
@@ -39,12 +50,15 @@ export function router(path: string, create: CreateRouter, options: RouterOption
   } = options;
   const { params, roles } = toRouteSpec('get', path, given ? { roles: given } : {});
   if (params.length > 0) refuseDeclaration(`the path of the router ${path} has a parameter: move it into the router`);
-  if ('owner' in options) refuseDeclaration(`the router ${path} can have no owner: check callerOf(request) in it`);
+  const doubts = reviewOptions(`the router ${path}`, options, { ...OPTIONS, owner: 'guard', allow: 'guard' });
+  const unkept = ['owner', 'allow'].find((guard) => guard in options);
+  if (unkept) refuseDeclaration(`the router ${path} can have no ${unkept}: check callerOf(request) in it`);
   return {
     kind: 'router',
     name: path,
     uses,
     needs: () => needs,
+    warnings: () => doubts,
     create(context) {
       const created = create(context);
       if (typeof created !== 'function') refuseDeclaration(`the router ${path} must return an express.Router()`);

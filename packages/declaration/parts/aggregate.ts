@@ -1,6 +1,7 @@
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { nameOf, type CommandType, type Contract, type DataOf, type EventIn } from '@tradewind/messages/contract.ts';
 import { checkName, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import { AggregateExecutor, type AggregateRules } from '../runtime/commands/aggregate-executor.ts';
 import { guard } from '../runtime/commands/guard.ts';
 import type { Decided, NamesIn } from '../commands/own-events.ts';
@@ -80,6 +81,15 @@ export interface Aggregate<
   readonly types?: { state: State; decides: Decides };
 }
 
+const OPTIONS: KnownOptions<AggregateDefinition<Contract, unknown, unknown>> = {
+  id: 'plain',
+  initial: 'plain',
+  decide: 'plain',
+  evolve: 'plain',
+  snapshots: 'plain',
+  formerly: 'plain',
+};
+
 /**
  * Declares an event-sourced aggregate, as pure functions. Each instance has the stream `NAME-ID`.
  * @throws CodedError `declaration-invalid`
@@ -95,6 +105,7 @@ export function aggregate<
   definition: AggregateDefinition<C, State, D, Id>,
 ): Aggregate<Emitted<D>, C, State, keyof D & string> {
   checkName('an aggregate', name);
+  const doubts = reviewOptions(`the aggregate ${name}`, definition, OPTIONS);
   const storedAs = toStoredName('aggregate', name, definition);
   const rules = { ...definition, name, storedAs } as AggregateRules;
   const commands = Object.keys(rules.decide).map(
@@ -116,7 +127,7 @@ export function aggregate<
     commands,
     uses: [guard],
     needs: () => ({ handles: commands, streams: storedAs }),
-    warnings: () => warningsOf(contract, rules),
+    warnings: () => [...doubts, ...warningsOf(contract, rules)],
     create(context) {
       const value = new AggregateExecutor(rules, context);
       const start = context.use(guard).register(commands, value);

@@ -3,6 +3,7 @@ import { inTenant } from '@tradewind/chassis/tenant.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import type { CommandType } from '@tradewind/messages/contract.ts';
 import type { Envelope, Lineage } from '@tradewind/messages/envelope.ts';
+import { reviewOptions } from '@tradewind/messages/options.ts';
 import { commandHandler } from '@tradewind/tasks/command-handler.ts';
 import type { Consumer, Delivery } from '@tradewind/tasks/port.ts';
 import { tenantField } from '@tradewind/messages/tenant.ts';
@@ -39,12 +40,13 @@ type Handle<Command extends CommandType> = (
  */
 export function handler<Command extends CommandType>(
   commands: readonly Command[],
-  { uses = [], create }: { uses?: readonly Part[]; create(context: PartContext): Handle<Command> },
+  { uses = [], create, ...others }: { uses?: readonly Part[]; create(context: PartContext): Handle<Command> },
 ): Part<undefined> {
   return {
     kind: 'handler',
     uses: [commandSettings, ...uses],
     needs: () => ({ handles: commands }),
+    warnings: () => reviewOptions('a handler', others, { uses: 'plain', create: 'plain' }),
     create(context) {
       const handle = create(context);
       return {

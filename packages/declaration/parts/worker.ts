@@ -5,12 +5,13 @@ import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { toMilliseconds, type Duration } from '@tradewind/messages/duration.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
 import { kebabCase } from '@tradewind/messages/names.ts';
+import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import { guard, type Executor } from '../runtime/commands/guard.ts';
 import { checkEvents, EventWriter, type Decided, type NamesIn } from '../commands/own-events.ts';
 import type { Part, PartContext } from '../part.ts';
 import { firstOf } from '../tenants/tenants.ts';
 import { Limiter } from '../runtime/workers/limiter.ts';
-import { checkLimits, type Limits } from '../runtime/workers/limits.ts';
+import { checkLimits, type Bounds, type Limits } from '../runtime/workers/limits.ts';
 import { toRetryPolicy, type Retries } from '../runtime/workers/retries.ts';
 import { commandSettings } from './handler.ts';
 
@@ -43,17 +44,31 @@ interface WorkerDefinition<Command extends CommandType, Result> {
   run(command: DataOf<Command>, context: WorkContext): Result;
 }
 
+const OPTIONS: KnownOptions<WorkerDefinition<CommandType, unknown>> = {
+  uses: 'plain',
+  deadline: 'guard',
+  limits: 'guard',
+  retries: 'plain',
+  run: 'plain',
+};
+
+const BOUNDS: KnownOptions<Bounds> = { atOnce: 'guard', perSecond: 'guard' };
+
+const RETRIES: KnownOptions<Retries> = { attempts: 'plain', wait: 'plain', maxWait: 'plain' };
+
 /**
  * Declares a worker: the handler of a command that has external effects through a port. Its events go to the stream
  * `COMMAND:SAGA-ID`.
  */
 export function worker<Command extends CommandType, Result extends Worked | Promise<Worked>>(
   command: Command,
-  { uses = [], deadline, limits, retries, run }: WorkerDefinition<Command, Result>,
+  definition: WorkerDefinition<Command, Result>,
 ): Part<undefined, NamesIn<Awaited<Result>>> {
+  const { uses = [], deadline, limits, retries, run } = definition;
   if (command?.kind !== 'command' || typeof run !== 'function')
     refuseDeclaration('a worker needs a command of a contract first, then an object with the function run');
   const name = kebabCase(command.type);
+  const doubts = reviewWorker(`the worker ${name}`, definition);
   const storedAs = kebabCase(command.formerly ?? command.type);
   const deadlineMs =
     deadline === undefined ? undefined : toMilliseconds(deadline, `the deadline of the worker ${name}`);
@@ -65,13 +80,15 @@ export function worker<Command extends CommandType, Result extends Worked | Prom
     storedAs,
     uses: [guard, commandSettings, ...uses],
     needs: () => ({ handles: [command] }),
+    warnings: () => doubts,
     create(context) {
       const { contract, runtime, http, use } = context;
       const { calls } = use(guard);
+      const hasTenants = context.tenants !== undefined;
       calls.add(command.queue);
       const limited = keyOf && {
         limiter: new Limiter(context, { worker: command.queue, limits, prefetch: use(commandSettings).PREFETCH }),
-        keyOf: ({ data }: Named, { tenant }: Lineage) => keyOf(data, tenant),
+        keyOf: ({ data }: Named, { tenant }: Lineage) => keyOf(data, tenant, hasTenants),
       };
       const executor: Executor = {
         actsOutside: true,
@@ -81,7 +98,8 @@ export function worker<Command extends CommandType, Result extends Worked | Prom
         async execute({ data }, { lineage, undoes, onLateEnd }) {
           const { correlationid, causationid: key, tenant = firstOf(context.tenants) } = lineage;
           const noteEnd =
-            keyOf && context.watchCall?.({ worker: command.queue, limits, key: keyOf(data, lineage.tenant) });
+            keyOf &&
+            context.watchCall?.({ worker: command.queue, limits, key: keyOf(data, lineage.tenant, hasTenants) });
           try {
             const decided = await calls.run(
               { worker: command.queue, lineage, deadlineMs, onLateEnd },
@@ -103,6 +121,16 @@ export function worker<Command extends CommandType, Result extends Worked | Prom
       return { start: use(guard).register([command], executor) };
     },
   };
+}
+
+function reviewWorker(subject: string, definition: { limits?: { each?: unknown }; retries?: unknown }): string[] {
+  const { limits, retries } = definition;
+  return [
+    ...reviewOptions(subject, definition, OPTIONS),
+    ...reviewOptions(`limits of ${subject}`, limits, { ...BOUNDS, each: 'guard' }),
+    ...reviewOptions(`limits.each of ${subject}`, limits?.each, { ...BOUNDS, by: 'plain' }),
+    ...reviewOptions(`retries of ${subject}`, retries, RETRIES),
+  ];
 }
 
 /** The delays of a queue grow with each wait for a limit, so a worker with limits always counts its failures itself. */

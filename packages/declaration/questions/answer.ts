@@ -1,6 +1,7 @@
 import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
 import { nameOf, type Contract } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { reviewOptions } from '@tradewind/messages/options.ts';
 import type { QuestionType } from '@tradewind/messages/question.ts';
 import { z } from 'zod';
 import { readStreamId } from '../commands/stream-id.ts';
@@ -40,12 +41,17 @@ export function answer(
   fromState?: FromState,
 ): Part<undefined> {
   if (asked?.kind !== 'question') refuseDeclaration('answer needs a question of a contract first');
-  const { uses = [], run } = source && 'kind' in source ? fromAggregate(asked, source, fromState) : { ...source };
+  const {
+    uses = [],
+    run,
+    ...others
+  } = source && 'kind' in source ? fromAggregate(asked, source, fromState) : { ...source };
   if (typeof run !== 'function') refuseSource(asked);
   return {
     kind: 'answer',
     uses,
     needs: () => ({ answers: [asked] }),
+    warnings: () => reviewOptions(`the answer to ${nameOf(asked)}`, others, { uses: 'plain', run: 'plain' }),
     create: ({ use, runtime }) => ({ routes: [routeOf(asked, (question) => run(question, { use, runtime }))] }),
   };
 }

@@ -4,6 +4,7 @@ import { currentTenant } from '@tradewind/chassis/tenant.ts';
 import { nameOf } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { toMilliseconds, type Duration } from '@tradewind/messages/duration.ts';
+import { reviewOptions } from '@tradewind/messages/options.ts';
 import type { QuestionType } from '@tradewind/messages/question.ts';
 import { tenantField } from '@tradewind/messages/tenant.ts';
 import { z } from 'zod';
@@ -20,7 +21,7 @@ import { pathOf, readAnswer } from './protocol.ts';
  */
 export function ask<Question, Answer>(
   asked: QuestionType<Question, Answer>,
-  { timeout = '5s' }: { timeout?: Duration } = {},
+  { timeout = '5s', ...others }: { timeout?: Duration } = {},
 ): Part<(question: Question) => Promise<Answer>, never> {
   if (asked?.kind !== 'question') refuseDeclaration('ask needs a question of a contract, as in ask(shows.Price)');
   const timeoutMs = toMilliseconds(timeout, `the timeout of the question ${nameOf(asked)}`);
@@ -30,6 +31,7 @@ export function ask<Question, Answer>(
       if (service === asked.service) refuseDeclaration(`${service} asks its own ${asked.type}: use what answers it`);
       return { asks: [asked], calls: [{ service: asked.service }] };
     },
+    warnings: () => reviewOptions(`the question ${nameOf(asked)}`, others, { timeout: 'plain' }),
     create: (context) => ({ value: (question) => send(context, asked, question, timeoutMs) }),
   };
 }

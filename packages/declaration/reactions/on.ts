@@ -1,10 +1,12 @@
 import { nameOf, type CommandType, type DataOf, type EventType, type Named } from '@tradewind/messages/contract.ts';
 import { checkName, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { commandExchange, kebabCase, pascalCase } from '@tradewind/messages/names.ts';
+import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import type { Decided, NamesIn } from '../commands/own-events.ts';
 import type { Part } from '../part.ts';
 import { worker, type WorkContext } from '../parts/worker.ts';
 import { hasOwnQueue } from '../service.ts';
+import { withWarnings } from '../with-warnings.ts';
 import { Reaction } from './reaction.ts';
 
 /** A default name joins the names of two messages. */
@@ -46,6 +48,8 @@ interface On<Data> {
   ): Part<undefined, NamesIn<Awaited<Result>>>;
 }
 
+const OPTIONS: KnownOptions<ReactionOptions> = { name: 'plain', from: 'plain' };
+
 /**
  * Declares a reaction to an event, which has one effect for each occurrence.
  * @throws CodedError `declaration-invalid`
@@ -58,19 +62,23 @@ export function on<Event extends EventType>(event: Event, options: ReactionOptio
   if (options.name !== undefined) checkName(subject, options.name, MAX_NAME_LENGTH);
   const nameBy = (...messages: (EventType | CommandType)[]) =>
     options.name ?? messages.map(({ type, formerly = type }) => kebabCase(formerly)).join('-');
+  const doubts = reviewOptions(subject, options, OPTIONS);
   const same = (data: unknown) => data;
   return {
     send(command, ...[toData = same]) {
       if (command?.kind !== 'command' || !hasOwnQueue(command) || typeof toData !== 'function')
         refuseDeclaration(`${subject} needs a command that has a queue, and then a function that makes its data`);
-      return new Reaction<never>({ name: nameBy(event, command), event, from, commandIn: () => command, toData });
+      return withWarnings(
+        new Reaction<never>({ name: nameBy(event, command), event, from, commandIn: () => command, toData }),
+        doubts,
+      );
     },
     run(run, workerOptions) {
       if (typeof run !== 'function') refuseDeclaration(`${subject} needs a function to run, and then its options`);
       const name = nameBy(event);
       const commandIn = (service: string) => commandFor(event, service, name);
       const own = inAnyService((service) => worker(commandIn(service), { ...workerOptions, run }));
-      return new Reaction({ name, event, from, commandIn, toData: same, worker: own });
+      return withWarnings(new Reaction({ name, event, from, commandIn, toData: same, worker: own }), doubts);
     },
   };
 }

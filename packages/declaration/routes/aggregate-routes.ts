@@ -6,7 +6,7 @@ import type { StoredResponse } from '@tradewind/event-store/port.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
-import { nameOf, type CommandType } from '@tradewind/messages/contract.ts';
+import { nameOf, type CommandType, type Named } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { pascalCase } from '@tradewind/messages/names.ts';
 import { unscopedId } from '@tradewind/messages/tenant.ts';
@@ -17,6 +17,7 @@ import { STREAMS } from '../runtime/live/protocol.ts';
 import type { Part, PartContext } from '../part.ts';
 import { toShownState } from '../runtime/state/snapshot.ts';
 import { checkOwner, warnOfSharedData, type RouteSpec } from './route.ts';
+import { checkShown, shownSchema, toShown } from './shown-fields.ts';
 import {
   answerRefusals,
   checkAllowed,
@@ -52,12 +53,16 @@ export function readAggregateRoute(aggregate: AggregatePart, route: RouteSpec): 
   const { name, id: idField } = aggregate.rules;
   const param = idParam(route);
   checkOwner(route, ...ownedFieldsOf(aggregate.rules));
+  const fields = Object.keys(aggregate.rules.initial ?? {});
+  checkShown(route, fields, `the initial state of a ${name}`);
+  const shown = shownSchema(route, Object.fromEntries(fields.map((field) => [field, z.unknown().optional()])));
+  const schema = shown ? stateSchema.extend({ state: shown }) : stateSchema;
   const create = (context: PartContext) =>
     defineRoute({
       ...describeRoute(context, route, `The state of a ${name}.`),
       method: 'GET',
       params: param.schema,
-      responses: { 200: { description: `The ${name}.`, schema: stateSchema } },
+      responses: { 200: { description: `The ${name}.`, schema } },
       problems: ['aggregate-unknown'],
       async handle({ params, caller }) {
         const id = param.read(params);
@@ -65,7 +70,7 @@ export function readAggregateRoute(aggregate: AggregatePart, route: RouteSpec): 
         dependOn(() => [stream]);
         if (version === 0 || !isOwnedBy(caller, route, { ...asRecord(state), [idField]: id })) throw unknown(name);
         if (!isAllowed(caller, route, state)) throw unknown(name);
-        return { status: 200, body: { id, version, state: toShownState(state) } };
+        return { status: 200, body: { id, version, state: toShown(route, toShownState(state)) } };
       },
     });
   return {
@@ -81,12 +86,14 @@ export function commandRoute(command: CommandType, route: RouteSpec): Part<undef
   return {
     kind: 'route',
     serves: { action: 'send', target: command, route },
+    warnings: () => warnOfSharedData(route, `whatever ${nameOf(command)} names`, 'POST'),
     create(context) {
       const aggregate = findAggregate(context, command, route);
       const reader = new WriteRequest(command.definition.schema, route, aggregate.rules.id);
       checkOwner(route, ...ownedFieldsOf(aggregate.rules));
+      checkShown(route, eventFieldsOf(context), `an event of ${context.contract.service}`);
       const responses = new IdempotentResponses(context.store);
-      const remake = remakeResponse(context);
+      const remake = remakeResponse(context, route);
       const handle = (request: RouteRequest) => {
         const key = requireIdempotencyKey(request);
         const { id, data } = reader.read(request, context.runtime.random);
@@ -144,7 +151,7 @@ async function decideAndAppend(
       service: context.contract.service,
       version: before.version + events.length,
     });
-    const response = { status: 200, body: { id: unscopedId(id), after, events } };
+    const response = { status: 200, body: { id: unscopedId(id), after, events: toShownEvents(route, events) } };
     await context.store.append([write], { response: keep(response) });
     committed?.();
     return response;
@@ -154,16 +161,29 @@ async function decideAndAppend(
   return response;
 }
 
-function remakeResponse({ contract }: PartContext): RemakeResponse {
+function remakeResponse({ contract }: PartContext, route: RouteSpec): RemakeResponse {
   const decoder = new Decoder(Object.values(contract.events));
   return ({ events, ...written }) => ({
     status: 200,
     body: {
       id: unscopedId(events[0].partitionkey),
       after: encodeWrite({ service: contract.service, ...written }),
-      events: events.map((event) => decoder.decode(event)),
+      events: toShownEvents(
+        route,
+        events.map((event) => decoder.decode(event)),
+      ),
     },
   });
+}
+
+function toShownEvents(route: RouteSpec, events: readonly Named[]): readonly Named[] {
+  return route.shows ? events.map(({ type, data }) => ({ type, data: toShown(route, data) })) : events;
+}
+
+function eventFieldsOf({ contract }: PartContext): string[] {
+  return Object.values(contract.events).flatMap(({ definition }) =>
+    Object.keys(asRecord(definition.schema)['shape'] ?? {}),
+  );
 }
 
 function ownedFieldsOf({ name, id, initial }: AggregateRules): [fields: string[], what: string] {

@@ -1,17 +1,25 @@
 /** What the typed client needs to know of a declared route. */
-export interface Endpoint<Target = unknown, Owner = unknown> {
+export interface Endpoint<Target = unknown, Owner = unknown, Fields = unknown> {
   target: Target;
   /** The option `owner`; never for a route without one. */
   owner: Owner;
+  fields: Fields;
+}
+
+/** The fields that a route takes, fixes and shows. `string` stands for all, and `never` for none. */
+export interface Chosen<Takes = string, Fixed = never, Shows = string> {
+  takes: Takes;
+  fixed: Fixed;
+  shows: Shows;
 }
 
 /**
  * A phantom field that is never set, named like `GET /rooms`. Since it is optional and has the route's own name, routes
  * and services with different ones can still be assigned to each other.
  */
-export type Offering<Name extends string, Path extends string, Target, Owner> = string extends Path
+export type Offering<Name extends string, Path extends string, Target, Owner, Fields = Chosen> = string extends Path
   ? unknown
-  : { readonly [Key in `${Name} ${Path}`]?: Endpoint<Target, Owner> };
+  : { readonly [Key in `${Name} ${Path}`]?: Endpoint<Target, Owner, Fields> };
 
 /** The names of the phantom fields in a union of routes or services. */
 export type EndpointName<Of> = Of extends unknown ? Extract<keyof Of, `${'GET' | 'POST'} /${string}`> : never;

@@ -1,3 +1,4 @@
+import { LISTENER_ROLE, type DeclaredCallers } from '@tradewind/chassis/auth/claims.ts';
 import { ROLE_NAME } from '@tradewind/chassis/http/caller.ts';
 import type { Role, Route } from '@tradewind/chassis/http/route.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
@@ -25,4 +26,13 @@ export function checkRoles(system: string, own: readonly string[], routes: reado
     const known = ['customer', 'operator', ...own].join(', ');
     refuseDeclaration(`${path} has the role ${unknown}, and there are ${known}: add it to the roles of ${system}`);
   }
+}
+
+/** @throws CodedError `declaration-invalid` unless the option `platformRole` is absent, or a role of its own. */
+export function checkPlatformRole(system: string, { platformRole: role, roles = [] }: DeclaredCallers): void {
+  if (role === undefined) return;
+  if (typeof role !== 'string' || !ROLE_NAME.test(role))
+    refuseDeclaration(`the platformRole of ${system} must be a name of up to 64 letters, digits and _ . : / -`);
+  if ([BUILT_IN_ROLES, LISTENER_ROLE, roles].flat().includes(role))
+    refuseDeclaration(`users of one tenant have the role ${role}, so it cannot be the platformRole of ${system}`);
 }

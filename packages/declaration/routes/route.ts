@@ -1,9 +1,11 @@
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { pascalCase } from '@tradewind/messages/names.ts';
+import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import type { Part } from '../part.ts';
-import type { Offering } from './endpoint.ts';
+import { withWarnings } from '../with-warnings.ts';
+import type { Chosen, Offering } from './endpoint.ts';
 import { BUILT_IN_ROLES } from './roles.ts';
-import type { RouteOptions, RouteSpec, RuledOptions } from './spec.ts';
+import type { FieldOptions, RouteOptions, RouteSpec, RuledOptions } from './spec.ts';
 
 export type { RouteOptions, RouteSpec };
 
@@ -25,14 +27,58 @@ export type Emitting<Emits extends string> = Pick<Part<unknown, Emits>, 'emits'>
 export type RouteTo<Emits extends string> = Part<unknown, string extends Emits ? never : Emits>;
 
 /** Declares a `GET` of a view, an aggregate or a saga. */
-export function get<Emits extends string = never, Thing = unknown, Path extends string = string, Target = unknown>(
+export function get<
+  Emits extends string = never,
+  Thing = unknown,
+  Path extends string = string,
+  Target = unknown,
+  Shows extends string = string,
+>(
   path: Path,
   target: Target & Readable<Thing> & Emitting<Emits>,
-  options?: RuledOptions<NoInfer<Thing>, undefined>,
-): RouteTo<Emits> & Offering<'GET', Path, Target, never>;
+  options?: RuledOptions<NoInfer<Thing>, undefined> & Pick<FieldOptions<never, never, Shows>, 'shows'>,
+): RouteTo<Emits> & Offering<'GET', Path, Target, never, Chosen<string, never, Shows>>;
 export function get(path: string, target: Readable, options: RouteOptions = {}): Part {
   if (typeof target?.get !== 'function') refuseDeclaration(`GET ${path} needs a view, an aggregate or a saga to show`);
-  return target.get(toTenantedSpec('get', path, options));
+  return declareRoute('get', path, options, (route) => target.get(route));
+}
+
+const OPTIONS: KnownOptions<RuledOptions<never> & FieldOptions> = {
+  roles: 'guard',
+  owner: 'guard',
+  allow: 'guard',
+  takes: 'guard',
+  fixed: 'guard',
+  shows: 'guard',
+  shared: 'plain',
+  summary: 'plain',
+  bodyLimit: 'plain',
+};
+
+/**
+ * Checks the options of a `get` or a `post`, and lets its target make the part.
+ * @throws CodedError `declaration-invalid`
+ */
+export function declareRoute(
+  verb: 'get' | 'post',
+  path: string,
+  options: RouteOptions & FieldOptions,
+  toPart: (route: RouteSpec) => Part,
+): Part {
+  const subject = `${verb.toUpperCase()} ${path}`;
+  const doubts = reviewOptions(subject, options, OPTIONS);
+  const { roles, takes, shows } = options;
+  for (const [option, list = []] of Object.entries({ roles, takes, shows }))
+    if (!Array.isArray(list)) refuseDeclaration(`the option ${option} of ${subject} must be a list`);
+  const route = toTenantedSpec(verb, path, options);
+  if (verb === 'get') refuseFieldOptions(route, ['takes', 'fixed'], 'it has no body');
+  return withWarnings(toPart(route), doubts);
+}
+
+/** Refuses options that a kind of route could not keep. */
+export function refuseFieldOptions(route: RouteSpec, options: (keyof FieldOptions)[], reason: string): void {
+  const given = options.find((option) => route[option] !== undefined);
+  if (given) refuseDeclaration(`${route.path} cannot have the option ${given}, since ${reason}`);
 }
 
 /**

@@ -34,8 +34,24 @@ export interface RuledOptions<Thing, State = unknown> extends RouteOptions {
   allow?(caller: RuleCaller, thing: Thing, state: State): boolean;
 }
 
+/** The options by which a route narrows what its target takes and shows. */
+export interface FieldOptions<Takes = string, Fixed = Readonly<Record<string, unknown>>, Shows = string> {
+  /**
+   * For a `POST`: the only fields that the body may have, besides the `owner`. Any other field gets its value from the
+   * path, from `fixed` or from its default, and an id is generated. Default: the caller sets every field.
+   */
+  takes?: readonly Takes[];
+  /** For a `POST`: values that the route gives to fields. The caller cannot send these fields. */
+  fixed?: Fixed;
+  /**
+   * The only fields that the answer has: of a row, of an aggregate's state, of a saga's input, or of the events of a
+   * command. Default: all.
+   */
+  shows?: readonly Shows[];
+}
+
 /** A route's options together with its parsed path, as passed to the aggregate, saga or view that serves it. */
-export interface RouteSpec extends RuledOptions<never, never> {
+export interface RouteSpec extends RuledOptions<never, never>, FieldOptions {
   path: string;
   /** Names of the path's parameters. */
   params: string[];

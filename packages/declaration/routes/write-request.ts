@@ -30,18 +30,21 @@ export class WriteRequest {
   readonly #alone: Map<string, z.ZodObject>;
   /** The checks of the schema that span several fields. The fields themselves are parsed before, and only once. */
   readonly #whole: z.ZodType;
+  /** The fields that no caller can send. They get the value in `fixed`, or their default. */
+  readonly #filled: string[];
   readonly #route: RouteSpec;
   readonly #idField: string;
 
   /** @throws CodedError `declaration-invalid` */
   constructor(schema: z.ZodType, route: RouteSpec, idField: string) {
-    const { path, params, owner } = route;
+    const { path, params, owner, takes = [], fixed = {} } = route;
     if (!('shape' in schema)) refuseDeclaration(`POST ${path} needs a schema that is a z.object`);
     const { shape, def } = schema as z.ZodObject;
-    const missing = [...params, ...(owner === undefined ? [] : [owner])].find((field) => !(field in shape));
-    if (missing) refuseDeclaration(`POST ${path} names ${missing}, which is no field of what it takes`);
+    const named = [...params, ...(owner === undefined ? [] : [owner]), ...takes, ...Object.keys(fixed)];
+    const missing = named.find((field) => !Object.hasOwn(shape, field));
+    if (missing !== undefined) refuseDeclaration(`POST ${path} names ${missing}, which is no field of what it takes`);
     const inBody = Object.entries(shape)
-      .filter(([field]) => !params.includes(field))
+      .filter(([field]) => isInBody(route, field))
       .map(([field, each]) => [field, field === idField || field === owner ? z.optional(each) : each] as const);
     const body = z.strictObject(Object.fromEntries(inBody));
     this.schemas = {
@@ -53,6 +56,9 @@ export class WriteRequest {
     this.#alone = new Map(Object.entries(shape).map(([field, each]) => [field, z.object({ [field]: each })]));
     const parsed = Object.fromEntries(Object.keys(shape).map((field) => [field, z.unknown().optional()]));
     this.#whole = (schema as z.ZodObject).clone({ ...def, shape: parsed });
+    const isFilled = (field: string) => Object.hasOwn(fixed, field) || (field !== idField && !params.includes(field));
+    this.#filled = Object.keys(shape).filter((field) => !isInBody(route, field) && isFilled(field));
+    checkFilled(route, this.#filled, shape);
     this.#route = route;
     this.#idField = idField;
   }
@@ -62,10 +68,14 @@ export class WriteRequest {
    * @throws Problem `request-invalid` · `forbidden`
    */
   read({ params, body, caller, tenant }: RouteRequest, random: Random): { id: string; data: unknown } {
-    const { owner } = this.#route;
+    const { owner, fixed = {} } = this.#route;
     // An absent body still gets the defaults of its fields.
     const sent = body ?? validate(this.schemas.body, {}, 'body');
     const given: Record<string, unknown> = { ...(sent as object), ...(params as object) };
+    for (const field of this.#filled) {
+      const value = this.#parse(field, isolate(fixed[field]));
+      if (value !== undefined) given[field] = value;
+    }
     if (owner !== undefined)
       given[owner] ??= this.#parse(owner, caller.role === 'customer' ? caller.customerId : undefined);
     given[this.#idField] ??= this.#parse(this.#idField, random.id());
@@ -81,6 +91,31 @@ export class WriteRequest {
   /** Parses a value that the route fills in, such as the caller's id, as if the body had it. */
   #parse(field: string, value: unknown): unknown {
     return validate(this.#alone.get(field) ?? z.object({ [field]: z.never() }), { [field]: value }, 'body')[field];
+  }
+}
+
+function isInBody({ params, owner, takes, fixed = {} }: RouteSpec, field: string): boolean {
+  return (
+    !params.includes(field) && !Object.hasOwn(fixed, field) && (field === owner || (takes?.includes(field) ?? true))
+  );
+}
+
+/** Checks that each field that no caller can send gets a value that fits it. */
+function checkFilled(
+  { path, params, owner, takes = [], fixed = {} }: RouteSpec,
+  filled: string[],
+  shape: z.ZodRawShape,
+) {
+  for (const field of filled) {
+    if ([...params, ...takes, owner].includes(field))
+      refuseDeclaration(`POST ${path} fixes ${field}, and also takes it from its caller: choose one`);
+    const { error } = z.safeParse(shape[field] ?? z.never(), fixed[field]);
+    if (!error) continue;
+    refuseDeclaration(
+      Object.hasOwn(fixed, field)
+        ? `POST ${path} fixes ${field} to a value that does not fit: ${error.issues[0]?.message}`
+        : `POST ${path} does not take ${field}, which has no default: add it to "takes", or give it a value in "fixed"`,
+    );
   }
 }
 

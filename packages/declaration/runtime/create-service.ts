@@ -1,4 +1,6 @@
 import { readConfig } from '@tradewind/chassis/config.ts';
+import { Problem } from '@tradewind/chassis/http/problem.ts';
+import type { Route } from '@tradewind/chassis/http/route.ts';
 import { storeUnreadyReasons, type Service, type ServiceRuntime, type Stoppable } from '@tradewind/chassis/service.ts';
 import { startPruning, type PruningSettings } from '@tradewind/event-store/pruning.ts';
 import { startRelay, type RelayOptions } from '@tradewind/event-store/relay/relay.ts';
@@ -6,7 +8,9 @@ import { measureConsumers } from '@tradewind/log/metrics.ts';
 import { PartitionWatch } from '@tradewind/log/partition-watch.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { readDuration } from '@tradewind/messages/duration.ts';
+import { CodedError } from '@tradewind/messages/errors.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
+import type { KnownValues } from '@tradewind/privacy/known-values.ts';
 import { countDeliveries, registerQueueMetrics } from '@tradewind/tasks/metrics.ts';
 import { z } from 'zod';
 import { taskTopologyOf, topicsOf } from '../access.ts';
@@ -15,6 +19,7 @@ import { createChangesRoute } from './live/changes-route.ts';
 import type { CreatedPart, Part, PartContext } from '../part.ts';
 import { isPort } from '../parts/port.ts';
 import { isSettings } from '../parts/settings.ts';
+import { reviewRoute } from '../routes/review-route.ts';
 import { warningsIn, type DeclaredService } from '../service.ts';
 import { scopeRoute } from '../tenants/scope-route.ts';
 import { checkStoredData } from '../tenants/stored-data.ts';
@@ -58,7 +63,9 @@ export function createService(
   const partsOf = derivedEventsOf(created);
   const routes = created
     .flatMap((each) => each.routes ?? [])
-    .map((route) => scopeRoute(attributeRoute(route), declared.tenants));
+    .map((route) => scopeRoute(attributeRoute(route), declared.tenants))
+    .map((route) => (wrapped.sealing ? hideInErrors(route, wrapped.sealing.known) : route));
+  const doubts = routes.flatMap(reviewRoute);
   const running: Stoppable[] = [];
   return {
     name: declared.name,
@@ -67,7 +74,8 @@ export function createService(
     routes: routes.map((route) => pausable?.wrapRoute(route) ?? route),
     problems: Object.assign({}, ...created.map(({ problems }) => problems)) as Service['problems'],
     async start(retry = (_, step) => step()) {
-      for (const warning of warningsIn(declared)) runtime.logger.warn({ code: 'declaration-doubtful' }, warning);
+      for (const warning of [...warningsIn(declared), ...doubts])
+        runtime.logger.warn({ code: 'declaration-doubtful' }, warning);
       if (declared.tenants && given.store) await checkStoredData(declared.name, declared.tenants, given.store);
       await declareBrokers(declared, ports, retry);
       if (pausable) running.push(await pausable.start());
@@ -93,6 +101,18 @@ export function createService(
       return [...new Set(reasons.flat())];
     },
   };
+}
+
+/** An error that is no answer is logged, so it must not quote personal values. */
+function hideInErrors(route: Route, known: KnownValues): Route {
+  const handle: Route['handle'] = async (request) => {
+    try {
+      return await route.handle(request);
+    } catch (error) {
+      throw error instanceof Problem || error instanceof CodedError ? error : known.hideInError(error);
+    }
+  };
+  return { ...route, handle };
 }
 
 async function declareBrokers(
@@ -174,7 +194,7 @@ function createPartsOn(
   const tasks = ports.tasks && { ...ports.tasks, consume: countDeliveries(ports.tasks, runtime.metrics) };
   const context: PartContext = {
     contract,
-    runtime,
+    runtime: sealing ? { ...runtime, logger: sealing.known.hideInLog(runtime.logger) } : runtime,
     parts,
     http: ports.http,
     personal: sealing?.personal,

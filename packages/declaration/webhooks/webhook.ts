@@ -3,6 +3,7 @@ import { subjectToId } from '@tradewind/chassis/auth/subject.ts';
 import { defineRoute, type Route, type RouteRequest } from '@tradewind/chassis/http/route.ts';
 import type { Contract, EventIn } from '@tradewind/messages/contract.ts';
 import { checkName, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import { z } from 'zod';
 import { guard } from '../runtime/commands/guard.ts';
 import type { Decided, NamesIn } from '../commands/own-events.ts';
@@ -43,6 +44,22 @@ interface WebhookDefinition<Header extends string, Delivery, Key, Result, Item>
   summary?: string;
 }
 
+const OPTIONS: KnownOptions<WebhookDefinition<string, unknown, unknown, unknown, unknown>> = {
+  path: 'plain',
+  headers: 'plain',
+  uses: 'plain',
+  verify: 'guard',
+  challenge: 'plain',
+  split: 'plain',
+  id: 'plain',
+  tenant: 'guard',
+  handle: 'plain',
+  key: 'plain',
+  bodyLimit: 'plain',
+  summary: 'plain',
+  formerly: 'plain',
+};
+
 /**
  * Declares a route for a provider's callbacks. A verified delivery becomes commands or events, once for its id.
  * @throws CodedError `declaration-invalid`
@@ -64,6 +81,7 @@ export function webhook<
   if (!Array.isArray(headers) || [definition.verify, definition.id, definition.handle].some((each) => !each))
     refuseDeclaration(`the webhook ${name} needs a list of headers, and the functions verify, id and handle`);
   checkChallenge(name, definition.challenge);
+  const doubts = reviewOptions(`the webhook ${name}`, definition, OPTIONS);
   const route = toRouteSpec('post', path, { roles: [], ...(bodyLimit !== undefined && { bodyLimit }) });
   if (route.params.length > 0) refuseDeclaration(`the path ${path} of the webhook ${name} cannot have parameters`);
   const storedAs = toStoredName('webhook', name, definition);
@@ -72,6 +90,7 @@ export function webhook<
     name,
     storedAs,
     uses: [guard, ...uses],
+    warnings: () => doubts,
     needs: ({ service }) =>
       service === contract.service
         ? {}

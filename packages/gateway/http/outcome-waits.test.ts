@@ -4,6 +4,7 @@ import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import { OUTCOME_PENDING } from '@tradewind/declaration/routes/prefer-wait.ts';
 import { VirtualClock } from '../../../test/virtual-clock.ts';
 import { OutcomeWaits } from './outcome-waits.ts';
+import { Turns } from './turns.ts';
 
 const PENDING: HttpResponse = { status: 202, headers: { [OUTCOME_PENDING]: 'its-channel' }, body: Buffer.from('') };
 
@@ -16,10 +17,20 @@ async function waitFor({ isComplete, isHinted }: { isComplete: boolean; isHinted
     return clock.elapsed() - begun < 70 ? PENDING : { ...PENDING, status: 200 };
   };
   if (isHinted) clock.after(70, () => wakeup.wake('its-channel'));
-  const waits = new OutcomeWaits({ ask, clock, timeoutMs: 1_000, hints: { wakeup, isComplete: () => isComplete } });
+  const waits = new OutcomeWaits({
+    ask,
+    clock,
+    timeoutMs: 1_000,
+    turns: new Turns(clock),
+    limit: 1,
+    hints: { wakeup, isComplete: () => isComplete },
+  });
   const raw = { method: 'POST', path: '/loaves', headers: { prefer: 'wait=5' }, body: Buffer.from('') };
   const request = { ...raw, service: 'oven', deadline: 0 };
-  expect((await waits.wait({ raw, request, caller: { role: 'anonymous' } }, PENDING)).status).toBe(200);
+  expect(
+    (await waits.wait({ raw, request, caller: { role: 'anonymous' }, party: { tenant: '', caller: '' } }, PENDING))
+      .status,
+  ).toBe(200);
   return asked;
 }
 

@@ -5,9 +5,9 @@ import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import { Signal } from '@tradewind/log/group/signal.ts';
 import { OUTCOME_PENDING, preferredWait } from '@tradewind/declaration/routes/prefer-wait.ts';
 import type { LogReadersOptions } from './log-readers.ts';
+import { Shares, type Party } from './shares.ts';
+import type { Turns } from './turns.ts';
 
-/** The most requests that wait at one gateway. Further ones get their 202 at once. */
-const MAX_WAITING = 1_000;
 /** A pause is this share of the time waited so far, so an outcome is late by that share at most. */
 const PAUSE_SHARE = 0.25;
 const MIN_PAUSE_MS = 20;
@@ -22,13 +22,19 @@ export interface OutcomeHints {
   isComplete(): boolean;
 }
 
-type Options = Omit<LogReadersOptions, 'http'> & { hints?: OutcomeHints | undefined };
+type Options = Omit<LogReadersOptions, 'http'> & {
+  hints?: OutcomeHints | undefined;
+  turns: Turns;
+  /** The most requests that wait. Further ones get their 202 at once. */
+  limit: number;
+};
 
 /** A request as the client has sent it, and as the service got it. */
 interface Asked {
   raw: RawRequest;
   request: HttpRequest;
   caller: Caller;
+  party: Party;
 }
 
 /**
@@ -38,16 +44,18 @@ interface Asked {
 export class OutcomeWaits {
   readonly #options: Options;
   readonly #waiting = new Set<Signal>();
+  readonly #shares: Shares;
   #isStopping = false;
 
   constructor(options: Options) {
     this.#options = options;
+    this.#shares = new Shares(options.limit);
   }
 
   /** @param accepted the service's first answer. It is returned if no other tells the outcome in time. */
   async wait(asked: Asked, accepted: HttpResponse): Promise<HttpResponse> {
-    const mayWait = !this.#isStopping && this.#waiting.size < MAX_WAITING;
-    const decided = mayWait ? await this.#poll(asked, accepted.headers[OUTCOME_PENDING] ?? '') : undefined;
+    const leave = this.#isStopping ? undefined : this.#shares.enter(asked.party);
+    const decided = leave && (await this.#poll(asked, accepted.headers[OUTCOME_PENDING] ?? '').finally(leave));
     const answer = decided ?? accepted;
     // Only the first answer tells whether the client itself has repeated its request.
     const isOwn = (name: string) =>
@@ -61,24 +69,28 @@ export class OutcomeWaits {
     for (const waiting of this.#waiting) waiting.raise();
   }
 
-  async #poll({ raw: { headers, signal: gone }, request, caller }: Asked, channel: string) {
-    const { ask, clock, timeoutMs, hints } = this.#options;
+  async #poll({ raw: { headers, signal: gone }, request, caller, party }: Asked, channel: string) {
+    const { ask, clock, timeoutMs, hints, turns } = this.#options;
     const due = new Signal(clock);
     gone?.addEventListener('abort', () => due.raise(), { once: true });
     const unlisten = hints?.wakeup.listen(channel, () => due.raise());
     const [begun, waitMs] = [clock.elapsed(), 1_000 * preferredWait(headers)];
     const waited = () => clock.elapsed() - begun;
     const isOver = () => this.#isStopping || gone?.aborted === true;
+    const repeat = () => {
+      const deadline = clock.now() + Math.min(Math.max(waitMs - waited(), MAX_PAUSE_MS), timeoutMs);
+      // The saga has started, so a repetition may be shed first, and its failure is not the request's.
+      return ask({ ...request, priority: 0, acceptsRest: false, deadline }, caller);
+    };
     this.#waiting.add(due);
     try {
       while (waited() < waitMs && !isOver()) {
-        await due.wait(Math.min(this.#pauseAfter(waited()), waitMs - waited()));
+        const isHinted = await due.wait(Math.min(this.#pauseAfter(waited()), waitMs - waited()));
         if (isOver()) break;
-        const deadline = clock.now() + Math.min(Math.max(waitMs - waited(), MAX_PAUSE_MS), timeoutMs);
-        // The saga has started, so a repetition may be shed first, and its failure is not the request's.
-        const answer = await ask({ ...request, priority: 0, acceptsRest: false, deadline }, caller).catch(
-          () => undefined,
-        );
+        // A hint needs no turn. The wait for a turn is short, so that neither a hint nor the wait's end is missed.
+        const call = { deadline: clock.now() + Math.min(MAX_PAUSE_MS, waitMs - waited()), signal: gone };
+        const asked = isHinted ? repeat() : turns.run(party, call, repeat, ({ status }) => status === 200);
+        const answer = await asked.catch(() => undefined);
         if (answer?.status === 200) return answer;
       }
       return undefined;

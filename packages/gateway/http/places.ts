@@ -1,33 +1,57 @@
+import type { HttpRequest, HttpResponse } from '@tradewind/chassis/http/client.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
+import { Shares, type Party } from './shares.ts';
 
-/** The share by which requests with a priority may exceed the limit on requests in flight. */
-const RESERVE = 0.1;
+/** How many requests beyond the limit may wait for the verdict on their token or rate. Event streams may all open at once. */
+const MAX_UNKNOWN = 10_000;
 
 /** Counts the requests in flight, and bounds them. */
 export class Places {
-  readonly #limit: number;
-  #inFlight = 0;
+  readonly #shares: Shares;
+  #unknown = 0;
 
   constructor(limit: number) {
-    this.#limit = limit;
+    this.#shares = new Shares(limit);
   }
 
   get load(): { inFlight: number; limit: number } {
-    return { inFlight: this.#inFlight, limit: this.#limit };
+    return { inFlight: this.#shares.taken, limit: this.#shares.limit };
   }
 
   /**
-   * Admits a request.
-   * @returns a function that releases its slot
-   * @throws Problem `service-unavailable`
+   * Runs the step that finds a request's caller.
+   * @throws Problem `service-unavailable`, or as `admit`
    */
-  enter(priority = 0): () => void {
-    const limit = priority > 0 ? Math.floor(this.#limit * (1 + RESERVE)) : this.#limit;
-    if (this.#inFlight >= limit)
-      throw new Problem('service-unavailable', 'The gateway handles too many requests at the moment.');
-    this.#inFlight += 1;
-    return () => {
-      this.#inFlight -= 1;
-    };
+  async identify<Found>(admit: () => Promise<Found>): Promise<Found> {
+    if (this.#unknown >= this.#shares.limit + MAX_UNKNOWN) throw tooMany();
+    this.#unknown += 1;
+    try {
+      return await admit();
+    } finally {
+      this.#unknown -= 1;
+    }
   }
+
+  /**
+   * Sends a request, which holds a place until all of its answer has been passed on.
+   * @throws Problem `service-unavailable`, or as `send`
+   */
+  async send(party: Party, request: HttpRequest, send: (request: HttpRequest) => Promise<HttpResponse>) {
+    const isWithinShare = this.#shares.standingOf(party) > 0;
+    const leave = this.#shares.enter(party, request.priority);
+    if (!leave) throw tooMany();
+    let rest: HttpResponse['rest'];
+    try {
+      const answer = await send(isWithinShare ? { ...request, isWithinShare } : request);
+      rest = answer.rest;
+      return answer;
+    } finally {
+      if (rest && !rest.closed) rest.once('close', leave);
+      else leave();
+    }
+  }
+}
+
+function tooMany(): Problem {
+  return new Problem('service-unavailable', 'The gateway handles too many requests at the moment.');
 }

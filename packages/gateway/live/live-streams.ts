@@ -1,4 +1,3 @@
-import { encodeCaller } from '@tradewind/chassis/http/caller.ts';
 import type { HttpRequest, HttpResponse } from '@tradewind/chassis/http/client.ts';
 import type { RawRequest } from '@tradewind/chassis/http/raw.ts';
 import type { Caller } from '@tradewind/chassis/http/route.ts';
@@ -7,6 +6,8 @@ import { DEPENDS_ON } from '@tradewind/declaration/runtime/live/protocol.ts';
 import { Bulkhead } from '@tradewind/resilience/bulkhead.ts';
 import { Gauge } from 'prom-client';
 import type { LogReadersOptions } from '../http/log-readers.ts';
+import type { ReadWaits } from '../http/read-waits.ts';
+import { partyOf, type Party } from '../http/shares.ts';
 import { ChangeFeed } from './change-feed.ts';
 import { EventStream, toEvent } from './event-stream.ts';
 import { EVENT_STREAM, expiryOf, withoutAfter } from './request.ts';
@@ -31,7 +32,7 @@ const OPENING: Omit<HttpResponse, 'rest'> = {
   body: Buffer.from('retry: 1000\n\n'),
 };
 
-type Options = Omit<LogReadersOptions, 'clock'> & { runtime: ServiceRuntime; limits: StreamLimits };
+type Options = Omit<LogReadersOptions, 'clock'> & { runtime: ServiceRuntime; limits: StreamLimits; reads: ReadWaits };
 
 /** A request for an event stream, as the client has sent it and as the service would get it. */
 interface Asked {
@@ -77,8 +78,9 @@ export class LiveStreams {
    */
   async open(asked: Asked): Promise<HttpResponse> {
     const { raw, request, caller } = asked;
-    const leave = this.#places.enter(encodeCaller(caller) ?? `anonymous:${request.client}`);
-    const first = await this.#readFirst(asked).catch((error: unknown) => {
+    const party = partyOf(caller, request.client);
+    const leave = this.#places.enter(party);
+    const first = await this.#readFirst(asked, party).catch((error: unknown) => {
       leave();
       throw error;
     });
@@ -99,10 +101,11 @@ export class LiveStreams {
     for (const stream of this.#open.keys()) this.#end(stream);
   }
 
-  #readFirst({ request, caller }: Asked): Promise<HttpResponse> {
+  #readFirst({ request, caller }: Asked, party: Party): Promise<HttpResponse> {
     const headers = Object.entries(request.headers).filter(([name]) => !name.startsWith('if-'));
     const whole = { ...request, headers: Object.fromEntries(headers), acceptsRest: false };
-    return this.#bulkhead(request.service, 'first').run(() => this.#options.ask(whole, caller), request);
+    const { ask, reads } = this.#options;
+    return reads.read(party, whole, (each) => this.#bulkhead(each.service, 'first').run(() => ask(each, caller), each));
   }
 
   #keep(stream: EventStream, asked: Asked, leavePlace: () => void): void {

@@ -1,4 +1,5 @@
 import { Problem } from '@tradewind/chassis/http/problem.ts';
+import { Shares, type Party } from '../http/shares.ts';
 
 export interface StreamLimits {
   /** The most open event streams of all callers. */
@@ -9,11 +10,11 @@ export interface StreamLimits {
 /** Counts the event streams of each caller, and bounds them. */
 export class StreamPlaces {
   readonly #limits: StreamLimits;
-  readonly #byCaller = new Map<string, number>();
-  #taken = 0;
+  readonly #shares: Shares;
 
   constructor(limits: StreamLimits) {
     this.#limits = limits;
+    this.#shares = new Shares(limits.inAll);
   }
 
   /**
@@ -21,19 +22,12 @@ export class StreamPlaces {
    * @returns a function that releases its place
    * @throws Problem `rate-limited` · `overloaded`
    */
-  enter(caller: string): () => void {
+  enter(party: Party): () => void {
     const { inAll, ofCaller } = this.#limits;
-    if ((this.#byCaller.get(caller) ?? 0) >= ofCaller)
+    if (this.#shares.takenBy(party) >= ofCaller)
       throw new Problem('rate-limited', `A caller may have ${ofCaller} event streams at a time.`);
-    if (this.#taken >= inAll) throw new Problem('overloaded', `The gateway takes ${inAll} event streams at a time.`);
-    this.#count(caller, 1);
-    return () => this.#count(caller, -1);
-  }
-
-  #count(caller: string, change: number): void {
-    const own = (this.#byCaller.get(caller) ?? 0) + change;
-    if (own > 0) this.#byCaller.set(caller, own);
-    else this.#byCaller.delete(caller);
-    this.#taken += change;
+    const leave = this.#shares.enter(party);
+    if (!leave) throw new Problem('overloaded', `The gateway takes ${inAll} event streams at a time.`);
+    return leave;
   }
 }

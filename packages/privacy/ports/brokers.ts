@@ -6,14 +6,15 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 import type { Replace } from '@tradewind/messages/personal.ts';
 import type { Delivery, DeliveryOutcome, Tasks } from '@tradewind/tasks/port.ts';
+import { textsIn } from '../mentions.ts';
 import { valuesOf, type PersonalMessages } from '../personal-messages.ts';
 import type { Sealer } from '../sealer.ts';
 
 type Carrier = { envelope: Envelope };
 
 /**
- * Decorates the log, the work queue and the parking lot, so that they hold personal values only encrypted. A message's
- * personal values are also removed from the reason for which it is parked or dead-lettered, since an error may quote
+ * Decorates the log, the work queue and the parking lot, so that they hold personal values only encrypted. Personal
+ * values are also removed from the reason for which a message is parked or dead-lettered, since an error may quote
  * them.
  */
 export class SealedBrokers {
@@ -81,17 +82,19 @@ export class SealedBrokers {
     }
     const { envelope } = delivery;
     const outcome = await handle(delivery).catch((error: unknown) => {
-      throw envelope === sealed.envelope ? error : withoutTexts(error, this.#valuesIn(envelope));
+      const hidden = this.#sealer.known.hideInError(error);
+      throw envelope === sealed.envelope ? hidden : withoutTexts(hidden, this.#valuesIn(envelope));
     });
     return outcome.type === 'done' ? outcome : this.#cleared(outcome, envelope);
   }
 
   #cleared<Failure extends Pick<HandlingFailure, 'reason'>>(failure: Failure, envelope: Envelope | undefined): Failure {
-    return envelope ? { ...failure, reason: hideTexts(failure.reason, this.#valuesIn(envelope)) } : failure;
+    const reason = this.#sealer.known.hideIn(failure.reason);
+    return { ...failure, reason: envelope ? hideTexts(reason, this.#valuesIn(envelope)) : reason };
   }
 
   #valuesIn(envelope: Envelope): unknown[] {
-    return valuesOf((replace) => this.#messages.replace(envelope, replace)).map(({ value }) => value);
+    return valuesOf((replace) => this.#messages.replace(envelope, replace)).flatMap(({ value }) => textsIn(value));
   }
 
   #seal<Item extends Carrier>(items: Item[]): Promise<Item[]> {

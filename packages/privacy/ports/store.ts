@@ -145,6 +145,8 @@ class SealedSnapshots {
     const { stream, snapshot } = loaded;
     if (!isSealedBox(snapshot?.state)) return loaded;
     const state = await this.#sealer.openBox(snapshot.state, [stream]);
+    // A state has no marks, so all its values count as personal.
+    this.#sealer.known.add(state);
     return state === undefined ? this.#load({ stream, after: 0 }) : { ...loaded, snapshot: { ...snapshot, state } };
   }
 

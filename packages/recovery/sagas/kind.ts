@@ -13,7 +13,7 @@ import { qualifiedName } from '@tradewind/sagas/needs.ts';
 import { parseCommandId } from '@tradewind/sagas/runtime/commands.ts';
 import type { Addressed } from '@tradewind/sagas/runtime/inputs.ts';
 import type { Sagas } from '@tradewind/sagas/runtime/sagas.ts';
-import { aboutScoped, scopedId } from '@tradewind/messages/tenant.ts';
+import { aboutScoped, scopedText } from '@tradewind/messages/tenant.ts';
 import type { Loss, SagaRepair } from '../report.ts';
 import type { Run, StoringService } from '../run.ts';
 import type { Trace } from './trace.ts';
@@ -126,7 +126,7 @@ export class SagaKind {
     return this.#read(envelope).flatMap((each) => {
       const id: unknown = 'start' in each ? asRecord(each.start)[this.definition.id] : undefined;
       return 'start' in each && typeof id === 'string'
-        ? [{ id: scopedId(envelope.tenant, id), input: each.start }]
+        ? [{ id: scopedText(envelope.tenant, id), input: each.start }]
         : [];
     });
   }

@@ -7,6 +7,7 @@ import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { unscopedId } from '@tradewind/messages/tenant.ts';
 import { acceptOnce, checkAbsent } from '../routes/accept.ts';
+import { createStartCheck } from '../routes/check-start.ts';
 import { isSaga, type Saga } from '../saga.ts';
 import { startsConsumer } from './consumer.ts';
 import { encodeStart, startsQueueOf } from './message.ts';
@@ -67,6 +68,7 @@ function createDeferrals(context: PartContext, saga: Saga, route: RouteSpec): Re
   const sagas = context.use(saga);
   const reader = new WriteRequest(definition.input.definition.schema, route, definition.id);
   const findResponse = createResponseFinder(context);
+  const checkStart = createStartCheck(context, definition);
   return {
     look: async (request) => (await findResponse(requireIdempotencyKey(request))) ?? { status: 204 },
     async prepare(request: RouteRequest) {
@@ -78,6 +80,7 @@ function createDeferrals(context: PartContext, saga: Saga, route: RouteSpec): Re
       const first = await findResponse(key);
       if (first) return first;
       checkAbsent(sagas, state);
+      checkStart(request.caller, id, data);
       const envelope = await encodeStart(context, definition, { key, id, data, cause: toLineage(id, request) });
       const body: PreparedStart = { id: unscopedId(id), queue: startsQueueOf(context.contract.service), envelope };
       return { status: 200, body };

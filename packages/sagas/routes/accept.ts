@@ -38,13 +38,20 @@ export interface StartRequest {
   /** The parsed input. */
   data: unknown;
   cause: Cause;
+  /** May refuse the start. A repeated request has its answer, and is not checked again. */
+  admit?(): void;
 }
 
 /** Creates the function that starts a saga once for each key. It throws Problem `saga-exists`. */
 export function startOnce(context: PartContext, sagas: Sagas): (request: StartRequest) => Promise<RouteResponse> {
   const accept = acceptOnce(context);
-  const check = (state: SagaState): void => checkAbsent(sagas, state);
-  return ({ key, id, data, cause }) => accept(key, id, (respond) => sagas.startParsed(data, { cause, check, respond }));
+  return ({ key, id, data, cause, admit }) => {
+    const check = (state: SagaState): void => {
+      checkAbsent(sagas, state);
+      admit?.();
+    };
+    return accept(key, id, (respond) => sagas.startParsed(data, { cause, check, respond }));
+  };
 }
 
 /** @throws Problem `saga-exists` unless no saga has this id. */

@@ -6,8 +6,14 @@ import { STREAMS } from '@tradewind/declaration/runtime/live/protocol.ts';
 import type { Part, PartContext } from '@tradewind/declaration/part.ts';
 import { describeRoute } from '@tradewind/declaration/routes/aggregate-routes.ts';
 import { preferredWait } from '@tradewind/declaration/routes/prefer-wait.ts';
-import { checkOwner, warnOfSharedData, type RouteSpec } from '@tradewind/declaration/routes/route.ts';
+import {
+  checkOwner,
+  refuseFieldOptions,
+  warnOfSharedData,
+  type RouteSpec,
+} from '@tradewind/declaration/routes/route.ts';
 import type { Served } from '@tradewind/declaration/routes/served.ts';
+import { checkShown, shownSchema, toShown } from '@tradewind/declaration/routes/shown-fields.ts';
 import {
   checkAllowed,
   idParam,
@@ -16,12 +22,14 @@ import {
   WriteRequest,
   writtenSchema,
 } from '@tradewind/declaration/routes/write-request.ts';
+import { withoutConversions } from '@tradewind/messages/conversions.ts';
 import { scopedId } from '@tradewind/messages/tenant.ts';
 import { z } from 'zod';
 import type { SagaDefinition } from '../definition.ts';
 import { cancellationOf, isHeld, outcomeOf, stepsAt, type SagaState } from '../domain/state.ts';
 import type { Sagas } from '../runtime/sagas.ts';
 import { acceptOnce, startOnce } from './accept.ts';
+import { createStartCheck } from './check-start.ts';
 import { decidedResponse, withOutcome } from './outcome.ts';
 import { sagaProblems } from './problems.ts';
 
@@ -44,8 +52,10 @@ const progressSchema = z.strictObject({
 export function startRoute(saga: SagaPart, route: RouteSpec): Part<undefined, never> {
   const { title: name, input, id: idField } = saga.definition;
   const reader = new WriteRequest(input.definition.schema, route, idField);
-  return toPart(saga, { action: 'start', target: saga, route }, (context, sagas) => {
+  refuseFieldOptions(route, ['shows'], 'its answer has no field of the input');
+  const part = toPart(saga, { action: 'start', target: saga, route }, (context, sagas) => {
     const start = startOnce(context, sagas);
+    const checkStart = createStartCheck(context, saga.definition);
     return defineRoute({
       ...describeRoute(context, route, `Start a ${name}.`),
       ...reader.schemas,
@@ -58,19 +68,22 @@ export function startRoute(saga: SagaPart, route: RouteSpec): Part<undefined, ne
         const key = requireIdempotencyKey(request);
         const { id, data } = reader.read(request, context.runtime.random);
         checkAllowed(request.caller, route, data);
-        const accepted = await start({ key, id, data, cause: toLineage(id, request) });
+        const admit = () => checkStart(request.caller, id, data);
+        const accepted = await start({ key, id, data, admit, cause: toLineage(id, request) });
         const seconds = preferredWait(request.headers);
         // The saga has started, so a failed read must not look like a failed start.
         return seconds > 0 ? withOutcome(sagas, accepted, seconds, request.tenant).catch(() => accepted) : accepted;
       },
     });
   });
+  return { ...part, warnings: () => warnOfSharedData(route, `whatever the input of a ${name} names`, 'POST') };
 }
 
 export function cancelRoute(saga: SagaPart, route: RouteSpec): Part<undefined, never> {
   const { title: name } = saga.definition;
   const param = idParam(route);
   checkOwner(route, ...inputFieldsOf(saga.definition));
+  refuseFieldOptions(route, ['takes', 'fixed', 'shows'], 'it only cancels');
   const part = toPart(saga, { action: 'cancel', target: saga, route }, (context, sagas) => {
     const accept = acceptOnce(context);
     return defineRoute({
@@ -101,6 +114,7 @@ export function cancelRoute(saga: SagaPart, route: RouteSpec): Part<undefined, n
 /** Creates the route that returns a saga's current status from its store. */
 export function readRoute(saga: SagaPart, route: RouteSpec): Part<undefined, never> {
   checkOwner(route, ...inputFieldsOf(saga.definition));
+  checkShown(route, ...inputFieldsOf(saga.definition));
   const part = toPart(saga, { action: 'progress', target: saga, route }, (context, sagas) =>
     toLiveRoute(createReadRoute(context, sagas, route), STREAMS),
   );
@@ -109,11 +123,15 @@ export function readRoute(saga: SagaPart, route: RouteSpec): Part<undefined, nev
 
 function createReadRoute(context: PartContext, sagas: Sagas, route: RouteSpec): Route {
   const param = idParam(route);
+  const input = withoutConversions(sagas.definition.input.definition.schema);
+  const shown = shownSchema(route, input instanceof z.ZodObject ? input.shape : {});
   return defineRoute({
     ...describeRoute(context, route, `How far a ${sagas.definition.title} is.`),
     method: 'GET',
     params: param.schema,
-    responses: { 200: { description: 'Its progress.', schema: progressSchema } },
+    responses: {
+      200: { description: 'Its progress.', schema: shown ? progressSchema.extend({ input: shown }) : progressSchema },
+    },
     problems: ['saga-unknown'],
     async handle({ params, caller, tenant }) {
       const id = param.read(params);
@@ -126,7 +144,7 @@ function createReadRoute(context: PartContext, sagas: Sagas, route: RouteSpec): 
         outcome: outcomeOf(state),
         ...cancellationOf(state),
         steps: stepsAt(state),
-        input: sagas.inputOf(state),
+        input: toShown(route, sagas.inputOf(state)),
       };
       return { status: 200, body };
     },

@@ -141,6 +141,11 @@ function childIdsOf(
   return ids;
 }
 
+/** Whether an id has the form of those that children get from their place in the parent. */
+export function isChildId(id: string): boolean {
+  return /^[0-9a-f]{8}-[0-9a-f]{4}-8[0-9a-f]{3}-8[0-9a-f]{3}-[0-9a-f]{12}$/.test(id);
+}
+
 /** Returns a name-based UUID of version 8 (RFC 9562). */
 function uuidOf(name: string): string {
   const hex = createHash('sha256').update(name).digest('hex');

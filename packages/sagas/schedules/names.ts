@@ -41,6 +41,11 @@ export function runIdOf(schedule: string, id: string | undefined, at: number): s
   return `${schedule}.${createHash('sha256').update(id).digest('base64url').slice(0, 16)}.${stamp}`;
 }
 
+/** Whether an id has the form that a schedule gives to its runs. */
+export function isRunIdOf(schedule: string, id: string): boolean {
+  return id.startsWith(`${schedule}.`) && hasRunId(id);
+}
+
 /** Whether a text, such as the id of a saga, has the id of a run in it. */
 export function hasRunId(text: string): boolean {
   return /\.\d{8}T\d{6}Z/.test(text);

@@ -1,9 +1,11 @@
 import type { TextField } from '@tradewind/declaration/commands/stream-id.ts';
 import type { Part } from '@tradewind/declaration/part.ts';
 import { hasOwnQueue } from '@tradewind/declaration/service.ts';
+import { withWarnings } from '@tradewind/declaration/with-warnings.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { nameOf, type CommandType, type DataOf, type EventType } from '@tradewind/messages/contract.ts';
 import { checkName, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import { z } from 'zod';
 import { isSaga, type Saga } from '../saga.ts';
 import type { ScheduleDefinition, Tick } from './definition.ts';
@@ -72,11 +74,27 @@ export function schedule<
   options: ScheduleOptions<Start, End> & Target<Input, Answers, Emits, Command, EventData<Start>>,
 ): Part<undefined, NoInfer<Emits>> {
   checkName('a schedule', name);
-  return new Schedule(toDefinition(name, { ...options } as Untyped));
+  const doubts = reviewOptions(`the schedule ${name}`, options, OPTIONS);
+  return withWarnings(new Schedule(toDefinition(name, { ...options } as Untyped)), doubts);
 }
 
 type Untyped = Omit<ScheduleOptions<EventType, EventType>, 'key'> &
   Partial<Pick<ScheduleDefinition, 'data'>> & { key?: string; start?: Saga; send?: CommandType };
+
+const OPTIONS: KnownOptions<Untyped> = {
+  cron: 'plain',
+  every: 'plain',
+  zone: 'plain',
+  missed: 'plain',
+  startOn: 'plain',
+  endOn: 'guard',
+  key: 'plain',
+  atStart: 'plain',
+  retired: 'plain',
+  data: 'plain',
+  start: 'plain',
+  send: 'plain',
+};
 
 function toDefinition(name: string, options: Untyped): ScheduleDefinition {
   const subject = `the schedule ${name}`;

@@ -22,7 +22,7 @@ export function findWarnings({ system, durable, schedules }: Simulation): string
     return [...warningsIn(service), ...ofStates].map((warning) => `${service.name}: ${warning}`);
   });
   const stopped = `a run has stopped its schedules after ${MOST_TICKS} ticks, before all its waits had ended`;
-  return schedules.isExhausted ? [...ofServices, stopped] : ofServices;
+  return [...(system.warnings ?? []), ...ofServices, ...(schedules.isExhausted ? [stopped] : [])];
 }
 
 function findUnstorable(aggregate: Aggregate, stored: Envelope[]): string | undefined {

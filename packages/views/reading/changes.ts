@@ -1,3 +1,4 @@
+import type { Route } from '@tradewind/chassis/http/route.ts';
 import { toOffsets, type ChangeSource } from '@tradewind/declaration/runtime/live/change-source.ts';
 import { dependOn, toLiveRoute } from '@tradewind/declaration/runtime/live/live-route.ts';
 import type { Part } from '@tradewind/declaration/part.ts';
@@ -6,6 +7,7 @@ import { scopedKey, splitKey } from '../fold/scope.ts';
 import { termsOf } from '../fold/terms.ts';
 import type { RunningView } from '../running-view.ts';
 import type { Scope, StoredRow, ViewStore } from '../store/port.ts';
+import { answerPending } from './pending.ts';
 
 /** Marks the generation of another version, whose keys this process cannot work out. */
 const FOREIGN = 'foreign:';
@@ -16,13 +18,17 @@ const termName = (term: string) => `term:${term}`;
 /** Changes with any row of a scope. */
 const ANY_ROW = 'any';
 
-/** Lets the gateway serve a route of a view as an event stream. */
+/** Lets the gateway serve a route of a view as an event stream, and wait for its `after`. */
 export function withLiveRoutes(view: { name: string }, part: Part<unknown, never>): Part<unknown, never> {
   return {
     ...part,
     create(context) {
       const { routes = [], ...created } = part.create(context);
-      return { ...created, routes: routes.map((route) => toLiveRoute(route, sourceOf(view))) };
+      const pending = (route: Route): Route => ({
+        ...route,
+        handle: (asked) => route.handle(asked).catch(answerPending),
+      });
+      return { ...created, routes: routes.map((route) => toLiveRoute(pending(route), sourceOf(view))) };
     },
   };
 }

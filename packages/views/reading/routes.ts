@@ -2,7 +2,14 @@ import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute, type Caller, type Route } from '@tradewind/chassis/http/route.ts';
 import { jsonPointer, requestInvalid } from '@tradewind/chassis/http/validation.ts';
 import type { Part } from '@tradewind/declaration/part.ts';
-import { checkOwner, toTenantedSpec, warnOfSharedData, type RouteSpec } from '@tradewind/declaration/routes/route.ts';
+import {
+  checkOwner,
+  refuseFieldOptions,
+  toTenantedSpec,
+  warnOfSharedData,
+  type RouteSpec,
+} from '@tradewind/declaration/routes/route.ts';
+import { checkShown, isShown, shownSchema, toShown } from '@tradewind/declaration/routes/shown-fields.ts';
 import { isAllowed } from '@tradewind/declaration/routes/write-request.ts';
 import { findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { pascalCase } from '@tradewind/messages/names.ts';
@@ -10,6 +17,7 @@ import { z } from 'zod';
 import type { View, ViewReader, ViewTotals } from '../declared-view.ts';
 import type { Grouping } from '../indexes/indexes.ts';
 import { withLiveRoutes } from './changes.ts';
+import { waitedMsOf } from './pending.ts';
 import { QueryRefused } from './plan.ts';
 import { filterOf, orderParameters, toOrder, totalSchema } from './query.ts';
 import { DEFAULT_PAGE_SIZE } from './reader.ts';
@@ -38,6 +46,7 @@ export const RESERVED_FIELDS = Object.keys(paging);
 export function readRoute(view: View, spec: RouteSpec): Part<unknown, never> {
   const keyParam = findKeyParam(view, spec);
   checkOwner(spec, Object.keys(view.row.shape), `the view ${view.name}`);
+  checkShown(spec, Object.keys(view.row.shape), `the view ${view.name}`);
   if (keyParam === undefined) checkList(view, spec);
   return {
     kind: 'route',
@@ -61,6 +70,7 @@ export function declareTotals(view: View, grouping: Grouping): View['totals'][st
     item: totalSchema(view, grouping),
     get(spec) {
       refuseRule(spec);
+      refuseFieldOptions(spec, ['shows'], 'the declaration of the totals chooses their fields');
       const fixed = [...new Set([...(spec.owner === undefined ? [] : [spec.owner]), ...spec.params])];
       if (!fixed.every((field) => totals.by.slice(0, fixed.length).includes(field)))
         refuseDeclaration(
@@ -109,32 +119,44 @@ function rowRoute(view: View, spec: RouteSpec, reader: ViewReader, keyParam: str
   return defineRoute({
     ...describe(view, spec, `One row of the view ${view.name}.`),
     query: z.strictObject({ after }),
-    responses: { 200: { description: 'The row.', schema: view.row } },
+    responses: { 200: { description: 'The row.', schema: shownSchema(spec, view.row.shape) ?? view.row } },
     problems: ['row-unknown', ...READ_PROBLEMS],
-    async handle({ params: { [keyParam]: key = '', ...fields }, query, caller, deadline }) {
+    async handle({ params: { [keyParam]: key = '', ...fields }, query, caller, deadline, headers }) {
       const where = restrict(fields, spec, caller);
-      const row = where && (await reader.get(key, { where, after: query.after, deadline }));
+      const row =
+        where && (await reader.get(key, { where, after: query.after, deadline, waitedMs: waitedMsOf(headers) }));
       if (!row || !isAllowed(caller, spec, row))
         throw new Problem('row-unknown', `The view ${view.name} has no such row.`);
-      return { status: 200, body: row };
+      return { status: 200, body: toShown(spec, row) };
     },
   });
 }
 
-function listRoute(view: View, spec: RouteSpec, reader: ViewReader): Route {
+function listRoute(declared: View, spec: RouteSpec, reader: ViewReader): Route {
+  const view = withShownIndexes(declared, spec);
   const filters = filtersOf(view, view.by, spec);
   const order = view.indexes.sort.length + view.indexes.search.length > 0 ? 'by default in' : 'in';
   return defineRoute({
     ...describe(view, spec, `Rows of the view ${view.name}, ${order} the order of their keys.`),
     query: z.strictObject({ ...filters, ...orderParameters(view), ...paging }),
-    responses: { 200: { description: 'One page.', schema: pageOf(view.row) } },
+    responses: { 200: { description: 'One page.', schema: pageOf(shownSchema(spec, view.row.shape) ?? view.row) } },
     problems: ['cursor-invalid', ...READ_PROBLEMS],
-    async handle({ params, query: { after, cursor, limit, ...fields }, caller, deadline }) {
+    async handle({ params, query: { after, cursor, limit, ...fields }, caller, deadline, headers }) {
       const where = restrict({ ...params, ...valuesOf(filters, fields) }, spec, caller);
-      const options = { ...toOrder(view, fields), after, cursor, limit, deadline };
-      return { status: 200, body: where ? await reader.list({ ...options, where }).catch(refuseQuery) : { items: [] } };
+      const options = { ...toOrder(view, fields), after, cursor, limit, deadline, waitedMs: waitedMsOf(headers) };
+      const page = where ? await reader.list({ ...options, where }).catch(refuseQuery) : { items: [] };
+      return { status: 200, body: spec.shows ? { ...page, items: page.items.map((row) => toShown(spec, row)) } : page };
     },
   });
+}
+
+/** Leaves out the indexes of hidden fields, since a filter, an order or a search would reveal their values. */
+function withShownIndexes(view: View, spec: RouteSpec): View {
+  const { sort, search } = view.indexes;
+  const shown = (field: string) => isShown(spec, field);
+  const indexes = { sort: sort.filter(({ field }) => shown(field)), search: search.every(shown) ? search : [] };
+  const by = view.by.filter((field) => shown(field) || field === spec.owner);
+  return { ...view, by, indexes: { ...view.indexes, ...indexes } };
 }
 
 function totalsRoute(view: View, totals: ViewTotals, spec: RouteSpec, reader: ViewReader): Route {
@@ -144,10 +166,12 @@ function totalsRoute(view: View, totals: ViewTotals, spec: RouteSpec, reader: Vi
     query: z.strictObject({ ...filters, ...paging }),
     responses: { 200: { description: 'One page.', schema: pageOf(totals.item) } },
     problems: ['cursor-invalid', 'sum-too-large', ...READ_PROBLEMS],
-    async handle({ params, query: { after, cursor, limit, ...fields }, caller, deadline }) {
+    async handle({ params, query: { after, cursor, limit, ...fields }, caller, deadline, headers }) {
       const where = restrict({ ...params, ...valuesOf(filters, fields) }, spec, caller);
       if (!where) return { status: 200, body: { items: [] } };
-      const page = await reader.totals(totals.name, { where, after, cursor, limit, deadline }).catch(refuseQuery);
+      const page = await reader
+        .totals(totals.name, { where, after, cursor, limit, deadline, waitedMs: waitedMsOf(headers) })
+        .catch(refuseQuery);
       return { status: 200, body: page };
     },
   });

@@ -1,5 +1,5 @@
 import type { Aggregate } from '@tradewind/declaration/parts/aggregate.ts';
-import type { EndpointName, EndpointOf } from '@tradewind/declaration/routes/endpoint.ts';
+import type { Chosen, EndpointName, EndpointOf } from '@tradewind/declaration/routes/endpoint.ts';
 import type { Contract } from '@tradewind/messages/contract.ts';
 import type { Saga } from '@tradewind/sagas/saga.ts';
 import type { Page, QueryOf, ViewTotals } from '@tradewind/views/declared-view.ts';
@@ -12,11 +12,18 @@ export type PathOf<Services, Method extends 'GET' | 'POST'> = PathIn<EndpointNam
 type PathIn<Name, Method extends string> = Name extends `${Method} ${infer Path}` ? Path : never;
 
 export type GetOf<Services, Path extends string> =
-  EndpointOf<Services, `GET ${Path}`> extends { target: infer Target } ? Reading<Target, ParamsOf<Path>> : never;
+  EndpointOf<Services, `GET ${Path}`> extends { target: infer Target; fields: { shows: infer Shows } }
+    ? Reading<Target, ParamsOf<Path>, Shows>
+    : never;
 
 export type PostOf<Services, Path extends string> =
-  EndpointOf<Services, `POST ${Path}`> extends { target: infer Target; owner: infer Owner; event: infer Event }
-    ? Writing<Target, ParamsOf<Path>, Owner, Event>
+  EndpointOf<Services, `POST ${Path}`> extends {
+    target: infer Target;
+    owner: infer Owner;
+    event: infer Event;
+    fields: infer Fields extends Chosen<unknown, unknown, unknown>;
+  }
+    ? Writing<Target, ParamsOf<Path>, Owner, Event, Fields>
     : never;
 
 type ParamsOf<Path> = Path extends `${string}{${infer Param}}${infer Rest}` ? Param | ParamsOf<Rest> : never;
@@ -29,21 +36,24 @@ export interface Call<Fields, Answer, Options = unknown> {
 
 type Flat<Fields> = Fields extends unknown ? { [Name in keyof Fields]: Fields[Name] } : never;
 
-type Reading<Target, Params extends string> = Target extends { kind: 'saga'; types?: { input: infer Input } }
-  ? Call<Record<Params, string>, Progress<Input>>
+/** The fields of `Thing` that a route shows. */
+type Only<Thing, Shows> = string extends Shows ? Thing : Flat<Pick<Thing, Shows & keyof Thing>>;
+
+type Reading<Target, Params extends string, Shows> = Target extends { kind: 'saga'; types?: { input: infer Input } }
+  ? Call<Record<Params, string>, Progress<Only<Input, Shows>>>
   : Target extends Aggregate<string, Contract, infer State>
-    ? Call<Record<Params, string>, { id: string; version: number; state: Shown<State> }>
+    ? Call<Record<Params, string>, { id: string; version: number; state: Shown<Only<State, Shows>> }>
     : Target extends ViewTotals<infer Item>
-      ? Listing<Target, Params, Item>
+      ? Listing<Target, Params, Item, string>
       : Target extends { kind: 'view'; types?: { row: infer Row; by: infer By; key: infer Key } }
         ? [Exclude<Params, Exclude<By, string extends Key ? never : Key>>] extends [never]
-          ? Listing<Target, Params, Row>
-          : Call<Filled<Params, Row> & { after?: string | undefined }, Row>
+          ? Listing<Target, Params, Row, Shows>
+          : Call<Filled<Params, Row> & { after?: string | undefined }, Only<Row, Shows>>
         : Call<Record<Params, string>, unknown>;
 
-type Listing<Target, Params extends string, Item> = Call<
+type Listing<Target, Params extends string, Item, Shows> = Call<
   Filled<Params, Item> & Omit<QueryOf<Target>, Params>,
-  Page<Item>
+  Page<Only<Item, Shows>>
 >;
 
 /** The parameters of a path, each with the type of the row's field of that name. */
@@ -62,14 +72,37 @@ type Shown<Value> = Value extends bigint | Date
         ? { [Name in keyof Value]: Shown<Value[Name]> }
         : Value;
 
-type Writing<Target, Params extends string, Owner, Event> = Target extends {
+type Writing<
+  Target,
+  Params extends string,
+  Owner,
+  Event,
+  Fields extends Chosen<unknown, unknown, unknown>,
+> = Target extends {
   kind: 'command';
   definition: { schema: infer Schema };
 }
-  ? Call<Body<z.input<Schema>, Params, Owner, never>, Written & { events: Event[] }>
+  ? Call<
+      Body<Taken<z.input<Schema>, Params | Owner, Fields>, Params, Owner, never>,
+      Written & { events: ShownEvent<Event, Fields['shows']>[] }
+    >
   : Target extends Pick<Saga, 'kind'> & { types?: { names: { id: infer Id; sent: infer Input } } }
-    ? Call<Body<Input, Params, Owner, Id>, Written & Outcome, Waiting>
+    ? Call<Body<Taken<Input, Params | Owner, Fields>, Params, Owner, Id>, Written & Outcome, Waiting>
     : Call<Record<Params, string>, Written>;
+
+type ShownEvent<Event, Shows> = string extends Shows
+  ? Event
+  : Event extends { type: infer Type; data: infer Data }
+    ? { type: Type; data: Only<Data, Shows> }
+    : never;
+
+/** The fields that a caller may send. */
+type Taken<Input, Always, Fields extends Chosen<unknown, unknown, unknown>> = Omit<
+  string extends Fields['takes']
+    ? Input
+    : Pick<Input, (Fields['takes'] | (string extends Always ? never : Always)) & keyof Input>,
+  Fields['fixed'] & string
+>;
 
 /**
  * The fields of a write. The route fills in the owner and `Made`, unless the path has them. If the compiler knows the

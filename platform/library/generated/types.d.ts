@@ -169,6 +169,8 @@ declare module 'tradewind/chassis/http/client.ts' {
     signal?: AbortSignal;
     /** Requests of a lower priority are refused first when there are too many. Default 0. */
     priority?: number;
+    /** Set if the request's caller has less in flight than others. It may then exceed a fixed limit by a reserve. */
+    isWithinShare?: boolean;
     /** Whether a large response may be streamed as `rest`. The caller must then read or cancel that stream. */
     acceptsRest?: boolean;
   }
@@ -390,6 +392,8 @@ declare module 'tradewind/chassis/http/route.ts' {
     tenant?: string;
     /** All roles of a caller who has some of the system's own. Other callers have their `role` alone. */
     roles?: readonly string[];
+    /** Set at the gateway if the caller reaches all tenants only because their token names none. */
+    byOmission?: true;
   }
   export type Role = Caller['role'];
   export interface RouteRequest<Params = unknown, Query = unknown, Body = unknown> {
@@ -1213,7 +1217,7 @@ declare module 'tradewind/declaration/commands/stream-id.ts' {
 declare module 'tradewind/declaration/express/router.ts' {
   import type { ProblemKinds } from 'tradewind/chassis/http/problem.ts';
   import type { RequestHandler } from 'express';
-  import type { Needs, Part, PartContext } from 'tradewind/declaration/part.ts';
+  import { type Needs, type Part, type PartContext } from 'tradewind/declaration/part.ts';
   import { type RouteOptions } from 'tradewind/declaration/routes/route.ts';
   export { callerOf } from 'tradewind/chassis/http/express/serve-in-memory.ts';
   interface RouterOptions extends Omit<RouteOptions, 'owner' | 'shared'>, Needs {
@@ -1278,7 +1282,7 @@ declare module 'tradewind/declaration/manifest.ts' {
   import type { DeclaredService } from 'tradewind/declaration/service.ts';
   import type { System } from 'tradewind/declaration/system.ts';
   /** A system described as JSON, so that the gateway, the charts and tools can use it without loading its code. */
-  export interface Manifest extends Pick<System, 'name' | 'title' | 'version' | 'description' | 'counts' | 'roles'> {
+  export interface Manifest extends Pick<System, 'name' | 'title' | 'version' | 'description' | 'counts' | 'roles' | 'platformRole'> {
     /** Whether the system has tenants. */
     tenants?: true;
     services: ServiceManifest[];
@@ -1302,7 +1306,7 @@ declare module 'tradewind/declaration/manifest.ts' {
    * Builds a system's manifest.
    * @throws CodedError `declaration-invalid` for routes that cannot all be served
    */
-  export function manifestOf({ name, title, version, description, counts, roles, tenants, services }: System): Manifest;
+  export function manifestOf(system: System): Manifest;
   /**
    * Creates a service on simulated ports without starting it, to list its routes and problems, hand-written ones
    * included.
@@ -1492,6 +1496,7 @@ declare module 'tradewind/declaration/part.ts' {
   import type { Log } from 'tradewind/log/port.ts';
   import type { CommandType, Contract, EventType } from 'tradewind/messages/contract.ts';
   import type { Duration } from 'tradewind/messages/duration.ts';
+  import type { KnownOptions } from 'tradewind/internal/messages/options.ts';
   import type { PersonalField } from 'tradewind/messages/personal.ts';
   import type { QuestionType } from 'tradewind/internal/messages/question.ts';
   import type { Personal } from 'tradewind/privacy/personal-data.ts';
@@ -1561,6 +1566,8 @@ declare module 'tradewind/declaration/part.ts' {
     /** Questions of the service's contract that the part answers. */
     answers?: readonly QuestionType[];
   }
+  /** The needs, which hand-written parts take as options. */
+  export const NEEDS: KnownOptions<Needs>;
   /**
    * A piece of a service: an aggregate, a saga, a view, some routes, or anything written by hand on the ports.
    * `Value` is what other parts get from `context.use`. `Emits` names the events of the contract that it can publish.
@@ -1792,7 +1799,7 @@ declare module 'tradewind/declaration/parts/aggregate.ts' {
 }
 
 declare module 'tradewind/declaration/parts/custom.ts' {
-  import type { CreatedPart, Needs, Part, PartContext } from 'tradewind/declaration/part.ts';
+  import { type CreatedPart, type Needs, type Part, type PartContext } from 'tradewind/declaration/part.ts';
   interface CustomPart<Value> extends Needs {
     uses?: readonly Part[];
     create(context: PartContext): CreatedPart<Value>;
@@ -1830,7 +1837,7 @@ declare module 'tradewind/declaration/parts/handler.ts' {
    * Declares a hand-written command handler. Unlike an aggregate or a worker, it must itself handle duplicate commands,
    * and commands that arrive after their compensation.
    */
-  export function handler<Command extends CommandType>(commands: readonly Command[], { uses, create }: {
+  export function handler<Command extends CommandType>(commands: readonly Command[], { uses, create, ...others }: {
     uses?: readonly Part[];
     create(context: PartContext): Handle<Command>;
   }): Part<undefined>;
@@ -1898,7 +1905,7 @@ declare module 'tradewind/declaration/parts/worker.ts' {
    * Declares a worker: the handler of a command that has external effects through a port. Its events go to the stream
    * `COMMAND:SAGA-ID`.
    */
-  export function worker<Command extends CommandType, Result extends Worked | Promise<Worked>>(command: Command, { uses, deadline, limits, retries, run }: WorkerDefinition<Command, Result>): Part<undefined, NamesIn<Awaited<Result>>>;
+  export function worker<Command extends CommandType, Result extends Worked | Promise<Worked>>(command: Command, definition: WorkerDefinition<Command, Result>): Part<undefined, NamesIn<Awaited<Result>>>;
   export {};
 }
 
@@ -2027,21 +2034,21 @@ declare module 'tradewind/declaration/routes/keep-refusal.ts' {
 
 declare module 'tradewind/declaration/routes/post.ts' {
   import type { CommandType } from 'tradewind/messages/contract.ts';
-  import type { Offering } from 'tradewind/internal/declaration/routes/endpoint.ts';
+  import type { Chosen, Offering } from 'tradewind/internal/declaration/routes/endpoint.ts';
   import { type Emitting, type RouteTo, type Writable } from 'tradewind/declaration/routes/route.ts';
-  import type { RuledOptions } from 'tradewind/internal/declaration/routes/spec.ts';
+  import type { FieldOptions, RuledOptions } from 'tradewind/internal/declaration/routes/spec.ts';
   /** Declares a `POST` that hands a command to an aggregate of this service, starts a saga, or cancels one. */
-  export function post<Emits extends string = never, Thing = unknown, State = unknown, Path extends string = string, Target = unknown, Owner extends string = never>(path: Path, target: Target & ((CommandType & ((data: never) => {
+  export function post<Emits extends string = never, Thing = unknown, State = unknown, Path extends string = string, Target = unknown, Owner extends string = never, Takes extends string = string, Fixed extends string = never, Shows extends string = string>(path: Path, target: Target & ((CommandType & ((data: never) => {
     data: Thing;
   })) | (Writable<Thing> & Emitting<Emits>)), options?: RuledOptions<NoInfer<Thing>, State> & {
     owner?: Owner;
-  }): RouteTo<Emits> & Offering<'POST', Path, Target, Owner>;
+  } & FieldOptions<Takes, Record<Fixed, unknown>, Shows>): RouteTo<Emits> & Offering<'POST', Path, Target, Owner, Chosen<Takes, Fixed, Shows>>;
 }
 
 declare module 'tradewind/declaration/routes/route.ts' {
   import type { Part } from 'tradewind/declaration/part.ts';
-  import type { Offering } from 'tradewind/internal/declaration/routes/endpoint.ts';
-  import type { RouteOptions, RouteSpec, RuledOptions } from 'tradewind/internal/declaration/routes/spec.ts';
+  import type { Chosen, Offering } from 'tradewind/internal/declaration/routes/endpoint.ts';
+  import type { FieldOptions, RouteOptions, RouteSpec, RuledOptions } from 'tradewind/internal/declaration/routes/spec.ts';
   export type { RouteOptions, RouteSpec };
   /** A part that can serve a `GET` route: a view, an aggregate or a saga. */
   export interface Readable<Thing = unknown> {
@@ -2057,7 +2064,14 @@ declare module 'tradewind/declaration/routes/route.ts' {
   /** A route brings its target into the service, so the events that the target is known to emit count as published. */
   export type RouteTo<Emits extends string> = Part<unknown, string extends Emits ? never : Emits>;
   /** Declares a `GET` of a view, an aggregate or a saga. */
-  export function get<Emits extends string = never, Thing = unknown, Path extends string = string, Target = unknown>(path: Path, target: Target & Readable<Thing> & Emitting<Emits>, options?: RuledOptions<NoInfer<Thing>, undefined>): RouteTo<Emits> & Offering<'GET', Path, Target, never>;
+  export function get<Emits extends string = never, Thing = unknown, Path extends string = string, Target = unknown, Shows extends string = string>(path: Path, target: Target & Readable<Thing> & Emitting<Emits>, options?: RuledOptions<NoInfer<Thing>, undefined> & Pick<FieldOptions<never, never, Shows>, 'shows'>): RouteTo<Emits> & Offering<'GET', Path, Target, never, Chosen<string, never, Shows>>;
+  /**
+   * Checks the options of a `get` or a `post`, and lets its target make the part.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function declareRoute(verb: 'get' | 'post', path: string, options: RouteOptions & FieldOptions, toPart: (route: RouteSpec) => Part): Part;
+  /** Refuses options that a kind of route could not keep. */
+  export function refuseFieldOptions(route: RouteSpec, options: (keyof FieldOptions)[], reason: string): void;
   /**
    * Warns of a route that asks for a customer's token, and then shows or changes what any customer owns.
    * @param reach what a customer reaches, such as `every row of the view status`.
@@ -2218,6 +2232,8 @@ declare module 'tradewind/declaration/service.ts' {
     readonly settings: z.ZodRawShape;
     /** Where the personal values are in what the service stores, sends and reads; absent if there are none. */
     readonly personal?: PersonalMessages;
+    /** What is probably a mistake in the options of the service and of its messages. `warningsIn` adds those of its parts. */
+    readonly warnings?: readonly string[];
   }
   type Retired<Events> = {
     [Name in keyof Events]: Events[Name] extends {
@@ -2234,7 +2250,7 @@ declare module 'tradewind/declaration/service.ts' {
    */
   export function service<C extends Contract, Parts extends readonly Part[] | []>(contract: C, listed: Parts & AllEventsSent<C, Parts[number]>, options?: ServiceOptions): DeclaredService & Endpoints<Parts[number], EventIn<C>>;
   /** Lists what is probably a mistake in the declaration of a service, a sentence for each. */
-  export function warningsIn({ parts, contract }: Pick<DeclaredService, 'parts'> & {
+  export function warningsIn(declared: Pick<DeclaredService, 'parts' | 'warnings'> & {
     contract?: Contract;
   }): string[];
   /** Whether a command is sent through the shared command exchange, to a queue named after the command. */
@@ -2257,6 +2273,8 @@ declare module 'tradewind/declaration/system.ts' {
     readonly kind: string;
     /** The contracts of the services whose events the invariant reads. */
     readonly from: readonly Contract[];
+    /** What is probably a mistake in the invariant's options. */
+    readonly warnings?: readonly string[];
   }
   export interface SystemDefinition {
     /**
@@ -2268,6 +2286,11 @@ declare module 'tradewind/declaration/system.ts' {
     roles?: readonly string[];
     /** Gives all data to tenants, and keeps them apart. Each service needs the same option. */
     tenants?: Tenants;
+    /**
+     * The role that an operator or a listener needs as well to reach all tenants, spelled as tokens spell it. Without this
+     * option, a token reaches all tenants by naming none.
+     */
+    platformRole?: string;
     /**
      * The users' behaviour in the simulation, or the path of a file that default-exports it. Default: requests generated
      * from the routes' schemas.
@@ -2304,6 +2327,8 @@ declare module 'tradewind/declaration/system.ts' {
   export interface SystemDeclaration extends SystemDefinition {
     readonly kind: 'system';
     readonly name: string;
+    /** What is probably a mistake in the options of the system and of its invariants. */
+    readonly warnings?: readonly string[];
   }
   /** A system whose services are loaded and have been checked against each other. */
   export interface System extends Omit<SystemDeclaration, 'services'> {
@@ -2405,6 +2430,8 @@ declare module 'tradewind/declaration/workload.ts' {
   }
   export interface Workload extends WorkloadDefinition {
     readonly kind: 'workload';
+    /** What is probably a mistake in the workload's options. */
+    readonly warnings?: readonly string[];
   }
   /** Declares what users do in the simulation. @throws CodedError `declaration-invalid` */
   export function workload(definition: WorkloadDefinition): Workload;
@@ -3107,7 +3134,7 @@ declare module 'tradewind/internal/declaration/questions/ask.ts' {
    * @param options.timeout how long one question may take, with the balancer's retries. Default `5s`.
    * @throws CodedError `declaration-invalid`
    */
-  export function ask<Question, Answer>(asked: QuestionType<Question, Answer>, { timeout }?: {
+  export function ask<Question, Answer>(asked: QuestionType<Question, Answer>, { timeout, ...others }?: {
     timeout?: Duration;
   }): Part<(question: Question) => Promise<Answer>, never>;
 }
@@ -3150,17 +3177,24 @@ declare module 'tradewind/internal/declaration/reactions/on.ts' {
 
 declare module 'tradewind/internal/declaration/routes/endpoint.ts' {
   /** What the typed client needs to know of a declared route. */
-  export interface Endpoint<Target = unknown, Owner = unknown> {
+  export interface Endpoint<Target = unknown, Owner = unknown, Fields = unknown> {
     target: Target;
     /** The option `owner`; never for a route without one. */
     owner: Owner;
+    fields: Fields;
+  }
+  /** The fields that a route takes, fixes and shows. `string` stands for all, and `never` for none. */
+  export interface Chosen<Takes = string, Fixed = never, Shows = string> {
+    takes: Takes;
+    fixed: Fixed;
+    shows: Shows;
   }
   /**
    * A phantom field that is never set, named like `GET /rooms`. Since it is optional and has the route's own name, routes
    * and services with different ones can still be assigned to each other.
    */
-  export type Offering<Name extends string, Path extends string, Target, Owner> = string extends Path ? unknown : {
-    readonly [Key in `${Name} ${Path}`]?: Endpoint<Target, Owner>;
+  export type Offering<Name extends string, Path extends string, Target, Owner, Fields = Chosen> = string extends Path ? unknown : {
+    readonly [Key in `${Name} ${Path}`]?: Endpoint<Target, Owner, Fields>;
   };
   /** The names of the phantom fields in a union of routes or services. */
   export type EndpointName<Of> = Of extends unknown ? Extract<keyof Of, `${'GET' | 'POST'} /${string}`> : never;
@@ -3222,8 +3256,23 @@ declare module 'tradewind/internal/declaration/routes/spec.ts' {
      */
     allow?(caller: RuleCaller, thing: Thing, state: State): boolean;
   }
+  /** The options by which a route narrows what its target takes and shows. */
+  export interface FieldOptions<Takes = string, Fixed = Readonly<Record<string, unknown>>, Shows = string> {
+    /**
+     * For a `POST`: the only fields that the body may have, besides the `owner`. Any other field gets its value from the
+     * path, from `fixed` or from its default, and an id is generated. Default: the caller sets every field.
+     */
+    takes?: readonly Takes[];
+    /** For a `POST`: values that the route gives to fields. The caller cannot send these fields. */
+    fixed?: Fixed;
+    /**
+     * The only fields that the answer has: of a row, of an aggregate's state, of a saga's input, or of the events of a
+     * command. Default: all.
+     */
+    shows?: readonly Shows[];
+  }
   /** A route's options together with its parsed path, as passed to the aggregate, saga or view that serves it. */
-  export interface RouteSpec extends RuledOptions<never, never> {
+  export interface RouteSpec extends RuledOptions<never, never>, FieldOptions {
     path: string;
     /** Names of the path's parameters. */
     params: string[];
@@ -3559,7 +3608,7 @@ declare module 'tradewind/internal/declaration/runtime/workers/limits.ts' {
    * @returns the function that finds the key in a command's data.
    * @throws CodedError `declaration-invalid`
    */
-  export function checkLimits<Data>(limits: Limits<Data>, worker: string): (command: Data, tenant?: string) => string;
+  export function checkLimits<Data>(limits: Limits<Data>, worker: string): (command: Data, tenant?: string, hasTenants?: boolean) => string;
   /**
    * Deals the free capacity to the lines of all processes, one call for each line in turn. Every process computes this
    * and takes only its own part, so the process that frees a slot has no advantage.
@@ -4010,6 +4059,22 @@ declare module 'tradewind/internal/event-store/relay/worker.ts' {
   export {};
 }
 
+declare module 'tradewind/internal/messages/options.ts' {
+  /**
+   * All options of a declaration. A `guard` is an option whose absence allows more, or checks less. The compiler keeps
+   * such a table complete.
+   */
+  export type KnownOptions<Options> = Readonly<Record<keyof Options, 'guard' | 'plain'>>;
+  /**
+   * Looks for options that a declaration does not have. Node.js runs a file whatever its types say, and the compiler
+   * accepts further fields in a constant.
+   * @param subject names the declaration, such as `the view status`.
+   * @returns a warning for each unknown option
+   * @throws CodedError `declaration-invalid` if an unknown option looks like a guard that is not given
+   */
+  export function reviewOptions(subject: string, options: unknown, known: KnownOptions<Record<string, unknown>>): string[];
+}
+
 declare module 'tradewind/internal/messages/question.ts' {
   import type { z } from 'zod';
   /** A question as a contract lists it. */
@@ -4073,7 +4138,7 @@ declare module 'tradewind/internal/platform/client/typed/client.ts' {
 
 declare module 'tradewind/internal/platform/client/typed/routes.ts' {
   import type { Aggregate } from 'tradewind/declaration/parts/aggregate.ts';
-  import type { EndpointName, EndpointOf } from 'tradewind/internal/declaration/routes/endpoint.ts';
+  import type { Chosen, EndpointName, EndpointOf } from 'tradewind/internal/declaration/routes/endpoint.ts';
   import type { Contract } from 'tradewind/messages/contract.ts';
   import type { Saga } from 'tradewind/sagas/saga.ts';
   import type { Page, QueryOf, ViewTotals } from 'tradewind/views/declared-view.ts';
@@ -4083,12 +4148,16 @@ declare module 'tradewind/internal/platform/client/typed/routes.ts' {
   type PathIn<Name, Method extends string> = Name extends `${Method} ${infer Path}` ? Path : never;
   export type GetOf<Services, Path extends string> = EndpointOf<Services, `GET ${Path}`> extends {
     target: infer Target;
-  } ? Reading<Target, ParamsOf<Path>> : never;
+    fields: {
+      shows: infer Shows;
+    };
+  } ? Reading<Target, ParamsOf<Path>, Shows> : never;
   export type PostOf<Services, Path extends string> = EndpointOf<Services, `POST ${Path}`> extends {
     target: infer Target;
     owner: infer Owner;
     event: infer Event;
-  } ? Writing<Target, ParamsOf<Path>, Owner, Event> : never;
+    fields: infer Fields extends Chosen<unknown, unknown, unknown>;
+  } ? Writing<Target, ParamsOf<Path>, Owner, Event, Fields> : never;
   type ParamsOf<Path> = Path extends `${string}{${infer Param}}${infer Rest}` ? Param | ParamsOf<Rest> : never;
   export interface Call<Fields, Answer, Options = unknown> {
     fields: Flat<Fields>;
@@ -4098,26 +4167,28 @@ declare module 'tradewind/internal/platform/client/typed/routes.ts' {
   type Flat<Fields> = Fields extends unknown ? {
     [Name in keyof Fields]: Fields[Name];
   } : never;
-  type Reading<Target, Params extends string> = Target extends {
+  /** The fields of `Thing` that a route shows. */
+  type Only<Thing, Shows> = string extends Shows ? Thing : Flat<Pick<Thing, Shows & keyof Thing>>;
+  type Reading<Target, Params extends string, Shows> = Target extends {
     kind: 'saga';
     types?: {
       input: infer Input;
     };
-  } ? Call<Record<Params, string>, Progress<Input>> : Target extends Aggregate<string, Contract, infer State> ? Call<Record<Params, string>, {
+  } ? Call<Record<Params, string>, Progress<Only<Input, Shows>>> : Target extends Aggregate<string, Contract, infer State> ? Call<Record<Params, string>, {
     id: string;
     version: number;
-    state: Shown<State>;
-  }> : Target extends ViewTotals<infer Item> ? Listing<Target, Params, Item> : Target extends {
+    state: Shown<Only<State, Shows>>;
+  }> : Target extends ViewTotals<infer Item> ? Listing<Target, Params, Item, string> : Target extends {
     kind: 'view';
     types?: {
       row: infer Row;
       by: infer By;
       key: infer Key;
     };
-  } ? [Exclude<Params, Exclude<By, string extends Key ? never : Key>>] extends [never] ? Listing<Target, Params, Row> : Call<Filled<Params, Row> & {
+  } ? [Exclude<Params, Exclude<By, string extends Key ? never : Key>>] extends [never] ? Listing<Target, Params, Row, Shows> : Call<Filled<Params, Row> & {
     after?: string | undefined;
-  }, Row> : Call<Record<Params, string>, unknown>;
-  type Listing<Target, Params extends string, Item> = Call<Filled<Params, Item> & Omit<QueryOf<Target>, Params>, Page<Item>>;
+  }, Only<Row, Shows>> : Call<Record<Params, string>, unknown>;
+  type Listing<Target, Params extends string, Item, Shows> = Call<Filled<Params, Item> & Omit<QueryOf<Target>, Params>, Page<Only<Item, Shows>>>;
   /** The parameters of a path, each with the type of the row's field of that name. */
   type Filled<Params extends string, Row> = {
     [Name in Params]: Name extends keyof Row ? NonNullable<Row[Name]> : string | number;
@@ -4126,13 +4197,13 @@ declare module 'tradewind/internal/platform/client/typed/routes.ts' {
   type Shown<Value> = Value extends bigint | Date ? string : Value extends ReadonlyMap<infer Key, infer Item> ? [Shown<Key>, Shown<Item>][] : Value extends ReadonlySet<infer Item> ? Shown<Item>[] : Value extends object ? {
     [Name in keyof Value]: Shown<Value[Name]>;
   } : Value;
-  type Writing<Target, Params extends string, Owner, Event> = Target extends {
+  type Writing<Target, Params extends string, Owner, Event, Fields extends Chosen<unknown, unknown, unknown>> = Target extends {
     kind: 'command';
     definition: {
       schema: infer Schema;
     };
-  } ? Call<Body<z.input<Schema>, Params, Owner, never>, Written & {
-    events: Event[];
+  } ? Call<Body<Taken<z.input<Schema>, Params | Owner, Fields>, Params, Owner, never>, Written & {
+    events: ShownEvent<Event, Fields['shows']>[];
   }> : Target extends Pick<Saga, 'kind'> & {
     types?: {
       names: {
@@ -4140,7 +4211,16 @@ declare module 'tradewind/internal/platform/client/typed/routes.ts' {
         sent: infer Input;
       };
     };
-  } ? Call<Body<Input, Params, Owner, Id>, Written & Outcome, Waiting> : Call<Record<Params, string>, Written>;
+  } ? Call<Body<Taken<Input, Params | Owner, Fields>, Params, Owner, Id>, Written & Outcome, Waiting> : Call<Record<Params, string>, Written>;
+  type ShownEvent<Event, Shows> = string extends Shows ? Event : Event extends {
+    type: infer Type;
+    data: infer Data;
+  } ? {
+    type: Type;
+    data: Only<Data, Shows>;
+  } : never;
+  /** The fields that a caller may send. */
+  type Taken<Input, Always, Fields extends Chosen<unknown, unknown, unknown>> = Omit<string extends Fields['takes'] ? Input : Pick<Input, (Fields['takes'] | (string extends Always ? never : Always)) & keyof Input>, Fields['fixed'] & string>;
   /**
    * The fields of a write. The route fills in the owner and `Made`, unless the path has them. If the compiler knows the
    * owner only as some text, any one field of that type may be missing.
@@ -4359,6 +4439,112 @@ declare module 'tradewind/internal/platform/serve/embed/types.ts' {
     totals<Item, By extends string>(totals: ViewTotals<Item, By>, options?: Omit<PageOptions<NoInfer<By>>, 'deadline'>): Promise<Page<Item>>;
   }
   export {};
+}
+
+declare module 'tradewind/internal/privacy/erasure-journal.ts' {
+  import type { ServiceRuntime } from 'tradewind/chassis/service.ts';
+  import type { EventStore } from 'tradewind/event-store/port.ts';
+  import { z } from 'zod';
+  import type { Erasure } from 'tradewind/privacy/keys/port.ts';
+  export const erasureSchema: z.ZodObject<{
+    subject: z.ZodString;
+    by: z.ZodString;
+    at: z.ZodISODateTime;
+  }, z.core.$strip>;
+  export const SubjectErased: import("tradewind/messages/contract.ts").EventType<"SubjectErased", {
+    subject: string;
+    by: string;
+    at: string;
+  }, "engine"> & {
+    readonly definition: {
+      schema: z.ZodObject<{
+        subject: z.ZodString;
+        by: z.ZodString;
+        at: z.ZodISODateTime;
+      }, z.core.$strip>;
+    };
+  };
+  /**
+   * Records erasures as events of a service. So the service's database and the log remember them too, and an older copy
+   * of the key store cannot undo one.
+   */
+  export class ErasureJournal {
+    #private;
+    constructor(store: EventStore, service: string, runtime: Pick<ServiceRuntime, 'clock' | 'random'>);
+    /** Returns all recorded erasures: the same list as last time, unless they have changed. */
+    read(): Promise<Erasure[]>;
+    /** Records erasures after those that `read` has returned. @throws as `EventStore.append` */
+    record(erasures: Erasure[]): Promise<void>;
+  }
+}
+
+declare module 'tradewind/internal/privacy/keyring.ts' {
+  import type { ServiceRuntime } from 'tradewind/chassis/service.ts';
+  import { type KeyName } from 'tradewind/privacy/cipher.ts';
+  import type { ErasureJournal } from 'tradewind/internal/privacy/erasure-journal.ts';
+  import type { Erasure, KeyStore } from 'tradewind/privacy/keys/port.ts';
+  /**
+   * A process uses cached keys, and values decrypted with them, for at most this long after its last poll for erasures.
+   */
+  export const FORGOTTEN_WITHIN_MS = 5000;
+  /** A person's secrets by the ids of their keys. */
+  export type Secrets = ReadonlyMap<string, string> | 'erased';
+  /**
+   * Caches the personal-data keys of one process. It also copies erasures between the key store and the service's
+   * `ErasureJournal`, so that both have all of them. It does no I/O before its first use.
+   */
+  export class Keyring {
+    #private;
+    constructor(store: KeyStore, journal: ErasureJournal | undefined, runtime: ServiceRuntime);
+    /** Returns a number that changes whenever values that were decrypted before may no longer be used. */
+    epoch(): number;
+    /** Drops all keys, and begins a new epoch. */
+    forget(): void;
+    /**
+     * Gets the keys that sealed values name.
+     * @throws CodedError `personal-key-unavailable` · `keys-unavailable`
+     */
+    toOpen(names: KeyName[]): Promise<Map<string, Secrets>>;
+    /**
+     * Gets the keys of people, and makes those that do not exist.
+     * @throws CodedError `keys-unavailable`; Problem `request-invalid`
+     */
+    toSeal(subjects: string[]): Promise<Map<string, Secrets>>;
+    randomBytes(count: number): Buffer;
+    /** Tells whether a person has a key, has none, or is erased. */
+    stateOf(subject: string): Promise<'live' | 'none' | Erasure>;
+    /**
+     * Destroys a person's key, and records that in the key store and the journal.
+     * @returns the first erasure of that person
+     */
+    erase(erasure: Erasure): Promise<Erasure>;
+    /**
+     * Lets the keyring work in the background, and write to the journal. A tool that only reads never calls this.
+     * @param atOnce whether to begin polling for erasures now, instead of at the first use.
+     */
+    start(atOnce: boolean): void;
+    stop(): Promise<void>;
+  }
+}
+
+declare module 'tradewind/internal/privacy/known-values.ts' {
+  import type { Logger } from 'tradewind/chassis/logger.ts';
+  import type { Keyring } from 'tradewind/internal/privacy/keyring.ts';
+  /**
+   * Remembers the personal values that a process has had in clear, to take them out of error texts. An error may quote
+   * any of them: one of its message, of a cached state, or of a row that a worker has read.
+   */
+  export class KnownValues {
+    #private;
+    constructor(keyring: Pick<Keyring, 'epoch' | 'forget'>);
+    /** Remembers the texts and numbers in a value. */
+    add(value: unknown): void;
+    hideIn(text: string): string;
+    /** Returns a redacted copy of an error, or the error itself if it quotes nothing. */
+    hideInError(error: unknown): unknown;
+    /** Decorates a logger, so that the fields `err`, `reason` and `detail` of its lines are redacted. */
+    hideInLog(logger: Logger): Logger;
+  }
 }
 
 declare module 'tradewind/internal/sagas/domain/choose-step.ts' {
@@ -6227,6 +6413,8 @@ declare module 'tradewind/messages/contract.ts' {
     readonly commands: Readonly<Record<string, CommandType>>;
     readonly events: Readonly<Record<string, EventType>>;
     readonly questions?: Readonly<Record<string, QuestionType>>;
+    /** What is probably a mistake in the options of the contract and of its messages; absent if nothing is. */
+    readonly warnings?: readonly string[];
   }
   /** Any event of a contract, as the domain sees it. */
   export type EventIn<C extends Contract> = ReturnType<C['events'][keyof C['events']]>;
@@ -6515,6 +6703,8 @@ declare module 'tradewind/messages/personal.ts' {
     subjectDepth: number;
     /** The path as a text, such as `guests.*.name`. */
     name: string;
+    /** What is probably a mistake in the field's options. */
+    warnings?: string[];
   }
   /** One value of a personal field, sealed or not. */
   export interface PersonalValue {
@@ -6539,8 +6729,9 @@ declare module 'tradewind/messages/personal.ts' {
   /**
    * Replaces each personal value in some data. It copies only what changes. Absent values and `null` stay.
    * @param tenant scopes the people in the data, so that one id in two tenants has two keys.
+   * @param hasTenants whether data without a tenant is that of a first tenant, beside others.
    */
-  export function replacePersonal<Data>(fields: readonly PersonalField[], data: Data, replace: Replace, tenant?: string): Data;
+  export function replacePersonal<Data>(fields: readonly PersonalField[], data: Data, replace: Replace, tenant?: string, hasTenants?: boolean): Data;
   /** Maps the values of an object or a list. @returns the same object if no value has changed */
   export function mapEntries<Value extends object>(value: Value, map: (key: string, inner: unknown) => unknown): Value;
   /** Replaces a personal value by its placeholder. */
@@ -7151,6 +7342,8 @@ declare module 'tradewind/privacy/personal-data.ts' {
       tasks: Tasks | undefined;
       lot: ParkingLot | undefined;
     };
+    /** Takes personal values out of error texts. */
+    known: import("tradewind/internal/privacy/known-values.ts").KnownValues;
     personal: Personal;
     part: {
       routes: import("tradewind/chassis/http/route.ts").Route<z.ZodType<unknown, unknown, z.core.$ZodTypeInternals<unknown, unknown>>, z.ZodType<unknown, unknown, z.core.$ZodTypeInternals<unknown, unknown>>, z.ZodType<unknown, unknown, z.core.$ZodTypeInternals<unknown, unknown>>>[];
@@ -7180,6 +7373,8 @@ declare module 'tradewind/privacy/personal-messages.ts' {
     }[];
     /** The personal fields of the rows of views. */
     rows: readonly PersonalField[];
+    /** Whether the service has tenants. */
+    hasTenants?: boolean;
   }
   /** A traversal of the personal values in some data. It returns the data with each of them replaced. */
   export type Walk<Data> = (replace: Replace) => Data;
@@ -7188,8 +7383,9 @@ declare module 'tradewind/privacy/personal-messages.ts' {
     #private;
     /** All personal fields of the service. */
     readonly fields: readonly PersonalField[];
+    readonly hasTenants: boolean;
     /** @throws CodedError `declaration-invalid` */
-    constructor({ messages, inputs, rows }: Described);
+    constructor({ messages, inputs, rows, hasTenants }: Described);
     /**
      * Replaces the personal values of a message, also of the messages that it embeds.
      * @param stream the stream of an event that is not stored yet.
@@ -8438,6 +8634,7 @@ declare module 'tradewind/sagas/saga.ts' {
     /** Returns the id of the timer that a saga has until it ends. */
     timerId(id: string): string;
     needs(contract: Contract): Needs;
+    warnings(): string[];
     outline(): SagaOutline;
     create(context: PartContext): CreatedPart<Sagas>;
   }
@@ -8474,6 +8671,8 @@ declare module 'tradewind/sagas/steps.ts' {
     } | undefined;
     /** The repeat that the next step is part of. */
     within?: string | undefined;
+    /** What is probably a mistake in the options of the saga and of its steps. */
+    warnings?: string[];
   }
   interface CommandOptions extends FlowOptions, Partial<Pick<CommandStep, 'name' | 'key' | 'reason' | 'attempts'>> {
     done: EventType | readonly EventType[];
@@ -10313,6 +10512,8 @@ declare module 'tradewind/views/declared-view.ts' {
     after?: string | undefined;
     /** Epoch milliseconds at which to stop waiting for `after`, if that is before the usual limit. */
     deadline?: number;
+    /** How long the gateway has waited for `after`, if it does the waiting. */
+    waitedMs?: number | undefined;
   }
   export interface PageOptions<By extends string = string> extends ReadOptions<By> {
     /** The `nextCursor` of the previous page. */

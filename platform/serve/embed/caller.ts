@@ -1,4 +1,9 @@
-import { callerFromClaims, defaultClaims, type DeclaredCallers } from '@tradewind/chassis/auth/claims.ts';
+import {
+  callerFromClaims,
+  defaultClaims,
+  lacksPlatformRole,
+  type DeclaredCallers,
+} from '@tradewind/chassis/auth/claims.ts';
 import type { TokenVerifier } from '@tradewind/chassis/auth/token-verifier.ts';
 import type { Handler, RawRequest, RawResponse } from '@tradewind/chassis/http/raw.ts';
 import type { Caller } from '@tradewind/chassis/http/route.ts';
@@ -36,6 +41,11 @@ export function toCaller(given: AppCaller, declared: DeclaredCallers): Caller {
   const isNamed = more.length === 0 && ['customer', 'operator'].includes(role);
   const caller = isNamed && callerFromClaims(claims, defaultClaims, declared);
   if (caller) return caller;
+  if (isNamed && lacksPlatformRole(claims, defaultClaims, declared))
+    throw embedErrors.error(
+      'caller-invalid',
+      `an operator needs a tenant, or the role ${declared.platformRole} to reach all`,
+    );
   throw embedErrors.error(
     'caller-invalid',
     'a caller is { customer: id } or { operator: id }, with a text as id, or undefined',
@@ -47,7 +57,8 @@ function checkMembership(
   role: string,
   declared: DeclaredCallers,
 ): void {
-  if (!Array.isArray(roles) || !roles.every((each: string) => each === role || declared.roles?.includes(each)))
+  const known = [role, declared.platformRole ?? role, ...(declared.roles ?? [])];
+  if (!Array.isArray(roles) || !roles.every((each: string) => known.includes(each)))
     throw embedErrors.error('caller-invalid', "a caller's roles must be a list of roles that the system declares");
   if (tenant !== undefined && !declared.tenants)
     throw embedErrors.error('caller-invalid', 'a caller has a tenant, and the system declares no tenants');

@@ -5,6 +5,7 @@ import { configErrors } from '@tradewind/chassis/config.ts';
 import type { BodyRules } from '@tradewind/chassis/http/body-rules.ts';
 import { exchange } from '@tradewind/chassis/http/node/exchange.ts';
 import { mapErrorToProblem } from '@tradewind/chassis/http/map-error.ts';
+import { UnfinishedBodies } from '@tradewind/chassis/http/node/unfinished-bodies.ts';
 import type { Handler, RawRequest, RawResponse } from '@tradewind/chassis/http/raw.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
@@ -33,6 +34,7 @@ export function createRequestHandler<Request extends AppRequest>(
   options: HandlerOptions<Request>,
 ): (request: Request, response: AppResponse) => Promise<void> {
   const prefix = readOptions(options);
+  const unfinished = new UnfinishedBodies(bodies.unfinishedBytes);
   const streams = new StreamCloser(systemClock);
   return (request, response) => {
     const incoming: IncomingMessage = 'raw' in request ? request.raw : request;
@@ -63,7 +65,7 @@ export function createRequestHandler<Request extends AppRequest>(
       limitOf: ({ method, path }) => bodies.limitOf({ method, path: toOwnPath(path) }),
       onRefused: ({ method, path }, problem) => bodies.onRefused?.({ method, path: toOwnPath(path) }, problem),
     };
-    return exchange(incoming, takeOver(response), { handler, body, bodies: mounted, closing: () => false });
+    return exchange(incoming, takeOver(response), { handler, body, bodies: mounted, unfinished, closing: () => false });
   };
 }
 

@@ -18,5 +18,7 @@ const pointsAreKept = invariant('a transfer neither makes nor loses points', {
 export default system('my-system', {
   services: ['./accounts.ts', './transfers.ts'],
   invariants: [pointsAreKept],
+  // Once this system has tenants, only an operator with this role as well reaches all of them.
+  platformRole: 'platform',
   workload: './workload.ts',
 });

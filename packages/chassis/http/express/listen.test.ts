@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { connect } from 'node:net';
 import { expect, test } from '@jest/globals';
 import { Registry } from 'prom-client';
@@ -305,4 +306,26 @@ test('the admin port serves metrics and health, and nothing else', async () => {
     await status('/orders'),
   ]).toEqual([200, 200, 503, 404]);
   await admin.stop();
+});
+
+test('at the limit for unfinished bodies the oldest get 503, and a body that arrives in pieces gets through', async () => {
+  const head = 'POST / HTTP/1.1\r\nHost: a\r\nConnection: close\r\nContent-Length: 10001\r\n\r\n';
+  const bodies = { limitOf: () => 20_000, unfinishedBytes: 35_000 };
+  const statuses = await serving(
+    keep,
+    async (_, port) => {
+      const answers = [];
+      for (let count = 0; count < 5; count += 1) {
+        const socket = connect(port, '127.0.0.1').on('error', () => undefined);
+        answers.push({ socket, status: once(socket, 'data').then(([text]) => String(text).split(' ')[1]) });
+        socket.write(head + 'x'.repeat(10_000));
+        // The answer to a later request shows that the server has read this one.
+        await raw(port, 'GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n');
+      }
+      for (const { socket } of answers) socket.write('x');
+      return Promise.all(answers.map(({ status }) => status));
+    },
+    { bodies },
+  );
+  expect(statuses).toEqual(['503', '503', '201', '201', '201']);
 });

@@ -11,6 +11,7 @@ import { refuseTunnel, respondToClientError } from '../node/client-error.ts';
 import { exchange } from '../node/exchange.ts';
 import { acceptHead, chain, type Middleware } from '../node/middleware.ts';
 import { toOriginForm } from '../node/target.ts';
+import { UnfinishedBodies } from '../node/unfinished-bodies.ts';
 import type { Handler } from '../raw.ts';
 
 export interface ListenOptions {
@@ -82,6 +83,7 @@ export async function listen(handler: Handler, options: ListenOptions): Promise<
   const settings = {
     handler,
     bodies,
+    unfinished: new UnfinishedBodies(bodies.unfinishedBytes),
     lightSignals,
     endOfTurn: createEndOfTurn(),
     closing: () => draining || stopping,

@@ -6,10 +6,12 @@ import { Problem } from '../problem.ts';
 import type { Handler, RawRequest, RawResponse } from '../raw.ts';
 import { hasBody, NO_BODY, readBody } from './body.ts';
 import { sendResponse } from './send.ts';
+import type { UnfinishedBodies } from './unfinished-bodies.ts';
 
 export interface ExchangeOptions {
   handler: Handler;
   bodies: BodyRules;
+  unfinished: UnfinishedBodies;
   /** The body, if the request's stream has been read already. The handler must then check its size. */
   body?: Buffer | undefined;
   /** Whether connections are closed after their next response. */
@@ -24,15 +26,14 @@ export interface ExchangeOptions {
 export async function exchange(
   request: IncomingMessage,
   response: ServerResponse,
-  { handler, body: given, bodies, closing, lightSignals, endOfTurn }: ExchangeOptions,
+  { handler, body: given, bodies, unfinished, closing, lightSignals, endOfTurn }: ExchangeOptions,
 ): Promise<void> {
   try {
     const line = { method: request.method ?? 'GET', path: request.url ?? '/' };
-    const read = given ?? (hasBody(request) ? readBody(request, bodies.limitOf(line)) : NO_BODY);
+    const read = given ?? (hasBody(request) ? readBody(request, bodies.limitOf(line), unfinished) : NO_BODY);
     const body = read instanceof Promise ? await read : read;
     if (body === 'gone') return;
-    if (body === 'too-large')
-      return sendResponse(response, refuse(bodies, line, bodyTooLarge(bodies.limitOf(line))), true);
+    if (typeof body === 'string') return sendResponse(response, refuse(bodies, line, body), true);
     const raw = toRawRequest(request, body, signalOfLeaving(response, lightSignals));
     await endOfTurn?.();
     const answer = await handler(raw);
@@ -72,7 +73,11 @@ function toRawRequest(
   return raw;
 }
 
-function refuse(bodies: BodyRules, line: RequestLine, problem: Problem): RawResponse {
+function refuse(bodies: BodyRules, line: RequestLine, why: 'too-large' | 'dropped'): RawResponse {
+  const problem =
+    why === 'too-large'
+      ? bodyTooLarge(bodies.limitOf(line))
+      : new Problem('overloaded', 'Too many bodies are unfinished, and this one was the oldest of its sender.');
   bodies.onRefused?.(line, problem);
   return mapErrorToProblem(problem).response;
 }

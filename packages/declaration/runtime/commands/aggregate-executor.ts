@@ -7,7 +7,7 @@ import { Decoder } from '@tradewind/messages/codec.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
-import { scopedId } from '@tradewind/messages/tenant.ts';
+import { scopedText } from '@tradewind/messages/tenant.ts';
 import type { PartContext } from '../../part.ts';
 import { freeze, isolate } from '../state/isolation.ts';
 import { decodeState, encodeState } from '../state/snapshot.ts';
@@ -63,13 +63,12 @@ export class AggregateExecutor implements Executor {
 
   /** Reads the state of an aggregate as the store holds it now, for the current tenant; version 0 if it has no events. */
   load(id: string): Promise<VersionedState<unknown>> {
-    // A text with a slash would name another tenant's aggregate, so it names one that cannot exist.
-    const scoped = scopedId(String(id).includes('/') ? '' : currentTenant(), id);
+    const scoped = scopedText(currentTenant(), String(id));
     return this.#states.loadOne(this.#streamOf(scoped), true);
   }
 
   inTurn<T>({ data }: Named, { tenant }: Lineage, work: () => Promise<T>): Promise<T> {
-    return this.#queue.run([scopedId(tenant, String((data as Record<string, unknown>)[this.#rules.id]))], work);
+    return this.#queue.run([scopedText(tenant, String((data as Record<string, unknown>)[this.#rules.id]))], work);
   }
 
   async execute({ type, data }: Named, { lineage, fresh }: ExecutionContext): Promise<AggregateExecution> {

@@ -1,5 +1,5 @@
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
-import { scopedId } from '@tradewind/messages/tenant.ts';
+import { scopedText } from '@tradewind/messages/tenant.ts';
 
 /** Upper bounds on the calls of a worker, over all processes of its service. */
 export interface Bounds {
@@ -44,18 +44,22 @@ export const WINDOW_MS = 1_000;
  * @returns the function that finds the key in a command's data.
  * @throws CodedError `declaration-invalid`
  */
-export function checkLimits<Data>(limits: Limits<Data>, worker: string): (command: Data, tenant?: string) => string {
+export function checkLimits<Data>(
+  limits: Limits<Data>,
+  worker: string,
+): (command: Data, tenant?: string, hasTenants?: boolean) => string {
   const { each } = limits;
   const given = [limits.atOnce, limits.perSecond, each?.atOnce, each?.perSecond].filter((n) => n !== undefined);
   if (given.length === 0 || given.some((n) => !Number.isInteger(n) || n < 1))
     refuseDeclaration(`the limits of the worker ${worker} need atOnce or perSecond, as whole numbers from 1 on`);
   if (!each) return () => '';
   const { by } = each;
-  if (typeof by === 'function') return (command, tenant) => scopedId(tenant, String(by(command)));
+  if (typeof by === 'function')
+    return (command, tenant, hasTenants = false) => scopedText(tenant, String(by(command)), hasTenants);
   if (typeof by !== 'string')
     refuseDeclaration(`limits.each of the worker ${worker} needs by: a field of its command, or a function`);
   // A command without the field `tenant` has one key for each tenant.
-  return (command, tenant) => scopedId(tenant, String(command[by as keyof Data]));
+  return (command, tenant, hasTenants = false) => scopedText(tenant, String(command[by as keyof Data]), hasTenants);
 }
 
 /**

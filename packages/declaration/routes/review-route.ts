@@ -1,0 +1,34 @@
+import type { Route } from '@tradewind/chassis/http/route.ts';
+import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
+
+const OPTIONS: KnownOptions<Route> = {
+  method: 'plain',
+  path: 'plain',
+  operationId: 'plain',
+  summary: 'plain',
+  tag: 'plain',
+  audience: 'plain',
+  roles: 'guard',
+  tenanted: 'plain',
+  needsToken: 'guard',
+  priority: 'plain',
+  idempotent: 'guard',
+  conditional: 'guard',
+  raw: 'plain',
+  rawBody: 'plain',
+  headers: 'plain',
+  bodyLimit: 'plain',
+  webhook: 'plain',
+  live: 'plain',
+  params: 'plain',
+  query: 'plain',
+  body: 'plain',
+  responses: 'plain',
+  problems: 'plain',
+  handle: 'plain',
+};
+
+/** Looks for unknown options in a route, which may be written by hand. It throws as `reviewOptions`. */
+export function reviewRoute(route: Route): string[] {
+  return reviewOptions(`${route.method} ${route.path}`, route, OPTIONS);
+}

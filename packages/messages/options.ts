@@ -1,0 +1,51 @@
+import { asRecord } from './as-record.ts';
+import { refuseDeclaration } from './declaration-error.ts';
+
+/**
+ * All options of a declaration. A `guard` is an option whose absence allows more, or checks less. The compiler keeps
+ * such a table complete.
+ */
+export type KnownOptions<Options> = Readonly<Record<keyof Options, 'guard' | 'plain'>>;
+
+/**
+ * Looks for options that a declaration does not have. Node.js runs a file whatever its types say, and the compiler
+ * accepts further fields in a constant.
+ * @param subject names the declaration, such as `the view status`.
+ * @returns a warning for each unknown option
+ * @throws CodedError `declaration-invalid` if an unknown option looks like a guard that is not given
+ */
+export function reviewOptions(
+  subject: string,
+  options: unknown,
+  known: KnownOptions<Record<string, unknown>>,
+): string[] {
+  const given = asRecord(options);
+  const names = Object.keys(known);
+  const unknown = Object.keys(given).filter((name) => !Object.hasOwn(known, name) && given[name] !== undefined);
+  return unknown.map((name) => {
+    const alike = names.filter((each) => given[each] === undefined && looksLike(name, each));
+    const guard = alike.find((each) => known[each] === 'guard');
+    if (guard) refuseDeclaration(`${subject} has the option ${name}, which guards nothing: did you mean ${guard}?`);
+    const hint = alike[0] ? `did you mean ${alike[0]}?` : `there are ${names.join(', ')}`;
+    return `${subject} has the option ${name}, which is ignored: ${hint}`;
+  });
+}
+
+/** Whether a name is another one with a slip of the keyboard, in another case or number, or with a further word. */
+function looksLike(name: string, meant: string): boolean {
+  const stem = meant.toLowerCase().replace(/s$/, '');
+  const words = name.split(/[_-]|(?=[A-Z])/).map((word) => word.toLowerCase());
+  const whole = words.join('');
+  if (stem.length < 4) return whole === meant.toLowerCase();
+  const forms = [stem, `${stem}s`, `${stem}ed`];
+  return [whole, ...words].some((each) => forms.includes(each)) || differByOneSlip(whole, meant.toLowerCase());
+}
+
+/** Whether one letter is added, left out or replaced, or two neighbours are swapped. */
+function differByOneSlip(one: string, other: string): boolean {
+  let at = 0;
+  while (at < one.length && one[at] === other[at]) at += 1;
+  const [a, b] = [one.slice(at), other.slice(at)];
+  const isSwapped = a[0] === b[1] && a[1] === b[0] && a.slice(2) === b.slice(2);
+  return isSwapped || a.slice(1) === b.slice(1) || a.slice(1) === b || a === b.slice(1);
+}
