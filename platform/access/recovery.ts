@@ -1,4 +1,4 @@
-import { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
+import { StandardClient } from '@tradewind/chassis/postgres/standard-client.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
@@ -95,9 +95,8 @@ function shareBrokers({ services }: System, accessAs: OwnerAccess, resources: Se
 
 /** Tries to take the recovery lock on a dedicated connection, so that the lock is released when this process ends. */
 async function tryLock(url: string): Promise<{ isLocked: boolean; close(): Promise<void> }> {
-  const client = new PostgresClient({ url, queryTimeoutMs: 10_000 });
-  client.on('error', () => undefined);
-  await client.connect();
+  const client = new StandardClient({ url, queryTimeoutMs: 10_000 });
+  await client.openSession();
   const { rows } = await client.query<{ locked: boolean }>(`select pg_try_advisory_lock(${RECOVERY_LOCK}) as locked`);
   return { isLocked: rows[0]?.locked === true, close: () => client.end() };
 }

@@ -1,4 +1,4 @@
-import { PostgresPool } from '@tradewind/chassis/postgres/pool.ts';
+import { StandardPool } from '@tradewind/chassis/postgres/pool.ts';
 import type { PlatformStatus } from '@tradewind/console/status.ts';
 import { databaseName } from '@tradewind/declaration/access.ts';
 import type { System } from '@tradewind/declaration/system.ts';
@@ -58,7 +58,7 @@ export function openStatusReader(
   };
 }
 
-async function countOutbox(pool: PostgresPool): Promise<{ log: number; tasks: number }> {
+async function countOutbox(pool: StandardPool): Promise<{ log: number; tasks: number }> {
   const events = (await pool.query({ text: HAS_POSITION })).rowCount ? 'waiting_events(0, null)' : 'outbox_log';
   const { rows } = await pool.query<{ log: number; tasks: number }>({
     text: `select (select count(*)::int from ${events}) as log, (select count(*)::int from outbox_tasks) as tasks`,
@@ -66,8 +66,8 @@ async function countOutbox(pool: PostgresPool): Promise<{ log: number; tasks: nu
   return rows[0] ?? { log: 0, tasks: 0 };
 }
 
-function openPool(url: string): PostgresPool {
-  return new PostgresPool({
+function openPool(url: string): StandardPool {
+  return new StandardPool({
     url,
     schemas: ['parking'],
     connections: 1,

@@ -1,4 +1,5 @@
-import { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
+import type { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
+import { StandardClient } from '@tradewind/chassis/postgres/standard-client.ts';
 import { checkDatabase } from '@tradewind/service-runner/postgres/check-database.ts';
 import type pg from 'pg';
 
@@ -15,6 +16,9 @@ const SETTINGS = Object.entries({
   row_security: 'off',
   synchronous_commit: 'on',
   jit: 'off',
+  standard_conforming_strings: 'on',
+  array_nulls: 'on',
+  lock_timeout: '0',
   statement_timeout: '0',
   idle_in_transaction_session_timeout: '0',
 })
@@ -38,11 +42,13 @@ export class Session {
    */
   static async open(url: string, purpose: 'read' | 'write'): Promise<Session> {
     await checkDatabase(url);
-    const client = new PostgresClient({ url, queryTimeoutMs: 0 });
-    client.on('error', () => undefined);
+    const client = new StandardClient({ url, queryTimeoutMs: 0 });
     await client.connect();
     const mode = purpose === 'read' ? 'repeatable read read only' : 'read committed';
-    return new Session(client, `begin isolation level ${mode}; ${SETTINGS}`);
+    // PostgreSQL has this setting from version 17 on.
+    const { rowCount } = await client.query(`select where current_setting('transaction_timeout', true) is not null`);
+    const unlimited = rowCount === 1 ? ' set local transaction_timeout = 0;' : '';
+    return new Session(client, `begin isolation level ${mode}; ${SETTINGS}${unlimited}`);
   }
 
   async rows<Row extends pg.QueryResultRow>(text: string, ...values: unknown[]): Promise<Row[]> {

@@ -11,6 +11,7 @@ import type { System } from '@tradewind/declaration/system.ts';
 import { abandonedDatabasesOf, judgeLeftDatabases } from '@tradewind/embedded/postgres/left-databases.ts';
 import { PERSONAL_KEYS } from '@tradewind/privacy/keys/port.ts';
 import { startupErrors } from '@tradewind/service-runner/errors.ts';
+import { checkSettings } from '@tradewind/service-runner/postgres/check-settings.ts';
 import { withConnection } from '@tradewind/service-runner/postgres/with-connection.ts';
 import { retryUntilOpen, type StartupRetryWindow } from '@tradewind/service-runner/startup-retry.ts';
 
@@ -47,6 +48,7 @@ export async function openForServing(system: System, { retryWindow, ...options }
         'config-invalid',
         `PERSONAL_KEYS_IN_DATABASE: must be true while the schema ${schemaFor(config, PERSONAL_KEYS)} has the keys. Copy them with \`tradewind personal-data\`, then drop it`,
       );
+    await withConnection(platformUrlOf(config), (connection) => checkSettings(connection, !claim, logger));
     await checkLeftSchemas(system, config, logger);
     await claimDatabase(system, config);
   };

@@ -4,6 +4,7 @@ import type { OneDatabase } from '@tradewind/access/one-database/open.ts';
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { Precondition } from '@tradewind/chassis/postgres/shared/preface.ts';
+import { SILENCE_LIMIT_MS } from '@tradewind/chassis/postgres/standard.ts';
 import { QUIET_MS, Rest, RESTING_LOOK_MS } from '@tradewind/chassis/rest.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { Signal } from '@tradewind/log/group/signal.ts';
@@ -170,10 +171,14 @@ export class Watch {
   }
 }
 
-/** Builds the statement of a look. It also takes the process's locks, so that a new session has them again. */
+/**
+ * Builds the statement of a look. It also takes the process's locks, so that a new session has them again. If the looks
+ * cease, the server ends the session, and with it the locks.
+ */
 function toLook(schema: string, presence: string, isBusy: string): string {
   return `
-    select set_config('application_name', $1, false), pg_try_advisory_lock_shared(${presence}),
+    select set_config('application_name', $1, false), set_config('idle_session_timeout', '${SILENCE_LIMIT_MS}', false),
+      pg_try_advisory_lock_shared(${presence}),
       case
         when exists (select from platform where moved is not null) then 'moved'
         when not pg_try_advisory_xact_lock_shared(${lockOf(schema, 'pause')}) then 'paused'

@@ -3,9 +3,9 @@ import type { Connection } from './connection.ts';
 import { parameterOf, splitHosts } from './hosts.ts';
 import { findPrimary, readPrimary, type Primary } from './primary.ts';
 import { ownOptionsOf, renameSchemas, schemaOf } from './schema.ts';
+import { standardTypes, type SessionSettings } from './standard.ts';
 
-/** PostgreSQL settings by name. */
-export type SessionSettings = Record<string, string>;
+export type { SessionSettings };
 
 export interface PostgresClientOptions {
   /** With a list of hosts, the client connects to the primary among them. */
@@ -25,14 +25,19 @@ const ASK_TIMEOUT_MS = 2_000;
 /** TCP probes a connection that has been idle for this long. A NAT may forget one after four minutes. */
 const KEEP_ALIVE_AFTER_MS = 60_000;
 
+/** The parameters that the driver would take from `pg.defaults` or the environment if the URL lacks them. */
+const URL_ONLY = ['statement_timeout', 'lock_timeout', 'idle_in_transaction_session_timeout', 'replication'];
+
 type ConnectCallback = (error: Error | null, client?: pg.Client) => void;
 
 /**
- * The driver's client, but it ignores PGSSLMODE, PGPORT and similar environment variables, which may be meant for
- * another server. Only PGUSER, PGPASSWORD and PGDATABASE still complete the URL.
+ * The driver's client, but it ignores PGSSLMODE, PGPORT and similar environment variables, and `pg.defaults`, which may be
+ * meant for another server. Only PGUSER, PGPASSWORD and PGDATABASE still complete the URL.
  */
 export class PostgresClient extends pg.Client {
-  declare readonly connectionParameters: { options: string | undefined };
+  declare readonly connectionParameters: Record<string, unknown>;
+  declare readonly readyForQuery: boolean;
+  declare binary: boolean;
   /** Chooses among a list of hosts. It is undefined for one host, and once the choice is made. */
   #locate: (() => Promise<string>) | undefined;
   #abandoned = false;
@@ -56,7 +61,10 @@ export class PostgresClient extends pg.Client {
       query_timeout: queryTimeoutMs,
       ...(types && { types }),
     });
-    this.connectionParameters.options = ownOptionsOf(url);
+    for (const name of URL_ONLY) this.connectionParameters[name] = parameterOf(url, name);
+    this.connectionParameters['query_timeout'] = parameterOf(url, 'query_timeout') ?? queryTimeoutMs;
+    this.connectionParameters['options'] = ownOptionsOf(url);
+    this.binary = false;
     this.#schema = schemaOf(url);
     if (this.#schema !== undefined && schemas) this.#renameIn(renameSchemas(url, schemas));
     if (urls.length > 1) this.#locate = locate ?? (async () => (await findPrimary(urls, askHost)).url);
@@ -135,7 +143,7 @@ function complete(url: string): string {
  */
 export async function askHost(url: string): Promise<Primary | undefined> {
   const timeoutMs = Number(parameterOf(url, 'connect_timeout')) * 1_000 || ASK_TIMEOUT_MS;
-  const client = new PostgresClient({ url, queryTimeoutMs: 0, connectTimeoutMs: 0 });
+  const client = new PostgresClient({ url, queryTimeoutMs: 0, connectTimeoutMs: 0, types: standardTypes });
   client.on('error', () => undefined);
   const timer = setTimeout(() => client.abort(new Error(`no answer within ${timeoutMs} ms`)), timeoutMs).unref();
   client.once('end', () => clearTimeout(timer));

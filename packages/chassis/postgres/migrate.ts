@@ -1,7 +1,9 @@
 import { fileURLToPath } from 'node:url';
-import { PostgresClient, applySessionSettings } from './client.ts';
+import type { PostgresClient } from './client.ts';
 import { schemaOf } from './schema.ts';
 import { advanceSequences } from './sequences.ts';
+import { StandardClient } from './standard-client.ts';
+import { SILENCE_LIMIT_MS } from './standard.ts';
 
 export interface Migrations {
   url: string;
@@ -13,12 +15,12 @@ export interface Migrations {
   schemas?: readonly string[];
 }
 
-const SETTINGS = { synchronous_commit: 'on' };
+/** A process that hangs between two statements loses the lock that all starting processes wait for. */
+const SETTINGS = { synchronous_commit: 'on', idle_session_timeout: String(SILENCE_LIMIT_MS) };
 /**
  * In a database that others use too, a migration must not change the database's settings, which `tradewind.guest` tells it.
- * The defaults that those others have chosen do not apply to it.
  */
-const AS_A_GUEST = { 'tradewind.guest': 'on', default_transaction_isolation: 'read committed', statement_timeout: '0' };
+const AS_A_GUEST = { 'tradewind.guest': 'on' };
 
 /**
  * Selects the first schema of the `search_path`, unless that has tables and `public` has the table of migrations, as 0.3.0
@@ -41,12 +43,12 @@ const silent = { info: () => undefined, warn: () => undefined, error: () => unde
 export async function migrate({ url, folder, table, schemas }: Migrations): Promise<void> {
   // The library is an ES module only, which Jest cannot load for a user's test that only imports a view.
   const { runner } = await import('node-pg-migrate');
-  const dbClient = new PostgresClient({ url, queryTimeoutMs: 0, schemas });
-  dbClient.on('error', () => undefined);
-  await dbClient.connect();
+  const dbClient = new StandardClient({ url, queryTimeoutMs: 0, schemas });
   try {
     const own = schemaOf(url);
-    await applySessionSettings(dbClient, own === undefined ? SETTINGS : { ...SETTINGS, ...AS_A_GUEST });
+    await dbClient.openSession(own === undefined ? SETTINGS : { ...SETTINGS, ...AS_A_GUEST });
+    // The migrations of a port may convert times, which must go by the zone that its other statements have.
+    await dbClient.query('reset timezone');
     const migrationsSchema = own ?? (await findSchemaOfTable(dbClient, table, schemas));
     await advanceOwnSequence(dbClient, [migrationsSchema, table]);
     await runner({

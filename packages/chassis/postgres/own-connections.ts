@@ -7,12 +7,15 @@ import { Failover, type Follower } from './failover.ts';
 import { parameterOf } from './hosts.ts';
 import { readPrimary } from './primary.ts';
 import type { Precondition } from './shared/preface.ts';
+import { applyStandardSettings, standardTypes } from './standard.ts';
 
 export interface PostgresPoolOptions<Note = unknown> extends PostgresClientOptions {
   /** Maximum number of connections. */
   connections: number;
   /** Session settings that are applied to each connection, whatever the URL says. */
   settings: SessionSettings;
+  /** Whether the platform's standard settings apply too, beneath `settings`. */
+  isStandard?: boolean;
   /** Idle connections are closed after this time. Default: never. */
   idleTimeoutMs?: number;
   /** SQLSTATEs, or classes of them, after which a connection is kept. Default: conflicts with other writers. */
@@ -39,7 +42,7 @@ interface OwnConnectionsOptions<Note> extends Omit<PostgresPoolOptions<Note>, 'o
 /** The SQLSTATEs of conflicts between writers: serialization failure, deadlock and unique violation. */
 export const CONFLICTS = ['40001', '40P01', '23505'] as const;
 const READ_ONLY = '25006';
-const PING = `select current_setting('transaction_read_only')::bool as "readOnly"`;
+const PING = { text: `select current_setting('transaction_read_only')::bool as "readOnly"`, types: standardTypes };
 
 /**
  * Connections to one database. A connection is replaced if it breaks, or if the server reports an unexpected error on
@@ -60,6 +63,7 @@ export class OwnConnections<Note> implements Connections<Note> {
   constructor({
     connections,
     settings,
+    isStandard,
     idleTimeoutMs = 0,
     expectedErrors = CONFLICTS,
     watch,
@@ -88,7 +92,8 @@ export class OwnConnections<Note> implements Connections<Note> {
       connectionTimeoutMillis: options.queryTimeoutMs,
       onConnect: async (client) => {
         const connection = withQueryTimeout(client, queryTimeoutMs);
-        if (Object.keys(settings).length > 0) await applySessionSettings(connection, settings);
+        if (isStandard) await applyStandardSettings(connection, settings);
+        else if (Object.keys(settings).length > 0) await applySessionSettings(connection, settings);
         if (!(client instanceof PostgresClient)) return;
         if (failover) failover.connected(client, await readPrimary(connection));
         if (onConnect) this.#notes.set(client, await onConnect(connection, client));

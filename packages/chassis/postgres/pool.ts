@@ -1,7 +1,9 @@
 import type pg from 'pg';
 import type { Connection } from './connection.ts';
+import { parameterOf } from './hosts.ts';
 import { OwnConnections, type Connections, type PostgresPoolOptions } from './own-connections.ts';
 import { SharedPool } from './shared/pool.ts';
+import { standardTypes } from './standard.ts';
 
 export { CONFLICTS, type PostgresPoolOptions } from './own-connections.ts';
 
@@ -44,5 +46,21 @@ export class PostgresPool<Note = unknown> {
 
   close(): Promise<void> {
     return this.#connections.close();
+  }
+}
+
+/**
+ * A pool for the platform's own SQL, which no setting of the server or of the process can change. The server ends a
+ * transaction when its client has given up on it, so that none keeps its locks for a client that is gone in mid-statement.
+ */
+export class StandardPool<Note = unknown> extends PostgresPool<Note> {
+  constructor({ settings, ...options }: PostgresPoolOptions<Note>) {
+    const limitMs = Number(parameterOf(options.url, 'query_timeout')) || options.queryTimeoutMs;
+    super({
+      types: standardTypes,
+      ...options,
+      isStandard: true,
+      settings: { transaction_timeout: String(limitMs), ...settings },
+    });
   }
 }

@@ -1,5 +1,6 @@
 import type { Connection } from './connection.ts';
 import { isNotOffered } from './errors.ts';
+import { standardTypes } from './standard.ts';
 
 /** A server that is no standby. */
 export interface Primary {
@@ -27,11 +28,12 @@ const GRACE_MS = 250;
  * @returns undefined if the connection leads to a standby
  */
 export async function readPrimary(connection: Connection): Promise<Primary | undefined> {
-  const { rows } = await connection.query<Omit<Primary, 'timeline'>>(
-    `select extract(epoch from pg_postmaster_start_time())::text as "startedAt",
+  const { rows } = await connection.query<Omit<Primary, 'timeline'>>({
+    types: standardTypes,
+    text: `select extract(epoch from pg_postmaster_start_time())::text as "startedAt",
        current_setting('transaction_read_only')::bool as "readOnly"
      where not pg_is_in_recovery()`,
-  );
+  });
   return rows[0] && { ...rows[0], timeline: await readTimeline(connection) };
 }
 

@@ -1,10 +1,10 @@
 import pg from 'pg';
 import type { Clock } from '../clock.ts';
-import { PostgresClient, applySessionSettings } from './client.ts';
 import { TIMED_OUT } from './connection.ts';
 import { isPermanent } from './errors.ts';
 import { Failover } from './failover.ts';
 import { SharedPool, type Broadcast } from './shared/pool.ts';
+import { StandardClient } from './standard-client.ts';
 
 /**
  * Wakeups are batched at this interval, and never sent with an append, because PostgreSQL commits transactions with a
@@ -73,9 +73,8 @@ export class WakeupBroadcast {
    */
   async start(): Promise<void> {
     const { url, channel } = this.#options;
-    const client = new PostgresClient({ url, queryTimeoutMs: QUERY_TIMEOUT_MS });
+    const client = new StandardClient({ url, queryTimeoutMs: QUERY_TIMEOUT_MS });
     this.#client = client;
-    client.on('error', () => undefined);
     // A former primary may keep this connection open, but gets no notifications from processes on the new primary.
     const follower = { url, onChange: () => this.#lost(client) };
     const failover = Failover.join(follower);
@@ -84,8 +83,7 @@ export class WakeupBroadcast {
       this.#lost(client);
     });
     try {
-      await client.connect();
-      await applySessionSettings(client, { synchronous_commit: 'off', enable_seqscan: 'off', jit: 'off' });
+      await client.openSession({ synchronous_commit: 'off', enable_seqscan: 'off', jit: 'off' });
       const {
         rows: [own],
       } = await client.query<{ pid: number }>('select pg_backend_pid() as pid');

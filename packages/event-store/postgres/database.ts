@@ -1,6 +1,6 @@
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
 import type { Connection } from '@tradewind/chassis/postgres/connection.ts';
-import { PostgresPool } from '@tradewind/chassis/postgres/pool.ts';
+import { StandardPool } from '@tradewind/chassis/postgres/pool.ts';
 import { schemaOf } from '@tradewind/chassis/postgres/schema.ts';
 import { advanceSequences, findLaggingSequences, type Sequence } from '@tradewind/chassis/postgres/sequences.ts';
 import { SharedPool } from '@tradewind/chassis/postgres/shared/pool.ts';
@@ -10,7 +10,7 @@ import { storeErrors } from '../port.ts';
 import { toStoreError, EXPECTED_SQLSTATES } from './errors.ts';
 import { identify, pinEventsTable, pinRun } from './identify.ts';
 
-/** A statement that each connection prepares once. */
+/** A statement that each connection prepares once. One with an empty name has no parameters, and is sent as a text. */
 export interface Statement {
   name: string;
   text: string;
@@ -37,14 +37,13 @@ export interface Database {
 }
 
 /**
- * Session settings. Commits are durable whatever the database's default, and appends rely on READ COMMITTED. Index
+ * Session settings. Commits are durable whatever the database's default. Index
  * scans are forced, since each plan is made once, before there are statistics, and must not be remade for each array
  * parameter. The `tradewind.*` settings tell SQL code that this release, unlike earlier ones, updates levels together
  * with events, has a relay that can track its progress by a position instead of outbox rows, and reads a log that a store holds.
  */
 const SETTINGS = {
   synchronous_commit: 'on',
-  default_transaction_isolation: 'read committed',
   plan_cache_mode: 'force_generic_plan',
   enable_seqscan: 'off',
   enable_mergejoin: 'off',
@@ -83,12 +82,12 @@ export function connect(url: string, connections: number, watch?: WatchConnectio
   };
   // A connection of its own stays with one run of the database. On a shared pool, each transaction checks the run.
   const schema = SharedPool.of(url) && schemaOf(url);
-  const pool = new PostgresPool(schema ? options : { ...options, onConnect });
+  const pool = new StandardPool(schema ? options : { ...options, onConnect });
   const bind = (run: string): Database => {
     if (!schema) return toDatabase(pool, run);
     const { settings, precondition } = pinRun(run, schema);
     const pinned = { ...options, settings: { ...SETTINGS, ...settings }, preconditions: [precondition] };
-    return toDatabase(new PostgresPool(pinned), undefined);
+    return toDatabase(new StandardPool(pinned), undefined);
   };
   let last: { run: string; database: Database } | undefined;
   return {
@@ -109,11 +108,11 @@ export function connect(url: string, connections: number, watch?: WatchConnectio
   };
 }
 
-function toDatabase(pool: PostgresPool<string | undefined>, bound: string | undefined): Database {
+function toDatabase(pool: StandardPool<string | undefined>, bound: string | undefined): Database {
   const send = <Row extends pg.QueryResultRow>({ name, text }: Statement, values: unknown[]) =>
     pool.withConnection((connection, run) => {
       if (bound !== undefined && run !== bound) throw storeErrors.error('store-unchecked');
-      return connection.query<Row>({ name, text, values });
+      return connection.query<Row>(name === '' ? text : { name, text, values });
     });
   return {
     send,

@@ -1,4 +1,4 @@
-import { applySessionSettings, PostgresClient } from '@tradewind/chassis/postgres/client.ts';
+import { StandardClient } from '@tradewind/chassis/postgres/standard-client.ts';
 import type { Outbox } from '../outbox.ts';
 import type { Database } from './database.ts';
 import { toStoreError } from './errors.ts';
@@ -24,12 +24,9 @@ export function postgresLogHolder(url: string, database: Database, { pinPartitio
     pinPartitions,
     holdsLog: async () => (await database.query<{ holds: boolean }>(HOLDS_LOG))[0]?.holds === true,
     async holdLog(spread, firsts) {
-      const client = new PostgresClient({ url, queryTimeoutMs: QUERY_TIMEOUT_MS });
-      client.on('error', () => undefined);
+      const client = new StandardClient({ url, queryTimeoutMs: QUERY_TIMEOUT_MS });
       try {
-        await client.connect();
-        const isolation = { default_transaction_isolation: 'read committed' };
-        await applySessionSettings(client, { synchronous_commit: 'on', statement_timeout: '0', ...isolation });
+        await client.openSession({ synchronous_commit: 'on' });
         await client.query('select hold_log($1, $2)', [spread, firsts]);
       } catch (error) {
         throw toStoreError(error);

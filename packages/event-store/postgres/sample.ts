@@ -27,7 +27,7 @@ const SPREAD = `
   with recursive kinds(kind) as (
     (select ${KIND} from events order by stream limit 1)
     union all
-    select (select ${KIND} from events where stream > kind || chr(1114111) order by stream limit 1) from kinds where kind is not null
+    select (select ${KIND} from events where stream > kind || '\u{10ffff}' order by stream limit 1) from kinds where kind is not null
   ), chosen as (
     select position from ((select kind from kinds limit ${MAX_KINDS}) union select unnest($1::text[]) collate "C") as k,
       lateral (select position from events where stream >= kind order by stream, version limit ${EVENTS_OF_A_KIND}) as first

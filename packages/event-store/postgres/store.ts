@@ -24,6 +24,7 @@ import { traceAppend } from './trace-append.ts';
 import { findEventIds, listLevels, listStreams, readAll, saveSnapshot } from './read.ts';
 import { PostgresResponses } from './responses.ts';
 import { shareReads } from './shared-reads.ts';
+import { WriteHealth } from './write-health.ts';
 
 export interface PostgresEventStoreOptions {
   url: string;
@@ -131,7 +132,8 @@ function createStore(
     mayBegin: () => leadership.mayBegin,
   });
   const responses = new PostgresResponses(database, clock);
-  const append = responses.marking((writes, effects = {}) => appender.append(writes, effects));
+  const health = new WriteHealth();
+  const append = responses.marking((writes, effects = {}) => health.watch(appender.append(writes, effects)));
   return {
     append: tracer ? traceAppend(append, tracer, databaseOf(url)) : append,
     ...shareReads(database),
@@ -150,19 +152,19 @@ function createStore(
     },
     ...leadership.outbox,
     ...upkeep(database, responses),
+    ping: () => health.check(database),
     async close() {
       await Promise.all([notices?.close(), database.close()]);
     },
   };
 }
 
-function upkeep(database: Database, responses: PostgresResponses): Pick<EventStore, 'prune' | 'ping'> {
+function upkeep(database: Database, responses: PostgresResponses): Pick<EventStore, 'prune'> {
   return {
     async prune(before) {
       await pruneTable(database, 'inbox', before.inbox);
       responses.forget();
       await pruneTable(database, 'answers', before.answers);
     },
-    ping: () => database.ping(),
   };
 }

@@ -1,4 +1,4 @@
-import { firstRow, snapshot, type Snapshot } from './snapshot.ts';
+import { firstRow, standardSnapshot, type Snapshot } from './snapshot.ts';
 
 const POLLS = 100;
 const HIGHEST = 'select coalesce(max(position), 0)::float8 as position from events';
@@ -17,7 +17,7 @@ const PAUSE = 'select pg_sleep(0.02)';
  * @returns undefined if one of those transactions stays open for two seconds.
  */
 export async function findHighWaterMark(url: string): Promise<number | undefined> {
-  for await (const position of snapshot(url, waitForWriters)) return position;
+  for await (const position of standardSnapshot(url, waitForWriters)) return position;
   return undefined;
 }
 

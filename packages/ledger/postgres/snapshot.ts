@@ -1,6 +1,7 @@
-import { PostgresClient, applySessionSettings } from '@tradewind/chassis/postgres/client.ts';
+import type { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
 import { databaseOf } from '@tradewind/chassis/postgres/hosts.ts';
-import type pg from 'pg';
+import { sendHeartbeats, SNAPSHOT_SETTINGS, StandardClient } from '@tradewind/chassis/postgres/standard-client.ts';
+import pg from 'pg';
 import { ledgerErrors } from '../errors.ts';
 
 const FETCH = 500;
@@ -12,19 +13,33 @@ export interface Snapshot {
 }
 
 /**
- * Reads a database as of one instant, on a read-only connection that is closed at the end.
+ * Reads a database as of one instant, on a read-only connection that is closed at the end. Values are read as a port's
+ * other statements read them: by the parsers of `pg.types`, and in the database's time zone.
  * @throws CodedError `source-unavailable` (canRetry)
  */
-export async function* snapshot<T>(url: string, read: (from: Snapshot) => AsyncIterable<T>): AsyncIterable<T> {
-  const client = new PostgresClient({ url, queryTimeoutMs: 0 });
-  client.on('error', () => undefined);
+export function snapshot<T>(url: string, read: (from: Snapshot) => AsyncIterable<T>): AsyncIterable<T> {
+  return readSnapshot(url, read, 'port');
+}
+
+/** Works like `snapshot`, for the platform's own tables. */
+export function standardSnapshot<T>(url: string, read: (from: Snapshot) => AsyncIterable<T>): AsyncIterable<T> {
+  return readSnapshot(url, read, 'platform');
+}
+
+async function* readSnapshot<T>(
+  url: string,
+  read: (from: Snapshot) => AsyncIterable<T>,
+  reader: 'port' | 'platform',
+): AsyncIterable<T> {
+  const client = new StandardClient({ url, queryTimeoutMs: 0, ...(reader === 'port' && { types: pg.types }) });
   try {
-    await client.connect();
-    await applySessionSettings(client, {
+    await client.openSession({
       application_name: 'tradewind ledger',
       default_transaction_read_only: 'on',
-      idle_in_transaction_session_timeout: '0',
+      ...SNAPSHOT_SETTINGS,
     });
+    if (reader === 'port') await client.query('reset timezone');
+    sendHeartbeats(client, 'in-transaction');
     await client.query('begin isolation level repeatable read read only');
     yield* read({ rows: (query, values = []) => rowsOf(client, query, values) });
   } catch (cause) {

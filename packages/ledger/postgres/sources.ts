@@ -3,7 +3,7 @@ import { accessOf, databaseName, hasParkingLot } from '@tradewind/declaration/ac
 import type { System } from '@tradewind/declaration/system.ts';
 import type { ExcludedRecord } from '@tradewind/log/parking/port.ts';
 import type { LedgerSources } from '../sources.ts';
-import { snapshot } from './snapshot.ts';
+import { standardSnapshot } from './snapshot.ts';
 import { postgresStore } from './store.ts';
 
 const selectSetAside = (url: string) => `
@@ -34,12 +34,12 @@ export function postgresSources(
     store: (service) => postgresStore(url(databaseName(service))),
     async *setAside() {
       for (const own of services.filter(hasParkingLot).map(({ name }) => url(databaseName(name))))
-        yield* snapshot(own, (from) => from.rows<ExcludedRecord & { group: string }>(selectSetAside(own)));
+        yield* standardSnapshot(own, (from) => from.rows<ExcludedRecord & { group: string }>(selectSetAside(own)));
     },
     async stamps() {
       const stamps: Record<string, string> = {};
       for (const name of services.flatMap((each) => Object.values(accessOf(each).databases)))
-        for await (const { stamp } of snapshot(url(name), (from) => from.rows<{ stamp: string }>(STAMP)))
+        for await (const { stamp } of standardSnapshot(url(name), (from) => from.rows<{ stamp: string }>(STAMP)))
           stamps[name] = stamp;
       return stamps;
     },

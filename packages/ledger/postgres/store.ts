@@ -2,7 +2,7 @@ import type { Level } from '@tradewind/event-store/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { StoreCursor, StoreProgress, StoreRow, StoreSource } from '../sources.ts';
 import { findHighWaterMark } from './high-water-mark.ts';
-import { firstRow, snapshot, type Snapshot } from './snapshot.ts';
+import { firstRow, standardSnapshot, type Snapshot } from './snapshot.ts';
 
 const RESPONSES = `
   select status, body, at::float8 as at from answers
@@ -45,7 +45,7 @@ export function postgresStore(url: string): StoreSource {
   return {
     async *read(levels = [], progress) {
       const mark = Math.max(progress?.from?.mark ?? 0, (progress && (await findHighWaterMark(url))) ?? 0);
-      yield* snapshot(url, async function* (from): AsyncIterable<StoreRow> {
+      yield* standardSnapshot(url, async function* (from): AsyncIterable<StoreRow> {
         const since = progress?.responsesSince ?? null;
         for await (const response of from.rows<{ status: number; body: unknown; at: number }>(RESPONSES, [since]))
           yield { type: 'response', ...response };
@@ -54,9 +54,11 @@ export function postgresStore(url: string): StoreSource {
       });
     },
     streams: (prefix, after) =>
-      snapshot(url, (from) => (after ? from.rows(STREAMS_AFTER, [prefix, after.mark]) : from.rows(STREAMS, [prefix]))),
+      standardSnapshot(url, (from) =>
+        after ? from.rows(STREAMS_AFTER, [prefix, after.mark]) : from.rows(STREAMS, [prefix]),
+      ),
     async has({ position, id }) {
-      for await (const row of snapshot(url, (from) => from.rows<{ id: string }>(EVENT_ID, [position])))
+      for await (const row of standardSnapshot(url, (from) => from.rows<{ id: string }>(EVENT_ID, [position])))
         return row.id === id;
       return false;
     },

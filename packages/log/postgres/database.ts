@@ -1,4 +1,4 @@
-import { PostgresPool, type PostgresPoolOptions } from '@tradewind/chassis/postgres/pool.ts';
+import { StandardPool, type PostgresPoolOptions } from '@tradewind/chassis/postgres/pool.ts';
 import { advanceSequences, type Sequence } from '@tradewind/chassis/postgres/sequences.ts';
 import { toLogError } from './failure.ts';
 
@@ -49,7 +49,7 @@ export function connectLogDatabase(
     ...options
   }: { durable: boolean; isStore?: true } & Pick<PostgresPoolOptions, 'watch' | 'preconditions'>,
 ): LogDatabase {
-  const pool = new PostgresPool({
+  const pool = new StandardPool({
     ...options,
     url,
     schemas: ['log'],

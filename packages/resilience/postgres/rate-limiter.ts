@@ -1,6 +1,6 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
-import { PostgresPool } from '@tradewind/chassis/postgres/pool.ts';
+import { StandardPool } from '@tradewind/chassis/postgres/pool.ts';
 import { RateLimiterPostgres, RateLimiterRes } from 'rate-limiter-flexible';
 import { CircuitBreaker, type BreakerState } from '../circuit-breaker.ts';
 import { compose } from '../policy.ts';
@@ -29,7 +29,7 @@ export interface PostgresRateLimitOptions {
  */
 export function openPostgresRateLimit(options: PostgresRateLimitOptions): SharedRateLimit & { close(): Promise<void> } {
   const { url, rate, clock, table = 'rate_limits', connections = 4, timeoutMs = 100, onChange } = options;
-  const pool = new PostgresPool({
+  const pool = new StandardPool({
     url,
     connections,
     queryTimeoutMs: 1_000,
@@ -70,7 +70,7 @@ export function openPostgresRateLimit(options: PostgresRateLimitOptions): Shared
   };
 }
 
-function openLimiter(pool: PostgresPool, { burst, perSecond }: Rate, tableName: string): Promise<RateLimiterPostgres> {
+function openLimiter(pool: StandardPool, { burst, perSecond }: Rate, tableName: string): Promise<RateLimiterPostgres> {
   const duration = Math.ceil(burst / perSecond);
   const points = Math.ceil(duration * perSecond);
   return new Promise((resolve, reject) => {

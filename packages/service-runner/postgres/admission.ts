@@ -1,6 +1,8 @@
 import type { Logger } from '@tradewind/chassis/logger.ts';
+import { schemaOf } from '@tradewind/chassis/postgres/schema.ts';
 import { accessOf } from '@tradewind/declaration/access.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import { checkSettings } from './check-settings.ts';
 import { checkOrphans } from './orphans.ts';
 import { checkOwnership, claimOwnership, type ServiceDatabase } from './ownership.ts';
 import { withConnection } from './with-connection.ts';
@@ -33,6 +35,8 @@ export async function admit<T>(admission: Admission, open: () => Promise<T>): Pr
     withConnection(url, (connection) => work({ declared, url, connection }));
   await retry(() =>
     inDatabase(async (database) => {
+      // A system on one database has checked that database already.
+      if (schemaOf(url) === undefined) await checkSettings(database.connection, await isBlank(database), logger);
       const others = await checkOwnership(database);
       if (others.length > 0) logger.warn({ others }, 'the database has data of other services: check DATABASE_URL');
     }),
@@ -46,4 +50,11 @@ export async function admit<T>(admission: Admission, open: () => Promise<T>): Pr
     }),
   );
   return opened;
+}
+
+async function isBlank({ connection }: ServiceDatabase): Promise<boolean> {
+  const { rowCount } = await connection.query(
+    `select from pg_tables where schemaname !~ '^(pg_|information_schema$)' limit 1`,
+  );
+  return rowCount === 0;
 }

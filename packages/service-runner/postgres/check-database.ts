@@ -1,5 +1,6 @@
-import { PostgresClient, type PostgresClientOptions } from '@tradewind/chassis/postgres/client.ts';
+import type { PostgresClient, PostgresClientOptions } from '@tradewind/chassis/postgres/client.ts';
 import { databaseOf, parameterOf, splitHosts } from '@tradewind/chassis/postgres/hosts.ts';
+import { StandardClient } from '@tradewind/chassis/postgres/standard-client.ts';
 import { startupErrors } from '../errors.ts';
 
 const TIMEOUT_MS = 5_000;
@@ -25,8 +26,7 @@ export async function connectChecked(options: PostgresClientOptions): Promise<Po
   const { url } = options;
   const target = describeDatabase(url);
   try {
-    const client = new PostgresClient(options);
-    client.on('error', () => undefined);
+    const client = new StandardClient(options);
     await client.connect();
     return client;
   } catch (cause) {

@@ -1,6 +1,6 @@
-import { applySessionSettings } from '@tradewind/chassis/postgres/client.ts';
 import type { Connection } from '@tradewind/chassis/postgres/connection.ts';
 import { mapTransientErrors } from '@tradewind/chassis/postgres/errors.ts';
+import { applyStandardSettings } from '@tradewind/chassis/postgres/standard.ts';
 import { startupErrors } from '../errors.ts';
 import { connectChecked } from './check-database.ts';
 
@@ -14,7 +14,7 @@ const toStartupError = mapTransientErrors(startupErrors, 'server-unreachable');
 export async function withConnection<T>(url: string, work: (connection: Connection) => Promise<T>): Promise<T> {
   const client = await connectChecked({ url, schemas: ['views'], queryTimeoutMs: QUERY_TIMEOUT_MS });
   try {
-    await applySessionSettings(client, { synchronous_commit: 'on', enable_seqscan: 'off', jit: 'off' });
+    await applyStandardSettings(client, { synchronous_commit: 'on', enable_seqscan: 'off', jit: 'off' });
     return await work(client);
   } catch (error) {
     throw toStartupError(error);

@@ -1,6 +1,6 @@
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
 import type { Connection } from '@tradewind/chassis/postgres/connection.ts';
-import { CONFLICTS, PostgresPool } from '@tradewind/chassis/postgres/pool.ts';
+import { CONFLICTS, StandardPool } from '@tradewind/chassis/postgres/pool.ts';
 import { advanceSequences, type Sequence } from '@tradewind/chassis/postgres/sequences.ts';
 import type pg from 'pg';
 import { asTasksError, SESSION_OVER, TOPOLOGY_CHANGED } from './failure.ts';
@@ -60,7 +60,7 @@ const SEQUENCES: Sequence[] = [
  * @param connections the most connections; they are opened as needed.
  */
 export function openTasksDatabase(url: string, connections: number, watch?: WatchConnections): TasksDatabase {
-  const pool = new PostgresPool({
+  const pool = new StandardPool({
     url,
     schemas: ['tasks'],
     connections,

@@ -1,6 +1,7 @@
-import { applySessionSettings, PostgresClient } from '@tradewind/chassis/postgres/client.ts';
+import type { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
 import { sqlstate } from '@tradewind/chassis/postgres/errors.ts';
 import type { Precondition } from '@tradewind/chassis/postgres/shared/preface.ts';
+import { StandardClient } from '@tradewind/chassis/postgres/standard-client.ts';
 import type { Pausable } from '../pause.ts';
 import { lockOf } from './locks.ts';
 import type { OneDatabase } from './open.ts';
@@ -9,8 +10,8 @@ const LOCK_NOT_AVAILABLE = '55P03';
 /** How long the processes get to finish their work. Whatever still runs afterwards is refused, as after a crash. */
 const STOP_WITHIN = '3s';
 
-/** The pause has no time limit. The server checks for the command's death even while it waits for a lock. */
-const SETTINGS = { statement_timeout: '0', idle_session_timeout: '0', client_connection_check_interval: '500' };
+/** The pause has no time limit, since a command that hangs may go on at any moment. The server checks for the command's death even while it waits for a lock. */
+const SETTINGS = { client_connection_check_interval: '500' };
 
 /** Returns the conditions of each transaction of a service, which hold back even a process that has missed a pause. */
 export function fenceOf(schema: string): Precondition[] {
@@ -28,17 +29,16 @@ export function fenceOf(schema: string): Precondition[] {
  * ends when the command dies.
  */
 export function requestPauses({ url, schema, session }: OneDatabase): Pausable {
-  let client: PostgresClient | undefined;
+  let client: StandardClient | undefined;
   const resume = async () => {
     await client?.end();
     client = undefined;
     // A process that misses the notice finds the locks free at its next look.
     await session.announce('pause').catch(() => undefined);
   };
-  const pause = async (own: PostgresClient) => {
+  const pause = async (own: StandardClient) => {
     const lock = (name: Parameters<typeof lockOf>[1], within: string) => tryLock(own, lockOf(schema, name), within);
-    await own.connect();
-    await applySessionSettings(own, SETTINGS);
+    await own.openSession(SETTINGS);
     if (!(await lock('pause', '1s')))
       throw new Error('another command has stopped the services; wait until it has ended');
     await session.announce('pause');
@@ -47,7 +47,7 @@ export function requestPauses({ url, schema, session }: OneDatabase): Pausable {
   };
   return {
     async pause() {
-      client = new PostgresClient({ url, queryTimeoutMs: 0 }).on('error', () => undefined);
+      client = new StandardClient({ url, queryTimeoutMs: 0 });
       await pause(client).catch(async (error: unknown) => {
         await resume();
         throw error;

@@ -1,4 +1,4 @@
-import { PostgresPool } from '@tradewind/chassis/postgres/pool.ts';
+import { StandardPool } from '@tradewind/chassis/postgres/pool.ts';
 import type { Rest } from '@tradewind/chassis/rest.ts';
 import type { Stoppable } from '@tradewind/chassis/service.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
@@ -19,7 +19,7 @@ interface Watched {
  */
 export function watchForWork(rest: Rest, { conditions, log, groups }: Watched): Stoppable {
   const looks = [...conditions].map(([url, own]) => ({
-    pool: new PostgresPool({ url, connections: 1, settings: SETTINGS, queryTimeoutMs: 5_000 }),
+    pool: new StandardPool({ url, connections: 1, settings: SETTINGS, queryTimeoutMs: 5_000 }),
     text: `select $1::float8 where ${own.join(' or ')}`,
   }));
   const hasWork = async (): Promise<boolean> => {

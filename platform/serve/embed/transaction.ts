@@ -20,9 +20,10 @@ const PLACE = `pg_catalog.current_database() || ' ' || extract(epoch from pg_cat
  */
 export function createEnqueue({ schema, session, reach }: OneDatabase) {
   const tasks = schemaNamed(requireDatabaseUrl(reach.databases, 'brokers'), 'tasks');
+  // The application's driver may parse other types in its own way, so every column is a text.
   const enter = `
     select ${PLACE} as place, pg_catalog.pg_current_xact_id()::text as id,
-      pg_catalog.pg_try_advisory_xact_lock_shared(${lockOf(schema, 'fence')}) as entered`;
+      pg_catalog.pg_try_advisory_xact_lock_shared(${lockOf(schema, 'fence')})::text as entered`;
   const look = `
     select ${PLACE} as place, (select id::text from ${tasks}.queues where name = $1) as queue,
       exists (select from platform where moved is not null) as moved`;
@@ -35,14 +36,15 @@ export function createEnqueue({ schema, session, reach }: OneDatabase) {
 
   return async (transaction: Transaction, { queue, envelope }: PreparedStart): Promise<void> => {
     const task = encodeTask({ exchange: '', routingKey: queue, envelope });
-    const [theirs] = await rowsOf<{ place: string; id: string; entered: boolean }>(transaction, enter, []);
+    const [theirs] = await rowsOf<{ place: string; id: string; entered: string }>(transaction, enter, []);
     // The mark of a move is read after the lock is held, and outside the transaction, whose snapshot may be old.
     const [ours] = await session
       .query<{ place: string; queue: string; moved: boolean }>(look, [queue])
       .catch((cause: unknown) => Promise.reject(unavailable('The database does not answer.', cause)));
     if (!ours || !theirs || theirs.place !== ours.place)
       throw embedErrors.error('transaction-invalid', "the transaction is on another database than the system's");
-    if (!theirs.entered || ours.moved) throw unavailable('An operator has stopped the services, or moved the system.');
+    if (theirs.entered !== 'true' || ours.moved)
+      throw unavailable('An operator has stopped the services, or moved the system.');
     const wakeup = encodeWakeup(TASKS_CHANNEL, queue);
     const stored = await rowsOf(transaction, insert, [ours.queue, task, theirs.id, schema, wakeup]);
     if (stored.length === 0)

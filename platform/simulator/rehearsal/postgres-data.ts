@@ -1,4 +1,4 @@
-import { applySessionSettings, PostgresClient } from '@tradewind/chassis/postgres/client.ts';
+import { sendHeartbeats, SNAPSHOT_SETTINGS, StandardClient } from '@tradewind/chassis/postgres/standard-client.ts';
 import type { Level, Timer } from '@tradewind/event-store/port.ts';
 import { withStreamPosition } from '@tradewind/event-store/postgres/read.ts';
 import { rowsOf } from '@tradewind/ledger/postgres/snapshot.ts';
@@ -24,14 +24,10 @@ const toEvent = ({ envelope, stream, version }: EventRow) => withStreamPosition(
  * @throws Error in one line
  */
 export async function openRealStore(service: string, url: string): Promise<RealStore & { close(): Promise<void> }> {
-  const client = new PostgresClient({ url, queryTimeoutMs: 0 });
-  client.on('error', () => undefined);
+  const client = new StandardClient({ url, queryTimeoutMs: 0 });
   try {
-    await client.connect();
-    await applySessionSettings(client, {
-      application_name: 'tradewind rehearse',
-      idle_in_transaction_session_timeout: '0',
-    });
+    await client.openSession({ application_name: 'tradewind rehearse', ...SNAPSHOT_SETTINGS });
+    sendHeartbeats(client, 'in-transaction');
     await client.query('begin isolation level repeatable read read only');
     await client.query('select from events, timers, levels limit 0');
   } catch (cause) {

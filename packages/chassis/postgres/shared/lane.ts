@@ -1,10 +1,11 @@
 import { hash } from 'node:crypto';
-import type pg from 'pg';
+import pg from 'pg';
 import type { PostgresClient } from '../client.ts';
 import type { Connection } from '../connection.ts';
 import { sqlstate } from '../errors.ts';
 import type { Connections, PostgresPoolOptions } from '../own-connections.ts';
 import { renameSchemas, schemaOf } from '../schema.ts';
+import { STATEMENT_SETTINGS, type SessionSettings } from '../standard.ts';
 import { explainPrefaceError, toPrefaceText, type Precondition } from './preface.ts';
 import { PrefacedQuery, type Preface } from './prefaced-query.ts';
 
@@ -13,10 +14,8 @@ export interface Session {
   client: PostgresClient;
   /** When its last work ended, by `performance.now`. */
   answeredAt: number;
-  /** The settings that the server is too old for. */
-  lacks: string[];
-  /** Whether the database's default isolation level is another than READ COMMITTED, which our statements rely on. */
-  isolatesMore: boolean;
+  /** The server's values of the standard settings. One that it is too old for is missing. */
+  defaults: Map<string, string>;
 }
 
 /** What a lane needs of its pool. */
@@ -32,6 +31,11 @@ type Statement = pg.QueryConfig | pg.QueryArrayConfig;
 /** The SQLSTATEs of a pooler that has moved a prepared statement's client: that name is unknown, or taken. */
 const UNTRACKED = ['26000', '42P05'];
 const BEGIN = /^\s*(begin|start transaction)\b[^;]*/i;
+/**
+ * Chooses the isolation level of the one transaction that it begins. So no default of the server applies, and no
+ * `begin` is needed, after which the transaction would hold its locks until the client has sent its `commit`.
+ */
+const ISOLATION = named(`set transaction_isolation = 'read committed'`);
 
 /**
  * One adapter's use of a shared pool. Each of its transactions begins with a preface that selects the adapter's schema
@@ -107,46 +111,44 @@ export class Lane<Note> implements Connections<Note> {
   }
 
   /** Runs the first or only statement of a transaction. */
-  async #transact<Row extends pg.QueryResultRow>(plain: Connection, session: Session, statement: Statement) {
+  #transact<Row extends pg.QueryResultRow>(plain: Connection, session: Session, statement: Statement) {
     const preface = this.#prefaceFor(session);
-    const send = () =>
-      statement.name !== undefined || statement.values?.length
-        ? plain.query<Row>(new PrefacedQuery(preface, statement))
-        : sendScript<Row>(plain, preface.text, statement);
-    if (!session.isolatesMore) return send();
-    if (BEGIN.test(statement.text)) {
-      const text = statement.text.replace(/^\s*begin(?=\s*(;|$))/i, 'begin isolation level read committed');
-      return sendScript<Row>(plain, preface.text, { ...statement, text });
-    }
-    await plain.query('begin isolation level read committed');
-    const result = await send().catch(async (error: unknown) => {
-      if (sqlstate(error) !== undefined) await plain.query('rollback');
-      throw error;
-    });
-    await plain.query('commit');
-    return result;
+    if (statement.name === undefined && !statement.values?.length)
+      return sendScript<Row>(plain, preface.text, statement);
+    const isolation = this.#host.prepares() ? ISOLATION : { ...ISOLATION, name: '' };
+    return plain.query<Row>(new PrefacedQuery([isolation, preface], statement));
   }
 
   #prefaceFor(session: Session): Preface {
     let preface = this.#prefaces.get(session);
     if (!preface) {
-      const { url, settings } = this.#options;
-      const known = Object.entries(settings).filter(([name]) => !session.lacks.includes(name));
-      const all = { ...Object.fromEntries(known), search_path: schemaOf(url) ?? 'public' };
+      const all = { ...toChanges(this.#options, session), search_path: schemaOf(this.#options.url) ?? 'public' };
       this.#prefaces.set(session, (preface = named(toPrefaceText(all, this.#preconditions))));
     }
     return this.#host.prepares() ? preface : { name: '', text: preface.text };
   }
 
   #adapt(statement: Statement): Statement {
-    const { url, types } = this.#options;
+    const { url, types = pg.types } = this.#options;
     const { name, text } = statement;
-    if (name === undefined) return { ...(types && { types }), ...statement, text: this.#rename(text) };
+    if (name === undefined) return { types, ...statement, text: this.#rename(text) };
     let own = this.#statements.get(name);
     // A pooler tells statements apart by their text. With one text for two schemas, each change would cost a new plan.
     if (!own) this.#statements.set(name, (own = named(`/* ${schemaOf(url)} */ ${this.#rename(text)}`)));
-    return { ...(types && { types }), ...statement, text: own.text, name: this.#host.prepares() ? own.name : '' };
+    return { types, ...statement, text: own.text, name: this.#host.prepares() ? own.name : '' };
   }
+}
+
+/** Returns what a preface must set: the adapter's settings, and those standard ones that the server has otherwise. */
+function toChanges(
+  { settings, isStandard }: Pick<PostgresPoolOptions, 'settings' | 'isStandard'>,
+  { defaults }: Session,
+): SessionSettings {
+  const differing = Object.entries(STATEMENT_SETTINGS).filter(([name, value]) => defaults.get(name) !== value);
+  const canSet = (name: string) =>
+    name in STATEMENT_SETTINGS ? defaults.has(name) : name !== 'default_transaction_isolation';
+  const all = [...(isStandard ? differing : []), ...Object.entries(settings)];
+  return Object.fromEntries(all.filter(([name]) => canSet(name)));
 }
 
 /** Names a statement after its text, so that a name means the same statement to every client of a server connection. */
@@ -161,10 +163,13 @@ async function sendScript<Row extends pg.QueryResultRow>(
   statement: Statement,
 ): Promise<pg.QueryResult<Row>> {
   const begins = BEGIN.test(statement.text);
+  const withLevel = (begin: string) =>
+    /\bisolation\b/i.test(begin) ? begin : `${begin} isolation level read committed`;
   const text = begins
-    ? statement.text.replace(BEGIN, (begin) => `${begin}; ${preface}`)
-    : `${preface}; ${statement.text}`;
-  const results = [await plain.query<Row>({ ...statement, text })].flat().toSpliced(Number(begins), 1);
+    ? statement.text.replace(BEGIN, (begin) => `${withLevel(begin)}; ${preface}`)
+    : `${ISOLATION.text}; ${preface}; ${statement.text}`;
+  const all = [await plain.query<Row>({ ...statement, text })].flat();
+  const results = begins ? all.toSpliced(1, 1) : all.slice(2);
   // The driver gives a list of results for a text with several statements, which its types do not say.
   return (results.length === 1 ? results[0] : results) as pg.QueryResult<Row>;
 }

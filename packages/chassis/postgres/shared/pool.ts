@@ -5,6 +5,7 @@ import { sqlstate } from '../errors.ts';
 import { parameterOf, withParameters } from '../hosts.ts';
 import { CONFLICTS, OwnConnections, type Connections, type PostgresPoolOptions } from '../own-connections.ts';
 import { inSchema } from '../schema.ts';
+import { CONNECTION_SETTINGS, standardTypes, STATEMENT_SETTINGS } from '../standard.ts';
 import { Lane, type LaneHost, type Session } from './lane.ts';
 import type { Precondition } from './preface.ts';
 
@@ -37,9 +38,10 @@ const FULL_SERVER = { retryMs: 100, patienceMs: 10_000 };
 /** The SQLSTATEs that adapters get in normal operation: wrong data, conflicts, and those that our functions raise. */
 const EXPECTED_ERRORS = ['22', '23', '54', 'TW', ...CONFLICTS];
 
-const DESCRIBE_SERVER = `
-  select current_setting('transaction_timeout', true) is null as "isOld",
-    current_setting('default_transaction_isolation') <> 'read committed' as "isolatesMore"`;
+const READ_DEFAULTS = {
+  text: 'select name, setting from pg_settings where name = any($1)',
+  values: [Object.keys(STATEMENT_SETTINGS)],
+};
 
 /** The one pool of a process whose services are all on one database. Adapters find it by the URLs that it gives out. */
 export class SharedPool {
@@ -61,15 +63,16 @@ export class SharedPool {
     this.#connections = new OwnConnections<Session>({
       url,
       connections,
-      settings: {},
+      // Behind a pooler, a setting of the session would reach the server connections of other clients.
+      settings: url === options.sessionUrl ? CONNECTION_SETTINGS : {},
+      types: standardTypes,
       queryTimeoutMs: QUERY_TIMEOUT_MS,
       expectedErrors: EXPECTED_ERRORS,
       watch,
       onConnect: async (connection, client) => {
-        const [server] = (await connection.query<{ isOld: boolean; isolatesMore: boolean }>(DESCRIBE_SERVER)).rows;
-        // A transaction's isolation level cannot be changed by a preface, which is its first statement.
-        const lacks = ['default_transaction_isolation', ...(server?.isOld ? ['transaction_timeout'] : [])];
-        const session = { client, lacks, isolatesMore: server?.isolatesMore === true, answeredAt: performance.now() };
+        const { rows } = await connection.query<{ name: string; setting: string }>(READ_DEFAULTS);
+        const defaults = new Map(rows.map(({ name, setting }) => [name, setting]));
+        const session = { client, defaults, answeredAt: performance.now() };
         this.#sessions.add(session);
         client.once('end', () => this.#sessions.delete(session));
         return session;

@@ -20,33 +20,34 @@ const Query = pg.Query as QueryClass<pg.Query> as QueryClass<QueryInternals>;
 const prepared = new WeakMap<pg.Connection, Set<string>>();
 
 /**
- * A statement that is sent together with a preface, before one Sync message. The server runs both in one transaction,
+ * A statement that is sent together with its prefaces, before one Sync message. The server runs them in one transaction,
  * and so on one server connection of a pooler, at the cost of one round trip.
  */
 export class PrefacedQuery extends Query {
   readonly queryMode = 'extended';
-  readonly #preface: Preface;
-  #isPrefaceDone = false;
+  readonly #prefaces: Preface[];
+  #completed = 0;
 
-  constructor(preface: Preface, statement: pg.QueryConfig) {
+  constructor(prefaces: Preface[], statement: pg.QueryConfig) {
     super(statement);
-    this.#preface = preface;
+    this.#prefaces = prefaces;
   }
 
   override prepare(connection: pg.Connection): void {
-    const { name, text } = this.#preface;
     const known = prepared.get(connection) ?? new Set();
-    if (!known.has(name)) {
-      connection.parse({ name, text, types: [] }, true);
-      if (name !== '') prepared.set(connection, known.add(name));
+    for (const { name, text } of this.#prefaces) {
+      if (!known.has(name)) {
+        connection.parse({ name, text, types: [] }, true);
+        if (name !== '') prepared.set(connection, known.add(name));
+      }
+      connection.bind({ statement: name }, true);
+      connection.execute({}, true);
     }
-    connection.bind({ statement: name }, true);
-    connection.execute({}, true);
     super.prepare(connection);
   }
 
   override handleCommandComplete(message: unknown, connection: pg.Connection): void {
-    if (this.#isPrefaceDone) super.handleCommandComplete(message, connection);
-    this.#isPrefaceDone = true;
+    this.#completed += 1;
+    if (this.#completed > this.#prefaces.length) super.handleCommandComplete(message, connection);
   }
 }

@@ -1,5 +1,5 @@
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
-import { PostgresPool } from '@tradewind/chassis/postgres/pool.ts';
+import { StandardPool } from '@tradewind/chassis/postgres/pool.ts';
 import { advanceSequences } from '@tradewind/chassis/postgres/sequences.ts';
 import type pg from 'pg';
 import {
@@ -31,7 +31,7 @@ export async function openPostgresParkingLot({
   watch,
 }: PostgresParkingLotOptions): Promise<ParkingLot> {
   await migrate(url);
-  const pool = new PostgresPool({
+  const pool = new StandardPool({
     url,
     schemas: ['parking'],
     connections,

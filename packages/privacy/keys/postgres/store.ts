@@ -1,7 +1,7 @@
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
 import { mapTransientErrors } from '@tradewind/chassis/postgres/errors.ts';
 import { migrate } from '@tradewind/chassis/postgres/migrate.ts';
-import { PostgresPool } from '@tradewind/chassis/postgres/pool.ts';
+import { StandardPool } from '@tradewind/chassis/postgres/pool.ts';
 import { privacyErrors } from '../../errors.ts';
 import { toIds } from '../missing.ts';
 import type { KeyIds, KeyStore } from '../port.ts';
@@ -75,7 +75,7 @@ export function postgresKeyIds(url: string): KeyIds {
 
 function connect(url: string, watch?: WatchConnections) {
   const settings = { synchronous_commit: 'on' };
-  const pool = new PostgresPool({
+  const pool = new StandardPool({
     url,
     connections: 2,
     settings,

@@ -1,4 +1,4 @@
-import { applySessionSettings, PostgresClient } from '@tradewind/chassis/postgres/client.ts';
+import { sendHeartbeats, SNAPSHOT_SETTINGS, StandardClient } from '@tradewind/chassis/postgres/standard-client.ts';
 import type pg from 'pg';
 import { compareKeys, type Position, type Snapshot, type StoredRow, type ViewVersion } from '../port.ts';
 import { QUERY_TIMEOUT_MS, rethrow, SETTINGS } from './connection.ts';
@@ -6,11 +6,6 @@ import { fromColumns, toColumnLists } from './scopes.ts';
 import * as sql from './statements.ts';
 
 const PAGE_SIZE = 1_000;
-/**
- * The idle timeout of a snapshot's transaction. It waits while its reader folds the log, but must end if that process
- * hangs.
- */
-const MAX_IDLE = '15min';
 
 /** A read-only transaction on a connection of its own. */
 interface Reading {
@@ -38,14 +33,11 @@ export function openLiveSnapshot(url: string, { view, version }: ViewVersion): P
 }
 
 async function beginReading<Result>(url: string, begin: (reading: Reading) => Promise<Result>): Promise<Result> {
-  const client = new PostgresClient({ url, schemas: ['views'], queryTimeoutMs: QUERY_TIMEOUT_MS });
-  client.on('error', () => undefined);
-  await client.connect().catch(rethrow);
+  const client = new StandardClient({ url, schemas: ['views'], queryTimeoutMs: QUERY_TIMEOUT_MS });
   try {
-    await applySessionSettings(client, SETTINGS);
-    await client.query(
-      `begin isolation level repeatable read read only; set local idle_in_transaction_session_timeout = '${MAX_IDLE}'`,
-    );
+    await client.openSession({ ...SETTINGS, ...SNAPSHOT_SETTINGS });
+    await client.query('begin isolation level repeatable read read only');
+    sendHeartbeats(client, 'in-transaction');
     return await begin({
       query: async <Row extends pg.QueryResultRow>(statement: sql.Statement, values: unknown[]) =>
         (await client.query<Row>({ ...statement, values }).catch(rethrow)).rows,

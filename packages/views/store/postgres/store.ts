@@ -1,7 +1,7 @@
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
 import { sqlstate } from '@tradewind/chassis/postgres/errors.ts';
 import { migrate } from '@tradewind/chassis/postgres/migrate.ts';
-import { PostgresPool } from '@tradewind/chassis/postgres/pool.ts';
+import { StandardPool } from '@tradewind/chassis/postgres/pool.ts';
 import type pg from 'pg';
 import type { Known } from '../../fold/changes.ts';
 import type { CommitResult, StoredCatalogue, ViewStore } from '../port.ts';
@@ -49,7 +49,7 @@ export async function openPostgresViewStore({
   watch?: WatchConnections;
 }): Promise<ViewStore> {
   await migrateViews(url);
-  const pool = new PostgresPool({
+  const pool = new StandardPool({
     url,
     schemas: ['views'],
     connections: CONNECTIONS,

@@ -1,6 +1,6 @@
 import { mapTransientErrors } from '@tradewind/chassis/postgres/errors.ts';
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
-import { PostgresPool } from '@tradewind/chassis/postgres/pool.ts';
+import { StandardPool } from '@tradewind/chassis/postgres/pool.ts';
 import { Batcher } from '@tradewind/chassis/system/batcher.ts';
 import { storeErrors } from '@tradewind/event-store/port.ts';
 import type pg from 'pg';
@@ -49,7 +49,7 @@ export async function openPostgresNotifications({
   watch?: WatchConnections;
 }): Promise<NotificationModel> {
   await migrate(url);
-  const pool = new PostgresPool({
+  const pool = new StandardPool({
     url,
     connections,
     settings: { synchronous_commit: 'on' },

@@ -32,19 +32,11 @@ const SWITCH =
   'drop schema if exists retired cascade; alter schema live rename to retired; alter schema next rename to live';
 
 /**
- * Timeouts that make the server close the connection and release its lock soon after the client dies or stalls in a
- * switch.
- */
-const SESSION_TIMEOUTS = `
-  set idle_in_transaction_session_timeout = 10000; set tcp_keepalives_idle = 5; set tcp_keepalives_interval = 5; set tcp_keepalives_count = 3`;
-
-/**
  * Opens a build of the candidate in the schema `next`. All writes use the connection that holds the lock, so a process
  * that loses the lock can no longer write.
  * @param aside another connection, which makes the digests of the live generation while the candidate is filled.
  */
 export async function openCandidateBuild(session: Session, aside: Session): Promise<CandidateBuild> {
-  await session.query(SESSION_TIMEOUTS);
   const touched = new StaleDigests();
   const projection = postgresProjection(session, 'next');
   let summing = Promise.resolve();

@@ -1,9 +1,10 @@
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
-import { PostgresClient, applySessionSettings } from '@tradewind/chassis/postgres/client.ts';
 import { mapTransientErrors } from '@tradewind/chassis/postgres/errors.ts';
-import { PostgresPool } from '@tradewind/chassis/postgres/pool.ts';
+import { StandardPool } from '@tradewind/chassis/postgres/pool.ts';
+import { sendHeartbeats, StandardClient } from '@tradewind/chassis/postgres/standard-client.ts';
+import { SILENCE_LIMIT_MS, standardTypes } from '@tradewind/chassis/postgres/standard.ts';
 import { storeErrors } from '@tradewind/event-store/port.ts';
-import pg from 'pg';
+import type pg from 'pg';
 
 const toStoreError = mapTransientErrors(storeErrors, 'store-unavailable');
 
@@ -50,7 +51,7 @@ const SETTINGS = { synchronous_commit: 'off', enable_seqscan: 'off', jit: 'off' 
 
 export function connect(url: string, connections: number, watch?: WatchConnections): Database {
   const types = { getTypeParser };
-  const pool = new PostgresPool({
+  const pool = new StandardPool({
     url,
     connections,
     settings: SETTINGS,
@@ -62,14 +63,14 @@ export function connect(url: string, connections: number, watch?: WatchConnectio
   return {
     query: queryOn(pool),
     async session() {
-      const client = new PostgresClient({ url, queryTimeoutMs: SESSION_QUERY_TIMEOUT_MS, types });
-      client.on('error', () => undefined);
+      const client = new StandardClient({ url, queryTimeoutMs: SESSION_QUERY_TIMEOUT_MS, types });
       await client
-        .connect()
-        .then(() => applySessionSettings(client, SETTINGS))
+        .openSession({ ...SETTINGS, idle_session_timeout: String(SILENCE_LIMIT_MS) })
         .catch((error: unknown) => {
           throw toStoreError(error);
         });
+      // A session may hold the lock of the rebuild, which it must lose if this process hangs.
+      sendHeartbeats(client, 'between-transactions');
       return { query: queryOn(client), close: () => client.end() };
     },
     ping: () =>
@@ -80,7 +81,7 @@ export function connect(url: string, connections: number, watch?: WatchConnectio
   };
 }
 
-function queryOn(client: Pick<PostgresPool, 'query'>): Database['query'] {
+function queryOn(client: Pick<StandardPool, 'query'>): Database['query'] {
   return async <Row extends pg.QueryResultRow>(statement: string | PreparedStatement, values: unknown[] = []) => {
     try {
       return (
@@ -94,5 +95,5 @@ function queryOn(client: Pick<PostgresPool, 'query'>): Database['query'] {
 
 /** Parses 64-bit integers as numbers. Here they are versions, offsets and times, which a number holds exactly. */
 function getTypeParser(oid: number, format?: 'text' | 'binary') {
-  return oid === INT8 ? Number : pg.types.getTypeParser(oid, format as 'text');
+  return oid === INT8 ? Number : standardTypes.getTypeParser(oid, format as 'text');
 }

@@ -1,6 +1,6 @@
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
 import { isPermanent } from '@tradewind/chassis/postgres/errors.ts';
-import { PostgresPool } from '@tradewind/chassis/postgres/pool.ts';
+import { StandardPool } from '@tradewind/chassis/postgres/pool.ts';
 import { Batcher } from '@tradewind/chassis/system/batcher.ts';
 import type pg from 'pg';
 import type { ChargeStore, ChargeRecord, NewChargeRecord, PartRefundRecord } from '../charge-store.ts';
@@ -76,7 +76,7 @@ export async function openPostgresChargeStore({
 }): Promise<ChargeStore> {
   await migrate(url);
   return new PostgresChargeStore(
-    new PostgresPool({
+    new StandardPool({
       url,
       connections,
       settings: { synchronous_commit: 'on' },
@@ -88,7 +88,7 @@ export async function openPostgresChargeStore({
 }
 
 class PostgresChargeStore implements ChargeStore {
-  readonly #pool: PostgresPool;
+  readonly #pool: StandardPool;
   readonly #charges = new Batcher<NewChargeRecord, ChargeRecord | undefined>({
     send: (charges) => this.#enter(charges),
     weigh: () => 1,
@@ -96,7 +96,7 @@ class PostgresChargeStore implements ChargeStore {
     everyMs: BATCH_EVERY_MS,
   });
 
-  constructor(pool: PostgresPool) {
+  constructor(pool: StandardPool) {
     this.#pool = pool;
   }
 
