@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { inTenant } from '@tradewind/chassis/tenant.ts';
+import { scopedId } from '@tradewind/messages/tenant.ts';
 import { VirtualClock } from '../../test/virtual-clock.ts';
 import { bookings, status } from './conformance/hotel.ts';
 import { ViewTestBed } from './conformance/test-bed.ts';
@@ -16,7 +17,7 @@ afterEach(() => bed.stop());
 const tenants = ['acme', 'globex', undefined];
 const book = (tenant: string | undefined, bookingId: string) =>
   bed.emit(
-    `${tenant}-${bookingId}`,
+    `booking-${scopedId(tenant, bookingId)}`,
     bookings.Requested,
     { bookingId, guestId: 'ann', roomId: `of ${tenant}` },
     tenant === undefined ? {} : { tenant },
@@ -48,8 +49,10 @@ test("neither a key nor a token shows anything of another tenant's row", async (
   for (const tenant of ['globex', undefined])
     await inTenant(tenant, async () => {
       for (const key of ['a', 'acme/a', scopedKey('acme', 'a')]) expect(await reader.get(key)).toBeUndefined();
-      await expect(reader.get('a', { after })).rejects.toMatchObject({ code: 'view-behind' });
+      expect(await reader.get('a', { after })).toBeUndefined();
     });
+  // The name of this tenant ends that of the other, so its reader waits, and must not learn that the write has arrived.
+  await expect(inTenant('me', () => reader.get('a', { after }))).rejects.toMatchObject({ code: 'view-behind' });
 });
 
 test('an event whose key or tenant imitates another scope is not folded', () => {

@@ -22,3 +22,11 @@ export function decodeWrite(text: string): Write | undefined {
   if (!service || !stream) return undefined;
   return { service, stream: Buffer.from(stream, 'base64url').toString(), version: Number(version) };
 }
+
+/**
+ * Whether a write may be this tenant's, by the scoped id in the name of its stream. A view never shows another tenant's
+ * write, so a client that has changed its tenant would wait for it in vain.
+ */
+export function mayBeOf(tenant: string | undefined, { stream }: Write): boolean {
+  return tenant === undefined ? !stream.includes('/') : stream.includes(`${tenant}/`);
+}

@@ -1,6 +1,6 @@
 import { requestInvalid } from '@tradewind/chassis/http/validation.ts';
 import { currentTenant } from '@tradewind/chassis/tenant.ts';
-import { decodeWrite, MAX_AWAITED_WRITES } from '@tradewind/declaration/routes/write-token.ts';
+import { decodeWrite, mayBeOf, MAX_AWAITED_WRITES } from '@tradewind/declaration/routes/write-token.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import type { AnyRow, ListOptions, Page, PageOptions, ReadOptions, Total, ViewReader } from '../declared-view.ts';
 import type { FieldValue, TotalsDefinition } from '../definition.ts';
@@ -159,7 +159,8 @@ export class Reader implements ViewReader {
     const begun = runtime.clock.now();
     const end = Math.min(begun + patienceMs - (waitedMs ?? 0), deadline - DEADLINE_MARGIN_MS);
     const until = waitedMs === undefined ? end : Math.min(end, begun + (waitedMs === 0 ? BRIEF_WAIT_MS : 0));
-    for (const write of writes.filter(({ service }) => view.fold.topics.includes(topicOf(service)))) {
+    const shown = writes.filter((each) => mayBeOf(currentTenant(), each));
+    for (const write of shown.filter(({ service }) => view.fold.topics.includes(topicOf(service)))) {
       const stream = streamOf(topicOf(write.service), write.stream, currentTenant());
       const arrived = await arrivals.waitFor(
         stream,

@@ -1,29 +1,42 @@
+import { RequestFailed } from '@tradewind/chassis/http/request-failed.ts';
 import { MAX_WAIT_SECONDS } from '@tradewind/declaration/routes/prefer-wait.ts';
 import type { Outcome, Written } from './routes.ts';
-import { Attempt, mayPass, pauseAfter, sleep, type ApiRequest, type ClientOptions } from './transport.ts';
+import {
+  Attempt,
+  mayBeRenewed,
+  mayPass,
+  NO_TOKEN,
+  pauseAfter,
+  RETRY_FOR_MS,
+  sleep,
+  type ApiRequest,
+  type Connection,
+} from './transport.ts';
 
 /** An attempt is given up after this time, which is above the gateway's default deadline. */
 const ANSWER_WITHIN_MS = 15_000;
-const RETRY_FOR_MS = 30_000;
 const MIN_WAIT_PAUSE_MS = 500;
 
 /**
  * Sends a request until it is answered, or has failed for `retryForMs`.
  * @param waitSeconds how long the server may hold the answer back.
- * @throws RequestFailed
+ * @throws RequestFailed, or what the function for the token throws if nothing has been sent
  */
-export async function call(options: ClientOptions, request: ApiRequest, waitSeconds = 0): Promise<unknown> {
-  const { retryForMs = RETRY_FOR_MS, onRetry } = options;
+export async function call(connection: Connection, request: ApiRequest, waitSeconds = 0): Promise<unknown> {
+  const { retryForMs = RETRY_FOR_MS, onRetry } = connection.options;
   const headers = { ...request.headers, ...(waitSeconds > 0 && { prefer: `wait=${waitSeconds}` }) };
   let until: number | undefined;
+  let wasSent = false;
   for (let failures = 0; ; failures += 1) {
-    const attempt = new Attempt(options, { ...request, headers }, ANSWER_WITHIN_MS + 1_000 * waitSeconds);
+    const attempt = new Attempt(connection, { ...request, headers }, ANSWER_WITHIN_MS + 1_000 * waitSeconds);
     try {
       return await attempt.within((await attempt.send('application/json')).json());
     } catch (error) {
       const pauseMs = pauseAfter(failures, attempt.retryAfterMs);
       until ??= Date.now() + retryForMs;
-      if (!mayPass(error) || Date.now() + pauseMs > until) throw error;
+      wasSent ||= attempt.sentAs !== undefined;
+      if (!mayPass(error) && !mayBeRenewed(error, connection.session)) throw error;
+      if (Date.now() + pauseMs > until) throw error.code === NO_TOKEN && !wasSent ? error.cause : error;
       onRetry?.(error);
       await sleep(pauseMs, request.signal);
     } finally {
@@ -33,19 +46,20 @@ export async function call(options: ClientOptions, request: ApiRequest, waitSeco
 }
 
 /** Sends a write, and repeats it under its key until its saga has an outcome or the time is up. */
-export async function write(options: ClientOptions, request: ApiRequest, waitSeconds = 0): Promise<Written & Outcome> {
+export async function write(connection: Connection, request: ApiRequest, waitSeconds = 0): Promise<Written & Outcome> {
   const until = Date.now() + 1_000 * waitSeconds;
   const secondsLeft = () => Math.min(Math.ceil((until - Date.now()) / 1_000), MAX_WAIT_SECONDS);
-  let written = (await call(options, request, secondsLeft())) as Written & Outcome;
+  let written = (await call(connection, request, secondsLeft())) as Written & Outcome;
+  const once = { ...connection, options: { ...connection.options, retryForMs: 0 } };
   while (!written.outcome && until - Date.now() > MIN_WAIT_PAUSE_MS) {
     // A gateway that is stopping or full answers at once.
     await sleep(MIN_WAIT_PAUSE_MS, request.signal);
     try {
-      written = (await call({ ...options, retryForMs: 0 }, request, secondsLeft())) as Written & Outcome;
+      written = (await call(once, request, secondsLeft())) as Written & Outcome;
     } catch (error) {
       // The saga has started, so a failure now must not look like a failed start.
       request.signal?.throwIfAborted();
-      if (!mayPass(error)) break;
+      if (error instanceof RequestFailed && !mayPass(error) && !mayBeRenewed(error, connection.session)) break;
     }
   }
   return written;

@@ -1,8 +1,10 @@
+import { RequestFailed } from '@tradewind/chassis/http/request-failed.ts';
 import { call, write } from './call.ts';
 import { OwnWrites } from './own-writes.ts';
 import type { GetOf, PathOf, PostOf, Waiting } from './routes.ts';
+import { isSame, Session, type Who } from './session.ts';
 import { fillPath, type Fields } from './target.ts';
-import type { ClientOptions } from './transport.ts';
+import { NO_TOKEN, type ClientOptions } from './transport.ts';
 import { watch, type Read } from './watch.ts';
 
 export interface CallOptions {
@@ -51,30 +53,34 @@ export interface Client<Services> {
 }
 
 /**
- * Creates the client of one user, for a browser or Node.js. `Services` is a union of the types of services, such as
+ * Creates a client, for a browser or Node.js. `Services` is a union of the types of services, such as
  * `typeof rooms | typeof bookings`; import them with `import type`.
  */
 export function createClient<Services>(options: ClientOptions): Client<Services>;
 export function createClient(options: ClientOptions): object {
   if (typeof options?.url !== 'string') throw new TypeError('createClient needs the option url');
   const writes = new OwnWrites();
+  const connection = { options, session: new Session(options) };
 
   const prepare = (route: string, fields: Fields, signal: CallOptions['signal']): Read => {
     const { path, rest } = fillPath(route, fields);
-    const { tokens, markShown } = writes.awaitedBy(route, Date.now());
-    const after = [...tokens, rest['after'] ?? []].flat().join() || undefined;
-    return { request: { method: 'GET', path, query: { ...rest, after }, headers: {}, signal }, markShown };
+    let awaited: ReturnType<OwnWrites['awaitedBy']> | undefined;
+    const query = ({ tenant }: Who) => {
+      awaited = writes.awaitedBy(route, tenant, Date.now());
+      return { ...rest, after: [...awaited.tokens, rest['after'] ?? []].flat().join() || undefined };
+    };
+    return { request: { method: 'GET', path, query, headers: {}, signal }, markShown: () => awaited?.markShown() };
   };
 
   return {
     async get(route: string, fields: Fields = {}, { signal }: CallOptions = {}) {
       const { request, markShown } = prepare(route, fields, signal);
-      const answer = await call(options, request);
+      const answer = await call(connection, request);
       markShown();
       return answer;
     },
     watch: (route: string, fields: Fields = {}, { signal }: CallOptions = {}) =>
-      watch(options, () => prepare(route, fields, signal), signal),
+      watch(connection, () => prepare(route, fields, signal), signal),
     async post(
       route: string,
       fields: Fields = {},
@@ -82,12 +88,28 @@ export function createClient(options: ClientOptions): object {
     ) {
       const { path, rest } = fillPath(route, fields);
       const headers = { 'content-type': 'application/json', 'idempotency-key': key };
-      const request = { method: 'POST' as const, path, query: {}, headers, body: JSON.stringify(rest), signal };
-      const written = await write(options, request, waitSeconds);
-      writes.add(written.after, Date.now());
+      let writer: Who | undefined;
+      // A key counts for one user of one tenant, so under the token of another a repeated write would be a new one.
+      const query = (who: Who) => (isSame((writer ??= who), who) ? {} : refuseOtherSession(who, key));
+      const request = { method: 'POST' as const, path, query, headers, body: JSON.stringify(rest), signal };
+      const written = await write(connection, request, waitSeconds);
+      writes.add(written.after, writer?.tenant, Date.now());
       return written;
     },
   };
+}
+
+/** Refuses to repeat a write. A token that is missing may come back, so that failure may pass. */
+function refuseOtherSession({ user }: Who, key: string): never {
+  const problem =
+    user === ''
+      ? { status: 503, code: NO_TOKEN, title: 'The token has gone before the write was answered.' }
+      : {
+          status: 409,
+          code: 'session-changed',
+          title: 'The user or tenant has changed before the write was answered. It may have happened.',
+        };
+  throw new RequestFailed({ type: 'about:blank', ...problem }, { key });
 }
 
 /** Browsers have `randomUUID` only on HTTPS and localhost. */

@@ -1,11 +1,12 @@
 import type { ProblemDetails } from '@tradewind/chassis/http/problem.ts';
 import { RequestFailed } from '@tradewind/chassis/http/request-failed.ts';
+import type { Credentials, Session, Who } from './session.ts';
 import { withQuery, type Fields } from './target.ts';
 
 export interface ClientOptions {
   /** The address of the API, such as `https://shop.example/api`. In a browser it may be a path. */
   url: string;
-  /** A bearer token, or a function that gives the current one. The function is called for each attempt. */
+  /** A bearer token, or a function that gives the current one. The function is called often, so it should cache. */
   token?: string | (() => string | undefined | Promise<string | undefined>) | undefined;
   /** The tenant, for a caller whose token names none, or who has no token. */
   tenant?: string | undefined;
@@ -17,28 +18,41 @@ export interface ClientOptions {
   fetch?: ((url: string, init: RequestInit) => Promise<Response>) | undefined;
 }
 
+/** The options of a client, and its session. */
+export interface Connection {
+  options: ClientOptions;
+  session: Session;
+}
+
 export interface ApiRequest {
   method: 'GET' | 'POST';
   path: string;
-  query: Fields;
+  /** Returns the query of an attempt, once it is known whose token that has. It may refuse the attempt by throwing. */
+  query(who: Who): Fields;
   headers: Record<string, string>;
   body?: string;
   signal: AbortSignal | undefined;
 }
 
+export const NO_TOKEN = 'no-token';
+export const RETRY_FOR_MS = 30_000;
 const PAUSE = { firstMs: 200, maxMs: 5_000 };
 
 /** One try of a request. It fails when its server is silent for too long, or when the caller's signal aborts. */
 export class Attempt {
   /** The wait that the server has asked for with its failure. */
   retryAfterMs = 0;
+  /** Whose token the request has, once it has been sent. */
+  sentAs: Who | undefined;
   readonly #options: ClientOptions;
+  readonly #session: Session;
   readonly #request: ApiRequest;
   readonly #silenceMs: number;
   readonly #ending = new AbortController();
 
-  constructor(options: ClientOptions, request: ApiRequest, silenceMs: number) {
+  constructor({ options, session }: Connection, request: ApiRequest, silenceMs: number) {
     this.#options = options;
+    this.#session = session;
     this.#request = request;
     this.#silenceMs = silenceMs;
     request.signal?.addEventListener('abort', this.end);
@@ -47,16 +61,18 @@ export class Attempt {
   /**
    * Sends the request.
    * @param type the media type that a successful answer must have.
-   * @throws RequestFailed, or what the function for the token throws
+   * @throws RequestFailed, or the reason of the caller's signal
    */
   async send(type: string): Promise<Response> {
-    const { url, token: given, tenant, fetch: send = fetch } = this.#options;
+    const { url, tenant, fetch: send = fetch } = this.#options;
     const { method, path, query, headers, body = null, signal } = this.#request;
-    const token = typeof given === 'function' ? await given() : given;
+    signal?.throwIfAborted();
+    const { token, ...who } = await this.#readCredentials();
     signal?.throwIfAborted();
     // A header that cannot be sent is the caller's mistake, and throws here, where it is not tried again.
     const all = new Headers({ ...headers, accept: type, ...(token && { authorization: `Bearer ${token}` }) });
-    const target = url.replace(/\/+$/, '') + withQuery(path, { tenant, ...query });
+    const target = url.replace(/\/+$/, '') + withQuery(path, { tenant, ...query(who) });
+    this.sentAs = who;
     const response = await this.within(send(target, { method, headers: all, body, signal: this.#ending.signal }));
     if (response.ok && response.headers.get('content-type')?.startsWith(type)) return response;
     this.retryAfterMs = readRetryAfter(response.headers.get('retry-after'), Date.now());
@@ -82,6 +98,26 @@ export class Attempt {
     this.#request.signal?.removeEventListener('abort', this.end);
     this.#ending.abort();
   };
+
+  /** @throws RequestFailed `no-token` if the function for the token throws, or does not return in time */
+  async #readCredentials(): Promise<Credentials> {
+    const { signal } = this.#ending;
+    const late = new Promise<never>((_, reject) =>
+      signal.addEventListener('abort', () => reject(new Error('The function for the token has not returned in time.'))),
+    );
+    const timer = setTimeout(this.end, this.#silenceMs);
+    try {
+      return await Promise.race([this.#session.read(), late]);
+    } catch (cause) {
+      this.#request.signal?.throwIfAborted();
+      throw this.#failed(
+        { type: 'about:blank', title: 'There is no token at the moment.', status: 503, code: NO_TOKEN },
+        { cause },
+      );
+    } finally {
+      clearTimeout(timer);
+    }
+  }
 
   #failed(problem: ProblemDetails, options?: ErrorOptions): RequestFailed {
     return new RequestFailed(problem, { ...options, key: this.#request.headers['idempotency-key'] });
@@ -133,4 +169,14 @@ export function sleep(ms: number, signal: AbortSignal | undefined): Promise<void
 
 export function mayPass(error: unknown): error is RequestFailed {
   return error instanceof RequestFailed && error.canRetry;
+}
+
+/** Whether a request was refused for a token that has expired, and that its function may soon renew. */
+export function mayBeRenewed(error: unknown, session: Session): error is RequestFailed {
+  return (
+    session.mayChange &&
+    error instanceof RequestFailed &&
+    error.code === 'token-invalid' &&
+    /expired/i.test(error.message)
+  );
 }
