@@ -93,7 +93,7 @@ describe('with odd settings of the database', () => {
     expect((await file(running, 'late')).status).toBe(200);
     await locking;
     expect(await bed.checkLedger(archiveSystem)).toMatchObject(settled);
-    expect(bed.logged).toEqual([]);
+    expect(bed.logged).toEqual(['a person was erased']);
   });
 
   test('a system works on a database for each service', async () => {
@@ -104,7 +104,7 @@ describe('with odd settings of the database', () => {
     await system.start(archiveSystem);
     await expectToWork((line, body, key) => system.request(line, body, { key }));
     expect(await system.checkLedger()).toMatchObject(settled);
-    expect(system.logged).toEqual([]);
+    expect(system.logged).toEqual(['a person was erased']);
   });
 
   test('a database that runs no triggers is refused', async () => {
@@ -204,6 +204,7 @@ describe('a process is not ready while writes fail, and is ready again without a
         process.env.TRADEWIND_TEST_POSTGRES,
         `alter database ${databaseOf(bed.url)} set default_transaction_read_only = ${value}`,
       );
+    await file(running, 'before');
     await setReadOnly('on');
     await sql(
       bed.url,

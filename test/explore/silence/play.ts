@@ -42,7 +42,7 @@ export async function listStatements(setting: Setting): Promise<string[]> {
     (statement) => void shapes.add(toShape(statement)),
     ({ work }) => work,
   );
-  return [...shapes];
+  return [...shapes].sort();
 }
 
 /**

@@ -23,7 +23,9 @@ export function toPrefaceText(settings: SessionSettings, preconditions: Precondi
   const checks = preconditions.map(
     ({ holds, reason }) => `(case when ${holds} then '0' else ${pg.escapeLiteral(reason)} end)::int`,
   );
-  const changes = Object.entries(settings).map(
+  // The timer of a transaction is running already, and takes another limit only after it has been stopped.
+  const stops = 'transaction_timeout' in settings ? [['transaction_timeout', '0'] as const] : [];
+  const changes = [...stops, ...Object.entries(settings)].map(
     ([name, value]) => `set_config(${pg.escapeLiteral(name)}, ${pg.escapeLiteral(value)}, true)`,
   );
   return `select where concat(${[...checks, ...changes].join(', ')}) is null`;
