@@ -15,6 +15,12 @@ const SEND_INTERVAL_MS = 5;
 const PAUSES_PER_TRIP = 4;
 const MAX_SEND_INTERVAL_MS = 50;
 const QUERY_TIMEOUT_MS = 5_000;
+const SETTINGS = {
+  synchronous_commit: 'off',
+  enable_seqscan: 'off',
+  jit: 'off',
+  transaction_timeout: String(QUERY_TIMEOUT_MS),
+};
 const CLOSE_TIMEOUT_MS = 1_000;
 const RECONNECT_MS = 500;
 const HEARTBEAT_MS = 10_000;
@@ -83,7 +89,7 @@ export class WakeupBroadcast {
       this.#lost(client);
     });
     try {
-      await client.openSession({ synchronous_commit: 'off', enable_seqscan: 'off', jit: 'off' });
+      await client.openSession(SETTINGS);
       const {
         rows: [own],
       } = await client.query<{ pid: number }>('select pg_backend_pid() as pid');

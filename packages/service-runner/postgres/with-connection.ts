@@ -5,6 +5,12 @@ import { startupErrors } from '../errors.ts';
 import { connectChecked } from './check-database.ts';
 
 const QUERY_TIMEOUT_MS = 30_000;
+const SETTINGS = {
+  synchronous_commit: 'on',
+  enable_seqscan: 'off',
+  jit: 'off',
+  transaction_timeout: String(QUERY_TIMEOUT_MS),
+};
 const toStartupError = mapTransientErrors(startupErrors, 'server-unreachable');
 
 /**
@@ -14,7 +20,7 @@ const toStartupError = mapTransientErrors(startupErrors, 'server-unreachable');
 export async function withConnection<T>(url: string, work: (connection: Connection) => Promise<T>): Promise<T> {
   const client = await connectChecked({ url, schemas: ['views'], queryTimeoutMs: QUERY_TIMEOUT_MS });
   try {
-    await applyStandardSettings(client, { synchronous_commit: 'on', enable_seqscan: 'off', jit: 'off' });
+    await applyStandardSettings(client, SETTINGS);
     return await work(client);
   } catch (error) {
     throw toStartupError(error);
