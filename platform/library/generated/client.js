@@ -49,16 +49,22 @@ function withQuery(path, fields) {
 }
 
 // platform/client/typed/transport.ts
+var NO_TOKEN = "no-token";
+var RETRY_FOR_MS = 3e4;
 var PAUSE = { firstMs: 200, maxMs: 5e3 };
 var Attempt = class {
   /** The wait that the server has asked for with its failure. */
   retryAfterMs = 0;
+  /** Whose token the request has, once it has been sent. */
+  sentAs;
   #options;
+  #session;
   #request;
   #silenceMs;
   #ending = new AbortController();
-  constructor(options, request, silenceMs) {
+  constructor({ options, session }, request, silenceMs) {
     this.#options = options;
+    this.#session = session;
     this.#request = request;
     this.#silenceMs = silenceMs;
     request.signal?.addEventListener("abort", this.end);
@@ -66,15 +72,17 @@ var Attempt = class {
   /**
    * Sends the request.
    * @param type the media type that a successful answer must have.
-   * @throws RequestFailed, or what the function for the token throws
+   * @throws RequestFailed, or the reason of the caller's signal
    */
   async send(type) {
-    const { url, token: given, tenant, fetch: send = fetch } = this.#options;
+    const { url, tenant, fetch: send = fetch } = this.#options;
     const { method, path, query, headers, body = null, signal } = this.#request;
-    const token = typeof given === "function" ? await given() : given;
+    signal?.throwIfAborted();
+    const { token, ...who } = await this.#readCredentials();
     signal?.throwIfAborted();
     const all = new Headers({ ...headers, accept: type, ...token && { authorization: `Bearer ${token}` } });
-    const target = url.replace(/\/+$/, "") + withQuery(path, { tenant, ...query });
+    const target = url.replace(/\/+$/, "") + withQuery(path, { tenant, ...query(who) });
+    this.sentAs = who;
     const response = await this.within(send(target, { method, headers: all, body, signal: this.#ending.signal }));
     if (response.ok && response.headers.get("content-type")?.startsWith(type)) return response;
     this.retryAfterMs = readRetryAfter(response.headers.get("retry-after"), Date.now());
@@ -98,6 +106,25 @@ var Attempt = class {
     this.#request.signal?.removeEventListener("abort", this.end);
     this.#ending.abort();
   };
+  /** @throws RequestFailed `no-token` if the function for the token throws, or does not return in time */
+  async #readCredentials() {
+    const { signal } = this.#ending;
+    const late = new Promise(
+      (_, reject) => signal.addEventListener("abort", () => reject(new Error("The function for the token has not returned in time.")))
+    );
+    const timer = setTimeout(this.end, this.#silenceMs);
+    try {
+      return await Promise.race([this.#session.read(), late]);
+    } catch (cause) {
+      this.#request.signal?.throwIfAborted();
+      throw this.#failed(
+        { type: "about:blank", title: "There is no token at the moment.", status: 503, code: NO_TOKEN },
+        { cause }
+      );
+    } finally {
+      clearTimeout(timer);
+    }
+  }
   #failed(problem, options) {
     return new RequestFailed(problem, { ...options, key: this.#request.headers["idempotency-key"] });
   }
@@ -140,23 +167,28 @@ function sleep(ms, signal) {
 function mayPass(error) {
   return error instanceof RequestFailed && error.canRetry;
 }
+function mayBeRenewed(error, session) {
+  return session.mayChange && error instanceof RequestFailed && error.code === "token-invalid" && /expired/i.test(error.message);
+}
 
 // platform/client/typed/call.ts
 var ANSWER_WITHIN_MS = 15e3;
-var RETRY_FOR_MS = 3e4;
 var MIN_WAIT_PAUSE_MS = 500;
-async function call(options, request, waitSeconds = 0) {
-  const { retryForMs = RETRY_FOR_MS, onRetry } = options;
+async function call(connection, request, waitSeconds = 0) {
+  const { retryForMs = RETRY_FOR_MS, onRetry } = connection.options;
   const headers = { ...request.headers, ...waitSeconds > 0 && { prefer: `wait=${waitSeconds}` } };
   let until;
+  let wasSent = false;
   for (let failures = 0; ; failures += 1) {
-    const attempt = new Attempt(options, { ...request, headers }, ANSWER_WITHIN_MS + 1e3 * waitSeconds);
+    const attempt = new Attempt(connection, { ...request, headers }, ANSWER_WITHIN_MS + 1e3 * waitSeconds);
     try {
       return await attempt.within((await attempt.send("application/json")).json());
     } catch (error) {
       const pauseMs = pauseAfter(failures, attempt.retryAfterMs);
       until ??= Date.now() + retryForMs;
-      if (!mayPass(error) || Date.now() + pauseMs > until) throw error;
+      wasSent ||= attempt.sentAs !== void 0;
+      if (!mayPass(error) && !mayBeRenewed(error, connection.session)) throw error;
+      if (Date.now() + pauseMs > until) throw error.code === NO_TOKEN && !wasSent ? error.cause : error;
       onRetry?.(error);
       await sleep(pauseMs, request.signal);
     } finally {
@@ -164,17 +196,18 @@ async function call(options, request, waitSeconds = 0) {
     }
   }
 }
-async function write(options, request, waitSeconds = 0) {
+async function write(connection, request, waitSeconds = 0) {
   const until = Date.now() + 1e3 * waitSeconds;
   const secondsLeft = () => Math.min(Math.ceil((until - Date.now()) / 1e3), MAX_WAIT_SECONDS);
-  let written = await call(options, request, secondsLeft());
+  let written = await call(connection, request, secondsLeft());
+  const once = { ...connection, options: { ...connection.options, retryForMs: 0 } };
   while (!written.outcome && until - Date.now() > MIN_WAIT_PAUSE_MS) {
     await sleep(MIN_WAIT_PAUSE_MS, request.signal);
     try {
-      written = await call({ ...options, retryForMs: 0 }, request, secondsLeft());
+      written = await call(once, request, secondsLeft());
     } catch (error) {
       request.signal?.throwIfAborted();
-      if (!mayPass(error)) break;
+      if (error instanceof RequestFailed && !mayPass(error) && !mayBeRenewed(error, connection.session)) break;
     }
   }
   return written;
@@ -187,66 +220,147 @@ var MAX_AWAITED_WRITES = 20;
 var REMEMBERED_MS = 6e4;
 var OwnWrites = class {
   #byStream = /* @__PURE__ */ new Map();
-  add(token, now) {
+  add(token, tenant, now) {
     const [service, version, stream] = token.split(".");
     const name = `${service}.${stream}`;
     if ((this.#byStream.get(name)?.version ?? -1) >= Number(version)) return;
     this.#byStream.delete(name);
-    this.#byStream.set(name, { token, version: Number(version), at: now, shownBy: /* @__PURE__ */ new Set() });
+    this.#byStream.set(name, { token, version: Number(version), at: now, tenant, shownBy: /* @__PURE__ */ new Set() });
     for (const oldest of [...this.#byStream.keys()].slice(0, 1 - MAX_AWAITED_WRITES)) this.#byStream.delete(oldest);
   }
   /** Returns the tokens that a read of a route must wait for, and a function to call once it has been answered. */
-  awaitedBy(route, now) {
+  awaitedBy(route, tenant, now) {
+    const mayShow = (write2) => write2.tenant === void 0 || tenant === void 0 || write2.tenant === tenant;
+    const reader = `${route} ${tenant}`;
     const awaited = [...this.#byStream.values()].filter(
-      ({ at, shownBy }) => now - at < REMEMBERED_MS && !shownBy.has(route)
+      (write2) => now - write2.at < REMEMBERED_MS && !write2.shownBy.has(reader) && mayShow(write2)
     );
     return {
       tokens: awaited.map(({ token }) => token),
-      markShown: () => awaited.forEach(({ shownBy }) => shownBy.add(route))
+      markShown: () => awaited.forEach(({ shownBy }) => shownBy.add(reader))
     };
   }
 };
 
+// platform/client/typed/session.ts
+var TENANT_CLAIM = /tenant|org|workspace|team|company|^tid$/i;
+function isSame(one, other) {
+  return one.user === other.user && one.tenant === other.tenant;
+}
+var Session = class {
+  #options;
+  #listeners = /* @__PURE__ */ new Set();
+  constructor(options) {
+    this.#options = options;
+  }
+  /** Whether asking again may give another token. */
+  get mayChange() {
+    return typeof this.#options.token === "function";
+  }
+  /** @throws what the function for the token throws */
+  async read() {
+    const { token: given } = this.#options;
+    const token = (typeof given === "function" ? await given() : given) || void 0;
+    const credentials = { token, ...identify(token) };
+    for (const listener of this.#listeners) listener(credentials);
+    return credentials;
+  }
+  /** Calls `listener` after each read. The result unsubscribes. */
+  listen(listener) {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+};
+function identify(token) {
+  if (token === void 0) return { user: "", tenant: void 0 };
+  try {
+    const payload = (token.split(".")[1] ?? "").replaceAll("-", "+").replaceAll("_", "/");
+    const claims = JSON.parse(atob(payload));
+    const names = Object.keys(claims).filter((name) => TENANT_CLAIM.test(name));
+    return {
+      user: JSON.stringify([claims["iss"], claims["sub"]]),
+      tenant: JSON.stringify(names.sort().map((name) => [name, claims[name]]))
+    };
+  } catch {
+    return { user: "unknown", tenant: void 0 };
+  }
+}
+
 // platform/client/typed/watch.ts
 import { createParser } from "eventsource-parser";
 var SILENCE_MS = 4e4;
-async function* watch(options, prepare, signal) {
+var CHECK_WITHIN_MS = 250;
+async function* watch(connection, prepare, signal) {
   try {
-    yield* reconnecting(options, prepare);
+    yield* reconnecting(connection, prepare);
   } catch (error) {
     if (!signal?.aborted) throw error;
   }
 }
-async function* reconnecting(options, prepare) {
+async function* reconnecting(connection, prepare) {
+  const { options, session } = connection;
   let lastId;
+  let hasConnected = false;
+  let refusedSince;
+  const mayGetToken = (error) => {
+    const isMissing = hasConnected && session.mayChange && error instanceof RequestFailed && error.code === "token-missing";
+    if (!isMissing && !mayBeRenewed(error, session)) return false;
+    return Date.now() - (refusedSince ??= Date.now()) < (options.retryForMs ?? RETRY_FOR_MS);
+  };
   for (let failures = 0; ; failures += 1) {
     const { request, markShown } = prepare();
     const headers = { ...request.headers, ...lastId && { "last-event-id": lastId } };
-    const attempt = new Attempt(options, { ...request, headers }, SILENCE_MS);
+    const attempt = new Attempt(connection, { ...request, headers }, SILENCE_MS);
+    const guard = new SessionGuard(session, attempt);
     try {
       const response = await attempt.send("text/event-stream");
       markShown();
-      failures = 0;
-      for await (const { id, data } of readEvents(response, attempt)) {
+      [failures, hasConnected, refusedSince] = [0, true, void 0];
+      for await (const { id, data } of readEvents(response, attempt, guard)) {
         lastId = id;
         yield JSON.parse(data);
       }
     } catch (error) {
-      if (!mayPass(error)) throw error;
-      options.onRetry?.(error);
+      if (!mayPass(error) && !mayGetToken(error)) throw error;
+      if (!guard.hasChanged) options.onRetry?.(error);
     } finally {
+      guard.close();
       attempt.end();
     }
     await sleep(pauseAfter(failures, attempt.retryAfterMs), request.signal);
   }
 }
-async function* readEvents({ body }, attempt) {
+var SessionGuard = class {
+  hasChanged = false;
+  close;
+  #session;
+  #reading;
+  constructor(session, attempt) {
+    this.#session = session;
+    this.close = session.listen((who) => {
+      if (!attempt.sentAs || isSame(attempt.sentAs, who)) return;
+      this.hasChanged = true;
+      attempt.end();
+    });
+  }
+  /** Asks for the token. If its function fails or is slow, the stream goes on under the token that it has. */
+  async check() {
+    if (!this.#session.mayChange || this.#reading) return;
+    const done = () => this.#reading = void 0;
+    this.#reading = this.#session.read().then(done, done);
+    const waiting = new AbortController();
+    await Promise.race([this.#reading, sleep(CHECK_WITHIN_MS, waiting.signal)]).finally(() => waiting.abort());
+  }
+};
+async function* readEvents({ body }, attempt, guard) {
   const reader = body?.pipeThrough(new TextDecoderStream()).getReader();
   const arrived = [];
   const parser = createParser({ onEvent: (event) => arrived.push(event) });
   while (reader) {
     const { done, value } = await attempt.within(reader.read());
     if (done) return;
+    await guard.check();
+    if (guard.hasChanged) return;
     parser.feed(value);
     yield* arrived.splice(0).slice(-1);
   }
@@ -256,29 +370,43 @@ async function* readEvents({ body }, attempt) {
 function createClient(options) {
   if (typeof options?.url !== "string") throw new TypeError("createClient needs the option url");
   const writes = new OwnWrites();
+  const connection = { options, session: new Session(options) };
   const prepare = (route, fields, signal) => {
     const { path, rest } = fillPath(route, fields);
-    const { tokens, markShown } = writes.awaitedBy(route, Date.now());
-    const after = [...tokens, rest["after"] ?? []].flat().join() || void 0;
-    return { request: { method: "GET", path, query: { ...rest, after }, headers: {}, signal }, markShown };
+    let awaited;
+    const query = ({ tenant }) => {
+      awaited = writes.awaitedBy(route, tenant, Date.now());
+      return { ...rest, after: [...awaited.tokens, rest["after"] ?? []].flat().join() || void 0 };
+    };
+    return { request: { method: "GET", path, query, headers: {}, signal }, markShown: () => awaited?.markShown() };
   };
   return {
     async get(route, fields = {}, { signal } = {}) {
       const { request, markShown } = prepare(route, fields, signal);
-      const answer = await call(options, request);
+      const answer = await call(connection, request);
       markShown();
       return answer;
     },
-    watch: (route, fields = {}, { signal } = {}) => watch(options, () => prepare(route, fields, signal), signal),
+    watch: (route, fields = {}, { signal } = {}) => watch(connection, () => prepare(route, fields, signal), signal),
     async post(route, fields = {}, { key = newKey(), signal, waitSeconds } = {}) {
       const { path, rest } = fillPath(route, fields);
       const headers = { "content-type": "application/json", "idempotency-key": key };
-      const request = { method: "POST", path, query: {}, headers, body: JSON.stringify(rest), signal };
-      const written = await write(options, request, waitSeconds);
-      writes.add(written.after, Date.now());
+      let writer;
+      const query = (who) => isSame(writer ??= who, who) ? {} : refuseOtherSession(who, key);
+      const request = { method: "POST", path, query, headers, body: JSON.stringify(rest), signal };
+      const written = await write(connection, request, waitSeconds);
+      writes.add(written.after, writer?.tenant, Date.now());
       return written;
     }
   };
+}
+function refuseOtherSession({ user }, key) {
+  const problem = user === "" ? { status: 503, code: NO_TOKEN, title: "The token has gone before the write was answered." } : {
+    status: 409,
+    code: "session-changed",
+    title: "The user or tenant has changed before the write was answered. It may have happened."
+  };
+  throw new RequestFailed({ type: "about:blank", ...problem }, { key });
 }
 function newKey() {
   return Array.from(crypto.getRandomValues(new Uint8Array(16)), (byte) => byte.toString(16).padStart(2, "0")).join("");

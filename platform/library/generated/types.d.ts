@@ -665,8 +665,8 @@ declare module 'tradewind/chassis/postgres/client.ts' {
   import pg from 'pg';
   import type { Connection } from 'tradewind/chassis/postgres/connection.ts';
   import { type Primary } from 'tradewind/chassis/postgres/primary.ts';
-  /** PostgreSQL settings by name. */
-  export type SessionSettings = Record<string, string>;
+  import { type SessionSettings } from 'tradewind/chassis/postgres/standard.ts';
+  export type { SessionSettings };
   export interface PostgresClientOptions {
     /** With a list of hosts, the client connects to the primary among them. */
     url: string;
@@ -680,14 +680,14 @@ declare module 'tradewind/chassis/postgres/client.ts' {
   }
   type ConnectCallback = (error: Error | null, client?: pg.Client) => void;
   /**
-   * The driver's client, but it ignores PGSSLMODE, PGPORT and similar environment variables, which may be meant for
-   * another server. Only PGUSER, PGPASSWORD and PGDATABASE still complete the URL.
+   * The driver's client, but it ignores PGSSLMODE, PGPORT and similar environment variables, and `pg.defaults`, which may be
+   * meant for another server. Only PGUSER, PGPASSWORD and PGDATABASE still complete the URL.
    */
   export class PostgresClient extends pg.Client {
     #private;
-    readonly connectionParameters: {
-      options: string | undefined;
-    };
+    readonly connectionParameters: Record<string, unknown>;
+    readonly readyForQuery: boolean;
+    binary: boolean;
     /** @param locate returns the URL of the primary. Without it, the client searches the URL's hosts itself. */
     constructor({ url, queryTimeoutMs, connectTimeoutMs, types, schemas }: PostgresClientOptions, locate?: () => Promise<string>);
     connect(): Promise<pg.Client>;
@@ -707,7 +707,6 @@ declare module 'tradewind/chassis/postgres/client.ts' {
    * They are not startup parameters, because a pooler such as PgBouncer would refuse or drop those.
    */
   export function applySessionSettings(connection: Connection, settings: SessionSettings): Promise<void>;
-  export {};
 }
 
 declare module 'tradewind/chassis/postgres/connection.ts' {
@@ -796,6 +795,13 @@ declare module 'tradewind/chassis/postgres/pool.ts' {
     renew(): void;
     close(): Promise<void>;
   }
+  /**
+   * A pool for the platform's own SQL, which no setting of the server or of the process can change. The server ends a
+   * transaction when its client has given up on it, so that none keeps its locks for a client that is gone in mid-statement.
+   */
+  export class StandardPool<Note = unknown> extends PostgresPool<Note> {
+    constructor({ settings, ...options }: PostgresPoolOptions<Note>);
+  }
 }
 
 declare module 'tradewind/chassis/postgres/primary.ts' {
@@ -829,6 +835,51 @@ declare module 'tradewind/chassis/postgres/primary.ts' {
    * @throws Error that says what each host answered. It has a `code` if all hosts failed with that code.
    */
   export function findPrimary(urls: string[], ask: AskHost, minTimeline?: number): Promise<LocatedPrimary>;
+}
+
+declare module 'tradewind/chassis/postgres/standard-client.ts' {
+  import { PostgresClient, type PostgresClientOptions } from 'tradewind/chassis/postgres/client.ts';
+  import { type SessionSettings } from 'tradewind/chassis/postgres/standard.ts';
+  /**
+   * The settings of a read-only transaction that sends heartbeats. Its locks hold up only a migration, and its reader may
+   * compute for long, so it may be silent for longer than others.
+   */
+  export const SNAPSHOT_SETTINGS: {
+    idle_in_transaction_session_timeout: string;
+  };
+  /** A connection for the platform's own SQL, which no setting of the server or of the process can change. */
+  export class StandardClient extends PostgresClient {
+    constructor(options: PostgresClientOptions);
+    /** Connects and applies the settings. The URL must not lead through a pooler in transaction mode. */
+    openSession(settings?: SessionSettings): Promise<void>;
+  }
+  /**
+   * Sends an empty statement now and then while a client waits, until it ends. So the server's limit on idle time ends the
+   * session only if this process has hung.
+   * @param place where the client may wait for long
+   */
+  export function sendHeartbeats(client: PostgresClient, place: 'in-transaction' | 'between-transactions'): void;
+}
+
+declare module 'tradewind/chassis/postgres/standard.ts' {
+  import type pg from 'pg';
+  import type { Connection } from 'tradewind/chassis/postgres/connection.ts';
+  /** PostgreSQL settings by name. */
+  export type SessionSettings = Record<string, string>;
+  /** The server ends a session whose client holds locks and is silent for this long. The manual promises this time. */
+  export const SILENCE_LIMIT_MS = 8000;
+  /**
+   * The settings that the platform's SQL relies on, whatever the server, the database or the role have as defaults.
+   * Statements have their time limits in the client. `default_transaction_read_only` is left alone, since that is how a
+   * server says that it must take no writes.
+   */
+  export const STATEMENT_SETTINGS: SessionSettings;
+  /** The settings of a connection as a whole. With them, the server notices within 25 s that a client's machine is gone. */
+  export const CONNECTION_SETTINGS: SessionSettings;
+  /** Applies the platform's settings, and then these, to the rest of a session. A setting that the server lacks is left out. */
+  export function applyStandardSettings(connection: Connection, own?: SessionSettings): Promise<void>;
+  /** The driver's own parsers. Those of `pg.types` are global, so an application in this process may have changed them. */
+  export const standardTypes: pg.CustomTypesConfig;
 }
 
 declare module 'tradewind/chassis/random.ts' {
@@ -3040,6 +3091,8 @@ declare module 'tradewind/internal/chassis/postgres/own-connections.ts' {
     connections: number;
     /** Session settings that are applied to each connection, whatever the URL says. */
     settings: SessionSettings;
+    /** Whether the platform's standard settings apply too, beneath `settings`. */
+    isStandard?: boolean;
     /** Idle connections are closed after this time. Default: never. */
     idleTimeoutMs?: number;
     /** SQLSTATEs, or classes of them, after which a connection is kept. Default: conflicts with other writers. */
@@ -3068,7 +3121,7 @@ declare module 'tradewind/internal/chassis/postgres/own-connections.ts' {
    */
   export class OwnConnections<Note> implements Connections<Note> {
     #private;
-    constructor({ connections, settings, idleTimeoutMs, expectedErrors, watch, onConnect, ...options }: OwnConnectionsOptions<Note>);
+    constructor({ connections, settings, isStandard, idleTimeoutMs, expectedErrors, watch, onConnect, ...options }: OwnConnectionsOptions<Note>);
     withConnection<T>(work: (connection: Connection, note: Note | undefined) => Promise<T>): Promise<T>;
     ping(): Promise<void>;
     /**
@@ -4103,7 +4156,7 @@ declare module 'tradewind/internal/messages/question.ts' {
 
 declare module 'tradewind/internal/platform/client/typed/client.ts' {
   import type { GetOf, PathOf, PostOf } from 'tradewind/internal/platform/client/typed/routes.ts';
-  import type { ClientOptions } from 'tradewind/internal/platform/client/typed/transport.ts';
+  import { type ClientOptions } from 'tradewind/internal/platform/client/typed/transport.ts';
   export interface CallOptions {
     /** Ends the call, which then throws the signal's reason. A watch just ends. */
     signal?: AbortSignal | undefined;
@@ -4129,7 +4182,7 @@ declare module 'tradewind/internal/platform/client/typed/client.ts' {
     post<Path extends PathOf<Services, 'POST'>>(path: Path, ...rest: PostArguments<Services, Path>): Promise<PostOf<Services, Path>['answer']>;
   }
   /**
-   * Creates the client of one user, for a browser or Node.js. `Services` is a union of the types of services, such as
+   * Creates a client, for a browser or Node.js. `Services` is a union of the types of services, such as
    * `typeof rooms | typeof bookings`; import them with `import type`.
    */
   export function createClient<Services>(options: ClientOptions): Client<Services>;
@@ -4255,6 +4308,35 @@ declare module 'tradewind/internal/platform/client/typed/routes.ts' {
   export {};
 }
 
+declare module 'tradewind/internal/platform/client/typed/session.ts' {
+  /** Whose token it is, as far as its claims tell. Two tokens of one session have equal fields. */
+  export interface Who {
+    /** The claims that name the user; empty for a caller without a token. */
+    user: string;
+    /** The claims that may name a tenant; undefined if there is no token, or if it is no JWT. */
+    tenant: string | undefined;
+  }
+  export interface Credentials extends Who {
+    token: string | undefined;
+  }
+  type TokenSource = string | (() => string | undefined | Promise<string | undefined>) | undefined;
+  export function isSame(one: Who, other: Who): boolean;
+  /** Asks for the token of a client, and tells its open streams whose token that is now. */
+  export class Session {
+    #private;
+    constructor(options: {
+      token?: TokenSource;
+    });
+    /** Whether asking again may give another token. */
+    get mayChange(): boolean;
+    /** @throws what the function for the token throws */
+    read(): Promise<Credentials>;
+    /** Calls `listener` after each read. The result unsubscribes. */
+    listen(listener: (who: Who) => void): () => void;
+  }
+  export {};
+}
+
 declare module 'tradewind/internal/platform/client/typed/target.ts' {
   export type Fields = Record<string, unknown>;
   /**
@@ -4272,11 +4354,12 @@ declare module 'tradewind/internal/platform/client/typed/target.ts' {
 
 declare module 'tradewind/internal/platform/client/typed/transport.ts' {
   import { RequestFailed } from 'tradewind/internal/chassis/http/request-failed.ts';
+  import type { Session, Who } from 'tradewind/internal/platform/client/typed/session.ts';
   import { type Fields } from 'tradewind/internal/platform/client/typed/target.ts';
   export interface ClientOptions {
     /** The address of the API, such as `https://shop.example/api`. In a browser it may be a path. */
     url: string;
-    /** A bearer token, or a function that gives the current one. The function is called for each attempt. */
+    /** A bearer token, or a function that gives the current one. The function is called often, so it should cache. */
     token?: string | (() => string | undefined | Promise<string | undefined>) | undefined;
     /** The tenant, for a caller whose token names none, or who has no token. */
     tenant?: string | undefined;
@@ -4287,24 +4370,34 @@ declare module 'tradewind/internal/platform/client/typed/transport.ts' {
     /** Replaces the global `fetch`, to add headers or to send cookies. */
     fetch?: ((url: string, init: RequestInit) => Promise<Response>) | undefined;
   }
+  /** The options of a client, and its session. */
+  export interface Connection {
+    options: ClientOptions;
+    session: Session;
+  }
   export interface ApiRequest {
     method: 'GET' | 'POST';
     path: string;
-    query: Fields;
+    /** Returns the query of an attempt, once it is known whose token that has. It may refuse the attempt by throwing. */
+    query(who: Who): Fields;
     headers: Record<string, string>;
     body?: string;
     signal: AbortSignal | undefined;
   }
+  export const NO_TOKEN = "no-token";
+  export const RETRY_FOR_MS = 30000;
   /** One try of a request. It fails when its server is silent for too long, or when the caller's signal aborts. */
   export class Attempt {
     #private;
     /** The wait that the server has asked for with its failure. */
     retryAfterMs: number;
-    constructor(options: ClientOptions, request: ApiRequest, silenceMs: number);
+    /** Whose token the request has, once it has been sent. */
+    sentAs: Who | undefined;
+    constructor({ options, session }: Connection, request: ApiRequest, silenceMs: number);
     /**
      * Sends the request.
      * @param type the media type that a successful answer must have.
-     * @throws RequestFailed, or what the function for the token throws
+     * @throws RequestFailed, or the reason of the caller's signal
      */
     send(type: string): Promise<Response>;
     /** Waits for something from the server. @throws RequestFailed `no-answer`, or the reason of the caller's signal */
@@ -4317,6 +4410,8 @@ declare module 'tradewind/internal/platform/client/typed/transport.ts' {
   /** @throws the reason of the signal, as soon as that aborts */
   export function sleep(ms: number, signal: AbortSignal | undefined): Promise<void>;
   export function mayPass(error: unknown): error is RequestFailed;
+  /** Whether a request was refused for a token that has expired, and that its function may soon renew. */
+  export function mayBeRenewed(error: unknown, session: Session): error is RequestFailed;
 }
 
 declare module 'tradewind/internal/platform/serve/embed/embed.ts' {
@@ -5474,18 +5569,21 @@ declare module 'tradewind/ledger/invariant.ts' {
 }
 
 declare module 'tradewind/ledger/postgres/snapshot.ts' {
-  import { PostgresClient } from 'tradewind/chassis/postgres/client.ts';
-  import type pg from 'pg';
+  import type { PostgresClient } from 'tradewind/chassis/postgres/client.ts';
+  import pg from 'pg';
   /** One database as of one instant. */
   export interface Snapshot {
     /** Rows of a query, fetched in batches. Read one query to its end before the next. */
     rows<Row extends pg.QueryResultRow>(query: string, values?: unknown[]): AsyncIterable<Row>;
   }
   /**
-   * Reads a database as of one instant, on a read-only connection that is closed at the end.
+   * Reads a database as of one instant, on a read-only connection that is closed at the end. Values are read as a port's
+   * other statements read them: by the parsers of `pg.types`, and in the database's time zone.
    * @throws CodedError `source-unavailable` (canRetry)
    */
   export function snapshot<T>(url: string, read: (from: Snapshot) => AsyncIterable<T>): AsyncIterable<T>;
+  /** Works like `snapshot`, for the platform's own tables. */
+  export function standardSnapshot<T>(url: string, read: (from: Snapshot) => AsyncIterable<T>): AsyncIterable<T>;
   /** Returns the first row of a query that has few. */
   export function firstRow<Row extends pg.QueryResultRow>(from: Snapshot, query: string, values?: unknown[]): Promise<Row | undefined>;
   /** Reads the rows of a query in batches, within the client's transaction. */
