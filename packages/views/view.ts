@@ -27,6 +27,7 @@ import type {
   ViewDefinition,
 } from './definition.ts';
 import { createFold } from './fold/fold.ts';
+import { findDoubtsOfSort } from './indexes/check-indexes.ts';
 import { indexesOf } from './indexes/indexes.ts';
 import { columnsOf } from './indexes/kinds.ts';
 import { ViewMetrics } from './metrics.ts';
@@ -121,6 +122,7 @@ export function view(name: string, definition: AnyDefinition): View {
     warnings: () => [
       ...doubts,
       ...describeGuesses([{ name: `the view ${name}`, schema: row }], fold.events.map(namedSchemaOf)),
+      ...findDoubtsOfSort(name, definition),
     ],
     outline: ({ service }) => viewOutline(service, declared),
     create: (context) => createView(declared, context),

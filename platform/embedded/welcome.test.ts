@@ -1,6 +1,16 @@
 import { expect, test } from '@jest/globals';
+import { nextTicksOf } from '@tradewind/console/next-ticks.ts';
 import type { PublicRoute } from '@tradewind/declaration/manifest.ts';
 import { formatWelcome } from './welcome.ts';
+
+const nightly = {
+  kind: 'schedule',
+  service: 'desk',
+  name: 'audit',
+  when: '0 3 * * *',
+  zone: 'Europe/Berlin',
+  missed: 'all',
+} as const;
 
 function welcome(...paths: string[]): string {
   const routes = paths.map((path): PublicRoute => ({ method: 'GET', path, service: 'desk' }));
@@ -9,6 +19,16 @@ function welcome(...paths: string[]): string {
   const manifest = { name: 'inn', services, routes };
   return formatWelcome({ origin: 'http://inn', folder: '/data', manifest, inOneProcess: true });
 }
+
+test('the next ticks of each schedule are listed', () => {
+  const manifest = { name: 'inn', services: [], routes: [] };
+  const ticks = nextTicksOf({ schedules: [nightly, { ...nightly, name: 'old', retired: true }] }, Date.UTC(2027, 0));
+  expect(
+    formatWelcome({ origin: '', folder: '', manifest, ticks, inOneProcess: true }).match(/the schedule.*/g),
+  ).toEqual([
+    'the schedule desk.audit ticks next at Fri 2027-01-01 03:00:00 +01:00, Sat 2027-01-02 03:00:00 +01:00, Sun 2027-01-03 03:00:00 +01:00',
+  ]);
+});
 
 test("the user's routes are listed and give the sample, and those for operators are one line", () => {
   const text = welcome(

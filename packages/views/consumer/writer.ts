@@ -13,7 +13,16 @@ import { checksAll, WriterMemory, type Names } from './memory.ts';
 /** The most attempts to commit a batch whose rows other processes keep changing. */
 const MAX_ATTEMPTS = 20;
 
+/** The most index terms in a commit of several rows. With many long texts, a commit would outlast its timeout each time. */
+export const MAX_TERMS = 20_000;
+
+/** A batch has so many terms that it must be committed in several parts. */
+class TooManyTerms extends Error {}
+
 type Place = Pick<Position, 'topic' | 'partition'>;
+
+type LeavesOut = (record: LogRecord) => boolean;
+type Written = Pick<Folded, 'count' | 'error'>;
 
 interface Batch {
   records: LogRecord[];
@@ -77,7 +86,20 @@ export class GenerationWriter {
    * redriven one, does not move that offset.
    * @param leavesOut selects records that are not folded, and only advance the offset.
    */
-  write(records: LogRecord[], leavesOut?: (record: LogRecord) => boolean): Promise<Pick<Folded, 'count' | 'error'>> {
+  async write(records: LogRecord[], leavesOut?: LeavesOut): Promise<Written> {
+    try {
+      return await this.#writeAtOnce(records, leavesOut);
+    } catch (error) {
+      if (!(error instanceof TooManyTerms)) throw error;
+    }
+    const half = Math.ceil(records.length / 2);
+    const first = await this.write(records.slice(0, half), leavesOut);
+    if (first.count < half) return first;
+    const second = await this.write(records.slice(half), leavesOut);
+    return { ...second, count: half + second.count };
+  }
+
+  #writeAtOnce(records: LogRecord[], leavesOut: LeavesOut | undefined): Promise<Written> {
     const { view, store, turns, personal } = this.#parts;
     const intents = records.map((record) => (leavesOut?.(record) ? undefined : intentOf(view.fold, record)));
     const wanted = namesOf(intents);
@@ -98,7 +120,7 @@ export class GenerationWriter {
    * Commits records as `write` does, but all of them.
    * @throws the error of a record that cannot be folded
    */
-  async writeAll(records: LogRecord[], leavesOut?: (record: LogRecord) => boolean): Promise<void> {
+  async writeAll(records: LogRecord[], leavesOut?: LeavesOut): Promise<void> {
     const { count, error } = await this.write(records, leavesOut);
     if (count < records.length) throw error;
   }
@@ -147,6 +169,8 @@ export class GenerationWriter {
       rows: rows.map((each) => ({ ...each, terms: each.after === undefined ? [] : allTermsOf(each.after, view) })),
       totals: totalChangesOf(rows, view.indexes.totals),
     };
+    if (rows.length > 1 && changes.rows.reduce((sum, { terms }) => sum + terms.length, 0) > MAX_TERMS)
+      throw new TooManyTerms();
     const result = await store.commit({ view: view.storedAs, version: view.version, ...this.#target }, changes);
     if (result === 'conflict') return false;
     if (result !== 'committed')

@@ -1,8 +1,8 @@
 import { findRepeated } from '@tradewind/messages/declaration-error.ts';
 import { personalFieldsOf } from '@tradewind/messages/personal.ts';
-import type { z } from 'zod';
+import { z } from 'zod';
 import type { AnyDefinition, TotalsDefinition } from '../definition.ts';
-import { columnsOf, type Kind } from './kinds.ts';
+import { columnsOf, unwrapped, type Kind } from './kinds.ts';
 
 /** The most fields that form a group. Their values must fit into an entry of a PostgreSQL index. */
 const MAX_GROUP_FIELDS = 4;
@@ -31,6 +31,20 @@ export function findFaultOfIndexes(definition: AnyDefinition, reserved: string[]
     clash && `cannot have ${clash} in "by", which is a parameter of its lists: rename the field`,
     ...Object.entries(totals).map(([name, each]) => findFaultOfTotals(row, name, each, reserved)),
   ].find(Boolean);
+}
+
+/** Warns of each sorted field whose times may have any offset, but do not count as instants. */
+export function findDoubtsOfSort(view: string, { row, sort = [] }: AnyDefinition): string[] {
+  const hasOffsets = (field: string) => {
+    const schema = unwrapped(row.shape[field]);
+    return schema instanceof z.core.$ZodISODateTime && schema._zod.def.offset;
+  };
+  return columnsOf(row, sort)
+    .filter(({ field, kind }) => kind === 'text' && hasOffsets(field))
+    .map(
+      ({ field }) =>
+        `the view ${view} sorts ${field} as text, so times with different offsets are out of order: use z.iso.datetime({ offset: true }), without local or a precision of minutes`,
+    );
 }
 
 function findFaultOfTotals(row: z.ZodObject, name: string, totals: TotalsDefinition, reserved: string[]) {

@@ -43,3 +43,9 @@ function alternativesOf(schema: Schema, definitions: Record<string, Schema>): Sc
   if (anyOf) return anyOf.flatMap((each) => alternativesOf(each, definitions));
   return [type].flat().flatMap((each) => (each === 'null' ? [] : [{ ...schema, ...(each && { type: each }) }]));
 }
+
+/** Returns the schema of a field's values, without what makes the field optional. */
+export function unwrapped(field: unknown): unknown {
+  const isWrapper = field instanceof z.ZodOptional || field instanceof z.ZodNullable || field instanceof z.ZodDefault;
+  return isWrapper ? unwrapped(field.unwrap()) : field;
+}

@@ -59,6 +59,17 @@ test('a blank search finds all rows, and one for a lone accent finds none', asyn
   expect([await search(' '), await search('´')]).toEqual([['Aida'], []]);
 });
 
+test('long texts are committed a few rows at a time, so that no commit outlasts its timeout', async () => {
+  const title = Array.from({ length: 500 }, (_, n) => `w${n}`).join(' ');
+  for (let n = 0; n < 50; n += 1) await sell(title, `s${n}`);
+  const sizes: number[] = [];
+  const { search } = await start((store) => ({
+    ...store,
+    commit: (to, changes) => (sizes.push(changes.rows.length), store.commit(to, changes)),
+  }));
+  expect([await search('w499'), sizes.filter(Boolean)]).toEqual([Array(50).fill(title), [25, 25]]);
+});
+
 test('a search finds each row that its plain words find', () => {
   const unit = fc.constantFrom(...'aé ß-שָׁל أَـىی٢ज़ाกข้ำーガ中\u200c\u00ad\ufe0f🎉');
   const begins = (terms: string[]) => (wanted: string) => terms.some((term) => term.startsWith(wanted));

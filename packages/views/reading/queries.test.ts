@@ -189,3 +189,15 @@ test('the start says that a version was built with other handlers, until the ver
   for (const declared of releases) await (await bed.start([declared])).stop();
   expect(bed.warnings).toEqual([1, 2].map(() => expect.stringContaining('built without a handler for till.Voided')));
 });
+
+test('a filter finds a number however it is written', async () => {
+  const { ids } = await startShop();
+  expect([await ids('/sales?hall=1.0'), await ids('/sales?hall=02')]).toEqual(['ac', 'b']);
+});
+
+test('a sort by times that count as text gets a warning if they may have offsets', () => {
+  const warningsOf = (soldAt: z.ZodType<string>) =>
+    view('v', { ...base, row: sale.extend({ soldAt }), sort: ['soldAt'] }).warnings?.();
+  expect(warningsOf(z.iso.datetime({ offset: true, precision: -1 }))).toEqual([expect.stringContaining('as text')]);
+  expect([sale.shape.soldAt, z.iso.datetime({ precision: -1 }), z.string()].flatMap(warningsOf)).toEqual([]);
+});

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Bounds, ListOptions, View } from '../declared-view.ts';
 import type { Grouping } from '../indexes/indexes.ts';
-import type { Kind } from '../indexes/kinds.ts';
+import { unwrapped, type Kind } from '../indexes/kinds.ts';
 import { BOUNDS } from './plan.ts';
 
 const MAX_SEARCH_LENGTH = 200;
@@ -58,11 +58,16 @@ export function toParameters({ sort, range = {}, search }: Order): Record<string
  * Returns the schema of a filter parameter. If the field has a fixed set of values, any other is refused as a typo,
  * instead of giving an empty list.
  */
-export function filterOf(field: unknown): z.ZodType<string> {
-  if (field instanceof z.ZodOptional || field instanceof z.ZodNullable || field instanceof z.ZodDefault)
-    return filterOf(field.unwrap());
+export function filterOf(declared: unknown): z.ZodType<string> {
+  const field = unwrapped(declared);
   if (field instanceof z.ZodEnum) return z.enum(field.options.map(String));
+  if (field instanceof z.ZodNumber) return z.string().overwrite(toPlainNumber);
   return field instanceof z.ZodBoolean ? z.enum(['true', 'false']) : z.string();
+}
+
+/** Writes a number as the index has it, so that `1.50` finds 1.5. */
+function toPlainNumber(text: string): string {
+  return /^-?\d*\.?\d+(e[+-]?\d+)?$/i.test(text) ? String(Number(text)) : text;
 }
 
 /** Returns the schema of one group of a view's totals. */

@@ -1,6 +1,7 @@
+import { MAX_TERMS } from '../consumer/writer.ts';
 import { allTermsOf, SPELLED } from '../indexes/entries.ts';
 import type { RunningView } from '../running-view.ts';
-import type { StoredRow } from '../store/port.ts';
+import type { Changes, StoredRow } from '../store/port.ts';
 import type { Generations } from './generations.ts';
 
 const PAGE_SIZE = 2_000;
@@ -52,13 +53,24 @@ export class Respelling {
   async #commit(generation: string, found: StoredRow[], signal: AbortSignal): Promise<'done' | 'conflict' | 'stopped'> {
     const { view, store } = this.#running;
     const target = { view: view.storedAs, version: view.version, generation, isLive: true };
-    for (let from = 0; from < found.length; from += ROWS_PER_COMMIT) {
-      const rows = found
-        .slice(from, from + ROWS_PER_COMMIT)
-        .map(({ key, row }) => ({ key, before: row, after: row, terms: allTermsOf(row, view) }));
+    for (const rows of inCommits(found, view)) {
       const result = signal.aborted ? 'closed' : await store.commit(target, { positions: [], streams: [], rows });
       if (result !== 'committed') return result === 'conflict' ? result : 'stopped';
     }
     return 'done';
   }
+}
+
+/** Gives each row its terms, and groups the rows for commits. */
+function* inCommits(found: StoredRow[], view: RunningView['view']): Iterable<Changes['rows']> {
+  let [rows, terms] = [[] as Changes['rows'], 0];
+  for (const { key, row } of found) {
+    const change = { key, before: row, after: row, terms: allTermsOf(row, view) };
+    rows.push(change);
+    terms += change.terms.length;
+    if (rows.length < ROWS_PER_COMMIT && terms < MAX_TERMS) continue;
+    yield rows;
+    [rows, terms] = [[], 0];
+  }
+  if (rows.length > 0) yield rows;
 }

@@ -5290,6 +5290,8 @@ declare module 'tradewind/internal/views/indexes/kinds.ts' {
   }
   /** Reads the kinds of fields from the schema of a row. */
   export function columnsOf(row: z.ZodObject, fields: readonly string[]): Column[];
+  /** Returns the schema of a field's values, without what makes the field optional. */
+  export function unwrapped(field: unknown): unknown;
 }
 
 declare module 'tradewind/internal/views/rebuild/read-by-time.ts' {

@@ -58,7 +58,9 @@ describe.each([
       till.Sold,
       aSale('a', { title, tags: ['x'], rating: 0.5, soldAt: '2026-01-01T02:00:00+02:00' }),
     );
-    await bed.emit('t', till.Sold, aSale('b', { soldAt: '0000-01-01T00:00:00Z' }), { tenant: 'acme' });
+    await bed.emit('t', till.Sold, aSale('b', { soldAt: `0000-01-01T00:00:00.${'1'.repeat(200)}-16:30` }), {
+      tenant: 'acme',
+    });
     await bed.start([view('all-sales', base)], () => store);
     const name = `${schema}.all_sales`;
     await waitForVersion(name, 1);
@@ -75,7 +77,9 @@ describe.each([
       },
     ]);
     await admin.query(`begin; set local tradewind.tenant = 'acme'`);
-    expect(await rowsOf(`select _key, "soldAt" from ${name}`)).toEqual([{ _key: 'b', soldAt: null }]);
+    expect(await rowsOf(`select _key, "soldAt" from ${name}`)).toEqual([
+      { _key: 'b', soldAt: new Date('0000-01-01T16:30:00.111Z') },
+    ]);
     await admin.query('commit');
     expect(await rowsOf(`select _key from ${name}`)).toEqual([{ _key: 'a' }]);
 
