@@ -47,7 +47,7 @@ const TAKEN_PATH = /^\/(openapi\.json$|calls$|metrics$|(docs|console|health)(\/|
  * @throws CodedError `declaration-invalid` for routes that cannot all be served
  */
 export function manifestOf(system: System): Manifest {
-  const { name, title, version, description, counts, roles, tenants, platformRole, services } = system;
+  const { name, title, version, description, counts, roles, tenants, services } = system;
   const routes = services.flatMap((each) => inspect(each).routes.map((route) => ({ service: each.name, route })));
   checkRoutes(routes);
   checkTails(routes);
@@ -66,7 +66,7 @@ export function manifestOf(system: System): Manifest {
     ...(description !== undefined && { description }),
     ...(counts !== undefined && { counts }),
     ...(roles && { roles }),
-    ...(tenants && { tenants: true, ...(platformRole !== undefined && { platformRole }) }),
+    ...(tenants && tenantFieldsOf(system)),
     services: services.map(toServiceManifest),
     routes: offered,
   };
@@ -95,6 +95,10 @@ const stoppedClock: Clock = {
 const noHttp: HttpClient = {
   send: () => Promise.reject(httpErrors.error('http-unreachable')),
 };
+
+function tenantFieldsOf({ platformRole }: System): Pick<Manifest, 'tenants' | 'platformRole'> {
+  return { tenants: true, ...(platformRole !== undefined && { platformRole }) };
+}
 
 function toServiceManifest(declared: DeclaredService): ServiceManifest {
   const { name, needs, correlatedBy } = declared;

@@ -90,7 +90,7 @@ export function service(contract: Contract, listed: readonly Part[], options: Se
   if (stray) refuseDeclaration(`the queue ${stray.name} of ${name} must start with "${name}."`);
   const settings = settingsOf(parts, needs, personal);
   const ports = parts.filter(isPort);
-  warnings.push(...(contract.warnings ?? []), ...(personal?.fields.flatMap((field) => field.warnings ?? []) ?? []));
+  warnings.push(...warningsOfMessages(contract, personal));
   const declared = { name, contract, parts, needs, ports, settings, warnings };
   return { ...options, kind: 'service', ...declared, ...(personal && { personal }) };
 }
@@ -100,6 +100,10 @@ export function warningsIn(declared: Pick<DeclaredService, 'parts' | 'warnings'>
   const { parts, contract, warnings = [] } = declared;
   const ofParts = parts.flatMap((each) => each.warnings?.() ?? []);
   return [...new Set([...warnings, ...ofParts, ...(contract ? findGuessedConversions(contract, parts) : [])])];
+}
+
+function warningsOfMessages({ warnings = [] }: Contract, personal: PersonalMessages | undefined): string[] {
+  return [...warnings, ...(personal?.fields.flatMap((field) => field.warnings ?? []) ?? [])];
 }
 
 function settingsOf(parts: Part[], needs: ServiceNeeds, personal: PersonalMessages | undefined): z.ZodRawShape {

@@ -52,12 +52,9 @@ const OPTIONS: KnownOptions<PersonalOptions> = { subject: 'plain', erased: 'plai
 export function personal<Schema extends z.ZodType>(schema: Schema, options: PersonalOptions<z.output<Schema>>): Schema {
   if (typeof schema?.safeParse !== 'function' || typeof options?.subject !== 'string')
     refuseDeclaration("personal needs a schema and a subject, as in personal(z.string(), { subject: 'guestId' })");
-  const { subject, erased = ERASED, setting } = options;
+  const { subject, erased = ERASED } = options;
   checkPlaceholder(`a personal field of ${subject}`, schema, erased);
-  if (setting !== undefined && !/^[A-Z][A-Z0-9_]*$/.test(setting))
-    refuseDeclaration(`${JSON.stringify(setting)} cannot name a setting: use capitals, digits and underscores`);
-  const warnings = reviewOptions(`a personal field of ${subject}`, options, OPTIONS);
-  const mark = { subject, erased, ...(setting !== undefined && { setting }), ...(warnings.length > 0 && { warnings }) };
+  const mark = markOf({ ...options, erased });
   // Input with the field `$sealed` would be taken for ciphertext and stored as it is, and every reader would then wait
   // for a key that does not exist.
   const checked = takesAnyField(schema)
@@ -66,6 +63,14 @@ export function personal<Schema extends z.ZodType>(schema: Schema, options: Pers
   // The `personal` marker goes into the schema's definition, which zod copies to schemas derived from this one.
   const marked = Object.defineProperties({ personal: mark }, Object.getOwnPropertyDescriptors(checked.def));
   return checked.clone(marked as never, { parent: true });
+}
+
+function markOf(options: PersonalOptions): PersonalOptions {
+  const { subject, erased, setting } = options;
+  if (setting !== undefined && !/^[A-Z][A-Z0-9_]*$/.test(setting))
+    refuseDeclaration(`${JSON.stringify(setting)} cannot name a setting: use capitals, digits and underscores`);
+  const warnings = reviewOptions(`a personal field of ${subject}`, options, OPTIONS);
+  return { subject, erased, ...(setting !== undefined && { setting }), ...(warnings.length > 0 && { warnings }) };
 }
 
 /** Whether a schema may accept an object with arbitrary field names. */

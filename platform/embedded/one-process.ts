@@ -104,6 +104,7 @@ async function openRuntimes(
   const file = path.join(folder, 'platform.log');
   const logger = systemLogger({ level: logLevel, file, maxFileBytes: MAX_LOG_BYTES, observe });
   closing.push(logUncaught(logger));
+  for (const warning of system.warnings ?? []) logger.warn({ code: 'declaration-doubtful' }, warning);
   const levels = createLogLevels(logger);
   const traces = new TraceStore();
   const registries = new Map([...system.services, { name: 'gateway' }].map(({ name }) => [name, new Registry()]));
@@ -132,7 +133,6 @@ async function start(
   const personalKeys = localKeysUrl(folder, env);
   const url = (name: string) => requireDatabaseUrl(withKeyStore({ databases, personalKeys }), name);
   const { logger, levels, traces, rest, runtimeOf } = await openRuntimes(options, closing, observe);
-  for (const warning of system.warnings ?? []) logger.warn({ code: 'declaration-doubtful' }, warning);
   const { groups, ...brokers } = await openSharedBrokers(url('brokers'), { logger, rest }, closing);
   const composer = new ServiceComposer({ ...brokers, databases, env: { ...env, PERSONAL_KEYS_URL: personalKeys } });
   closing.push(() => composer.close());

@@ -168,6 +168,7 @@ const MISTAKES: Record<string, [source: string, says: string]> = {
   ],
   'a call without the parameter of its path': [callWith(`api.get('/riders/{riderId}', {})`), `'riderId' is missing`],
   'a filter that the view lacks': [callWith(`api.get('/riders', { riderId: 'a' })`), `'riderId' does not exist`],
+  'a filter that the route hides': [callWith(`api.get('/names', { 'age.gt': 1 })`), `'age.gt'' does not exist`],
   'a field that the route fixes': [callWith(`api.post('/juniors', { riderId: 'a', age: 1 })`), `'age' does not exist`],
   'a field that the route does not take': [
     callWith(`api.post('/laps', { km: '1', tripId: 'a' })`),

@@ -68,14 +68,10 @@ export class WriteRequest {
    * @throws Problem `request-invalid` · `forbidden`
    */
   read({ params, body, caller, tenant }: RouteRequest, random: Random): { id: string; data: unknown } {
-    const { owner, fixed = {} } = this.#route;
+    const { owner } = this.#route;
     // An absent body still gets the defaults of its fields.
     const sent = body ?? validate(this.schemas.body, {}, 'body');
-    const given: Record<string, unknown> = { ...(sent as object), ...(params as object) };
-    for (const field of this.#filled) {
-      const value = this.#parse(field, isolate(fixed[field]));
-      if (value !== undefined) given[field] = value;
-    }
+    const given: Record<string, unknown> = { ...(sent as object), ...(params as object), ...this.#fill() };
     if (owner !== undefined)
       given[owner] ??= this.#parse(owner, caller.role === 'customer' ? caller.customerId : undefined);
     given[this.#idField] ??= this.#parse(this.#idField, random.id());
@@ -86,6 +82,13 @@ export class WriteRequest {
     const scoped = toStreamId(tenant, id);
     if (!scoped) throw requestInvalid([{ pointer: `/${place}/${this.#idField}`, detail: ID_RULE }]);
     return { id: scoped, data };
+  }
+
+  #fill(): Record<string, unknown> {
+    const values = this.#filled.map(
+      (field) => [field, this.#parse(field, isolate(this.#route.fixed?.[field]))] as const,
+    );
+    return Object.fromEntries(values.filter(([, value]) => value !== undefined));
   }
 
   /** Parses a value that the route fills in, such as the caller's id, as if the body had it. */

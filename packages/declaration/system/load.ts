@@ -26,10 +26,14 @@ export async function loadSystem(given: string): Promise<LoadedSystem> {
  */
 export async function loadServices(
   file: string,
-): Promise<{ kind: 'system' | 'service'; services: DeclaredService[]; abandoned?: readonly string[] | undefined }> {
+): Promise<
+  { kind: 'system' | 'service'; services: DeclaredService[] } & Partial<
+    Record<'abandoned' | 'warnings', readonly string[] | undefined>
+  >
+> {
   const declared = await loadDefault<SystemDeclaration | DeclaredService>(file, 'system', 'service');
   const { services } = declared.kind === 'system' ? await loadListed(file, declared) : { services: [declared] };
-  return { kind: declared.kind, services, abandoned: declared.abandoned };
+  return { kind: declared.kind, services, abandoned: declared.abandoned, warnings: declared.warnings };
 }
 
 async function loadListed(file: string, declaration: SystemDeclaration) {
@@ -66,8 +70,11 @@ function loadService(file: string): Promise<DeclaredService> {
  * @throws as `loadSystem`
  */
 export async function loadNamedService(file: string, name: string): Promise<DeclaredService> {
-  const { services } = await loadServices(file);
-  return services.find((each) => each.name === name) ?? refuseDeclaration(`${file} has no service ${name} any more`);
+  const { services, warnings = [] } = await loadServices(file);
+  const found =
+    services.find((each) => each.name === name) ?? refuseDeclaration(`${file} has no service ${name} any more`);
+  // No process runs the system as a whole, so each service tells its warnings.
+  return { ...found, warnings: [...(found.warnings ?? []), ...warnings] };
 }
 
 /**

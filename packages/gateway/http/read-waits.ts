@@ -56,12 +56,14 @@ export class ReadWaits {
     const leave = this.#waiting.enter(party);
     if (!leave) throw new Problem('overloaded', `The gateway lets ${this.#waiting.limit} reads wait at a time.`);
     const waited = () => Math.max(Math.ceil(this.#clock.elapsed() - begun), 1);
+    // A request that is sent too late would time out, and count against its replica.
+    const call = { deadline: request.deadline - DEADLINE_MARGIN_MS, signal: request.signal };
     try {
       do {
         if (answer) await this.#clock.sleep(this.#pauseAfter(answer, waited(), request), request.signal);
         const isLast = () => this.#timeLeft(request) <= 0;
         const again = () => sendAt(isLast() ? Number.MAX_SAFE_INTEGER : waited());
-        answer = await this.#turns.run(party, request, again, ({ status }) => status !== 202 && status < 500);
+        answer = await this.#turns.run(party, call, again, ({ status }) => status !== 202 && status < 500);
       } while (isPending(answer));
       return answer;
     } finally {

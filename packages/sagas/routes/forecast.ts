@@ -11,12 +11,10 @@ const MESSAGE_BYTES = 200;
  * that is made of answers counts as long as the longest list before it. Each step counts once, whatever its condition.
  * @param enough the estimate ends as soon as it exceeds this.
  */
-export function forecastBytes({ steps, plan }: SagaDefinition, input: unknown, enough: number): number {
+export function forecastBytes(definition: SagaDefinition, input: unknown, enough: number): number {
   let longest: unknown[] = [];
   let bytes = 0;
-  for (const name of [...plan.steps, ...plan.afterwards].flat()) {
-    const step = steps.get(name);
-    if (step?.kind !== 'command' && step?.kind !== 'child') continue;
+  for (const step of sendingStepsOf(definition)) {
     const items = step.list ? (itemsOf(step, input) ?? longest) : [undefined];
     if (step.list && items.length > longest.length) longest = items;
     for (const item of items) {
@@ -32,6 +30,11 @@ export function forecastBytes({ steps, plan }: SagaDefinition, input: unknown, e
 /** Whether a saga can send more than a few times its input. */
 export function canMultiply({ steps }: SagaDefinition): boolean {
   return [...steps.values()].some((step) => step.list ?? (step.kind === 'child' && canMultiply(step.saga.definition)));
+}
+
+function sendingStepsOf({ steps, plan }: SagaDefinition): (CommandStep | ChildStep)[] {
+  const planned = [...plan.steps, ...plan.afterwards].flat().map((name) => steps.get(name));
+  return planned.filter((step) => step?.kind === 'command' || step?.kind === 'child');
 }
 
 /** @returns undefined if the list needs answers. */

@@ -14,15 +14,10 @@ import type { RunningView } from '../running-view.ts';
 import type { RowQuery, Scope, StoredRow, StoredTotal, TermRange } from '../store/port.ts';
 import type { Arrivals } from './arrivals.ts';
 import { groupCursor, keyCursor, scanCursor } from './cursors.ts';
-import { ReadPending } from './pending.ts';
+import { planWait, ReadPending } from './pending.ts';
 import { conditionsOf, planScan, planTotals, type ScanPlan } from './plan.ts';
 
 export const DEFAULT_PAGE_SIZE = 50;
-/** A read stops waiting this long before its deadline, so that the response still reaches the caller. */
-const DEADLINE_MARGIN_MS = 50;
-/** Most writes arrive within this time, so a read waits this long here, also if the gateway offers to wait. */
-const BRIEF_WAIT_MS = 100;
-
 /** A search counts this many entries of each of its conditions at most, to find the rarest. */
 const MANY_ENTRIES = 1_000;
 
@@ -150,15 +145,13 @@ export class Reader implements ViewReader {
    * Waits until the view has folded the writes of `after`, and returns the view version to read. The wait and the read must
    * use the same version, since each version is at its own position in the log.
    */
-  async #sourceAfter({ after, deadline = Infinity, waitedMs }: ReadOptions): Promise<Source> {
+  async #sourceAfter({ after, deadline, waitedMs }: ReadOptions): Promise<Source> {
     const { view, store, runtime } = this.#running;
     const writes = after?.split(',').map((token) => decodeWrite(token) ?? refuseToken()) ?? [];
     if (writes.length > MAX_AWAITED_WRITES) refuseToken();
     const source = await this.#source();
     const { arrivals, patienceMs } = this.#waiting;
-    const begun = runtime.clock.now();
-    const end = Math.min(begun + patienceMs - (waitedMs ?? 0), deadline - DEADLINE_MARGIN_MS);
-    const until = waitedMs === undefined ? end : Math.min(end, begun + (waitedMs === 0 ? BRIEF_WAIT_MS : 0));
+    const { until, end } = planWait({ deadline, waitedMs }, patienceMs, runtime.clock.now());
     const shown = writes.filter((each) => mayBeOf(currentTenant(), each));
     for (const write of shown.filter(({ service }) => view.fold.topics.includes(topicOf(service)))) {
       const stream = streamOf(topicOf(write.service), write.stream, currentTenant());

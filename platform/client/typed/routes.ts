@@ -52,9 +52,13 @@ type Reading<Target, Params extends string, Shows> = Target extends { kind: 'sag
         : Call<Record<Params, string>, unknown>;
 
 type Listing<Target, Params extends string, Item, Shows> = Call<
-  Filled<Params, Item> & Omit<QueryOf<Target>, Params>,
+  Filled<Params, Item> & Omit<QueryOf<Target>, Params | HiddenFilter<Item, Shows>>,
   Page<Only<Item, Shows>>
 >;
+
+type HiddenFilter<Item, Shows> = string extends Shows
+  ? never
+  : `${Exclude<keyof Item & string, Shows>}${'' | `.${string}`}`;
 
 /** The parameters of a path, each with the type of the row's field of that name. */
 type Filled<Params extends string, Row> = {

@@ -41,15 +41,14 @@ export function toCaller(given: AppCaller, declared: DeclaredCallers): Caller {
   const isNamed = more.length === 0 && ['customer', 'operator'].includes(role);
   const caller = isNamed && callerFromClaims(claims, defaultClaims, declared);
   if (caller) return caller;
-  if (isNamed && lacksPlatformRole(claims, defaultClaims, declared))
-    throw embedErrors.error(
-      'caller-invalid',
-      `an operator needs a tenant, or the role ${declared.platformRole} to reach all`,
-    );
-  throw embedErrors.error(
-    'caller-invalid',
-    'a caller is { customer: id } or { operator: id }, with a text as id, or undefined',
-  );
+  return refuseCaller(isNamed && lacksPlatformRole(claims, defaultClaims, declared), declared);
+}
+
+function refuseCaller(reachesAll: boolean, { platformRole }: DeclaredCallers): never {
+  const fault = reachesAll
+    ? `an operator needs a tenant, or the role ${platformRole} to reach all`
+    : 'a caller is { customer: id } or { operator: id }, with a text as id, or undefined';
+  throw embedErrors.error('caller-invalid', fault);
 }
 
 function checkMembership(

@@ -29,7 +29,7 @@ export async function exchange(
   { handler, body: given, bodies, unfinished, closing, lightSignals, endOfTurn }: ExchangeOptions,
 ): Promise<void> {
   try {
-    const line = { method: request.method ?? 'GET', path: request.url ?? '/' };
+    const line = lineOf(request);
     const read = given ?? (hasBody(request) ? readBody(request, bodies.limitOf(line), unfinished) : NO_BODY);
     const body = read instanceof Promise ? await read : read;
     if (body === 'gone') return;
@@ -51,6 +51,10 @@ export function sendError({ headers }: IncomingMessage, response: ServerResponse
   const blamed = typeof error === 'object' && error !== null && 'status' in error && Number(error.status) < 500;
   const problem = blamed ? new Problem('route-unknown', 'No such resource.') : error;
   sendResponse(response, mapErrorToProblem(problem, {}, headers['x-request-id']?.toString()).response, true);
+}
+
+function lineOf({ method = 'GET', url = '/' }: IncomingMessage): RequestLine {
+  return { method, path: url };
 }
 
 function signalOfLeaving(response: ServerResponse, isLight = false): AbortSignal {
