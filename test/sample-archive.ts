@@ -22,7 +22,7 @@ const papers = view('papers', {
   by: ['title'],
   search: ['title'],
   totals: { all: { by: [], sum: ['cents'] } },
-  on: { Filed: (_, { author: __, ...row }) => row },
+  on: { Filed: (_, { paperId, title, cents, weight, note }) => ({ paperId, title, cents, weight, note }) },
 });
 const file = aggregate(archive, 'file', {
   id: 'paperId',

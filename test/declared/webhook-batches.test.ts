@@ -102,7 +102,7 @@ describe('a challenge', () => {
     ['Zoom', `POST ${PATH}`, '{"plainToken":"t"}', 'application/json', '{"plainToken":"t"}'],
     ['Meta', `GET ${PATH}?hub.mode=subscribe&hub.verify_token=secret&hub.challenge=0115`, '', text, '0115'],
     ['Microsoft Graph', `POST ${PATH}?validationToken=Validation%3a+%3Cb%3E`, '', text, 'Validation: <b>'],
-  ])('of %s is answered, and stores nothing', async (_, line, body, type, expected) => {
+  ])('of %s is answered, and stores nothing', async (_, ...[line, body, type, expected]) => {
     const { handler } = await bed.start(postroomService);
     expect(await send(handler, line, body, body ? undefined : 'none')).toMatchObject({
       status: 200,

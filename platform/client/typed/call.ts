@@ -24,7 +24,7 @@ const MIN_WAIT_PAUSE_MS = 500;
  */
 export async function call(connection: Connection, request: ApiRequest, waitSeconds = 0): Promise<unknown> {
   const { retryForMs = RETRY_FOR_MS, onRetry } = connection.options;
-  const headers = { ...request.headers, ...(waitSeconds > 0 && { prefer: `wait=${waitSeconds}` }) };
+  const headers = withWait(request.headers, waitSeconds);
   let until: number | undefined;
   let wasSent = false;
   for (let failures = 0; ; failures += 1) {
@@ -35,8 +35,8 @@ export async function call(connection: Connection, request: ApiRequest, waitSeco
       const pauseMs = pauseAfter(failures, attempt.retryAfterMs);
       until ??= Date.now() + retryForMs;
       wasSent ||= attempt.sentAs !== undefined;
-      if (!mayPass(error) && !mayBeRenewed(error, connection.session)) throw error;
-      if (Date.now() + pauseMs > until) throw error.code === NO_TOKEN && !wasSent ? error.cause : error;
+      if (!mayRetry(error, connection)) throw error;
+      if (Date.now() + pauseMs > until) throw toLastError(error, wasSent);
       onRetry?.(error);
       await sleep(pauseMs, request.signal);
     } finally {
@@ -59,8 +59,21 @@ export async function write(connection: Connection, request: ApiRequest, waitSec
     } catch (error) {
       // The saga has started, so a failure now must not look like a failed start.
       request.signal?.throwIfAborted();
-      if (error instanceof RequestFailed && !mayPass(error) && !mayBeRenewed(error, connection.session)) break;
+      if (error instanceof RequestFailed && !mayRetry(error, connection)) break;
     }
   }
   return written;
+}
+
+function withWait(headers: ApiRequest['headers'], seconds: number): ApiRequest['headers'] {
+  return seconds > 0 ? { ...headers, prefer: `wait=${seconds}` } : headers;
+}
+
+function mayRetry(error: unknown, { session }: Connection): error is RequestFailed {
+  return mayPass(error) || mayBeRenewed(error, session);
+}
+
+/** A write that was sent may have happened, so its caller needs the error that has its key. */
+function toLastError(error: RequestFailed, wasSent: boolean): unknown {
+  return error.code === NO_TOKEN && !wasSent ? error.cause : error;
 }

@@ -102,13 +102,14 @@ async function onStage<Result>({ isolation, isPooled }: Setting, cut: Cut, act: 
 
 const askAt = (bed: OneDatabaseBed, running: RunningSystem) => bed.request.bind(bed, running);
 
-/** Waits until no session that has been silent from now on holds a lock. */
+/** Waits until no session that has been silent from now on holds a lock, besides the one on its own transaction's number. */
 async function expectLocksToEnd(url: string, withinMs: number): Promise<void> {
   await sleep(200);
   const [now] = await sql<{ at: string }>(url, 'select now()::text as at');
   const holders = `
     select distinct state, locktype, left(query, 80) as query from pg_locks join pg_stat_activity using (pid)
-    where datname = current_database() and backend_type = 'client backend' and granted and state_change < '${now?.at}'`;
+    where datname = current_database() and backend_type = 'client backend' and granted and locktype <> 'virtualxid'
+      and state_change < '${now?.at}'`;
   let left: object[] = [];
   const areGone = async () => (left = await sql(url, holders)).length === 0;
   await waitUntil('the locks end', areGone, { withinMs, everyMs: 500 }).catch((cause: unknown) => {

@@ -38,10 +38,8 @@ const FULL_SERVER = { retryMs: 100, patienceMs: 10_000 };
 /** The SQLSTATEs that adapters get in normal operation: wrong data, conflicts, and those that our functions raise. */
 const EXPECTED_ERRORS = ['22', '23', '54', 'TW', ...CONFLICTS];
 
-const READ_DEFAULTS = {
-  text: 'select name, setting from pg_settings where name = any($1)',
-  values: [Object.keys(STATEMENT_SETTINGS)],
-};
+/** This statement runs before any limit is set. Without parameters it is one message, so it cannot stop halfway. */
+const READ_DEFAULTS = `select name, setting from pg_settings where name = any('{${Object.keys(STATEMENT_SETTINGS).join()}}')`;
 
 /** The one pool of a process whose services are all on one database. Adapters find it by the URLs that it gives out. */
 export class SharedPool {
