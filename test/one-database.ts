@@ -57,6 +57,11 @@ export class OneDatabaseBed {
     return { ...answer, body: JSON.parse(String(answer.body)) as Record<string, unknown> };
   }
 
+  /** Makes the next request get a new token, through the database connection of its own process. */
+  forgetToken(): void {
+    this.#token = undefined;
+  }
+
   /** Checks the ledger once nothing is in flight any more. */
   async checkLedger(system: System): Promise<CheckResult> {
     const ledger = await openLedger(system, (await this.connect(system)).reach);

@@ -55,6 +55,7 @@ export function play({ statement, cut, ...setting }: Case): Promise<boolean> {
   return onStage(setting, isDue, async ({ bed, proxy, work, serveOther }) => {
     const isCut = await Promise.race([proxy.silence.then(() => true), work.then(() => false)]);
     if (!isCut) return false;
+    bed.forgetToken();
     const goesOn = async () => submitPaper(askAt(bed, await serveOther()), 'second', GOES_ON_WITHIN_MS);
     await Promise.all([expectLocksToEnd(bed.url, LOCKS_END_MS[cut] + SLACK_MS), goesOn()]);
     proxy.heal();
