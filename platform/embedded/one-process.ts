@@ -198,11 +198,8 @@ async function start(
   ];
   const running = await startAll(components, logger);
   closing.push(() => running.stop());
-  if (rest)
-    closing.push(
-      watchForWork(rest, { conditions: toPendingWorkByDatabase(system, databases, '$1'), log: brokers.log, groups })
-        .stop,
-    );
+  const conditions = toPendingWorkByDatabase(system, databases, '$1');
+  if (rest) closing.push(watchForWork(rest, { conditions, log: brokers.log, groups }).stop);
   writeScrapeTargets(system, folder, [{ targets: [new URL(origin()).host], labels: {} }]);
   return {
     origin: origin(),

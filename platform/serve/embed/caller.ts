@@ -39,9 +39,9 @@ export function toCaller(given: AppCaller, declared: DeclaredCallers): Caller {
   checkMembership(given, role, declared);
   const claims = { sub, tenant, role: role === 'customer' ? (roles ?? role) : [role, roles].flat() };
   const isNamed = more.length === 0 && ['customer', 'operator'].includes(role);
-  const caller = isNamed && callerFromClaims(claims, defaultClaims, declared);
-  if (caller) return caller;
-  return refuseCaller(isNamed && lacksPlatformRole(claims, defaultClaims, declared), declared);
+  if (!isNamed) refuseCaller(false, declared);
+  const caller = callerFromClaims(claims, defaultClaims, declared);
+  return caller ?? refuseCaller(lacksPlatformRole(claims, defaultClaims, declared), declared);
 }
 
 function refuseCaller(reachesAll: boolean, { platformRole }: DeclaredCallers): never {
