@@ -25,7 +25,7 @@ export const killed: Benchmark = ({ short, say }) =>
         headlines: [
           {
             what: `killed ${runs.kills} times: failed requests`,
-            label: `Failed requests when a replica is killed under load, ${runs.kills} times`,
+            label: `Failed GETs when a replica is killed under load, ${runs.kills} times`,
             peers: ['HAProxy'],
             readme: true,
           },
