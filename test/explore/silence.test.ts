@@ -40,8 +40,9 @@ test(
     );
     expect(fixed).toHaveLength(ALWAYS.length);
     const failures: object[] = [];
+    const cases = new Set([...fixed, ...drawn]);
     let played = 0;
-    await forEachConcurrently([...new Set([...fixed, ...drawn])], AT_ONCE, async (each) => {
+    await forEachConcurrently(cases, AT_ONCE, async (each) => {
       try {
         if (await play(each)) played += 1;
       } catch (error) {
@@ -51,7 +52,7 @@ test(
     });
     if (IS_LONG)
       process.stderr.write(
-        `seed ${seed}: ${played} of ${size} cases came to their statement and passed; ${all.length} exist\n`,
+        `seed ${seed}: ${played} of ${cases.size} cases came to their statement and passed; ${all.length} exist\n`,
       );
     expect(failures).toEqual([]);
     expect(played).toBeGreaterThanOrEqual(ALWAYS.length);

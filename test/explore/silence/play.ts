@@ -55,8 +55,11 @@ export function play({ statement, cut, ...setting }: Case): Promise<boolean> {
   return onStage(setting, isDue, async ({ bed, proxy, work, serveOther }) => {
     const isCut = await Promise.race([proxy.silence.then(() => true), work.then(() => false)]);
     if (!isCut) return false;
-    bed.forgetToken();
-    const goesOn = async () => submitPaper(askAt(bed, await serveOther()), 'second', GOES_ON_WITHIN_MS);
+    const goesOn = async () => {
+      const other = await serveOther();
+      bed.forgetToken();
+      return submitPaper(askAt(bed, other), 'second', GOES_ON_WITHIN_MS);
+    };
     await Promise.all([expectLocksToEnd(bed.url, LOCKS_END_MS[cut] + SLACK_MS), goesOn()]);
     proxy.heal();
     // The first process may have been cut off in its start, which then fails.
