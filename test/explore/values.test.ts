@@ -72,7 +72,7 @@ async function signIn(subject: Parameters<LocalIssuer['issue']>[0]) {
 const canBeAsked = (value: unknown) =>
   value !== null && String(value).isWellFormed() && !String(value).includes('\0') && String(value).length <= 300;
 const idsOf = (rows: Row[] | undefined) => rows?.map(({ itemId }) => itemId).sort();
-const instantOf = (text: unknown) => Date.parse(String(text));
+const instantOf = (text: unknown) => Date.parse(String(text).replace(/(?<=\.\d{3})\d+/, ''));
 
 async function expectRoutesToShow(ask: Caller, stranger: Caller, row: Row): Promise<void> {
   const path = encodeURIComponent(row.itemId);

@@ -28,7 +28,9 @@ export function toGroupable(kind: Kind, value: string | number | boolean): strin
 /** Reads a time of ISO 8601. One without an offset counts as UTC, so that it is the same on every machine. */
 function toEpoch(text: string): number {
   const [match, time, offset] = /^\d{4}-\d\d-\d\d(?:(T[\d:.]+)(Z|[+-]\d\d:\d\d)?)?$/.exec(text) ?? [];
-  return match === undefined ? NaN : Date.parse(time && !offset ? `${text}Z` : text);
+  // `Date` drops the leading zeros of a fraction with more than nine digits.
+  const cut = text.replace(/(\.\d{3})\d+/, '$1');
+  return match === undefined ? NaN : Date.parse(time && !offset ? `${cut}Z` : cut);
 }
 
 /** The bits of a double sort as the numbers do once the sign bit is flipped, and for a negative number all others too. */

@@ -201,3 +201,10 @@ test('a sort by times that count as text gets a warning if they may have offsets
   expect(warningsOf(z.iso.datetime({ offset: true, precision: -1 }))).toEqual([expect.stringContaining('as text')]);
   expect([sale.shape.soldAt, z.iso.datetime({ precision: -1 }), z.string()].flatMap(warningsOf)).toEqual([]);
 });
+
+test('a time with ten digits of a second sorts by its instant', async () => {
+  await sell('late', { soldAt: '2026-01-01T00:00:00.1Z' });
+  await sell('early', { soldAt: '2026-01-01T00:00:00.0259123456Z' });
+  const { body } = await (await bed.start(routes)).get('/sales?sort=soldAt');
+  expect(body['items']).toMatchObject([{ saleId: 'early' }, { saleId: 'late' }]);
+});
