@@ -37,6 +37,9 @@ export function relink(page: string, text: string, kindOf: (file: string) => Kin
     return `${mark}[${label}](./${relative}${anchor ? `#${anchor}` : ''})`;
   };
   const parts = text.split(FENCED).map((part, at) => (at % 2 === 1 ? part : part.replaceAll(LINK, rewrite)));
+  // An image that needs a size is written as HTML, with a path that begins with `./`.
+  for (const [, image = ''] of text.matchAll(/<img src="(\.\/[^"]+)"/g))
+    files.push(path.join(path.dirname(page), image));
   return { text: parts.join(''), files };
 }
 
