@@ -79,7 +79,7 @@ install: ## load the images into the kind cluster, unless LOAD_IMAGES=0, and ins
 	helm --kube-context $(KUBE_CONTEXT) upgrade --install tradewind $(CHART) --namespace tradewind --create-namespace --wait --timeout 10m \
 	  $(if $(filter-out dev,$(TAG)),--set global.image.tag=$(TAG)) $(if $(VALUES),--values $(VALUES))
 
-run-operator: ## run the operator on this machine, against a cluster of your kubeconfig: operator/docs/resilient-service.md (CONTEXT=name NAMESPACE=name)
+run-operator: ## run the operator on this machine, against a cluster of your kubeconfig: docs/operate/operator.md (CONTEXT=name NAMESPACE=name)
 	@./scripts/install production
 	@ADMIN_PORT=$${ADMIN_PORT:-9091} $(NODE) operator/main.ts
 
@@ -179,7 +179,7 @@ e2e-live: ## measure 2,000 event streams through NGINX, on two processes from th
 	@./scripts/install complete
 	@$(NODE) e2e/live/main.ts
 
-e2e-shares: ## measure what one caller's waits do to another tenant, on two processes from the tarball: packages/gateway/docs/gateway.md (needs Linux, nginx and pgbouncer; ONLY=reads ROUNDS=n)
+e2e-shares: ## measure what one caller's waits do to another tenant, on two processes from the tarball: docs/operate/gateway.md (needs Linux, nginx and pgbouncer; ONLY=reads ROUNDS=n)
 	@./scripts/install complete
 	@$(NODE) e2e/shares/main.ts
 

@@ -39,5 +39,5 @@ test.each([
 });
 
 test.each(examples)("the operator's guide links to %s", (file) => {
-  expect(read('operator/docs/resilient-service.md')).toContain(`(../../${file})`);
+  expect(read('docs/operate/operator.md')).toContain(`(../../${file})`);
 });

@@ -22,7 +22,7 @@ minReadySeconds: 0
 # -- Interval between two reconciles of a ResilientService, each of which reads its signals.
 signalsEveryMs: 100
 
-# -- Names of the Deployments whose ResilientService has a `canary`. It takes [further rights](../../operator/docs/canary.md#rights). The platform's chart grants them for its own services.
+# -- Names of the Deployments whose ResilientService has a `canary`. It takes [further rights](../../docs/operate/canary.md#rights). The platform's chart grants them for its own services.
 canaries: []
 
 # -- Log level: `debug`, `info`, `warn` or `error`.

@@ -1,4 +1,4 @@
-# An operator sets the number of pods of these services, by the records and commands that wait for them (operator/docs/resilient-service.md).
+# An operator sets the number of pods of these services, by the records and commands that wait for them (docs/operate/operator.md).
 resilience:
   enabled: true
   services:

@@ -6,7 +6,7 @@ import type { ServingProcess } from '../serve/process.ts';
 import { prepareProxiedSite } from '../serve/proxied-site.ts';
 import { openReaders, type Reader } from './readers.ts';
 
-// Measures event streams through NGINX, on two processes of `tradewind serve` behind PgBouncer: packages/gateway/docs/event-streams.md.
+// Measures event streams through NGINX, on two processes of `tradewind serve` behind PgBouncer: docs/evidence/event-streams.md.
 
 const STREAMS = Number(process.env.STREAMS) || 2_000;
 const IDLE_MS = 20_000;

@@ -7,7 +7,7 @@ import { waitUntil } from '../../test/wait-until.ts';
 import { prepareProxiedSite } from '../serve/proxied-site.ts';
 import type { Greed } from './greedy.ts';
 
-// Measures what one caller's waits do to another tenant, at the default limits: packages/gateway/docs/gateway.md.
+// Measures what one caller's waits do to another tenant, at the default limits: docs/operate/gateway.md.
 
 const ROUNDS = Number(process.env.ROUNDS) || 3;
 const MEASURE_MS = 12_000;

@@ -109,7 +109,7 @@ export const processConfig = {
     .enum(['true', 'false'])
     .default('false')
     .describe(
-      'Leave what fails here to the other replicas. The operator sets it for [a canary](/operator/docs/canary.md)',
+      'Leave what fails here to the other replicas. The operator sets it for [a canary](/docs/operate/canary.md)',
     ),
 };
 

@@ -108,7 +108,7 @@ export function scalingValues({ declared }: Project): string {
     scaled.map(({ name, signals }) => [name, { maxReplicas: MAX_REPLICAS, signals }]),
   );
   return (
-    '# An operator sets the number of pods of these services, by the records and commands that wait for them (operator/docs/resilient-service.md).\n' +
+    '# An operator sets the number of pods of these services, by the records and commands that wait for them (docs/operate/operator.md).\n' +
     toYaml({
       resilience: { enabled: true, services },
       ...Object.fromEntries(scaled.map(({ name }) => [name, { replicas: null }])),

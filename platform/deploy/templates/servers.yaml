@@ -1,5 +1,5 @@
 resilience:
-  # -- Whether an operator manages services: it scales them and replaces pods that do not answer (operator/docs/resilient-service.md).
+  # -- Whether an operator manages services: it scales them and replaces pods that do not answer (docs/operate/operator.md).
   enabled: false
   # -- The managed services, by name. Each has the `spec` of a ResilientService without `deployment`; a service with signals needs the value `replicas: null`.
   services: {}

@@ -176,7 +176,7 @@ var ANSWER_WITHIN_MS = 15e3;
 var MIN_WAIT_PAUSE_MS = 500;
 async function call(connection, request, waitSeconds = 0) {
   const { retryForMs = RETRY_FOR_MS, onRetry } = connection.options;
-  const headers = { ...request.headers, ...waitSeconds > 0 && { prefer: `wait=${waitSeconds}` } };
+  const headers = withWait(request.headers, waitSeconds);
   let until;
   let wasSent = false;
   for (let failures = 0; ; failures += 1) {
@@ -187,8 +187,8 @@ async function call(connection, request, waitSeconds = 0) {
       const pauseMs = pauseAfter(failures, attempt.retryAfterMs);
       until ??= Date.now() + retryForMs;
       wasSent ||= attempt.sentAs !== void 0;
-      if (!mayPass(error) && !mayBeRenewed(error, connection.session)) throw error;
-      if (Date.now() + pauseMs > until) throw error.code === NO_TOKEN && !wasSent ? error.cause : error;
+      if (!mayRetry(error, connection)) throw error;
+      if (Date.now() + pauseMs > until) throw toLastError(error, wasSent);
       onRetry?.(error);
       await sleep(pauseMs, request.signal);
     } finally {
@@ -207,10 +207,19 @@ async function write(connection, request, waitSeconds = 0) {
       written = await call(once, request, secondsLeft());
     } catch (error) {
       request.signal?.throwIfAborted();
-      if (error instanceof RequestFailed && !mayPass(error) && !mayBeRenewed(error, connection.session)) break;
+      if (error instanceof RequestFailed && !mayRetry(error, connection)) break;
     }
   }
   return written;
+}
+function withWait(headers, seconds) {
+  return seconds > 0 ? { ...headers, prefer: `wait=${seconds}` } : headers;
+}
+function mayRetry(error, { session }) {
+  return mayPass(error) || mayBeRenewed(error, session);
+}
+function toLastError(error, wasSent) {
+  return error.code === NO_TOKEN && !wasSent ? error.cause : error;
 }
 
 // packages/declaration/routes/write-token.ts

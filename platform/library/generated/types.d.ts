@@ -4241,7 +4241,8 @@ declare module 'tradewind/internal/platform/client/typed/routes.ts' {
   } ? [Exclude<Params, Exclude<By, string extends Key ? never : Key>>] extends [never] ? Listing<Target, Params, Row, Shows> : Call<Filled<Params, Row> & {
     after?: string | undefined;
   }, Only<Row, Shows>> : Call<Record<Params, string>, unknown>;
-  type Listing<Target, Params extends string, Item, Shows> = Call<Filled<Params, Item> & Omit<QueryOf<Target>, Params>, Page<Only<Item, Shows>>>;
+  type Listing<Target, Params extends string, Item, Shows> = Call<Filled<Params, Item> & Omit<QueryOf<Target>, Params | HiddenFilter<Item, Shows>>, Page<Only<Item, Shows>>>;
+  type HiddenFilter<Item, Shows> = string extends Shows ? never : `${Exclude<keyof Item & string, Shows>}${'' | `.${string}`}`;
   /** The parameters of a path, each with the type of the row's field of that name. */
   type Filled<Params extends string, Row> = {
     [Name in Params]: Name extends keyof Row ? NonNullable<Row[Name]> : string | number;
