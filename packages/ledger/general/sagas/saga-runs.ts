@@ -1,3 +1,4 @@
+import { toStreamId } from '@tradewind/declaration/commands/stream-id.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
 import { findRepeated } from '@tradewind/messages/declaration-error.ts';
@@ -158,14 +159,14 @@ export class SagaRuns {
     }
   }
 
-  #idStartedBy(service: string, { type, data }: Named, { time }: Envelope): string | undefined {
+  #idStartedBy(service: string, { type, data }: Named, { time, tenant }: Envelope): string | undefined {
     const { triggers, id: field } = this.#saga.definition;
     const trigger = triggers.find(
       (each) => each.type === 'start' && each.event.type === type && each.event.service === service,
     );
     try {
       const id = (trigger?.read(data, { time }) as Record<string, unknown> | undefined)?.[field];
-      return typeof id === 'string' ? id : undefined;
+      return toStreamId(tenant, id);
     } catch {
       return undefined; // The saga's consumer fails in the same way, and parks the record.
     }
