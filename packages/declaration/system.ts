@@ -119,6 +119,7 @@ export function system(name: string, definition: SystemDefinition): SystemDeclar
   const { invariants, objectives } = definition;
   const warnings = [
     ...reviewOptions(`the system ${name}`, definition, OPTIONS),
+    ...reviewOptions(`tenants of the system ${name}`, definition.tenants, { first: 'plain' }),
     ...[objectives ?? []].flat().flatMap((each) => reviewOptions(`an objective of ${name}`, each, OBJECTIVE)),
     ...[invariants ?? []].flat().flatMap((each) => each?.warnings ?? []),
   ];

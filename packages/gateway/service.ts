@@ -30,7 +30,6 @@ import { Places } from './http/places.ts';
 import { ReadWaits } from './http/read-waits.ts';
 import { createReadinessCheck } from './http/readiness.ts';
 import { partyOf } from './http/shares.ts';
-import { Turns } from './http/turns.ts';
 import { WebhookRefusals } from './http/webhook-refusals.ts';
 import { LiveStreams } from './live/live-streams.ts';
 import { prefersEventStream } from './live/request.ts';
@@ -208,10 +207,9 @@ function createForwarding(
   const { clock } = runtime;
   const ask = createAsk(http, runtime);
   const askListener = createAskListener(directory?.http ?? http, runtime);
-  const turns = new Turns(clock);
   const logReaders = new LogReaders({ http, ask, clock, timeoutMs });
-  const reads = new ReadWaits({ clock, turns, limit });
-  const outcomes = new OutcomeWaits({ ask, clock, timeoutMs, hints, turns, limit });
+  const reads = new ReadWaits({ clock, limit });
+  const outcomes = new OutcomeWaits({ ask, clock, timeoutMs, hints, limit });
   const live = new LiveStreams({ http, ask, runtime, timeoutMs, reads, limits: streams });
   const forward = async (entry: FoundRoute, asked: Awaited<ReturnType<ReturnType<typeof createPrepare>>>) => {
     const { raw, request, caller } = asked;

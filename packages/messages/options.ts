@@ -31,17 +31,17 @@ export function reviewOptions(
   });
 }
 
-/** Whether a name is another one with a slip of the keyboard, in another case or number, or with a further word. */
+/** Words that add nothing to the meaning of an option, as in `ownerId` or `multiTenant`. */
+const FILLER = /^multi|(id|field|key|by|if|ms)$/;
+
+/** Whether a name is another one with a slip of the keyboard, in another case or form, or with a filler. */
 function looksLike(name: string, meant: string): boolean {
-  const stem = meant.toLowerCase().replace(/s$/, '');
-  const words = name.split(/[_-]|(?=[A-Z])/).map((word) => word.toLowerCase());
-  const whole = words.join('');
-  if (stem.length < 4) return whole === meant.toLowerCase();
-  const forms = [stem, `${stem}s`, `${stem}ed`];
-  return [whole, ...words].some((each) => forms.includes(each)) || differByOneSlip(whole, meant.toLowerCase());
+  const [whole, right] = [name.toLowerCase().replaceAll(/[_-]/g, ''), meant.toLowerCase()];
+  if (right.length < 4) return whole === right;
+  return [whole, whole.replace(FILLER, '')].some((each) => each === `${right}ed` || differByOneSlip(each, right));
 }
 
-/** Whether one letter is added, left out or replaced, or two neighbours are swapped. */
+/** Whether at most one letter is added, left out or replaced, or two neighbours are swapped. */
 function differByOneSlip(one: string, other: string): boolean {
   let at = 0;
   while (at < one.length && one[at] === other[at]) at += 1;

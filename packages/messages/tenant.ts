@@ -9,10 +9,10 @@ export function scopedId(tenant: string | undefined, id: string): string {
 
 /**
  * Works like `scopedId` for any text, such as a person's id or a key. In a system with tenants, a text of the first
- * tenant that has a slash gets a slash in front, since it would otherwise be the name of another tenant's text.
+ * tenant that has a slash gets `./` in front, which is no tenant's name, since it would otherwise be the name of another tenant's text.
  */
 export function scopedText(tenant: string | undefined, text: string, hasTenants = true): string {
-  return scopedId(tenant ?? (hasTenants && text.includes('/') ? '' : undefined), text);
+  return scopedId(tenant ?? (hasTenants && text.includes('/') ? '.' : undefined), text);
 }
 
 /** Returns the tenant of a scoped id. */

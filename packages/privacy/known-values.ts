@@ -19,10 +19,11 @@ const LEVELS = ['trace', 'debug', 'info', 'warn', 'error', 'fatal'] as const;
 export class KnownValues {
   readonly #keyring: Pick<Keyring, 'epoch' | 'forget'>;
   /** The values of this epoch of the keyring, each with its lower-case form. */
-  #current = new Map<string, string>();
-  /** The values of the epoch before, which work in flight may still hold. */
-  #previous = new Map<string, string>();
+  readonly #current = new Map<string, string>();
+  /** The latest values of earlier epochs, which work in flight may still hold. */
+  readonly #earlier = new Map<string, string>();
   #characters = 0;
+  #earlierCharacters = 0;
   #epoch = 0;
 
   constructor(keyring: Pick<Keyring, 'epoch' | 'forget'>) {
@@ -33,10 +34,7 @@ export class KnownValues {
   add(value: unknown): void {
     if (this.#current.size >= MOST.values || this.#characters >= MOST.characters) this.#keyring.forget();
     const epoch = this.#keyring.epoch();
-    if (epoch !== this.#epoch) {
-      [this.#previous, this.#current] = [this.#current, new Map<string, string>()];
-      [this.#epoch, this.#characters] = [epoch, 0];
-    }
+    if (epoch !== this.#epoch) this.#begin(epoch);
     for (const text of textsIn(value)) {
       if (text.length < MIN_LENGTH || this.#current.has(text)) continue;
       this.#current.set(text, text.toLowerCase());
@@ -64,6 +62,20 @@ export class KnownValues {
     return Object.assign(Object.create(logger) as Logger, Object.fromEntries(LEVELS.map((at) => [at, hiding(at)])));
   }
 
+  #begin(epoch: number): void {
+    for (const [value, lower] of this.#current) {
+      if (!this.#earlier.delete(value)) this.#earlierCharacters += value.length;
+      this.#earlier.set(value, lower);
+    }
+    for (const value of this.#earlier.keys()) {
+      if (this.#earlier.size <= MOST.values && this.#earlierCharacters <= MOST.characters) break;
+      this.#earlier.delete(value);
+      this.#earlierCharacters -= value.length;
+    }
+    this.#current.clear();
+    [this.#epoch, this.#characters] = [epoch, 0];
+  }
+
   #hideInFields(fields: unknown): unknown {
     if (isErrorLike(fields) && 'stack' in fields) return this.hideInError(fields);
     if (typeof fields !== 'object' || fields === null) return fields;
@@ -81,7 +93,7 @@ export class KnownValues {
     const decoded = [text, unescape(text), unescape(text.replaceAll('+', ' ')), withoutJsonEscapes(text)];
     const searched = [...new Set(decoded)].join('\n').toLowerCase();
     const found: string[] = [];
-    for (const known of [this.#current, this.#previous])
+    for (const known of [this.#current, this.#earlier])
       known.forEach((lower, value) => searched.includes(lower) && found.push(value, lower, value.toUpperCase()));
     return found;
   }

@@ -112,7 +112,7 @@ function eraseRoute(parts: RouteParts): Route {
   });
 }
 
-/** Returns an id with a slash if the first tenant has data that is sealed under it, without a slash in front. */
+/** Returns an id with a slash if the first tenant has data that is sealed under it, without `./` in front. */
 async function earlierNameOf(parts: RouteParts, id: string): Promise<string | undefined> {
   const hasKey = (await keyStateOf(parts, id)) === 'live';
   return hasKey && (await isSealedWithoutTenant(parts, (name) => name === id)) ? id : undefined;

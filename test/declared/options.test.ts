@@ -82,6 +82,9 @@ describe('a misspelled option', () => {
     ['post', 'onwer', 'owner'],
     ['post', 'ownerField', 'owner'],
     ['post', 'Owner', 'owner'],
+    ['post', 'OWNER_ID', 'owner'],
+    ['post', 'onwerId', 'owner'],
+    ['post', 'ownedBy', 'owner'],
     ['post', 'alow', 'allow'],
     ['post', 'allowed', 'allow'],
     ['post', 'allow_if', 'allow'],
@@ -113,6 +116,10 @@ describe('a misspelled option', () => {
     ['post', { sumary: 'Join.' }, 'did you mean summary?'],
     ['post', { order: 'asc' }, 'there are roles, owner'],
     ['post', { roles: ['operator'], rules: [] }, 'rules, which is ignored'],
+    ['post', { teamOwner: 'billing' }, 'teamOwner, which is ignored'],
+    ['get', { showInDocs: true }, 'showInDocs, which is ignored'],
+    ['worker', { creditLimit: 5 }, 'creditLimit, which is ignored'],
+    ['system', { tenants: { first: 'north', platformRole: 'all' } }, 'platformRole, which is ignored'],
     ['service', { owner: 'the club' }, 'owner, which is ignored'],
   ])('that leaves no guard out gets a warning: %s with %j', (kind, more, text) => {
     expect(declarations[kind]!(more)).toEqual([expect.stringContaining(text)]);

@@ -137,7 +137,16 @@ describe('a request for a saga', () => {
   });
   const answered = slim.step(bank.Post, {
     name: 'again',
-    each: (_, { Posted }) => Object.values(Posted).map(({ item }) => ({ item })),
+    each: (_, { Posted }) =>
+      Object.values(Posted)
+        .slice(0, 2)
+        .map(({ item }) => ({ item })),
+    done: bank.Posted,
+  });
+  const greeting = slim.step(bank.Post, {
+    name: 'again',
+    each,
+    data: ({ note }, { Posted }, { item }) => ({ ...item, note: `${Posted[item.item]?.note.trim()} ${note}` }),
     done: bank.Posted,
   });
   const nested = begin('nested').child(direct, { each, data: ({ items }) => ({ items, note: '' }) });
@@ -159,7 +168,8 @@ describe('a request for a saga', () => {
     ['a large field in each command', direct, 'x'.repeat(5_000), 413],
     ['a small one', direct, 'x', 202],
     ['a large field that no command has', slim, 'x'.repeat(5_000), 202],
-    ['a large field for a list of answers', answered, 'x'.repeat(5_000), 413],
+    ['a large field for a short list of answers', answered, 'x'.repeat(5_000), 202],
+    ['a large field beside an answer in each command', greeting, 'x'.repeat(5_000), 413],
     ['a list for each child', nested, '', 413],
   ])('with %s is judged by what its lists would send', async (_, started, note, status) => {
     await open(started as typeof direct);

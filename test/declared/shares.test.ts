@@ -104,14 +104,30 @@ test.each(['reads whose write never comes', 'outcomes'])(
   '%s hold no place, and cost the service little',
   async (way) => {
     const wait = await ways[way]!();
-    for (let at = 0; at < LIMIT; at += 1) {
+    for (let at = 0; at < 100; at += 1) {
       void wait('eve@south');
-      await bed.clock.sleep(10);
+      await bed.clock.sleep(7);
     }
+    await bed.clock.sleep(150);
     const before = asked;
     await bed.clock.sleep(1_000);
     expect(asked - before).toBeLessThanOrEqual(64);
     expect(await door.readinessDetails!()).toMatchObject({ load: { inFlight: 0 } });
+  },
+);
+
+test.each(['reads whose write never comes', 'outcomes'])(
+  '%s delay no read of the same caller, and cost no outcome',
+  async (way) => {
+    const wait = await ways[way]!();
+    for (let at = 0; at < 150; at += 1) {
+      void wait('eve@south');
+      await bed.clock.sleep(7);
+    }
+    const { after } = (await send('eve@south', 'POST /notes', {})).body;
+    const { status, ms } = await send('eve@south', `GET /notes?after=${after}`);
+    expect([status, Math.floor(ms / 100)]).toEqual([200, 0]);
+    expect((await send('eve@south', 'POST /rests', {}, { prefer: 'wait=2' })).status).toBe(200);
   },
 );
 

@@ -4,7 +4,6 @@ import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import { OUTCOME_PENDING } from '@tradewind/declaration/routes/prefer-wait.ts';
 import { VirtualClock } from '../../../test/virtual-clock.ts';
 import { OutcomeWaits } from './outcome-waits.ts';
-import { Turns } from './turns.ts';
 
 const PENDING: HttpResponse = { status: 202, headers: { [OUTCOME_PENDING]: 'its-channel' }, body: Buffer.from('') };
 
@@ -21,7 +20,6 @@ async function waitFor({ isComplete, isHinted }: { isComplete: boolean; isHinted
     ask,
     clock,
     timeoutMs: 1_000,
-    turns: new Turns(clock),
     limit: 1,
     hints: { wakeup, isComplete: () => isComplete },
   });

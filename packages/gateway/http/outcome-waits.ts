@@ -6,7 +6,7 @@ import { Signal } from '@tradewind/log/group/signal.ts';
 import { OUTCOME_PENDING, preferredWait } from '@tradewind/declaration/routes/prefer-wait.ts';
 import type { LogReadersOptions } from './log-readers.ts';
 import { Shares, type Party } from './shares.ts';
-import type { Turns } from './turns.ts';
+import { Turns } from './turns.ts';
 
 /** A pause is this share of the time waited so far, so an outcome is late by that share at most. */
 const PAUSE_SHARE = 0.25;
@@ -24,7 +24,6 @@ export interface OutcomeHints {
 
 type Options = Omit<LogReadersOptions, 'http'> & {
   hints?: OutcomeHints | undefined;
-  turns: Turns;
   /** The most requests that wait. Further ones get their 202 at once. */
   limit: number;
 };
@@ -45,10 +44,12 @@ export class OutcomeWaits {
   readonly #options: Options;
   readonly #waiting = new Set<Signal>();
   readonly #shares: Shares;
+  readonly #turns: Turns;
   #isStopping = false;
 
   constructor(options: Options) {
     this.#options = options;
+    this.#turns = new Turns(options.clock);
     this.#shares = new Shares(options.limit);
   }
 
@@ -70,7 +71,7 @@ export class OutcomeWaits {
   }
 
   async #poll({ raw: { headers, signal: gone }, request, caller, party }: Asked, channel: string) {
-    const { ask, clock, timeoutMs, hints, turns } = this.#options;
+    const { ask, clock, timeoutMs, hints } = this.#options;
     const due = new Signal(clock);
     gone?.addEventListener('abort', () => due.raise(), { once: true });
     const unlisten = hints?.wakeup.listen(channel, () => due.raise());
@@ -82,15 +83,20 @@ export class OutcomeWaits {
       // The saga has started, so a repetition may be shed first, and its failure is not the request's.
       return ask({ ...request, priority: 0, acceptsRest: false, deadline }, caller);
     };
+    // The wait for a turn is short, so that neither a hint nor the end of the wait is missed.
+    const repeatInTurn = async () => {
+      const deadline = clock.now() + Math.min(MAX_PAUSE_MS, waitMs - waited());
+      const turn = await this.#turns.take(party, { deadline, signal: gone });
+      return turn?.(repeat, ({ status }) => status === 200);
+    };
     this.#waiting.add(due);
     try {
-      while (waited() < waitMs && !isOver()) {
-        const isHinted = await due.wait(Math.min(this.#pauseAfter(waited()), waitMs - waited()));
+      for (let isLast = false; !isLast && !isOver();) {
+        const isHinted = await due.wait(Math.min(this.#pauseAfter(waited()), Math.max(waitMs - waited(), 0)));
         if (isOver()) break;
-        // A hint needs no turn. The wait for a turn is short, so that neither a hint nor the wait's end is missed.
-        const call = { deadline: clock.now() + Math.min(MAX_PAUSE_MS, waitMs - waited()), signal: gone };
-        const asked = isHinted ? repeat() : turns.run(party, call, repeat, ({ status }) => status === 200);
-        const answer = await asked.catch(() => undefined);
+        isLast = waited() >= waitMs;
+        // A hint needs no turn, and neither does the last request, so an outcome that has come in time is always told.
+        const answer = await (isHinted || isLast ? repeat() : repeatInTurn()).catch(() => undefined);
         if (answer?.status === 200) return answer;
       }
       return undefined;

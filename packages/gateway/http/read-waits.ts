@@ -4,7 +4,7 @@ import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { splitTarget } from '@tradewind/chassis/http/router.ts';
 import { READ_PENDING, READ_WAITED } from '@tradewind/declaration/routes/pending-read.ts';
 import { Shares, type Party } from './shares.ts';
-import type { Turns } from './turns.ts';
+import { Turns } from './turns.ts';
 
 /** A pause is this share of the time waited so far, so an answer is late by that share at most. */
 const PAUSE_SHARE = 0.25;
@@ -32,52 +32,48 @@ export class ReadWaits {
   readonly #turns: Turns;
   readonly #waiting: Shares;
 
-  constructor({ clock, turns, limit }: { clock: Clock; turns: Turns; limit: number }) {
+  constructor({ clock, limit }: { clock: Clock; limit: number }) {
     this.#clock = clock;
-    this.#turns = turns;
+    this.#turns = new Turns(clock);
     this.#waiting = new Shares(limit);
   }
 
   /**
    * Sends a request, and waits for the writes that its `after` names, if it has one.
-   * @throws Problem `overloaded`, or as `Turns.run`
+   * @throws Problem `overloaded`, or as `send`
    */
   read(party: Party, request: HttpRequest, send: Send): Promise<HttpResponse> {
     return mayAwaitWrite(request) ? this.#await(party, request, send) : send(request);
   }
 
   async #await(party: Party, request: HttpRequest, send: Send): Promise<HttpResponse> {
-    const begun = this.#clock.elapsed();
+    const [clock, { signal }] = [this.#clock, request];
+    const begun = clock.elapsed();
     const sendAt = (waitedMs: number) =>
       send({ ...request, headers: { ...request.headers, [READ_WAITED]: String(waitedMs) } });
-    // While a party's earlier reads use up its turns, a new one takes its place in the line too.
-    let answer = this.#turns.isFree(party) ? await sendAt(0) : undefined;
-    if (answer && !isPending(answer)) return answer;
+    let answer = await sendAt(0);
+    if (!isPending(answer)) return answer;
     const leave = this.#waiting.enter(party);
     if (!leave) throw new Problem('overloaded', `The gateway lets ${this.#waiting.limit} reads wait at a time.`);
-    const waited = () => Math.max(Math.ceil(this.#clock.elapsed() - begun), 1);
-    // A request that is sent too late would time out, and count against its replica.
-    const call = { deadline: request.deadline - DEADLINE_MARGIN_MS, signal: request.signal };
+    const waited = () => Math.max(Math.ceil(clock.elapsed() - begun), 1);
+    const end = Math.min(clock.now() + Number(answer.headers[READ_PENDING]), request.deadline - DEADLINE_MARGIN_MS);
     try {
-      do {
-        if (answer) await this.#clock.sleep(this.#pauseAfter(answer, waited(), request), request.signal);
-        const isLast = () => this.#timeLeft(request) <= 0;
-        const again = () => sendAt(isLast() ? Number.MAX_SAFE_INTEGER : waited());
-        answer = await this.#turns.run(party, call, again, ({ status }) => status !== 202 && status < 500);
-      } while (isPending(answer));
-      return answer;
+      while (clock.now() < end && !signal?.aborted) {
+        await clock.sleep(Math.min(Math.max(PAUSE_SHARE * waited(), MIN_PAUSE_MS), end - clock.now()), signal);
+        if (clock.now() >= end) break;
+        const turn = await this.#turns.take(party, { deadline: end, signal });
+        if (!turn) break;
+        answer = await turn(
+          () => sendAt(waited()),
+          (each) => !isPending(each),
+        );
+        if (!isPending(answer)) return answer;
+      }
+      // The last request needs no turn, so that a write that has arrived in time is always shown.
+      return await sendAt(Number.MAX_SAFE_INTEGER);
     } finally {
       leave();
     }
-  }
-
-  #pauseAfter({ headers }: HttpResponse, waitedMs: number, request: HttpRequest): number {
-    const pauseMs = Math.max(PAUSE_SHARE * waitedMs, MIN_PAUSE_MS);
-    return Math.max(Math.min(pauseMs, Number(headers[READ_PENDING]) || 0, this.#timeLeft(request)), 0);
-  }
-
-  #timeLeft({ deadline }: HttpRequest): number {
-    return deadline - DEADLINE_MARGIN_MS - this.#clock.now();
   }
 }
 

@@ -8,7 +8,9 @@ import type { Party } from './shares.ts';
 const AT_A_TIME = { caller: 16, tenant: 64 };
 /** A request that was in vain keeps its turn this long. So a caller makes 50 of them a second, and a tenant 200. */
 const PENALTY_MS = 320;
-const RETRY_AFTER_MS = 1_000;
+
+/** Sends one request, and passes the turn on. It must be called once. */
+type Turn = <Answer>(send: () => Promise<Answer>, endsWait: (answer: Answer) => boolean) => Promise<Answer>;
 
 /**
  * Paces the requests that the gateway repeats for those who wait, so that many waits cost a service no more than a few.
@@ -22,37 +24,36 @@ export class Turns {
     this.#clock = clock;
   }
 
-  /** Whether the party's next request would have its turn at once. */
-  isFree(party: Party): boolean {
-    return linesOf(party).every(([name]) => this.#lines.get(name)?.isFree ?? true);
-  }
-
   /**
-   * Sends a request in its turn.
-   * @param call says how long to wait for the turn.
-   * @throws CodedError `overloaded` if the turn does not come, or as `send`
+   * Waits for a party's next turn.
+   * @returns undefined if it does not come before the call's deadline.
    */
-  async run<Answer>(party: Party, call: Call, send: () => Promise<Answer>, endsWait: (answer: Answer) => boolean) {
+  async take(party: Party, call: Call): Promise<Turn | undefined> {
     const entered: string[] = [];
     const leave = () => entered.forEach((name) => this.#leave(name));
-    let isInVain = false;
     try {
       for (const [name, limit] of linesOf(party)) {
         await this.#lineOf(name, limit).enter(call);
         entered.push(name);
       }
-      isInVain = true;
-      const answer = await send();
-      isInVain = !endsWait(answer);
-      return answer;
-    } finally {
-      if (isInVain) this.#clock.after(PENALTY_MS, leave);
-      else leave();
+    } catch {
+      return void leave();
     }
+    return async (send, endsWait) => {
+      let isInVain = true;
+      try {
+        const answer = await send();
+        isInVain = !endsWait(answer);
+        return answer;
+      } finally {
+        if (isInVain) this.#clock.after(PENALTY_MS, leave);
+        else leave();
+      }
+    };
   }
 
   #lineOf(name: string, limit: number): Admission {
-    const refuse = () => refusal('overloaded', RETRY_AFTER_MS);
+    const refuse = () => refusal('overloaded', 0);
     const line = this.#lines.get(name) ?? new Admission({ clock: this.#clock, limit, queue: Infinity, refuse });
     this.#lines.set(name, line);
     return line;
