@@ -10,6 +10,7 @@ import type { Greed } from './greedy.ts';
 // Measures what one caller's waits do to another tenant, at the default limits: docs/operate/gateway.md.
 
 const ROUNDS = Number(process.env.ROUNDS) || 3;
+const KINDS = ['write', 'read with after', 'read', 'outcome'];
 const MEASURE_MS = 12_000;
 /** The greedy caller has opened all its requests by then. */
 const FILL_MS = 6_000;
@@ -40,9 +41,10 @@ async function visit() {
   for (const end = performance.now() + MEASURE_MS; performance.now() < end; await sleep(100)) {
     const written = await send(ada, '/notes', {});
     const read = await send(ada, `/notes/${written.id}?after=${written.after}`);
-    visits.push([written, read, await send(ada, '/rests', {}, { prefer: 'wait=10' })]);
+    const again = await send(ada, `/notes/${written.id}`);
+    visits.push([written, read, again, await send(ada, '/rests', {}, { prefer: 'wait=10' })]);
   }
-  const medians = [0, 1, 2].map((at) => median(visits.map((each) => each[at]?.ms ?? NaN)));
+  const medians = KINDS.map((_, at) => median(visits.map((each) => each[at]?.ms ?? NaN)));
   return { medians, sent: visits.flat().length, failed: visits.flat().filter(({ isOk }) => !isOk).length };
 }
 
@@ -57,13 +59,16 @@ async function measure(way: string, greed: Omit<Greed, 'port' | 'token'>): Promi
     greedy.postMessage('report');
     [statuses] = (await once(greedy, 'message')) as unknown[];
     await greedy.terminate();
+    console.log(
+      `  ms alone ${alone.medians.map(Math.round).join(', ')}; beside ${beside.medians.map(Math.round).join(', ')}`,
+    );
     rounds.push({ ...beside, ratios: beside.medians.map((ms, at) => ms / (alone.medians[at] ?? NaN)) });
     await sleep(3_000);
   }
   const [failed = 0, sent] = (['failed', 'sent'] as const).map((field) =>
     rounds.reduce((sum, each) => sum + each[field], 0),
   );
-  const ratios = ['write', 'read', 'outcome'].map((name, at) => {
+  const ratios = KINDS.map((name, at) => {
     const all = rounds.map((each) => each.ratios[at] ?? NaN);
     return `${name} ${median(all).toFixed(2)} [${Math.min(...all).toFixed(2)}–${Math.max(...all).toFixed(2)}]`;
   });

@@ -28,7 +28,10 @@ export function formatWelcome({ origin, folder, manifest, inOneProcess, ticks = 
   const data = folder === path.resolve('.tradewind') ? '' : ` --data ${quote(folder)}`;
   const asCaller = `${manifest.tenants ? ' --tenant TENANT' : ''}${data}`;
   const width = Math.max(0, ...routes.map((route) => route.path.length));
-  const post = routes.find(({ method }) => method === 'POST');
+  // A webhook takes only what its provider has signed.
+  const hooks = routes.filter(({ webhook }) => webhook).map((route) => route.path);
+  const callable = routes.filter((route) => !hooks.includes(route.path));
+  const post = callable.find(({ method }) => method === 'POST');
   return [
     '',
     `${name} (${services.map((each) => each.name).join(', ')}) serves at ${origin}:`,
@@ -39,7 +42,7 @@ export function formatWelcome({ origin, folder, manifest, inOneProcess, ticks = 
       : []),
     ...Object.entries(ticks).map(([schedule, times]) => `  the schedule ${schedule} ticks next at ${times.join(', ')}`),
     '',
-    `  call     npx tradewind call GET ${samplePath(routes)}${asCaller}`,
+    `  call     npx tradewind call GET ${samplePath(callable)}${asCaller}`,
     ...(post
       ? [`           npx tradewind call POST ${withPlaceholders(post.path)} NAME=TEXT NAME:=JSON${asCaller}`]
       : []),

@@ -23,10 +23,14 @@ export function decodeWrite(text: string): Write | undefined {
   return { service, stream: Buffer.from(stream, 'base64url').toString(), version: Number(version) };
 }
 
+/** The name of a tenant's aggregate or saga, `NAME-TENANT/ID`. A hand-written part may name its streams otherwise. */
+const SCOPED_STREAM = /^[a-z][\w.-]*-[\w.-]+\/[^/]+$/;
+
 /**
- * Whether a write may be this tenant's, by the scoped id in the name of its stream. A view never shows another tenant's
- * write, so a client that has changed its tenant would wait for it in vain.
+ * Whether a write is another tenant's, by the scoped id in the name of its stream. A view never shows such a write, so
+ * a client that has changed its tenant would wait for it in vain.
+ * @param tenant the reader's tenant, which is undefined in a system without tenants.
  */
-export function mayBeOf(tenant: string | undefined, { stream }: Write): boolean {
-  return tenant === undefined ? !stream.includes('/') : stream.includes(`${tenant}/`);
+export function isOfAnotherTenant(tenant: string | undefined, { stream }: Write): boolean {
+  return tenant !== undefined && SCOPED_STREAM.test(stream) && !stream.includes(`-${tenant}/`);
 }

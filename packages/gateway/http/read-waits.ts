@@ -9,8 +9,8 @@ import { Turns } from './turns.ts';
 /** A pause is this share of the time waited so far, so an answer is late by that share at most. */
 const PAUSE_SHARE = 0.25;
 const MIN_PAUSE_MS = 25;
-/** The last request is sent this long before the deadline, so that its answer still reaches the caller. */
-const DEADLINE_MARGIN_MS = 250;
+/** The last request is sent up to this long before the deadline, so that its answer still reaches the caller. */
+const DEADLINE_MARGIN_MS = 1_000;
 
 type Send = (request: HttpRequest) => Promise<HttpResponse>;
 
@@ -51,21 +51,22 @@ export class ReadWaits {
     const begun = clock.elapsed();
     const sendAt = (waitedMs: number) =>
       send({ ...request, headers: { ...request.headers, [READ_WAITED]: String(waitedMs) } });
-    let answer = await sendAt(0);
+    // A read that could not wait here does not wait at its service either.
+    let answer = await sendAt(this.#waiting.admits(party) ? 0 : 1);
     if (!isPending(answer)) return answer;
     const leave = this.#waiting.enter(party);
     if (!leave) throw new Problem('overloaded', `The gateway lets ${this.#waiting.limit} reads wait at a time.`);
     const waited = () => Math.max(Math.ceil(clock.elapsed() - begun), 1);
-    const end = Math.min(clock.now() + Number(answer.headers[READ_PENDING]), request.deadline - DEADLINE_MARGIN_MS);
+    const end = request.deadline - Math.min(DEADLINE_MARGIN_MS, (request.deadline - clock.now()) / 4);
     try {
-      while (clock.now() < end && !signal?.aborted) {
-        await clock.sleep(Math.min(Math.max(PAUSE_SHARE * waited(), MIN_PAUSE_MS), end - clock.now()), signal);
-        if (clock.now() >= end) break;
-        const turn = await this.#turns.take(party, { deadline: end, signal });
+      while (!signal?.aborted) {
+        const pauseMs = Math.max(PAUSE_SHARE * waited(), MIN_PAUSE_MS);
+        await clock.sleep(Math.min(pauseMs, Number(answer.headers[READ_PENDING]), end - clock.now()), signal);
+        const turn = clock.now() < end && (await this.#turns.take(party, { deadline: end, signal }));
         if (!turn) break;
         answer = await turn(
           () => sendAt(waited()),
-          (each) => !isPending(each),
+          (each) => !isPending(each) && each.status < 500,
         );
         if (!isPending(answer)) return answer;
       }

@@ -46,11 +46,15 @@ export class Shares {
     return tenant && isWithinShare(this.takenBy(party), tenant.callers.size, tenant.taken) ? 1 : 0;
   }
 
+  /** Whether the party would get a place now. */
+  admits(party: Party, priority = 0): boolean {
+    const limit = priority > 0 ? Math.floor(this.limit * (1 + RESERVE)) : this.limit;
+    return this.#taken < limit || this.#taken < limit + this.standingOf(party) * Math.ceil(this.limit * RESERVE);
+  }
+
   /** @returns a function that releases the place; undefined if the party gets none. */
   enter(party: Party, priority = 0): (() => void) | undefined {
-    const limit = priority > 0 ? Math.floor(this.limit * (1 + RESERVE)) : this.limit;
-    if (this.#taken >= limit && this.#taken >= limit + this.standingOf(party) * Math.ceil(this.limit * RESERVE))
-      return undefined;
+    if (!this.admits(party, priority)) return undefined;
     this.#count(party, 1);
     return () => this.#count(party, -1);
   }

@@ -1,6 +1,6 @@
 import { requestInvalid } from '@tradewind/chassis/http/validation.ts';
 import { currentTenant } from '@tradewind/chassis/tenant.ts';
-import { decodeWrite, mayBeOf, MAX_AWAITED_WRITES } from '@tradewind/declaration/routes/write-token.ts';
+import { decodeWrite, isOfAnotherTenant, MAX_AWAITED_WRITES } from '@tradewind/declaration/routes/write-token.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import type { AnyRow, ListOptions, Page, PageOptions, ReadOptions, Total, ViewReader } from '../declared-view.ts';
 import type { FieldValue, TotalsDefinition } from '../definition.ts';
@@ -152,7 +152,7 @@ export class Reader implements ViewReader {
     const source = await this.#source();
     const { arrivals, patienceMs } = this.#waiting;
     const { until, end } = planWait({ deadline, waitedMs }, patienceMs, runtime.clock.now());
-    const shown = writes.filter((each) => mayBeOf(currentTenant(), each));
+    const shown = writes.filter((each) => !isOfAnotherTenant(currentTenant() ?? this.#running.firstTenant, each));
     for (const write of shown.filter(({ service }) => view.fold.topics.includes(topicOf(service)))) {
       const stream = streamOf(topicOf(write.service), write.stream, currentTenant());
       const arrived = await arrivals.waitFor(

@@ -147,8 +147,10 @@ test.each(['pg_walfile_name', 'pg_control_system'])(
   async (slow) => {
     const client = new pg.Client({ connectionString: database.url });
     await client.connect();
-    const query = (text: string) =>
-      client.query(text.includes(slow) ? 'set local statement_timeout = 1; select pg_sleep(60)' : text);
+    const query = (asked: string | pg.QueryConfig) =>
+      client.query(
+        JSON.stringify(asked).includes(slow) ? 'set local statement_timeout = 1; select pg_sleep(60)' : asked,
+      );
     const identifying = identify({ query } as Connection).finally(() => client.end());
     await expect(identifying).rejects.toMatchObject({ code: '57014' });
   },
