@@ -179,7 +179,7 @@ e2e-live: ## measure 2,000 event streams through NGINX, on two processes from th
 	@./scripts/install complete
 	@$(NODE) e2e/live/main.ts
 
-e2e-shares: ## measure what one caller's waits do to another tenant, on two processes from the tarball: docs/operate/gateway.md (needs Linux, nginx and pgbouncer; ONLY=reads ROUNDS=n)
+e2e-shares: ## measure what one caller's waits do to another tenant, on two processes from the tarball: docs/operate/gateway.md (needs Linux, nginx and pgbouncer; ONLY=reads ROUNDS=n, ALONE=1 for one process)
 	@./scripts/install complete
 	@$(NODE) e2e/shares/main.ts
 
