@@ -84,7 +84,8 @@ export class OutcomeWaits {
       return ask({ ...request, priority: 0, acceptsRest: false, deadline }, caller);
     };
     // The wait for a turn is short, so that neither a hint nor the end of the wait is missed.
-    const repeatInTurn = async () => {
+    const repeatInTurn = async (needsNone: boolean) => {
+      if (needsNone) return repeat();
       const deadline = clock.now() + Math.min(MAX_PAUSE_MS, waitMs - waited());
       const turn = await this.#turns.take(party, { deadline, signal: gone });
       return turn?.(repeat, ({ status }) => status === 200);
@@ -96,7 +97,7 @@ export class OutcomeWaits {
         if (isOver()) break;
         isLast = waited() >= waitMs;
         // A hint needs no turn, and neither does the last request, so an outcome that has come in time is always told.
-        const answer = await (isHinted || isLast ? repeat() : repeatInTurn()).catch(() => undefined);
+        const answer = await repeatInTurn(isHinted || isLast).catch(() => undefined);
         if (answer?.status === 200) return answer;
       }
       return undefined;

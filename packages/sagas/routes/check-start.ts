@@ -6,7 +6,6 @@ import { unscopedId } from '@tradewind/messages/tenant.ts';
 import type { SagaDefinition } from '../definition.ts';
 import { isChildId } from '../runtime/decisions.ts';
 import { sagaSettings } from '../runtime/settings.ts';
-import type { ScheduleDefinition } from '../schedules/definition.ts';
 import { isRunIdOf } from '../schedules/names.ts';
 import { canMultiply, forecastBytes } from './forecast.ts';
 
@@ -34,9 +33,9 @@ export function createStartCheck(context: PartContext, definition: SagaDefinitio
 function generatedIdsOf({ parts }: PartContext, { name }: SagaDefinition): (id: string) => boolean {
   const definitionsOf = <Definition>(kind: string) =>
     parts.flatMap((part) => (part.kind === kind && 'definition' in part ? [part.definition as Definition] : []));
-  const schedules = definitionsOf<ScheduleDefinition>('schedule').filter(
-    ({ target }) => 'start' in target && target.start.definition.name === name,
-  );
+  const schedules = definitionsOf<{ name: string; target: { start?: { definition: SagaDefinition } } }>(
+    'schedule',
+  ).filter(({ target }) => target.start?.definition.name === name);
   const isChild = definitionsOf<SagaDefinition>('saga').some(({ steps }) =>
     [...steps.values()].some((step) => step.kind === 'child' && step.saga.definition.name === name),
   );
