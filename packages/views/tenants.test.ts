@@ -49,10 +49,10 @@ test("neither a key nor a token shows anything of another tenant's row", async (
   for (const tenant of ['globex', undefined])
     await inTenant(tenant, async () => {
       for (const key of ['a', 'acme/a', scopedKey('acme', 'a')]) expect(await reader.get(key)).toBeUndefined();
-      expect(await reader.get('a', { after })).toBeUndefined();
     });
-  // The name of this tenant ends that of the other, so its reader waits, and must not learn that the write has arrived.
-  await expect(inTenant('me', () => reader.get('a', { after }))).rejects.toMatchObject({ code: 'view-behind' });
+  expect(await inTenant('globex', () => reader.get('a', { after }))).toBeUndefined();
+  // This service declares no first tenant, so a reader without one waits, and must not learn that the write has arrived.
+  await expect(reader.get('a', { after })).rejects.toMatchObject({ code: 'view-behind' });
 });
 
 test('an event whose key or tenant imitates another scope is not folded', () => {
