@@ -116,9 +116,10 @@ const KINDS: KnownOptions<Omit<Contract, 'service' | 'warnings'>> = {
   questions: 'plain',
 };
 
-const MESSAGE: KnownOptions<DetailedSpec> = {
+const MESSAGE: KnownOptions<DetailedSpec & Versioned> = {
   schema: 'plain',
   earlier: 'plain',
+  next: 'plain',
   summary: 'plain',
   type: 'plain',
   formerly: 'plain',

@@ -57,7 +57,7 @@ const declarations: Record<string, (more: object) => readonly string[] | undefin
   handler: (more) => ofPart(t.handler([club.Join], { create: () => async () => undefined, ...more })),
   service: (more) => ofService(club, [members], more),
   contract: (more) => ofService(t.contract('empty', more), []),
-  message: (more) => ofService(t.contract('some', { events: { Sent: { schema: member, ...more } } }), []),
+  message: (more) => ofService(t.contract('some', { events: { Sent: { ...t.versions(member), ...more } } }), []),
   personal: (more) => {
     const name = t.personal(z.string(), { subject: 'memberId', ...more });
     return ofService(t.contract('some', { events: { Sent: member.extend({ name }) } }), []);
