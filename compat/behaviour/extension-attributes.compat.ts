@@ -45,8 +45,9 @@ describe.each(versions)('messages with an attribute that $name does not know', (
 
   beforeAll(async () => {
     say(`Messages with a further attribute go to ${version.name}`);
-    // In one process, today's commands pass through memory, where no trigger can extend them.
-    running = await RunningVersion.start(version, version === today ? { settings: { REPLICAS: '2' } } : {});
+    // From 0.4.0 on, the commands of one process pass through memory, where no trigger can extend them.
+    const storesCommands = ['0.1.0', '0.2.0', '0.3.0'].includes(version.name);
+    running = await RunningVersion.start(version, storesCommands ? {} : { settings: { REPLICAS: '2' } });
     shop = await Shop.create(running);
   });
   afterAll(() => running.stop());
