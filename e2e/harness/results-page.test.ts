@@ -58,16 +58,17 @@ test('a goal is missed by one failed request, or by a late last one', () => {
     renderResultsPage([{ name: 'kind', machine: '', at: '', load: 1, rows: [{ ...clean, ...change }] }])
       .split('|')
       .at(-2);
-  expect(verdict({})).toBe(' holds ');
+  expect(verdict({})).toBe(' met ');
   expect(verdict({ lastRequest: 1_001 })).toBe(' **missed** ');
   expect(verdict({ resends: { ECONNREFUSED: 1 } })).toBe(' **missed** ');
   expect(verdict({ reads: { ...reads, failed: { 'GET /orders: 503': 1 } } })).toBe(' **missed** ');
 });
 
-test('a row that was kept from an earlier day stands under its own date', () => {
+test('rows of different days share one table, whose caption has the first and the last day', () => {
   const rows = [{ ...row, victim: 'node', at: '2026-01-01' }, row];
   const page = renderResultsPage([{ name: 'kind', machine: 'here', at: '2026-02-02', load: 4, rows }]);
-  expect(page).toMatch(/2026-01-01 · here.*\| node \| killed \| 1\.2 s.*2026-02-02 · here.*\| kafka \| killed/s);
+  expect(page.match(/^.* · here · .*$/gm)).toEqual(['2026-01-01 to 2026-02-02 · here · 4 orders/s']);
+  expect(page).toMatch(/^\| node \| killed .*\n\| kafka \| killed /m);
 });
 
 test('every row has as many cells as the table has columns', () => {

@@ -6,22 +6,22 @@ const INTRODUCTION = `# Failures, end to end
 Each server, service and node fails while orders come in. This page shows how long clients noticed, and what became of
 their orders. \`make e2e\` with \`E2E_KEEP=1\` writes it; [e2e](/e2e/README.md) says how to run and extend the tests.
 
-**No acknowledged order was lost, and none was placed or charged twice.** A fault is listed only if that holds, every
+**No acknowledged order was lost, and none was placed or charged twice.** A fault is listed only if that is true, every
 order has settled, and the [ledger](/packages/ledger/README.md) holds.
 
 ## Method
 
 1. Orders come at a steady rate, whatever happens to earlier ones. Nine clients in ten send an order again under the same
    key until it is answered; one in ten gives up at the first failure.
-2. The fault happens. The load goes on until clients notice nothing of it any more.
-3. The load ends, and all orders settle. Then what the clients know is compared with what the stores hold, as Jepsen
-   checks a total queue, and the ledger checks everything.
+2. The fault happens. The load goes on until clients no longer notice the fault.
+3. The load ends, and all orders settle. The clients' records are then compared with the stores, as in Jepsen's check
+   of a total queue. Last, the ledger checks everything.
 
 | column | meaning |
 | --- | --- |
 | fault | how long the fault itself lasted |
-| back | from its start until the failed part answered again; a server's health is checked every few seconds |
-| recovered | from its start until orders were answered at once again, and no more of them were in flight than before |
+| back | time from the start of the fault until the failed part answered again; a server's health is checked every few seconds |
+| recovered | time from the start of the fault until orders were answered at once again, and no more orders were in flight than before |
 | no accept | longest time in which no order was accepted at the first try |
 | no settle | longest time in which no order settled |
 | slowest | longest time that a client waited for an order to be accepted, retries included |
@@ -46,25 +46,25 @@ A cluster with two pods a service, three brokers of Kafka, three nodes of Rabbit
 
 - Clients wait 1 s for a connection and 3 s for an answer. Half of them keep their connections.
 - The kubelet restarts a hung pod after about 70 s, and Kubernetes sends requests to a dead node for about 43 s. Callers
-  within the platform do not wait for that. Clients of the gateway do, when it is the gateway that fails: they have to retry.
-- While services are rolled, a node is drained, or the release is upgraded, no request may fail. There, clients wait 5 s
+  within the platform switch to another pod sooner. If the gateway itself fails, its clients have to retry during that time.
+- While services are rolled, a node is drained, or the release is upgraded, no request may fail. In these tests, clients wait 5 s
   and 20 s, since they know the gateway's deadline.
-- All four nodes share the cores of one machine, and the idle cluster takes about one of its two. That is why the load is low.
-- A new pod is ready in 3 to 5 s without load. With load, its start gets only the 75m that it requests.`,
+- All four nodes share the cores of one machine, and the idle cluster takes about one of the two cores. That is why the load is low.
+- A new pod is ready in 3 to 5 s without load. Under load, a starting pod gets only the 75m of CPU that it requests.`,
 };
 
 const describeSingleTries = (readsPerSecond: string) => `### Clients that do not try again
 
-The gateway and the services [choose among the pods](/packages/balancer/docs/load-balancing.md) that they call, and leave one that fails.
+The gateway and the services [choose among the pods](/packages/balancer/docs/load-balancing.md) that they call, and avoid a pod that fails.
 Beside the orders, ${readsPerSecond} reads a second go to the services in turn, and each is sent once.
 
 | column | meaning |
 | --- | --- |
 | last request | time from the failure of pods behind the gateway until the last request was sent to one of them or to the name of their Service |
-| reads | those that were sent, and how many of them got an error or no answer |
+| reads | reads that were sent, and how many of them got an error or no answer |
 | slowest read | longest time until an answer |
-| orders | those that were sent, and how many requests for them failed. An order is sent again until it is answered, so it can fail many times |
-| goal | where a fault has one: no request fails, and the last request comes within 1 s, or 2 s for a node. A miss fails the test |
+| orders | orders that were sent, and how many requests for them failed. An order is sent again until it is answered, so it can fail many times |
+| goal | some faults have this goal: no request fails, and the last request comes within 1 s, or 2 s for a node. A miss fails the test |
 
 \`make install\` gives kube-proxy a CPU request. Without one it starves on a busy node, and Services lead to pods that are gone.
 `;
@@ -105,18 +105,23 @@ function singleTries(rows: FaultRow[]): string[] {
 function verdictOf({ goal, lastRequest = 0, reads, resends, unknown, refused }: FaultRow): string {
   if (!goal) return '';
   const failed = sum(reads?.failed ?? {}) + sum(resends) + unknown + refused;
-  return failed === 0 && lastRequest <= (goal.lastRequestWithinMs ?? Infinity) ? 'holds' : '**missed**';
+  return failed === 0 && lastRequest <= (goal.lastRequestWithinMs ?? Infinity) ? 'met' : '**missed**';
 }
 
 function sum(counts: Readonly<Record<string, number>>): number {
   return Object.values(counts).reduce((total, each) => total + each, 0);
 }
 
-/** Groups the results by the conditions of their measurement, and renders a table for each group. */
+/** Renders one table for each machine and load. Its caption has the days on which its rows were measured. */
 function tables(results: FaultResults[]): string {
   const dated = results.flatMap(({ rows, ...result }) => rows.map((row) => ({ ...result, ...row })));
-  const groups = Map.groupBy(dated, ({ machine, at, load }) => `${at} · ${machine} · ${load} orders/s`);
-  return [...groups].map(([conditions, all]) => table(conditions, all)).join('\n');
+  const groups = Map.groupBy(dated, ({ machine, load }) => `${machine} · ${load} orders/s`);
+  return [...groups].map(([conditions, all]) => table(`${formatDays(all)} · ${conditions}`, all)).join('\n');
+}
+
+function formatDays(rows: { at: string }[]): string {
+  const days = rows.map(({ at }) => at).sort();
+  return [...new Set([days[0], days.at(-1)])].join(' to ');
 }
 
 function table(conditions: string, rows: FaultRow[]): string {
