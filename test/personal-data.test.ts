@@ -388,7 +388,7 @@ describe('a declaration', () => {
   test.each([
     ['does not fit', () => personal(z.email(), { subject: 'id' })],
     ['does not fit', () => personalFieldsOf('it', z.object({ id: z.string(), name: name.max(3) }))],
-    ['is no field beside it', () => personalFieldsOf('it', z.object({ name }))],
+    ['is not a field of the same object', () => personalFieldsOf('it', z.object({ name }))],
     ['must be required', () => personalFieldsOf('it', z.object({ id: z.string().optional(), name }))],
     ['is personal itself', () => personalFieldsOf('it', z.object({ id: name }))],
     [

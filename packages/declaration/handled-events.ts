@@ -58,7 +58,7 @@ export function handledEvents<Handle>(
 
 function findEvent(subject: string, name: string, offered: EventType[]): EventType {
   const [event, other] = offered.filter((each) => each.type === name || nameOf(each) === name);
-  if (!event) refuseDeclaration(`${subject} handles ${name}, which is no event of the contracts in its "from"`);
+  if (!event) refuseDeclaration(`${subject} handles ${name}, which is not an event of the contracts in its "from"`);
   if (other) refuseDeclaration(`${name} is ambiguous in ${subject}: write '${nameOf(event)}' or '${nameOf(other)}'`);
   return event;
 }

@@ -138,7 +138,8 @@ function erasureNeeds(contract: Contract, ofParts: Needs[]): Needs {
 function withUsedParts(name: string, listed: readonly Part[]): Part[] {
   const all = new Set<Part>();
   const add = (each: Part): void => {
-    if (typeof each?.create !== 'function') refuseDeclaration(`${name} lists something that is no part of a service`);
+    if (typeof each?.create !== 'function')
+      refuseDeclaration(`${name} lists something that is not a part of a service`);
     if (all.has(each)) return;
     for (const used of each.uses ?? []) add(used);
     all.add(each);
@@ -150,7 +151,8 @@ function withUsedParts(name: string, listed: readonly Part[]): Part[] {
 function checkStoredNames({ service: name, commands, events }: Contract, parts: Part[], options: ServiceOptions): void {
   const storing = parts.filter(({ kind, storedAs }) => storedAs !== undefined && kind !== 'worker');
   const shared = findRepeated(storing.map((each) => `${each.kind} ${storedNameOf(each)}`));
-  if (shared) refuseDeclaration(`two parts of ${name} would have the data of the ${shared}: take formerly from one`);
+  if (shared)
+    refuseDeclaration(`two parts of ${name} would have the data of the ${shared}: remove formerly from one of them`);
   const messages = [...Object.values(commands), ...Object.values(events)].map((each) => each.formerly ?? each.type);
   checkAbandoned(name, options.abandoned, messages);
 }
@@ -172,7 +174,7 @@ function checkHandlers({ service: name, commands }: Contract, ofParts: Needs[]):
 function checkAnswers({ service: name, questions = {} }: Contract, ofParts: Needs[]): void {
   const answered = ofParts.flatMap(({ answers = [] }) => answers);
   const foreign = answered.find(({ service, type }) => service !== name || !questions[type]);
-  if (foreign) refuseDeclaration(`${name} answers ${nameOf(foreign)}, which is no question of its contract`);
+  if (foreign) refuseDeclaration(`${name} answers ${nameOf(foreign)}, which is not a question of its contract`);
   const repeated = findRepeated(answered.map(nameOf));
   if (repeated) refuseDeclaration(`${repeated} has two answers`);
   const open = Object.values(questions).find(({ type }) => !answered.some((each) => each.type === type));

@@ -76,9 +76,9 @@ test.each<[string, () => unknown]>([
     'which no aggregate of its service decides',
     () => manifest(service(lamps, [switching, post('/on', lamps.SwitchOn)])),
   ],
-  ['names lampId, which is no field', () => manifest(service(lamps, [lamp, post('/on/{lampId}', lamps.SwitchOn)]))],
-  ['has the owner user, which is no field of a lamp', () => get('/lamps/{id}', lamp, { owner: 'user' })],
-  ['"/lamps/:id" is no path', () => get('/lamps/:id', lamp)],
+  ['names lampId, which is not a field', () => manifest(service(lamps, [lamp, post('/on/{lampId}', lamps.SwitchOn)]))],
+  ['has the owner user, which is not a field of a lamp', () => get('/lamps/{id}', lamp, { owner: 'user' })],
+  ['"/lamps/:id" is not a valid path', () => get('/lamps/:id', lamp)],
   ['"Lamps" cannot name a service', () => contract('Lamps')],
   ['"lit" cannot name a message', () => contract('lamps', { events: { lit: named } })],
   [

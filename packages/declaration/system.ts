@@ -144,7 +144,8 @@ export function assembleSystem(declaration: SystemDeclaration, services: readonl
   const shared = findRepeated(databases);
   if (shared) refuseDeclaration(`two services or ports would share the database ${shared}: rename one`);
   const unknown = declaration.replicated?.find((name) => !names.includes(name));
-  if (unknown) refuseDeclaration(`${declaration.name} lists ${unknown} as replicated, which is none of its services`);
+  if (unknown)
+    refuseDeclaration(`${declaration.name} lists ${unknown} as replicated, which is not one of its services`);
   checkAbandoned(declaration.name, declaration.abandoned, names);
   checkSameTenants(declaration, services);
   const byName = new Map(services.map((each) => [each.name, each]));

@@ -234,11 +234,11 @@ export interface Snapshot {
 }
 
 export const storeErrors = errorCatalogue('event-store', {
-  'stream-conflict': { title: 'The stream moved on since it was loaded', canRetry: true },
-  'level-short': { title: 'Less is there than was to be taken', canRetry: false },
+  'stream-conflict': { title: 'The stream has got new events since it was loaded', canRetry: true },
+  'level-short': { title: 'The level has less than the amount that was to be taken', canRetry: false },
   'already-handled': { title: 'This message has been handled before', canRetry: false },
   'key-used': { title: 'The idempotency key has an answer already', canRetry: false },
-  'event-invalid': { title: 'What was to be stored cannot be', canRetry: false },
+  'event-invalid': { title: 'The data cannot be stored', canRetry: false },
   'store-unavailable': { title: 'The event store does not answer', canRetry: true },
   'store-behind-log': { title: 'The database lacks events that the log has; run tradewind recover', canRetry: true },
   'log-behind-store': { title: 'The log has lost events that the database has; run tradewind recover', canRetry: true },

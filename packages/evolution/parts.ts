@@ -21,7 +21,7 @@ type ViewRecord = PartRecord & { kind: 'view' };
 const LOSSES: Record<PartRecord['kind'], string> = {
   aggregate: 'Its events stay in streams of that name, so every state would begin anew.',
   saga: 'Its streams and its place in the log have that name, so its sagas would be unknown and could start again.',
-  view: 'Its rows and parked records have that name, and a new view has only what the log still has.',
+  view: 'Its rows and parked records have that name, and a new view gets only the events that the log still has.',
   port: 'Its database has that name.',
 };
 
@@ -52,14 +52,14 @@ export function judgeParts(declared: DeclaredService, recorded: ServiceRecord[],
     ...findMovedEvents(before, after).map(({ type, from, to }) =>
       about(from, {
         code: 'event-moved',
-        detail: `The aggregate ${to} evolves by ${type} now, but those that are stored are in the streams of ${from}.`,
+        detail: `The aggregate ${to} evolves by ${type} now, but the stored events of that type are in the streams of ${from}.`,
         cure: `Leave the event and its commands with ${from}.`,
       }),
     ),
     ...findIgnoredEvents(before, declared).map(({ aggregate, event }) =>
       about(storedNameOf(aggregate), {
         code: 'event-ignored',
-        detail: `The aggregate no longer evolves by ${event.type}, so its states would lack those that are stored.`,
+        detail: `The aggregate no longer evolves by ${event.type}, so its states would ignore the stored events of that type.`,
         cure: `For ${event.type}, ${keepEvolving(event)}.`,
       }),
     ),

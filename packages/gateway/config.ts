@@ -94,7 +94,7 @@ export const identityConfig = {
     .url('must be a URL')
     .optional()
     .describe(
-      "URL of a second issuer's keys: the platform's own issuer, for the command line and the console, if customers have tokens of your identity provider",
+      "URL of a second issuer's keys: the platform's own issuer, for the command line and the console, when customers have tokens of your identity provider",
     ),
   OPERATIONS_ISSUER: z.string().default('tradewind-local').describe("`iss` of the second issuer's tokens"),
   OPERATIONS_AUDIENCE: z.string().default('tradewind').describe("`aud` of the second issuer's tokens"),
@@ -116,20 +116,20 @@ export const admissionConfig = {
   TRUSTED_PROXIES: trustedProxies
     .default([])
     .describe(
-      'Addresses of proxies in front of the gateway whose `CLIENT_ADDRESS_HEADER` tells the client, separated by commas: `10.0.0.0/8`, `loopback`, `uniquelocal`. It counts for the rate limit of anonymous callers and for `BALANCING=ip-hash`',
+      'Addresses of proxies in front of the gateway, separated by commas: `10.0.0.0/8`, `loopback`, `uniquelocal`. The gateway believes the client address that they send in `CLIENT_ADDRESS_HEADER`. That address is used for the rate limit of anonymous callers and for `BALANCING=ip-hash`',
     ),
   CLIENT_ADDRESS_HEADER: z
     .string()
     .regex(/^[\w-]+$/, 'must be the name of one header, such as Forwarded')
     .default('X-Forwarded-For')
     .describe(
-      'Header in which the trusted proxies name the client: `X-Forwarded-For`, `Forwarded` (RFC 7239), or one with a single address, such as `X-Real-IP`. The proxies must write it, or a client could',
+      'Header in which the trusted proxies name the client: `X-Forwarded-For`, `Forwarded` (RFC 7239), or one with a single address, such as `X-Real-IP`. The proxies must write this header, or a client could forge it',
     ),
   CONSOLE_ACCESS: z
     .enum(['private', 'open'])
     .default('private')
     .describe(
-      "Who may use [the console](/docs/operate/console.md#who-may-open-it). `private`: on one machine whoever has its secret, in a cluster whoever may forward a port. `open`: everybody who reaches it gets an operator's token",
+      "Who may use [the console](/docs/operate/console.md#who-may-open-it). `private`: on one machine, whoever has its secret; in a cluster, whoever may forward a port. `open`: everybody who reaches it gets an operator's token",
     ),
   KEEP_ALIVE_TIMEOUT_MS: processConfig.KEEP_ALIVE_TIMEOUT_MS,
   PATH_PREFIX: pathPrefix
@@ -143,7 +143,9 @@ export const admissionConfig = {
   IN_FLIGHT: count.default(1_000).describe('Concurrent requests of all callers'),
   WAITING: count
     .default(1_000)
-    .describe("Requests of all callers that wait for a saga's outcome, and as many that wait for `after`"),
+    .describe(
+      "Limit of the requests of all callers that wait for a saga's outcome. Reads that wait for `after` have a separate limit of the same size",
+    ),
   UNFINISHED_BODY_BYTES: count
     .default(DEFAULT_UNFINISHED_BYTES)
     .describe('Memory for request bodies that have not arrived in full'),
@@ -163,7 +165,7 @@ const directoryConfig = {
     .regex(/^[^:/]+:\d+$/, 'must be host:port')
     .optional()
     .describe(
-      '`host:port` of a name with the addresses of [services of other releases](/docs/operate/kubernetes.md#a-release-of-its-own), each of which tells its routes',
+      '`host:port` of a name with the addresses of [services of other releases](/docs/operate/kubernetes.md#a-release-of-its-own). The gateway asks each address for its routes',
     ),
   ROUTES_SERVICE_URL: z
     .string()

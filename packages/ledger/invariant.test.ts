@@ -138,7 +138,10 @@ test.each<[string, () => unknown]>([
   // @ts-expect-error Two contracts have the event.
   ["write 'rooms.Held' or 'spa.Held'", () => invariant('x', { ...counting, from: [rooms, spa], holds })],
   // @ts-expect-error No contract has the event.
-  ['handles Burnt, which is no event', () => invariant('x', { ...counting, on: { Burnt: (n: number) => n }, holds })],
+  [
+    'handles Burnt, which is not an event',
+    () => invariant('x', { ...counting, on: { Burnt: (n: number) => n }, holds }),
+  ],
   // @ts-expect-error The function is missing.
   ['needs a function "holds"', () => invariant('x', counting)],
 ])('a declaration is refused: %s', (message, declare) => {

@@ -1,7 +1,7 @@
 import { errorCatalogue } from './errors.ts';
 
 export const declarationErrors = errorCatalogue('declaration', {
-  'declaration-invalid': { title: 'What was declared cannot work', canRetry: false },
+  'declaration-invalid': { title: 'The declaration cannot work', canRetry: false },
 });
 
 /**

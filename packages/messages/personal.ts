@@ -155,7 +155,7 @@ function toField(owner: string, mark: PersonalOptions, { schema: own, path }: St
   const subject = holder && subjectIn(holder);
   const refuse = (fault: string) =>
     refuseDeclaration(`the personal field ${name} of ${owner} has the subject ${mark.subject}, which ${fault}`);
-  if (!holder || !subject) return refuse('is no field beside it or around it');
+  if (!holder || !subject) return refuse('is not a field of the same object or of an enclosing object');
   if ((subject.def as Definition).personal) refuse('is personal itself: use an id that says nothing about the person');
   if ([undefined, null].some((absent) => subject.safeParse(absent).success)) refuse('must be required');
   return { ...mark, path, subjectDepth: holder.path.length, name };

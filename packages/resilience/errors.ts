@@ -2,7 +2,7 @@ import { CodedError, errorCatalogue } from '@tradewind/messages/errors.ts';
 
 /** The errors of the policies. All but `timed-out` mean that the operation was not begun. */
 export const policyErrors = errorCatalogue('resilience', {
-  'timed-out': { title: 'The call took longer than it may; the outcome is unknown', canRetry: true },
+  'timed-out': { title: 'The call passed its time limit; the outcome is unknown', canRetry: true },
   'breaker-open': { title: 'Calls fail too often at the moment; this one was not made', canRetry: true },
   'bulkhead-full': { title: 'Too many calls are under way; this one was not made', canRetry: true },
   overloaded: { title: 'More calls than can be answered in time; this one was not made', canRetry: true },

@@ -67,6 +67,6 @@ function addBlock(what: string, before: Draft, block: Block): { draft: Draft; st
   )
     refuseDeclaration(`${what} needs a function that adds steps to the saga that it gets, and returns it`);
   if (after.section !== section || after.triggers !== triggers)
-    refuseDeclaration(`${what} can hold only steps: call confirm, startOn and cancelOn outside of it`);
+    refuseDeclaration(`${what} can contain only steps: call confirm, startOn and cancelOn outside of it`);
   return { draft: { ...after, last: undefined }, steps: after.plan[section].slice(plan[section].length).flat() };
 }

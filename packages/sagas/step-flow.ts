@@ -62,7 +62,7 @@ function listOf(what: string, { each, by, atOnce, key }: FlowOptions): StepDefin
     return undefined;
   }
   if (key !== undefined)
-    refuseDeclaration(`${what} has a list, so no key can tell its answers apart: use a child saga`);
+    refuseDeclaration(`${what} has a list, so the option key cannot tell its answers apart: use a child saga`);
   return {
     each: functionOf(what, 'each', each),
     ...(by !== undefined && { by }),

@@ -221,8 +221,10 @@ export function addCompensation(draft: Draft, compensation: CommandStep, retired
 }
 
 function checkCompensation(what: string, { traits = [], key }: CommandStep, { list }: CommandStep): void {
-  if (traits.length > 0) refuseDeclaration(`${what} runs for all that its step has done, and takes no ${traits[0]}`);
-  if (list && key !== undefined) refuseDeclaration(`${what} undoes a list, so no key can tell its answers apart`);
+  if (traits.length > 0)
+    refuseDeclaration(`${what} undoes everything that its step has done, and takes no ${traits[0]}`);
+  if (list && key !== undefined)
+    refuseDeclaration(`${what} undoes a list, so the option key cannot tell its answers apart`);
 }
 
 function withCompensation(draft: Draft, step: StepDefinition, declared: StepDefinition, retired: boolean): Draft {

@@ -30,7 +30,7 @@ export const addressesOf = (service: string) =>
       }
     })
     .describe(
-      `Where ${service} listens: \`http://host:8080\`, \`dns+http://name:8080\` (each address of the name) or \`file:/path\` (a list), separated by commas; \`standby+\` before one: only while no other works`,
+      `Where ${service} listens: \`http://host:8080\`, \`dns+http://name:8080\` (each address of the name) or \`file:/path\` (a list), separated by commas. An address that begins with \`standby+\` is used only while no other works`,
     );
 
 /** Settings of every service. */
@@ -48,7 +48,7 @@ export const processConfig = {
     .string()
     .optional()
     .describe(
-      'File by which several processes of one machine share `PORT`: one serves, the others stand by, and one of them takes the port when the first ends or hangs. The same file for all',
+      'File by which several processes on one machine share `PORT`. Give all of them the same file. One process serves. Another takes the port when that process ends or hangs',
     ),
   ADMIN_PORT: port
     .default(9090)
@@ -77,7 +77,7 @@ export const processConfig = {
     .max(86_400_000, 'must be from 1000 to 86400000 milliseconds')
     .default(KEEP_ALIVE_TIMEOUT_MS)
     .describe(
-      "How long an idle connection to `PORT` stays open, from 1 s to a day. It must be longer than a proxy in front keeps one: 620000 behind Google Cloud's load balancers",
+      "How long an idle connection to `PORT` stays open, from 1 s to a day. It must be longer than the idle timeout of a proxy in front: use 620000 behind Google Cloud's load balancers",
     ),
   DRAIN_MS: milliseconds
     .default(0)
@@ -104,12 +104,14 @@ export const processConfig = {
   CALLERS_EXEMPT: z
     .string()
     .optional()
-    .describe('Host names that need not prove `CALLERS_SECRET`, separated by commas: gateways of older releases'),
+    .describe(
+      'Host names that need not prove `CALLERS_SECRET`, separated by commas. It is meant for gateways of older releases',
+    ),
   TRADEWIND_CANARY: z
     .enum(['true', 'false'])
     .default('false')
     .describe(
-      'Leave what fails here to the other replicas. The operator sets it for [a canary](/docs/operate/canary.md)',
+      'Leave the commands and events that fail in this process to the other replicas. The operator sets it for [a canary](/docs/operate/canary.md)',
     ),
 };
 
@@ -119,13 +121,13 @@ export const peersConfig = {
     .enum(strategyNames)
     .default('round-robin')
     .describe(
-      'How requests are spread over the replicas of another service: in turn, to the one with the fewest in flight, or each client to its own',
+      'How requests are spread over the replicas of another service: in turn, to the replica with the fewest requests in flight, or each client always to the same replica',
     ),
   SERVICE_IN_FLIGHT: z
     .union([z.literal('adaptive'), count], 'must be a whole number, or adaptive')
     .optional()
     .describe(
-      'Concurrent requests to one other service; further ones are refused at once, so that one that hangs leaves room for the others. `adaptive` lets it follow the latency. Default: nine tenths of `IN_FLIGHT` where there is one, else no limit',
+      'Limit of the concurrent requests to one other service. Further requests are refused at once, so that a service that hangs cannot use up all places. With `adaptive`, the limit follows the latency. Default: nine tenths of `IN_FLIGHT` in a process that has that setting, else no limit',
     ),
 };
 
@@ -184,7 +186,7 @@ export const logLayoutConfig = {
     .enum(['stores', 'copies'], 'must be stores or copies')
     .optional()
     .describe(
-      'With `stores`, [an event is written once](/docs/operate/serve.md#events-are-written-once). There is no way back. Default: as the data is; for new data, `stores` under `serve` and `copies` under `start`',
+      'With `stores`, [an event is written once](/docs/operate/serve.md#events-are-written-once). There is no way back. Default: the layout that the data has. For new data it is `stores` under `serve` and `copies` under `start`',
     ),
 };
 

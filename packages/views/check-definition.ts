@@ -46,7 +46,7 @@ function findFaultOfRow({ row, sql }: AnyDefinition): string | undefined {
 
 function findFaultOfBy({ row, by = [] }: AnyDefinition): string | undefined {
   const stray = by.find((field) => !Object.hasOwn(row.shape, field));
-  if (stray !== undefined) return `has ${stray} in "by", which is no field of its row`;
+  if (stray !== undefined) return `has ${stray} in "by", which is not a field of its row`;
   const sealed = personalFieldsOf('a view', row).find(({ name }) => by.includes(name));
   if (sealed) return `cannot have ${sealed.name} in "by": a personal field is sealed, and has no index`;
   const reserved = by.find((field) => RESERVED_FIELDS.includes(field));

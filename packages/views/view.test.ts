@@ -49,7 +49,7 @@ describe('declaring', () => {
       "write 'bookings.Cancelled' or 'billing.Cancelled'",
     );
     // @ts-expect-error No contract has this event.
-    expect(() => view('v', { ...base, on: { Lost: () => undefined } })).toThrow('handles Lost, which is no event');
+    expect(() => view('v', { ...base, on: { Lost: () => undefined } })).toThrow('handles Lost, which is not an event');
     // @ts-expect-error The row has no such field.
     expect(() => view('v', { ...base, by: ['floor'] })).toThrow('has floor in "by"');
     // @ts-expect-error Noted has no room.
@@ -69,7 +69,7 @@ describe('declaring', () => {
     [() => get('/states/{status}', status), 'filters by status: add that field to "by"'],
     [() => get('/floors/{floor}/bookings', status), 'filters by floor'],
     [() => get('/bookings', status, { owner: 'status' }), 'lists by its owner status'],
-    [() => get('/bookings/{id}', status, { owner: 'guest' }), 'no field of the view'],
+    [() => get('/bookings/{id}', status, { owner: 'guest' }), 'not a field of the view'],
   ])('refusal %#', (declare, line) => expect(declare).toThrow(line));
 
   test('events of the same name are told apart by their service', () => {

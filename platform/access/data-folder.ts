@@ -105,9 +105,12 @@ export function readAnnouncement(folder: string): Announcement | undefined {
   } catch (error) {
     // A platform that starts or stops may have removed the file since it was seen.
     if (error instanceof SyntaxError || (error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-    throw new Error(`${file} cannot be read: ${errorReason(error)}; it is for the user who started the platform`, {
-      cause: error,
-    });
+    throw new Error(
+      `${file} cannot be read: ${errorReason(error)}; only the user who started the platform may read it`,
+      {
+        cause: error,
+      },
+    );
   }
 }
 

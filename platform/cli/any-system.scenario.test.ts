@@ -218,7 +218,7 @@ test('a backup under load has what was accepted before it, and replaces data onl
   expect(await backup).toMatchObject({ code: 0, out: expect.stringContaining('has inn as of') });
   expect(await tradewind(`backup ${saved}`)).toMatchObject(refusal('it is not empty'));
   expect(await tradewind(`restore ${saved} --replace`)).toMatchObject(refusal('is running on'));
-  expect(await onRestored(`restore ${project}`)).toMatchObject(refusal('is no finished backup'));
+  expect(await onRestored(`restore ${project}`)).toMatchObject(refusal('is not a finished backup'));
   expect(existsSync(restored)).toBe(false);
 
   mkdirSync(restored);
@@ -253,7 +253,7 @@ test('recover leaves a healthy platform alone, and fills a lost log while it has
   await tradewind('call POST /bookings roomId=4 card=amex');
   await until('events tail', /declined/i);
   expect(await inProject('recover')).toMatchObject({ code: 0, out: expect.stringMatching(/^Nothing to recover/) });
-  expect(await inProject('recover --rewind nobody')).toMatchObject(refusal('those are: desk'));
+  expect(await inProject('recover --rewind nobody')).toMatchObject(refusal('these services do: desk'));
   const [brokers, desk] = [databases.brokers!, databases.desk!].map(
     (url) => new PostgresClient({ url, queryTimeoutMs: 0 }),
   );

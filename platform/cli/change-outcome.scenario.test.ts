@@ -66,7 +66,7 @@ test('an order whose answer is lost ends with 4 and its key, and asked for again
     code: 4,
     out: '',
     err: expect.stringMatching(
-      /may have been done all the same: run the same command with --key \S+ to learn it, and nothing is done twice while the key is kept \(24h by default\)$/,
+      /may have been made anyway: run the same command with --key \S+ to learn the outcome; nothing is done twice while the key is kept \(24h by default\)$/,
     ),
   });
   writeFileSync(announcement(), announced);

@@ -49,13 +49,13 @@ export class ChangeOutcome {
     if (error instanceof UncertainOutcome || !(this.#doubtful || this.#changed)) return error;
     const why = errorMessage(error);
     return new UncertainOutcome(
-      `${why}; ${this.#doubtful ? 'it may have been done all the same' : 'what was asked for before that is done'}: ${this.#advice()}`,
+      `${why}; ${this.#doubtful ? 'the change may have been made anyway' : 'what was asked for before that is done'}: ${this.#advice()}`,
     );
   }
 
   #advice(): string {
     return this.#key === undefined
       ? 'look before you run it again'
-      : `run the same command with --key ${this.#key} to learn it, and nothing is done twice while the key is kept (${DEFAULT_KEYS_KEPT} by default)`;
+      : `run the same command with --key ${this.#key} to learn the outcome; nothing is done twice while the key is kept (${DEFAULT_KEYS_KEPT} by default)`;
   }
 }

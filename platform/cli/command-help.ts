@@ -16,10 +16,10 @@ export interface CommandHelp {
 }
 
 const FAILED_MEANING =
-  'failed, and nothing changed: no platform is running, it refused the request, or the input is invalid; one line says why';
+  'failed, and nothing changed: no platform is running, it refused the request, or the input is invalid; the error message says why';
 
 const UNCERTAIN_MEANING =
-  'outcome unknown: the change may have been made, wholly or in part; one line says how to retry without making it twice';
+  'outcome unknown: the change may have been made, wholly or in part; the error message says how to retry without making it twice';
 
 /**
  * Adds a command with its help and the option `--json`.

@@ -54,7 +54,7 @@ test.each<[string, string[], RegExp]>([
   ['an unknown command', ['tokken'], /'tokken' \(Did you mean token\?\)$/],
   ['an unknown option', ['ledger', 'check', '--wat'], /'--wat' \(Did you mean --wait\?\)$/],
   ['too many words', ['ledger', 'check', 'now'], /too many arguments/],
-  ['a platform to start elsewhere', ['start', '--topology', 'kind'], /no topology but embedded/],
+  ['a platform to start elsewhere', ['start', '--topology', 'kind'], /only the embedded topology/],
   ['a number of orders that is none', ['demo', '--orders', '0'], /whole number from 1 to/],
   ['a time to wait that is none', ['ledger', 'check', '--wait', 'long'], /60s/],
 ])('%s is one line, exit 2', async (_, args, says) => {

@@ -183,7 +183,7 @@ const EXAMPLES = {
   start: 'run the system on this machine',
   status: 'is all well?',
   routes: 'what can be called, with `tradewind call`',
-  'ledger check --wait 60s': 'wait for what is in flight, then check the books',
+  'ledger check --wait 60s': 'wait for work in flight, then check the invariants',
   '--topology kubernetes status': 'of the platform that kubectl reaches',
 };
 
@@ -199,7 +199,7 @@ function createRoot(ownExamples: Record<string, string> = {}): Command {
     .addOption(
       new Option(
         '--topology <name>',
-        "where the platform runs. kind: the cluster of `make up`; kubernetes: kubectl's; environment: from within the cluster; database: by `serve`, on $DATABASE_URL (default: $TOPOLOGY, or on this machine, or without a data folder $DATABASE_URL)",
+        "where the platform runs. kind: the cluster of `make up`; kubernetes: kubectl's current cluster; environment: from within the cluster; database: by `serve`, on $DATABASE_URL (default: $TOPOLOGY; else this machine if it has a data folder; else $DATABASE_URL)",
       ).choices(topologies),
     )
     .option(
@@ -215,9 +215,9 @@ ${examples.map(([line, meaning]) => `  $ tradewind ${line.padEnd(width)}  ${mean
 
 Exit codes:
   0  done
-  2  not done; one line says why
-  4  no certain answer came: it may have been done; one line says how to ask again without doing it twice
-Commands that judge add their own: see their help.`,
+  2  not done; the error message says why
+  4  outcome unknown: the change may have been made; the error message says how to retry without making it twice
+Commands that check something have further exit codes: see their help.`,
     );
 }
 

@@ -15,12 +15,12 @@ test.each<[string[], object]>([
 });
 
 test.each<[string[], string]>([
-  [['FETCH', '/rooms'], 'is no method'],
+  [['FETCH', '/rooms'], 'is not a method'],
   [['GET', 'rooms'], 'begins with a slash'],
   [['GET', '/rooms/{id}'], 'in the place of {id}'],
   [['GET', '/rooms', '{}'], 'has no body'],
-  [['POST', '/rooms', 'id'], 'is no field'],
-  [['POST', '/rooms', 'id:=abc'], 'the value of id is no JSON'],
+  [['POST', '/rooms', 'id'], 'is not a field'],
+  [['POST', '/rooms', 'id:=abc'], 'the value of id is not JSON'],
   [['POST', '/rooms', 'id=1', 'id=2'], 'given twice'],
   [['POST', '/rooms', '{id:', '1}'], 'put it in quotes'],
   [['POST', '/rooms', '@/nowhere/body.json'], 'cannot be read'],

@@ -12,7 +12,7 @@ const METHODS = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE'];
 export function toRequest(verb: string, target: string, data: string[]): ClientRequest {
   const method = verb.toUpperCase();
   if (!METHODS.includes(method))
-    throw new UserError(`${JSON.stringify(verb)} is no method: write ${METHODS.join(', ')}`);
+    throw new UserError(`${JSON.stringify(verb)} is not a method: write ${METHODS.join(', ')}`);
   const path = toPath(target);
   const [first = ''] = data;
   if (/^\s*[{[@]/.test(first)) return { method, path, body: toWholeBody(method, data) };
@@ -29,7 +29,8 @@ function toWholeBody(method: string, [word = '', ...more]: string[]): unknown {
 }
 
 function toPath(target: string): string {
-  if (!target.startsWith('/')) throw new UserError(`${JSON.stringify(target)} is no path: it begins with a slash`);
+  if (!target.startsWith('/'))
+    throw new UserError(`${JSON.stringify(target)} is not a path: a path begins with a slash`);
   const [parameter] = /(?<=^[^?]*)\{\w+\+?\}/.exec(target) ?? [];
   if (parameter) throw new UserError(`put a value in the place of ${parameter}`);
   return target.toWellFormed().replaceAll(/[^!-~]|[#\\]/gu, encodeURIComponent);
@@ -37,7 +38,7 @@ function toPath(target: string): string {
 
 function toField(word: string): [name: string, value: unknown] {
   const [, name, isJson, value = ''] = /^([^=]+?)(:?)=(.*)$/s.exec(word) ?? [];
-  if (name === undefined) throw new UserError(`${JSON.stringify(word)} is no field: write NAME=TEXT or NAME:=JSON`);
+  if (name === undefined) throw new UserError(`${JSON.stringify(word)} is not a field: write NAME=TEXT or NAME:=JSON`);
   return [name, isJson ? parseJson(value, `the value of ${name}`) : value];
 }
 
@@ -59,6 +60,6 @@ function parseJson(text: string, what: string): unknown {
   try {
     return JSON.parse(text);
   } catch (error) {
-    throw new UserError(`${what} is no JSON: ${firstLine(error)}`);
+    throw new UserError(`${what} is not JSON: ${firstLine(error)}`);
   }
 }

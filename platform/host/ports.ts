@@ -11,9 +11,7 @@ const SEARCHED = { first: 11_000, count: 19_000 };
  */
 export async function assertPortAvailable(port: number): Promise<void> {
   if (!(await isFree(port)))
-    throw new Error(
-      `port ${port} cannot be listened on, since another program does or since it is reserved; choose another with PORT= or --port`,
-    );
+    throw new Error(`port ${port} is in use by another program, or is reserved; choose another with PORT= or --port`);
 }
 
 /**

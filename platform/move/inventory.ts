@@ -58,7 +58,7 @@ export function findHomeless({ services }: System, counts: QueueCount[]): QueueC
 export function describeHomeless({ queue, waiting, dead }: QueueCount): string {
   if (!queue.endsWith(STARTS)) return `the queue ${queue} has ${waiting + dead} tasks, but no service declares it`;
   return dead > 0
-    ? `the queue ${queue} has dead letters, and exists only on one database: redrive them first`
+    ? `the queue ${queue} has dead letters, and separate services have no such queue: redrive them first`
     : `saga starts keep arriving in the queue ${queue}: stop starting sagas in your own transactions`;
 }
 

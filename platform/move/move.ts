@@ -34,9 +34,9 @@ export class SwitchUnfinished extends Error {
   override readonly name = 'SwitchUnfinished';
 }
 
-const PAUSE_LOST = 'the connection that held the pause was lost';
+const PAUSE_LOST = 'the connection that kept the services paused was lost';
 const STAYS_OPEN =
-  'a transaction that has started a saga, or one of a service, stays open, and a pause would wait for it';
+  'a transaction of a service, or one that has started a saga, stays open, and a pause would wait for it';
 const MAX_PAUSES = 3;
 const BETWEEN_ROUNDS_MS = 1_000;
 

@@ -21,12 +21,12 @@ const SHARED = {
 
 /** The text that applies to every `…DATABASE_URL`. */
 const CONNECTIONS = `
-Of the variables that PostgreSQL's own programs read, only \`PGUSER\`, \`PGPASSWORD\` and \`PGDATABASE\` count, where the URL leaves them out.
-\`?options=-c%20search_path%3DNAME\` and the like are passed on; what a service relies on, such as \`synchronous_commit\`, is set on each connection
-after that, and wins.
+Of the variables that PostgreSQL's own programs read, only \`PGUSER\`, \`PGPASSWORD\` and \`PGDATABASE\` count, and only if the URL leaves them out.
+\`?options=-c%20search_path%3DNAME\` and the like are passed on. The settings that a service relies on, such as \`synchronous_commit\`, are set on each connection
+afterwards, and override those options.
 
-[\`serve\`](/docs/operate/serve.md#the-database) works behind a pooler in transaction mode. For a service of its own, PgBouncer must run with \`pool_mode = session\`: services set parameters, prepare statements, LISTEN, and hold advisory locks beyond a
-transaction. It needs no \`ignore_startup_parameters\`, unless the URL has \`options\`; those that it ignores have no effect.`;
+[\`serve\`](/docs/operate/serve.md#the-database) works behind a pooler in transaction mode. For a separate service, PgBouncer must run with \`pool_mode = session\`, because services set parameters, prepare statements, LISTEN, and keep advisory locks beyond a
+transaction. PgBouncer needs no \`ignore_startup_parameters\`, unless the URL has \`options\`. Options that it ignores have no effect.`;
 /** The text about OpenTelemetry's variables, which its SDK reads. */
 const TRACES =
   '\nThe variables of OpenTelemetry, such as `OTEL_EXPORTER_OTLP_ENDPOINT`, turn on [traces](/docs/operate/monitoring.md#traces).';
@@ -49,9 +49,9 @@ export function configurationPage(configurations: Record<string, z.ZodObject>): 
     '',
     'Generated from the schemas by `make docs`.',
     '',
-    'Each service is a process, `node services/NAME/main.ts` (Node 24, as in `node_modules/.bin`), that reads environment variables and nothing else. An empty',
-    'one counts as absent. What is wrong is said in one line, which shows no value, and the process ends with code 2; a',
-    'server that refuses the credentials ends it the same way (see `ON_START_REFUSED`), one that does not answer within `START_WITHIN_MS` with code 1.',
+    'Each service is a process, `node services/NAME/main.ts` (Node 24, as in `node_modules/.bin`), that is configured only by environment variables. An empty',
+    'variable counts as absent. If a variable is invalid, the process prints one line, without the value, and ends with code 2. A',
+    'server that refuses the credentials ends it in the same way (see `ON_START_REFUSED`). If a server does not answer within `START_WITHIN_MS`, the process ends with code 1.',
     ...Object.entries(SHARED).flatMap(([title, shape]) => [
       '',
       `## ${title}`,

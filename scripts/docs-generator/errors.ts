@@ -20,8 +20,8 @@ export function errorsPage(problems: Record<string, ProblemKinds>, catalogues: E
     '',
     '## Errors inside',
     '',
-    'What logs and metrics name. The caller in the code decides by *Again* alone; none of these codes reaches a client',
-    'unless it also stands above.',
+    'These codes appear in logs and metrics. *Again* says whether the calling code may try again. A client never gets one of these codes,',
+    'unless it is also listed above.',
     ...catalogues.flatMap((catalogue) => ['', `### ${heading(catalogue.owner)}`, '', ...errorTable(catalogue)]),
     '',
   ].join('\n');

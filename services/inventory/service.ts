@@ -44,7 +44,7 @@ const quantitySettings = settings({
     .enum(['true', 'false'])
     .optional()
     .describe(
-      'Whether the log also gets `tradewind.product.quantity-…`, an event for each line of a reservation, for those who read it by product. Default: only where it had them before',
+      'Whether the log also gets `tradewind.product.quantity-…`, an event for each line of a reservation, for readers that follow one product. Default: only if the log has such events already',
     ),
 });
 

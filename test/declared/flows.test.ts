@@ -294,13 +294,13 @@ const single = saga(box, 'single', { input: seat, id: 'seatId', confirmed: box.D
 
 test.each<[string, () => unknown]>([
   ['cannot wait alongside a list', () => holding.wait('1s', { alongside: true })],
-  ['no key can tell its answers apart', () => buying.step(box.Hold, { ...seats, ...held, key: 'cartId' })],
+  ['the option key cannot tell its answers apart', () => buying.step(box.Hold, { ...seats, ...held, key: 'cartId' })],
   ['needs atOnce from 1 to 100', () => buying.step(box.Hold, { ...seats, ...held, atOnce: 101 })],
   ['for a list and for a single step', () => holding.step(box.Hold, { ...held, name: 'again', data: () => s('a') })],
   ['no child can cancel it: give it tolerated: true', () => holding.confirm().child(single, seats)],
   ['no check can cancel it', () => holding.confirm().cancelIf('late', () => true)],
   ['cannot wait for an async function', () => holding.cancelIf('late', (async () => false) as never)],
-  ['can hold only steps', () => buying.branch('b', { when: () => true, then: (arm) => arm.confirm() })],
+  ['can contain only steps', () => buying.branch('b', { when: () => true, then: (arm) => arm.confirm() })],
   ['adds steps to the saga that it gets', () => buying.branch('b', { when: () => true, then: () => holding })],
   ['needs atMost from 1 to 1000', () => buying.repeat('r', (round) => round, { until: () => true, atMost: Infinity })],
   [

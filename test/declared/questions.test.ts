@@ -22,7 +22,7 @@ describe('declaring', () => {
   test.each<[() => unknown, string]>([
     [() => service(plain, []), 'nobody answers the question shows.Price: add answer(shows.Price, …)'],
     [() => service(plain, [free, answer(plain.Price, { run: () => undefined })]), 'shows.Price has two answers'],
-    [() => service(contract('desk'), [free]), 'desk answers shows.Price, which is no question of its contract'],
+    [() => service(contract('desk'), [free]), 'desk answers shows.Price, which is not a question of its contract'],
     [() => service(plain, [free, ask(plain.Price)]), 'shows asks its own Price'],
     [() => assemble(ticketsService), 'tickets asks shows.Price, which nobody answers'],
     [

@@ -49,6 +49,6 @@ export interface HttpResponse {
 export const httpErrors = errorCatalogue('http', {
   'http-unreachable': { title: 'The service cannot be reached; nothing was sent', canRetry: true },
   'http-interrupted': { title: 'The connection broke before the answer; the outcome is unknown', canRetry: true },
-  'http-aborted': { title: 'Nobody waits for the answer any more; the outcome is unknown', canRetry: false },
+  'http-aborted': { title: 'The caller has stopped waiting for the answer; the outcome is unknown', canRetry: false },
   'http-timeout': { title: 'No answer in time; the outcome is unknown', canRetry: true },
 });

@@ -80,7 +80,7 @@ function requireVersion(tags: string[], version: number): void {
   if (versions.length === 0)
     throw new Problem(
       'precondition-failed',
-      'The tag in If-Match names no version. Send the ETag of this resource, not that of a list or one that a proxy made.',
+      'The tag in If-Match names no version. Send the ETag of this resource, not the ETag of a list or of a proxy.',
     );
   if (!versions.includes(version)) throw changed();
 }

@@ -147,7 +147,7 @@ export const generalProblems: ProblemKinds = {
   'client-gone': {
     status: 499,
     title: 'The client left before the answer',
-    help: 'Only metrics and logs show it: nobody gets this answer.',
+    help: 'No client gets this answer. It appears only in metrics and logs.',
   },
   'deadline-exceeded': {
     status: 504,

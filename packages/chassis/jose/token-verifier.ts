@@ -100,7 +100,7 @@ export function createJoseTokenVerifier({
 function requireAudience(payload: JWTPayload, claim: string, audiences: string[]): void {
   if (isForAudience(payload, claim, audiences)) return;
   if (claim !== 'aud' || 'aud' in payload) throw tokenInvalid('audience');
-  const message = 'The token has no claim `aud`. TOKENS_AUDIENCE_CLAIM can name another claim that holds its audience.';
+  const message = 'The token has no claim `aud`. TOKENS_AUDIENCE_CLAIM can name another claim that has the audience.';
   throw tokenErrors.error('token-invalid', message, { details: { reason: 'audience' } });
 }
 

@@ -28,7 +28,8 @@ export function ask<Question, Answer>(
   return {
     kind: 'question',
     needs({ service }) {
-      if (service === asked.service) refuseDeclaration(`${service} asks its own ${asked.type}: use what answers it`);
+      if (service === asked.service)
+        refuseDeclaration(`${service} asks its own ${asked.type}: use the part that answers this question directly`);
       return { asks: [asked], calls: [{ service: asked.service }] };
     },
     warnings: () => reviewOptions(`the question ${nameOf(asked)}`, others, { timeout: 'plain' }),

@@ -14,7 +14,7 @@ export function sinceOf({ starts }: FirstStart, { events: [event] }: Reading): n
 /** Says what a reaction's position in the log keeps it from doing, although its declaration asks for it. */
 export function findOverruled(name: string, found: FirstStart, declared: Reading): string | undefined {
   const subject = `the reaction ${name}`;
-  const anew = 'With another name it acts on all events, also on those that it has handled';
+  const anew = 'With another name it acts on all events, including the events that it has already handled';
   if (declared.from === 'now') return findOverruledNow(subject, found, declared);
   // Only a reaction with `from: 'now'` has noted a start without what it reads.
   if (found.starts.some(({ reads }) => reads?.from !== 'beginning'))

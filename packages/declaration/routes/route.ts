@@ -105,7 +105,7 @@ export function toTenantedSpec(verb: 'get' | 'post', path: string, options: Rout
 
 export function toRouteSpec(verb: 'get' | 'post', path: string, options: RouteOptions): RouteSpec {
   if (!/^(\/([\w.~-]+|\{[A-Za-z_]\w*\}))+$/.test(path))
-    refuseDeclaration(`${JSON.stringify(path)} is no path of a route: write it like /rooms/{roomId}`);
+    refuseDeclaration(`${JSON.stringify(path)} is not a valid path of a route: write it like /rooms/{roomId}`);
   const { owner, roles = owner === undefined ? ['operator'] : ['customer', 'operator'] } = options;
   const unusable = roles.find((role) => role !== 'customer' && role !== 'operator' && BUILT_IN_ROLES.includes(role));
   if (unusable)
@@ -122,5 +122,5 @@ export function toRouteSpec(verb: 'get' | 'post', path: string, options: RouteOp
  */
 export function checkOwner({ path, owner }: RouteSpec, fields: readonly string[], what: string): void {
   if (owner !== undefined && !fields.includes(owner))
-    refuseDeclaration(`${path} has the owner ${owner}, which is no field of ${what}`);
+    refuseDeclaration(`${path} has the owner ${owner}, which is not a field of ${what}`);
 }

@@ -27,5 +27,5 @@ export function shownSchema(route: Showing, shape: z.ZodRawShape): z.ZodObject |
  */
 export function checkShown({ path, shows = [] }: RouteSpec, fields: readonly string[], what: string): void {
   const stray = shows.find((field) => !fields.includes(field));
-  if (stray !== undefined) refuseDeclaration(`${path} shows ${stray}, which is no field of ${what}`);
+  if (stray !== undefined) refuseDeclaration(`${path} shows ${stray}, which is not a field of ${what}`);
 }

@@ -42,7 +42,7 @@ export class WriteRequest {
     const { shape, def } = schema as z.ZodObject;
     const named = [...params, ...(owner === undefined ? [] : [owner]), ...takes, ...Object.keys(fixed)];
     const missing = named.find((field) => !Object.hasOwn(shape, field));
-    if (missing !== undefined) refuseDeclaration(`POST ${path} names ${missing}, which is no field of what it takes`);
+    if (missing !== undefined) refuseDeclaration(`POST ${path} names ${missing}, which is not a field of its input`);
     const inBody = Object.entries(shape)
       .filter(([field]) => isInBody(route, field))
       .map(([field, each]) => [field, field === idField || field === owner ? z.optional(each) : each] as const);

@@ -22,6 +22,6 @@ export async function checkStoredData(service: string, tenants: Tenants, store: 
   if (first !== undefined && events.some(({ tenant }) => tenant === first))
     throw configErrors.error(
       'config-invalid',
-      `the tenant ${first} has data under its own name in ${service}, so it cannot be the first: take "first" back`,
+      `the tenant ${first} has data under its own name in ${service}, so it cannot be the first: remove the option "first"`,
     );
 }

@@ -26,7 +26,7 @@ export const continuityConfig = {
     .enum(['hold', 'serve'])
     .default('hold')
     .describe(
-      'What the service does while its database lacks events of its log, or the log lacks what it has published, or a replaced database cannot be compared. With `serve` it goes on, and may do things twice',
+      'What the service does while its database and its log disagree, or while a replaced database cannot be compared with the log. With `hold` it refuses work. With `serve` it goes on, and may do things twice',
     ),
 };
 

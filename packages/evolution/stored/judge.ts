@@ -19,7 +19,7 @@ function judgeMovedEvents({ last, current, events, hasRun }: Evidence): Orphan[]
     .filter(({ type, from }) => events.some((each) => ownerOf(each) === from && parseWireType(each.type).type === type))
     .map(({ type, from, to }) => ({
       harms: !hasRun,
-      text: `the aggregate ${to} evolves by ${type}, but would not find those in the streams ${from}-ID: leave the event and its commands with ${from}`,
+      text: `the aggregate ${to} evolves by ${type}, but would not find the events that are stored in the streams ${from}-ID: leave the event and its commands with ${from}`,
     }));
 }
 
@@ -59,6 +59,6 @@ function judgePorts({ declared, last, current, hasRun }: Evidence): Orphan[] {
     .filter(({ name }) => !findPart(after, 'port', name) && !declared.abandoned?.includes(name))
     .map(({ name }) => ({
       harms: heir !== undefined && !hasRun,
-      text: `no port has the database of the port ${name} any more: if it is ${heir ? `${heir.name} now` : 'renamed'}, give that formerly: '${name}'; if nobody needs the data, ${abandonPart(name)}`,
+      text: `the database of the port ${name} is no longer used: if the port is ${heir ? `${heir.name} now` : 'renamed'}, give it formerly: '${name}'; if nobody needs the data, ${abandonPart(name)}`,
     }));
 }

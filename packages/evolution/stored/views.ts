@@ -16,7 +16,7 @@ export function judgeViews({ parts, abandoned }: DeclaredService, stored: Sample
   return [...Map.groupBy(stored, ({ view }) => view)].flatMap(([name, versions]) => {
     const view = parts.filter(isView).find(({ storedAs }) => storedAs === name);
     if (view) return judgeRows(view, versions.find(({ version }) => version === view.version)?.rows ?? []);
-    const text = `no view reads the rows of the view ${name}: if it was renamed, give it formerly: '${name}', or it has only what the log still has; if nobody needs them, ${abandonPart(name)}`;
+    const text = `no view reads the rows of the view ${name}: if it was renamed, give it formerly: '${name}', or the view gets only the events that the log still has; if nobody needs the rows, ${abandonPart(name)}`;
     return abandoned?.includes(name) ? [] : [{ harms: false, text }];
   });
 }

@@ -69,7 +69,7 @@ export class ChangeFeed {
 
   #giveUp(): void {
     const { logger, service, source } = this.#options;
-    logger.warn({ service, source }, 'a service does not tell its changes, so their event streams end');
+    logger.warn({ service, source }, 'a service does not report its changes, so its event streams end');
     for (const follower of this.#followers) follower.end();
   }
 

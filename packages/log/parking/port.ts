@@ -137,6 +137,6 @@ export function waitsBehind(at: number): HandlingFailure {
 
 export const parkingErrors = errorCatalogue('log/parking', {
   'parking-unavailable': { title: 'The parking lot does not answer', canRetry: true },
-  'parking-full': { title: 'So many keys are parked that more would hide something larger', canRetry: true },
+  'parking-full': { title: 'Too many keys are parked, which points to a general failure', canRetry: true },
   'parked-unknown': { title: 'No record is parked under that id', canRetry: false },
 });

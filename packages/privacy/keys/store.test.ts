@@ -136,7 +136,7 @@ test('a restore adds what the store lacks and no key of an erased person, and re
   for (const damaged of [text.replace('of-bo', 'of-b0'), text.slice(0, text.lastIndexOf('{')), '']) {
     const other = newPath();
     writeFileSync(other, damaged);
-    await expect(restoreKeys(present, other)).rejects.toThrow('is no whole backup');
+    await expect(restoreKeys(present, other)).rejects.toThrow('is not a complete backup');
   }
   expect(await present.countErasures()).toBe(1);
 

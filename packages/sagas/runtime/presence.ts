@@ -121,7 +121,7 @@ export class Presence {
         await timers.sleep(READ_INTERVAL_MS, stopping.signal);
         if (stopping.signal.aborted) return;
         await this.#renew().catch((error: unknown) =>
-          logger.info({ err: error }, 'the roster of sagas cannot be renewed'),
+          logger.info({ err: error }, 'this process cannot renew its entry in the list of processes that run sagas'),
         );
       }
     };

@@ -76,7 +76,10 @@ export class SharedPort {
       writeHolder(file, pulsePort);
       logger.info({ port }, 'took the port');
     } catch (error) {
-      logger.warn({ err: error, port }, 'took the port, but cannot say so: if this process hangs, nobody takes over');
+      logger.warn(
+        { err: error, port },
+        'this process took the port, but cannot record that: if it hangs, no other process takes over',
+      );
     }
   }
 
@@ -110,7 +113,7 @@ export class SharedPort {
     this.#silence = nothingHeard;
     if (!killHolder(holder)) return; // If the named holder is gone, an unrelated program has the port.
     this.#heardAt = this.#lookedAt;
-    this.#options.logger.warn({ pid: holder.pid }, 'the process that held the port hung, and was killed');
+    this.#options.logger.warn({ pid: holder.pid }, 'the process that had the port hung, and was killed');
   }
 
   /** Waits until the next observation, or until the holder dies. */

@@ -31,7 +31,7 @@ export function placeLog({ service, url, store, log, layout }: Options): NonNull
       throw startupErrors.error('data-orphaned', `the log is older than the store of ${service}: ${RESTORE_TOGETHER}`);
     if (!found.isHeld && (derivesEvents || !agreesWithLog || !isWanted(layout, found))) return false;
     if (derivesEvents)
-      throw configErrors.error('config-invalid', `${service} cannot have derivedEvents: its store holds its log`);
+      throw configErrors.error('config-invalid', `${service} cannot have derivedEvents: its store is also its log`);
     if (await log.isAheadOfStore(topic))
       throw startupErrors.error('data-orphaned', `${service} lacks events that others have read: ${RESTORE_TOGETHER}`);
     if (holds) return true;

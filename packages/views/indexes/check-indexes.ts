@@ -63,7 +63,7 @@ function findFaultOfTotals(row: z.ZodObject, name: string, totals: TotalsDefinit
 function findFaultOfFields(row: z.ZodObject, fields: readonly string[], place: string, { kinds, takes }: Use) {
   if (!Array.isArray(fields as unknown)) return `needs a list of fields in ${place}`;
   const stray = fields.find((field) => !Object.hasOwn(row.shape, field));
-  if (stray !== undefined) return `has ${stray} in ${place}, which is no field of its row`;
+  if (stray !== undefined) return `has ${stray} in ${place}, which is not a field of its row`;
   const sealed = personalFieldsOf('a view', row).find(({ path }) => fields.includes(String(path[0])));
   if (sealed) return `cannot have ${sealed.path[0]} in ${place}: a personal field is sealed, and has no index`;
   const misfit = columnsOf(row, fields).find(({ kind }) => !kinds.includes(kind));

@@ -50,5 +50,5 @@ function explainMissingPlace(error: unknown): string | undefined {
   const places = findPossiblePlaces(error);
   if (!places) return undefined;
   const perhaps = places.length > 0 ? `; perhaps it comes from ${places.slice(0, MAX_PLACES).join(' or ')}` : '';
-  return `that is no Error, and so has no stack${perhaps}`;
+  return `that is not an Error, and so has no stack${perhaps}`;
 }

@@ -16,13 +16,15 @@ export const oneDatabaseConfig = {
   DATABASE_DIRECT_URL: databaseUrl
     .optional()
     .describe(
-      'The same database without a pooler, or by one in session mode, for `LISTEN` and migrations. Default: `DATABASE_URL`',
+      'The same database without a pooler, or through a pooler in session mode, for `LISTEN` and migrations. Default: `DATABASE_URL`',
     ),
   DATABASE_CONNECTIONS: count
     .min(2, 'must be from 2 to 100')
     .max(100, 'must be from 2 to 100')
     .default(6)
-    .describe('Connections that a process keeps, from 2 to 100, whatever the number of services. One of them listens'),
+    .describe(
+      'Connections that a process keeps, from 2 to 100, whatever the number of services. One connection is for `LISTEN`',
+    ),
   DATABASE_SCHEMA: z
     .string()
     .regex(/^(?!pg_|public$)[a-z][a-z0-9]*(_[a-z0-9]+)*$/, 'must be a name such as my_shop, and not public')

@@ -15,10 +15,10 @@ interface Options {
   json?: true;
 }
 
-const FAILED = 'it was refused or failed, and nothing changed; one line says why';
+const FAILED = 'it was refused or failed, and nothing changed; the error message says why';
 const INTERRUPTED_MEANING = 'Ctrl-C ended it, and nothing changed';
 const NEEDS_KEYS =
-  'A backup has no personal keys. Those of the data folder stay as they are; if it lacks them, run `tradewind personal-data restore-keys`.';
+  'A backup has no personal keys. The keys in the data folder stay as they are. If the folder lacks them, run `tradewind personal-data restore-keys`.';
 
 /** `tradewind backup`: copies the data of an embedded platform into a new folder. */
 export function backup(program: Command, context: CommandContext): void {
@@ -27,7 +27,7 @@ export function backup(program: Command, context: CommandContext): void {
     description:
       'Writes all databases, as they are at one moment, and the key that signs tokens into a new or empty folder. The platform goes on serving, or may be stopped. Personal keys are left out: see `personal-data backup-keys`.',
     examples: ['backup backups/monday', 'backup /mnt/backups/$(date +%F) --data ./mine'],
-    exits: { 0: 'the backup is whole and on the disk', 2: FAILED, [INTERRUPTED]: INTERRUPTED_MEANING },
+    exits: { 0: 'the backup is complete and on the disk', 2: FAILED, [INTERRUPTED]: INTERRUPTED_MEANING },
   }).action((folder: string, { json }: Options, command: Command) =>
     withProgress(folder, command, context, async (options) => {
       const { backUp } = await import('@tradewind/embedded/backup/back-up.ts');
@@ -48,7 +48,7 @@ export function restore(program: Command, context: CommandContext): void {
   addCommand(program, 'restore <folder>', {
     summary: 'make a data folder of a backup',
     description:
-      'Checks every file of a backup, and puts its data into the data folder, on which no platform may run. What was written after the backup is not in it.',
+      'Checks every file of a backup, and puts its data into the data folder. No platform may be running on that folder. Data that was written after the backup is not restored.',
     examples: ['restore backups/monday --data ./restored', 'restore backups/monday --replace'],
     exits: { 0: 'the data folder is ready for `tradewind start`', 2: FAILED, [INTERRUPTED]: INTERRUPTED_MEANING },
   })

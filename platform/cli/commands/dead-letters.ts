@@ -101,9 +101,9 @@ function show(parent: Command, context: CommandContext): void {
 
 function redrive(parent: Command, context: CommandContext): void {
   addCommand(parent, 'redrive', {
-    summary: 'put dead letters back at the end of their queue, attempts counted from zero',
+    summary: 'put dead letters back at the end of their queue, and count their attempts from zero again',
     examples: [`dead-letters redrive ${someQueue(context)} 17 18`, `dead-letters redrive ${someQueue(context)} --all`],
-    exits: { 0: 'put back', 1: 'some of those ids are no dead letters of this queue; the others were put back' },
+    exits: { 0: 'put back', 1: 'some of those ids are not dead letters of this queue; the others were put back' },
   })
     .addArgument(queueName(context))
     .argument('[ids...]', 'ids of the dead letters, as `list` shows them')

@@ -28,7 +28,7 @@ export function deploy(program: Command, context: CommandContext): void {
     summary: 'bring a system to a Kubernetes cluster, or run it on Kafka, RabbitMQ and PostgreSQL in containers',
     description:
       'Generates the files of the system, builds an image for what has changed, and upgrades the Helm release: only the services whose sources have changed get new pods. ' +
-      "--topology kind (default) makes the cluster if it is missing; kubernetes takes kubectl's, and pushes to global.image.registry of your values; " +
+      "--topology kind (default) makes the cluster if it is missing; kubernetes uses kubectl's current cluster, and pushes to global.image.registry of your values; " +
       'compose runs each service as a process of this machine, until Ctrl-C.',
     examples: [
       'deploy',

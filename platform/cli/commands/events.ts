@@ -58,7 +58,7 @@ function tail(parent: Command, context: CommandContext, filters: readonly EventF
   const added = addCommand(parent, 'tail', {
     summary: 'print the last events of the log, and with --follow new ones as they arrive',
     description:
-      'Prints the last events of the log, a line each (with --json, a CloudEvents object a line), in the order in which the log took them.',
+      'Prints the last events of the log, one on each line, in the order of the log. With --json, each line is a CloudEvents object.',
     examples: [
       'events tail -n 50',
       `events tail --follow --topic ${publishers[0] ?? 'SERVICE'}`,
@@ -78,7 +78,7 @@ function tail(parent: Command, context: CommandContext, filters: readonly EventF
     .option('--type <text>', 'show only events whose type contains this text')
     .option(
       '--by <who>',
-      'show only events that this caller caused, such as operator:olga, or any of a kind: operator, customer, system',
+      'show only events that this caller caused, such as operator:olga, or that any caller of this kind caused: operator, customer, system',
       parseCaller,
     )
     .addOption(

@@ -46,6 +46,5 @@ export async function loadOwnProject(given: string | undefined): Promise<Project
 }
 
 export function warnOfOutdated({ outdated }: Generated, { err }: CommandContext): void {
-  for (const file of outdated)
-    err(`${file} has your edits, so it does not follow what has changed: remove it to have it written anew`);
+  for (const file of outdated) err(`${file} has your edits, so it was not updated: remove it to have it written anew`);
 }

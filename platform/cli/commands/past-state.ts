@@ -21,7 +21,7 @@ export function pastState(parent: Command, context: CommandContext): void {
     ],
     exits: { 0: 'printed' },
   })
-    .option('--at <version or time>', 'a number of events, or a time with its zone; left out, now')
+    .option('--at <version or time>', 'a number of events, or a time with its zone; default: now')
     .action((given: string, id: string, { at, json }: { at?: string; json?: true }, command: Command) =>
       withApi(command, context, async (api) => {
         const name = chooseAggregate(given, partsIn(await fetchRoutes(api)).aggregates);

@@ -21,7 +21,7 @@ export function rehearse(program: Command, context: CommandContext): void {
       'It only reads the event stores, calls nobody, and shows no personal field. ' +
       'The new code is the system that the file declares, or else ./system.ts (.mts, .js, .mjs).',
     examples: ['rehearse --against v1.4.0', '--topology database rehearse --against ../deployed'],
-    exits: { 0: 'nothing differs, or only what is noted as meant', 1: 'something differs' },
+    exits: { 0: 'nothing differs, or the report has only notes', 1: 'something differs' },
   })
     .requiredOption('--against <ref>', 'the deployed code: a git ref, or a folder')
     .addOption(

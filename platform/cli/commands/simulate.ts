@@ -48,7 +48,7 @@ export function simulate(program: Command, context: CommandContext): void {
     ],
     exits: {
       0: 'no seed has a breach',
-      1: 'a seed has a breach, something never happens, or some code cannot be replayed',
+      1: 'a seed has a breach, a `sometimes` of the workload is never true, or some code cannot be replayed',
     },
   })
     .addOption(number('--seeds <n>', 'how many seeds to play', 1).default(100))

@@ -30,7 +30,9 @@ export function start(program: Command, context: CommandContext): void {
       const { port, data, topology = 'embedded', json, watch } = command.optsWithGlobals<Options>();
       if (topology === 'database') throw new UserError('start has a database of its own; `serve` runs on DATABASE_URL');
       if (topology !== 'embedded')
-        throw new UserError(`start knows no topology but embedded; \`demo --topology ${topology}\` plays orders there`);
+        throw new UserError(
+          `start runs only the embedded topology; \`demo --topology ${topology}\` plays orders there`,
+        );
       const unused = listUnused(context.env);
       if (unused.length > 0)
         context.err(

@@ -21,7 +21,7 @@ interface Options {
 export function token(program: Command, context: CommandContext): void {
   addCommand(program, 'token', {
     summary: 'print a bearer token',
-    description: "Prints a token signed by the platform's own issuer, alone on its line.",
+    description: "Prints a token signed by the platform's own issuer, and nothing else.",
     examples: [
       'token --customer c-17',
       'token --customer olga --roles organiser --tenant acme',

@@ -17,11 +17,11 @@ test.each([
   ],
   [
     'Error response from daemon: driver failed programming external connectivity on endpoint x: Bind for 127.0.0.1:29092 failed: port is already allocated',
-    /^port 29092 cannot be listened on.*KAFKA_PORT=/,
+    /^port 29092 is in use by another program.*KAFKA_PORT=/,
   ],
   [
     'Error response from daemon: failed to set up container networking: listen tcp4 127.0.0.1:25432: bind: address already in use',
-    /^port 25432 cannot/,
+    /^port 25432 is in use/,
   ],
   [' Container t-kafka-1  Waiting\ncontainer t-kafka-1 exited (1)\n', /^docker: container t-kafka-1 exited \(1\)$/],
   ['', /^docker: it failed$/],

@@ -162,5 +162,5 @@ export function summarizeDockerError(said: string): string {
 }
 
 export function portInUseMessage(port: number, variable?: string): string {
-  return `port ${port} cannot be listened on, since another program does; choose another with ${variable ?? Object.values(portVariables).join('=, ')}=`;
+  return `port ${port} is in use by another program; choose another with ${variable ?? Object.values(portVariables).join('=, ')}=`;
 }

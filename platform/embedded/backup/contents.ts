@@ -48,7 +48,7 @@ export function readContents(backup: string): Contents {
   try {
     given = JSON.parse(readFileSync(file, 'utf8'));
   } catch (cause) {
-    throw new Error(`${backup} is no finished backup: ${CONTENTS_FILE} cannot be read: ${errorReason(cause)}`, {
+    throw new Error(`${backup} is not a finished backup: ${CONTENTS_FILE} cannot be read: ${errorReason(cause)}`, {
       cause,
     });
   }

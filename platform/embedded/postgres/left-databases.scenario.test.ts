@@ -22,7 +22,7 @@ async function run(release: DepotRelease, toolId = 'drill'): Promise<[number, ..
     headers: { authorization, 'idempotency-key': crypto.randomUUID(), 'content-type': 'application/json' },
     body: JSON.stringify({ toolId, rentalId: 'r1' }),
   }).finally(() => platform.stop());
-  return [status, ...said.filter((line) => line.startsWith('Nothing has'))];
+  return [status, ...said.filter((line) => line.includes('is no longer used'))];
 }
 
 test('a renamed service or port is refused until its data is given up, and the way back only warns', async () => {
@@ -33,9 +33,9 @@ test('a renamed service or port is refused until its data is given up, and the w
     .then(({ till }) => sql(till, 'create table coins as select 1 as cents'))
     .finally(() => host.close());
 
-  await expect(run({ port: 'cash' })).rejects.toThrow(/^cash would begin with an empty database.* formerly: 'till'/);
+  await expect(run({ port: 'cash' })).rejects.toThrow(/^cash would start with an empty database.* formerly: 'till'/);
   for (let time = 0; time < 2; time += 1)
-    await expect(run({ service: 'yard' })).rejects.toThrow(/^yard would begin .* keep contract\('depot', …\)/);
+    await expect(run({ service: 'yard' })).rejects.toThrow(/^yard would start .* keep contract\('depot', …\)/);
   expect(await run({ service: 'yard', abandonedServices: ['depot'] })).toEqual([200]);
-  expect(await run({})).toEqual([409, expect.stringContaining('the database of yard')]);
+  expect(await run({})).toEqual([409, expect.stringContaining('The database of yard')]);
 });

@@ -59,15 +59,15 @@ export async function judgeLeftDatabases(
     const name = database.replaceAll('_', '-');
     const cure =
       kept === 'tables'
-        ? `a renamed port needs formerly: '${name}', and a service must keep its name; if nobody needs the data, ${abandonPart(name)}`
-        : `a service cannot be renamed, so keep contract('${name}', …); if nobody needs the data, ${abandonService(name)}`;
+        ? `If so, a port needs formerly: '${name}', and a service must keep its name. If nobody needs the data, ${abandonPart(name)}`
+        : `If so, keep contract('${name}', …), since a service must keep its name. If nobody needs the data, ${abandonService(name)}`;
     // A view is built again from the log, so a service that had only views loses nothing that the log still has.
     if (added !== undefined && kept !== 'views')
       throw startupErrors.error(
         'data-orphaned',
-        `${added} would begin with an empty database, and nothing has that of ${name} any more: ${cure}`,
+        `${added} would start with an empty database, while the database of ${name} is no longer used. Was it renamed? ${cure}`,
       );
-    warnings.push(`Nothing has the database of ${name} any more: ${cure}`);
+    warnings.push(`The database of ${name} is no longer used. Was it renamed? ${cure}`);
   }
   return warnings;
 }

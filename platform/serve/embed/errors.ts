@@ -5,7 +5,7 @@ export const embedErrors = errorCatalogue('embedding', {
   'route-missing': { title: 'No declared route serves this call', canRetry: false },
   'caller-invalid': { title: 'The caller is neither a customer nor an operator with an id', canRetry: false },
   'transaction-invalid': { title: "The transaction is not open, or is not on the system's database", canRetry: false },
-  'start-repeated': { title: 'The key of a start in a transaction has started its saga already', canRetry: false },
+  'start-repeated': { title: 'This idempotency key has started its saga already', canRetry: false },
   'start-pending': { title: 'The saga of a transaction has not started yet', canRetry: true },
 });
 

@@ -36,7 +36,7 @@ export function formatBreach({ title, lines, finding, replay }: BreachStory, shr
     `${title}:`,
     ...(body.length > MAX_LINES ? body.toSpliced(MAX_LINES / 2, body.length - MAX_LINES, cut) : body),
     ...(shrunk.leftOut.length > 0
-      ? [`Left out, as they have no part in it: ${shorten(shrunk.leftOut.join(', '), 100)}`]
+      ? [`Left out, as they have no part in the breach: ${shorten(shrunk.leftOut.join(', '), 100)}`]
       : []),
     `Wrong:  ${finding}`,
     `Replay: ${replay}`,

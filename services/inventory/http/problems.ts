@@ -11,7 +11,7 @@ export const problems: ProblemKinds = {
   },
   'write-off-too-large': {
     status: 409,
-    title: 'Fewer units are available than this write-off has',
+    title: 'The write-off is larger than the available stock',
     help: '`detail` says how many units are available. To write off reserved units, cancel their orders first.',
   },
   ...switchProblems,

@@ -21,7 +21,7 @@ export const problems: ProblemKinds = {
   },
   'rebuild-waits': {
     status: 409,
-    title: 'A candidate waits to be accepted or discarded',
+    title: 'A rebuilt generation waits to be accepted or discarded',
     help: 'POST /history/rebuild continues it; DELETE /history/rebuild discards it.',
   },
   'nothing-retired': {

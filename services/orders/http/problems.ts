@@ -23,7 +23,7 @@ export const problems: ProblemKinds = {
   },
   'customer-missing': {
     status: 422,
-    title: 'The order does not say whose it is',
+    title: 'The order names no customer',
     help: 'An operator names the customer in `customerId`; a customer need not.',
   },
   'lines-out-of-range': {
@@ -33,7 +33,7 @@ export const problems: ProblemKinds = {
   },
   'product-repeated': {
     status: 422,
-    title: 'A product stands on more than one line',
+    title: 'A product is on more than one line',
     help: 'Add up the quantities of each product on one line.',
   },
   'order-product-unknown': {

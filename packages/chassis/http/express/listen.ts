@@ -58,7 +58,7 @@ export interface ListeningServer extends Stoppable {
 
 export const listenErrors = errorCatalogue('listen', {
   'port-in-use': { title: 'Another program listens on this port', canRetry: false },
-  'port-refused': { title: 'The process must not listen on this port or address', canRetry: false },
+  'port-refused': { title: 'The process is not allowed to listen on this port or address', canRetry: false },
 });
 
 /** The idle timeout of connections. It exceeds the 60 s that many proxies use, so that the proxy closes first. */

@@ -16,7 +16,7 @@ export function respondToClientError({ code = '' }: NodeJS.ErrnoException, socke
 
 /** Refuses a CONNECT request, which asks for a tunnel to another host. */
 export function refuseTunnel(_: IncomingMessage, socket: Duplex): void {
-  refuseConnection(socket, new Problem('method-not-allowed', 'This server is no proxy for other hosts.'));
+  refuseConnection(socket, new Problem('method-not-allowed', 'This server is not a proxy for other hosts.'));
 }
 
 function refuseConnection(socket: Duplex, problem: Problem): void {

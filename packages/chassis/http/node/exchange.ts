@@ -81,7 +81,10 @@ function refuse(bodies: BodyRules, line: RequestLine, why: 'too-large' | 'droppe
   const problem =
     why === 'too-large'
       ? bodyTooLarge(bodies.limitOf(line))
-      : new Problem('overloaded', 'Too many bodies are unfinished, and this one was the oldest of its sender.');
+      : new Problem(
+          'overloaded',
+          'Too many request bodies are unfinished. This request was the oldest unfinished one from your address.',
+        );
   bodies.onRefused?.(line, problem);
   return mapErrorToProblem(problem).response;
 }

@@ -45,7 +45,7 @@ export class HttpExchange implements Dispatcher.DispatchHandler {
 
   /** Handles the abort of the request's signal. */
   handleEvent(): void {
-    this.#abandon(httpErrors.error('http-aborted', `nobody waits for ${this.#request.service} any more`));
+    this.#abandon(httpErrors.error('http-aborted', `the caller has stopped waiting for ${this.#request.service}`));
   }
 
   /** Marks the request as sent: from here on, the server may have received something. */

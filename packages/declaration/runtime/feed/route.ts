@@ -18,7 +18,7 @@ export const feedProblems: ProblemKinds = {
   ...cursorProblems,
   'cursor-gone': {
     status: 410,
-    title: 'The log does not have the place of this cursor',
+    title: 'The log does not have the position of this cursor',
     help: 'Going on would skip events. Start again without a cursor.',
   },
 };

@@ -84,7 +84,7 @@ export async function restoreKeys(
 }
 
 async function readLines(file: string, take: (line: Line) => Promise<void> | undefined): Promise<void> {
-  const damaged = new Error(`nothing was restored: ${file} is no whole backup of personal keys`);
+  const damaged = new Error(`nothing was restored: ${file} is not a complete backup of personal keys`);
   const handle = await open(file);
   try {
     const hash = createHash('sha256');

@@ -91,5 +91,5 @@ test('no records, a damaged record and a file that declares nothing are one line
   expect(await contracts('check', release(ROOM, 'rooms'))).toMatchObject(refusal('export default system(…)'));
   mkdirSync(records);
   writeFileSync(path.join(records, 'rooms.json'), '<<<<<<< HEAD');
-  expect(await contracts('check', release(ROOM))).toMatchObject(refusal('rooms.json is no record of contracts'));
+  expect(await contracts('check', release(ROOM))).toMatchObject(refusal('rooms.json is not a record of contracts'));
 });

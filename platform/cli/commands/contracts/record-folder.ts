@@ -60,7 +60,7 @@ function readRecords(folder: string): ServiceRecord[] {
 
 function readRecord(file: string): ServiceRecord {
   const refuse = (fault: string): never => {
-    throw new UserError(`${file} is no record of contracts that this version of Tradewind reads: ${fault}`);
+    throw new UserError(`${file} is not a record of contracts that this version of Tradewind reads: ${fault}`);
   };
   let json: Json;
   try {

@@ -32,7 +32,7 @@ interface Choice {
 /** `tradewind ledger acknowledge`: marks breaches as settled, so that they fail no check unless they change. */
 export function acknowledge(parent: Command, context: CommandContext): void {
   addCommand(parent, 'acknowledge [invariant] [subjects...]', {
-    summary: 'say that breaches are settled, so that checks count them and no longer fail',
+    summary: 'mark breaches as settled, so that checks no longer fail because of them',
     description:
       'Checks the ledger in full, and acknowledges the breaches that you name as they are now. A breach that is new or has changed fails a check again. ' +
       'A subject is the stream, key or id that a report prints before a breach.',

@@ -54,12 +54,12 @@ export function check(parent: Command, context: CommandContext): void {
     )
     .option(
       '--acknowledged <file...>',
-      'files with the ids of sagas or aggregates that clients were told were accepted, one on each line; each must exist',
+      'files with ids of sagas or aggregates, one on each line, whose requests were accepted; the check fails if one does not exist',
     )
     .option('--allow-in-flight', 'end with 0 instead of 3: for a scheduled check of a platform that is never idle')
     .option(
       '--state <file>',
-      'go on from the check that left this file, and read only what is new; old data that was changed in place is not seen',
+      'continue from the check that wrote this file, and read only new data; old data that was changed in place is not seen',
     )
     .addOption(
       new Option('--full-every <duration>', 'with --state: read everything again once the last full check is this old')

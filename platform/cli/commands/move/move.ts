@@ -6,19 +6,19 @@ import type { MoveRequest } from './request.ts';
 
 const DEFAULT_MAX_PAUSE_MS = 7_000;
 
-/** `tradewind move`: takes a system from the one database of `serve` to a database a service, Kafka and RabbitMQ. */
+/** `tradewind move`: takes a system from the one database of `serve` to separate services with Kafka and RabbitMQ. */
 export function move(program: Command, context: CommandContext): void {
   addCommand(program, 'move [file]', {
-    summary: 'move a system from the one database of `serve` to a database a service, Kafka and RabbitMQ',
+    summary: 'move a system from the one database of `serve` to separate services with Kafka and RabbitMQ',
     description:
       'Copies all data from DATABASE_URL while `serve` goes on, pauses the writes for the last changes, and lets the new services begin. ' +
-      'The old database only gets a mark, which keeps `serve` stopped. ' +
+      'The only change to the old database is a mark that says it has moved, which keeps `serve` stopped. ' +
       '--to compose starts the servers and the services, and serves until Ctrl-C. ' +
       '--to environment takes the variables of the Job `recover`, and switches once you have started the services.',
     examples: ['move --to compose --dry-run', 'move --to compose', 'move --to environment', 'move --to compose --back'],
     exits: {
-      0: 'the system has moved, or has gone back; or a dry run or --copy-only has found nothing in the way',
-      2: 'it was refused or failed, and the system stays where it was; one line says why',
+      0: 'the system has moved, or has gone back; or a dry run or --copy-only has found no obstacle',
+      2: 'it was refused or failed, and the system stays where it was; the error message says why',
       [UNCERTAIN]: 'it failed during the switch, and the system may be down; run it again, and it goes on',
       [INTERRUPTED]: 'Ctrl-C ended it before the switch; run it again, and it goes on',
     },

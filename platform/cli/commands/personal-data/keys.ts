@@ -20,9 +20,9 @@ const loadBackup = () => import('@tradewind/privacy/keys/system/backup.ts');
 export function backupKeys(parent: Command, context: CommandContext): void {
   addCommand(parent, 'backup-keys <file>', {
     summary: 'save the personal keys, which no backup of the data has',
-    description: `Writes all keys and erasures into a new file. It opens all personal data, so keep it apart from the data. ${WHICH_STORE}`,
+    description: `Writes all keys and erasures into a new file. The file can decrypt all personal data, so keep it apart from the backups of the data. ${WHICH_STORE}`,
     examples: ['personal-data backup-keys keys-monday.jsonl'],
-    exits: { 0: 'the file is whole and on the disk' },
+    exits: { 0: 'the file is complete and on the disk' },
   }).action(async (given: string, { json }: { json?: true }, command: Command) => {
     const file = path.resolve(given);
     if (existsSync(file)) throw new UserError(`${file} exists already; name a new file`);
@@ -36,7 +36,7 @@ export function backupKeys(parent: Command, context: CommandContext): void {
 export function restoreKeys(parent: Command, context: CommandContext): void {
   addCommand(parent, 'restore-keys <file>', {
     summary: 'add the keys of a backup that the store lacks',
-    description: `Checks the file, then adds its keys and erasures. No live key is removed, and none of an erased person is added. ${WHICH_STORE}`,
+    description: `Checks the file, then adds its keys and erasures. No live key is removed, and no key of an erased person is added. ${WHICH_STORE}`,
     examples: ['personal-data restore-keys keys-monday.jsonl --data ./restored'],
     exits: { 0: 'the store has the keys of the backup' },
   }).action(async (given: string, { json }: { json?: true }, command: Command) => {
@@ -98,7 +98,7 @@ function findLocalKeys(command: Command, { env }: CommandContext, purpose: 'read
   if (!['embedded', 'compose'].includes(topology))
     throw new UserError(`for a cluster, set ${KEYS_VARIABLE} to its key store; docs/build/personal-data.md says how`);
   const folder = dataFolder(data, env);
-  if (systemOf(folder) === undefined) throw new UserError(`${folder} is no data folder; name one with --data`);
+  if (systemOf(folder) === undefined) throw new UserError(`${folder} is not a data folder; name one with --data`);
   if (purpose === 'read' && !existsSync(path.join(folder, KEYS_FOLDER)))
     throw new UserError(`${folder} has no personal keys`);
   return localKeysUrl(folder);

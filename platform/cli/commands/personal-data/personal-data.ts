@@ -24,7 +24,7 @@ export function personalData(program: Command, context: CommandContext): void {
 
 function exportPerson(parent: Command, context: CommandContext): void {
   addCommand(parent, 'export <id>', {
-    summary: 'print all that is held about a person, as JSON',
+    summary: 'print all data that is stored about a person, as JSON',
     description:
       "Prints each event and each row of a view in which some field has the person's id, with the sealed values opened. It reads all events and rows, so its time grows with the data.",
     examples: ['personal-data export c-17 >c-17.json'],
@@ -56,7 +56,7 @@ function erasePerson(parent: Command, context: CommandContext): void {
     examples: ['personal-data erase c-17 --dry-run', 'personal-data erase c-17 --confirm c-17'],
     exits: {
       0: 'all marked fields of the person are erased; with --dry-run, they would be',
-      1: 'some personal data is in clear, and stays; the report says where',
+      1: 'some personal data is not encrypted, and stays; the report says where',
     },
     changes: true,
   })

@@ -26,9 +26,9 @@ export function discard(parent: Command, context: CommandContext, projections: P
 
 export function dropOld(parent: Command, context: CommandContext, projections: Projections): void {
   addCommand(parent, 'drop-old', {
-    summary: 'drop the generation that was read before the last switch',
+    summary: 'drop the generation that was live before the last switch',
     description:
-      'Drops the generation that was read before the last switch: its disk space is free, and there is no way back to it. The next switch does so too. Of a view, it also drops the versions that no longer run.',
+      'Drops the generation that was live before the last switch. That frees its disk space, and you cannot go back to it. The next switch would drop it too. For a view, it also drops the versions that no longer run.',
     examples: [`projections drop-old ${projections.example}`],
     changes: true,
     exits: { 0: 'the earlier generation is gone, or there was none' },

@@ -22,7 +22,7 @@ export function list(parent: Command, context: CommandContext, projections: Proj
   addCommand(parent, 'list', {
     summary: 'list views with how far each is behind the log, its generations and its last rebuild',
     description:
-      'Lists views and other read models with how far each is behind the log, its generations (the one that is read, a new one, the one that was read before) and its last rebuild.',
+      'Lists views and other read models with how far each is behind the log, its generations (live, new and previous) and its last rebuild.',
     examples: ['projections list', "projections list --json | jq '.[].behind'"],
     exits: { 0: 'listed' },
   }).action(({ json }: { json?: true }, command: Command) => {

@@ -27,8 +27,8 @@ const exits: CommandHelp['exits'] = {
 };
 
 export function rebuild(parent: Command, context: CommandContext, projections: Projections): void {
-  const description = `Folds the log into a new generation, beside the one that is read meanwhile, compares the two, and switches over if they are equal.
-The one that was read is kept. An interrupted rebuild continues where it stopped.`;
+  const description = `Folds the log into a new generation, while readers go on using the live one. It then compares the two, and switches over if they are equal.
+The previous generation is kept. An interrupted rebuild continues where it stopped.`;
   addRebuildCommand(parent, projections, 'rebuild', {
     summary: 'fold the log into a new generation, compare it with the one in use, and switch over',
     description,
@@ -50,7 +50,7 @@ The one that was read is kept. An interrupted rebuild continues where it stopped
 /** Adds `projections switch`. It refuses if no new generation exists, since its request would then start a rebuild. */
 export function switchTo(parent: Command, context: CommandContext, projections: Projections): void {
   addRebuildCommand(parent, projections, 'switch', {
-    summary: 'switch to a new generation that was held back because it differs or its rebuild failed',
+    summary: 'switch to a new generation that is not live yet, because it differs or its rebuild failed',
     description:
       'Catches the new generation up with the log, compares it with the live one again, and switches to it. If the two differ, it switches only with --accept-differences.',
     examples: [`projections switch ${projections.example} --accept-differences`],
@@ -69,7 +69,7 @@ export function switchTo(parent: Command, context: CommandContext, projections: 
 
 export function rollback(parent: Command, context: CommandContext, projections: Projections): void {
   addRebuildCommand(parent, projections, 'rollback', {
-    summary: 'go back to the generation that was read before the last switch',
+    summary: 'go back to the generation that was live before the last switch',
     description:
       'Catches the previous generation up with the log, and switches back to it. The two differ unless the last rebuild changed nothing: review the differences, then accept them.',
     examples: [

@@ -49,7 +49,7 @@ async function excludeOthers(
     err(`An earlier \`tradewind recover\` seems to have died. This one takes over in ${seconds} s.`);
   const taken = await takeLease(cluster, 'recover', { signal, onWait }).catch((error: unknown) => {
     if (!String(error).includes('(Forbidden)')) throw error;
-    err('You may not write Leases, so see to it yourself that no other `tradewind recover` runs.');
+    err('You have no right to write Leases, so make sure yourself that no other `tradewind recover` runs.');
     return undefined;
   });
   if (taken && 'holder' in taken)

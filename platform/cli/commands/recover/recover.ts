@@ -44,7 +44,7 @@ export function recover(program: Command, context: CommandContext): void {
     exits: {
       0: 'there was nothing to recover, or all is recovered',
       1: 'nothing more can be recovered, but something is newly lost or needs a person',
-      2: 'it was refused or failed, and nothing changed; one line says why',
+      2: 'it was refused or failed, and nothing changed; the error message says why',
       [NOT_DONE]:
         'there is something to recover, and nothing changed: a dry run, or the services must be stopped first',
       4: 'it failed midway; run it again, and it goes on',
@@ -75,7 +75,7 @@ function requireServices({ services }: System, names: string[] = []): void {
   const stray = names.find((name) => !readers.includes(name));
   if (stray !== undefined)
     throw new UserError(
-      `--rewind: ${stray} is no service that reads the log; those are: ${readers.join(', ') || 'none'}`,
+      `--rewind: ${stray} is not a service that reads the log; these services do: ${readers.join(', ') || 'none'}`,
     );
 }
 
@@ -120,6 +120,6 @@ async function recoverAt(
 function explain(error: unknown, hasBegun: boolean): unknown {
   if (error instanceof ServicesRun) return new UncertainOutcome(error.message, NOT_DONE);
   return hasBegun
-    ? new UncertainOutcome(`the recovery is not whole: ${firstLine(error)}; run it again, and it goes on`)
+    ? new UncertainOutcome(`the recovery is not finished: ${firstLine(error)}; run it again, and it goes on`)
     : error;
 }

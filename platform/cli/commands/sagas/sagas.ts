@@ -75,14 +75,14 @@ function list(parent: Command, context: CommandContext, own: OwnSagas | undefine
   addFilterOptions(command)
     .addOption(sagaOption(context))
     .addOption(
-      new Option('--state <state>', 'state of the sagas to list; left out, the open ones').choices([
+      new Option('--state <state>', 'state of the sagas to list; default: all open sagas').choices([
         'open',
         'all',
         ...sagaStates,
       ]),
     )
     .addOption(
-      new Option('--limit <n>', `maximum number of sagas of each kind; left out, ${DEFAULT_LIMIT}`).argParser(
+      new Option('--limit <n>', `maximum number of sagas of each kind; default: ${DEFAULT_LIMIT}`).argParser(
         wholeNumberParser(0, 10_000),
       ),
     )
