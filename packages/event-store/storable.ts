@@ -70,7 +70,7 @@ function stringify(value: unknown, what: string): string {
   try {
     return JSON.stringify(value ?? null);
   } catch (cause) {
-    throw storeErrors.error('event-invalid', `${what} is no JSON`, { cause });
+    throw storeErrors.error('event-invalid', `${what} is not JSON`, { cause });
   }
 }
 

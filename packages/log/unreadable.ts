@@ -44,5 +44,5 @@ export function isUnreadable({ envelope }: Pick<LogRecord, 'envelope'>): boolean
  */
 export function refuseUnreadable({ envelope }: LogRecord): never {
   const { reason } = envelope.data as { reason: string };
-  throw logErrors.error('record-unreadable', `${envelope.id} is no message: ${reason}`);
+  throw logErrors.error('record-unreadable', `${envelope.id} is not a message: ${reason}`);
 }

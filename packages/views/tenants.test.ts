@@ -59,5 +59,5 @@ test('an event whose key or tenant imitates another scope is not folded', () => 
   const stepOf = (bookingId: string, more = {}) =>
     status.fold.stepOf(bed.write('s', bookings.Cancelled, { bookingId }, more).envelope);
   expect(() => stepOf(scopedKey('acme', 'a'))).toThrow('without NUL');
-  expect(() => stepOf('a', { tenant: 'acme\0x' })).toThrow('the tenant of the event is no id');
+  expect(() => stepOf('a', { tenant: 'acme\0x' })).toThrow('the tenant of the event is not a valid id');
 });

@@ -112,7 +112,7 @@ test('a file that names no columns is told by the line that was taken for their 
   );
   await expect(read('')).rejects.toThrow(/is empty/);
   await expect(read(Buffer.from('PK\u0003\u0004\0\0'))).rejects.toThrow(
-    /this is an archive, but no whole .xlsx workbook; unpack it, or save it as CSV/,
+    /this is an archive, but not a complete .xlsx workbook; unpack it, or save it as CSV/,
   );
 });
 

@@ -29,7 +29,7 @@ export function toStreamId(tenant: string | undefined, id: unknown): string | un
  */
 export function readStreamId(data: unknown, field: string, tenant?: string): string {
   const id = toStreamId(tenant, (data as Record<string, unknown>)[field]);
-  if (id === undefined) throw new Refusal('id-invalid', `${field} is no id. ${ID_RULE}`);
+  if (id === undefined) throw new Refusal('id-invalid', `${field} is not a valid id. ${ID_RULE}`);
   return id;
 }
 

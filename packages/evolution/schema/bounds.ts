@@ -18,7 +18,7 @@ export function numberExcess(written: Schema, reader: Schema): Excess[] {
   return [
     ...beyond(upperBound(writer, -1), upperBound(reader, -1), -1),
     ...beyond(upperBound(writer, 1), upperBound(reader, 1), 1),
-    ...(isOffStep ? [{ allows: `numbers that are no multiple of ${Number(reader.multipleOf)}` }] : []),
+    ...(isOffStep ? [{ allows: `numbers that are not multiples of ${Number(reader.multipleOf)}` }] : []),
   ];
 }
 

@@ -47,7 +47,7 @@ export function decodeRecord(
     const envelope: unknown = JSON.parse(value.toString());
     return isEnvelope(envelope)
       ? { ...place, key: key?.toString() ?? '', envelope }
-      : unreadable('it is no CloudEvent');
+      : unreadable('it is not a CloudEvent');
   } catch (error) {
     return unreadable(error instanceof Error ? error.message : String(error));
   }

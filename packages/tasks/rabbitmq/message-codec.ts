@@ -152,7 +152,7 @@ function originalAddress(
  */
 function decodeEnvelope({ content }: Message): Envelope {
   const parsed: unknown = JSON.parse(content.toString());
-  if (typeof (parsed as Envelope | null)?.id !== 'string') throw new Error('the message is no envelope');
+  if (typeof (parsed as Envelope | null)?.id !== 'string') throw new Error('the message is not an envelope');
   return parsed as Envelope;
 }
 

@@ -115,7 +115,7 @@ function toKey(subject: string, value: unknown): string {
 
 function toTenant(subject: string, tenant: string | undefined): string | undefined {
   if (tenant === undefined || id.safeParse(tenant).success) return tenant;
-  throw viewErrors.error('view-key-invalid', `${subject}: the tenant of the event is no id`);
+  throw viewErrors.error('view-key-invalid', `${subject}: the tenant of the event is not a valid id`);
 }
 
 export function isKey(text: string): boolean {

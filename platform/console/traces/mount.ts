@@ -12,7 +12,7 @@ export function mountTraceEndpoint(app: Express, traces: Pick<TraceStore, 'add'>
   app.post(ENDPOINT, express.json({ limit: BODY_LIMIT }), (request: Request, response: Response) => {
     if (!request.is('json')) return void response.status(415).json({ message: 'Send application/json.' });
     const spans = readOtlpSpans(request.body);
-    if (!spans) return void response.status(400).json({ message: 'This is no ExportTraceServiceRequest.' });
+    if (!spans) return void response.status(400).json({ message: 'This is not an ExportTraceServiceRequest.' });
     for (const span of spans) traces.add(span);
     response.json({});
   });

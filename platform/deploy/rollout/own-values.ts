@@ -20,6 +20,6 @@ function readValues(file: string): unknown {
   try {
     return parse(readFileSync(file, 'utf8'), { merge: true });
   } catch (cause) {
-    throw new Error(`${file} is no YAML: ${(cause as Error).message}`, { cause });
+    throw new Error(`${file} is not YAML: ${(cause as Error).message}`, { cause });
   }
 }

@@ -40,7 +40,7 @@ const newCustomerSchema = (switched: Switches) =>
       creditLimit: requestMoney(switched),
       revolving: z.boolean().optional().meta({
         description:
-          'A paid order frees its credit, so that the limit holds only for open orders. Needs `CORRECTIONS=true`.',
+          'A paid order frees its credit, so that the limit applies only to open orders. Needs `CORRECTIONS=true`.',
       }),
     })
     .meta({ id: 'NewCustomer' });

@@ -64,7 +64,8 @@ class RecordReader {
   }
 
   #append(chunk: Buffer): void {
-    if (this.#rest.length > LONGEST_LINE) throw new UserError(`line ${this.#line} does not end: this is no CSV file`);
+    if (this.#rest.length > LONGEST_LINE)
+      throw new UserError(`line ${this.#line} does not end: this is not a CSV file`);
     this.#rest = this.#rest.length === 0 ? chunk : Buffer.concat([this.#rest, chunk]);
     if (this.#bytes === 0 && this.#rest.subarray(0, MARK.length).equals(MARK)) this.#take(MARK.length);
   }

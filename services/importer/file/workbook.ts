@@ -35,7 +35,7 @@ async function readArchive(chunks: AsyncIterable<Buffer>): Promise<Buffer> {
   const checkSize = (bytes: number) => {
     if (bytes > MOST_MEGABYTES * 1e6)
       throw new Error(
-        `a workbook may hold ${MOST_MEGABYTES} MB unpacked, and this holds more; save it as CSV, which has no limit`,
+        `a workbook may have ${MOST_MEGABYTES} MB unpacked, and this one has more; save it as CSV, which has no limit`,
       );
   };
   const parts: Buffer[] = [];
@@ -47,7 +47,7 @@ async function readArchive(chunks: AsyncIterable<Buffer>): Promise<Buffer> {
   const archive = Buffer.concat(parts);
   const entries = listEntries(archive);
   if (!entries.has('xl/workbook.xml'))
-    throw new Error('this is an archive, but no whole .xlsx workbook; unpack it, or save it as CSV');
+    throw new Error('this is an archive, but not a complete .xlsx workbook; unpack it, or save it as CSV');
   checkSize([...entries.values()].reduce((sum, bytes) => sum + bytes, 0));
   return archive;
 }

@@ -75,7 +75,7 @@ test.each<[Partial<Fields>, string]>([
   [{ discount: '25.01' }, 'discount "25.01" is more than the line costs'],
   [{ discountRate: 'half' }, 'discountRate "half" is not a number'],
   [{ unitPrice: '\u001b[31m1\u009b' }, 'unitPrice "\\u001b[31m1\\u009b"'],
-  [{ currency: 'points' }, 'currency "points" is no ISO 4217 code'],
+  [{ currency: 'points' }, 'currency "points" is not an ISO 4217 code'],
   [{ currency: 'EUR', unitPrice: '$1' }, 'an amount is in USD where EUR is expected'],
 ])('%j is in error', (wrong, says) => {
   expect(parseRow({ ...fields, ...wrong }, options)).toMatchObject({ reason: expect.stringContaining(says) });

@@ -134,7 +134,7 @@ function namesCurrency(fields: Fields, signs: string[]): boolean {
 function findCurrency(fields: Fields, signs: string[], { currency, signsCount }: PriceOptions): string | Problem {
   const named = readCurrency(fields.currency);
   if (fields.currency !== '' && named === undefined)
-    return problem('currency {} is no ISO 4217 code such as EUR', fields.currency);
+    return problem('currency {} is not an ISO 4217 code such as EUR', fields.currency);
   const expected = named ?? (signsCount ? signs[0] : undefined) ?? currency;
   const cure = named === undefined ? 'leave --currency out' : 'put the currency column right';
   return signs.length === 0 || signs.includes(expected)

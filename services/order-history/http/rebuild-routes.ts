@@ -27,7 +27,7 @@ const generationsSchema = z
     z.strictObject({
       name: z.enum(['live', 'candidate', 'retired']),
       orders: z.int().min(0),
-      records: z.int().min(0).meta({ description: 'Events of the log that it stands on.' }),
+      records: z.int().min(0).meta({ description: 'The number of events of the log that it has folded.' }),
     }),
   )
   .meta({

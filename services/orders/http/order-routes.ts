@@ -39,7 +39,7 @@ const newOrderLineSchema = (switched: Switches) =>
       quantity,
       unitPrice: requestMoney(switched).optional().meta({
         description:
-          "Left out, the product's price of now. Only an operator may name another, as of an order of the past.",
+          "Default: the product's current price. Only an operator may name another price, such as that of a past order.",
       }),
     })
     .meta({ id: 'NewOrderLine' });
@@ -50,7 +50,7 @@ const newOrderSchema = ({ customerOrderIds: rule, switched }: Parts) =>
       orderId: orderId.optional().meta({ description: orderIdDescriptions[rule] }),
       customerId: customerId
         .optional()
-        .meta({ description: 'Whose order; a customer may leave it out, an operator may not.' }),
+        .meta({ description: 'The customer who orders. A customer may leave it out, and an operator must give it.' }),
       paymentMethod: z
         .string()
         .regex(/^[A-Za-z0-9][A-Za-z0-9_.:-]{0,63}$/)
@@ -72,7 +72,7 @@ function place(parts: Parts, answers: IdempotentResponses): Route {
     path: '/orders',
     operationId: 'placeOrder',
     priority: 2,
-    summary: 'Place an order, at the prices of now.',
+    summary: 'Place an order, at the current prices.',
     tag: 'Orders',
     audience: 'public',
     roles: ['customer', 'operator'],

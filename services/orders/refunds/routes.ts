@@ -35,8 +35,8 @@ const newRefundSchema = z
       .min(1)
       .max(MAX_LINES)
       .optional()
-      .meta({ description: 'Left out, all that is not refunded yet.' }),
-    restock: z.boolean().optional().meta({ description: 'Whether the units can be sold again. Left out, they can.' }),
+      .meta({ description: 'Default: all that is not refunded yet.' }),
+    restock: z.boolean().optional().meta({ description: 'Whether the units can be sold again. Default: they can.' }),
     reason: textLine(200).optional().meta({ description: 'The customer can read it.' }),
   })
   .meta({ id: 'NewRefund' });

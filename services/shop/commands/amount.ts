@@ -22,6 +22,6 @@ export function parseAmount(text: string, currency: string): Money {
   if (money) return money;
   const [example, largest] = [1_250, MAX_AMOUNT].map((amount) => formatMoney({ amount, currency }));
   throw new UserError(
-    `${JSON.stringify(text)} is no amount in ${currency}; write it as ${example?.slice(4)}, up to ${largest}`,
+    `${JSON.stringify(text)} is not an amount in ${currency}; write it as ${example?.slice(4)}, up to ${largest}`,
   );
 }

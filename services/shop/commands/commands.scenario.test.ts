@@ -543,7 +543,7 @@ const wrong: [string, string[], RegExp][] = [
   [
     'an amount that is none',
     ['customers', 'register', '--name', 'Ada', '--credit-limit', '1,50'],
-    /no amount in EUR; write it as 12\.50/,
+    /not an amount in EUR; write it as 12\.50/,
   ],
   [
     'a currency that is none',
@@ -553,7 +553,7 @@ const wrong: [string, string[], RegExp][] = [
   ['a customer without a name', ['customers', 'register', '--name', '', '--credit-limit', '1'], /--name: Give/],
   ['an unknown customer', ['customers', 'get', 'c-nowhere'], /customer-unknown/],
   ['credit of an unknown customer', ['customers', 'credit-limit', 'c-nowhere', '5'], /customer-unknown/],
-  ['a price with too many decimals', ['products', 'register', '--name', 'X', '--price', '1.005'], /no amount/],
+  ['a price with too many decimals', ['products', 'register', '--name', 'X', '--price', '1.005'], /not an amount/],
   ['an unknown product to look at', ['products', 'get', 'p-nowhere'], /product-unknown/],
   ['a delivery of nothing', ['products', 'receive', 'p-1', '0'], /from 1 to/],
   ['a delivery of an unknown product', ['products', 'receive', 'p-nowhere', '1'], /product-unknown/],

@@ -59,7 +59,7 @@ function register(parent: Command, context: CommandContext): void {
     )
     .addOption(currencyOption())
     .option('--revolving', 'a paid order frees its credit; the platform must run with CORRECTIONS=true')
-    .option('--id <id>', 'id of the customer; left out, one is generated')
+    .option('--id <id>', 'id of the customer; default: a generated id')
     .addOption(
       new Option(
         '--subject <subject>',
@@ -119,7 +119,9 @@ function creditLimit(parent: Command, context: CommandContext): void {
     changes: true,
     exits: { 0: 'set' },
   })
-    .addOption(new Option('--currency <code>', "ISO 4217 code; left out, the customer's own").argParser(parseCurrency))
+    .addOption(
+      new Option('--currency <code>', "ISO 4217 code; default: the customer's currency").argParser(parseCurrency),
+    )
     .action((id: string, text: string, { json, currency }: { json?: true; currency?: string }, command: Command) =>
       withApi(command, context, async (api) => {
         const { creditLimit: before } = await api.request<Customer>({

@@ -60,7 +60,7 @@ function register(parent: Command, context: CommandContext): void {
     .requiredOption('--name <name>', 'name of the product')
     .requiredOption('--price <amount>', 'price of one unit, such as 12.50')
     .addOption(currencyOption())
-    .option('--id <id>', 'id of the product; left out, one is generated')
+    .option('--id <id>', 'id of the product; default: a generated id')
     .addOption(
       new Option('--stock <units>', 'initial number of units in stock').argParser(
         wholeNumberParser(1, MAX_STOCK_RECEIPT),
@@ -198,7 +198,9 @@ function change(parent: Command, context: CommandContext): void {
     .option('--name <name>', 'new name of the product')
     .option('--price <amount>', 'price of one unit, such as 12.50')
     .addOption(
-      new Option('--currency <code>', "ISO 4217 code of --price; left out, the product's own").argParser(parseCurrency),
+      new Option('--currency <code>', "ISO 4217 code of --price; default: the product's currency").argParser(
+        parseCurrency,
+      ),
     )
     .addOption(idempotencyKeyOption('each call is a change'))
     .action((id: string, { name, price, currency, key = randomUUID(), json }: ChangeOptions, command: Command) => {

@@ -26,11 +26,11 @@ const DESCRIPTION = [
   '  placedAt,orderId,customerId,productId,quantity,unitPrice',
   '  2026-05-01T10:00:00Z,o-1,c-1,p-1,2,12.50',
   '',
-  'Or say which are meant: --column orderId="Invoice". What the rows of an order leave blank is as on its first. ' +
+  'Or say which are meant: --column orderId="Invoice". A blank cell takes the value of the first row of its order. ' +
     'Where a column that is not read would change the result, such as a discount or a status, nothing is placed until a flag says what it is.',
   '',
-  'Ids stay as they are. One that the platform cannot take, such as #1001, is encoded there, _..231001; the commands show it and find it as it is. ' +
-    'The platform places orders at its own time and at the prices of the file: dates decide the pace and the order only (UTC where no zone stands).',
+  'Ids stay as they are. An id that the platform cannot take, such as #1001, is stored encoded, as _..231001. The commands still show and find it as #1001. ' +
+    'The platform places orders at its own time and at the prices of the file: dates decide the pace and the order only (in UTC, if they have no zone).',
   '',
   'Customers and products that the platform does not know are registered first: a product at the price of its first ' +
     'line, after its discount, and with --stock units, a customer with --credit-limit. Those it knows stay as they are.',

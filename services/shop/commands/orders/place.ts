@@ -62,7 +62,7 @@ export function place(parent: Command, context: CommandContext): void {
       'payment method; card-declined, card-slow, card-late, card-twice and card-unavailable simulate failures',
       'card-ok',
     )
-    .option('--id <order>', 'id of the order; left out, one is made')
+    .option('--id <order>', 'id of the order; default: a generated id')
     .addOption(idempotencyKeyOption('each call places an order'))
     .option('--watch', 'follow the order until its saga has ended')
     .addOption(waitOption().implies({ watch: true }))

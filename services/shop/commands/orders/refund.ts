@@ -69,7 +69,7 @@ export function refund(parent: Command, context: CommandContext): void {
     .addOption(
       new Option(
         '--line <product[:quantity]>',
-        'a product to refund, one unit unless a quantity is given; repeat it for each product. Left out, everything that is not refunded yet',
+        'a product to refund, one unit unless a quantity is given; repeat it for each product. Default: everything that is not refunded yet',
       ).argParser(parseLine),
     )
     .option('--no-restock', 'the units do not come back into the stock')
