@@ -20,7 +20,7 @@ export CLUSTER CONTEXT NAMESPACE
 export DOCKER_BUILDKIT := 1
 export SYSTEM LOAD READS E2E_KEEP E2E_SHORT E2E_LOGS KAFKA_PORT RABBITMQ_PORT RABBITMQ_MANAGEMENT_PORT POSTGRES_PORT
 
-.PHONY: help site demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak e2e-failover e2e-serve e2e-live e2e-shares e2e-page e2e-tickets e2e-restore e2e-move e2e-own-system e2e-rate simulate explore packages test test-scenarios release-check test-brokers test-packages test-insights compat compat-surface compat-planted compat-add compat-behaviour compat-rolling lint docs schemas bench figures clean
+.PHONY: help site demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak e2e-failover e2e-serve e2e-live e2e-shares e2e-waits e2e-page e2e-tickets e2e-restore e2e-move e2e-own-system e2e-rate simulate explore packages test test-scenarios release-check test-brokers test-packages test-insights compat compat-surface compat-planted compat-add compat-behaviour compat-rolling lint docs schemas bench figures clean
 
 help: ## print this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-17s %s\n", $$1, $$2 }' Makefile
@@ -182,6 +182,10 @@ e2e-live: ## measure 2,000 event streams through NGINX, on two processes from th
 e2e-shares: ## measure what one caller's waits do to another tenant, on two processes from the tarball: docs/operate/gateway.md (needs Linux, nginx and pgbouncer; ONLY=reads ROUNDS=n, ALONE=1 for one process)
 	@./scripts/install complete
 	@$(NODE) e2e/shares/main.ts
+
+e2e-waits: ## measure how soon a waiting caller is told, and what waiting costs, on two processes from the tarball: docs/adr/0044-waiters-are-told.md (needs Linux, nginx and pgbouncer; SAMPLES=n)
+	@./scripts/install complete
+	@$(NODE) e2e/waits/main.ts
 
 e2e-page: ## open the page of examples/tickets in Chromium, and kill the process of its stream while seats are bought (needs Linux, nginx, pgbouncer and Chromium; SCREENSHOT=file)
 	@./scripts/install complete

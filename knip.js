@@ -14,7 +14,7 @@ export default {
         'compat/behaviour/**/*.compat.ts',
         'compat/behaviour/{main,clients/*.*.*,ferry/*,harness/publish-program}.ts',
         'e2e/rate.ts',
-        'e2e/{postgres-failover,restore,live,move,serve,shares,tickets}/main.ts',
+        'e2e/{postgres-failover,restore,live,move,serve,shares,tickets,waits}/main.ts',
         'e2e/shares/{greedy,system}.ts',
         'e2e/tickets/page.ts',
         'e2e/kind/rate.ts',

@@ -1,4 +1,3 @@
-import { readFileSync, statSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { waitUntil } from '../../test/wait-until.ts';
 import type { Failure, Guests } from './guests.ts';
@@ -22,7 +21,6 @@ export interface Outcome {
 const IDLE_MS = 60_000;
 /** The polls go on for a second after the last work. */
 const WIND_DOWN_MS = 2_000;
-const STATEMENT = / LOG: {2}(statement|execute)/g;
 /** After a takeover, a killed process's leases and deliveries have expired. */
 const TAKEOVER_MS = 10_000;
 
@@ -64,16 +62,13 @@ export async function idle({ postgres, processes, guests }: Site): Promise<Outco
     usual.push(await guests.timeBooking(room));
   }
   const room = await guests.addRoom();
-  await postgres.logStatements(true);
   await sleep(WIND_DOWN_MS);
-  const [logged, cpuBefore] = [statSync(postgres.logFile).size, processes.map(({ cpuMs }) => cpuMs)];
-  await sleep(IDLE_MS);
+  const cpuBefore = processes.map(({ cpuMs }) => cpuMs);
+  const statements = await postgres.countStatements(() => sleep(IDLE_MS));
   const shares = processes.map(({ cpuMs }, at) => (100 * (cpuMs - (cpuBefore[at] ?? 0))) / IDLE_MS);
-  const statements = readFileSync(postgres.logFile).subarray(logged).toString().match(STATEMENT);
   await guests.connect();
   const nextMs = await guests.timeBooking(room);
-  await postgres.logStatements(false);
-  const rate = (statements?.length ?? 0) / processes.length / (IDLE_MS / 1_000);
+  const rate = statements / processes.length / (IDLE_MS / 1_000);
   const [least = 0, median = 0, most = 0] = [0, 10, 20].map((at) => usual.toSorted((a, b) => a - b)[at]);
   return {
     holds: rate <= 2 && shares.every((share) => share <= 1) && nextMs <= 2 * most,

@@ -47,5 +47,5 @@ export async function prepareProxiedSite(name: string, env: Record<string, strin
     }
   }
 
-  return { folder, origin: `http://127.0.0.1:${proxyPort}`, project, processes, provider, run };
+  return { folder, origin: `http://127.0.0.1:${proxyPort}`, postgres, project, processes, provider, run };
 }

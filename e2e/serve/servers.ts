@@ -1,6 +1,6 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { chownSync, mkdirSync, writeFileSync } from 'node:fs';
+import { chownSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import path from 'node:path';
 import { openAuthority, openServerCertificate } from '@tradewind/compose/servers/certificates.ts';
@@ -10,11 +10,11 @@ import { withClient } from '../../test/running-platform.ts';
 import { waitUntil } from '../../test/wait-until.ts';
 
 const PASSWORD = 'not-a-secret';
+const STATEMENT = / LOG: {2}(statement|execute)/g;
 
 /** A PostgreSQL as a provider gives it: TLS only, 25 connections, and an owner who can create no database. */
 export class ManagedPostgres {
-  /** The file in which the server logs its statements, while `logStatements` is on. */
-  readonly logFile: string;
+  readonly #logFile: string;
   readonly #folder: string;
   readonly #port: number;
   #server: PostgresServer | undefined;
@@ -22,7 +22,7 @@ export class ManagedPostgres {
   constructor(folder: string, port: number) {
     this.#folder = folder;
     this.#port = port;
-    this.logFile = path.join(folder, 'data/log/statements.log');
+    this.#logFile = path.join(folder, 'data/log/statements.log');
   }
 
   /** The superuser's URL, by a Unix socket. */
@@ -50,7 +50,8 @@ export class ManagedPostgres {
       ssl_key_file: this.#write('server.key', key),
       hba_file: this.#write('pg_hba.conf', 'local all all trust\nhostssl all owner 127.0.0.1/32 scram-sha-256\n'),
       logging_collector: 'on',
-      log_filename: path.basename(this.logFile),
+      log_filename: path.basename(this.#logFile),
+      track_commit_timestamp: 'on',
       log_min_messages: 'warning',
     };
     this.#server = await startPostgres({ folder: this.#file('data'), port: this.#port, settings, say: console.log });
@@ -62,9 +63,14 @@ export class ManagedPostgres {
     await this.#run(`create database ${name} owner owner`);
   }
 
-  async logStatements(isOn: boolean): Promise<void> {
-    await this.#run(`alter system set log_statement = '${isOn ? 'all' : 'none'}'`);
-    await this.#run('select pg_reload_conf()');
+  /** Counts the statements that the server gets while `during` runs. */
+  async countStatements(during: () => Promise<unknown>): Promise<number> {
+    await this.#logStatements('all');
+    const logged = statSync(this.#logFile).size;
+    await during();
+    const statements = readFileSync(this.#logFile).subarray(logged).toString().match(STATEMENT);
+    await this.#logStatements('none');
+    return statements?.length ?? 0;
   }
 
   /** Counts the owner's open connections. */
@@ -99,6 +105,11 @@ export class ManagedPostgres {
 
   async stop(): Promise<void> {
     await this.#server?.stop();
+  }
+
+  async #logStatements(which: 'all' | 'none'): Promise<void> {
+    await this.#run(`alter system set log_statement = '${which}'`);
+    await this.#run('select pg_reload_conf()');
   }
 
   async #run(text: string): Promise<number> {

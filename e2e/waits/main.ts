@@ -1,0 +1,126 @@
+import { randomUUID } from 'node:crypto';
+import { readFileSync, rmSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { decodeWrite } from '@tradewind/declaration/routes/write-token.ts';
+import { percentile } from '@tradewind/host/percentile.ts';
+import { withClient } from '../../test/running-platform.ts';
+import { waitUntil } from '../../test/wait-until.ts';
+import { prepareProxiedSite } from '../serve/proxied-site.ts';
+
+// Measures how soon a commit is told to a caller who waits for it, and what waiting costs: docs/adr/0044-waiters-are-told.md.
+
+const SAMPLES = Number(process.env.SAMPLES) || 200;
+const CALLERS = 200;
+const COUNT_MS = 10_000;
+const STREAM = { accept: 'text/event-stream' };
+const COMMITTED_AT = `
+  select 1000 * extract(epoch from pg_xact_commit_timestamp(xmin))::float8 as at
+  from tradewind_notes.events where stream = $1 and version = $2`;
+
+/** The token of a write, and when a caller was told of it, in epoch milliseconds. */
+type Told = { after: string; at: number };
+
+const site = await prepareProxiedSite('notes', {});
+const tokens = await Promise.all(
+  Array.from({ length: CALLERS }, (_, at) => site.provider.issue({ customer: `c${at}`, tenant: `t${at % 10}` })),
+);
+const now = () => performance.timeOrigin + performance.now();
+const pause = (meanMs: number) => sleep(meanMs * (0.5 + Math.random()));
+
+/** Each request goes to either process, by chance. */
+function ask(caller: number, path: string, body?: object, { signal, ...more }: Record<string, unknown> = {}) {
+  const port = site.processes[Math.floor(2 * Math.random())]?.port;
+  const headers = { authorization: `Bearer ${tokens[caller]}`, 'content-type': 'application/json', ...more };
+  return fetch(`http://127.0.0.1:${port}${path}`, {
+    ...(body && { method: 'POST', body: JSON.stringify(body) }),
+    headers: { ...headers, 'idempotency-key': randomUUID() },
+    signal: (signal as AbortSignal | undefined) ?? null,
+  });
+}
+
+async function send(...asked: Parameters<typeof ask>): Promise<Told & { id: string }> {
+  const answer = await ask(...asked);
+  if (answer.status !== 200) throw new Error(`${asked[1]}: ${answer.status} ${await answer.text()}`);
+  return { ...((await answer.json()) as { id: string; after: string }), at: now() };
+}
+
+async function timeOutcomes(): Promise<Told[]> {
+  const waits: Promise<Told>[] = [];
+  for (; waits.length < SAMPLES; await pause(100)) waits.push(send(0, '/rests', { seconds: 1 }, { prefer: 'wait=10' }));
+  return Promise.all(waits);
+}
+
+async function timeReads(): Promise<Told[]> {
+  const told: Told[] = [];
+  for (; told.length < SAMPLES; await pause(120)) {
+    const { id, after } = await send(0, '/notes', {});
+    told.push({ after, at: (await send(0, `/notes/${id}?after=${after}`)).at });
+  }
+  return told;
+}
+
+async function timeStreams(): Promise<Told[]> {
+  const told: Told[] = [];
+  while (told.length < SAMPLES) {
+    const { id, after } = await send(0, '/notes', {});
+    const events = (await ask(0, `/notes/${id}?after=${after}`, undefined, STREAM)).body?.getReader();
+    for (let seconds = 1; events && seconds <= 10; seconds += 1) {
+      await pause(200);
+      const writing = send(0, '/notes', { noteId: id, seconds });
+      for (let text = ''; !text.includes(`"seconds":${seconds}`);)
+        text += Buffer.from((await events.read()).value as Uint8Array).toString();
+      told.push({ at: now(), after: (await writing).after });
+    }
+    await events?.cancel();
+  }
+  return told;
+}
+
+async function reportDelays(what: string, told: Told[]): Promise<void> {
+  const delays: number[] = [];
+  await withClient(site.postgres.url('notes'), async (client) => {
+    for (const { after, at } of told) {
+      const { stream, version } = decodeWrite(after) ?? {};
+      delays.push(at - ((await client.query<{ at: number }>(COMMITTED_AT, [stream, version])).rows[0]?.at ?? NaN));
+    }
+  });
+  const [p50, p90, p99] = [0.5, 0.9, 0.99].map((share) => percentile(delays, share).toFixed(0));
+  console.log(`from the commit to ${what}: p50 ${p50} ms, p90 ${p90} ms, p99 ${p99} ms`);
+}
+
+/** Counts the statements of both processes while each caller repeats a request that waits in vain. */
+async function reportCost(what: string, wait: (caller: number, signal: AbortSignal) => Promise<Response>) {
+  const over = new AbortController();
+  const waitAgain = async (_: string, caller: number) => {
+    await sleep(10 * caller);
+    while (!over.signal.aborted) await (await wait(caller, over.signal)).text();
+  };
+  const callers = Promise.allSettled(tokens.map(waitAgain));
+  await sleep(6_000);
+  const statements = await site.postgres.countStatements(() => sleep(COUNT_MS));
+  over.abort();
+  await callers;
+  console.log(`${what}: ${((1_000 * statements) / COUNT_MS).toFixed(1)} statements a second`);
+}
+
+async function run(): Promise<void> {
+  const notes = await Promise.all(tokens.map((_, caller) => send(caller, '/notes', {})));
+  const pathOf = (caller: number) => `/notes/${notes[caller]?.id}`;
+  const neverOf = (caller: number) => `${pathOf(caller)}?after=${notes[caller]?.after.replace('.1.', '.9.')}`;
+  await waitUntil('the view is built', async () => (await ask(0, pathOf(0))).ok);
+  await reportDelays('an outcome', await timeOutcomes());
+  await reportDelays('a read with `after`', await timeReads());
+  await reportDelays('an event of a stream', await timeStreams());
+  await reportCost('nobody waits', () => Promise.reject(new Error('This caller sends nothing.')));
+  await reportCost(`${CALLERS} streams`, (caller, signal) =>
+    ask(caller, pathOf(caller), undefined, { ...STREAM, signal }),
+  );
+  await reportCost(`${CALLERS} reads`, (caller, signal) => ask(caller, neverOf(caller), undefined, { signal }));
+  await reportCost(`${CALLERS} outcomes`, (caller, signal) =>
+    ask(caller, '/rests', { seconds: 86_400 }, { prefer: 'wait=30', signal }),
+  );
+}
+
+site.project.write('system.ts', readFileSync(new URL('../shares/system.ts', import.meta.url), 'utf8'));
+await site.run(run);
+rmSync(site.folder, { recursive: true });
