@@ -6,6 +6,11 @@ export interface Wakeup {
   wake(channel: string): void;
   /** Calls `task` on each hint. The returned function unsubscribes. */
   listen(channel: string, task: () => void): () => void;
+  /**
+   * Asks the other processes for the hints of a channel. A waiter calls it before each pause.
+   * @returns whether every process gives them, so that a slow look is enough. Without this method, none is relied on.
+   */
+  expect?(channel: string): boolean;
 }
 
 /** Creates a `Wakeup` that works within one process. */

@@ -177,8 +177,8 @@ export interface PartContext {
   readonly tenants?: Tenants | undefined;
   /** Set by a simulation, which checks the limits of workers. */
   readonly watchCall?: WatchCall | undefined;
-  /** Gives hints to others in this process. */
-  readonly wakeup?: Pick<Wakeup, 'wake'> | undefined;
+  /** Carries hints within this process and, on one database, to the processes that wait for them. */
+  readonly wakeup?: Wakeup | undefined;
   /** All parts of the service, for a part that serves others. */
   readonly parts: readonly Part[];
   /** Returns the value of another part, such as a port's adapter or the values of settings. */

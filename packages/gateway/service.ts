@@ -13,6 +13,7 @@ import { answerUnrouted, createRouter, splitTarget } from '@tradewind/chassis/ht
 import type { TraceContext } from '@tradewind/chassis/http/trace-context.ts';
 import { traceFields } from '@tradewind/chassis/log-fields.ts';
 import type { Service, ServiceRuntime } from '@tradewind/chassis/service.ts';
+import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import type { Manifest, PublicRoute, ServiceManifest } from '@tradewind/declaration/manifest.ts';
 import { RateLimiter, type SharedRateLimit } from '@tradewind/resilience/rate-limiter.ts';
 import type { Rate } from '@tradewind/resilience/token-buckets.ts';
@@ -24,7 +25,7 @@ import { clientNetwork, createClientAddress } from './http/client-address.ts';
 import { createPublicDocument, withServer, type PublicApi } from './http/openapi.ts';
 import { toServiceHeaders } from './http/headers.ts';
 import { isLogRoute, LogReaders } from './http/log-readers.ts';
-import { isOutcomePending, OutcomeWaits, type OutcomeHints } from './http/outcome-waits.ts';
+import { isOutcomePending, OutcomeWaits } from './http/outcome-waits.ts';
 import { createPathPrefix, prefixLinks, type PathPrefix } from './http/path-prefix.ts';
 import { Places } from './http/places.ts';
 import { ReadWaits } from './http/read-waits.ts';
@@ -46,8 +47,8 @@ export interface GatewayPorts {
   sharedRate?: SharedRateLimit | undefined;
   /** The source of routes that are discovered at run time. Without it, the routes are those of the manifest. */
   directory?: Directory | undefined;
-  /** Set if the services run in the gateway's process. */
-  outcomes?: OutcomeHints | undefined;
+  /** The hints of the services, if those run in the gateway's process. Without it, whatever waits is polled for. */
+  wakeup?: Wakeup | undefined;
 }
 
 export interface GatewaySettings {
@@ -101,7 +102,7 @@ interface Arrival {
  */
 export function gateway(
   manifest: GatewayManifest,
-  { http, tokens, sharedRate, directory, outcomes: hints }: GatewayPorts,
+  { http, tokens, sharedRate, directory, wakeup }: GatewayPorts,
   runtime: ServiceRuntime,
   settings: Partial<GatewaySettings> = {},
 ): Service & { handler: Handler; bodies: BodyRules; prefix: PathPrefix } {
@@ -120,7 +121,7 @@ export function gateway(
   const find = createChangingRouter(routes);
   const prefix = createPathPrefix({ configured: settings.pathPrefix ?? '', proxies, routes, logger: runtime.logger });
   registerKeyMetrics(tokens, runtime.metrics);
-  const { forward, interruptWaits } = createForwarding({ http, directory, outcomes: hints, places }, runtime, chosen);
+  const { forward, interruptWaits } = createForwarding({ http, directory, wakeup, places }, runtime, chosen);
   let id: string | undefined;
 
   const serve = async (entry: FoundRoute, raw: RawRequest, arrival: Arrival): Promise<RawResponse> => {
@@ -200,7 +201,7 @@ function watchRequests(handler: Handler, { find, bodyLimit, unfinishedBytes, run
 
 /** Creates the function that gets the answer to an admitted request. Whatever waits, waits here without a place. */
 function createForwarding(
-  { http, directory, outcomes: hints, places }: Omit<GatewayPorts, 'tokens'> & { places: Places },
+  { http, directory, wakeup, places }: Omit<GatewayPorts, 'tokens'> & { places: Places },
   runtime: ServiceRuntime,
   { timeoutMs, maxWaiting: limit, streams }: GatewaySettings,
 ) {
@@ -208,9 +209,9 @@ function createForwarding(
   const ask = createAsk(http, runtime);
   const askListener = createAskListener(directory?.http ?? http, runtime);
   const logReaders = new LogReaders({ http, ask, clock, timeoutMs });
-  const reads = new ReadWaits({ clock, limit });
-  const outcomes = new OutcomeWaits({ ask, clock, timeoutMs, hints, limit });
-  const live = new LiveStreams({ http, ask, runtime, timeoutMs, reads, limits: streams });
+  const reads = new ReadWaits({ clock, wakeup, limit });
+  const outcomes = new OutcomeWaits({ ask, clock, timeoutMs, wakeup, limit });
+  const live = new LiveStreams({ http, ask, runtime, timeoutMs, reads, wakeup, limits: streams });
   const forward = async (entry: FoundRoute, asked: Awaited<ReturnType<ReturnType<typeof createPrepare>>>) => {
     const { raw, request, caller } = asked;
     const { live: source, listener } = entry;

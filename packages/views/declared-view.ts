@@ -1,3 +1,4 @@
+import type { ReadWait } from '@tradewind/declaration/routes/pending-read.ts';
 import type { Part } from '@tradewind/declaration/part.ts';
 import type { Readable } from '@tradewind/declaration/routes/route.ts';
 import { storedNameOf } from '@tradewind/declaration/stored-names.ts';
@@ -89,8 +90,8 @@ export interface ReadOptions<By extends string = string> {
   after?: string | undefined;
   /** Epoch milliseconds at which to stop waiting for `after`, if that is before the usual limit. */
   deadline?: number;
-  /** How long the gateway has waited for `after`, if it does the waiting. */
-  waitedMs?: number | undefined;
+  /** Set if the gateway does the waiting for `after`. */
+  wait?: ReadWait | undefined;
 }
 
 export interface PageOptions<By extends string = string> extends ReadOptions<By> {

@@ -1,5 +1,6 @@
 import { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
 import { storeUnreadyReasons } from '@tradewind/chassis/service.ts';
+import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import { namedSchemaOf } from '@tradewind/declaration/guessed-conversions.ts';
 import type { EventName } from '@tradewind/declaration/handled-events.ts';
 import type { CreatedPart, Part, PartContext } from '@tradewind/declaration/part.ts';
@@ -139,7 +140,8 @@ function createView(declared: View, context: PartContext): CreatedPart<ViewReade
   const store = context.use(viewStore);
   const metrics = context.use(viewMetrics);
   const group = groupOf(service, declared);
-  const arrivals = new Arrivals(runtime.clock);
+  // All versions of the view share their hints, since a process may read the rows of another version.
+  const arrivals = new Arrivals(`${service}.${declared.storedAs}`, runtime.clock, context.wakeup ?? localWakeup());
   const running: RunningView = {
     firstTenant: firstOf(context.tenants),
     view: declared,
@@ -153,7 +155,7 @@ function createView(declared: View, context: PartContext): CreatedPart<ViewReade
     personal: declared.fold.personal.length > 0 ? context.personal : undefined,
     onFolded(folded) {
       metrics.folded(name, folded);
-      for (const { key: stream } of folded.streams) arrivals.notify(stream);
+      arrivals.notify(folded.streams.map(({ key }) => key));
     },
   };
   metrics.add(name, () => running.catalogues.own());
@@ -173,7 +175,7 @@ function createView(declared: View, context: PartContext): CreatedPart<ViewReade
       ...parkingRoutes({ lot, group, operation, ...runtime }),
     ],
     problems: viewProblems,
-    changes: changesOf(running),
+    changes: changesOf(running, arrivals.commits),
     positions: storedPositions(running),
     start: () => reconciler.start().then(() => [reconciler]),
     unreadyReasons: () => storeUnreadyReasons(store),

@@ -14,6 +14,7 @@ import { tokenIdentity } from '@tradewind/access/token-identity.ts';
 import { noteImport } from '@tradewind/access/user-modules.ts';
 import { readConfig } from '@tradewind/chassis/config.ts';
 import { watchConnections } from '@tradewind/chassis/connections.ts';
+import { SharedWakeup } from '@tradewind/chassis/hints/shared-wakeup.ts';
 import { listen, type ListeningServer, type ListenOptions } from '@tradewind/chassis/http/express/listen.ts';
 import { bodyRulesOf } from '@tradewind/chassis/http/body-rules.ts';
 import { withHealth } from '@tradewind/chassis/http/health.ts';
@@ -143,10 +144,9 @@ async function start(
   ]);
   const runtime = runtimeOf('gateway');
   const tokens = createJoseTokenVerifier({ keys: { jwks: issuer.jwks }, ...tokenIdentity, declared: system, clock });
-  const outcomes = { wakeup: brokers.wakeup, isComplete: () => true };
   const door = gateway(
     manifest,
-    { http: composer.openHttp(runtime), tokens, outcomes },
+    { http: composer.openHttp(runtime), tokens, wakeup: brokers.wakeup },
     runtime,
     toGatewaySettings(admission),
   );
@@ -226,7 +226,7 @@ async function openSharedBrokers(
   // All consumers of the queues are in this process: no NOTIFY is needed to wake them.
   const tasks = await openPostgresTasks({ ...options, notify: false });
   closing.push(() => tasks.close());
-  return { ...trackGroups(log), tasks, wakeup, metrics };
+  return { ...trackGroups(log), tasks, wakeup: new SharedWakeup(wakeup, clock), metrics };
 }
 
 /**

@@ -3,11 +3,13 @@ import type { Environment } from '@tradewind/access/local-config.ts';
 import type { OneDatabase } from '@tradewind/access/one-database/open.ts';
 import type { TokenVerifier } from '@tradewind/chassis/auth/token-verifier.ts';
 import { readConfig } from '@tradewind/chassis/config.ts';
+import { SharedWakeup } from '@tradewind/chassis/hints/shared-wakeup.ts';
 import { startAll } from '@tradewind/chassis/lifecycle.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { Precondition } from '@tradewind/chassis/postgres/shared/preface.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
+import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import { manifestOf } from '@tradewind/declaration/manifest.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { createAdminHandler, createLogLevels } from '@tradewind/embedded/admin.ts';
@@ -100,8 +102,8 @@ async function start(options: ServicesOptions, closing: Closing) {
     services.push(await composer.compose(withDeferredStarts(each, options.deferralSecret), runtimeOf(each.name)));
   const runtime = runtimeOf('gateway');
   const admission = toGatewaySettings(readConfig(z.object(admissionConfig), env));
-  const outcomes = { wakeup: brokers.wakeup, isComplete: isAlone };
-  const door = gateway(manifestOf(system), { http: composer.openHttp(runtime), tokens, outcomes }, runtime, admission);
+  const ports = { http: composer.openHttp(runtime), tokens, wakeup: brokers.wakeup };
+  const door = gateway(manifestOf(system), ports, runtime, admission);
   if (database.session.hasPeers) await clock.sleep(peersAwakeAt - clock.elapsed());
   const running = await startAll([...services.map(({ service }) => service), door], logger);
   closing.push(
@@ -147,5 +149,15 @@ async function openBrokers(
   await log.evict(watch.holder);
   const tasks = await retryUntilOpen('PostgreSQL', () => openPostgresTasks(options), retryWindow);
   closing.push(() => tasks.close());
-  return { ...trackGroups(log), evict: log.evict, tasks, wakeup };
+  return { ...trackGroups(log), evict: log.evict, tasks, wakeup: shareWakeup(wakeup, database, watch, closing) };
+}
+
+/** Lets the hints of the services reach those who wait in other processes, over the process's session. */
+function shareWakeup(local: Wakeup, { session }: OneDatabase, watch: Watch, closing: Closing): Wakeup {
+  const channel = session.channel('hints', (message) => shared.receive(message));
+  const peers = { self: watch.holder, present: () => watch.peers, send: (message: string) => channel.send([message]) };
+  const shared: SharedWakeup = new SharedWakeup(local, watch.clock, peers);
+  const reset = () => shared.reset();
+  closing.push(() => channel.close(), session.on('lost', reset), watch.onPeersChanged(reset));
+  return shared;
 }

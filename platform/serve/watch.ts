@@ -7,6 +7,7 @@ import type { Precondition } from '@tradewind/chassis/postgres/shared/preface.ts
 import { SILENCE_LIMIT_MS } from '@tradewind/chassis/postgres/standard.ts';
 import { QUIET_MS, Rest, RESTING_LOOK_MS } from '@tradewind/chassis/rest.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
+import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import { Signal } from '@tradewind/log/group/signal.ts';
 
 /** What the database says that its processes should do. */
@@ -43,7 +44,8 @@ export class Watch {
   readonly #rest = new Rest(systemClock);
   readonly #due = new Signal(systemClock);
   readonly #presence: ReturnType<typeof drawPresence>;
-  #present: string[] = [];
+  readonly #events = localWakeup();
+  #peers: string[] = [];
   #run = '';
   #work: WatchedWork | undefined;
   #mentionedAt = -Infinity;
@@ -71,9 +73,13 @@ export class Watch {
     return String(this.#presence.number);
   }
 
-  /** Whether the last look has found no other process. */
+  /** The other processes that the last look has found. */
+  get peers(): string[] {
+    return this.#peers;
+  }
+
   get isAlone(): boolean {
-    return this.#present.every((holder) => holder === this.holder);
+    return this.#peers.length === 0;
   }
 
   /** A text that changes whenever the database may have gone back: with a restart, a failover or a restore. */
@@ -92,6 +98,11 @@ export class Watch {
     if (systemClock.elapsed() - this.#mentionedAt < MENTION_EVERY_MS) return;
     this.#mentionedAt = systemClock.elapsed();
     this.#database.session.mention('awake');
+  }
+
+  /** Calls `task` when a look finds that another process has come or gone. The result unsubscribes. */
+  onPeersChanged(task: () => void): () => void {
+    return this.#events.listen('peers', task);
   }
 
   /** Names the work of the running services. Without it, as during their start, the system does not rest. */
@@ -150,8 +161,10 @@ export class Watch {
    * epochs of its leases, as after a hang.
    */
   #notePresent({ present, wanted, run }: Look): void {
-    const gone = this.#present.filter((holder) => holder !== this.holder && !present.includes(holder));
-    this.#present = present;
+    const before = this.#peers;
+    this.#peers = present.filter((holder) => holder !== this.holder);
+    const gone = before.filter((holder) => !present.includes(holder));
+    if (gone.length > 0 || this.#peers.length !== before.length) this.#events.wake('peers');
     if (wanted !== 'serve' || run !== this.#run) return;
     // If a takeover fails, the leases expire by themselves.
     for (const holder of gone) this.#work?.takeOver(holder).catch(() => undefined);

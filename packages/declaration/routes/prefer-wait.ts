@@ -1,12 +1,14 @@
+import { keyedChannel } from '@tradewind/chassis/hints/channels.ts';
+
 /** The longest wait for an outcome, in seconds. It is below the 60 s after which many proxies give up. */
 export const MAX_WAIT_SECONDS = 30;
 
 /** The header by which a service tells the gateway that the same request will get the outcome later. Its value is the `outcomeChannel`. */
 export const OUTCOME_PENDING = 'x-outcome-pending';
 
-/** Returns the `Wakeup` channel on which a saga's outcome is hinted, in the process that has decided it. */
+/** Returns the `Wakeup` channel on which a saga's outcome is hinted. */
 export function outcomeChannel(service: string, stream: string): string {
-  return `outcome:${service}:${encodeURIComponent(stream)}`;
+  return keyedChannel(`outcome:${service}`, stream);
 }
 
 const QUOTED = /"(?:[^"\\]|\\.)*"/g;

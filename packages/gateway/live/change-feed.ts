@@ -1,10 +1,15 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
+import { Expectation } from '@tradewind/chassis/hints/expectation.ts';
 import { sleepPolling } from '@tradewind/chassis/rest.ts';
 import type { HttpClient } from '@tradewind/chassis/http/client.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
+import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import { changesPath, type ChangesPage, type Subject } from '@tradewind/declaration/runtime/live/protocol.ts';
 
-/** A pause between polls is a quarter of the time since the last change, within these bounds. */
+/**
+ * Without hints, a pause between polls is a quarter of the time since the last change, within these bounds. The least pause
+ * also holds between hints, so that a busy source is asked no more often than that.
+ */
 const PAUSE = { share: 0.25, minMs: 50, maxMs: 250 };
 /** While the system rests, it is still polled this often, since the notice that ends a rest may get lost. */
 const RESTING_PAUSE_MS = 2_000;
@@ -25,11 +30,12 @@ export interface FeedOptions {
   http: HttpClient;
   clock: Clock;
   logger: Logger;
+  wakeup?: Wakeup | undefined;
   service: string;
   source: string;
 }
 
-/** Asks a service what has changed in one source, with one poll for all followers, and none without a follower. */
+/** Asks a service what has changed in one source, when that is hinted or else by polls. One request serves all followers. */
 export class ChangeFeed {
   readonly #options: FeedOptions;
   readonly #followers = new Set<Follower>();
@@ -42,7 +48,10 @@ export class ChangeFeed {
   /** Tells a follower of every change that is committed from now on, and perhaps of earlier ones. */
   follow(follower: Follower): void {
     this.#followers.add(follower);
-    if (!this.#polling) void this.#poll((this.#polling = new AbortController()).signal);
+    if (this.#polling) return;
+    const [{ signal }, expectation] = [(this.#polling = new AbortController()), new Expectation(this.#options.wakeup)];
+    signal.addEventListener('abort', () => expectation.interrupt());
+    void this.#poll(expectation, signal).finally(() => expectation.close());
   }
 
   unfollow(follower: Follower): void {
@@ -52,18 +61,25 @@ export class ChangeFeed {
     this.#polling = undefined;
   }
 
-  async #poll(signal: AbortSignal): Promise<void> {
+  async #poll(expectation: Expectation, signal: AbortSignal): Promise<void> {
     const { clock } = this.#options;
     let cursor: string | undefined;
     let [changedAt, failures] = [clock.elapsed(), 0];
     while (!signal.aborted) {
+      expectation.rearm();
       const page = await this.#read(cursor).catch(() => undefined);
       if (signal.aborted) return;
       failures = page ? 0 : failures + 1;
       if (failures >= RETRY.attempts) this.#giveUp();
-      cursor = page?.cursor ?? cursor;
-      if (page && this.#tell(page)) changedAt = clock.elapsed();
-      await (page ? this.#pause(clock.elapsed() - changedAt, signal) : clock.sleep(RETRY.pauseMs, signal));
+      if (!page) {
+        await clock.sleep(RETRY.pauseMs, signal);
+        continue;
+      }
+      cursor = page.cursor;
+      if (this.#tell(page)) changedAt = clock.elapsed();
+      // A change may have been hinted before the page named its channels.
+      if (expectation.listen(page.channels ?? [])) expectation.interrupt();
+      await Promise.all([clock.sleep(PAUSE.minMs, signal), this.#pause(clock.elapsed() - changedAt, expectation)]);
     }
   }
 
@@ -81,10 +97,10 @@ export class ChangeFeed {
     return true;
   }
 
-  #pause(quietMs: number, signal: AbortSignal): Promise<void> {
+  #pause(quietMs: number, expectation: Expectation): Promise<void> {
     const { clock } = this.#options;
     const ms = Math.min(Math.max(PAUSE.share * quietMs, PAUSE.minMs), PAUSE.maxMs);
-    return sleepPolling(clock, { usuallyMs: ms, atMostMs: RESTING_PAUSE_MS }, signal);
+    return sleepPolling(clock, { usuallyMs: expectation.pauseMs(ms), atMostMs: RESTING_PAUSE_MS }, expectation.signal);
   }
 
   async #read(cursor: string | undefined): Promise<ChangesPage | undefined> {

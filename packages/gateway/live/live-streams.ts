@@ -2,6 +2,7 @@ import type { HttpRequest, HttpResponse } from '@tradewind/chassis/http/client.t
 import type { RawRequest } from '@tradewind/chassis/http/raw.ts';
 import type { Caller } from '@tradewind/chassis/http/route.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
+import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import { DEPENDS_ON } from '@tradewind/declaration/runtime/live/protocol.ts';
 import { Bulkhead } from '@tradewind/resilience/bulkhead.ts';
 import { Gauge } from 'prom-client';
@@ -32,7 +33,12 @@ const OPENING: Omit<HttpResponse, 'rest'> = {
   body: Buffer.from('retry: 1000\n\n'),
 };
 
-type Options = Omit<LogReadersOptions, 'clock'> & { runtime: ServiceRuntime; limits: StreamLimits; reads: ReadWaits };
+type Options = Omit<LogReadersOptions, 'clock'> & {
+  runtime: ServiceRuntime;
+  limits: StreamLimits;
+  reads: ReadWaits;
+  wakeup: Wakeup | undefined;
+};
 
 /** A request for an event stream, as the client has sent it and as the service would get it. */
 interface Asked {
@@ -121,13 +127,13 @@ export class LiveStreams {
   /** @returns a function that takes the stream out of its shared read again */
   #join(stream: EventStream, { request, caller, source }: Asked): () => void {
     const [{ service, headers }, path] = [request, withoutAfter(request.path)];
-    const { ask, http, runtime, timeoutMs } = this.#options;
+    const { ask, http, runtime, timeoutMs, wakeup } = this.#options;
     const { clock, logger } = runtime;
     // Only streams of the same caller share a read, since the answer depends on the caller's rights.
     const identity = Object.fromEntries(Object.entries(headers).filter(([name]) => name.startsWith('x-caller')));
     const key = JSON.stringify([path, identity]);
     const repeated = { service, method: 'GET', path, headers: { ...identity, [DEPENDS_ON]: '?' }, priority: -1 };
-    const ofFeed = { http, clock, logger, service, source };
+    const ofFeed = { http, clock, logger, wakeup, service, source };
     const feed = ensure(this.#feeds, `${service}/${source}`, () => new ChangeFeed(ofFeed));
     const read = ensure(this.#reads, key, () => {
       return new SharedRead({

@@ -1,40 +1,56 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
+import { keyedChannel } from '@tradewind/chassis/hints/channels.ts';
+import { Expectation } from '@tradewind/chassis/hints/expectation.ts';
+import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 
-/** The polling interval of a waiting read. Another process may fold the stream, and that wakes nothing here. */
+/** The polling interval of a waiting read, if a process that gives no hints may fold the stream. */
 const POLL_INTERVAL_MS = 50;
 
-/** Lets reads wait for a stream, and wakes them as soon as this process has folded events of it. */
+/** Gives the hints of what a view has folded, and lets reads wait for a stream. */
 export class Arrivals {
+  /** The channel that is hinted after each commit of the view. */
+  readonly commits: string;
+  readonly #family: string;
   readonly #clock: Clock;
-  readonly #waiting = new Map<string, Set<AbortController>>();
+  readonly #wakeup: Wakeup;
 
-  constructor(clock: Clock) {
+  /** @param view a name that is the same in all processes, and unique among all services. */
+  constructor(view: string, clock: Clock, wakeup: Wakeup) {
+    this.commits = `view:${view}`;
+    this.#family = `folded:${view}`;
     this.#clock = clock;
+    this.#wakeup = wakeup;
+  }
+
+  /** Returns the channel that is hinted when the view has folded events of a stream. */
+  channelOf(stream: string): string {
+    return keyedChannel(this.#family, stream);
   }
 
   /**
-   * Polls `arrived` until it returns true.
+   * Asks `arrived` now and after each hint, until it returns true.
    * @returns false if it has not within `ms`
    */
   async waitFor(stream: string, ms: number, arrived: () => Promise<boolean>): Promise<boolean> {
     const until = this.#clock.elapsed() + ms;
-    for (;;) {
-      const woken = new AbortController();
-      const all = (this.#waiting.get(stream) ?? new Set<AbortController>()).add(woken);
-      this.#waiting.set(stream, all);
-      try {
+    const expectation = new Expectation(this.#wakeup);
+    expectation.listen([this.channelOf(stream)]);
+    try {
+      for (;;) {
+        expectation.rearm();
         if (await arrived()) return true;
         const left = until - this.#clock.elapsed();
         if (left <= 0) return false;
-        await this.#clock.sleep(Math.min(left, POLL_INTERVAL_MS), woken.signal);
-      } finally {
-        all.delete(woken);
-        if (all.size === 0) this.#waiting.delete(stream);
+        await this.#clock.sleep(Math.min(left, expectation.pauseMs(POLL_INTERVAL_MS)), expectation.signal);
       }
+    } finally {
+      expectation.close();
     }
   }
 
-  notify(stream: string): void {
-    for (const woken of this.#waiting.get(stream) ?? []) woken.abort();
+  /** Hints at a commit that has folded events of these streams. */
+  notify(streams: string[]): void {
+    for (const stream of streams) this.#wakeup.wake(this.channelOf(stream));
+    this.#wakeup.wake(this.commits);
   }
 }

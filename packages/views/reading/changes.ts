@@ -62,10 +62,14 @@ function dependenciesOfList(term: string | undefined, found: StoredRow[] = []): 
   return term === undefined ? [ANY_ROW] : [termName(term), ...found.map(({ key }) => rowName(key))];
 }
 
-/** Tells which rows have changed from the records that the live generation has folded. */
-export function changesOf({ view, store, catalogues }: RunningView): ChangeSource {
+/**
+ * Tells which rows have changed from the records that the live generation has folded.
+ * @param commits the channel that is hinted after each commit of the view.
+ */
+export function changesOf({ view, store, catalogues }: RunningView, commits: string): ChangeSource {
   return {
     name: sourceOf(view),
+    channelsOf: () => [commits],
     async readHead() {
       const all = await catalogues.all();
       const own = all.get(view.version)?.live;

@@ -145,13 +145,13 @@ export class Reader implements ViewReader {
    * Waits until the view has folded the writes of `after`, and returns the view version to read. The wait and the read must
    * use the same version, since each version is at its own position in the log.
    */
-  async #sourceAfter({ after, deadline, waitedMs }: ReadOptions): Promise<Source> {
+  async #sourceAfter({ after, deadline, wait }: ReadOptions): Promise<Source> {
     const { view, store, runtime } = this.#running;
     const writes = after?.split(',').map((token) => decodeWrite(token) ?? refuseToken()) ?? [];
     if (writes.length > MAX_AWAITED_WRITES) refuseToken();
     const source = await this.#source();
     const { arrivals, patienceMs } = this.#waiting;
-    const { until, end } = planWait({ deadline, waitedMs }, patienceMs, runtime.clock.now());
+    const { until, end } = planWait({ deadline, wait }, patienceMs, runtime.clock.now());
     const shown = writes.filter((each) => !isOfAnotherTenant(currentTenant() ?? this.#running.firstTenant, each));
     for (const write of shown.filter(({ service }) => view.fold.topics.includes(topicOf(service)))) {
       const stream = streamOf(topicOf(write.service), write.stream, currentTenant());
@@ -161,7 +161,7 @@ export class Reader implements ViewReader {
         async () =>
           (await store.streamVersion({ view: view.storedAs, version: source.version }, stream)) >= write.version,
       );
-      if (!arrived && until < end) throw new ReadPending(end - runtime.clock.now());
+      if (!arrived && until < end) throw new ReadPending(arrivals.channelOf(stream), end - runtime.clock.now());
       this.#waiting.onWaited(arrived ? 'arrived' : 'behind');
       if (!arrived) throw viewErrors.error('view-behind');
     }

@@ -17,7 +17,7 @@ import { z } from 'zod';
 import type { View, ViewReader, ViewTotals } from '../declared-view.ts';
 import type { Grouping } from '../indexes/indexes.ts';
 import { withLiveRoutes } from './changes.ts';
-import { waitedMsOf } from './pending.ts';
+import { readWaitOf } from './pending.ts';
 import { QueryRefused } from './plan.ts';
 import { filterOf, orderParameters, toOrder, totalSchema } from './query.ts';
 import { DEFAULT_PAGE_SIZE } from './reader.ts';
@@ -123,8 +123,7 @@ function rowRoute(view: View, spec: RouteSpec, reader: ViewReader, keyParam: str
     problems: ['row-unknown', ...READ_PROBLEMS],
     async handle({ params: { [keyParam]: key = '', ...fields }, query, caller, deadline, headers }) {
       const where = restrict(fields, spec, caller);
-      const row =
-        where && (await reader.get(key, { where, after: query.after, deadline, waitedMs: waitedMsOf(headers) }));
+      const row = where && (await reader.get(key, { where, after: query.after, deadline, wait: readWaitOf(headers) }));
       if (!row || !isAllowed(caller, spec, row))
         throw new Problem('row-unknown', `The view ${view.name} has no such row.`);
       return { status: 200, body: toShown(spec, row) };
@@ -143,7 +142,7 @@ function listRoute(declared: View, spec: RouteSpec, reader: ViewReader): Route {
     problems: ['cursor-invalid', ...READ_PROBLEMS],
     async handle({ params, query: { after, cursor, limit, ...fields }, caller, deadline, headers }) {
       const where = restrict({ ...params, ...valuesOf(filters, fields) }, spec, caller);
-      const options = { ...toOrder(view, fields), after, cursor, limit, deadline, waitedMs: waitedMsOf(headers) };
+      const options = { ...toOrder(view, fields), after, cursor, limit, deadline, wait: readWaitOf(headers) };
       const page = where ? await reader.list({ ...options, where }).catch(refuseQuery) : { items: [] };
       return { status: 200, body: spec.shows ? { ...page, items: page.items.map((row) => toShown(spec, row)) } : page };
     },
@@ -170,7 +169,7 @@ function totalsRoute(view: View, totals: ViewTotals, spec: RouteSpec, reader: Vi
       const where = restrict({ ...params, ...valuesOf(filters, fields) }, spec, caller);
       if (!where) return { status: 200, body: { items: [] } };
       const page = await reader
-        .totals(totals.name, { where, after, cursor, limit, deadline, waitedMs: waitedMsOf(headers) })
+        .totals(totals.name, { where, after, cursor, limit, deadline, wait: readWaitOf(headers) })
         .catch(refuseQuery);
       return { status: 200, body: page };
     },

@@ -1,3 +1,4 @@
+import { partitionChannel } from '@tradewind/log/group/member.ts';
 import type { Log, LogRecord } from '@tradewind/log/port.ts';
 import { STREAMS } from './protocol.ts';
 
@@ -13,6 +14,8 @@ export interface Head {
 export interface ChangeSource {
   name: string;
   readHead(): Promise<Head>;
+  /** Lists the `Wakeup` channels that are hinted when the head moves. Without them, the source is polled. */
+  channelsOf?(head: Head): string[];
   /** Returns the names, as `dependOn` gets them, of what these records have changed; undefined if that is not known. */
   namesIn(records: LogRecord[], head: Head): Promise<string[] | undefined>;
 }
@@ -35,6 +38,7 @@ export function streamsOf(log: Pick<Log, 'ends'>, topic: string): ChangeSource {
       copy: '',
       offsets: toOffsets((await log.ends(topic)).map((each) => ({ ...each, topic }))),
     }),
+    channelsOf: ({ offsets }) => (offsets[topic] ?? []).map((_, partition) => partitionChannel({ topic, partition })),
     namesIn: async (records) => records.map(({ envelope }) => envelope.subject),
   };
 }

@@ -56,7 +56,7 @@ async function readChanges(source: ChangeSource, log: Log, from: Head | undefine
   const records = ranges && (await Promise.all(ranges.map((range) => readRange(log, range))));
   const names = records?.every((each) => each !== undefined) ? await source.namesIn(records.flat(), head) : undefined;
   const changed = names && (names.length > 0 ? [ANYTHING, ...new Set(names.map(toSubject))] : []);
-  return { cursor: cursors.encode(head), changed: changed ?? 'all' };
+  return { cursor: cursors.encode(head), changed: changed ?? 'all', channels: source.channelsOf?.(head) ?? [] };
 }
 
 interface Range {
