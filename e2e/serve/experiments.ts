@@ -64,11 +64,11 @@ export async function idle({ postgres, processes, guests }: Site): Promise<Outco
   const room = await guests.addRoom();
   await sleep(WIND_DOWN_MS);
   const cpuBefore = processes.map(({ cpuMs }) => cpuMs);
-  const statements = await postgres.countStatements(() => sleep(IDLE_MS));
+  const statements = await postgres.listStatements(() => sleep(IDLE_MS));
   const shares = processes.map(({ cpuMs }, at) => (100 * (cpuMs - (cpuBefore[at] ?? 0))) / IDLE_MS);
   await guests.connect();
   const nextMs = await guests.timeBooking(room);
-  const rate = statements / processes.length / (IDLE_MS / 1_000);
+  const rate = statements.length / processes.length / (IDLE_MS / 1_000);
   const [least = 0, median = 0, most = 0] = [0, 10, 20].map((at) => usual.toSorted((a, b) => a - b)[at]);
   return {
     holds: rate <= 2 && shares.every((share) => share <= 1) && nextMs <= 2 * most,

@@ -10,7 +10,7 @@ import { withClient } from '../../test/running-platform.ts';
 import { waitUntil } from '../../test/wait-until.ts';
 
 const PASSWORD = 'not-a-secret';
-const STATEMENT = / LOG: {2}(statement|execute)/g;
+const STATEMENT = / LOG: {2}(statement|execute).*/g;
 
 /** A PostgreSQL as a provider gives it: TLS only, 25 connections, and an owner who can create no database. */
 export class ManagedPostgres {
@@ -63,14 +63,14 @@ export class ManagedPostgres {
     await this.#run(`create database ${name} owner owner`);
   }
 
-  /** Counts the statements that the server gets while `during` runs. */
-  async countStatements(during: () => Promise<unknown>): Promise<number> {
+  /** Lists the first line of each statement that the server gets while `during` runs. */
+  async listStatements(during: () => Promise<unknown>): Promise<string[]> {
     await this.#logStatements('all');
     const logged = statSync(this.#logFile).size;
     await during();
     const statements = readFileSync(this.#logFile).subarray(logged).toString().match(STATEMENT);
     await this.#logStatements('none');
-    return statements?.length ?? 0;
+    return statements ?? [];
   }
 
   /** Counts the owner's open connections. */

@@ -13,6 +13,8 @@ const SAMPLES = Number(process.env.SAMPLES) || 200;
 const CALLERS = 200;
 const COUNT_MS = 10_000;
 const STREAM = { accept: 'text/event-stream' };
+/** Matches the statements that go ahead of each one on the pool, in the same round trip. */
+const PREFACE = /: (set transaction_isolation|select where concat)/;
 const COMMITTED_AT = `
   select 1000 * extract(epoch from pg_xact_commit_timestamp(xmin))::float8 as at
   from tradewind_notes.events where stream = $1 and version = $2`;
@@ -24,7 +26,6 @@ const site = await prepareProxiedSite('notes', {});
 const tokens = await Promise.all(
   Array.from({ length: CALLERS }, (_, at) => site.provider.issue({ customer: `c${at}`, tenant: `t${at % 10}` })),
 );
-const now = () => performance.timeOrigin + performance.now();
 const pause = (meanMs: number) => sleep(meanMs * (0.5 + Math.random()));
 
 /** Each request goes to either process, by chance. */
@@ -41,7 +42,7 @@ function ask(caller: number, path: string, body?: object, { signal, ...more }: R
 async function send(...asked: Parameters<typeof ask>): Promise<Told & { id: string }> {
   const answer = await ask(...asked);
   if (answer.status !== 200) throw new Error(`${asked[1]}: ${answer.status} ${await answer.text()}`);
-  return { ...((await answer.json()) as { id: string; after: string }), at: now() };
+  return { ...((await answer.json()) as { id: string; after: string }), at: Date.now() };
 }
 
 async function timeOutcomes(): Promise<Told[]> {
@@ -69,7 +70,7 @@ async function timeStreams(): Promise<Told[]> {
       const writing = send(0, '/notes', { noteId: id, seconds });
       for (let text = ''; !text.includes(`"seconds":${seconds}`);)
         text += Buffer.from((await events.read()).value as Uint8Array).toString();
-      told.push({ at: now(), after: (await writing).after });
+      told.push({ at: Date.now(), after: (await writing).after });
     }
     await events?.cancel();
   }
@@ -97,10 +98,10 @@ async function reportCost(what: string, wait: (caller: number, signal: AbortSign
   };
   const callers = Promise.allSettled(tokens.map(waitAgain));
   await sleep(6_000);
-  const statements = await site.postgres.countStatements(() => sleep(COUNT_MS));
+  const statements = (await site.postgres.listStatements(() => sleep(COUNT_MS))).filter((each) => !PREFACE.test(each));
   over.abort();
   await callers;
-  console.log(`${what}: ${((1_000 * statements) / COUNT_MS).toFixed(1)} statements a second`);
+  console.log(`${what}: ${((1_000 * statements.length) / COUNT_MS).toFixed(1)} statements a second`);
 }
 
 async function run(): Promise<void> {
