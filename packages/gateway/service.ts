@@ -12,6 +12,7 @@ import type { Caller } from '@tradewind/chassis/http/route.ts';
 import { answerUnrouted, createRouter, splitTarget } from '@tradewind/chassis/http/router.ts';
 import type { TraceContext } from '@tradewind/chassis/http/trace-context.ts';
 import { traceFields } from '@tradewind/chassis/log-fields.ts';
+import { LogThrottle } from '@tradewind/chassis/log-throttle.ts';
 import type { Service, ServiceRuntime } from '@tradewind/chassis/service.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import type { Manifest, PublicRoute, ServiceManifest } from '@tradewind/declaration/manifest.ts';
@@ -291,12 +292,11 @@ function createAskListener(http: HttpClient, runtime: ServiceRuntime) {
 
 /** Sends a request to its service, and logs a failure. */
 function createAsk(http: HttpClient, { clock, logger }: ServiceRuntime) {
-  const loggedAt = new Map<string, number>();
+  const failures = new LogThrottle(clock, LOG_INTERVAL_MS);
 
   /** Logs once a second for each service, so that an outage does not add a line for each request. */
   const logFailure = ({ service, headers }: HttpRequest, error: unknown): void => {
-    if (clock.elapsed() - (loggedAt.get(service) ?? -Infinity) < LOG_INTERVAL_MS) return;
-    loggedAt.set(service, clock.elapsed());
+    if (!failures.count(service)) return;
     logger.warn({ err: error, service, ...traceFields(headers['traceparent']) }, 'a service did not answer');
   };
 

@@ -1,6 +1,7 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import type { ServiceRuntime } from '../service.ts';
 import { traceFields } from '../log-fields.ts';
+import { LogThrottle } from '../log-throttle.ts';
 import { decodeCaller, encodeCaller } from './caller.ts';
 import type { HttpClient } from './client.ts';
 import type { Handler, RawRequest } from './raw.ts';
@@ -46,7 +47,7 @@ export function verifyCallers(
   { secret, accepted, exempt }: CallerVerification,
   { clock, logger }: Pick<ServiceRuntime, 'clock' | 'logger'>,
 ): Handler {
-  let complained = -Infinity;
+  const complaints = new LogThrottle(clock, LOG_INTERVAL_MS);
   const believed = async (request: RawRequest): Promise<boolean> => {
     if (secret === undefined) return request.headers['origin'] === undefined;
     if (hasValidProof(request.headers, secret) || (accepted && hasValidProof(request.headers, accepted))) return true;
@@ -55,8 +56,7 @@ export function verifyCallers(
   return async (request) => {
     const { 'x-caller': caller, ...headers } = request.headers;
     if (caller === undefined || (await believed(request))) return handler(request);
-    if (clock.elapsed() - complained >= LOG_INTERVAL_MS) {
-      complained = clock.elapsed();
+    if (complaints.count()) {
       logger.warn(
         {
           caller: nameOf(caller),

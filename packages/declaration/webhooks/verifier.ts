@@ -1,4 +1,5 @@
 import { Problem } from '@tradewind/chassis/http/problem.ts';
+import { LogThrottle } from '@tradewind/chassis/log-throttle.ts';
 import type { RouteRequest, RouteResponse } from '@tradewind/chassis/http/route.ts';
 import { splitTarget } from '@tradewind/chassis/http/router.ts';
 import { withoutTexts } from '@tradewind/chassis/private-texts.ts';
@@ -52,12 +53,13 @@ export class Verifier<Header extends string, Delivery> {
   readonly #context: PartContext;
   readonly #name: string;
   readonly #definition: Verification<Header, Delivery>;
-  #loggedAt = -Infinity;
+  readonly #refusals: LogThrottle;
 
   constructor(context: PartContext, name: string, definition: Verification<Header, Delivery>) {
     this.#context = context;
     this.#name = name;
     this.#definition = definition;
+    this.#refusals = new LogThrottle(context.runtime.clock, LOG_INTERVAL_MS);
   }
 
   /**
@@ -129,11 +131,9 @@ export class Verifier<Header extends string, Delivery> {
   /** @param sent the texts of the request, which the log must not quote. */
   #refuse(error: unknown, sent: unknown[]): never {
     if (error instanceof Problem || (error instanceof CodedError && error.canRetry)) throw error;
-    const { clock, logger } = this.#context.runtime;
-    if (clock.elapsed() - this.#loggedAt >= LOG_INTERVAL_MS) {
-      this.#loggedAt = clock.elapsed();
+    if (this.#refusals.count()) {
       const fields = { code: 'webhook-unverified', webhook: this.#name, err: withoutTexts(error, sent) };
-      logger.warn(fields, `the webhook ${this.#name} has refused a request`);
+      this.#context.runtime.logger.warn(fields, `the webhook ${this.#name} has refused a request`);
     }
     throw new Problem('webhook-unverified', "The request failed verification; the service's log says why.");
   }

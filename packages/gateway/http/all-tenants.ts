@@ -1,11 +1,11 @@
 import type { TokenVerifier } from '@tradewind/chassis/auth/token-verifier.ts';
 import { formatCaller } from '@tradewind/chassis/http/caller.ts';
+import { LogThrottle } from '@tradewind/chassis/log-throttle.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import type { Manifest } from '@tradewind/declaration/manifest.ts';
 
 /** Each caller's requests are logged at most this often. */
 const LOG_INTERVAL_MS = 60_000;
-const MAX_CALLERS = 1_000;
 
 /** Warns of a system in which a token reaches all tenants by naming none. */
 export function warnOfOmission(
@@ -25,14 +25,12 @@ export function watchOmissions(
   tokens: TokenVerifier,
   { clock, logger }: Pick<ServiceRuntime, 'clock' | 'logger'>,
 ): TokenVerifier {
-  const loggedAt = new Map<string, number>();
+  const omissions = new LogThrottle(clock, LOG_INTERVAL_MS);
   return {
     async verify(token) {
       const caller = await tokens.verify(token);
       const who = caller.byOmission && formatCaller(caller);
-      if (!who || clock.elapsed() - (loggedAt.get(who) ?? -Infinity) < LOG_INTERVAL_MS) return caller;
-      if (loggedAt.size >= MAX_CALLERS) loggedAt.clear();
-      loggedAt.set(who, clock.elapsed());
+      if (!who || !omissions.count(who)) return caller;
       logger.warn({ code: 'tenant-omitted', caller: who }, 'a token names no tenant, and so reaches all tenants');
       return caller;
     },

@@ -1,4 +1,5 @@
 import type { RawResponse } from '@tradewind/chassis/http/raw.ts';
+import { LogThrottle } from '@tradewind/chassis/log-throttle.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { registerTallied, type Tally } from '@tradewind/chassis/tallied-metrics.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
@@ -19,10 +20,11 @@ interface WebhookRefusal {
 export class WebhookRefusals {
   readonly #runtime: ServiceRuntime;
   readonly #tallyOf: (labels: { webhook: string; code: string }) => Tally;
-  readonly #lastLines = new Map<Tally, { at: number; count: number }>();
+  readonly #lines: LogThrottle;
 
   constructor(runtime: ServiceRuntime) {
     this.#runtime = runtime;
+    this.#lines = new LogThrottle(runtime.clock, LOG_INTERVAL_MS);
     const help = 'Requests to a webhook that got no success, by the code of their problem.';
     const description = { name: 'webhook_refusals_total', help, labelNames: ['webhook', 'code'] };
     this.#tallyOf = registerTallied('counter', description, runtime.metrics);
@@ -33,14 +35,11 @@ export class WebhookRefusals {
   }
 
   note(webhook: string, { status, code, detail }: WebhookRefusal): void {
-    const { clock, logger } = this.#runtime;
-    const tally = this.#tallyOf({ webhook, code });
-    tally.value += 1;
-    const last = this.#lastLines.get(tally) ?? { at: -Infinity, count: 0 };
-    if (clock.elapsed() - last.at < LOG_INTERVAL_MS) return;
-    this.#lastLines.set(tally, { at: clock.elapsed(), count: tally.value });
-    const fields = { webhook, status, code, detail, requests: tally.value - last.count };
-    logger.warn(fields, `a request to the webhook ${webhook} was answered with ${status} ${code}`);
+    this.#tallyOf({ webhook, code }).value += 1;
+    const requests = this.#lines.count(`${webhook} ${code}`);
+    if (requests === undefined) return;
+    const fields = { webhook, status, code, detail, requests };
+    this.#runtime.logger.warn(fields, `a request to the webhook ${webhook} was answered with ${status} ${code}`);
   }
 }
 
