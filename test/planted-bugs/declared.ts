@@ -10,7 +10,6 @@ const inFile =
     patches: [{ file: `packages/${file}`, find, replace }],
   });
 
-const inGuard = inFile('declaration/runtime/commands/guard.ts');
 const inReceipt = inFile('declaration/runtime/commands/receipt.ts');
 const inExecutor = inFile('declaration/runtime/commands/aggregate-executor.ts');
 const inRoutes = inFile('declaration/routes/aggregate-routes.ts');
@@ -23,7 +22,7 @@ export const declaredBugs: Mutant[] = [
     'expected: revision, data: receipt',
     "expected: 'any' as const, data: receipt",
   ),
-  inGuard(
+  inFile('declaration/runtime/commands/answers.ts')(
     'receipt-after-the-events',
     "a command's receipt is a second commit, after its events",
     'await this.#receipts.save(receiptId, stored, receipt, writes);',
@@ -59,10 +58,10 @@ export const declaredBugs: Mutant[] = [
     "if (begun) return { type: 'finish', command: begun };",
     '',
   ),
-  inGuard(
+  inFile('declaration/runtime/commands/attempts.ts')(
     'compensation-overtakes-call',
     'a compensation does not wait for a call that runs past its deadline',
-    'compensation && (await this.calls.mayBeRunning(receiptId, stored.receipt.runners))',
+    'compensation && (await this.#calls.mayBeRunning(receiptId, stored.receipt.runners))',
     'false',
   ),
   inExecutor(

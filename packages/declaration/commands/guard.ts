@@ -1,2 +1,3 @@
 // Release 0.3.0 offers the guard under this import path.
-export { Guard, guard, type Execution, type ExecutionContext, type Executor } from '../runtime/commands/guard.ts';
+export type { Execution, ExecutionContext, Executor } from '../runtime/commands/executor.ts';
+export { Guard, guard } from '../runtime/commands/guard.ts';

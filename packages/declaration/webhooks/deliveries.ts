@@ -8,7 +8,7 @@ import { Refusal } from '@tradewind/messages/decider.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 import { scopedId, tenantField } from '@tradewind/messages/tenant.ts';
-import type { Executor } from '../runtime/commands/guard.ts';
+import type { Executor } from '../runtime/commands/executor.ts';
 import { checkEvents, checkMadeData, EventWriter } from '../commands/own-events.ts';
 import { NO_RECEIPT, receiptSettings, ReceiptStore } from '../runtime/commands/receipt-store.ts';
 import { isStreamId, readStreamId } from '../commands/stream-id.ts';

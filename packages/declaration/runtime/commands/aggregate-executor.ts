@@ -13,7 +13,7 @@ import { freeze, isolate } from '../state/isolation.ts';
 import { decodeState, encodeState } from '../state/snapshot.ts';
 import { describeUnstorable } from '../state/warnings.ts';
 import { storedNameOf } from '../../stored-names.ts';
-import type { Execution, ExecutionContext, Executor } from './guard.ts';
+import type { Execution, ExecutionContext, Executor } from './executor.ts';
 import { asStored, checkEvents, EventWriter, type Decided } from '../../commands/own-events.ts';
 import { readStreamId } from '../../commands/stream-id.ts';
 

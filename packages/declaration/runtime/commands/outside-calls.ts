@@ -1,0 +1,77 @@
+import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
+import type { WorkerCalls } from '../workers/calls.ts';
+import { workerErrors } from '../workers/errors.ts';
+import { afterFailure } from '../workers/retries.ts';
+import type { Execution, ExecutionContext } from './executor.ts';
+import type { Guarded, GuardParts } from './guarded.ts';
+import { recordBegun, withoutRunner, type Receipt } from './receipt.ts';
+import type { StoredReceipt } from './receipt-store.ts';
+
+/** Runs an executor that acts outside, and records in the receipt when a call begins and when it has ended. */
+export class OutsideCalls {
+  readonly #context: GuardParts['context'];
+  readonly #receipts: GuardParts['receipts'];
+  readonly #calls: GuardParts['calls'];
+
+  constructor(parts: GuardParts) {
+    this.#context = parts.context;
+    this.#receipts = parts.receipts;
+    this.#calls = parts.calls;
+  }
+
+  /** @returns the result, and the receipt as it is stored now */
+  async execute(guarded: Guarded, found: StoredReceipt, context: ExecutionContext) {
+    const { compensation, executed } = guarded;
+    const stored = compensation || executed ? found : await this.#begin(guarded, found);
+    const execution = executed ?? (await this.#run(guarded, stored.receipt, context));
+    if (execution.refusal && !compensation) await this.#checkRefusalIsFinal(guarded, stored);
+    return { stored, execution };
+  }
+
+  /**
+   * A rejected step is not undone, so a worker's refusal does not count while an earlier call may still take effect.
+   * @throws CodedError `worker-unavailable`
+   */
+  async #checkRefusalIsFinal({ receiptId }: Guarded, { receipt }: StoredReceipt): Promise<void> {
+    if (!(await this.#calls.mayBeRunning(receiptId, receipt.runners))) return;
+    await this.#recordEnd(receiptId);
+    throw workerErrors.error('worker-unavailable', `${receiptId} was refused while an earlier call for it still runs`);
+  }
+
+  /** Records that this process is about to act outside, before it does. */
+  #begin({ receiptId, wire }: Guarded, stored: StoredReceipt): Promise<StoredReceipt> {
+    const runner = { process: this.#calls.process, at: this.#context.runtime.clock.now() };
+    return this.#receipts.save(receiptId, stored, recordBegun(stored.receipt, wire, runner));
+  }
+
+  async #run(guarded: Guarded, { backoff }: Receipt, context: ExecutionContext): Promise<Execution> {
+    const { command, executor, compensation, receiptId, limit } = guarded;
+    const onEnd = async () => void (compensation ?? (await this.#recordEnd(receiptId)));
+    try {
+      const call = () => executor.execute(command, { ...context, onLateEnd: () => void onEnd() });
+      return (guarded.executed = await (limit ? limit.run(call) : call()));
+    } catch (error) {
+      const { clock, random } = this.#context.runtime;
+      const next = afterFailure(error, backoff ?? {}, { policy: executor.retry, now: clock.now(), random });
+      await (next ? this.#recordEnd(receiptId, { backoff: next.backoff }) : onEnd());
+      throw next?.error ?? error;
+    }
+  }
+
+  /**
+   * Records that this process runs no call for a command any more, and the wait before the next call. If that fails, the
+   * command's compensation only waits longer, and the attempt is not counted.
+   */
+  async #recordEnd(receiptId: string, next?: Pick<Receipt, 'backoff'>): Promise<void> {
+    await retryOnConflict(this.#context.runtime, async () => {
+      const stored = await this.#receipts.find(receiptId);
+      const receipt = withoutEndedCalls(this.#calls, receiptId, next ? { ...stored.receipt, ...next } : stored.receipt);
+      if (receipt !== stored.receipt) await this.#receipts.save(receiptId, stored, receipt);
+    }).catch(() => undefined);
+  }
+}
+
+/** Takes this process off a receipt's runners, unless it still runs a call for that command. */
+export function withoutEndedCalls(calls: WorkerCalls, receiptId: string, receipt: Receipt): Receipt {
+  return receipt.runners && !calls.isRunning(receiptId) ? withoutRunner(receipt, calls.process) : receipt;
+}

@@ -1,0 +1,49 @@
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import type { Part } from '../../part.ts';
+import type { DoubtfulCommand, EventCause, Implied } from '../../recovery.ts';
+import type { GuardParts } from './guarded.ts';
+import { recordEvent, type Receipt } from './receipt.ts';
+import { receiptName, toWire } from './receipt-store.ts';
+
+/** Rebuilds the receipts that a restore of the service's database has lost. */
+export class ReceiptRecovery {
+  readonly #context: GuardParts['context'];
+  readonly #executors: GuardParts['executors'];
+  readonly #receipts: GuardParts['receipts'];
+
+  constructor(parts: GuardParts) {
+    this.#context = parts.context;
+    this.#executors = parts.executors;
+    this.#receipts = parts.receipts;
+  }
+
+  /** For an event that a recovery copies back from the log, returns the update of its command's receipt. */
+  impliedBy(event: Envelope, { commandId, undoes }: EventCause): Implied {
+    if (commandId === undefined || !this.#hasWritten(event.subject)) return {};
+    const undone = undoes && this.#executors.has(undoes.type) ? undoes.id : undefined;
+    const compensation = undone === undefined ? undefined : { id: commandId, unless: [] };
+    const data = (before: unknown) => recordEvent(before ?? {}, toWire(event), compensation);
+    return { levels: [{ name: receiptName(undone ?? commandId), data }] };
+  }
+
+  /**
+   * Notes that a worker may have run a command whose receipt a restore has lost, so that the worker also gets the
+   * command's compensation. If the command's data is known, the command is run again before the compensation.
+   * @returns whether a worker handles the command, and the command had no receipt.
+   */
+  async doubt({ id, type, message }: DoubtfulCommand): Promise<boolean> {
+    if (!this.#executors.get(type)?.executor.actsOutside) return false;
+    const stored = await this.#receipts.find(id);
+    if (stored.revision > 0) return false;
+    const receipt: Receipt = message ? { begun: toWire(message) } : { answer: { outcome: 'accepted' } };
+    await this.#receipts.save(id, stored, receipt);
+    return true;
+  }
+
+  #hasWritten(stream: string): boolean {
+    const owns = ({ kind, storedAs: name }: Part) =>
+      (kind === 'aggregate' && stream.startsWith(`${name}-`)) ||
+      ((kind === 'worker' || kind === 'webhook') && stream.startsWith(`${name}:`));
+    return stream.startsWith('answers:') || this.#context.parts.some(owns);
+  }
+}
