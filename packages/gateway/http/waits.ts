@@ -92,29 +92,39 @@ export class Waits {
   }
 
   async #repeat(wait: Wait, expectation: Expectation): Promise<HttpResponse | undefined> {
-    const { clock } = this.#options;
-    const begun = clock.elapsed();
-    const leftMs = () => begun + wait.withinMs - clock.elapsed();
-    let channel: string | undefined = wait.channel;
-    for (let hints = 0; leftMs() > 0 && !this.#isOver(wait);) {
-      if (channel !== undefined && expectation.listen([channel])) hints = 0;
-      const pollMs = Math.min(Math.max(POLL.share * (clock.elapsed() - begun), POLL.minMs), POLL.maxMs);
-      // A repetition that has failed may have used up the only hint.
-      const pauseMs = channel === undefined ? pollMs : expectation.pauseMs(pollMs);
-      const [isLastPause, { signal }] = [pauseMs >= leftMs(), expectation];
-      await clock.sleep(Math.min(pauseMs, leftMs()), signal);
-      if (this.#isOver(wait) || (isLastPause && !signal.aborted)) break;
+    const begun = this.#options.clock.elapsed();
+    let [hints, hasFailed] = [0, false];
+    expectation.listen([wait.channel]);
+    while (await this.#pause(wait, expectation, { begun, hasFailed })) {
       const needsNoTurn = expectation.rearm() && (hints += 1) <= HINTS_WITHOUT_TURN;
-      const answer = await (needsNoTurn ? wait.repeat(false) : this.#repeatInTurn(wait, expectation, leftMs()));
-      channel = answer && this.channelOf(answer);
-      if (answer && channel === undefined) return answer;
+      const answer = await (needsNoTurn ? wait.repeat(false) : this.#repeatInTurn(wait, expectation, begun));
+      hasFailed = answer === undefined;
+      if (answer === undefined) continue;
+      const channel = this.channelOf(answer);
+      if (channel === undefined) return answer;
+      if (expectation.listen([channel])) hints = 0;
     }
     return undefined;
   }
 
+  /** Waits for a hint or the next look. @returns false if the wait is over instead */
+  async #pause(wait: Wait, expectation: Expectation, { begun, hasFailed }: { begun: number; hasFailed: boolean }) {
+    const [{ clock }, { signal }] = [this.#options, expectation];
+    const waitedMs = clock.elapsed() - begun;
+    const leftMs = wait.withinMs - waitedMs;
+    if (!(leftMs > 0) || this.#isOver(wait)) return false;
+    const pollMs = Math.min(Math.max(POLL.share * waitedMs, POLL.minMs), POLL.maxMs);
+    // A repetition that has failed may have used up the only hint.
+    const pauseMs = hasFailed ? pollMs : expectation.pauseMs(pollMs);
+    await clock.sleep(Math.min(pauseMs, leftMs), signal);
+    return !this.#isOver(wait) && (signal.aborted || pauseMs < leftMs);
+  }
+
   /** @returns undefined also if a hint or the end of the wait comes before the turn */
-  async #repeatInTurn(wait: Wait, { signal }: Expectation, withinMs: number): Promise<HttpResponse | undefined> {
-    const turn = await this.#turns.take(wait.party, { deadline: this.#options.clock.now() + withinMs, signal });
+  async #repeatInTurn(wait: Wait, { signal }: Expectation, begun: number): Promise<HttpResponse | undefined> {
+    const { clock } = this.#options;
+    const deadline = clock.now() + begun + wait.withinMs - clock.elapsed();
+    const turn = await this.#turns.take(wait.party, { deadline, signal });
     return turn?.(
       () => wait.repeat(false),
       (answer) => answer !== undefined && answer.status < 500 && this.channelOf(answer) === undefined,
