@@ -1,5 +1,3 @@
-import { crc32 } from 'node:zlib';
-
 const KEY_MARK = '#';
 
 /**
@@ -7,7 +5,14 @@ const KEY_MARK = '#';
  * only a digest of the key, so a hint is short and tells no id. Two keys with the same digest cost a needless look.
  */
 export function keyedChannel(family: string, key: string): string {
-  return `${family}${KEY_MARK}${crc32(key).toString(36)}`;
+  return `${family}${KEY_MARK}${digestOf(key).toString(36)}`;
+}
+
+/** FNV-1a, which needs nothing of Node: the client for browsers imports the module that names an outcome's channel. */
+function digestOf(key: string): number {
+  let digest = 0x811c9dc5;
+  for (let at = 0; at < key.length; at += 1) digest = Math.imul(digest ^ key.charCodeAt(at), 0x01000193);
+  return digest >>> 0;
 }
 
 /** Returns the family of a channel. A hint on the family itself stands for any of its keys. A channel without a key is its own family. */

@@ -1063,6 +1063,11 @@ declare module 'tradewind/chassis/wakeup.ts' {
     wake(channel: string): void;
     /** Calls `task` on each hint. The returned function unsubscribes. */
     listen(channel: string, task: () => void): () => void;
+    /**
+     * Asks the other processes for the hints of a channel. A waiter calls it before each pause.
+     * @returns whether every process gives them, so that a slow look is enough. Without this method, none is relied on.
+     */
+    expect?(channel: string): boolean;
   }
   /** Creates a `Wakeup` that works within one process. */
   export function localWakeup(): Wakeup;
@@ -1199,7 +1204,8 @@ declare module 'tradewind/declaration/commands/engine-events.ts' {
 }
 
 declare module 'tradewind/declaration/commands/guard.ts' {
-  export { Guard, guard, type Execution, type ExecutionContext, type Executor } from 'tradewind/internal/declaration/runtime/commands/guard.ts';
+  export type { Execution, ExecutionContext, Executor } from 'tradewind/internal/declaration/runtime/commands/executor.ts';
+  export { Guard, guard } from 'tradewind/internal/declaration/runtime/commands/guard.ts';
 }
 
 declare module 'tradewind/declaration/commands/own-events.ts' {
@@ -1708,8 +1714,8 @@ declare module 'tradewind/declaration/part.ts' {
     readonly tenants?: Tenants | undefined;
     /** Set by a simulation, which checks the limits of workers. */
     readonly watchCall?: WatchCall | undefined;
-    /** Gives hints to others in this process. */
-    readonly wakeup?: Pick<Wakeup, 'wake'> | undefined;
+    /** Carries hints within this process and, on one database, to the processes that wait for them. */
+    readonly wakeup?: Wakeup | undefined;
     /** All parts of the service, for a part that serves others. */
     readonly parts: readonly Part[];
     /** Returns the value of another part, such as a port's adapter or the values of settings. */
@@ -3260,6 +3266,21 @@ declare module 'tradewind/internal/declaration/routes/endpoint.ts' {
   };
 }
 
+declare module 'tradewind/internal/declaration/routes/pending-read.ts' {
+  /** The header by which the gateway offers to wait for the writes that a read's `after` names. Its value is a `ReadWait`. */
+  export const READ_WAIT = "x-read-wait";
+  /**
+   * What a service does if its view lacks a write. It waits `briefly` and then answers 202, or it answers 202 at once for a
+   * wait `at-gateway`, or it answers `view-behind` because the wait is `over`.
+   */
+  export const READ_WAITS: readonly ["briefly", "at-gateway", "over"];
+  export type ReadWait = (typeof READ_WAITS)[number];
+  /** The header of the 202 by which a service asks for the same read later. Its value is the channel on which the write is hinted. */
+  export const READ_PENDING = "x-read-pending";
+  /** The header of that 202 which says how much longer the read may wait, in milliseconds. */
+  export const READ_PATIENCE = "x-read-patience";
+}
+
 declare module 'tradewind/internal/declaration/routes/served.ts' {
   import type { RouteSpec } from 'tradewind/internal/declaration/routes/spec.ts';
   /** What a declared route does with its saga (`start`, `cancel`, `progress`), command (`send`) or view (`get`, `list`, `totals`). */
@@ -3341,7 +3362,7 @@ declare module 'tradewind/internal/declaration/runtime/commands/aggregate-execut
   import type { Named } from 'tradewind/messages/contract.ts';
   import type { Lineage } from 'tradewind/messages/envelope.ts';
   import type { PartContext } from 'tradewind/declaration/part.ts';
-  import type { Execution, ExecutionContext, Executor } from 'tradewind/internal/declaration/runtime/commands/guard.ts';
+  import type { Execution, ExecutionContext, Executor } from 'tradewind/internal/declaration/runtime/commands/executor.ts';
   import { type Decided } from 'tradewind/declaration/commands/own-events.ts';
   /** The definition of an aggregate, without the types of its messages and its state. */
   export interface AggregateRules {
@@ -3380,15 +3401,12 @@ declare module 'tradewind/internal/declaration/runtime/commands/aggregate-execut
   export function checkFoldable<State>(fold: () => State): State;
 }
 
-declare module 'tradewind/internal/declaration/runtime/commands/guard.ts' {
+declare module 'tradewind/internal/declaration/runtime/commands/executor.ts' {
   import type { StreamWrite } from 'tradewind/event-store/port.ts';
   import type { CommandType, Named } from 'tradewind/messages/contract.ts';
   import type { Refusal } from 'tradewind/messages/decider.ts';
-  import type { Envelope, Lineage } from 'tradewind/messages/envelope.ts';
-  import type { Consumer, RetryPolicy } from 'tradewind/tasks/port.ts';
-  import type { Part, PartContext } from 'tradewind/declaration/part.ts';
-  import type { DoubtfulCommand, EventCause, Implied } from 'tradewind/declaration/recovery.ts';
-  import { WorkerCalls } from 'tradewind/internal/declaration/runtime/workers/calls.ts';
+  import type { Lineage } from 'tradewind/messages/envelope.ts';
+  import type { RetryPolicy } from 'tradewind/tasks/port.ts';
   import type { Limited } from 'tradewind/internal/declaration/runtime/workers/limiter.ts';
   /** Runs the user's code for the commands of one aggregate or worker. */
   export interface Executor {
@@ -3423,6 +3441,21 @@ declare module 'tradewind/internal/declaration/runtime/commands/guard.ts' {
     refusal?: Refusal;
     committed?(): void;
   }
+  /** The commands of a service that have an executor, by their wire types. */
+  export type Executors = ReadonlyMap<string, {
+    command: CommandType;
+    executor: Executor;
+  }>;
+}
+
+declare module 'tradewind/internal/declaration/runtime/commands/guard.ts' {
+  import type { CommandType } from 'tradewind/messages/contract.ts';
+  import type { Envelope } from 'tradewind/messages/envelope.ts';
+  import type { Consumer } from 'tradewind/tasks/port.ts';
+  import type { Part, PartContext } from 'tradewind/declaration/part.ts';
+  import type { DoubtfulCommand, EventCause, Implied } from 'tradewind/declaration/recovery.ts';
+  import { WorkerCalls } from 'tradewind/internal/declaration/runtime/workers/calls.ts';
+  import type { Executor } from 'tradewind/internal/declaration/runtime/commands/executor.ts';
   /**
    * Deduplicates commands before they reach aggregates and workers. It answers a repeated command without a second
    * effect, refuses a command whose compensation arrived first, and passes a compensation on only if there is something
@@ -3439,14 +3472,10 @@ declare module 'tradewind/internal/declaration/runtime/commands/guard.ts' {
      * @returns a function that starts their consumers
      */
     register(commands: readonly CommandType[], executor: Executor): () => Promise<Consumer[]>;
-    /** For an event that a recovery copies back from the log, returns the update of its command's receipt. */
-    impliedBy(event: Envelope, { commandId, undoes }: EventCause): Implied;
-    /**
-     * Notes that a worker may have run a command whose receipt a restore has lost, so that the worker also gets the
-     * command's compensation. If the command's data is known, the command is run again before the compensation.
-     * @returns whether a worker handles the command, and the command had no receipt.
-     */
-    doubt({ id, type, message }: DoubtfulCommand): Promise<boolean>;
+    /** See `ReceiptRecovery.impliedBy`. */
+    impliedBy(event: Envelope, cause: EventCause): Implied;
+    /** See `ReceiptRecovery.doubt`. */
+    doubt(command: DoubtfulCommand): Promise<boolean>;
   }
   /** The guard of a service, which all of its aggregates and workers share. */
   export const guard: Part<Guard, never>;
@@ -3465,6 +3494,8 @@ declare module 'tradewind/internal/declaration/runtime/live/change-source.ts' {
   export interface ChangeSource {
     name: string;
     readHead(): Promise<Head>;
+    /** Lists the `Wakeup` channels that are hinted when the head moves. Without them, the source is polled. */
+    channelsOf?(head: Head): string[];
     /** Returns the names, as `dependOn` gets them, of what these records have changed; undefined if that is not known. */
     namesIn(records: LogRecord[], head: Head): Promise<string[] | undefined>;
   }
@@ -10529,6 +10560,7 @@ declare module 'tradewind/testing/view-scenario.ts' {
 }
 
 declare module 'tradewind/views/declared-view.ts' {
+  import type { ReadWait } from 'tradewind/internal/declaration/routes/pending-read.ts';
   import type { Part } from 'tradewind/declaration/part.ts';
   import type { Readable } from 'tradewind/declaration/routes/route.ts';
   import type { z } from 'zod';
@@ -10613,8 +10645,8 @@ declare module 'tradewind/views/declared-view.ts' {
     after?: string | undefined;
     /** Epoch milliseconds at which to stop waiting for `after`, if that is before the usual limit. */
     deadline?: number;
-    /** How long the gateway has waited for `after`, if it does the waiting. */
-    waitedMs?: number | undefined;
+    /** Set if the gateway does the waiting for `after`. */
+    wait?: ReadWait | undefined;
   }
   export interface PageOptions<By extends string = string> extends ReadOptions<By> {
     /** The `nextCursor` of the previous page. */
