@@ -183,7 +183,8 @@ describe('the whole platform', () => {
     try {
       const before = [await begunAt(orders!.origin), await begunAt(customers!.origin)];
       const synced = await syncFiles(target, config, tags, [{ file: ORDERS, text: `${source(ORDERS)}// saved\n` }]);
-      expect([...synced.values()].every((count) => count >= 1)).toBe(true);
+      const reached = [...synced].flatMap(([image, count]) => (count > 0 ? [image] : []));
+      expect(reached).toEqual(['tradewind/orders', 'tradewind/platform']);
       let after = before[0];
       for (const end = Date.now() + WITHIN_MS; after === before[0] && Date.now() < end; await sleep(100))
         after = await begunAt(orders!.origin).catch(() => before[0]);

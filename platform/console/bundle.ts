@@ -1,9 +1,12 @@
 import { build, stop, type BuildFailure, type Plugin } from 'esbuild';
+import { channel } from 'node:diagnostics_channel';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 
 const page = path.join(import.meta.dirname, 'page');
 const packages = path.join(import.meta.dirname, '../../packages');
+/** Names each file of the page to whoever restarts this process when one changes. */
+const bundled = channel('tradewind.file-bundled');
 
 /** The page's files by name, ready to be sent. */
 export type Bundle = Record<'index.html' | 'console.js' | 'console.css', string>;
@@ -52,6 +55,7 @@ function resolveOwnPages(ownPages: string | undefined, noteFile: (file: string) 
       onResolve({ filter: /^@?tradewind\/.+\.ts$/ }, (asked) => ({
         path: path.join(packages, asked.path.replace(/^@?tradewind\//, '')),
       }));
+      if (bundled.hasSubscribers) onLoad({ filter: /./, namespace: 'file' }, (file) => void bundled.publish(file.path));
       if (ownPages === undefined) return;
       onResolve({ filter: /^\.\/own-pages\.ts$/ }, ({ resolveDir }) =>
         resolveDir === page ? { path: ownPages } : null,

@@ -1,16 +1,28 @@
-# Written by `tradewind generate` (1f30b4c4). Once you edit it, it is left alone.
+# Written by `tradewind generate` (f0937a9e). Once you edit it, it is left alone.
 # Every service's Dockerfile comes from services/shop/deploy/Dockerfile.template, so that the images share their first layers. Each
 # service has its own copy, because a Dockerfile cannot include another, and so that `docker build --file services/NAME/Dockerfile .`
 # needs no build argument.
+
+# skaffold takes the sources of COPY for an image's files, and syncs a saved file to each image that has it. So only what
+# this service can load is copied.
 FROM node:24-bookworm-slim AS code
 WORKDIR /app
-COPY . .
+COPY packages packages
+COPY platform/bundle platform/bundle
+COPY platform/kubernetes/restart platform/kubernetes/restart
+COPY services/contracts services/contracts
+COPY services/shop/manifest.json services/shop/
+COPY services/inventory services/inventory
 RUN chmod -R a+rX,go-w .
 
 # The folders with a main.ts are the services. That excludes services/shop, which would pull in the whole platform.
-FROM code AS manifests
-RUN printf -- '--workspace %s\n' $(dirname services/*/main.ts) >/workspaces \
- && find . -type f ! -name package.json ! -name package-lock.json ! -name .npmrc -delete
+FROM node:24-bookworm-slim AS manifests
+WORKDIR /app
+COPY package.json package-lock.json .npmrc ./
+RUN --mount=type=bind,target=/context cd /context \
+ && printf -- '--workspace %s\n' $(dirname services/*/main.ts) >/workspaces \
+ && find . -name package.json -exec cp --parents --target-directory=/app {} + \
+ && chmod -R a+rX,go-w /app
 
 # The npm packages of all services and the bundler, in one layer that is rebuilt when a package.json or the lock file changes. Files that
 # only editors and tests read are removed.

@@ -15,3 +15,10 @@ export function isInBuildContext(file: string): boolean {
   const matches = (rule: string) => rule === '*' || places.some((place) => path.posix.matchesGlob(place, rule));
   return rules.findLast((rule) => matches(rule.replace(/^!/, '')))?.startsWith('!') ?? true;
 }
+
+/** Whether skaffold takes a file to belong to an image: it is in the build context, and a COPY of the Dockerfile names it. */
+export function isSourceOf(dockerfile: string, file: string): boolean {
+  const copies = readFileSync(path.join(ROOT, dockerfile), 'utf8').matchAll(/^COPY (?!--from)(.*) \S+$/gm);
+  const sources = [...copies].flatMap(([, names = '']) => names.split(' '));
+  return isInBuildContext(file) && sources.some((source) => source === '.' || `${file}/`.startsWith(`${source}/`));
+}

@@ -6,7 +6,7 @@ import { serviceNames } from '../shop-processes.ts';
 import { describeWith } from '../describe-with.ts';
 import { renderManifests } from '../../charts/test/helm.ts';
 import { podOf, findManifest } from '../../charts/test/manifest.ts';
-import { isInBuildContext } from './build-context.ts';
+import { isInBuildContext, isSourceOf } from './build-context.ts';
 import { denied, pipeline, profileNames, ROOT } from './config.ts';
 import { changedLabels } from './labels.ts';
 import type { Hook, Pipeline } from './pipeline.ts';
@@ -87,7 +87,21 @@ describe('sync', () => {
     expect(isInBuildContext(file)).toBe(false);
   });
 
-  test('the rules are the same for all images, for a change counts for all of them', () => {
+  test.each([
+    ['services/payments/service.ts', ['payments', 'platform']],
+    ['services/gateway/main.ts', ['gateway', 'platform']],
+    ['services/shop/objectives.ts', ['platform']],
+    ['platform/console/page/main.tsx', ['platform']],
+    ['operator/main.ts', ['platform']],
+    ['services/contracts/ids.ts', [...serviceNames, 'platform']],
+    ['packages/chassis/clock.ts', [...serviceNames, 'platform']],
+    ['package-lock.json', [...serviceNames, 'platform']],
+  ])('%s reaches only the images that can load it', (file, names) => {
+    const reached = pipeline().build.artifacts.filter(({ docker }) => isSourceOf(docker.dockerfile, file));
+    expect(reached.map(({ image }) => image).sort()).toEqual(names.map((name) => `tradewind/${name}`).sort());
+  });
+
+  test('the rules are the same for all images', () => {
     for (const { sync } of pipeline().build.artifacts) expect(sync).toEqual(first!.sync);
   });
 

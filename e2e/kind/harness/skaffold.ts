@@ -5,6 +5,7 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import { docker } from '@tradewind/compose/servers/docker.ts';
 import { kubectl, kubectlJson, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
+import { isSourceOf } from '../../../test/skaffold/build-context.ts';
 import { pipeline, ROOT } from '../../../test/skaffold/config.ts';
 import type { Artifact, Hook, Pipeline } from '../../../test/skaffold/pipeline.ts';
 import { helmArgs, type Tags } from '../../../test/skaffold/release.ts';
@@ -113,7 +114,9 @@ export async function syncFiles(
   );
   const counts = await Promise.all(
     artifacts.map(async (artifact) => {
-      const plan = await planSync(artifact, `${artifact.image}:${tags.get(artifact.image)}`, changes);
+      const own = changes.filter(({ file }) => isSourceOf(artifact.docker.dockerfile, file));
+      if (own.length === 0) return [artifact.image, 0] as const;
+      const plan = await planSync(artifact, `${artifact.image}:${tags.get(artifact.image)}`, own);
       const containers = running.flatMap(({ metadata, spec }) =>
         spec.containers.filter(({ image }) => image === plan.image).map(({ name }) => ({ pod: metadata.name, name })),
       );

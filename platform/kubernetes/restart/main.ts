@@ -2,7 +2,7 @@ import { watchFolders } from './watch-folders.ts';
 import { runProgram } from './program.ts';
 
 /**
- * The entry point of development images, which restarts a program when its files change: `node
+ * The entry point of development images, which restarts a program when a file that it has read changes: `node
  * platform/kubernetes/restart/main.ts services/orders/main.ts packages services/orders`.
  */
 const [file, ...folders] = process.argv.slice(2);
@@ -12,6 +12,6 @@ if (file === undefined || folders.length === 0) {
 }
 
 const program = runProgram(file, (line) => process.stderr.write(`restart: ${line}\n`));
-watchFolders(folders, () => program.restart());
+watchFolders(folders, (paths) => program.noteChange(paths));
 for (const signal of ['SIGTERM', 'SIGINT'] as const)
   process.on(signal, () => void program.end(signal).then((code) => process.exit(code)));

@@ -1,13 +1,14 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { constants } from 'node:os';
+import { openReadFiles } from './read-files.ts';
 
 /** A program that has not stopped this long after the signal is killed. */
 const STOP_WITHIN_MS = 10_000;
 
 /** A Node.js program in a child process, which can be restarted while this process keeps running. */
 export interface Program {
-  /** Stops the program with SIGTERM and starts it again. If it is down, it is just started. */
-  restart(): void;
+  /** Restarts the program, by SIGTERM, if it has read one of these files. If it is down, any change starts it. */
+  noteChange(paths: string[]): void;
   /**
    * Stops the program.
    * @returns its exit code; 0 if it was already down.
@@ -22,25 +23,34 @@ type State = { is: 'up' | 'ending' | 'restarting'; child: ChildProcess } | { is:
  * @param say prints a message for the user
  */
 export function runProgram(file: string, say: (line: string) => void): Program {
+  const read = openReadFiles();
   let state: State = { is: 'down' };
+  /** Whether a file that the program had not read has changed. It may be the file for whose lack the program ends. */
+  let hasSkippedChange = false;
 
   function start(): void {
-    const child = spawn(process.execPath, [...process.execArgv, file], { stdio: 'inherit' });
+    read.clear();
+    hasSkippedChange = false;
+    const args = [...process.execArgv, ...read.nodeArgs, file];
+    const child = spawn(process.execPath, args, { stdio: 'inherit', env: { ...process.env, ...read.env } });
     state = { is: 'up', child };
     child.once('exit', (code, signal) => {
       const was = state.is;
       state = { is: 'down' };
-      if (was === 'restarting') start();
+      if (was === 'restarting' || (was === 'up' && hasSkippedChange)) start();
       else if (was === 'up') say(`${file} ended with ${code ?? signal}; it begins again when a file changes`);
     });
   }
 
   start();
   return {
-    restart() {
+    noteChange(paths) {
       if (state.is === 'down') return start();
       if (state.is !== 'up') return;
-      say(`${file} begins again`);
+      const changed = read.findAmong(paths);
+      hasSkippedChange = changed === undefined;
+      if (changed === undefined) return;
+      say(`${file} begins again, since ${changed} has changed`);
       void stop(state.child, 'SIGTERM');
       state = { is: 'restarting', child: state.child };
     },

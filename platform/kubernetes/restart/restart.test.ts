@@ -1,10 +1,13 @@
 import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { bundle } from '@tradewind/console/bundle.ts';
 
 /** A test program that prints a value from its library, and runs until it is told to stop. */
 const PROGRAM = `
@@ -61,11 +64,32 @@ test('a program begins again each time that a file is replaced, in a folder that
     expect([await said(), await said()]).toEqual(['told to end', text]);
   }
   replace('library/below/more.ts', word('fifth'));
-  expect([await said(), await said()]).toEqual(['told to end', 'fourth']);
+  await sleep(500); // The program has not read this file yet, so it goes on.
   replace('library/word.ts', "export { word } from './below/more.ts';\n");
   expect([await said(), await said()]).toEqual(['told to end', 'fifth']);
   replace('library/below/more.ts', word('sixth'));
   expect([await said(), await said()]).toEqual(['told to end', 'sixth']);
+});
+
+test.each([
+  ['reads', "import { readFileSync } from 'node:fs';\nreadFileSync(new URL('other.json', import.meta.url));"],
+  ['reads later', "import { readFile } from 'node:fs/promises';\nawait readFile(import.meta.dirname + '/other.json');"],
+  ['requires', "process.getBuiltinModule('module').createRequire(import.meta.url)('./other.json');"],
+])('a program begins again for a file that it %s', async (_, lines) => {
+  expect(await said()).toBe('first');
+  replace('library/other.json', '1');
+  replace('library/word.ts', `${lines}\n${word('second')}`);
+  expect([await said(), await said()]).toEqual(['told to end', 'second']);
+  replace('library/other.json', '2');
+  expect([await said(), await said()]).toEqual(['told to end', 'second']);
+});
+
+test("the console's bundler names the files of the page, which no module imports", async () => {
+  const named: unknown[] = [];
+  const note = (file: unknown) => named.push(file);
+  subscribe('tradewind.file-bundled', note);
+  await bundle().finally(() => unsubscribe('tradewind.file-bundled', note));
+  expect(named).toContain(path.join(import.meta.dirname, '../../console/page/main.tsx'));
 });
 
 test('a line that does not run is waited out, and the process stays', async () => {

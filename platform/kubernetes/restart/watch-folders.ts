@@ -5,12 +5,13 @@ import path from 'node:path';
 const DEBOUNCE_MS = 100;
 
 /**
- * Calls `changed` when files below these folders are written, created, replaced or removed. It watches each folder, not
+ * Calls `changed` with their paths when files below these folders are written, created, replaced or removed. It watches each folder, not
  * the files: tar and most editors replace a file, which ends a watch on it. That is why `node --watch` sees only the
  * first change.
  */
-export function watchFolders(roots: string[], changed: () => void): void {
+export function watchFolders(roots: string[], changed: (paths: string[]) => void): void {
   const watchers = new Map<number, FSWatcher>();
+  let paths: string[] = [];
   let quiet: NodeJS.Timeout | undefined;
 
   function look(): void {
@@ -20,14 +21,21 @@ export function watchFolders(roots: string[], changed: () => void): void {
       watcher.close();
       watchers.delete(inode);
     }
-    for (const [inode, folder] of there) if (!watchers.has(inode)) watchers.set(inode, watch(folder, seen));
+    for (const [inode, folder] of there)
+      if (!watchers.has(inode))
+        watchers.set(
+          inode,
+          watch(folder, (_, name) => seen(path.join(folder, name ?? ''))),
+        );
   }
 
-  function seen(): void {
+  function seen(file: string): void {
+    paths.push(file);
     clearTimeout(quiet);
     quiet = setTimeout(() => {
       look();
-      changed();
+      changed(paths);
+      paths = [];
     }, DEBOUNCE_MS);
   }
 

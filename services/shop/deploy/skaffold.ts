@@ -3,8 +3,8 @@ import type { SkaffoldArtifact, SkaffoldConfig, SkaffoldProfile } from '@tradewi
 const VALUES_FILES = '/deploy/helm/releases/0/valuesFiles';
 
 /**
- * The files that skaffold syncs into running pods. It takes every image to depend on all of them, and would rebuild for
- * a changed file without a rule.
+ * The files that skaffold syncs into running pods. A file goes to the images whose Dockerfiles copy it, and a changed
+ * file without a rule would rebuild those.
  */
 const sync = {
   manual: [
