@@ -1,4 +1,4 @@
-import { kubectl, kubectlJson, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
+import { kubectlJson, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
 
 /** A ready pod that a Service sends requests to. */
 export interface Replica {
@@ -22,7 +22,27 @@ export async function replicasOf(cluster: Cluster, service: string): Promise<Rep
     .map(({ addresses: [address], nodeName, targetRef }) => ({ pod: targetRef.name, address, node: nodeName }));
 }
 
-/** Returns a Deployment's desired number of replicas. */
-export async function sizeOf(cluster: Cluster, deployment: string): Promise<number> {
-  return Number(await kubectl(cluster, ['get', 'deployment', deployment, '--output', 'jsonpath={.spec.replicas}']));
+/** The operator's view of a service that it scales. */
+export interface Scaling {
+  size: number;
+  /** The replicas that the signals ask for. The operator may hold them back, and `why` then says so. */
+  wanted: number;
+  why: string;
+}
+
+interface ScaledResource {
+  status: {
+    desiredReplicas: number;
+    signals: { replicas?: number }[];
+    conditions: { type: string; message: string }[];
+  };
+}
+
+export async function scalingOf(cluster: Cluster, service: string): Promise<Scaling> {
+  const { status } = await kubectlJson<ScaledResource>(cluster, ['get', 'resilientservice', service]);
+  return {
+    size: status.desiredReplicas,
+    wanted: Math.max(...status.signals.map(({ replicas = 0 }) => replicas)),
+    why: status.conditions.find(({ type }) => type === 'Ready')?.message ?? '',
+  };
 }

@@ -1,6 +1,6 @@
 import type { LoadRun } from '../load/load-run.ts';
 import { hang } from './hang.ts';
-import { replicasOf, sizeOf, type Replica } from './replicas.ts';
+import { replicasOf, scalingOf, type Replica, type Scaling } from './replicas.ts';
 import { watch, type Stage } from './stage.ts';
 
 /** k8s/values/tour.yaml gives this service three replicas, and lets the Kubernetes operator scale the one below. */
@@ -10,6 +10,8 @@ const SCALED = 'orders';
 const STEADY = { orders: 1, reads: 15 };
 /** The rates of successive waves, in orders a second. Each doubles the last, until this machine falls behind. */
 const WAVES = [25, 50, 100, 200, 400, 800];
+/** How long a wave lasts at least, and at most. A wave that is too much for the pods goes on until a new one is ready. */
+const WAVE_SECONDS = { least: 8, most: 75 };
 
 export interface Step {
   /** The Grafana dashboards that show this step. */
@@ -49,6 +51,7 @@ async function failReplica(stage: Stage): Promise<void> {
   const resume = await hang(cluster, victim);
   try {
     progress.say(`${victim.pod} (${victim.address}) hangs now.`);
+    const hungAt = Date.now();
     const isReplaced = await watch(stage, { title: 'one hangs', seconds: 120 }, async () => {
       const replicas = await replicasOf(cluster, REPLICATED);
       const isOut = replicas.every(({ pod }) => pod !== victim.pod);
@@ -57,6 +60,7 @@ async function failReplica(stage: Stage): Promise<void> {
     });
     if (!isReplaced)
       throw new Error(`${victim.pod} was not replaced: see kubectl describe resilientservice ${REPLICATED}`);
+    progress.say(`A new replica serves in its place after ${Math.round((Date.now() - hungAt) / 1_000)} s.`);
   } finally {
     await resume();
   }
@@ -66,27 +70,44 @@ async function failReplica(stage: Stage): Promise<void> {
 }
 
 async function sendBurst(stage: Stage): Promise<void> {
-  const { cluster, traffic, progress } = stage;
-  const describe = (size: number) => `${traffic.acknowledged.length} orders accepted; pods of ${SCALED}: ${size}`;
-  const calm = async () => {
-    const size = await sizeOf(cluster, SCALED);
-    return { text: describe(size), isDone: size === 1 };
-  };
-  await watch(stage, { title: 'before', seconds: 180 }, calm);
-  let most = 1;
+  const { progress } = stage;
+  const before = await watchScaling(stage, { title: 'before', seconds: 180 }, ({ size }) => size === 1);
+  const { size, why } = await sendWaves(stage, before.size);
+  if (size <= before.size) throw new Error(`${SCALED} was not scaled beyond ${size}: ${why}`);
+  progress.say(`The operator scaled ${SCALED} to ${size} pods. It takes them away when the backlog has stayed away.`);
+  const after = await watchScaling(stage, { title: 'calming down', seconds: 300 }, (now) => now.size === 1);
+  progress.say(`Pods of ${SCALED}: ${after.size}. ${after.why}`);
+}
+
+/** Sends ever faster waves of orders, until the service has more pods than `from`. */
+async function sendWaves(stage: Stage, from: number): Promise<Scaling> {
   for (const orders of WAVES) {
-    const load = await traffic.start({ orders, reads: 0 });
-    await watch(stage, { title: `${orders} a second`, seconds: 8 }, async () => {
-      most = Math.max(most, await sizeOf(cluster, SCALED));
-      return { text: describe(most) };
+    const load = await stage.traffic.start({ orders, reads: 0 });
+    const [title, least] = [`${orders} a second`, Date.now() + WAVE_SECONDS.least * 1_000];
+    const seen = await watchScaling(stage, { title, seconds: WAVE_SECONDS.most }, async ({ wanted }) => {
+      if (Date.now() < least) return false;
+      return wanted <= from || (await replicasOf(stage.cluster, SCALED)).length > from;
     });
     await load.stop();
-    most = Math.max(most, await sizeOf(cluster, SCALED));
-    if (most > 1) break;
+    if (Math.max(seen.size, seen.wanted) > from) return seen;
   }
-  if (most === 1) throw new Error(`${SCALED} was not scaled: see kubectl describe resilientservice ${SCALED}`);
-  progress.say(`The operator scaled ${SCALED} to ${most} pods. It takes them away a minute after the backlog is gone.`);
-  await watch(stage, { title: 'calming down', seconds: 300 }, calm);
+  return scalingOf(stage.cluster, SCALED);
+}
+
+/** Shows the size of the scaled service until `isDone`, or until the time is over. @returns the last observation */
+async function watchScaling(
+  stage: Stage,
+  phase: { title: string; seconds: number },
+  isDone: (scaling: Scaling) => boolean | Promise<boolean>,
+): Promise<Scaling> {
+  const { cluster, traffic } = stage;
+  let seen = await scalingOf(cluster, SCALED);
+  await watch(stage, phase, async () => {
+    seen = await scalingOf(cluster, SCALED);
+    const text = `${traffic.acknowledged.length} orders accepted; pods of ${SCALED}: ${seen.size}`;
+    return { text, isDone: await isDone(seen) };
+  });
+  return seen;
 }
 
 /** Prints each replica's address with its pod, since Grafana names replicas by their addresses. */

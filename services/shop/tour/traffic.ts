@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Platform } from '@tradewind/access/platform.ts';
 import { cacheToken } from '@tradewind/client/cache-token.ts';
 import { RetryingClient } from '@tradewind/client/client.ts';
@@ -6,6 +7,8 @@ import { acknowledgedOrders, createLocalLoad, type LoadRun } from '../load/load-
 import { createLongWorkload } from '../load/long-workload.ts';
 
 const PERSIST_MS = 120_000;
+const REGISTERED_AT_A_TIME = 2;
+const REGISTER_EVERY_MS = 150;
 
 /** The rates of orders and of reads, per second. */
 export interface Rates {
@@ -29,10 +32,21 @@ export class Traffic {
     return this.#loads.flatMap(acknowledgedOrders);
   }
 
-  /** Registers the products and customers that the orders name. */
+  /** Registers the products and customers that the orders name, a few at a time: all at once would be a burst to scale for. */
   async register(onProgress: (done: number, of: number) => void): Promise<void> {
     const client = new RetryingClient({ ...this.#access, retryWindowMs: PERSIST_MS });
-    await registerWorkload(client, this.#plan, this.#run, onProgress).finally(() => client.close());
+    const { products, customers } = this.#plan;
+    const all = Math.max(products.length, customers.length);
+    try {
+      for (let from = 0; from < all; from += REGISTERED_AT_A_TIME) {
+        const to = from + REGISTERED_AT_A_TIME;
+        const few = { ...this.#plan, products: products.slice(from, to), customers: customers.slice(from, to) };
+        await Promise.all([registerWorkload(client, few, this.#run, () => undefined), sleep(REGISTER_EVERY_MS)]);
+        onProgress(Math.min(to, all), all);
+      }
+    } finally {
+      await client.close();
+    }
   }
 
   /** Starts a steady load, which the caller stops. */
