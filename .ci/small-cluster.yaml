@@ -1,6 +1,5 @@
 # Added to the values of `make up`. On two cores, further replicas only take time from the pods that do the work.
 customers: { replicas: 2 }
-tradewind-operator: { replicas: 1 }
 resilience:
   services:
     orders: { maxReplicas: 1 }

@@ -1,5 +1,6 @@
 import { logConfig, processConfig, tasksConfig } from '@tradewind/service-runner/config.ts';
 import { z } from 'zod';
+import { SHORTEST_LEASE_SECONDS } from './kubernetes/lease-times.ts';
 
 const { HOST, DUAL_STACK, ADMIN_PORT, LOG_LEVEL } = processConfig;
 const ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';
@@ -46,6 +47,13 @@ export const config = z.object({
     .stringbool('must be true or false')
     .optional()
     .describe('Whether the addresses of pods can be reached from here; default: not with a kubeconfig'),
+  LEASE_SECONDS: z.coerce
+    .number('must be whole seconds')
+    .int('must be whole seconds')
+    .min(SHORTEST_LEASE_SECONDS, `must be ${SHORTEST_LEASE_SECONDS} or more`)
+    .max(300, 'must be 300 or less')
+    .default(SHORTEST_LEASE_SECONDS)
+    .describe("How long the leader's Lease lasts at least. A leader that dies is replaced after this time"),
   SIGNALS_EVERY_MS: z.coerce
     .number('must be milliseconds')
     .int('must be milliseconds')

@@ -73,6 +73,7 @@ try {
     namespace,
     name: NAME,
     identity,
+    leaseSeconds: settings.LEASE_SECONDS,
     changed: (leaderState) => controller.lead(leaderState),
   });
   registerActivity(metrics, () => election.leads);

@@ -14,8 +14,10 @@ command: []
 # -- Replaces the arguments that start the operator.
 args: []
 
-# -- Number of pods. One is the leader; if it stops, another takes over within 3 s.
+# -- Number of pods. One is the leader; if it ends, another takes over at once.
 replicas: 2
+# -- How long the leader's Lease lasts at least. A leader that dies is replaced a second after this time. Choose 15 where nodes get full.
+leaseSeconds: 2
 # -- How long a new pod has to be ready before the next old one is stopped.
 minReadySeconds: 0
 
@@ -105,6 +107,8 @@ tolerations: []
 affinity: {}
 # -- Name of a PriorityClass; default: `global.priorityClassName`.
 priorityClassName: ""
+# -- If this is not 0 and no PriorityClass is named, the chart creates one with this value, so that the operator gets a place on a full node. Whoever installs the chart then needs the right to create PriorityClasses.
+priority: 0
 # -- Topology spread constraints in addition to the one for nodes, such as one for zones; default: `global.topologySpreadConstraints`. One without a
 # `labelSelector` counts the operator's pods.
 topologySpreadConstraints: []

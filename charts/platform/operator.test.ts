@@ -57,6 +57,38 @@ describeWith('helm', () => {
     expect(JSON.stringify(manifests.filter(({ kind }) => kind === 'NetworkPolicy'))).not.toContain('6443');
   });
 
+  test('a priority becomes a PriorityClass of its own, unless the values name one', () => {
+    const classesIn = (manifests: Manifest[]) => manifests.filter(({ kind }) => kind === 'PriorityClass');
+    const own = alone({ priority: 1_000_000 });
+    expect(classesIn(own)).toMatchObject([{ metadata: { name: podIn(own).spec.priorityClassName }, value: 1_000_000 }]);
+    expect(podIn(own).spec.priorityClassName).toMatch(/\.tradewind-operator\.1000000$/);
+    for (const named of [{ priorityClassName: 'mine' }, { global: { priorityClassName: 'mine' } }]) {
+      const manifests = alone({ priority: 1_000_000, ...named });
+      expect([classesIn(manifests), podIn(manifests).spec.priorityClassName]).toEqual([[], 'mine']);
+    }
+    expect(classesIn(alone({}))).toEqual([]);
+  });
+
+  test("production's values damp each scaled service, and prepare the operator for a full node", () => {
+    const own = valueArguments({ 'resilience.services.inventory.damping.rememberSeconds': 0 });
+    const specsIn = (manifests: Manifest[]) =>
+      ['orders', 'inventory'].map(
+        (name) => findManifest<{ damping?: object }>(manifests, 'ResilientService', name).spec.damping,
+      );
+    const manifests = renderManifests(['values-production.yaml', 'values-scaling.yaml'], ...own);
+    expect(specsIn(manifests)).toEqual([{}, { rememberSeconds: 0 }]);
+    expect(podIn(manifests).spec).toMatchObject({
+      priorityClassName: expect.any(String),
+      containers: [
+        {
+          env: expect.arrayContaining([{ name: 'LEASE_SECONDS', value: '15' }]),
+          resources: { requests: { cpu: '250m' } },
+        },
+      ],
+    });
+    expect(specsIn(renderManifests(['values-scaling.yaml']))).toEqual([undefined, undefined]);
+  });
+
   test('its own values replace global ones for scheduling, and add to them otherwise', () => {
     const network = { ingress: [tcp(1)], egress: [tcp(2)] };
     const manifests = alone({ ...marked('own'), network, global: marked('all') });

@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (57180061). Once you edit it, it is left alone.
+# Written by `tradewind generate` (b94197c7). Once you edit it, it is left alone.
 # A starting point for production: three brokers, three RabbitMQ nodes, replicas, and a gateway that hands out no operators' tokens.
 # docs/operate/kubernetes.md lists the values that you must set yourself.
 gateway:
@@ -21,6 +21,14 @@ ledger:
   storage: { size: 20Gi }
   deadlineSeconds: 43200
   resources: { requests: { cpu: 500m, memory: 512Mi }, limits: { memory: 1Gi } }
+
+# These values take effect once `resilience.enabled` brings the operator (docs/operate/operator.md). It must act when a node is full, so it
+# gets CPU, a priority and a Lease that outlasts a stall.
+resilience: { damping: true }
+tradewind-operator:
+  leaseSeconds: 15
+  priority: 1000000
+  resources: { requests: { cpu: 250m } }
 
 postgres:
   # The tag includes the patch version, so that all nodes run the same version.

@@ -31,6 +31,7 @@ type Probe = Record<string, unknown> & { exec?: { command: string[] } };
 
 export interface PodSpec {
   serviceAccountName?: string;
+  priorityClassName?: string;
   automountServiceAccountToken?: boolean;
   hostNetwork?: boolean;
   hostPID?: boolean;

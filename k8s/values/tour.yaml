@@ -3,6 +3,7 @@ global: { traces: { enabled: true } }
 
 resilience:
   enabled: true
+  damping: true
   services:
     # customers has a fixed number of replicas, so that each replica's share of the traffic changes only when one fails.
     customers:
@@ -19,10 +20,20 @@ resilience:
 # With a scrape every 5 s, the dashboards show a failure soon. All services need it, since the dashboards use the longest interval.
 gateway: { monitor: &often { interval: 5s } }
 customers: { monitor: *often, replicas: 3 }
-orders: { monitor: *often, replicas: null }
-order-history: { monitor: *often, replicas: null }
-inventory: { monitor: *often }
-payments: { monitor: *often }
-notifications: { monitor: *often }
-console: { monitor: *often }
-tradewind-operator: { monitor: *often }
+# The CPU requests are lower than the chart's, so that one node with two cores has room for each pod that the operator may add.
+orders: { monitor: *often, replicas: null, resources: { requests: { cpu: 100m } } }
+order-history: { monitor: *often, replicas: null, resources: &little { requests: { cpu: 50m } } }
+inventory: { monitor: *often, resources: *little }
+payments: { monitor: *often, resources: *little }
+notifications: { monitor: *often, resources: *little }
+console: { monitor: *often, resources: { requests: { cpu: 25m } } }
+postgres: { resources: { requests: { cpu: 200m } } }
+
+# The operator must act when the node is full, so it gets CPU, a priority and a Lease that outlasts a stall. A second pod would only take
+# CPU from the same machine.
+tradewind-operator:
+  monitor: *often
+  replicas: 1
+  leaseSeconds: 15
+  priority: 1000000
+  resources: { requests: { cpu: 200m } }

@@ -1,3 +1,4 @@
+import { describeLessons } from '../damping/describe-lessons.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Finding } from '../reconcile/scaling-status.ts';
 import type { ResilientServiceSpec } from '../resource/resilient-service.ts';
@@ -16,6 +17,7 @@ const WHY: Record<Plan['reason'], string> = {
   Scaled: 'the signals ask for this size',
   Enough: 'the signals ask for this size',
   WaitsToScaleDown: 'fewer replicas would be enough, but scaleDownAfterSeconds has not passed yet',
+  HeldBack: 'a signal asks for more, but its last scale-up did not help',
   AtMaximum: 'the signals want more than maxReplicas',
   SignalUnreadable: 'a signal cannot be read, so the Deployment is not scaled down',
 };
@@ -42,6 +44,10 @@ export function describeDecision({ spec, finding, at }: Decision, now: number): 
     result: from === plan.replicas ? `stays at ${from}` : `from ${from} to ${plan.replicas}`,
     why: WHY[plan.reason],
     until: shrinksAt === undefined ? undefined : new Date(shrinksAt).toISOString(),
+    learnt:
+      describeLessons(plan, readings)
+        .map(({ message }) => message)
+        .join(' ') || undefined,
     problem: problems.length > 0 ? problems.join('; ') : undefined,
   });
   return `${formatColumns(rows, ['SIGNAL', 'READ', 'A REPLICA HANDLES', 'WANTS'])}\n\n${fields}`;

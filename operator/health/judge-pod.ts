@@ -3,7 +3,7 @@ import { REPLACE_AFTER_SECONDS, type HealthSpec } from '../resource/health.ts';
 import type { ResilientService } from '../resource/resilient-service.ts';
 import { isSilent, type JudgedPod } from './choice.ts';
 import { damp } from './damping.ts';
-import { isOverdue, judgeNode, type Witness } from './node-state.ts';
+import { isOverdue, longestStallOn, type Witness } from './node-state.ts';
 import type { ObservedPod } from './observed-pods.ts';
 
 /**
@@ -21,7 +21,7 @@ export function judgePod(
   const isActive = failover !== undefined && observed.pod.metadata.labels?.[failover.label] === ACTIVE;
   return {
     ...observed,
-    overdue: isSilent(observed) && isOverdue(observed.probe, judgeNode(observed, witnesses()), replaceAfterMs),
+    overdue: isSilent(observed) && isOverdue(observed.probe, longestStallOn(observed, witnesses()), replaceAfterMs),
     answersLate: answersLate(observed, health),
     maySuspend: maySuspend && !isActive,
     // A standby may always return: while suspended it cannot take over, and it gets no traffic when it returns.

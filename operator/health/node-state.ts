@@ -1,24 +1,18 @@
-import type { PodState } from '../probes/pod-probes.ts';
+import { RECENT_MS, type PodState } from '../probes/pod-probes.ts';
 
 /** The probe results of one pod, used as evidence about the health of its node. */
 export interface Witness {
   name: string;
   node: string | undefined;
   probe: PodState;
-  /** How long ago the pod, while it counted as silent, last answered a probe after all, which proved it only slow. */
-  slowAgoMs: number | undefined;
+  /** The longest recent time for which the pod gave no answer, and then answered after all; 0 if there was none. */
+  stalledMs: number;
   takenOut: boolean;
 }
 
-/**
- * - `dead`: no connection reaches any pod there.
- * - `busy`: a pod there proved to be slow a short while ago, or another pod there has fallen silent meanwhile.
- * - `well`: nothing says that the node is at fault.
- */
-export type NodeState = 'dead' | 'busy' | 'well';
-
-const BUSY_FOR_MS = 60_000;
-/** On a busy node, the time until an unresponsive pod is replaced is multiplied by this factor. */
+/** On a busy node, a silent pod gets this many times the node's longest stall in addition, before it is replaced. */
+const STALLS_WAITED = 5;
+/** However busy a node is, the time until a silent pod is replaced grows by this factor at most. */
 const BUSY_PATIENCE = 6;
 /**
  * The factor on the time until replacement for a pod that refuses connections, on any node. Usually the kubelet is
@@ -27,27 +21,32 @@ const BUSY_PATIENCE = 6;
 const RESTART_PATIENCE = 30;
 
 /**
- * Judges whether a pod's node is dead, busy or well, from the probes of all pods on it.
+ * Measures how busy a pod's node is: the longest recent stall of a pod there, or the present silence of another pod
+ * there. The result is 0 for a dead node, on which no connection reaches any pod and none has recovered from a stall.
  * @param witnesses pods of any Deployment and node, with the pod itself
  */
-export function judgeNode({ name, node }: Pick<Witness, 'name' | 'node'>, witnesses: readonly Witness[]): NodeState {
+export function longestStallOn({ name, node }: Pick<Witness, 'name' | 'node'>, witnesses: readonly Witness[]): number {
   const there = witnesses.filter((each) => each.node === node && each.probe.state !== 'unknown');
-  if (there.some(({ slowAgoMs = Infinity }) => slowAgoMs < BUSY_FOR_MS)) return 'busy';
-  if (there.length > 0 && there.every(({ probe }) => probe.state === 'silent' && !probe.reachable)) return 'dead';
-  return there.some((other) => other.name !== name && fellSilentLately(other)) ? 'busy' : 'well';
+  const ended = Math.max(0, ...there.map(({ stalledMs }) => stalledMs));
+  if (ended === 0 && there.every(({ probe }) => probe.state === 'silent' && !probe.reachable)) return 0;
+  return Math.max(ended, ...there.filter((other) => other.name !== name).map(presentStallMs));
 }
 
 /**
- * Whether a pod stopped answering recently. A pod that never answered, for example behind a NetworkPolicy, says nothing
- * about its node.
+ * Returns how long a pod has been stalled so far. A pod that never answers, for example behind a NetworkPolicy, says
+ * nothing about its node, and neither does a pod that refuses connections.
  */
-function fellSilentLately({ takenOut, probe }: Witness): boolean {
-  return !takenOut && probe.state === 'silent' && probe.lifelessForMs < BUSY_FOR_MS;
+function presentStallMs({ takenOut, probe }: Witness): number {
+  if (takenOut || probe.state !== 'silent' || probe.refuses) return 0;
+  return probe.lifelessForMs < RECENT_MS ? probe.lifelessForMs : 0;
 }
 
-/** Whether a pod has given no answer at all for long enough to be replaced. */
-export function isOverdue(probe: PodState, node: NodeState, replaceAfterMs: number): boolean {
+/**
+ * Whether a pod has given no answer at all for long enough to be replaced.
+ * @param nodeStallMs the result of `longestStallOn` for the pod
+ */
+export function isOverdue(probe: PodState, nodeStallMs: number, replaceAfterMs: number): boolean {
   if (probe.state !== 'silent') return false;
-  const patience = probe.refuses ? RESTART_PATIENCE : node === 'busy' ? BUSY_PATIENCE : 1;
-  return probe.lifelessForMs >= replaceAfterMs * patience;
+  if (probe.refuses) return probe.lifelessForMs >= replaceAfterMs * RESTART_PATIENCE;
+  return probe.lifelessForMs >= Math.min(replaceAfterMs + STALLS_WAITED * nodeStallMs, replaceAfterMs * BUSY_PATIENCE);
 }

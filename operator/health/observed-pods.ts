@@ -130,7 +130,7 @@ export class ObservedPods {
       outdated: write !== undefined,
       takenOut: this.#isOut(pod),
       ignoredForMs: ago(this.#ignored.get(uid)),
-      slowAgoMs: ago(this.#probes.slowAt(name)),
+      stalledMs: this.#probes.longestStallMs(name),
       suspendedAgoMs: this.#suspensions.filter((each) => each.uid === uid).map(({ at }) => now - at),
       probe: this.#probes.stateOf(name),
     };

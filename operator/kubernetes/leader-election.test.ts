@@ -1,3 +1,4 @@
+import type { ServerResponse } from 'node:http';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { ManualClock } from '@tradewind/log/conformance/manual-clock.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
@@ -95,7 +96,7 @@ test('after a slow answer it gives up in time too', async () => {
 });
 
 /** Starts a single candidate with a manual clock. It becomes the leader. */
-async function startAlone() {
+async function startAlone(leaseSeconds = 2) {
   const time = new ManualClock();
   const states: LeaderState[] = [];
   const { api } = opened[0]!;
@@ -104,6 +105,7 @@ async function startAlone() {
     namespace: 'any',
     name: 'lease',
     identity: 'alone',
+    leaseSeconds,
     clock: time,
     logger: systemLogger({ level: 'silent' }),
     changed: (leaderState) => states.push(leaderState),
@@ -148,6 +150,41 @@ test.each([
   });
   expect(states).toEqual(expected);
   await stop();
+});
+
+test('after a late renewal the Lease lasts 15 s, so that the next stall costs nothing', async () => {
+  const { time, states, until, stop } = await startAlone();
+  await until('leads');
+  const refuse = (_: unknown, response: ServerResponse) => Boolean(response.writeHead(500).end());
+  server.fault = refuse;
+  await time.advance(1_600);
+  await until('unsure');
+  await clock.sleep(50);
+  server.fault = () => false;
+  await waitUntil('it leads again', async () => {
+    await time.advance(500);
+    return states.at(-1) === 'leads';
+  });
+  expect(server.lease.spec.leaseDurationSeconds).toBe(15);
+  server.fault = refuse;
+  await time.advance(10_000);
+  expect(states).toEqual(['leads', 'unsure', 'leads']);
+  server.fault = () => false;
+  await stop();
+});
+
+test('a long Lease is given back by a leader that ends, also while it is unsure', async () => {
+  const { time, until, stop } = await startAlone(15);
+  await until('leads');
+  expect(server.lease.spec.leaseDurationSeconds).toBe(15);
+  server.fault = (request, response) => request.method === 'PUT' && Boolean(response.writeHead(500).end());
+  await time.advance(12_000);
+  await until('unsure');
+  await waitUntil('a refused renewal', () => server.requests.includes('PUT lease'), { everyMs: 5 });
+  await clock.sleep(50);
+  server.fault = () => false;
+  await stop();
+  expect(server.lease.spec.holderIdentity).toBe('');
 });
 
 test('while the API server is slow, the Lease lasts longer, and the leader keeps the Lease', async () => {

@@ -4,6 +4,7 @@ import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { ApiServerError } from './api-server-error.ts';
 import type { ApiServer } from './api-server.ts';
 import { LeaseRecord } from './lease-record.ts';
+import { leaseTimes, SHORTEST_LEASE_SECONDS, type LeaseTimes } from './lease-times.ts';
 import type { Lease } from './objects.ts';
 
 /** The state of this process in the leader election. */
@@ -22,17 +23,16 @@ interface LeaderElectionOptions {
   name: string;
   /** Identifies this process as the Lease's holder. It must differ between processes. */
   identity: string;
+  /** How long the Lease lasts at least. Default: 2 s. */
+  leaseSeconds?: number;
   clock: Clock;
   logger: Logger;
   /** Called whenever the state of this process changes. */
   changed(leaderState: LeaderState): void;
 }
 
-/** Bounds of the Lease's duration. The duration grows when the API server answers slowly. */
-const LEASE_SECONDS = { least: 2, most: 15 };
-/** The leader steps down this long before its Lease expires, measured on its own clock. */
-const MARGIN_MS = 500;
-const RENEW_EVERY_MS = 500;
+/** Interval at which a process that does not lead tries to get the Lease. It finds a released Lease within this time. */
+const TRY_EVERY_MS = 500;
 /** Decay factor of the slowest recent response time of the API server. */
 const REMEMBERED = 0.7;
 const CONFLICT = 409;
@@ -54,6 +54,8 @@ export class LeaderElection {
   #term: number | undefined;
   /** The slowest recent response time of the API server. */
   #slowestMs = 0;
+  /** When a renewal was last confirmed too late, or not at all. */
+  #lateAt = -Infinity;
   #cancelGivingUp = (): void => undefined;
   #leaderState: LeaderState = 'follows';
   #holder: string | undefined;
@@ -81,9 +83,9 @@ export class LeaderElection {
     this.#stopped.abort();
     await this.#running;
     this.#cancelGivingUp();
-    const { leads } = this;
+    const mayHold = this.#leaderState !== 'follows';
     this.#enter('follows');
-    if (!leads) return;
+    if (!mayHold) return;
     const lease = await this.#lease.read().catch(() => undefined);
     if (lease?.spec?.holderIdentity === this.#options.identity)
       await this.#lease.write(lease, { spec: { holderIdentity: '', leaseDurationSeconds: 1 } }).catch(() => undefined);
@@ -97,7 +99,7 @@ export class LeaderElection {
       } catch (error) {
         logger.warn({ reason: errorMessage(error) }, 'leadership not renewed');
       }
-      await clock.sleep(RENEW_EVERY_MS, this.#stopped.signal);
+      await clock.sleep(this.#own && this.leads ? this.#times().renewEveryMs : TRY_EVERY_MS, this.#stopped.signal);
     }
   }
 
@@ -117,7 +119,7 @@ export class LeaderElection {
     const { identity, clock } = this.#options;
     const version = lease?.metadata.resourceVersion ?? '';
     if (this.#seen?.version !== version) this.#seen = { version, at: clock.elapsed() };
-    const { holderIdentity: holder, leaseDurationSeconds: seconds = LEASE_SECONDS.least } = lease?.spec ?? {};
+    const { holderIdentity: holder, leaseDurationSeconds: seconds = SHORTEST_LEASE_SECONDS } = lease?.spec ?? {};
     return Boolean(holder) && holder !== identity && clock.elapsed() - this.#seen.at < seconds * 1_000;
   }
 
@@ -127,7 +129,7 @@ export class LeaderElection {
    */
   async #write(before: Lease | undefined): Promise<boolean> {
     const { identity, clock } = this.#options;
-    const leaseDurationSeconds = secondsFor(this.#slowestMs);
+    const { seconds: leaseDurationSeconds, leadsForMs } = this.#times();
     const begun = clock.elapsed();
     this.#own = undefined;
     try {
@@ -139,7 +141,7 @@ export class LeaderElection {
       this.#slowestMs = Math.max(clock.elapsed() - begun, this.#slowestMs * REMEMBERED);
     }
     this.#holder = identity;
-    this.#leadUntil(begun + leaseDurationSeconds * 1_000 - MARGIN_MS, this.#own.spec?.leaseTransitions);
+    this.#leadUntil(begun + leadsForMs, this.#own.spec?.leaseTransitions);
     return true;
   }
 
@@ -156,7 +158,14 @@ export class LeaderElection {
   }
 
   #giveUp(): void {
-    if (this.leads) this.#enter('unsure');
+    if (!this.leads) return;
+    this.#lateAt = this.#options.clock.elapsed();
+    this.#enter('unsure');
+  }
+
+  #times(): LeaseTimes {
+    const { clock, leaseSeconds = SHORTEST_LEASE_SECONDS } = this.#options;
+    return leaseTimes({ leaseSeconds, slowestMs: this.#slowestMs, lateAgoMs: clock.elapsed() - this.#lateAt });
   }
 
   #enter(leaderState: LeaderState): void {
@@ -172,10 +181,4 @@ export class LeaderElection {
     );
     this.#options.changed(leaderState);
   }
-}
-
-/** Returns a Lease duration that leaves time for the next renewal, even if the API server gets slower. */
-function secondsFor(slowestMs: number): number {
-  const { least, most } = LEASE_SECONDS;
-  return Math.min(Math.max(Math.ceil((3 * slowestMs + RENEW_EVERY_MS + MARGIN_MS) / 1_000), least), most);
 }

@@ -22,6 +22,8 @@ export interface WorkReading {
   handles: string;
   /** The measured peak throughput of one replica. */
   handledPerSecond?: number | undefined;
+  /** How many records or messages all replicas have handled so far, if the signal knows that. */
+  handled?: number | undefined;
 }
 
 /** The number of replicas that the signals asked for at one time. */
@@ -48,7 +50,8 @@ export interface Observed {
   history: readonly DesiredSize[];
 }
 
-export type Reason = 'Pinned' | 'Scaled' | 'Enough' | 'WaitsToScaleDown' | 'AtMaximum' | 'SignalUnreadable';
+export type Reason =
+  'Pinned' | 'Scaled' | 'Enough' | 'WaitsToScaleDown' | 'AtMaximum' | 'SignalUnreadable' | 'HeldBack';
 
 export interface Plan {
   replicas: number;

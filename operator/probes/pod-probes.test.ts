@@ -1,5 +1,6 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
+import { ManualClock } from '@tradewind/log/conformance/manual-clock.ts';
 import { hung, startPod, stopPods, well } from '../../test/small-pod.ts';
 import { waitUntil } from '../../test/wait-until.ts';
 import type { Deployment, Pod } from '../kubernetes/objects.ts';
@@ -148,7 +149,35 @@ test('a late answer is a sign of life, though the pod stays silent', async () =>
     everyMs: 5,
   });
   expect(changes).not.toContain('answers');
-  expect([probes!.slowAt('slow'), probes!.slowAt('hung')]).toEqual([expect.any(Number), undefined]);
+  expect(probes!.longestStallMs('slow')).toBeGreaterThan(0);
+  expect(probes!.longestStallMs('hung')).toBe(0);
+});
+
+test('an operator whose every round is late still counts how long a silent pod gives no answer', async () => {
+  const pod = await startPod('hung', hung);
+  const time = new ManualClock();
+  const everyMs = SILENT_AFTER_MS / 4;
+  const rounds: (() => void)[] = [];
+  probes = new PodProbes({
+    clock: Object.assign(time, { sleep: () => new Promise<void>((resolve) => rounds.push(resolve)) }),
+    pods: () => [pod as object as Pod],
+    findTarget: (each) => findTarget(each, deployment),
+    everyMs,
+    silentAfterMs: SILENT_AFTER_MS,
+    changed: () => undefined,
+  });
+  const play = async (count: number, eachMs: number) => {
+    for (let round = 0; round < count; round += 1) {
+      await time.advance(eachMs);
+      rounds.shift()!();
+      await clock.sleep(1);
+    }
+    return (probes!.stateOf('hung') as Silence).lifelessForMs;
+  };
+  expect(await play(4, everyMs)).toBe(SILENT_AFTER_MS);
+  expect(await play(10, 3 * everyMs)).toBe(SILENT_AFTER_MS + 30 * everyMs);
+  // A machine that was asleep has stopped the pod too.
+  expect(await play(1, 3_600_000)).toBe(2 * SILENT_AFTER_MS + 30 * everyMs);
 });
 
 test('behind a sidecar that answers, crashes and restarts, a hung application stays silent', async () => {

@@ -54,11 +54,11 @@ interface Run {
    * since it must have answered the kubelet. A starting pod must answer first.
    */
   heard: { at: number; awake: number } | undefined;
-  /** The time of the last answer, however late it was. */
-  livedAwake: number;
+  /** How long the pod has given no answer at all, not even a late one. */
+  lifelessMs: number;
   askedAwake: number;
-  /** When an answer last proved that the silent pod was only slow, by `Clock.elapsed`. */
-  slowAt: number | undefined;
+  /** The stalls from which the pod has recovered, by `Clock.elapsed`. Each is longer than those that follow it. */
+  stalls: { endedAt: number; ms: number }[];
   /** The last failure since `heard`. */
   failure: Extract<Outcome, { state: 'failed' }> | undefined;
   /** The number of consecutive probes that got no connection. */
@@ -70,6 +70,8 @@ interface Run {
 /** This many probes of a pod keep waiting for a late answer. The others are cancelled after `silentAfterMs`. */
 const PATIENT_QUESTIONS = 2;
 const PATIENCE_MS = 30_000;
+/** A stall counts as evidence about the pod's node for this long. */
+export const RECENT_MS = 60_000;
 /**
  * A node counts as unreachable after this many failed connections in a row. A single failure may only mean that this
  * process was busy.
@@ -95,13 +97,13 @@ export class PodProbes {
   stateOf(podName: string): PodState {
     const run = this.#runs.get(podName);
     if (!run?.heard) return { state: 'unknown' };
-    const { state, heard, failure, livedAwake } = run;
+    const { state, heard, failure, lifelessMs } = run;
     if (state !== 'silent') return { state };
     return {
       state,
       sinceMs: heard.at,
       reason: failure?.reason ?? NO_ANSWER,
-      lifelessForMs: this.#awakeMs - livedAwake,
+      lifelessForMs: lifelessMs,
       reachable: run.unreached < UNREACHABLE_AFTER,
       refuses: failure?.connection === 'refused',
     };
@@ -112,11 +114,10 @@ export class PodProbes {
     return this.#runs.get(podName)?.heard?.at;
   }
 
-  /**
-   * Returns when a pod that counted as silent last answered after all, which proved it only slow, by `Clock.elapsed`.
-   */
-  slowAt(podName: string): number | undefined {
-    return this.#runs.get(podName)?.slowAt;
+  /** Returns the longest recent time for which a pod gave no answer, and then answered after all; 0 if there was none. */
+  longestStallMs(podName: string): number {
+    const now = this.#options.clock.elapsed();
+    return this.#runs.get(podName)?.stalls.find(({ endedAt }) => now - endedAt < RECENT_MS)?.ms ?? 0;
   }
 
   close(): void {
@@ -124,10 +125,15 @@ export class PodProbes {
   }
 
   async #askAll(): Promise<void> {
-    const { clock, pods, everyMs } = this.#options;
+    const { clock, pods, everyMs, silentAfterMs } = this.#options;
     for (let last = clock.elapsed(); !this.#closed.signal.aborted; await clock.sleep(everyMs, this.#closed.signal)) {
       const now = clock.elapsed();
-      this.#awakeMs += Math.min(everyMs, Math.max(0, 2 * everyMs - (now - last)));
+      const awakeMs = Math.min(everyMs, Math.max(0, 2 * everyMs - (now - last)));
+      this.#awakeMs += awakeMs;
+      // A late answer of a silent pod would still arrive, so a late round counts for that pod. Otherwise an operator
+      // that is short of CPU would never replace it.
+      for (const run of this.#runs.values())
+        run.lifelessMs += run.state === 'silent' ? Math.min(now - last, silentAfterMs) : awakeMs;
       last = now;
       const present = pods();
       for (const name of this.#runs.keys())
@@ -159,9 +165,7 @@ export class PodProbes {
     run.waiting -= Number(patient);
     const at = clock.elapsed();
     if (outcome.state === 'failed') return noteFailure(run, outcome, askedAt);
-    run.unreached = 0;
-    run.livedAwake = this.#awakeMs;
-    if (run.state === 'silent') run.slowAt = at;
+    noteAnswer(run, at);
     if (at - askedAt > silentAfterMs) return;
     run.heard = { at, awake: this.#awakeMs };
     run.failure = undefined;
@@ -189,9 +193,9 @@ export class PodProbes {
       id,
       state: 'unknown',
       heard: hasAnswered ? { at: this.#options.clock.elapsed(), awake } : undefined,
-      livedAwake: awake,
+      lifelessMs: 0,
       askedAwake: awake,
-      slowAt: undefined,
+      stalls: [],
       failure: undefined,
       unreached: 0,
       waiting: 0,
@@ -203,6 +207,15 @@ export class PodProbes {
     run.state = state;
     this.#options.changed();
   }
+}
+
+function noteAnswer(run: Run, at: number): void {
+  const { lifelessMs: ms, stalls, failure } = run;
+  // A pod that refused connections was restarting, which says nothing about its node.
+  if (run.state === 'silent' && failure?.connection !== 'refused')
+    run.stalls = [...stalls.filter((each) => each.ms > ms && at - each.endedAt < RECENT_MS), { endedAt: at, ms }];
+  run.unreached = 0;
+  run.lifelessMs = 0;
 }
 
 function noteFailure(run: Run, failure: NonNullable<Run['failure']>, askedAt: number): void {

@@ -5,6 +5,7 @@ import { systemLogger } from '@tradewind/chassis/system/logger.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { Registry } from 'prom-client';
 import { waitUntil } from '../../test/wait-until.ts';
+import { describeDecision } from '../explain/decision.ts';
 import { ApiServer } from '../kubernetes/api-server.ts';
 import { signalReaders } from '../../test/signal-readers.ts';
 import { SmallApiServer } from '../../test/small-api-server.js';
@@ -145,6 +146,32 @@ test('whoever is unsure whether it leads changes nothing, and goes on as before 
   await waitUntil('the next question', () => asked.length === 3, { everyMs: 5 });
   asked[2]!(busy);
   await waitUntil('the size is set again', () => timesScaled() === 2, { everyMs: 5 });
+});
+
+test('a late renewal of the Lease costs nothing that damping has learnt', async () => {
+  const { spec, ...rest } = service(4, 2);
+  const damping = { maxScaleDownAfterSeconds: 1_800, judgeAfterSeconds: 60, rememberSeconds: 600 };
+  server.put('size-of-web', { ...rest, spec: { ...spec, damping } });
+  const answerUntil = (what: string, found: GroupReading, isDone: () => boolean) =>
+    waitUntil(what, () => (asked.at(-1)!(found), isDone()), { everyMs: 5 });
+  const explained = () => {
+    const decision = controller.decisions?.get('size-of-web');
+    return decision ? describeDecision(decision, clock.now()) : '';
+  };
+  await untilReceived(server.objects.get('size-of-web'));
+  await answerUntil('a scale-up', busy, () => timesScaled() === 1);
+  const calm: GroupReading = { state: 'read', lag: [{ topic: 'any', partition: 0, committed: 900, next: 900 }] };
+  await answerUntil('the calm', calm, () => explained().includes('fewer replicas would be enough'));
+  aheadMs = 8_000;
+  server.put('web', { ...deployment, spec: { ...deployment.spec, replicas: 2 }, status: { readyReplicas: 2 } });
+  await answerUntil('a lesson', calm, () => explained().includes('was not needed any more'));
+  controller.lead('unsure');
+  aheadMs = 30_000;
+  controller.lead('leads');
+  server.put('web', deployment);
+  await untilReceived(server.objects.get('web'));
+  await answerUntil('a peak', busy, () => explained().includes('its last scale-up did not help'));
+  expect(timesScaled()).toBe(1);
 });
 
 test('a Deployment that somebody set to nothing stays so', async () => {

@@ -1,6 +1,7 @@
+import { dampedPlan, NO_LESSONS } from '../damping/damped-plan.ts';
 import { FIELD_MANAGER } from '../plan/contested-replicas.ts';
 import { findObstacle, isScaledToZero, type Obstacle } from '../plan/obstacle.ts';
-import { isFinal, plan, type Plan, type Reading, type DesiredSize } from '../plan/plan.ts';
+import { isFinal, type Plan, type Reading, type DesiredSize } from '../plan/plan.ts';
 import type { Deployment, KubernetesObject, Pod } from '../kubernetes/objects.ts';
 import { isPodOf } from '../kubernetes/pods.ts';
 import { isScaled, type ScaledService } from '../resource/resilient-service.ts';
@@ -35,6 +36,7 @@ export class Scaler implements Reconciler {
   readonly #contest: ContestReporter;
   #signals: OpenSignals | undefined;
   #history: DesiredSize[] = [];
+  #lessons = NO_LESSONS;
   /** The size that the operator set last, used until the watch reports the change. */
   #set: { on: Deployment; replicas: number } | undefined;
   /** The watches that stand in for polling the signals. They exist while the scaler is settled. */
@@ -92,11 +94,14 @@ export class Scaler implements Reconciler {
     return Promise.resolve();
   }
 
-  /**
-   * Reports why the Deployment is not scaled, and clears the history of desired sizes, which would be stale afterwards.
-   */
-  async #leaveAlone(service: ScaledService, obstacle: Obstacle | undefined): Promise<void> {
+  #forget(): void {
     this.#history = [];
+    this.#lessons = NO_LESSONS;
+  }
+
+  /** Reports why the Deployment is not scaled, and forgets its earlier sizes, which would be stale afterwards. */
+  async #leaveAlone(service: ScaledService, obstacle: Obstacle | undefined): Promise<void> {
+    this.#forget();
     this.#contest.forget();
     if (obstacle) await this.#report(service, { state: 'left-alone', obstacle });
   }
@@ -114,16 +119,25 @@ export class Scaler implements Reconciler {
   ): Promise<void> {
     const { clock, api, readers } = this.#options;
     const current = this.#sizeOf(deployment);
-    const planned = plan({ bounds: service.spec, current, readings, history: this.#history }, clock.elapsed());
+    const { spec: bounds } = service;
+    const observed = {
+      bounds,
+      damping: bounds.damping,
+      current,
+      ready: deployment.status?.readyReplicas ?? 0,
+      readings,
+    };
+    const planned = dampedPlan({ ...observed, history: this.#history, lessons: this.#lessons }, clock.elapsed());
     this.#history = planned.history;
     if (planned.replicas > 0 && planned.replicas < current) {
       await writeDeletionCosts(this.#podsOf(deployment), service.spec, { api, ...readers });
       if (stopped.aborted) return;
     }
     if (planned.replicas !== current) await this.#resize(service, deployment, { current, planned, readings });
+    this.#lessons = planned.lessons; // A change that failed above has taught nothing.
     this.#contest.expect(deployment, planned.replicas);
     await this.#report(service, { state: 'scaled', from: current, plan: planned, readings, deployment });
-    if (isFinal({ bounds: service.spec, current, readings })) this.#settle();
+    if (isFinal(observed)) this.#settle();
   }
 
   /** Stops polling, if nothing is left to report and each signal can tell when it changes. */
@@ -151,18 +165,19 @@ export class Scaler implements Reconciler {
   }
 
   /**
-   * Returns the signal sources, and opens them anew when the signals or the Deployment change. They start from the
+   * Returns the signal sources, and opens them anew when the signals, their damping or the Deployment change. They start from the
    * throughput that the previous leader saved in the status.
    */
   #signalsOf({ metadata: { generation }, spec, status }: ScaledService): OpenSignals {
-    const of = JSON.stringify([spec.deployment, spec.signals]);
+    const of = JSON.stringify([spec.deployment, spec.signals, spec.damping]);
     if (this.#signals?.of === of) return this.#signals;
-    this.#history = [];
+    this.#forget();
     const known = status?.observedGeneration === generation ? status?.signals : undefined;
     const sources = spec.signals.map((each, index) =>
       openSignal(each, {
         ...this.#options,
         handledPerSecond: known?.[index]?.handledPerSecond,
+        isDamped: spec.damping !== undefined,
         written: status?.signals ?? [],
       }),
     );

@@ -1,12 +1,14 @@
+import type { DampedPlan } from '../damping/damped-plan.ts';
+import { describeLessons } from '../damping/describe-lessons.ts';
 import type { Obstacle } from '../plan/obstacle.ts';
-import type { Plan, Reading } from '../plan/plan.ts';
+import type { Reading } from '../plan/plan.ts';
 import type { Deployment } from '../kubernetes/objects.ts';
 import type { ResilientService } from '../resource/resilient-service.ts';
 import type { StatusPart } from './status-writer.ts';
 
 /** The result of one scaling reconcile. */
 export type Finding =
-  | { state: 'scaled'; from: number; plan: Plan; readings: readonly Reading[]; deployment: Deployment }
+  | { state: 'scaled'; from: number; plan: DampedPlan; readings: readonly Reading[]; deployment: Deployment }
   | { state: 'left-alone'; obstacle: Obstacle };
 
 /** Builds the `Ready` condition and the scaling fields of the status from the result of a reconcile. */
@@ -36,11 +38,19 @@ function judge(finding: Finding, pinned: number | undefined): StatusPart['condit
         reason: 'SignalUnreadable',
         message: `No replica is taken away while ${blind.join('; ')}`,
       };
-    case 'AtMaximum':
-      return { status: 'True', reason: 'AtMaximum', message: 'The signals want more than maxReplicas.' };
     default:
-      return { status: 'True', reason: 'FollowsSignals', message: 'The signals decide on the size.' };
+      return describeFollowing(finding);
   }
+}
+
+function describeFollowing({ plan, readings }: Extract<Finding, { state: 'scaled' }>): StatusPart['condition'] {
+  const atMaximum = { reason: 'AtMaximum', message: 'The signals want more than maxReplicas.' };
+  const notes = [...(plan.reason === 'AtMaximum' ? [atMaximum] : []), ...describeLessons(plan, readings)];
+  return {
+    status: 'True',
+    reason: notes[0]?.reason ?? 'FollowsSignals',
+    message: notes.map(({ message }) => message).join(' ') || 'The signals decide on the size.',
+  };
 }
 
 function describeSize({

@@ -43,7 +43,7 @@ export const health = z
       .max(3_600)
       .optional()
       .describe(
-        `A pod that has given no answer at all for so long is taken out and replaced; on a busy node, after six times as long. With 0, a silent pod is replaced at once. Default: ${REPLACE_AFTER_SECONDS}.`,
+        `A pod that has given no answer at all for so long is taken out and replaced; on a busy node, after up to six times as long. With 0, a silent pod is replaced at once. Default: ${REPLACE_AFTER_SECONDS}.`,
       ),
     deleteAfterSeconds: z
       .int()

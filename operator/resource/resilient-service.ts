@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { ObjectMeta } from '../kubernetes/objects.ts';
 import { canary } from './canary.ts';
+import { damping } from './damping.ts';
 import { failover } from './failover.ts';
 import { health } from './health.ts';
 import { groupMemory, signals } from './signals.ts';
@@ -43,6 +44,7 @@ export const resilientServiceSpec = z
     scaleDownAfterSeconds: seconds
       .default(60)
       .describe('How long fewer replicas must have been enough before any is taken away.'),
+    damping: damping.optional(),
     health: health.optional(),
     failover: failover.optional(),
     canary: canary.optional(),
@@ -55,6 +57,7 @@ export const resilientServiceSpec = z
         message: 'there is nothing to do: give signals, health, failover or canary',
       },
       { rule: 'has(self.signals) == has(self.maxReplicas)', message: 'signals and maxReplicas need each other' },
+      { rule: 'has(self.signals) || !has(self.damping)', message: 'damping needs signals' },
       { rule: 'has(self.signals) || !has(self.replicas)', message: 'without signals, scale the Deployment itself' },
       {
         rule: '!has(self.maxReplicas) || self.minReplicas <= self.maxReplicas',

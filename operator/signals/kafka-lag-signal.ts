@@ -53,7 +53,7 @@ export class KafkaLagSignal implements SignalSource {
     // Without a committed offset in any partition, no lag could ever scale the group up from zero, so it keeps a
     // replica.
     const wanted = partitions === 0 ? 1 : isNegligible && isStopped ? 0 : desired.replicas;
-    return { ...about, state: 'read', ...desired, value: records, replicas: wanted };
+    return { ...about, state: 'read', ...desired, value: records, replicas: wanted, handled: handledOf(found.lag) };
   }
 
   watch(moved: () => void): CancelWatch | undefined {
@@ -67,10 +67,14 @@ export class KafkaLagSignal implements SignalSource {
     const comparable = this.#seen?.topics === topics ? this.#seen : undefined;
     const { records, partitions } = backlogOf(lag);
     const offsets = lag.map(({ committed }) => committed);
-    const handled = offsets.reduce((sum, each) => sum + each, 0);
+    const handled = handledOf(lag);
     const position = { at: this.#clock.elapsed(), written: handled + records, handled, replicas, partitions, offsets };
     this.#seen = { ...observeCommits(comparable, position, this.#known), topics };
     this.#known = this.#seen.pace.perReplica;
     return this.#seen.pace;
   }
+}
+
+function handledOf(lag: readonly GroupLag[]): number {
+  return lag.reduce((sum, { committed }) => sum + committed, 0);
 }

@@ -12,6 +12,8 @@ interface SignalOptions {
   clock: Clock;
   /** The throughput of one replica, if the status has a saved value. */
   handledPerSecond: number | undefined;
+  /** Whether the resource has `damping`, which needs the throughput of each signal that can tell it. */
+  isDamped: boolean;
   /** The signals in the resource's status. Their saved consumer group state stays valid when the spec changes. */
   written: readonly SignalStatus[];
 }
@@ -20,14 +22,16 @@ interface SignalOptions {
  * Creates the source that reads a signal.
  * @param signal has exactly one kind of signal set
  */
-export function openSignal(signal: Signal, { readers, clock, handledPerSecond, written }: SignalOptions): SignalSource {
+export function openSignal(signal: Signal, options: SignalOptions): SignalSource {
+  const { readers, clock, handledPerSecond, isDamped, written } = options;
   if (signal.kafkaLag) {
     const name = kafkaLagName(signal.kafkaLag);
     const same = written.filter((each) => each.name === name);
     const tails = same.flatMap((each) => each.tails ?? []);
     return new KafkaLagSignal(signal.kafkaLag, readers, clock, { topics: same[0]?.topics, tails, handledPerSecond });
   }
-  if (signal.queueDepth) return new QueueDepthSignal(signal.queueDepth, readers.queues, clock, handledPerSecond);
+  if (signal.queueDepth)
+    return new QueueDepthSignal({ ...signal.queueDepth, isDamped }, readers.queues, clock, handledPerSecond);
   if (signal.prometheus) return new PrometheusSignal(signal.prometheus, readers.query, clock);
   if (signal.requestsInFlight) return new RequestsSignal(signal.requestsInFlight, readers.readMetrics, clock);
   return unknownSignal;

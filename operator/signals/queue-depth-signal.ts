@@ -29,15 +29,16 @@ export class QueueDepthSignal implements SignalSource {
   #refusedUntil = -Infinity;
 
   /** @param known the messages per second that one replica handled in an earlier measurement */
-  constructor(spec: QueueDepthSpec, queues: QueueReader, clock: Clock, known?: number) {
+  constructor(spec: QueueDepthSpec & { isDamped?: boolean }, queues: QueueReader, clock: Clock, known?: number) {
     this.#spec = spec;
     this.#queues = queues;
     this.#clock = clock;
     this.#known = known;
-    const { queue, perReplica } = spec;
+    const { queue, perReplica, isDamped = false } = spec;
     const everyMs = COUNT_EVERY_MS;
     this.#messages = new Polled({ ask: () => this.#countMessages(queue), everyMs, clock });
-    const countHandled = () => (perReplica === undefined ? queues.countHandled(queue) : Promise.resolve(0));
+    const needsThroughput = perReplica === undefined || isDamped;
+    const countHandled = () => (needsThroughput ? queues.countHandled(queue) : Promise.resolve(0));
     this.#handled = new Polled({ ask: countHandled, everyMs, clock });
   }
 
@@ -53,7 +54,8 @@ export class QueueDepthSignal implements SignalSource {
       const position = { at: this.#clock.elapsed(), written, handled, replicas: replicas.ready, partitions: 1 };
       this.#seen = observeReports(this.#seen, position, this.#known);
       const desired = desiredReplicas(backlog, this.#seen.pace, { goal: this.#spec, current: replicas.set });
-      return { signal, state: 'read', ...desired };
+      // A server without statistics always reports a total of 0.
+      return { signal, state: 'read', ...desired, ...(handled > 0 && { handled }) };
     } catch (error) {
       const problem = errorMessage(error);
       // Consumers declare their queue, so a missing queue needs one replica to create it.

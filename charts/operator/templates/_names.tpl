@@ -16,6 +16,13 @@ helm.sh/chart: {{ printf "operator-%s" .Chart.Version }}
 {{ (.Values.serviceAccount).name | default .Values.name }}
 {{- end }}
 
+{{/* The name of the PriorityClass that the chart creates, if any. Such a class belongs to no namespace, and its value cannot be changed. */}}
+{{- define "operator.ownPriorityClass" -}}
+{{- if and (int .Values.priority) (not .Values.priorityClassName) (not .Values.global.priorityClassName) -}}
+{{ .Release.Namespace }}.{{ .Values.name }}.{{ int .Values.priority }}
+{{- end -}}
+{{- end }}
+
 {{- define "operator.image" -}}
 {{- $image := .Values.image -}}
 {{ .Values.global.image.registry }}{{ $image.repository }}{{ $image.digest | empty | ternary (printf ":%s" ($image.tag | default .Values.global.image.tag)) (printf "@%s" $image.digest) }}

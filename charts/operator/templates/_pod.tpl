@@ -14,6 +14,7 @@
 {{- $value := get $.Values . | default (get $.Values.global .) -}}
 {{- if $value }}{{ $_ := set $pod . $value }}{{ end -}}
 {{- end -}}
+{{- with include "operator.ownPriorityClass" . }}{{ $_ := set $pod "priorityClassName" . }}{{ end -}}
 {{- if hasKey .Values "evictAfterSeconds" -}}
 {{- range list "not-ready" "unreachable" -}}
 {{- $eviction := dict "key" (print "node.kubernetes.io/" .) "operator" "Exists" "effect" "NoExecute" "tolerationSeconds" (int $.Values.evictAfterSeconds) -}}

@@ -12,6 +12,7 @@
 - { name: DUAL_STACK, value: "true" }
 - { name: LOG_LEVEL, value: {{ .Values.logLevel | quote }} }
 - { name: SIGNALS_EVERY_MS, value: {{ .Values.signalsEveryMs | quote }} }
+- { name: LEASE_SECONDS, value: {{ .Values.leaseSeconds | default 2 | quote }} }
 - { name: KAFKA_BROKERS, value: {{ $kafka.brokers | quote }} }
 {{- with $login.username }}
 - { name: KAFKA_MECHANISM, value: {{ $login.mechanism }} }

@@ -7,6 +7,14 @@ ledger:
   deadlineSeconds: 43200
   resources: { requests: { cpu: 500m, memory: 512Mi }, limits: { memory: 1Gi } }
 
+# These values take effect once `resilience.enabled` brings the operator (docs/operate/operator.md). It must act when a node is full, so it
+# gets CPU, a priority and a Lease that outlasts a stall.
+resilience: { damping: true }
+tradewind-operator:
+  leaseSeconds: 15
+  priority: 1000000
+  resources: { requests: { cpu: 250m } }
+
 postgres:
   # The tag includes the patch version, so that all nodes run the same version.
   image: postgres:17.11

@@ -11,6 +11,7 @@ export const kinds: Kind[] = [
   ...of('networking.k8s.io', 'v1', ['Ingress', 'NetworkPolicy']),
   ...of('policy', 'v1', ['PodDisruptionBudget']),
   ...of('rbac.authorization.k8s.io', 'v1', ['Role', 'RoleBinding']),
+  ...of('scheduling.k8s.io', 'v1', ['PriorityClass']),
   ...of('tradewind.dev', 'v1alpha1', ['ResilientService']),
   ...of('monitoring.coreos.com', 'v1', ['PrometheusRule', 'ServiceMonitor']),
   ...of('kafka.strimzi.io', 'v1', ['Kafka', 'KafkaNodePool', 'KafkaTopic', 'KafkaUser']),

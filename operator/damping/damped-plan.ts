@@ -1,0 +1,90 @@
+import { plan, type Observed, type Plan, type Reading, type WorkReading } from '../plan/plan.ts';
+import type { DampingSpec } from '../resource/damping.ts';
+import { learnWait, USUAL_WAIT, type ScaleDownWait } from './scale-down-wait.ts';
+import { ceilingOf, followTrial, NO_TRIAL, type Trial } from './scale-up-trial.ts';
+import { addCount, recentRate, type Count } from './throughput.ts';
+
+/** What the operator has learnt from its earlier changes to one Deployment's size. */
+export interface Lessons {
+  scaleDown: ScaleDownWait;
+  /** One entry for each signal, in the order of the readings. */
+  signals: readonly SignalLesson[];
+}
+
+interface SignalLesson {
+  trial: Trial;
+  counts: readonly Count[];
+}
+
+export const NO_LESSONS: Lessons = { scaleDown: USUAL_WAIT, signals: [] };
+
+interface DampedObserved extends Observed {
+  /** Without it, nothing is learnt, and the result is that of `plan`. */
+  damping: DampingSpec | undefined;
+  /** The Deployment's ready replicas. */
+  ready: number;
+  /** The `lessons` of the last plan that was carried out. */
+  lessons: Lessons;
+}
+
+export interface DampedPlan extends Plan {
+  lessons: Lessons;
+  /** The wait before a scale-down, if an undone scale-down has made it longer than `scaleDownAfterSeconds`. */
+  longerWaitMs?: number;
+}
+
+/**
+ * Decides the size of a Deployment as `plan` does, but repeats no change that did no good. It never scales further or
+ * sooner than `plan` would.
+ * @param now milliseconds by a monotonic clock
+ */
+export function dampedPlan(observed: DampedObserved, now: number): DampedPlan {
+  const { bounds, current, readings, damping, lessons } = observed;
+  if (!damping || bounds.replicas !== undefined) return { ...plan(observed, now), lessons: NO_LESSONS };
+  const signals = readings.map((reading, index) => {
+    const known = lessons.signals[index] ?? { trial: NO_TRIAL, counts: [] };
+    const lesson = reading.state === 'read' ? follow(known, reading, { ...observed, damping }, now) : known;
+    return { lesson, allowed: limit(reading, ceilingOf(lesson.trial, current)) };
+  });
+  const allowed = signals.map((each) => each.allowed);
+  const longestWaitMs = damping.maxScaleDownAfterSeconds * 1_000;
+  const usualMs = bounds.scaleDownAfterSeconds * 1_000;
+  const waitMs = Math.max(usualMs, Math.min(lessons.scaleDown.longerMs ?? 0, longestWaitMs));
+  const planned = plan(
+    { ...observed, readings: allowed, bounds: { ...bounds, scaleDownAfterSeconds: waitMs / 1_000 } },
+    now,
+  );
+  const isHeldBack = planned.reason === 'Enough' && allowed.some((each, index) => each !== readings[index]);
+  // Only a signal's own scale-up is put on trial, and not one from zero, which no other pod could have made needless.
+  const grows = planned.replicas > current && current >= Math.max(bounds.minReplicas, 1) && damping.rememberSeconds > 0;
+  return {
+    ...planned,
+    ...(isHeldBack && { reason: 'HeldBack' }),
+    ...(waitMs > usualMs && { longerWaitMs: waitMs }),
+    lessons: {
+      scaleDown: learnWait(lessons.scaleDown, { from: current, to: planned.replicas, waitMs, longestWaitMs }, now),
+      signals: signals.map((each) => (grows ? putOnTrial(each.lesson, each.allowed, current, now) : each.lesson)),
+    },
+  };
+}
+
+function follow(
+  known: SignalLesson,
+  { replicas: wanted, value: backlog, handled }: WorkReading,
+  { current, ready, damping }: { current: number; ready: number; damping: DampingSpec },
+  at: number,
+): SignalLesson {
+  const counts = handled === undefined ? [] : addCount(known.counts, { at, handled });
+  const sample = { at, current, ready, wanted, backlog, handled, rate: recentRate(counts) };
+  return { counts, trial: followTrial(known.trial, sample, damping) };
+}
+
+function limit(reading: Reading, ceiling: number): Reading {
+  return reading.state === 'read' && reading.replicas > ceiling ? { ...reading, replicas: ceiling } : reading;
+}
+
+/** Begins a trial if this signal asked for the scale-up. Further steps of a scale-up belong to the trial of the first. */
+function putOnTrial(lesson: SignalLesson, reading: Reading, from: number, since: number): SignalLesson {
+  if (lesson.trial.state !== 'none' || reading.state !== 'read' || reading.replicas <= from) return lesson;
+  return { ...lesson, trial: { state: 'starting', from, since, needed: true } };
+}

@@ -1,0 +1,37 @@
+import type { Reading } from '../plan/plan.ts';
+import type { DampedPlan } from './damped-plan.ts';
+import type { Trial } from './scale-up-trial.ts';
+
+/** One thing that the operator does differently because of an earlier change, in the words of a condition. */
+interface Note {
+  reason: 'ScaleUpDidNotHelp' | 'ScaleUpWasNeedless' | 'ScaleDownWasUndone';
+  message: string;
+}
+
+/** Describes the lessons that are in force. The one that an operator of the cluster most needs to know comes first. */
+export function describeLessons({ lessons, longerWaitMs }: DampedPlan, readings: readonly Reading[]): Note[] {
+  const notes = lessons.signals
+    .flatMap(({ trial }, index) => describeTrial(trial, readings[index]?.signal ?? ''))
+    .sort((a, b) => a.reason.localeCompare(b.reason));
+  if (longerWaitMs === undefined) return notes;
+  const message = `A scale-down was soon undone, so the next one waits ${seconds(longerWaitMs)}.`;
+  return [...notes, { reason: 'ScaleDownWasUndone', message }];
+}
+
+function describeTrial(trial: Trial, signal: string): Note[] {
+  if (trial.state === 'needless') {
+    const message =
+      `The last scale-up for ${signal} was not needed any more when its pod was ready. ` +
+      `The next one waits until the demand has lasted ${seconds(trial.delayMs)}.`;
+    return [{ reason: 'ScaleUpWasNeedless', message }];
+  }
+  if (trial.state !== 'futile') return [];
+  const { from, to, before, after } = trial;
+  const message =
+    `${signal} adds no replica for now: ${to} replicas handled ${rounded(after)} a second, and ${from} had handled ` +
+    `${rounded(before)}. Look for another limit, such as a full node, a slow database or one busy partition.`;
+  return [{ reason: 'ScaleUpDidNotHelp', message }];
+}
+
+const seconds = (ms: number) => `${Math.ceil(ms / 1_000)} s`;
+const rounded = (rate: number) => Number(rate.toPrecision(3));
