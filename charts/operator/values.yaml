@@ -107,7 +107,7 @@ tolerations: []
 affinity: {}
 # -- Name of a PriorityClass; default: `global.priorityClassName`.
 priorityClassName: ""
-# -- If this is not 0 and no PriorityClass is named, the chart creates one with this value, so that the operator gets a place on a full node. Whoever installs the chart then needs the right to create PriorityClasses.
+# -- If this is not 0 and no PriorityClass is named, the chart creates one with this value, so that the operator is placed first and evicted last. Whoever installs the chart then needs the right to create PriorityClasses.
 priority: 0
 # -- Topology spread constraints in addition to the one for nodes, such as one for zones; default: `global.topologySpreadConstraints`. One without a
 # `labelSelector` counts the operator's pods.

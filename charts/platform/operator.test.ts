@@ -60,7 +60,9 @@ describeWith('helm', () => {
   test('a priority becomes a PriorityClass of its own, unless the values name one', () => {
     const classesIn = (manifests: Manifest[]) => manifests.filter(({ kind }) => kind === 'PriorityClass');
     const own = alone({ priority: 1_000_000 });
-    expect(classesIn(own)).toMatchObject([{ metadata: { name: podIn(own).spec.priorityClassName }, value: 1_000_000 }]);
+    expect(classesIn(own)).toMatchObject([
+      { metadata: { name: podIn(own).spec.priorityClassName }, value: 1_000_000, preemptionPolicy: 'Never' },
+    ]);
     expect(podIn(own).spec.priorityClassName).toMatch(/\.tradewind-operator\.1000000$/);
     for (const named of [{ priorityClassName: 'mine' }, { global: { priorityClassName: 'mine' } }]) {
       const manifests = alone({ priority: 1_000_000, ...named });

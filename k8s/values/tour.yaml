@@ -12,6 +12,8 @@ resilience:
     orders:
       maxReplicas: 3
       signals: [{ kafkaLag: { group: orders.saga, perReplica: 50 } }]
+      # However often the tour is repeated, its step of scaling sees the pods go again.
+      damping: { maxScaleDownAfterSeconds: 180 }
       health: *health
     order-history:
       maxReplicas: 2

@@ -67,6 +67,11 @@ describe('a steady rate on a node that stalls for 10 s in every 80 s', () => {
     expect(play(burst, 600, DAMPED).changes[2]).toEqual({ second: 520, to: 12 });
   });
 
+  test('is scaled for peaks that are short each, but take much of the time', () => {
+    const batches = { ...stalling, arriving: (second: number) => (second >= 500 && second % 30 < 8 ? 200 : 6) };
+    expect(play(batches, 900, DAMPED).changes[2]?.second).toBeLessThan(600);
+  });
+
   test('is scaled at once again when the stalls have ended long ago', () => {
     const world: World = {
       arriving: (second) => (second >= 1_000 ? 400 : 6),
@@ -135,10 +140,35 @@ describe('a database that takes 2 records a second, while 3 arrive', () => {
     expect(next?.second).toBeLessThan(405);
     expect(next?.to).toBeGreaterThan(3);
   });
+
+  test('delays the scale-up for a later backlog by judgeAfterSeconds, and no longer', () => {
+    const later: World = {
+      arriving: (second) => (second < 140 ? 3 : second < 400 ? 0 : 8),
+      capacity: (ready, second) => (second < 400 ? 2 : 2 * ready),
+    };
+    const { changes, notes } = play(later, 10 * MINUTE, DAMPED);
+    expect(notes[399]).toEqual([{ reason: 'ScaleUpDidNotHelp', message: expect.stringContaining('has lasted 60 s') }]);
+    expect(changes.find(({ second }) => second >= 400)?.second).toBe(408 + 60);
+  });
+});
+
+test('jobs that take longer than the trial are not judged by their throughput', () => {
+  const longJobs: World = { arriving: () => 2, capacity: (_, second) => Number(second % 300 === 0) };
+  expect(play(longJobs, 10 * MINUTE, DAMPED).reasons).toEqual([]);
+});
+
+test('the longer wait ends with the flapping, so that a Deployment with rare work stops again', () => {
+  const rare: World = {
+    arriving: (second) => Number(second === 170 || second % 540 === 0),
+    capacity: (ready) => ready,
+    minReplicas: 0,
+  };
+  const { changes } = play(rare, 3_000, DAMPED);
+  expect(changes.slice(-2).map(({ second }) => second)).toEqual([2_700, 2_700 + 19 + 60]);
 });
 
 describe('load that more pods do help with', () => {
-  test('is first scaled for as soon as without damping, and never called futile, however it grows and however rarely it is committed', () =>
+  test('is scaled for as without damping, however it grows and however rarely it is committed', () =>
     fc.assert(
       fc.property(
         fc.record({
@@ -149,13 +179,15 @@ describe('load that more pods do help with', () => {
         }),
         ({ perPod, growth, ...rest }) => {
           const world: World = {
-            arriving: (second) => Math.round(perPod * (second < 60 ? 0 : 1.5 + growth * second)),
+            arriving: (second) => Math.round(perPod * (second < 60 ? 0 : 0.8 + growth * (second - 60))),
             capacity: (ready) => perPod * ready,
             ...rest,
           };
-          const damped = play(world, 10 * MINUTE, DAMPED);
-          expect(damped.reasons).not.toContain('ScaleUpDidNotHelp');
-          expect(damped.changes[0]).toEqual(play(world, 10 * MINUTE, undefined).changes[0]);
+          // Once a pod has been taken away, the longer wait may rightly make a difference.
+          const [damped, plain] = [DAMPED, undefined].map((each) => play(world, 10 * MINUTE, each).changes);
+          const shrinks = plain!.findIndex(({ to }, at) => to < (plain![at - 1]?.to ?? 0));
+          const end = shrinks < 0 ? undefined : shrinks;
+          expect(damped!.slice(0, end)).toEqual(plain!.slice(0, end));
         },
       ),
       { seed: 1, numRuns: 60 },

@@ -14,7 +14,11 @@ export interface Lessons {
 interface SignalLesson {
   trial: Trial;
   counts: readonly Count[];
+  isQuick: boolean;
 }
+
+/** A replica that has handled this many items a second does not work on long jobs. */
+const QUICK_PER_SECOND = 0.5;
 
 export const NO_LESSONS: Lessons = { scaleDown: USUAL_WAIT, signals: [] };
 
@@ -42,9 +46,12 @@ export function dampedPlan(observed: DampedObserved, now: number): DampedPlan {
   const { bounds, current, readings, damping, lessons } = observed;
   if (!damping || bounds.replicas !== undefined) return { ...plan(observed, now), lessons: NO_LESSONS };
   const signals = readings.map((reading, index) => {
-    const known = lessons.signals[index] ?? { trial: NO_TRIAL, counts: [] };
+    const known = lessons.signals[index] ?? { trial: NO_TRIAL, counts: [], isQuick: false };
     const lesson = reading.state === 'read' ? follow(known, reading, { ...observed, damping }, now) : known;
-    return { lesson, allowed: limit(reading, ceilingOf(lesson.trial, current)) };
+    return {
+      lesson,
+      allowed: current < bounds.maxReplicas ? limit(reading, ceilingOf(lesson.trial, current)) : reading,
+    };
   });
   const allowed = signals.map((each) => each.allowed);
   const longestWaitMs = damping.maxScaleDownAfterSeconds * 1_000;
@@ -62,7 +69,11 @@ export function dampedPlan(observed: DampedObserved, now: number): DampedPlan {
     ...(isHeldBack && { reason: 'HeldBack' }),
     ...(waitMs > usualMs && { longerWaitMs: waitMs }),
     lessons: {
-      scaleDown: learnWait(lessons.scaleDown, { from: current, to: planned.replicas, waitMs, longestWaitMs }, now),
+      scaleDown: learnWait(
+        lessons.scaleDown,
+        { from: current, to: planned.replicas, waitMs, usualMs, longestWaitMs },
+        now,
+      ),
       signals: signals.map((each) => (grows ? putOnTrial(each.lesson, each.allowed, current, now) : each.lesson)),
     },
   };
@@ -75,8 +86,10 @@ function follow(
   at: number,
 ): SignalLesson {
   const counts = handled === undefined ? [] : addCount(known.counts, { at, handled });
-  const sample = { at, current, ready, wanted, backlog, handled, rate: recentRate(counts) };
-  return { counts, trial: followTrial(known.trial, sample, damping) };
+  const rate = recentRate(counts);
+  const isQuick = known.isQuick || (rate ?? 0) >= QUICK_PER_SECOND * Math.max(ready, 1);
+  const sample = { at, current, ready, wanted, backlog, handled, rate, isQuick };
+  return { counts, isQuick, trial: followTrial(known.trial, sample, damping) };
 }
 
 function limit(reading: Reading, ceiling: number): Reading {
@@ -86,5 +99,5 @@ function limit(reading: Reading, ceiling: number): Reading {
 /** Begins a trial if this signal asked for the scale-up. Further steps of a scale-up belong to the trial of the first. */
 function putOnTrial(lesson: SignalLesson, reading: Reading, from: number, since: number): SignalLesson {
   if (lesson.trial.state !== 'none' || reading.state !== 'read' || reading.replicas <= from) return lesson;
-  return { ...lesson, trial: { state: 'starting', from, since, needed: true } };
+  return { ...lesson, trial: { state: 'starting', from, since, wantedAt: since, hasCoped: false } };
 }

@@ -19,11 +19,21 @@ export function describeLessons({ lessons, longerWaitMs }: DampedPlan, readings:
 }
 
 function describeTrial(trial: Trial, signal: string): Note[] {
-  if (trial.state === 'needless') {
-    const message =
-      `The last scale-up for ${signal} was not needed any more when its pod was ready. ` +
-      `The next one waits until the demand has lasted ${seconds(trial.delayMs)}.`;
-    return [{ reason: 'ScaleUpWasNeedless', message }];
+  if (trial.state === 'cautious') {
+    const next = `The next one waits until the demand has lasted ${seconds(trial.delayMs)}.`;
+    return trial.because === 'needless'
+      ? [
+          {
+            reason: 'ScaleUpWasNeedless',
+            message: `The last scale-up for ${signal} was not needed any more when its pod was ready. ${next}`,
+          },
+        ]
+      : [
+          {
+            reason: 'ScaleUpDidNotHelp',
+            message: `The last scale-up for ${signal} did not raise its throughput. ${next}`,
+          },
+        ];
   }
   if (trial.state !== 'futile') return [];
   const { from, to, before, after } = trial;

@@ -8,7 +8,7 @@ export interface ScaleDownWait {
 
 export const USUAL_WAIT: ScaleDownWait = { longerMs: undefined, shrunkAt: undefined };
 
-/** A scale-up within this time, or within twice the wait if that is longer, undoes the scale-down before it. */
+/** A scale-up within this time, or within twice the usual wait if that is longer, undoes the scale-down before it. */
 const SOON_MS = 120_000;
 
 interface Change {
@@ -16,6 +16,7 @@ interface Change {
   to: number;
   /** The wait that was in force. */
   waitMs: number;
+  usualMs: number;
   longestWaitMs: number;
 }
 
@@ -25,13 +26,13 @@ interface Change {
  */
 export function learnWait(
   known: ScaleDownWait,
-  { from, to, waitMs, longestWaitMs }: Change,
+  { from, to, waitMs, usualMs, longestWaitMs }: Change,
   now: number,
 ): ScaleDownWait {
   if (to < from) return { ...known, shrunkAt: now };
   if (known.shrunkAt === undefined) return known;
   const shrunkForMs = now - known.shrunkAt;
-  if (shrunkForMs > Math.max(SOON_MS, 2 * waitMs)) return USUAL_WAIT;
+  if (shrunkForMs > Math.max(SOON_MS, 2 * usualMs)) return USUAL_WAIT;
   if (to === from) return known;
   return { longerMs: Math.min(2 * (waitMs + shrunkForMs), longestWaitMs), shrunkAt: undefined };
 }

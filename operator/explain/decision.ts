@@ -17,10 +17,11 @@ const WHY: Record<Plan['reason'], string> = {
   Scaled: 'the signals ask for this size',
   Enough: 'the signals ask for this size',
   WaitsToScaleDown: 'fewer replicas would be enough, but scaleDownAfterSeconds has not passed yet',
-  HeldBack: 'a signal asks for more, but its last scale-up did not help',
+  HeldBack: 'a signal asks for more, but damping holds the scale-up back',
   AtMaximum: 'the signals want more than maxReplicas',
   SignalUnreadable: 'a signal cannot be read, so the Deployment is not scaled down',
 };
+const WAITS_LONGER = 'fewer replicas would be enough, but the longer wait of damping has not passed yet';
 
 /**
  * Formats a scaling decision as text for a terminal.
@@ -42,7 +43,7 @@ export function describeDecision({ spec, finding, at }: Decision, now: number): 
     ...about,
     bounds: `${spec.minReplicas} to ${spec.maxReplicas} replicas`,
     result: from === plan.replicas ? `stays at ${from}` : `from ${from} to ${plan.replicas}`,
-    why: WHY[plan.reason],
+    why: plan.reason === 'WaitsToScaleDown' && plan.longerWaitMs ? WAITS_LONGER : WHY[plan.reason],
     until: shrinksAt === undefined ? undefined : new Date(shrinksAt).toISOString(),
     learnt:
       describeLessons(plan, readings)

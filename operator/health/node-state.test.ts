@@ -23,6 +23,8 @@ test.each<[number, string, Partial<Witness>, Partial<Witness>]>([
   [0, 'only this pod is cut off', unreachable, { probe: answers }],
   [0, 'no pod there can be reached', unreachable, silentFor(3_000, { reachable: false })],
   [0, 'the other pod there was never started', unreachable, { probe: unknown }],
+  [0, 'a pod that was taken out has woken up', {}, { probe: answers, stalledMs: 20_000, takenOut: true }],
+  [700, 'it dies after a stall', unreachable, { ...silentFor(9_000, { reachable: false }), stalledMs: 700 }],
   [3_000, 'another pod there is silent too', {}, { ...silentFor(3_000), stalledMs: 700 }],
   [700, 'another pod there has recovered from a stall', {}, { probe: answers, stalledMs: 700 }],
   [900, 'the pod itself was slow, and its backlog is full', { ...unreachable, stalledMs: 900 }, { node: 'b' }],

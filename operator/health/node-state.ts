@@ -22,13 +22,13 @@ const RESTART_PATIENCE = 30;
 
 /**
  * Measures how busy a pod's node is: the longest recent stall of a pod there, or the present silence of another pod
- * there. The result is 0 for a dead node, on which no connection reaches any pod and none has recovered from a stall.
+ * there. Present silence does not count on a dead node, on which no connection reaches any pod.
  * @param witnesses pods of any Deployment and node, with the pod itself
  */
 export function longestStallOn({ name, node }: Pick<Witness, 'name' | 'node'>, witnesses: readonly Witness[]): number {
   const there = witnesses.filter((each) => each.node === node && each.probe.state !== 'unknown');
-  const ended = Math.max(0, ...there.map(({ stalledMs }) => stalledMs));
-  if (ended === 0 && there.every(({ probe }) => probe.state === 'silent' && !probe.reachable)) return 0;
+  const ended = Math.max(0, ...there.map(({ stalledMs, takenOut }) => (takenOut ? 0 : stalledMs)));
+  if (there.every(({ probe }) => probe.state === 'silent' && !probe.reachable)) return ended;
   return Math.max(ended, ...there.filter((other) => other.name !== name).map(presentStallMs));
 }
 

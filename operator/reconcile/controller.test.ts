@@ -170,7 +170,7 @@ test('a late renewal of the Lease costs nothing that damping has learnt', async 
   controller.lead('leads');
   server.put('web', deployment);
   await untilReceived(server.objects.get('web'));
-  await answerUntil('a peak', busy, () => explained().includes('its last scale-up did not help'));
+  await answerUntil('a peak', busy, () => explained().includes('damping holds the scale-up back'));
   expect(timesScaled()).toBe(1);
 });
 

@@ -5,5 +5,7 @@ metadata:
   name: {{ . }}
   labels: {{- include "operator.labels" $ | nindent 4 }}
 value: {{ int $.Values.priority }}
-description: Gives the operator of Tradewind a place on a full node, where it is needed most.
+# The operator's pod never displaces a running one, which could be a database or a broker.
+preemptionPolicy: Never
+description: Has the operator of Tradewind placed first and evicted last, since it is needed most on a full node.
 {{- end }}

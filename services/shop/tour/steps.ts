@@ -9,8 +9,8 @@ const SCALED = 'orders';
 /** The steady load per second, which two cores can carry beside the whole cluster. */
 const STEADY = { orders: 1, reads: 15 };
 /** The rates of successive waves, in orders a second. Each doubles the last, until this machine falls behind. */
-const WAVES = [25, 50, 100, 200, 400, 800];
-/** How long a wave lasts at least, and at most. A wave that is too much for the pods goes on until a new one is ready. */
+const WAVES = [12, 25, 50, 100, 200, 400, 800];
+/** How long a wave lasts at least, and at most. It goes on while the operator waits to see whether the demand stays. */
 const WAVE_SECONDS = { least: 8, most: 75 };
 
 export interface Step {
@@ -71,10 +71,12 @@ async function failReplica(stage: Stage): Promise<void> {
 
 async function sendBurst(stage: Stage): Promise<void> {
   const { progress } = stage;
-  const before = await watchScaling(stage, { title: 'before', seconds: 180 }, ({ size }) => size === 1);
+  const before = await watchScaling(stage, { title: 'before', seconds: 300 }, ({ size }) => size === 1);
   const { size, why } = await sendWaves(stage, before.size);
   if (size <= before.size) throw new Error(`${SCALED} was not scaled beyond ${size}: ${why}`);
-  progress.say(`The operator scaled ${SCALED} to ${size} pods. It takes them away when the backlog has stayed away.`);
+  progress.say(
+    `The operator scaled ${SCALED} to ${size} pods. It takes them away when the backlog has been gone for a while.`,
+  );
   const after = await watchScaling(stage, { title: 'calming down', seconds: 300 }, (now) => now.size === 1);
   progress.say(`Pods of ${SCALED}: ${after.size}. ${after.why}`);
 }
@@ -84,10 +86,8 @@ async function sendWaves(stage: Stage, from: number): Promise<Scaling> {
   for (const orders of WAVES) {
     const load = await stage.traffic.start({ orders, reads: 0 });
     const [title, least] = [`${orders} a second`, Date.now() + WAVE_SECONDS.least * 1_000];
-    const seen = await watchScaling(stage, { title, seconds: WAVE_SECONDS.most }, async ({ wanted }) => {
-      if (Date.now() < least) return false;
-      return wanted <= from || (await replicasOf(stage.cluster, SCALED)).length > from;
-    });
+    const isOver = ({ size, wanted }: Scaling) => Date.now() >= least && (size > from || wanted <= from);
+    const seen = await watchScaling(stage, { title, seconds: WAVE_SECONDS.most }, isOver);
     await load.stop();
     if (Math.max(seen.size, seen.wanted) > from) return seen;
   }
@@ -98,14 +98,14 @@ async function sendWaves(stage: Stage, from: number): Promise<Scaling> {
 async function watchScaling(
   stage: Stage,
   phase: { title: string; seconds: number },
-  isDone: (scaling: Scaling) => boolean | Promise<boolean>,
+  isDone: (scaling: Scaling) => boolean,
 ): Promise<Scaling> {
   const { cluster, traffic } = stage;
   let seen = await scalingOf(cluster, SCALED);
   await watch(stage, phase, async () => {
     seen = await scalingOf(cluster, SCALED);
     const text = `${traffic.acknowledged.length} orders accepted; pods of ${SCALED}: ${seen.size}`;
-    return { text, isDone: await isDone(seen) };
+    return { text, isDone: isDone(seen) };
   });
   return seen;
 }
