@@ -137,9 +137,9 @@ test.each<[string, () => unknown]>([
   ['must be a list', () => inn({ 'it holds': holds })],
   // @ts-expect-error Two contracts have the event.
   ["write 'rooms.Held' or 'spa.Held'", () => invariant('x', { ...counting, from: [rooms, spa], holds })],
-  // @ts-expect-error No contract has the event.
   [
     'handles Burnt, which is not an event',
+    // @ts-expect-error No contract has the event.
     () => invariant('x', { ...counting, on: { Burnt: (n: number) => n }, holds }),
   ],
   // @ts-expect-error The function is missing.
