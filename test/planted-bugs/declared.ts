@@ -25,8 +25,8 @@ export const declaredBugs: Mutant[] = [
   inFile('declaration/runtime/commands/answers.ts')(
     'receipt-after-the-events',
     "a command's receipt is a second commit, after its events",
-    'await this.#receipts.save(receiptId, stored, receipt, writes);',
-    'await this.#context.store.append(writes); await this.#receipts.save(receiptId, stored, receipt);',
+    'await this.#parts.receipts.save(receiptId, stored, receipt, writes);',
+    'await this.#parts.context.store.append(writes); await this.#parts.receipts.save(receiptId, stored, receipt);',
   ),
   inReceipt(
     'repeated-command-decided-again',
@@ -61,7 +61,7 @@ export const declaredBugs: Mutant[] = [
   inFile('declaration/runtime/commands/attempts.ts')(
     'compensation-overtakes-call',
     'a compensation does not wait for a call that runs past its deadline',
-    'compensation && (await this.#calls.mayBeRunning(receiptId, stored.receipt.runners))',
+    'compensation && (await calls.mayBeRunning(receiptId, stored.receipt.runners))',
     'false',
   ),
   inExecutor(

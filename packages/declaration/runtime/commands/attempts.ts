@@ -11,16 +11,12 @@ type Hindrance = { type: 'running' } | Extract<ReceiptDecision, { type: 'finish'
 
 /** Decides by its receipt whether a command is answered or executed, and tries again after a conflict. */
 export class Attempts {
-  readonly #context: GuardParts['context'];
-  readonly #receipts: GuardParts['receipts'];
-  readonly #calls: GuardParts['calls'];
+  readonly #parts: GuardParts;
   readonly #outside: OutsideCalls;
   readonly #answers: Answers;
 
   constructor(parts: GuardParts) {
-    this.#context = parts.context;
-    this.#receipts = parts.receipts;
-    this.#calls = parts.calls;
+    this.#parts = parts;
     this.#outside = new OutsideCalls(parts);
     this.#answers = new Answers(parts);
   }
@@ -31,9 +27,10 @@ export class Attempts {
    * worker with limits reads the receipt first, so that a repeated command does not wait for them.
    */
   async handle(guarded: Guarded, mayBeNew = !guarded.compensation && !guarded.limit): Promise<Hindrance | undefined> {
+    const { context, receipts } = this.#parts;
     try {
-      const result = await retryOnConflict(this.#context.runtime, async (again) =>
-        this.#attempt(guarded, mayBeNew && !again ? NO_RECEIPT : await this.#receipts.find(guarded.receiptId), again),
+      const result = await retryOnConflict(context.runtime, async (again) =>
+        this.#attempt(guarded, mayBeNew && !again ? NO_RECEIPT : await receipts.find(guarded.receiptId), again),
       );
       return result === 'already-handled' ? undefined : result;
     } finally {
@@ -43,8 +40,9 @@ export class Attempts {
 
   async #attempt(guarded: Guarded, stored: StoredReceipt, fresh: boolean): Promise<Hindrance | undefined> {
     const { compensation, receiptId } = guarded;
+    const { calls } = this.#parts;
     const decision = compensation ? decideCompensation(stored.receipt, compensation) : decideCommand(stored.receipt);
-    if (compensation && (await this.#calls.mayBeRunning(receiptId, stored.receipt.runners))) return { type: 'running' };
+    if (compensation && (await calls.mayBeRunning(receiptId, stored.receipt.runners))) return { type: 'running' };
     if (decision.type === 'finish') return decision;
     if (decision.type === 'answer') return void (await this.#answers.commitDecided(guarded, stored, decision.answer));
     return this.#executeWhenAllowed(guarded, stored, fresh);
@@ -54,9 +52,9 @@ export class Attempts {
   async #executeWhenAllowed(guarded: Guarded, stored: StoredReceipt, fresh: boolean): Promise<Hindrance | undefined> {
     const { limit, executed, receiptId } = guarded;
     const { backoff } = stored.receipt;
-    if (backoff && !executed) checkWaitIsOver(backoff, this.#context.runtime.clock.now());
+    if (backoff && !executed) checkWaitIsOver(backoff, this.#parts.context.runtime.clock.now());
     if (limit && !executed && (await limit.admit(stored.receipt)) === 'waited')
-      return this.#attempt(guarded, await this.#receipts.find(receiptId), fresh);
+      return this.#attempt(guarded, await this.#parts.receipts.find(receiptId), fresh);
     return void (await this.#execute(guarded, stored, fresh));
   }
 

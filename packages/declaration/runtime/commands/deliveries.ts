@@ -14,16 +14,12 @@ const WAITS_IN_QUEUE_MS = 300_000;
 
 /** Gives each delivered command its slot and its turn, and keeps a compensation behind the command that it undoes. */
 export class Deliveries {
-  readonly #context: GuardParts['context'];
-  readonly #executors: GuardParts['executors'];
-  readonly #calls: GuardParts['calls'];
+  readonly #parts: GuardParts;
   readonly #slots: Slots;
   readonly #attempts: Attempts;
 
   constructor(parts: GuardParts) {
-    this.#context = parts.context;
-    this.#executors = parts.executors;
-    this.#calls = parts.calls;
+    this.#parts = parts;
     this.#slots = new Slots(parts.context.use(commandSettings).PREFETCH);
     this.#attempts = new Attempts(parts);
   }
@@ -45,7 +41,7 @@ export class Deliveries {
     if ((await this.#slots.take(envelope, deliver)) === 'handled') return;
     // The first copy may only be waiting for a limit, so this one is no sign of a slow call. It stays in the queue.
     if (guarded.limit) throw guarded.limit.postponed();
-    this.#calls.noteResent(envelope.id);
+    this.#parts.calls.noteResent(envelope.id);
   }
 
   /**
@@ -53,7 +49,7 @@ export class Deliveries {
    * compensation counts as an ordinary command.
    */
   #receiptOf({ id, undoes, undoestype = '', undoesunless = '' }: Envelope & UndoAttributes) {
-    if (undoes === undefined || !this.#executors.has(undoestype)) return { receiptId: id };
+    if (undoes === undefined || !this.#parts.executors.has(undoestype)) return { receiptId: id };
     return { receiptId: undoes, compensation: { id, unless: undoesunless.split(' ') } };
   }
 
@@ -71,7 +67,7 @@ export class Deliveries {
         void (await this.#attempts.handle(this.#begunCommand(guarded, hindrance.command), false));
       if (!(await this.#slots.lend(queue, receiptId, finish))) break;
     }
-    if (this.#context.runtime.clock.now() - Date.parse(time) < WAITS_IN_QUEUE_MS)
+    if (this.#parts.context.runtime.clock.now() - Date.parse(time) < WAITS_IN_QUEUE_MS)
       throw workerErrors.error(
         'worker-unavailable',
         `the compensation waits for the worker that runs for ${receiptId}`,
@@ -79,7 +75,7 @@ export class Deliveries {
   }
 
   #begunCommand({ receiptId, lineage, time }: Guarded, wire: WireMessage): Guarded {
-    const all = [...this.#executors.values()];
+    const all = [...this.#parts.executors.values()];
     const command = new Decoder(all.map((each) => each.command)).check(wire);
     const found = all.find((each) => each.command.type === command.type);
     if (!found) throw new Error(`${wire.type} was decoded, and has no executor`);
@@ -89,6 +85,9 @@ export class Deliveries {
 
   #withLimit(delivered: Omit<Guarded, 'limit'>): Guarded {
     const { limited } = delivered.executor;
-    return { ...delivered, limit: limited && new LimitedCall(limited, delivered, this.#calls, this.#context.runtime) };
+    return {
+      ...delivered,
+      limit: limited && new LimitedCall(limited, delivered, this.#parts.calls, this.#parts.context.runtime),
+    };
   }
 }

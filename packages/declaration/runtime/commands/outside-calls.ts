@@ -9,14 +9,10 @@ import type { StoredReceipt } from './receipt-store.ts';
 
 /** Runs an executor that acts outside, and records in the receipt when a call begins and when it has ended. */
 export class OutsideCalls {
-  readonly #context: GuardParts['context'];
-  readonly #receipts: GuardParts['receipts'];
-  readonly #calls: GuardParts['calls'];
+  readonly #parts: GuardParts;
 
   constructor(parts: GuardParts) {
-    this.#context = parts.context;
-    this.#receipts = parts.receipts;
-    this.#calls = parts.calls;
+    this.#parts = parts;
   }
 
   /** @returns the result, and the receipt as it is stored now */
@@ -33,15 +29,15 @@ export class OutsideCalls {
    * @throws CodedError `worker-unavailable`
    */
   async #checkRefusalIsFinal({ receiptId }: Guarded, { receipt }: StoredReceipt): Promise<void> {
-    if (!(await this.#calls.mayBeRunning(receiptId, receipt.runners))) return;
+    if (!(await this.#parts.calls.mayBeRunning(receiptId, receipt.runners))) return;
     await this.#recordEnd(receiptId);
     throw workerErrors.error('worker-unavailable', `${receiptId} was refused while an earlier call for it still runs`);
   }
 
   /** Records that this process is about to act outside, before it does. */
   #begin({ receiptId, wire }: Guarded, stored: StoredReceipt): Promise<StoredReceipt> {
-    const runner = { process: this.#calls.process, at: this.#context.runtime.clock.now() };
-    return this.#receipts.save(receiptId, stored, recordBegun(stored.receipt, wire, runner));
+    const runner = { process: this.#parts.calls.process, at: this.#parts.context.runtime.clock.now() };
+    return this.#parts.receipts.save(receiptId, stored, recordBegun(stored.receipt, wire, runner));
   }
 
   async #run(guarded: Guarded, { backoff }: Receipt, context: ExecutionContext): Promise<Execution> {
@@ -51,7 +47,7 @@ export class OutsideCalls {
       const call = () => executor.execute(command, { ...context, onLateEnd: () => void onEnd() });
       return (guarded.executed = await (limit ? limit.run(call) : call()));
     } catch (error) {
-      const { clock, random } = this.#context.runtime;
+      const { clock, random } = this.#parts.context.runtime;
       const next = afterFailure(error, backoff ?? {}, { policy: executor.retry, now: clock.now(), random });
       await (next ? this.#recordEnd(receiptId, { backoff: next.backoff }) : onEnd());
       throw next?.error ?? error;
@@ -63,10 +59,11 @@ export class OutsideCalls {
    * command's compensation only waits longer, and the attempt is not counted.
    */
   async #recordEnd(receiptId: string, next?: Pick<Receipt, 'backoff'>): Promise<void> {
-    await retryOnConflict(this.#context.runtime, async () => {
-      const stored = await this.#receipts.find(receiptId);
-      const receipt = withoutEndedCalls(this.#calls, receiptId, next ? { ...stored.receipt, ...next } : stored.receipt);
-      if (receipt !== stored.receipt) await this.#receipts.save(receiptId, stored, receipt);
+    const { context, receipts, calls } = this.#parts;
+    await retryOnConflict(context.runtime, async () => {
+      const stored = await receipts.find(receiptId);
+      const receipt = withoutEndedCalls(calls, receiptId, next ? { ...stored.receipt, ...next } : stored.receipt);
+      if (receipt !== stored.receipt) await receipts.save(receiptId, stored, receipt);
     }).catch(() => undefined);
   }
 }

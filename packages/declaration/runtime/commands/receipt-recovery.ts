@@ -7,20 +7,16 @@ import { receiptName, toWire } from './receipt-store.ts';
 
 /** Rebuilds the receipts that a restore of the service's database has lost. */
 export class ReceiptRecovery {
-  readonly #context: GuardParts['context'];
-  readonly #executors: GuardParts['executors'];
-  readonly #receipts: GuardParts['receipts'];
+  readonly #parts: GuardParts;
 
   constructor(parts: GuardParts) {
-    this.#context = parts.context;
-    this.#executors = parts.executors;
-    this.#receipts = parts.receipts;
+    this.#parts = parts;
   }
 
   /** For an event that a recovery copies back from the log, returns the update of its command's receipt. */
   impliedBy(event: Envelope, { commandId, undoes }: EventCause): Implied {
     if (commandId === undefined || !this.#hasWritten(event.subject)) return {};
-    const undone = undoes && this.#executors.has(undoes.type) ? undoes.id : undefined;
+    const undone = undoes && this.#parts.executors.has(undoes.type) ? undoes.id : undefined;
     const compensation = undone === undefined ? undefined : { id: commandId, unless: [] };
     const data = (before: unknown) => recordEvent(before ?? {}, toWire(event), compensation);
     return { levels: [{ name: receiptName(undone ?? commandId), data }] };
@@ -32,11 +28,11 @@ export class ReceiptRecovery {
    * @returns whether a worker handles the command, and the command had no receipt.
    */
   async doubt({ id, type, message }: DoubtfulCommand): Promise<boolean> {
-    if (!this.#executors.get(type)?.executor.actsOutside) return false;
-    const stored = await this.#receipts.find(id);
+    if (!this.#parts.executors.get(type)?.executor.actsOutside) return false;
+    const stored = await this.#parts.receipts.find(id);
     if (stored.revision > 0) return false;
     const receipt: Receipt = message ? { begun: toWire(message) } : { answer: { outcome: 'accepted' } };
-    await this.#receipts.save(id, stored, receipt);
+    await this.#parts.receipts.save(id, stored, receipt);
     return true;
   }
 
@@ -44,6 +40,6 @@ export class ReceiptRecovery {
     const owns = ({ kind, storedAs: name }: Part) =>
       (kind === 'aggregate' && stream.startsWith(`${name}-`)) ||
       ((kind === 'worker' || kind === 'webhook') && stream.startsWith(`${name}:`));
-    return stream.startsWith('answers:') || this.#context.parts.some(owns);
+    return stream.startsWith('answers:') || this.#parts.context.parts.some(owns);
   }
 }
