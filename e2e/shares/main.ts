@@ -78,7 +78,7 @@ async function measure(way: string, greed: Omit<Greed, 'port' | 'token'>): Promi
 }
 
 async function run(): Promise<void> {
-  // A read with `after` is five times slower if the other process folds its write, so its median jumps between the two.
+  // A read with `after` is slower if the other process folds its write, so its median may jump between the two cases.
   if (process.env.ALONE) await site.processes[1]?.stop();
   const { id, after } = await send(eve, '/notes', {});
   await waitUntil('the view is built', async () => (await send(eve, `/notes/${id}`)).isOk);
