@@ -80,11 +80,11 @@ test('no image holds a test, a page or a secret of this folder', () => {
   expect(ignored.filter((line) => line.startsWith('!'))).toEqual([
     '!package.json',
     '!package-lock.json',
-    '!.npmrc',
     '!packages',
     '!services',
     '!platform',
     '!operator',
+    '!.npmrc',
   ]);
   expect(ignored).toEqual(expect.arrayContaining(['**/node_modules', '**/*.test.ts']));
 });
