@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (37419193). Put your changes into a file of values.
+# Written by `tradewind generate` (9a43f7f5). Put your changes into a file of values.
 
 # -- The only entry for clients. It also serves the console, which hands an operator's token to whoever may forward a port: set `settings.CONSOLE_URL` to "" in production. This and the following services take the values of charts/service.
 # @default -- its dependencies
@@ -236,7 +236,7 @@ oneDatabaseLedger:
 resilience:
   # -- Whether an operator manages services: it scales them and replaces pods that do not answer (docs/operate/operator.md).
   enabled: false
-  # -- Whether each service with signals gets `damping: {}`, unless it has its own: the operator then repeats no change of size that did no good.
+  # -- Whether each service with signals gets `damping: {}`, unless it has its own: the operator then learns from changes of size that did no good.
   damping: false
   # -- The managed services, by name. Each has the `spec` of a ResilientService without `deployment`; a service with signals needs the value `replicas: null`.
   services: {}

@@ -1,7 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
+import { ManualClock } from '@tradewind/log/conformance/manual-clock.ts';
 import fc from 'fast-check';
+import type { Pod } from '../kubernetes/objects.ts';
 import { plan, type DesiredSize, type Reading } from '../plan/plan.ts';
 import { damping as dampingSchema, type DampingSpec } from '../resource/damping.ts';
+import { IN_FLIGHT, RequestsSignal } from '../signals/requests-signal.ts';
 import { dampedPlan, NO_LESSONS } from './damped-plan.ts';
 import { describeLessons } from './describe-lessons.ts';
 
@@ -222,4 +225,21 @@ test('whatever the signals say, damping stays between the present size and the u
     }),
     { seed: 1, numRuns: 40 },
   );
+});
+
+test('a spike of requests was needless to scale for, although the signal counts the starting pod as busy', async () => {
+  const clock = new ManualClock();
+  let inFlight = 15;
+  const signal = new RequestsSignal({ perReplica: 10 }, () => Promise.resolve(`${IN_FLIGHT} ${inFlight}\n`), clock);
+  const pod = { metadata: { name: 'old' }, status: { conditions: [{ type: 'Ready', status: 'True' }] } } as Pod;
+  const bounds = { minReplicas: 1, maxReplicas: 4, scaleDownAfterSeconds: 60 };
+  let [current, history, lessons] = [1, [] as DesiredSize[], NO_LESSONS];
+  for (let second = 0; second <= 20; second += 1) {
+    const readings = [await signal.read({ pods: [pod], ready: 1, set: current })];
+    const observed = { bounds, damping: DAMPED, current, ready: second < 20 ? 1 : 2, readings, history, lessons };
+    ({ replicas: current, history, lessons } = dampedPlan(observed, second * 1_000));
+    inFlight = 2;
+    await clock.advance(1_000);
+  }
+  expect(lessons.signals[0]?.trial).toMatchObject({ state: 'cautious', because: 'needless', delayMs: 20_000 });
 });

@@ -81,7 +81,7 @@ export function dampedPlan(observed: DampedObserved, now: number): DampedPlan {
 
 function follow(
   known: SignalLesson,
-  { replicas: wanted, value: backlog, handled }: WorkReading,
+  { replicas, needed: wanted = replicas, value: backlog, handled }: WorkReading,
   { current, ready, damping }: { current: number; ready: number; damping: DampingSpec },
   at: number,
 ): SignalLesson {

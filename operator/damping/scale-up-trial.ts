@@ -70,7 +70,7 @@ function followStart(trial: In<'starting'>, sample: Sample, spec: DampingSpec): 
   const wantedAt = wanted > from ? at : trial.wantedAt;
   const hasCoped = trial.hasCoped || at - wantedAt >= COPED_MS;
   if (ready <= from && current > from) return { ...trial, wantedAt, hasCoped };
-  if (hasCoped) return beCautious('needless', at - since, at, spec);
+  if (hasCoped && wanted <= from) return beCautious('needless', at - since, at, spec);
   return rate === undefined ? NO_TRIAL : { state: 'working', from, since: at, before: rate };
 }
 

@@ -63,7 +63,7 @@ export function nextContest(before: Contest, override: Override | undefined, now
 function describeOverride({ from, to, manager, isCommand }: Override): string {
   const who = manager === undefined ? 'Somebody' : `The field manager ${manager}`;
   const advice = isCommand
-    ? 'To hold a size, scale the ResilientService instead.'
+    ? 'To pin a size, scale the ResilientService instead.'
     : "Remove replicas from the Deployment's manifest.";
   return `${who} set spec.replicas of the Deployment from ${from} to ${to}. ${advice}`;
 }

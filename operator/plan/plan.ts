@@ -18,6 +18,8 @@ export interface WorkReading {
   value: number;
   /** The replicas that this signal asks for, before `minReplicas` and `maxReplicas` apply. */
   replicas: number;
+  /** The replicas that the value alone needs, if `replicas` also allows for pods that are not ready. */
+  needed?: number;
   /** How much one replica handles, as text for `explain`. */
   handles: string;
   /** The measured peak throughput of one replica. */

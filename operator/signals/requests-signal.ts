@@ -33,7 +33,15 @@ export class RequestsSignal implements SignalSource {
     try {
       const requests = await this.#requests.read();
       const replicas = replicasForRequests({ requests, unready }, { perReplica, current: set });
-      return { signal, state: 'read', value: requests, replicas, handles: `${perReplica} at a time` };
+      const needed = Math.ceil(requests / perReplica);
+      return {
+        signal,
+        state: 'read',
+        value: requests,
+        replicas,
+        ...(needed < replicas && { needed }),
+        handles: `${perReplica} at a time`,
+      };
     } catch (error) {
       return { signal, state: 'unreadable', problem: errorMessage(error) };
     }

@@ -248,7 +248,7 @@ describeWith('helm', () => {
   });
 
   test('a container whose files are changed can be written to, and is not begun anew by its kubelet; nothing else is different', () => {
-    const [developed, usual] = [renderManifests([], ...args()), renderManifests()];
+    const [developed, usual] = [renderManifests([], ...args()), renderManifests([], ...args('production'))];
     for (const name of [...serviceNames, 'console']) {
       const { securityContext, startupProbe, livenessProbe, args: command, ...rest } = containerOf(developed, name);
       expect([name, securityContext?.readOnlyRootFilesystem, startupProbe, livenessProbe]).toEqual([
