@@ -135,7 +135,7 @@ export const admissionConfig = {
   PATH_PREFIX: pathPrefix
     .optional()
     .describe(
-      'Path under which clients reach the gateway, such as `/shop`, whether a proxy removes it or not. `X-Forwarded-Prefix` from `TRUSTED_PROXIES` goes before it. See [under a path prefix](/docs/operate/gateway.md#under-a-path-prefix)',
+      'Path under which clients reach the gateway, such as `/shop`, whether a proxy removes it or not. `X-Forwarded-Prefix` from `TRUSTED_PROXIES` is used instead of it. See [under a path prefix](/docs/operate/gateway.md#under-a-path-prefix)',
     ),
   DEADLINE_MS: count.default(10_000).describe('Deadline of each request, from its arrival'),
   RATE_PER_SECOND: count.default(2_000).describe('Requests per second of one caller'),

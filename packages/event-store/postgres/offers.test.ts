@@ -11,6 +11,7 @@ import { Registry } from 'prom-client';
 import { testDatabase } from '../../../test/database.ts';
 import { waitUntil } from '../../../test/wait-until.ts';
 import { newEvent, task, TOPIC } from '../conformance/harness.ts';
+import { outboxChannel } from '../outbox.ts';
 import { publishToTasks } from '../relay/publish.ts';
 import { startRelay } from '../relay/relay.ts';
 import { openPostgresEventStore } from './store.ts';
@@ -70,13 +71,16 @@ async function start(
   const send = (n: number, expected: 0 | 'any' = 'any') =>
     store.append([{ stream: 'sender', expected, events: [newEvent()] }], { tasks: [task(n)] });
   const depth = async () => (await tasks.depths())[0];
-  return { got, send, depth, store, tasks, relay, holder };
+  return { got, send, depth, store, tasks, relay, holder, wakeup };
 }
 
 test('a command that is done at once gets no row in its queue, and leaves the outbox', async () => {
-  const { got, send, store } = await start(async () => DONE, { pollMs: 50 });
+  const { got, send, store, wakeup } = await start(async () => DONE);
   for (const n of [1, 2, 3]) {
     await send(n);
+    // The relay makes its pass only now. One that came between the commit and the handler's start would rightly store the command.
+    await waitUntil('it is handled', () => got.length === n);
+    wakeup.wake(outboxChannel('test', 'tasks'));
     await waitUntil('the outbox is empty', async () => (await store.backlog('tasks')).rows === 0);
   }
   expect(got.map((each) => [numberOf(each), each.attempt, each.redelivered])).toEqual(
