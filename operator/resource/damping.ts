@@ -22,8 +22,10 @@ export const damping = z
       .min(0)
       .max(86_400)
       .default(600)
-      .describe('How long a scale-up that did not help is not repeated. With 0, no scale-up is held back.'),
+      .describe('How long a scale-up that did not help is not repeated. With 0, no scale-up is delayed.'),
   })
-  .describe('Learns from changes of size that did no good, and does not repeat them. `{}` turns it on.');
+  .describe(
+    'Learns from changes of size that did no good, and does not repeat them. `{}` turns it on. It has an effect only with signals.',
+  );
 
 export type DampingSpec = z.infer<typeof damping>;

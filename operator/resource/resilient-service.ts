@@ -57,7 +57,6 @@ export const resilientServiceSpec = z
         message: 'there is nothing to do: give signals, health, failover or canary',
       },
       { rule: 'has(self.signals) == has(self.maxReplicas)', message: 'signals and maxReplicas need each other' },
-      { rule: 'has(self.signals) || !has(self.damping)', message: 'damping needs signals' },
       { rule: 'has(self.signals) || !has(self.replicas)', message: 'without signals, scale the Deployment itself' },
       {
         rule: '!has(self.maxReplicas) || self.minReplicas <= self.maxReplicas',
