@@ -30,7 +30,7 @@ export class OperatorProcess {
     });
     if (!this.#process.stderr) throw new Error('it cannot be heard');
     createInterface(this.#process.stderr).on('line', (line) => {
-      const { leaderState, part } = JSON.parse(line) as { leaderState?: LeaderState; part?: string };
+      const { office: leaderState, part } = JSON.parse(line) as { office?: LeaderState; part?: string };
       if (part === 'controller') this.hasStarted = true;
       if (leaderState) this.leads = leaderState === 'leads';
     });
