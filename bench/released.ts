@@ -15,7 +15,10 @@ export const released: Benchmark = async ({ short, say }) => {
   ]);
   const theirs = await releasedSides(releases.slice(-1), PROGRAM, say);
   if (Object.keys(theirs).length === 0) return undefined;
-  const withLayout = (layout: string) => ({ ...side(PROGRAM), env: { LOG_LAYOUT: layout } });
+  const withLayout = (layout: string) => ({
+    ...side(PROGRAM),
+    env: { LOG_LAYOUT: layout, RUN_LIKE: layout === 'stores' ? 'serve' : 'services' },
+  });
   const sides = { [OURS]: withLayout('stores'), 'with copies': withLayout('copies'), ...theirs };
   const [busy, steady] = await measureInTurns({ ...options, sides, say });
   return {

@@ -77,6 +77,10 @@ export class SystemOnPostgres {
     return { status: answer.status, body: (await answer.json()) as Record<string, unknown> };
   }
 
+  async readMetrics(): Promise<string> {
+    return (await fetch(`${this.#running!.origin}/metrics`)).text();
+  }
+
   /** Checks the ledger once nothing is in flight any more. */
   checkLedger(): Promise<CheckResult> {
     return waitUntilSettled(() => this.#running!.checkLedger(), { clock, waitMs: 30_000 });

@@ -20,6 +20,8 @@ interface RestOptions {
   holdsBelowMs?: number;
   /** Whether a relay renews its lease during a rest. Default false. */
   keepsLeases?: boolean;
+  /** Whether a slow look ends a rest for a while. Default true. Processes that must rest together turn it off. */
+  heedsSlowLooks?: boolean;
 }
 
 /**
@@ -30,11 +32,13 @@ export class Rest {
   /** The clock for the process's services. Only the timers of its `polling` clock are held back. */
   readonly clock: Clock;
   readonly #real: Clock;
+  readonly #heedsSlowLooks: boolean;
   readonly #held = new Set<() => void>();
   #isResting = false;
   #stirredAt: number;
 
-  constructor(real: Clock, { holdsBelowMs = Infinity, keepsLeases = false }: RestOptions = {}) {
+  constructor(real: Clock, { holdsBelowMs = Infinity, keepsLeases = false, heedsSlowLooks = true }: RestOptions = {}) {
+    this.#heedsSlowLooks = heedsSlowLooks;
     this.#real = real;
     this.#stirredAt = real.elapsed();
     const withTimers = (timer: Clock['after']): Clock => ({
@@ -80,7 +84,7 @@ export class Rest {
     const stopping = new AbortController();
     const run = async () => {
       while (!stopping.signal.aborted) {
-        const pauseMs = this.quietMs >= QUIET_MS ? await this.#look(hasWork) : QUIET_MS;
+        const pauseMs = this.quietMs >= QUIET_MS ? await this.#look(hasWork) : QUIET_MS - this.quietMs;
         await this.#real.sleep(pauseMs, stopping.signal);
       }
     };
@@ -98,8 +102,8 @@ export class Rest {
   async #look(hasWork: () => Promise<boolean>): Promise<number> {
     let isSlow = false;
     const cancel = this.#real.after(SLOW_LOOK.fromMs, () => {
-      isSlow = true;
-      this.stir();
+      isSlow = this.#heedsSlowLooks;
+      if (isSlow) this.stir();
     });
     // A database that does not answer is reported by the services, so they must not rest then.
     const isBusy = await hasWork().catch(() => true);

@@ -9,8 +9,7 @@ import type { z } from 'zod';
 import { gatewayConfigOf, toGatewaySettings } from './config.ts';
 import { openDirectory } from './directory/system/open.ts';
 import { mountConsoleProxy, mountConsoleRedirect } from './express/console.ts';
-import { createCors } from './express/cors.ts';
-import { mountDocs } from './express/docs.ts';
+import { frontOf } from './express/front.ts';
 import { gateway, type GatewayManifest } from './service.ts';
 import { acceptsPlatformTokens, createTokenVerifier } from './tokens/system/open.ts';
 
@@ -37,18 +36,14 @@ export function runGateway(
         };
         return gateway(manifest, ports, resources.runtime, limits);
       },
-      rewrite: ({ prefix }) => prefix.strip,
-      mounts:
-        (settings, { prefix }) =>
-        (app) => {
-          mountDocs(app, prefix);
+      front: (settings, door) =>
+        frontOf(door, settings, (app) => {
           // The console gives everyone a token with the role `operator`, so it is not served if callers need tokens of
           // an identity provider.
           if (!settings.CONSOLE_URL || acceptsPlatformTokens(settings)) return;
-          mountConsoleRedirect(app, prefix);
+          mountConsoleRedirect(app, door.prefix);
           mountConsoleProxy(app, settings.CONSOLE_URL, settings.CONSOLE_ACCESS);
-        },
-      middleware: (settings) => createCors(settings.CORS_ORIGINS ?? []),
+        }),
     },
     env,
     options,

@@ -75,6 +75,8 @@ export interface GatewaySettings {
   pathPrefix?: string;
 }
 
+export type Gateway = Service & { handler: Handler; bodies: BodyRules; prefix: PathPrefix };
+
 const DEFAULTS: GatewaySettings = {
   timeoutMs: 10_000,
   rate: { perSecond: 2_000, burst: 4_000 },
@@ -106,7 +108,7 @@ export function gateway(
   { http, tokens, sharedRate, directory, wakeup }: GatewayPorts,
   runtime: ServiceRuntime,
   settings: Partial<GatewaySettings> = {},
-): Service & { handler: Handler; bodies: BodyRules; prefix: PathPrefix } {
+): Gateway {
   const chosen = { ...DEFAULTS, ...settings };
   const { timeoutMs, rate, maxInFlight, bodyLimit, unfinishedBytes, proxies, clientHeader } = chosen;
   const { services } = manifest;

@@ -1,3 +1,4 @@
+import type { PendingWork } from '@tradewind/chassis/postgres/pending-work.ts';
 import { databaseVariable, hasParkingLot } from '@tradewind/declaration/access.ts';
 import type { OpenContext, Port } from '@tradewind/declaration/part.ts';
 import type { ServicePorts, SettingValues } from '@tradewind/declaration/runtime/create-service.ts';
@@ -28,7 +29,10 @@ export interface StorageOptions {
 export type Storage = Pick<
   ServicePorts,
   'store' | 'lot' | 'keys' | 'adapters' | 'continuity' | 'restorable' | 'placeLog'
-> & { hasPendingWork?: ((soon: number) => Promise<boolean>) | undefined };
+> & {
+  hasPendingWork?: ((soon: number) => Promise<boolean>) | undefined;
+  pendingWork: { store: PendingWork | undefined; lot: PendingWork | undefined };
+};
 
 /**
  * Opens a service's own storage in any topology: its event store, its parking lot, personal keys and its own ports.
@@ -88,7 +92,18 @@ async function openAdapters(
   const placing =
     opened && near && placeLog({ ...near, service: name, url: url('DATABASE_URL'), store: opened.holder });
   const { continuity, hasPendingWork } = opened ?? {};
-  return { store: opened, continuity, hasPendingWork, restorable: true, placeLog: placing, lot, keys, adapters };
+  const pendingWork = { store: opened?.pendingWork, lot: lot?.pendingWork };
+  return {
+    store: opened,
+    continuity,
+    hasPendingWork,
+    pendingWork,
+    restorable: true,
+    placeLog: placing,
+    lot,
+    keys,
+    adapters,
+  };
 }
 
 async function openKeys(url: unknown, resources: ServiceResources): Promise<ServicePorts['keys']> {

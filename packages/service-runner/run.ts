@@ -2,7 +2,7 @@ import { registerActivity } from '@tradewind/chassis/activity.ts';
 import { readConfig } from '@tradewind/chassis/config.ts';
 import { serveAdmin } from '@tradewind/chassis/http/express/admin.ts';
 import { listen, type ListenOptions } from '@tradewind/chassis/http/express/listen.ts';
-import { bodyRulesOf, type BodyRules } from '@tradewind/chassis/http/body-rules.ts';
+import { bodyRulesOf } from '@tradewind/chassis/http/body-rules.ts';
 import { createServiceHandler } from '@tradewind/chassis/http/handler.ts';
 import { withHealth, type Health } from '@tradewind/chassis/http/health.ts';
 import { verifyCallers, type CallerVerification } from '@tradewind/chassis/http/caller-proof.ts';
@@ -32,8 +32,8 @@ import { createRetryWindow, type StartupRetryWindow } from './startup-retry.ts';
 
 const READY_FOR_MS = 1_000;
 
-/** A service; `handler` and `bodies` replace the usual ones, which follow from its routes. */
-export type RunnableService = Service & { handler?: Handler; bodies?: BodyRules };
+/** A service; `handler` replaces the usual one, which follows from its routes. */
+export type RunnableService = Service & { handler?: Handler };
 
 type Schema = z.ZodObject<typeof processConfig>;
 
@@ -44,12 +44,8 @@ export interface ServiceDefinition<Config extends Schema, M extends RunnableServ
   config: Config;
   /** Opens the adapters that the settings name, and creates the service. */
   open(config: z.infer<Config>, resources: ServiceResources): Promise<M>;
-  /** Rewrites the target of each request before anything else sees it. */
-  rewrite?: (service: M) => ListenOptions['rewrite'];
-  /** Express pages that answer before the service does. */
-  mounts?: (config: z.infer<Config>, service: M) => ListenOptions['mounts'];
-  /** Middleware that runs before the service, but not before the mounted pages. */
-  middleware?: (config: z.infer<Config>) => ListenOptions['middleware'];
+  /** Returns what comes before the service on its port: limits of bodies, a rewriting of targets, pages and middleware. */
+  front?: (config: z.infer<Config>, service: M) => Partial<ListenOptions>;
 }
 
 /** Options that the program which starts a service can pass, apart from environment variables. */
@@ -88,12 +84,7 @@ export async function runService<Config extends Schema, M extends RunnableServic
       settings,
       runtime,
       open: (resources) => definition.open(config, resources),
-      front: (service) => ({
-        bodies: service.bodies ?? bodyRulesOf(service.routes),
-        rewrite: definition.rewrite?.(service),
-        mounts: definition.mounts?.(config, service),
-        middleware: definition.middleware?.(config),
-      }),
+      front: (service) => ({ bodies: bodyRulesOf(service.routes), ...definition.front?.(config, service) }),
     });
     await runUntilSignal(components, { logger: runtime.logger, graceMs: settings.DRAIN_MS + settings.STOP_WITHIN_MS });
     await closeTracer();
@@ -109,7 +100,7 @@ interface ComponentsOptions<M> {
   runtime: ServiceRuntime;
   open(resources: ServiceResources): Promise<M>;
   /** Returns the limits, rewriting, pages and middleware that come before the service. */
-  front(service: M): Pick<ListenOptions, 'bodies' | 'rewrite' | 'mounts' | 'middleware'>;
+  front(service: M): Partial<ListenOptions>;
 }
 
 /**

@@ -12,6 +12,11 @@ export type Environment = Record<string, string | undefined>;
 /** The number of processes of each service; one by default. Of several gateways one serves, and the others stand by. */
 export type Replicas = Record<string, number>;
 
+/** The variables of the one process that `tradewind start` runs, besides those of the gateway and the services. */
+export const startConfig = {
+  RUN_LIKE: z.enum(['services', 'serve'], 'must be services or serve').default('services'),
+};
+
 /** The configuration of a platform on this machine, read from the environment. */
 export interface LocalConfig {
   port: number;
@@ -27,7 +32,7 @@ export interface LocalConfig {
  */
 export function readLocalConfig(system: System, env: Environment): LocalConfig {
   const port = readWholeNumber(env, 'PORT', { fallback: 8080, low: 0, high: 65_535 });
-  readConfig(z.object(admissionConfig), env);
+  readConfig(z.object({ ...admissionConfig, ...startConfig }), env);
   readPartitions(env);
   for (const each of system.services) readSettings(each, env);
   const count = readWholeNumber(env, 'REPLICAS', { fallback: 1, low: 1, high: 5 });

@@ -13,3 +13,20 @@ export async function closeAll(closing: (() => Promise<void> | void)[]): Promise
   }
   if (failure) throw failure.error;
 }
+
+/** The cleanup functions of everything that was opened, in the order of opening. */
+export type Closing = Parameters<typeof closeAll>[0];
+
+/** Runs `open`, and adds to its result a `stop` that closes all that it has opened, in reverse. A failure closes that too. */
+export async function openStoppable<Opened>(
+  open: (closing: Closing) => Promise<Opened>,
+): Promise<Opened & { stop(): Promise<void> }> {
+  const closing: Closing = [];
+  const stop = () => closeAll(closing.splice(0).reverse());
+  try {
+    return { ...(await open(closing)), stop };
+  } catch (error) {
+    await stop().catch(() => undefined);
+    throw error;
+  }
+}

@@ -1,8 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { listen } from '@tradewind/chassis/http/express/listen.ts';
-import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { Counter, Histogram, Registry } from 'prom-client';
-import { mountMetrics } from './metrics.ts';
+import { joinMetrics } from './metrics.ts';
 
 /** Creates a service that has counted `count` requests, each of half a second. */
 function service(name: string, count: number) {
@@ -17,16 +15,7 @@ function service(name: string, count: number) {
 }
 
 test('the metrics of services that count the same things stand side by side', async () => {
-  const server = await listen(async () => ({ status: 404, headers: {}, body: '' }), {
-    port: 0,
-    clock: systemClock,
-    mounts: (app) => mountMetrics(app, [service('one', 2), service('two', 3)]),
-  });
-  const answer = await fetch(`${server.url}/metrics`);
-  const lines = (await answer.text()).split('\n');
-  await server.stop();
-  expect(answer.status).toBe(200);
-  expect(answer.headers.get('content-type')).toContain('text/plain');
+  const lines = (await joinMetrics([service('one', 2), service('two', 3)], new Registry())()).split('\n');
   expect(lines.filter((line) => line.startsWith('requests_total'))).toEqual([
     'requests_total{route="/x",service="one"} 2',
     'requests_total{route="/x",service="two"} 3',

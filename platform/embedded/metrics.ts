@@ -1,17 +1,7 @@
 import { registerActivity } from '@tradewind/chassis/activity.ts';
-import type { Express } from 'express';
-import { AggregatorRegistry, Registry } from 'prom-client';
-import type { ComposedService } from './compose-services.ts';
+import { AggregatorRegistry, type Registry } from 'prom-client';
 
-type Measured = { service: Pick<ComposedService['service'], 'name'>; metrics: Registry };
-
-/** Serves `/metrics` of all services. */
-export function mountMetrics(app: Express, served: Measured[], brokers = new Registry()): void {
-  const read = joinMetrics(served, brokers);
-  app.get('/metrics', async (_request, response) => {
-    response.type(Registry.PROMETHEUS_CONTENT_TYPE).send(await read());
-  });
-}
+type Measured = { service: { name: string }; metrics: Registry };
 
 /**
  * Returns the function that writes the metrics of all services as one page, each line with the label `service`.

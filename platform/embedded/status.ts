@@ -1,14 +1,14 @@
-import { parks, type StatusSources } from '@tradewind/access/read-status.ts';
-import type { ServicePorts } from '@tradewind/declaration/runtime/create-service.ts';
-import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import { parks, readStatus, type StatusSources } from '@tradewind/access/read-status.ts';
 import { readSlowCalls } from '@tradewind/declaration/runtime/workers/slow-calls.ts';
+import type { System } from '@tradewind/declaration/system.ts';
+import type { Assembly } from './assemble.ts';
 
-/** Builds the console's sources for the services' databases, read through their ports. */
-export function storageSources(
-  services: (Pick<ServicePorts, 'store' | 'lot'> & { declared: DeclaredService })[],
-): Pick<StatusSources, 'outboxes' | 'parkedRecords' | 'slowCalls'> {
+/** Reads the status that the console shows, through the ports of the running services. */
+export function readStatusOf(system: System, { services, brokers }: Assembly, gateway: StatusSources['gateway']) {
   const stores = services.flatMap(({ declared: { name }, store }) => (store ? [{ name, store }] : []));
-  return {
+  return readStatus(system, {
+    ...brokers,
+    gateway,
     outboxes: () =>
       Promise.all(
         stores.map(async ({ name, store }) => {
@@ -22,5 +22,5 @@ export function storageSources(
     },
     parkedRecords: async (group) =>
       (await services.find(({ declared }) => parks(declared.needs, group))?.lot?.standing(group))?.records,
-  };
+  });
 }

@@ -1,7 +1,6 @@
 import { requireDatabaseUrl } from '@tradewind/access/brokers.ts';
 import { createLedgerChecks, toLedgerReport } from '@tradewind/access/ledger-check.ts';
 import { withKeyStore } from '@tradewind/access/personal-keys.ts';
-import { readStatus } from '@tradewind/access/read-status.ts';
 import type { ListenOptions } from '@tradewind/chassis/http/express/listen.ts';
 import { bundle } from '@tradewind/console/bundle.ts';
 import { mountConsole, type ConsoleSources } from '@tradewind/console/mount.ts';
@@ -9,7 +8,7 @@ import { TraceStore } from '@tradewind/console/traces/store.ts';
 import { manifestOf } from '@tradewind/declaration/manifest.ts';
 import { outlineOf } from '@tradewind/declaration/outline.ts';
 import type { System } from '@tradewind/declaration/system.ts';
-import { storageSources } from '@tradewind/embedded/status.ts';
+import { readStatusOf } from '@tradewind/embedded/status.ts';
 import type { RunningSystem, RunSystemOptions } from './run-system.ts';
 import type { Services } from './start-services.ts';
 
@@ -44,12 +43,7 @@ function createSources(system: System, running: RunningSystem, origin: () => str
   return {
     system: outlineOf(system, manifestOf(system)),
     brokers: async () => current().brokers,
-    status: async (token = '') =>
-      readStatus(system, {
-        ...current().brokers,
-        ...storageSources(current().services),
-        gateway: async () => ({ origin: origin(), token }),
-      }),
+    status: async (token = '') => readStatusOf(system, current(), async () => ({ origin: origin(), token })),
     async ledger() {
       const services = current();
       const own = checks.get(services) ?? createLedgerChecks(system, url, services.brokers, reach);

@@ -6,7 +6,7 @@ import type { OneDatabase } from '@tradewind/access/one-database/open.ts';
 import type { TokenVerifier } from '@tradewind/chassis/auth/token-verifier.ts';
 import { readConfig } from '@tradewind/chassis/config.ts';
 import { watchConnections } from '@tradewind/chassis/connections.ts';
-import { bodyRulesOf, type BodyRules } from '@tradewind/chassis/http/body-rules.ts';
+import type { BodyRules } from '@tradewind/chassis/http/body-rules.ts';
 import type { Health } from '@tradewind/chassis/http/health.ts';
 import { mapErrorToProblem } from '@tradewind/chassis/http/map-error.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
@@ -16,8 +16,8 @@ import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { readSettings } from '@tradewind/declaration/runtime/create-service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { closeAll } from '@tradewind/embedded/close-all.ts';
-import { stirOnWrites } from '@tradewind/embedded/rest/signs-of-work.ts';
 import { admissionConfig } from '@tradewind/gateway/config.ts';
+import type { PathPrefix } from '@tradewind/gateway/http/path-prefix.ts';
 import { processConfig, readLogLayout, readPartitions } from '@tradewind/service-runner/config.ts';
 import { Registry } from 'prom-client';
 import { z } from 'zod';
@@ -45,6 +45,7 @@ export interface RunningSystem {
   /** The gateway. While the services are stopped for a command, it answers 503. */
   handler: Handler;
   bodies: BodyRules;
+  prefix: PathPrefix;
   /** Serves `/status` and `/log-levels`. */
   admin: Handler;
   health: Health;
@@ -79,7 +80,7 @@ export function readSystemConfig(system: System, env: Environment) {
 /**
  * Migrates the database, and starts all services and the gateway of a system. Any number of processes may do so at once. It
  * opens no port, installs no signal handler and ends no process.
- * @throws CodedError, with one line for a user
+ * @throws CodedError, with one line for a user, or an Error if `signal` aborts before the services have started
  */
 export async function runSystem(options: RunSystemOptions): Promise<RunningSystem> {
   const { system, env, logger, metrics = new Registry(), signal = new AbortController().signal } = options;
@@ -99,20 +100,12 @@ export async function runSystem(options: RunSystemOptions): Promise<RunningSyste
   answerAdminCalls(database, admin);
   let stopping: Promise<void> | undefined;
   const stop = () => (stopping ??= closeAll([() => supervisor.stop(), () => database.close()]));
-  await untilStarted(supervisor.start(), stop, signal);
-  // While the services are stopped, a request still gets the limit of its route, and then 503.
-  let last = supervisor.services?.gateway.bodies ?? bodyRulesOf([]);
-  const bodies = () => (last = supervisor.services?.gateway.bodies ?? last);
+  const { gateway: first } = await untilStarted(supervisor.start(), stop, signal);
   return {
-    bodies: {
-      limitOf: (request) => bodies().limitOf(request),
-      unfinishedBytes: last.unfinishedBytes,
-      onRefused: (...refused) => bodies().onRefused?.(...refused),
-    },
-    handler: stirOnWrites(
-      (request) => supervisor.services?.gateway.handler(request) ?? refuse(),
-      () => watch.stir(),
-    ),
+    // The limits and the prefix depend on settings and routes alone, so those of the first start hold during a pause and after it.
+    bodies: { ...first.bodies, onRefused: (...refused) => supervisor.services?.gateway.bodies.onRefused?.(...refused) },
+    prefix: first.prefix,
+    handler: (request) => supervisor.services?.gateway.handler(request) ?? refuse(),
     admin,
     health: {
       unreadyReasons: async () => (supervisor.services ? findUnready(supervisor.services) : [supervisor.hold]),
@@ -125,12 +118,12 @@ export async function runSystem(options: RunSystemOptions): Promise<RunningSyste
   };
 }
 
-async function untilStarted(started: Promise<void>, stop: () => Promise<void>, signal: AbortSignal): Promise<void> {
+async function untilStarted(started: Promise<Services>, stop: () => Promise<void>, signal: AbortSignal) {
   const giveUp = () => void stop().catch(() => undefined);
   signal.addEventListener('abort', giveUp);
   if (signal.aborted) giveUp();
   try {
-    await started;
+    return await started;
   } catch (error) {
     await stop().catch(() => undefined);
     throw error;

@@ -9,10 +9,9 @@ import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { logUncaught } from '@tradewind/chassis/system/log-uncaught.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
 import type { System } from '@tradewind/declaration/system.ts';
-import { closeAll } from '@tradewind/embedded/close-all.ts';
+import { closeAll, type Closing } from '@tradewind/embedded/close-all.ts';
 import { identityConfig } from '@tradewind/gateway/config.ts';
-import { createCors } from '@tradewind/gateway/express/cors.ts';
-import { mountDocs } from '@tradewind/gateway/express/docs.ts';
+import { frontOf } from '@tradewind/gateway/express/front.ts';
 import { createTokenVerifier } from '@tradewind/gateway/tokens/system/open.ts';
 import { collectDefaultMetrics, Registry } from 'prom-client';
 import { z } from 'zod';
@@ -54,7 +53,7 @@ export async function serveSystem(system: System, env: Environment, options: Ser
   );
   let cancelLimit = (): void => undefined;
   void stopRequested.then(() => (cancelLimit = clock.after(config.DRAIN_MS + config.STOP_WITHIN_MS, onOverdue)));
-  const closing = [() => cancelLimit(), logUncaught(logger)] as Parameters<typeof closeAll>[0];
+  const closing: Closing = [() => cancelLimit(), logUncaught(logger)];
   const metrics = new Registry();
   const own: Process = { state: 'starting' };
   try {
@@ -64,12 +63,13 @@ export async function serveSystem(system: System, env: Environment, options: Ser
     own.running = running;
     closing.push(() => running.stop());
     if (signal.aborted) return;
-    const server: ListeningServer = await openApiPort(
-      own,
+    const front = frontOf(
       running,
       config,
       console?.mountOn(running, () => server.url),
     );
+    const address = { host: config.HOST, port: config.PORT, clock };
+    const server: ListeningServer = await listen(withHealth(running.handler, healthOf(own)), { ...front, ...address });
     closing.push(() => drain(own, server, config));
     own.state = 'up';
     logger.info({ url: server.url, admin: admin?.url }, 'listening');
@@ -96,30 +96,6 @@ function healthOf(own: Process): Health {
     unreadyReasons: async () => (own.state === 'up' && own.running ? own.running.health.unreadyReasons() : [own.state]),
     readinessDetails: async () => (await own.running?.health.readinessDetails?.()) ?? {},
   };
-}
-
-function openApiPort(
-  own: Process,
-  running: RunningSystem,
-  config: ServeConfig,
-  mountConsole: Parameters<typeof listen>[1]['mounts'],
-): Promise<ListeningServer> {
-  // The prefix depends on settings and routes alone, so that of the first start holds after a pause too.
-  const prefix = running.current()?.gateway.prefix;
-  return listen(withHealth(running.handler, healthOf(own)), {
-    host: config.HOST,
-    port: config.PORT,
-    clock,
-    lightSignals: true,
-    keepAliveTimeoutMs: config.KEEP_ALIVE_TIMEOUT_MS,
-    bodies: running.bodies,
-    rewrite: prefix?.strip,
-    middleware: createCors(config.CORS_ORIGINS ?? []),
-    mounts(app) {
-      if (prefix) mountDocs(app, prefix);
-      mountConsole?.(app);
-    },
-  });
 }
 
 async function openAdminPort(

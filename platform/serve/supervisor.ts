@@ -10,7 +10,7 @@ export class Supervisor {
   readonly #watch: Watch;
   readonly #start: () => Promise<Services>;
   readonly #logger: Logger;
-  readonly #first = Promise.withResolvers<void>();
+  readonly #first = Promise.withResolvers<Services>();
   #order: Order | 'stopping' | undefined;
   #services: Services | undefined;
   #hasStarted = false;
@@ -33,7 +33,7 @@ export class Supervisor {
   }
 
   /** Resolves once the services have started, which a pause delays. @throws what their first start throws */
-  start(): Promise<void> {
+  start(): Promise<Services> {
     this.#watch.start((order) => this.#follow(order));
     return this.#first.promise;
   }
@@ -42,7 +42,7 @@ export class Supervisor {
     this.#order = 'stopping';
     await this.#changing;
     await this.#stopServices().finally(() => this.#watch.stop());
-    this.#first.resolve();
+    this.#first.reject(new Error('the process has stopped before its services started'));
   }
 
   #follow(order: Order): void {
@@ -62,7 +62,7 @@ export class Supervisor {
       if (shouldRun) {
         this.#services = await this.#start();
         this.#hasStarted = true;
-        this.#first.resolve();
+        this.#first.resolve(this.#services);
       } else await this.#stopServices().finally(() => this.#watch.confirmStop());
     } catch (error) {
       if (this.#hasStarted) this.#logger.error({ err: error }, 'the services did not start or stop');

@@ -1,11 +1,12 @@
 import { hostname } from 'node:os';
 import { drawPresence, lockOf, selectPresent } from '@tradewind/access/one-database/locks.ts';
 import type { OneDatabase } from '@tradewind/access/one-database/open.ts';
-import type { Clock } from '@tradewind/chassis/clock.ts';
+import { pollingClock } from '@tradewind/chassis/clock.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
+import type { WorkQuestion } from '@tradewind/chassis/postgres/pending-work.ts';
 import type { Precondition } from '@tradewind/chassis/postgres/shared/preface.ts';
 import { SILENCE_LIMIT_MS } from '@tradewind/chassis/postgres/standard.ts';
-import { QUIET_MS, Rest, RESTING_LOOK_MS } from '@tradewind/chassis/rest.ts';
+import { Rest } from '@tradewind/chassis/rest.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import { Signal } from '@tradewind/log/group/signal.ts';
@@ -13,18 +14,10 @@ import { Signal } from '@tradewind/log/group/signal.ts';
 /** What the database says that its processes should do. */
 export type Order = 'serve' | 'paused' | 'moved';
 
-const LOOK_EVERY_MS = { awake: 250, resting: RESTING_LOOK_MS };
+const LOOK_EVERY_MS = 250;
 /** The other processes are told at most this often that this one is awake. */
 const MENTION_EVERY_MS = 500;
 const PROBE = { everyMs: 30_000, withinMs: 5_000 };
-
-/** The work that a look asks for: see `toPendingWork`. */
-export interface WatchedWork {
-  condition: string;
-  groups(): string[];
-  /** Releases the leases of a process whose session has ended. */
-  takeOver(holder: string): Promise<void>;
-}
 
 interface Look {
   wanted: Order;
@@ -34,38 +27,35 @@ interface Look {
 }
 
 /**
- * Looks at the database again and again, by one statement. It finds out whether the services should run, whether they have
- * work, so that all their own polls can rest, and which processes have died. It also shows soon that a connection has been
- * dropped in silence.
+ * Looks at the database again and again, by one statement. It finds out whether the services should run, and which processes
+ * have died. It also shows soon that a connection has been dropped in silence. It rests with the other polls, and the look
+ * for work then does its job too.
  */
 export class Watch {
+  /** A process that alone stopped resting, for a slow look, would take the others for dead. */
+  readonly rest = new Rest(systemClock, { heedsSlowLooks: false });
+  /** Is called for a process whose session has ended. If it fails, that process's leases expire by themselves. */
+  onGone: ((holder: string) => Promise<void>) | undefined;
   readonly #database: OneDatabase;
   readonly #logger: Logger;
-  readonly #rest = new Rest(systemClock);
-  readonly #due = new Signal(systemClock);
+  readonly #due = new Signal(pollingClock(this.rest.clock));
   readonly #presence: ReturnType<typeof drawPresence>;
   readonly #events = localWakeup();
   #peers: string[] = [];
   #run = '';
-  #work: WatchedWork | undefined;
+  #follow: ((order: Order) => void) | undefined;
   #mentionedAt = -Infinity;
   #probedAt = systemClock.elapsed();
   #isFailing = false;
-  #isStopped = false;
   #loop: Promise<void> | undefined;
 
   constructor(database: OneDatabase, logger: Logger) {
     this.#database = database;
     this.#logger = logger;
     this.#presence = drawPresence(database.schema);
-    database.session.on('awake', () => this.#rest.stir());
-    database.session.on('lost', () => this.#rest.stir());
+    database.session.on('awake', () => this.rest.stir());
+    database.session.on('lost', () => this.rest.stir());
     database.session.on('pause', () => this.#due.raise());
-  }
-
-  /** The clock for the services, whose polls it holds back during a rest. */
-  get clock(): Clock {
-    return this.#rest.clock;
   }
 
   /** The name under which this process holds its leases. */
@@ -94,7 +84,7 @@ export class Watch {
 
   /** Notes that there is work, and wakes all processes: those that went on resting would be taken for dead. */
   stir(): void {
-    this.#rest.stir();
+    this.rest.stir();
     if (systemClock.elapsed() - this.#mentionedAt < MENTION_EVERY_MS) return;
     this.#mentionedAt = systemClock.elapsed();
     this.#database.session.mention('awake');
@@ -105,21 +95,23 @@ export class Watch {
     return this.#events.listen('peers', task);
   }
 
-  /** Names the work of the running services. Without it, as during their start, the system does not rest. */
-  lookFor(work: WatchedWork | undefined): void {
-    this.#work = work;
-  }
-
   /** Calls `follow` after each look. It must not throw, and the looks go on while it acts. */
   start(follow: (order: Order) => void): void {
+    this.#follow = follow;
     const run = async () => {
-      while (!this.#isStopped) {
-        const order = await this.#look().catch((error: unknown) => this.#noteFailure(error));
-        if (order && !this.#isStopped) follow(order);
-        await this.#due.wait(LOOK_EVERY_MS[this.#rest.isResting ? 'resting' : 'awake']);
+      while (this.#follow) {
+        await this.#look().catch((error: unknown) => this.#noteFailure(error));
+        await this.#due.wait(LOOK_EVERY_MS);
       }
     };
     this.#loop = run();
+  }
+
+  /** Makes a look that also asks for work. Work wakes all processes, and a failure this one. */
+  async hasWork(question: WorkQuestion): Promise<boolean> {
+    const isBusy = await this.#look(question).catch((error: unknown) => this.#noteFailure(error));
+    if (isBusy) this.stir();
+    return isBusy ?? true;
   }
 
   /** Tells a command that waits for a pause that the services of this process have stopped. */
@@ -130,30 +122,25 @@ export class Watch {
   }
 
   async stop(): Promise<void> {
-    this.#isStopped = true;
-    this.#rest.stir();
+    this.#follow = undefined;
+    this.rest.stir();
     this.#due.raise();
     await this.#loop;
   }
 
-  async #look(): Promise<Order> {
+  async #look(question?: WorkQuestion): Promise<boolean> {
     const { session, schema } = this.#database;
-    const work = this.#work;
-    const name = `tradewind ${hostname().slice(0, 44)}:${process.pid}`;
-    const [row] = await session.query<Look>(
-      toLook(schema, this.#presence.lock, work?.condition ?? 'true'),
-      work ? [name, systemClock.now(), work.groups()] : [name],
-      work && 'look',
-    );
+    const values = [...(question?.values ?? []), `tradewind ${hostname().slice(0, 44)}:${process.pid}`];
+    const text = toLook(schema, this.#presence.lock, `$${values.length}`, question?.condition ?? 'false');
+    const [row] = await session.query<Look>(text, values, question ? 'look-for-work' : 'look');
     if (this.#isFailing) this.#logger.info('the database answers again');
     this.#isFailing = false;
     if (!row) throw new Error('a look has found no row');
-    if (row.busy) this.stir();
-    else this.#rest.beginAfter(QUIET_MS);
     this.#notePresent(row);
     this.#run = row.run;
     this.#probeIfDue();
-    return row.wanted;
+    this.#follow?.(row.wanted);
+    return row.busy;
   }
 
   /**
@@ -166,8 +153,7 @@ export class Watch {
     const gone = before.filter((holder) => !present.includes(holder));
     if (gone.length > 0 || this.#peers.length !== before.length) this.#events.wake('peers');
     if (wanted !== 'serve' || run !== this.#run) return;
-    // If a takeover fails, the leases expire by themselves.
-    for (const holder of gone) this.#work?.takeOver(holder).catch(() => undefined);
+    for (const holder of gone) this.onGone?.(holder).catch(() => undefined);
   }
 
   #probeIfDue(): void {
@@ -178,8 +164,8 @@ export class Watch {
   }
 
   #noteFailure(error: unknown): undefined {
-    this.#rest.stir();
-    if (!this.#isFailing && !this.#isStopped) this.#logger.warn({ err: error }, 'the database does not answer');
+    this.rest.stir();
+    if (!this.#isFailing && this.#follow) this.#logger.warn({ err: error }, 'the database does not answer');
     this.#isFailing = true;
   }
 }
@@ -188,9 +174,9 @@ export class Watch {
  * Builds the statement of a look. It also takes the process's locks, so that a new session has them again. If the looks
  * cease, the server ends the session, and with it the locks.
  */
-function toLook(schema: string, presence: string, isBusy: string): string {
+function toLook(schema: string, presence: string, name: string, isBusy: string): string {
   return `
-    select set_config('application_name', $1, false), set_config('idle_session_timeout', '${SILENCE_LIMIT_MS}', false),
+    select set_config('application_name', ${name}, false), set_config('idle_session_timeout', '${SILENCE_LIMIT_MS}', false),
       pg_try_advisory_lock_shared(${presence}),
       case
         when exists (select from platform where moved is not null) then 'moved'

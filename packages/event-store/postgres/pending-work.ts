@@ -1,3 +1,5 @@
+import type { PendingWork } from '@tradewind/chassis/postgres/pending-work.ts';
+import { schemaOf } from '@tradewind/chassis/postgres/schema.ts';
 import type { Database } from './database.ts';
 
 /**
@@ -15,6 +17,11 @@ export function toPendingWorkOfStore(schema: string | undefined, soon: string): 
       where e.position <> all(r.ahead) and not exists (select from ${at}published_ahead where id = e.position offset 0))`,
     `coalesce((select min(due_at) from ${at}timers) < ${soon}, false)`,
   ];
+}
+
+/** Describes the work of a store for a process that asks several adapters by one statement. */
+export function pendingWorkOfStore(url: string): PendingWork {
+  return { url, toConditions: (soon) => toPendingWorkOfStore(schemaOf(url) ?? 'public', soon) };
 }
 
 /** The channel on which a store tells its own process that timers have changed. */

@@ -2,6 +2,7 @@ import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
 import { databaseOf } from '@tradewind/chassis/postgres/hosts.ts';
 import type { Broadcast } from '@tradewind/chassis/postgres/shared/pool.ts';
+import type { PendingWork } from '@tradewind/chassis/postgres/pending-work.ts';
 import { openBroadcast } from '@tradewind/chassis/postgres/wakeup-broadcast.ts';
 import type { Tracer } from '@tradewind/chassis/tracer.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
@@ -18,7 +19,7 @@ import { postgresLogHolder, type LogHolder } from './hold-log.ts';
 import { trackLeadership } from './leadership.ts';
 import { migrate as migrateStore } from './migrate.ts';
 import { postgresOutbox } from './outbox.ts';
-import { hasPendingWork, timersChannel } from './pending-work.ts';
+import { hasPendingWork, pendingWorkOfStore, timersChannel } from './pending-work.ts';
 import { takeBack } from './take-back.ts';
 import { traceAppend } from './trace-append.ts';
 import { findEventIds, listLevels, listStreams, readAll, saveSnapshot } from './read.ts';
@@ -73,10 +74,14 @@ const HASTEN_TIMERS = { name: 'hasten-timers', text: 'update timers set due_at =
  * Opens the store of one service in its own database, and migrates its tables first.
  * @throws CodedError `store-unavailable`
  */
-export async function openPostgresEventStore(
-  options: PostgresEventStoreOptions,
-): Promise<
-  EventStore & Outbox & { continuity: Continuity; holder: LogHolder; hasPendingWork(soon: number): Promise<boolean> }
+export async function openPostgresEventStore(options: PostgresEventStoreOptions): Promise<
+  EventStore &
+    Outbox & {
+      continuity: Continuity;
+      holder: LogHolder;
+      hasPendingWork(soon: number): Promise<boolean>;
+      pendingWork: PendingWork;
+    }
 > {
   const { url, clock, wakeup, connections = 2, notify = true, migrate = migrateStore } = options;
   await migrate(url).catch((error: unknown) => {
@@ -94,6 +99,7 @@ export async function openPostgresEventStore(
     continuity: { identify, advancePositions, bind },
     holder: postgresLogHolder(url, database, store),
     hasPendingWork: (soon) => hasPendingWork(database, soon),
+    pendingWork: pendingWorkOfStore(url),
   };
 }
 

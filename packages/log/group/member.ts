@@ -110,6 +110,11 @@ export class GroupMember implements Subscription {
     this.#running = Promise.all([this.#fetcher.run(), this.#beats()]);
   }
 
+  /** The group that this member reads for, until it has left. */
+  get group(): string | undefined {
+    return this.#left ? undefined : this.#membership.group;
+  }
+
   assigned(): { topic: string; partition: number }[] {
     return [...this.#consumers.values()]
       .filter((each) => !each.stopping)

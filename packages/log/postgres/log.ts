@@ -1,5 +1,6 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
+import type { PendingWork } from '@tradewind/chassis/postgres/pending-work.ts';
 import type { Broadcast } from '@tradewind/chassis/postgres/shared/pool.ts';
 import type { Precondition } from '@tradewind/chassis/postgres/shared/preface.ts';
 import { openBroadcast } from '@tradewind/chassis/postgres/wakeup-broadcast.ts';
@@ -15,6 +16,7 @@ import { postgresLogFeatures } from './features.ts';
 import { evictMembers, postgresGroupStore } from './group-store.ts';
 import { postgresHolding, type Holding } from './holding.ts';
 import { migrate } from './migrate.ts';
+import { pendingWorkOfLog } from './pending-work.ts';
 import { postgresPositions } from './positions.ts';
 import { PostgresPublisher } from './publisher.ts';
 import { PostgresReader } from './reader.ts';
@@ -50,6 +52,8 @@ export interface PostgresLog extends Log, Holding {
   announce(topic: string, records: PlacedRecord[]): void;
   /** Frees the partitions of a `holder` that has died, without waiting for its leases to expire. */
   evict(holder: string): Promise<void>;
+  /** Describes the work of this process's readers. @param stores the URLs of the event stores that may hold a topic */
+  pendingWork(stores: string[]): PendingWork;
 }
 
 const CHANNEL = 'tradewind_log';
@@ -99,6 +103,7 @@ export async function openPostgresLog(options: PostgresLogOptions): Promise<Post
   };
   const retention = startRetention({ database: quick, clock, logger, everyMs: retentionEveryMs });
   const members = new Set<GroupMember>();
+  const readers = { url, lag, groups: () => [...members].flatMap(({ group }) => group ?? []) };
   return {
     features: postgresLogFeatures,
     ensureTopics: (specs) => topics.ensure(specs),
@@ -130,6 +135,7 @@ export async function openPostgresLog(options: PostgresLogOptions): Promise<Post
     async evict(holder) {
       for (const group of await evictMembers(quick, `${holder}:`)) wakeup.wake(groupChannel(group));
     },
+    pendingWork: (urls) => pendingWorkOfLog(readers, urls),
     async close() {
       await Promise.all([...members].map((member) => member.stop()));
       await retention.stop();

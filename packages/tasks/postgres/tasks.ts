@@ -1,5 +1,6 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
+import type { PendingWork } from '@tradewind/chassis/postgres/pending-work.ts';
 import { openBroadcast } from '@tradewind/chassis/postgres/wakeup-broadcast.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
@@ -11,6 +12,7 @@ import { openTasksDatabase } from './database.ts';
 import { selectDeadLetters, selectQueueDepths, redriveDeadLetters } from './dead-letters.ts';
 import { DirectDeliveries } from './direct-deliveries.ts';
 import { migrateTasks } from './migrate.ts';
+import { pendingWorkOfTasks } from './pending-work.ts';
 import { PostgresTaskPublisher } from './publisher.ts';
 import { SessionKeeper } from './session.ts';
 import { FetchLoop } from './fetch-loop.ts';
@@ -56,7 +58,7 @@ export const postgresTasksFeatures: TasksFeatures = {
  * Opens durable work queues on PostgreSQL, which need no broker.
  * @throws CodedError `tasks-unavailable` when the server does not answer.
  */
-export async function openPostgresTasks(options: PostgresTasksOptions): Promise<Tasks> {
+export async function openPostgresTasks(options: PostgresTasksOptions): Promise<Tasks & { pendingWork: PendingWork }> {
   const { url, clock, random, wakeup, logger, sessionMs, pollMs, lingerMs, settleMs, notify } = {
     ...DEFAULTS,
     ...options,
@@ -110,6 +112,7 @@ export async function openPostgresTasks(options: PostgresTasksOptions): Promise<
   let closing: Promise<void> | undefined;
   return {
     features: postgresTasksFeatures,
+    pendingWork: pendingWorkOfTasks(url),
     declare: (topology) => consumers.declare(topology),
     publish: (messages) => direct.publish(messages, (servedIn) => publisher.publish(messages, servedIn)),
     offer: (messages, hurry) => direct.offer(messages, hurry),

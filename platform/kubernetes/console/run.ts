@@ -27,12 +27,12 @@ export async function runConsole(system: System, env: NodeJS.ProcessEnv): Promis
           metrics: runtime.metrics,
           ...(port !== undefined && { traces: new TraceIntake({ host: listenHost(settings), port, peers }) }),
         }),
-      mounts:
-        ({ GATEWAY_URL: gateway }, { sources }) =>
-        (app) => {
+      front: ({ GATEWAY_URL: gateway }, { sources }) => ({
+        mounts(app) {
           mountConsole(app, files, sources);
           mountGatewayProxy(app, gateway, (path) => path === JWKS_PATH || path.startsWith('/health/'));
         },
+      }),
     },
     env,
   );

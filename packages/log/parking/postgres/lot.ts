@@ -1,5 +1,7 @@
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
+import type { PendingWork } from '@tradewind/chassis/postgres/pending-work.ts';
 import { StandardPool } from '@tradewind/chassis/postgres/pool.ts';
+import { schemaNamed } from '@tradewind/chassis/postgres/schema.ts';
 import { advanceSequences } from '@tradewind/chassis/postgres/sequences.ts';
 import type pg from 'pg';
 import {
@@ -29,7 +31,7 @@ export async function openPostgresParkingLot({
   url,
   connections = 1,
   watch,
-}: PostgresParkingLotOptions): Promise<ParkingLot> {
+}: PostgresParkingLotOptions): Promise<ParkingLot & { pendingWork: PendingWork }> {
   await migrate(url);
   const pool = new StandardPool({
     url,
@@ -103,6 +105,7 @@ export async function openPostgresParkingLot({
     aside: (group) => query<ExcludedRecord & pg.QueryResultRow>(sql.ASIDE, [group]),
     relocate: async (group, id, { partition, offset }) =>
       void (await query(sql.RELOCATE, [group, id, partition, offset])),
+    pendingWork: { url, toConditions: () => [`exists (select from ${schemaNamed(url, 'parking')}.keys where wanted)`] },
     close: () => pool.close(),
   };
 }

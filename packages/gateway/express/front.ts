@@ -1,0 +1,27 @@
+import type { ListenOptions } from '@tradewind/chassis/http/express/listen.ts';
+import type { AdmissionConfig } from '../config.ts';
+import type { Gateway } from '../service.ts';
+import { createCors } from './cors.ts';
+import { mountDocs } from './docs.ts';
+
+/**
+ * Returns what a port puts in front of a gateway: the limits of bodies, the path prefix, `/docs` and CORS.
+ * @param mountPages adds the further pages of this kind of process
+ */
+export function frontOf(
+  { bodies, prefix }: Pick<Gateway, 'bodies' | 'prefix'>,
+  { CORS_ORIGINS = [], KEEP_ALIVE_TIMEOUT_MS }: AdmissionConfig,
+  mountPages?: ListenOptions['mounts'],
+): Partial<ListenOptions> {
+  return {
+    bodies,
+    lightSignals: true,
+    keepAliveTimeoutMs: KEEP_ALIVE_TIMEOUT_MS,
+    rewrite: prefix.strip,
+    middleware: createCors(CORS_ORIGINS),
+    mounts(app) {
+      mountDocs(app, prefix);
+      mountPages?.(app);
+    },
+  };
+}

@@ -1,0 +1,115 @@
+import type { Environment } from '@tradewind/access/local-config.ts';
+import type { TokenVerifier } from '@tradewind/chassis/auth/token-verifier.ts';
+import { readConfig } from '@tradewind/chassis/config.ts';
+import type { Handler } from '@tradewind/chassis/http/raw.ts';
+import { startAll } from '@tradewind/chassis/lifecycle.ts';
+import type { Logger } from '@tradewind/chassis/logger.ts';
+import type { Rest } from '@tradewind/chassis/rest.ts';
+import { systemClock } from '@tradewind/chassis/system/clock.ts';
+import { manifestOf } from '@tradewind/declaration/manifest.ts';
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import type { System } from '@tradewind/declaration/system.ts';
+import { admissionConfig, toGatewaySettings } from '@tradewind/gateway/config.ts';
+import { gateway } from '@tradewind/gateway/service.ts';
+import type { TracerOptions } from '@tradewind/tracing/open-tracer.ts';
+import type { Registry } from 'prom-client';
+import { z } from 'zod';
+import { createAdminHandler } from './admin.ts';
+import type { AmongOthers } from './among-others.ts';
+import { openBrokers } from './brokers.ts';
+import { createDirectCalls, type ServiceCalls } from './calls.ts';
+import { openStoppable, type Closing } from './close-all.ts';
+import { composeService, type ComposedService } from './compose-services.ts';
+import { joinMetrics } from './metrics.ts';
+import { createRuntimes } from './runtimes.ts';
+import { watchForWork } from './watch-for-work.ts';
+
+export interface AssemblyOptions extends Pick<TracerOptions, 'collect'> {
+  system: System;
+  /** The services to run, if the caller has added parts to those of the system. */
+  services?: System['services'];
+  /** Settings of the services and the gateway, and the variables of OpenTelemetry. */
+  env: Environment;
+  /** The connection string of each database of `embeddedDatabasesOf`. */
+  databases: Record<string, string>;
+  tokens: TokenVerifier;
+  logger: Logger;
+  /** The registry for the metrics that belong to no service. */
+  metrics: Registry;
+  /** Holds back the polls while there is no work. Without it, they never rest. */
+  rest?: Rest | undefined;
+  /** Opens the way by which services are called. Default: directly. */
+  openCalls?: ((closing: Closing) => ServiceCalls) | undefined;
+  /** Set if other processes run the same services on the same database. */
+  amongOthers?: AmongOthers;
+}
+
+/** The services and the gateway of a process, from one start to their stop. */
+export type Assembly = Awaited<ReturnType<typeof assemble>>;
+
+/** Starts all services of a system, and its gateway, in this process. The caller decides how requests reach the gateway. */
+export function assemble(options: AssemblyOptions) {
+  return openStoppable(async (closing) => {
+    const { system, env, databases, tokens, logger, rest, amongOthers, collect } = options;
+    const clock = rest?.clock ?? systemClock;
+    const stir = () => (amongOthers ?? rest)?.stir();
+    for (const warning of system.warnings ?? []) logger.warn({ code: 'declaration-doubtful' }, warning);
+    const runtimes = createRuntimes(
+      { clock, logger, env, holder: amongOthers?.holder, ...(collect && { collect }) },
+      closing,
+    );
+    const brokers = await openBrokers({ ...options, clock, stir }, closing);
+    const calls = (options.openCalls ?? createDirectCalls)(closing);
+    const shared = { ...brokers, calls, databases, env, amongOthers };
+    const compose = async (each: DeclaredService) =>
+      composeService(each, await runtimes.open(each.name), shared, closing);
+    const services = await composeAll(options, compose);
+
+    const runtime = await runtimes.open('gateway');
+    const admission = toGatewaySettings(readConfig(z.object(admissionConfig), env));
+    const ports = { http: calls.openClient(runtime), tokens, wakeup: brokers.wakeup };
+    const door = gateway(manifestOf(system), ports, runtime, admission);
+    await amongOthers?.untilAwake();
+    const running = await startAll([...services.map(({ component }) => component), door], logger);
+    closing.push(running.stop, () => door.interruptWaits?.());
+    if (rest) closing.push(watchForWork(rest, listWork(services, brokers), amongOthers).stop, stir);
+
+    const served = [...services, { service: door, metrics: runtime.metrics }];
+    return {
+      gateway: { ...door, handler: stirOnWrites(door.handler, stir) },
+      services,
+      brokers,
+      admin: createAdminHandler(served, runtimes.levels),
+      readMetrics: joinMetrics(served, options.metrics),
+    };
+  });
+}
+
+async function composeAll(
+  { system, services = system.services, amongOthers }: AssemblyOptions,
+  compose: (declared: DeclaredService) => Promise<ComposedService>,
+): Promise<ComposedService[]> {
+  const opening: Promise<ComposedService>[] = [];
+  for (const each of services) {
+    opening.push(compose(each));
+    // On one database the services are opened in turn, since each migration takes a connection beside the pool.
+    if (amongOthers) await opening.at(-1);
+  }
+  // All must have ended before a failure counts, so that nothing is opened after the rest was closed.
+  await Promise.allSettled(opening);
+  return Promise.all(opening);
+}
+
+function listWork(services: ComposedService[], { log, tasks }: Awaited<ReturnType<typeof openBrokers>>) {
+  const ofStores = services.flatMap(({ pendingWork }) => pendingWork.store ?? []);
+  const ofLots = services.flatMap(({ pendingWork }) => pendingWork.lot ?? []);
+  return [tasks.pendingWork, ...ofStores, ...ofLots, log.pendingWork(ofStores.map(({ url }) => url))];
+}
+
+/** Lets each write end a rest. One that makes no event, such as the request for a redrive, is found by a poll. */
+function stirOnWrites(handler: Handler, stir: () => void): Handler {
+  return (request) => {
+    if (request.method !== 'GET' && request.method !== 'HEAD') stir();
+    return handler(request);
+  };
+}

@@ -1,0 +1,29 @@
+import { LogLevels } from '@tradewind/chassis/log-levels.ts';
+import type { Logger } from '@tradewind/chassis/logger.ts';
+import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
+import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
+import { openTracer, type TracerOptions } from '@tradewind/tracing/open-tracer.ts';
+import { Registry } from 'prom-client';
+import type { Closing } from './close-all.ts';
+
+type RuntimesOptions = Omit<TracerOptions, 'service' | 'metrics'> & { logger: Logger; holder: string | undefined };
+
+/** Gives the services of one process a logger, metrics and a tracer each, so that every line and span names its service. */
+export function createRuntimes({ holder, ...options }: RuntimesOptions, closing: Closing) {
+  const { clock, logger } = options;
+  const levels = new LogLevels(clock);
+  levels.add('platform', logger);
+  const tracers: { close(): Promise<void> }[] = [];
+  closing.push(
+    () => levels.close(),
+    async () => void (await Promise.all(tracers.map((each) => each.close()))),
+  );
+  const open = async (service: string): Promise<ServiceRuntime> => {
+    const metrics = new Registry();
+    const { tracer, close } = await openTracer({ ...options, service, metrics });
+    tracers.push({ close });
+    const own = levels.add(service, logger.child({ service }));
+    return { clock, random, logger: own, metrics, tracer, ...(holder !== undefined && { holder }) };
+  };
+  return { levels, open };
+}
