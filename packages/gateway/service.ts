@@ -1,13 +1,12 @@
 import { registerKeyMetrics } from '@tradewind/chassis/auth/metrics.ts';
 import type { TokenVerifier } from '@tradewind/chassis/auth/token-verifier.ts';
 import { createBaseHandler } from '@tradewind/chassis/http/base-handler.ts';
-import { DEFAULT_BODY_LIMIT, type BodyRules, type RequestLine } from '@tradewind/chassis/http/body-rules.ts';
+import { bodyRulesOf, DEFAULT_BODY_LIMIT, type BodyRules } from '@tradewind/chassis/http/body-rules.ts';
 import { authorize } from '@tradewind/chassis/http/caller.ts';
 import { httpErrors, type HttpClient, type HttpRequest, type HttpResponse } from '@tradewind/chassis/http/client.ts';
 import { endToEndHeaders } from '@tradewind/chassis/http/end-to-end.ts';
 import { applyPreconditions } from '@tradewind/chassis/http/preconditions.ts';
-import { generalProblems } from '@tradewind/chassis/http/problem.ts';
-import type { Handler, RawRequest, RawResponse } from '@tradewind/chassis/http/raw.ts';
+import type { Handler, RawRequest, RawResponse, RoutedRequest } from '@tradewind/chassis/http/raw.ts';
 import type { Caller } from '@tradewind/chassis/http/route.ts';
 import { answerUnrouted, createRouter, splitTarget } from '@tradewind/chassis/http/router.ts';
 import type { TraceContext } from '@tradewind/chassis/http/trace-context.ts';
@@ -121,7 +120,7 @@ export function gateway(
   const document = createPublicDocument({ http, clock, api: publicApiOf(manifest, directory) });
   const readiness = createReadinessCheck([...correlators.keys()], http, clock);
   const routes = () => directory?.routes ?? manifest.routes;
-  const find = createChangingRouter(routes);
+  const router = createChangingRouter(routes, bodyLimit);
   const prefix = createPathPrefix({ configured: settings.pathPrefix ?? '', proxies, routes, logger: runtime.logger });
   registerKeyMetrics(tokens, runtime.metrics);
   const { forward, interruptWaits } = createForwarding({ http, directory, wakeup, places }, runtime, chosen);
@@ -132,8 +131,8 @@ export function gateway(
     return toClientResponse(await forward(entry, asked), prefix.of(raw));
   };
 
-  const handler = createBaseHandler({ name: 'gateway', problems: {} }, runtime, (raw) => {
-    const match = find(raw.method, splitTarget(raw.path).path);
+  const route = (raw: RawRequest): RoutedRequest => {
+    const match = router().find(raw.method, splitTarget(raw.path).path);
     if (match.type !== 'found') return { respond: () => answerUnrouted(match, raw.method) };
     const { entry: operation, params } = match;
     const limits = {};
@@ -149,13 +148,19 @@ export function gateway(
             ? describeCalls(raw, tokens, { metrics: runtime.metrics, id: (id ??= runtime.random.id()) })
             : document().then((body) => applyPreconditions(raw, jsonResponse(withServer(body, prefix.of(raw))))),
     };
+  };
+  const refusals = new WebhookRefusals(runtime, (path) => {
+    // A webhook is found whatever the method, so that a provider's challenge by `GET` is noted if it gets 405.
+    const match = router().find('POST', splitTarget(path).path);
+    return match.type === 'found' && isServiceRoute(match.entry) ? match.entry.webhook : undefined;
   });
 
   return {
     name: 'gateway',
     routes: [],
     problems: {},
-    ...watchRequests(handler, { find, bodyLimit, unfinishedBytes, runtime }),
+    handler: createBaseHandler({ name: 'gateway', problems: {} }, runtime, route, refusals.noteResponse),
+    bodies: { limitOf: (request) => router().limitOf(request), unfinishedBytes, onRefused: refusals.noteProblem },
     prefix,
     start: async () => warnOfOmission(manifest, runtime),
     stop: () => Promise.resolve(),
@@ -167,39 +172,6 @@ export function gateway(
       ...(tokens.keys && { keys: tokens.keys() }),
     }),
   };
-}
-
-interface WatchOptions {
-  find: ReturnType<typeof createChangingRouter>;
-  bodyLimit: number;
-  unfinishedBytes: number | undefined;
-  runtime: ServiceRuntime;
-}
-
-/** Gives each request the body limit of its route, and notes the requests to webhooks that are refused. */
-function watchRequests(handler: Handler, { find, bodyLimit, unfinishedBytes, runtime }: WatchOptions) {
-  const refusals = new WebhookRefusals(runtime);
-  const routeOf = ({ method, path }: RequestLine): FoundRoute | undefined => {
-    const match = find(method, splitTarget(path).path);
-    return match.type === 'found' && isServiceRoute(match.entry) ? match.entry : undefined;
-  };
-  // A webhook is found whatever the method, so that a provider's challenge by `GET` is noted if it gets 405.
-  const webhookOf = ({ path }: RequestLine) => routeOf({ method: 'POST', path })?.webhook;
-  const bodies: BodyRules = {
-    limitOf: (request) => routeOf(request)?.bodyLimit ?? bodyLimit,
-    unfinishedBytes,
-    onRefused(request, { code, message: detail }) {
-      const webhook = webhookOf(request);
-      if (webhook) refusals.note(webhook, { status: generalProblems[code]?.status ?? 500, code, detail });
-    },
-  };
-  const watched: Handler = async (request) => {
-    const response = await handler(request);
-    const webhook = response.status >= 400 && webhookOf(request);
-    if (webhook) refusals.noteResponse(webhook, response);
-    return response;
-  };
-  return { handler: watched, bodies };
 }
 
 /** Creates the function that gets the answer to an admitted request. Whatever waits, waits here without a place. */
@@ -258,16 +230,14 @@ function untilReached(readiness: ReturnType<typeof createReadinessCheck>): () =>
 }
 
 /** Creates a router that is rebuilt whenever `current` returns a different array. */
-function createChangingRouter(current: () => readonly FoundRoute[]) {
+function createChangingRouter(current: () => readonly FoundRoute[], bodyLimit: number) {
   const compile = (routes: readonly FoundRoute[]) => ({
     routes,
     find: createRouter<RoutedOperation>([...routes, ...ownOperations]),
+    limitOf: bodyRulesOf(routes, bodyLimit).limitOf,
   });
   let router = compile(current());
-  return (method: string, path: string) => {
-    if (router.routes !== current()) router = compile(current());
-    return router.find(method, path);
-  };
+  return () => (router.routes === current() ? router : (router = compile(current())));
 }
 
 /** Returns the routes for the OpenAPI document. Those of listeners are left out, since they have no document. */

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { decodeCaller } from '@tradewind/chassis/http/caller.ts';
 import { httpErrors, type HttpClient } from '@tradewind/chassis/http/client.ts';
+import { createInProcessHttpClient } from '@tradewind/chassis/http/in-process-client.ts';
 import { manifestOf } from '@tradewind/declaration/manifest.ts';
 import { preferredWait } from '@tradewind/declaration/routes/prefer-wait.ts';
 import { assembleSystem } from '@tradewind/declaration/system.ts';
@@ -16,7 +17,9 @@ const baking = saga(oven, 'baking', { input: loaf, id: 'loafId', confirmed: oven
   .wait(({ seconds }) => `${seconds}s`)
   .cancelIf('burnt', ({ seconds }) => seconds === 3);
 const shelf = view('shelf', { from: [oven], row: loaf, key: 'loafId', on: { Baked: (_, baked) => baked } });
-const declared = service(oven, [post('/loaves', baking), get('/loaves/{loafId}', shelf)]);
+let guarded: number;
+const allow = () => (guarded += 1) > 0;
+const declared = service(oven, [post('/loaves', baking, { allow }), get('/loaves/{loafId}', shelf)]);
 const manifest = manifestOf(assembleSystem(system('bakery', { services: [declared] }), [declared]));
 
 let bed: SystemTestBed;
@@ -33,12 +36,17 @@ beforeEach(async () => {
       return { ...answer, body: Buffer.from(answer.body) };
     },
   };
+  openGateway(http);
+});
+afterEach(() => bed.stop());
+
+function openGateway(http: HttpClient): void {
+  guarded = 0;
   const runtime = { clock: bed.clock, random: bed.random, logger: pino({ level: 'silent' }), metrics: new Registry() };
   door = gateway(manifest, { http, tokens: { verify: async (token) => decodeCaller(token) } }, runtime, {
     maxInFlight: 2,
   });
-});
-afterEach(() => bed.stop());
+}
 
 async function send(method: string, path: string, body: object | undefined, more: object) {
   const begun = bed.clock.now();
@@ -73,6 +81,18 @@ test('a start falls back to 202, and a retry with its key waits for the same sag
   });
   expect(await bake(8, 'respond-async', 'k')).toMatchObject({ status: 202, body: first.body });
   expect(new Set(bed.stored('oven').map(({ subject }) => subject)).size).toBe(1);
+});
+
+test('a gateway in the process of the service asks for the outcome alone, and answers as any other', async () => {
+  const overSockets = await bake(3, 'wait=10');
+  expect(guarded).toBeGreaterThan(5);
+  openGateway(createInProcessHttpClient(() => replica?.handler, bed.clock));
+  const direct = await bake(3, 'wait=10');
+  expect(guarded).toBe(1);
+  expect(direct).toMatchObject({ status: 200, seconds: 3, body: { outcome: 'cancelled', reason: 'burnt' } });
+  expect(Object.keys(direct.headers).sort()).toEqual(Object.keys(overSockets.headers).sort());
+  expect(await bake(8, 'wait=5', 'k')).toMatchObject({ status: 202, seconds: 5 });
+  expect(await bake(8, 'wait=5', 'k')).toMatchObject({ status: 200, headers: { 'idempotent-replay': 'true' } });
 });
 
 test('a wait outlasts its replica, and holds no place of the gateway', async () => {

@@ -4,34 +4,24 @@ import { traceFields } from '../log-fields.ts';
 import { withoutTexts } from '../private-texts.ts';
 import { mapErrorToProblem } from './map-error.ts';
 import { createRequestMetrics } from './metrics.ts';
-import type { Handler, RawRequest, RawResponse } from './raw.ts';
+import type { Handler, RawRequest, RawResponse, RoutedRequest } from './raw.ts';
 import { privateTextsOf } from './private-texts.ts';
 import { splitTarget } from './router.ts';
 import { startServerSpan } from './spans.ts';
 import { newTraceparent, readTraceContext, type TraceContext } from './trace-context.ts';
 
-/** The result of routing a request: the function that answers it, and the matched operation, if any. */
-export interface RoutedRequest {
-  operation?: { method: string; path: string };
-  /** The correlation id from the request's path, if it has one. */
-  correlationId?: string | undefined;
-  /**
-   * Produces the response.
-   * @param now epoch milliseconds at which the request came.
-   */
-  respond(trace: TraceContext, now: number): Promise<RawResponse>;
-  /** Headers to add to the response, even if that is a problem. They may be filled in until it is sent. */
-  headers?: Record<string, string>;
-}
+export type { RoutedRequest };
 
 /**
  * Makes a handler that never rejects: errors become problem details. It adds request id and trace context to each
  * response, records metrics and a span and, at level debug, logs the request.
+ * @param onFailed is told of each response with a status from 400 on
  */
 export function createBaseHandler(
   { name, problems }: Pick<Service, 'name' | 'problems'>,
   { clock, random, logger, metrics, tracer = noTracer }: ServiceRuntime,
   route: (raw: RawRequest) => RoutedRequest,
+  onFailed?: (raw: RawRequest, response: RawResponse) => void,
 ): Handler {
   const requestCame = createRequestMetrics(metrics, name);
 
@@ -48,7 +38,7 @@ export function createBaseHandler(
   return async (raw) => {
     const begun = clock.now();
     const observe = requestCame();
-    const { operation, correlationId, headers, respond } = route(raw);
+    const { operation, correlationId, headers, respond } = raw.again ?? route(raw);
     const given = readTraceContext(raw.headers, random);
     const span = startServerSpan(tracer, raw, {
       route: operation?.path,
@@ -79,9 +69,15 @@ export function createBaseHandler(
         'request',
       );
     const response = finalizeResponse(answer, toResponseHeaders(answer.headers, headers, trace), raw.method === 'HEAD');
-    if (answer.cookies) response.cookies = answer.cookies;
-    return response;
+    if (answer.status >= 400) onFailed?.(raw, answer);
+    return withExtras(response, answer);
   };
+}
+
+function withExtras(response: RawResponse, { cookies, again }: RawResponse): RawResponse {
+  if (cookies) response.cookies = cookies;
+  if (again) response.again = again;
+  return response;
 }
 
 const NO_OPERATION = { method: 'none', path: 'none' };

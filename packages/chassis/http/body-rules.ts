@@ -22,13 +22,20 @@ export interface BodyRules {
   onRefused?(request: RequestLine, problem: Problem): void;
 }
 
-/** Creates the rules of a server that serves these routes. */
-export function bodyRulesOf(routes: readonly Pick<Route, 'method' | 'path' | 'bodyLimit'>[]): BodyRules {
+/**
+ * Creates the rules of a server that serves these routes. A request is routed for them only if some route has a limit of its own.
+ * @param usual the limit of all other routes
+ */
+export function bodyRulesOf(
+  routes: readonly Pick<Route, 'method' | 'path' | 'bodyLimit'>[],
+  usual = DEFAULT_BODY_LIMIT,
+): BodyRules {
+  if (routes.every(({ bodyLimit }) => bodyLimit === undefined)) return { limitOf: () => usual };
   const find = createRouter(routes);
   return {
     limitOf({ method, path }) {
       const match = find(method, splitTarget(path).path);
-      return (match.type === 'found' ? match.entry.bodyLimit : undefined) ?? DEFAULT_BODY_LIMIT;
+      return (match.type === 'found' ? match.entry.bodyLimit : undefined) ?? usual;
     },
   };
 }

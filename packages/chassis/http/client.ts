@@ -1,5 +1,6 @@
 import type { Readable } from 'node:stream';
 import { errorCatalogue } from '@tradewind/messages/errors.ts';
+import type { RawResponse } from './raw.ts';
 
 /** Port for requests to other services: undici in real topologies, calls within the process in the simulation. */
 export interface HttpClient {
@@ -34,6 +35,8 @@ export interface HttpRequest {
   isWithinShare?: boolean;
   /** Whether a large response may be streamed as `rest`. The caller must then read or cancel that stream. */
   acceptsRest?: boolean;
+  /** The `again` of the response that this same request got before. An adapter that uses sockets ignores it. */
+  again?: RawResponse['again'] | undefined;
 }
 
 export interface HttpResponse {
@@ -44,6 +47,8 @@ export interface HttpResponse {
   body: Buffer;
   /** The streamed remainder, after `body`, of a large or endless response. */
   rest?: Readable;
+  /** Set only by a service in this process: see `RawResponse`. */
+  again?: RawResponse['again'];
 }
 
 export const httpErrors = errorCatalogue('http', {

@@ -1,6 +1,6 @@
 import type { Service, ServiceRuntime } from '../service.ts';
 import { createBaseHandler } from './base-handler.ts';
-import { invoke } from './invoke.ts';
+import { invoke, type Invoked } from './invoke.ts';
 import { generateOpenApi } from './openapi.ts';
 import { applyPreconditions } from './preconditions.ts';
 import type { Handler, RawResponse } from './raw.ts';
@@ -31,13 +31,16 @@ export function createServiceHandler(
     const match = find(raw.method, path);
     if (match.type !== 'found') return { respond: () => answerUnrouted(match, raw.method) };
     const { entry, params } = match;
+    const routed = { operation: entry, correlationId: correlatedBy === undefined ? undefined : params[correlatedBy] };
+    const render = (response: Invoked): RawResponse => {
+      const rendered = entry.raw ? renderResponse(response) : applyPreconditions(raw, renderResponse(response));
+      const { again } = response;
+      if (again) rendered.again = { ...routed, respond: (_, now) => again(now + defaultTimeoutMs).then(render) };
+      return rendered;
+    };
     return {
-      operation: entry,
-      correlationId: correlatedBy === undefined ? undefined : params[correlatedBy],
-      respond: (trace, now) =>
-        invoke(raw, { route: entry, params, query, trace, now, defaultTimeoutMs }).then((response) =>
-          entry.raw ? renderResponse(response) : applyPreconditions(raw, renderResponse(response)),
-        ),
+      ...routed,
+      respond: (trace, now) => invoke(raw, { route: entry, params, query, trace, now, defaultTimeoutMs }).then(render),
     };
   });
 }

@@ -7,7 +7,7 @@ import { checkStorable, parseJson } from './json.ts';
 import { readVersionCheck } from './preconditions.ts';
 import { Problem } from './problem.ts';
 import type { RawRequest } from './raw.ts';
-import type { RouteResponse, Route } from './route.ts';
+import type { RouteRequest, RouteResponse, Route } from './route.ts';
 import type { TraceContext } from './trace-context.ts';
 
 /** The context of a request once its route has been found. */
@@ -24,6 +24,12 @@ export interface Invocation {
   defaultTimeoutMs: number;
 }
 
+/** The response of a route. */
+export interface Invoked extends RouteResponse {
+  /** Calls the route again with the same request. Only a 202 to a request with a key and with `Prefer` has it. */
+  again?: (deadline: number) => Promise<RouteResponse>;
+}
+
 /**
  * Checks caller, role, deadline, body and schemas, and calls the route.
  * @throws Problem, or what `handle` throws
@@ -31,7 +37,7 @@ export interface Invocation {
 export async function invoke(
   raw: RawRequest,
   { route, params, query, trace, now, defaultTimeoutMs }: Invocation,
-): Promise<RouteResponse> {
+): Promise<Invoked> {
   const caller = decodeCaller(raw.headers['x-caller'], raw.headers['x-caller-actor']);
   authorize(caller, route);
   const deadline = readDeadline(raw.headers['x-deadline']) ?? now + defaultTimeoutMs;
@@ -40,7 +46,7 @@ export async function invoke(
   checkStorable(params, 'path');
   const json = route.body ? parseBody(raw) : undefined;
   const idempotency = route.idempotent ? { idempotency: readIdempotencyKey(route, caller, raw, json) } : {};
-  const handled = route.handle({
+  return call(route, {
     params: route.params ? validate(route.params, params, 'path') : params,
     query: route.query ? validate(route.query, parseQuery(query), 'query') : {},
     body: route.body ? validate(route.body, json, 'body') : undefined,
@@ -51,7 +57,16 @@ export async function invoke(
     ...(route.raw ? { raw: withNativeSignal(raw) } : readVersionCheck(route, raw.headers)),
     ...idempotency,
   });
-  return route.bodyLimit === undefined ? handled : handled.catch(blameBody);
+}
+
+function call(route: Route, request: RouteRequest): Promise<Invoked> {
+  const handled = route.bodyLimit === undefined ? route.handle(request) : route.handle(request).catch(blameBody);
+  if (!route.idempotent || request.headers['prefer'] === undefined) return handled;
+  return handled.then((accepted) =>
+    accepted.status === 202
+      ? { ...accepted, again: (deadline: number) => route.handle({ ...request, deadline, accepted }) }
+      : accepted,
+  );
 }
 
 /** A route with a limit of its own may take a body that is too large for one message of the store. */

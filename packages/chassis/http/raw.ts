@@ -1,4 +1,5 @@
 import type { Readable } from 'node:stream';
+import type { TraceContext } from './trace-context.ts';
 
 /** A request and its response as bytes and headers: the interface between handlers and sockets or the simulation. */
 export interface RawRequest {
@@ -12,6 +13,8 @@ export interface RawRequest {
   remote?: string;
   /** Aborts when the client leaves before it has the whole answer. */
   signal?: AbortSignal;
+  /** Set if the request repeats one of this process: the `again` of its response. */
+  again?: RoutedRequest | undefined;
 }
 
 export interface RawResponse {
@@ -22,6 +25,22 @@ export interface RawResponse {
   body: Buffer | string;
   /** The streamed remainder, after `body`, of a large or endless response. The receiver must read or destroy it. */
   rest?: Readable;
+  /** Lets a caller in this process repeat the request, which is then not routed, parsed and checked a second time. */
+  again?: RoutedRequest;
+}
+
+/** The result of routing a request: the function that answers it, and the matched operation, if any. */
+export interface RoutedRequest {
+  operation?: { method: string; path: string };
+  /** The correlation id from the request's path, if it has one. */
+  correlationId?: string | undefined;
+  /**
+   * Produces the response.
+   * @param now epoch milliseconds at which the request came.
+   */
+  respond(trace: TraceContext, now: number): Promise<RawResponse>;
+  /** Headers to add to the response, even if that is a problem. They may be filled in until it is sent. */
+  headers?: Record<string, string>;
 }
 
 export type Handler = (request: RawRequest) => Promise<RawResponse>;

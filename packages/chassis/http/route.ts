@@ -46,6 +46,11 @@ export interface RouteRequest<Params = unknown, Query = unknown, Body = unknown>
    * the state that it has loaded, and must then append with that expected version.
    */
   checkVersion?: VersionCheck;
+  /**
+   * Set if a gateway in this process repeats the request for `Prefer: wait`: the 202 that it got first. The route then need
+   * not look that up by the key.
+   */
+  accepted?: RouteResponse;
   /** The unparsed request. It is set on routes with `raw: true`. */
   raw?: RawRequest;
   /** The request's id, which becomes the causation id of the events and messages that it leads to. */

@@ -40,7 +40,8 @@ export class OutcomeWaits {
     const repeat = async () => {
       const deadline = clock.now() + Math.min(Math.max(end - clock.now(), MIN_TIMEOUT_MS), timeoutMs);
       // The saga has started, so a repetition may be shed first, and its failure is not the request's.
-      const again = await ask({ ...request, priority: 0, acceptsRest: false, deadline }, caller).catch(() => undefined);
+      const repetition = { ...request, priority: 0, acceptsRest: false, deadline, again: accepted.again };
+      const again = await ask(repetition, caller).catch(() => undefined);
       return again && (again.status === 200 || isOutcomePending(again)) ? again : undefined;
     };
     const last = await this.#waits.until({ party, channel, withinMs, signal: raw.signal, repeat });

@@ -1,3 +1,5 @@
+import type { RequestLine } from '@tradewind/chassis/http/body-rules.ts';
+import { generalProblems, type Problem } from '@tradewind/chassis/http/problem.ts';
 import type { RawResponse } from '@tradewind/chassis/http/raw.ts';
 import { LogThrottle } from '@tradewind/chassis/log-throttle.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
@@ -21,8 +23,11 @@ export class WebhookRefusals {
   readonly #runtime: ServiceRuntime;
   readonly #tallyOf: (labels: { webhook: string; code: string }) => Tally;
   readonly #lines: LogThrottle;
+  readonly #webhookAt: (path: string) => string | undefined;
 
-  constructor(runtime: ServiceRuntime) {
+  /** @param webhookAt returns the name of the webhook that has a request's path */
+  constructor(runtime: ServiceRuntime, webhookAt: (path: string) => string | undefined) {
+    this.#webhookAt = webhookAt;
     this.#runtime = runtime;
     this.#lines = new LogThrottle(runtime.clock, LOG_INTERVAL_MS);
     const help = 'Requests to a webhook that got no success, by the code of their problem.';
@@ -30,11 +35,18 @@ export class WebhookRefusals {
     this.#tallyOf = registerTallied('counter', description, runtime.metrics);
   }
 
-  noteResponse(webhook: string, { status, body }: RawResponse): void {
-    this.note(webhook, { status, ...readProblem(body) });
-  }
+  readonly noteResponse = ({ path }: RequestLine, { status, body }: RawResponse): void => {
+    const webhook = this.#webhookAt(path);
+    if (webhook) this.#note(webhook, { status, ...readProblem(body) });
+  };
 
-  note(webhook: string, { status, code, detail }: WebhookRefusal): void {
+  /** Notes a request that the server has refused for its body, before any handler got it. */
+  readonly noteProblem = ({ path }: RequestLine, { code, message: detail }: Problem): void => {
+    const webhook = this.#webhookAt(path);
+    if (webhook) this.#note(webhook, { status: generalProblems[code]?.status ?? 500, code, detail });
+  };
+
+  #note(webhook: string, { status, code, detail }: WebhookRefusal): void {
     this.#tallyOf({ webhook, code }).value += 1;
     const requests = this.#lines.count(`${webhook} ${code}`);
     if (requests === undefined) return;

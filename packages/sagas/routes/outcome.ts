@@ -16,6 +16,11 @@ export const decidedResponse = {
   }),
 };
 
+/** Returns a start's first response as the store would give it to a repetition. */
+export function toReplay({ status, body }: RouteResponse): RouteResponse {
+  return { status, body, headers: { 'idempotent-replay': 'true' } };
+}
+
 /** Answers a start that prefers to wait: with the saga's outcome, or with a 202 that tells the gateway to ask again. */
 export async function withOutcome(
   sagas: Sagas,

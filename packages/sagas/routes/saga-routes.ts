@@ -30,7 +30,7 @@ import { cancellationOf, isHeld, outcomeOf, stepsAt, type SagaState } from '../d
 import type { Sagas } from '../runtime/sagas.ts';
 import { acceptOnce, startOnce } from './accept.ts';
 import { createStartCheck } from './check-start.ts';
-import { decidedResponse, withOutcome } from './outcome.ts';
+import { decidedResponse, toReplay, withOutcome } from './outcome.ts';
 import { sagaProblems } from './problems.ts';
 
 type SagaPart = Part<Sagas> & { definition: SagaDefinition };
@@ -65,12 +65,13 @@ export function startRoute(saga: SagaPart, route: RouteSpec): Part<undefined, ne
       responses: { 202: { description: 'Started.', schema: writtenSchema }, 200: decidedResponse },
       problems: ['saga-exists'],
       async handle(request) {
+        const seconds = preferredWait(request.headers);
+        if (request.accepted) return withOutcome(sagas, toReplay(request.accepted), seconds, request.tenant);
         const key = requireIdempotencyKey(request);
         const { id, data } = reader.read(request, context.runtime.random);
         checkAllowed(request.caller, route, data);
         const admit = () => checkStart(request.caller, id, data);
         const accepted = await start({ key, id, data, admit, cause: toLineage(id, request) });
-        const seconds = preferredWait(request.headers);
         // The saga has started, so a failed read must not look like a failed start.
         return seconds > 0 ? withOutcome(sagas, accepted, seconds, request.tenant).catch(() => accepted) : accepted;
       },

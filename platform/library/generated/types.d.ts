@@ -141,6 +141,7 @@ declare module 'tradewind/chassis/http/caller.ts' {
 
 declare module 'tradewind/chassis/http/client.ts' {
   import type { Readable } from 'node:stream';
+  import type { RawResponse } from 'tradewind/chassis/http/raw.ts';
   /** Port for requests to other services: undici in real topologies, calls within the process in the simulation. */
   export interface HttpClient {
     /**
@@ -173,6 +174,8 @@ declare module 'tradewind/chassis/http/client.ts' {
     isWithinShare?: boolean;
     /** Whether a large response may be streamed as `rest`. The caller must then read or cancel that stream. */
     acceptsRest?: boolean;
+    /** The `again` of the response that this same request got before. An adapter that uses sockets ignores it. */
+    again?: RawResponse['again'] | undefined;
   }
   export interface HttpResponse {
     status: number;
@@ -182,6 +185,8 @@ declare module 'tradewind/chassis/http/client.ts' {
     body: Buffer;
     /** The streamed remainder, after `body`, of a large or endless response. */
     rest?: Readable;
+    /** Set only by a service in this process: see `RawResponse`. */
+    again?: RawResponse['again'];
   }
   export const httpErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"http-unreachable" | "http-interrupted" | "http-aborted" | "http-timeout">;
 }
@@ -334,6 +339,7 @@ declare module 'tradewind/chassis/http/problem.ts' {
 
 declare module 'tradewind/chassis/http/raw.ts' {
   import type { Readable } from 'node:stream';
+  import type { TraceContext } from 'tradewind/internal/chassis/http/trace-context.ts';
   /** A request and its response as bytes and headers: the interface between handlers and sockets or the simulation. */
   export interface RawRequest {
     method: string;
@@ -346,6 +352,8 @@ declare module 'tradewind/chassis/http/raw.ts' {
     remote?: string;
     /** Aborts when the client leaves before it has the whole answer. */
     signal?: AbortSignal;
+    /** Set if the request repeats one of this process: the `again` of its response. */
+    again?: RoutedRequest | undefined;
   }
   export interface RawResponse {
     status: number;
@@ -355,6 +363,24 @@ declare module 'tradewind/chassis/http/raw.ts' {
     body: Buffer | string;
     /** The streamed remainder, after `body`, of a large or endless response. The receiver must read or destroy it. */
     rest?: Readable;
+    /** Lets a caller in this process repeat the request, which is then not routed, parsed and checked a second time. */
+    again?: RoutedRequest;
+  }
+  /** The result of routing a request: the function that answers it, and the matched operation, if any. */
+  export interface RoutedRequest {
+    operation?: {
+      method: string;
+      path: string;
+    };
+    /** The correlation id from the request's path, if it has one. */
+    correlationId?: string | undefined;
+    /**
+     * Produces the response.
+     * @param now epoch milliseconds at which the request came.
+     */
+    respond(trace: TraceContext, now: number): Promise<RawResponse>;
+    /** Headers to add to the response, even if that is a problem. They may be filled in until it is sent. */
+    headers?: Record<string, string>;
   }
   export type Handler = (request: RawRequest) => Promise<RawResponse>;
 }
@@ -414,6 +440,11 @@ declare module 'tradewind/chassis/http/route.ts' {
      * the state that it has loaded, and must then append with that expected version.
      */
     checkVersion?: VersionCheck;
+    /**
+     * Set if a gateway in this process repeats the request for `Prefer: wait`: the 202 that it got first. The route then need
+     * not look that up by the key.
+     */
+    accepted?: RouteResponse;
     /** The unparsed request. It is set on routes with `raw: true`. */
     raw?: RawRequest;
     /** The request's id, which becomes the causation id of the events and messages that it leads to. */
@@ -3085,6 +3116,31 @@ declare module 'tradewind/internal/chassis/http/request-failed.ts' {
       key?: string | undefined;
     });
   }
+}
+
+declare module 'tradewind/internal/chassis/http/trace-context.ts' {
+  import type { Random } from 'tradewind/chassis/random.ts';
+  /** The trace flag that marks a random trace id (Trace Context level 2). It is passed on along with the trace id. */
+  export const RANDOM_TRACE_ID = 2;
+  export interface TraceContext {
+    requestId: string;
+    traceparent: string;
+    /** The W3C `tracestate`, present only if the request's own `traceparent` is valid. */
+    tracestate?: string;
+  }
+  /** Reads a request's id, generating one if it has none, and its W3C trace context, unless that is malformed. */
+  export function readTraceContext(headers: Record<string, string>, random: Random): Omit<TraceContext, 'traceparent'> & Partial<TraceContext>;
+  /**
+   * Normalises a `traceparent`; undefined if it is malformed. As the specification demands, unknown flags are cleared,
+   * and a later version becomes 00, with its sampled flag only.
+   */
+  export function parseTraceparent(header?: string): string | undefined;
+  /** Reads the sampled flag of a `traceparent`, whatever other flags are set; undefined if the text has no flags. */
+  export function isSampled(traceparent?: string): boolean | undefined;
+  /**
+   * Creates an unsampled `traceparent` for a request that has none while tracing is off. It still correlates log lines.
+   */
+  export function newTraceparent(random: Random): string;
 }
 
 declare module 'tradewind/internal/chassis/postgres/own-connections.ts' {
