@@ -19,6 +19,16 @@ export class KeyedQueue {
       for (const key of keys) if (this.#tails.get(key) === settled) this.#tails.delete(key);
     }
   }
+
+  isBusy(key: string): boolean {
+    return this.#tails.has(key);
+  }
+
+  /** Waits for the turn of a key. @returns the function that ends the turn */
+  acquire(key: string): Promise<() => void> {
+    return new Promise((begin) => void this.run([key], () => new Promise<void>((end) => begin(end))));
+  }
+
   /** Resolves when the currently queued tasks of these keys have ended. */
   async settled(keys: readonly string[]): Promise<void> {
     if (this.#tails.size > 0) await Promise.all(keys.flatMap((key) => this.#tails.get(key) ?? []));

@@ -17,6 +17,7 @@ import type { Personal } from '@tradewind/privacy/personal-data.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
 import type { z } from 'zod';
 import type { ChangeSource } from './runtime/live/change-source.ts';
+import type { SharedCommits } from './runtime/shared-commits/shared-commits.ts';
 import type { PartOutline } from './outline-types.ts';
 import type { PartRecovery } from './recovery.ts';
 import type { Served } from './routes/served.ts';
@@ -179,6 +180,8 @@ export interface PartContext {
   readonly watchCall?: WatchCall | undefined;
   /** Carries hints within this process and, on one database, to the processes that wait for them. */
   readonly wakeup?: Wakeup | undefined;
+  /** Lets sagas, aggregates and workers share commits, if all services run in this process on one database. */
+  readonly sharedCommits?: SharedCommits | undefined;
   /** All parts of the service, for a part that serves others. */
   readonly parts: readonly Part[];
   /** Returns the value of another part, such as a port's adapter or the values of settings. */

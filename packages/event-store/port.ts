@@ -105,6 +105,17 @@ export interface AppendEffects {
    * The changes to levels, at most one for each. An append that would take more than there is fails with `level-short`.
    */
   levels?: LevelChange[];
+  /** Set by `appendTogether`. A wrapper of `append` must pass it on. */
+  joint?: JointCommit;
+}
+
+/** Where the adapters of several stores in one database meet, to make their appends in one commit. */
+export interface JointCommit {
+  /**
+   * Adds a store's part. The last store to arrive commits the parts of all, and gets the versions of each, in their order.
+   * @throws CodedError `stream-conflict` if another part was refused, or what `commit` throws
+   */
+  join<Part>(part: Part, commit: (parts: Part[]) => Promise<Version[][]>): Promise<Version[]>;
 }
 
 /** Events that were recovered from the log, with their effects, for `takeBack` to commit together. */

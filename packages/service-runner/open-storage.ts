@@ -23,7 +23,7 @@ export interface StorageOptions {
   /** Set for a tool that opens the storage in the place of the service. It does not mark the database as the service's. */
   isTool?: boolean;
   /** The brokers, if they are in PostgreSQL: the store then reaches their consumers in this process directly. */
-  near?: { log: PostgresLog; layout: LogLayout; offer?: PostgresEventStoreOptions['offer'] } | undefined;
+  near?: ({ log: PostgresLog; layout: LogLayout } & Pick<PostgresEventStoreOptions, 'offer' | 'queues'>) | undefined;
 }
 
 export type Storage = Pick<
@@ -71,6 +71,7 @@ async function openAdapters(
       ...(needs.storeMigration && { migrate: needs.storeMigration }),
       ...(embedded && { notify: false }),
       offer: near?.offer,
+      queues: near?.queues,
       onPlaced: (records) => near?.log.announce(topicOf(name), records),
     });
   const openPort = async (port: Port, use: OpenContext['use']) => {

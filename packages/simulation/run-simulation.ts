@@ -35,7 +35,8 @@ export function platformScenario(system: SimulatedSystem): Scenario<Plan> {
     createPlan: (seed) => createPlan(seed, system),
     run: (plan, options) => runSimulation(plan, system, options),
     shrinkRest: (plan, trial, breach) => shrinkFurther(plan, trial, breach, system.targets.ports),
-    describe: ({ replicas }) => `replicas ${JSON.stringify(replicas)}`,
+    describe: ({ replicas, oneDatabase }) =>
+      `replicas ${JSON.stringify(replicas)}${oneDatabase ? ' on one database' : ''}`,
   };
 }
 

@@ -1,6 +1,6 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { shareRead } from '@tradewind/chassis/share-read.ts';
-import { registerTallied } from '@tradewind/chassis/tallied-metrics.ts';
+import { registerTallied, type Tally } from '@tradewind/chassis/tallied-metrics.ts';
 import { Gauge, type Registry } from 'prom-client';
 import type { DeliveryOutcome, QueueSpec, Tasks } from './port.ts';
 
@@ -25,23 +25,28 @@ export function registerQueueMetrics(
   });
 }
 
+/** Returns the counters of handled deliveries, by their outcome. */
+export function deliveryTallies(metrics: Registry): Record<DeliveryOutcome['type'], Tally> {
+  const tallyOf = registerTallied(
+    'counter',
+    {
+      name: 'tasks_handled_total',
+      help: 'Deliveries that this process has tried to handle: done, failed and to be tried again, or given up as dead.',
+      labelNames: ['outcome'],
+    },
+    metrics,
+  );
+  return {
+    done: tallyOf({ outcome: 'done' }),
+    retry: tallyOf({ outcome: 'failed' }),
+    dead: tallyOf({ outcome: 'dead' }),
+  };
+}
+
 /** Wraps `consume` with a count of the deliveries that this process handles. */
 export function countDeliveries(tasks: Pick<Tasks, 'consume'>, metrics: Registry): Tasks['consume'] {
   return (queue, options, handle) => {
-    const tallyOf = registerTallied(
-      'counter',
-      {
-        name: 'tasks_handled_total',
-        help: 'Deliveries that this process has tried to handle: done, failed and to be tried again, or given up as dead.',
-        labelNames: ['outcome'],
-      },
-      metrics,
-    );
-    const tallies = {
-      done: tallyOf({ outcome: 'done' }),
-      retry: tallyOf({ outcome: 'failed' }),
-      dead: tallyOf({ outcome: 'dead' }),
-    };
+    const tallies = deliveryTallies(metrics);
     const count = (outcome: DeliveryOutcome) => {
       if (outcome.type !== 'retry' || !outcome.postponed) tallies[outcome.type].value += 1;
     };

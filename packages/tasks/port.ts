@@ -30,6 +30,12 @@ export interface Tasks {
   offer?(messages: Task[], hurry: () => void): Offer;
 
   /**
+   * Returns how many messages this process knows to wait for its consumers of a queue. It is `Infinity` if there is no such
+   * consumer, or if the queue itself has a backlog. Only an adapter that claims commands in their sender's commit has it.
+   */
+  waitingIn?(queue: string): number;
+
+  /**
    * Handles a queue's messages, up to `prefetch` at a time. When a consumer dies, its unsettled deliveries come again,
    * to any consumer. A `handle` that rejects counts as `retry`.
    * @throws CodedError `queue-unknown`

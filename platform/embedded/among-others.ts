@@ -12,7 +12,8 @@ export interface AmongOthers extends Lookout {
   retryWindow: StartupRetryWindow;
   /** Keeps consumers from skipping records by offsets of a log that has gone back. */
   sameRun: Precondition;
-  isAlone(): boolean;
+  /** Whether the steps of a saga share commits. */
+  sharesCommits: boolean;
   /** Ends the rest of all processes. */
   stir(): void;
   /** Resolves when the others have renewed their leases, so that none is taken for dead. */

@@ -5,6 +5,7 @@ import { SharedWakeup } from '@tradewind/chassis/hints/shared-wakeup.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { localWakeup, type Wakeup } from '@tradewind/chassis/wakeup.ts';
+import { SharedCommits } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
 import { openPostgresLog } from '@tradewind/log/postgres/log.ts';
 import { retryUntilOpen } from '@tradewind/service-runner/startup-retry.ts';
 import { openPostgresTasks } from '@tradewind/tasks/postgres/tasks.ts';
@@ -45,5 +46,6 @@ export async function openBrokers(
   // Services that this process ran before may have been unable to leave their groups.
   if (others) await log.evict(others.holder);
   const tasks = await open(() => openPostgresTasks({ ...options, notify: others !== undefined }));
-  return { log, tasks, wakeup: others?.share(wakeup, closing) ?? new SharedWakeup(wakeup, clock) };
+  const sharedCommits = others?.sharesCommits ? new SharedCommits(clock) : undefined;
+  return { log, tasks, sharedCommits, wakeup: others?.share(wakeup, closing) ?? new SharedWakeup(wakeup, clock) };
 }

@@ -6,13 +6,14 @@ import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import { accessOf } from '@tradewind/declaration/access.ts';
 import { createService, readSettings } from '@tradewind/declaration/runtime/create-service.ts';
+import type { SharedCommits } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { PostgresLog } from '@tradewind/log/postgres/log.ts';
 import { readLogLayout, readPartitions } from '@tradewind/service-runner/config.ts';
 import { openStorage } from '@tradewind/service-runner/open-storage.ts';
 import { ServiceResources } from '@tradewind/service-runner/resources.ts';
 import type { StartupRetryWindow } from '@tradewind/service-runner/startup-retry.ts';
-import type { Task, Tasks } from '@tradewind/tasks/port.ts';
+import type { PostgresTasks } from '@tradewind/tasks/postgres/tasks.ts';
 import type { ServiceCalls } from './calls.ts';
 import type { Closing } from './close-all.ts';
 
@@ -22,7 +23,8 @@ export type ComposedService = Awaited<ReturnType<typeof composeService>>;
 /** The adapters and the configuration that all services of the process share. */
 interface SharedPorts {
   log: PostgresLog;
-  tasks: Tasks;
+  tasks: PostgresTasks;
+  sharedCommits: SharedCommits | undefined;
   wakeup: Wakeup;
   calls: ServiceCalls;
   databases: Record<string, string>;
@@ -31,14 +33,14 @@ interface SharedPorts {
    * Set if other processes run the same services on the same storage. The start then waits for a database that does not
    * answer.
    */
-  amongOthers?: { retryWindow: StartupRetryWindow; isAlone(): boolean } | undefined;
+  amongOthers?: { retryWindow: StartupRetryWindow } | undefined;
 }
 
 /** Gives one service the ports that it declares. */
 export async function composeService(
   declared: DeclaredService,
   runtime: ServiceRuntime,
-  { log, tasks, wakeup, calls, databases, env, amongOthers }: SharedPorts,
+  { log, tasks, sharedCommits, wakeup, calls, databases, env, amongOthers }: SharedPorts,
   closing: Closing,
 ) {
   const access = accessOf(declared);
@@ -49,13 +51,12 @@ export async function composeService(
   closing.push(() => resources.close());
   const url = (variable: string) => requireDatabaseUrl(databases, access.databases[variable] ?? variable);
   const layout = readLogLayout(env) ?? (amongOthers && 'stores-if-new');
-  // An offered command would overtake those that another process has stored before.
-  const offer = (messages: Task[], hurry: () => void) =>
-    amongOthers?.isAlone() === false ? undefined : tasks.offer?.(messages, hurry);
-  const near = access.log ? ({ log, offer, layout } as const) : undefined;
+  // Only a store in the database of the queues can claim a command in its commit.
+  const commands = amongOthers ? { queues: tasks.inCommit } : { offer: tasks.offer };
+  const near = access.log ? ({ log, layout, ...commands } as const) : undefined;
   const storage = await openStorage(declared, { url, settings, embedded: !amongOthers, near }, resources);
   const http = access.calls.length > 0 ? calls.openClient(runtime) : undefined;
-  const ports = { ...storage, wakeup, http, log: access.log && log, tasks: access.tasks && tasks };
+  const ports = { ...storage, sharedCommits, wakeup, http, log: access.log && log, tasks: access.tasks && tasks };
   const service = createService(declared, { ...ports, partitions: readPartitions(env) }, runtime, settings);
   const component = calls.expose(service, withHealth(createServiceHandler(service, runtime), service), runtime);
   return { ...storage, declared, service, component, metrics: runtime.metrics };

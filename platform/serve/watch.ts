@@ -68,10 +68,6 @@ export class Watch {
     return this.#peers;
   }
 
-  get isAlone(): boolean {
-    return this.#peers.length === 0;
-  }
-
   /** A text that changes whenever the database may have gone back: with a restart, a failover or a restore. */
   get run(): string {
     return this.#run;

@@ -25,8 +25,8 @@ export const declaredBugs: Mutant[] = [
   inFile('declaration/runtime/commands/answers.ts')(
     'receipt-after-the-events',
     "a command's receipt is a second commit, after its events",
-    'await this.#parts.receipts.save(receiptId, stored, receipt, writes);',
-    'await this.#parts.context.store.append(writes); await this.#parts.receipts.save(receiptId, stored, receipt);',
+    'return this.#parts.context.sharedCommits?.commit(step) ?? commitAlone(step);',
+    'return step.store.append(step.writes).then(() => commitAlone({ ...step, writes: [] }));',
   ),
   inReceipt(
     'repeated-command-decided-again',

@@ -34,6 +34,11 @@ export interface ConvertedAttribute {
   converted?: boolean;
 }
 
+/** The extension attribute of an answer that its saga has taken in the answer's own commit. */
+export interface TakenAttribute {
+  taken?: boolean;
+}
+
 /** Extension attributes by which a compensation names the command that it undoes. */
 export interface UndoAttributes {
   /** The id of the command to undo. */

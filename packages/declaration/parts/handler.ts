@@ -69,9 +69,7 @@ export function consumeCommands<Command extends CommandType>(
 ): Promise<Consumer[]> {
   const { tasks, runtime } = context;
   const { PREFETCH: prefetch } = context.use(commandSettings);
-  const decoder = new Decoder(commands);
-  const decode = (envelope: Envelope & ConvertedAttribute) =>
-    (envelope.converted ? decoder.check(envelope) : decoder.parse(envelope)) as ReturnType<Command>;
+  const decode = commandDecoder(commands);
   const tracing = { tracer: runtime.tracer, system: tasks.features.adapter };
   const consume = (delivery: Delivery) =>
     commandHandler(
@@ -84,16 +82,22 @@ export function consumeCommands<Command extends CommandType>(
   return Promise.all(commands.map(({ queue }) => tasks.consume(queue, { prefetch }, consume)));
 }
 
+/** Creates the function that validates a delivered command, and converts its values unless the sender has. */
+export function commandDecoder<Command extends CommandType>(commands: readonly Command[]) {
+  const decoder = new Decoder(commands);
+  return (envelope: Envelope & ConvertedAttribute) =>
+    (envelope.converted ? decoder.check(envelope) : decoder.parse(envelope)) as ReturnType<Command>;
+}
+
+/** Returns the lineage of the events that a command produces. */
+export function lineageOf({ id, correlationid, traceparent, tenant }: Envelope): Lineage {
+  return { correlationid, causationid: id, ...(traceparent !== undefined && { traceparent }), ...tenantField(tenant) };
+}
+
 function contextOf({ queue, attempt, redelivered }: Delivery, envelope: Envelope): CommandContext {
-  const { id, correlationid, traceparent, tenant } = envelope;
   return {
-    lineage: {
-      correlationid,
-      causationid: id,
-      ...(traceparent !== undefined && { traceparent }),
-      ...tenantField(tenant),
-    },
-    inbox: { consumer: queue, messageId: id },
+    lineage: lineageOf(envelope),
+    inbox: { consumer: queue, messageId: envelope.id },
     redelivered: redelivered || attempt > 1,
   };
 }

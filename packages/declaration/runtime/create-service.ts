@@ -192,6 +192,7 @@ function createPartsOn(
       ? { ...ports.log, subscribe: measureConsumers(ports.log, runtime) }
       : ports.log;
   const tasks = ports.tasks && { ...ports.tasks, consume: countDeliveries(ports.tasks, runtime.metrics) };
+  let isWrapped = false;
   const context: PartContext = {
     contract,
     runtime: sealing ? { ...runtime, logger: sealing.known.hideInLog(runtime.logger) } : runtime,
@@ -201,6 +202,10 @@ function createPartsOn(
     tenants: declared.tenants,
     watchCall: ports.watchCall,
     wakeup: ports.wakeup,
+    // A hand-written wrapper of `append` may not expect a commit that spans services.
+    get sharedCommits() {
+      return isWrapped ? undefined : ports.sharedCommits;
+    },
     get store() {
       return given(ports.store, 'the event store (store)');
     },
@@ -220,5 +225,6 @@ function createPartsOn(
   };
   for (const part of parts) created.set(part, part.create(context));
   for (const each of created.values()) addHooksOf(each);
+  isWrapped = [...created].some(([{ kind }, { aroundAppend }]) => kind !== 'saga' && aroundAppend !== undefined);
   return [...created.values(), ...(sealing ? [sealing.part] : [])];
 }

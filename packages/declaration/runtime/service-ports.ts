@@ -36,6 +36,8 @@ export interface ServicePorts {
   keys?: KeyStore | undefined;
   http?: HttpClient | undefined;
   wakeup: Wakeup;
+  /** The same for all services of the process, if their stores and the work queue are in one database. */
+  sharedCommits?: PartContext['sharedCommits'];
   /** The adapter of each of the service's own ports. */
   adapters?: ReadonlyMap<Port, unknown>;
 }

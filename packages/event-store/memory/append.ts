@@ -29,28 +29,44 @@ interface CopiedAppend {
   levels: LevelChange[];
 }
 
+interface Append {
+  writes: StreamWrite[];
+  effects: AppendEffects;
+  now: number;
+  /** Puts tasks into their queues. @returns false if they must wait in the outbox */
+  enqueue?: ((tasks: OutgoingTask[]) => boolean) | undefined;
+}
+
 /**
  * Applies an append to the in-memory state.
  * @throws as `EventStore.append`
  */
-export function append(
-  durable: DurableState,
-  { writes, effects, now }: { writes: StreamWrite[]; effects: AppendEffects; now: number },
-): Version[] {
+export function append(durable: DurableState, given: Append): Version[] {
+  return checkAppend(durable, given)();
+}
+
+/**
+ * Checks an append, and changes nothing.
+ * @returns the function that applies it
+ * @throws as `EventStore.append`
+ */
+export function checkAppend(durable: DurableState, { writes, effects, now, enqueue }: Append): () => Version[] {
   const copied = copy(effects.response ? keyDigests.mark(writes, effects.response) : writes, effects);
   check(durable, copied);
   const levels = changeLevels(durable, copied.levels);
-  const versions = copied.writes.map((write) => store(durable, write, now));
-  for (const task of copied.tasks) {
-    durable.position += 1;
-    durable.outbox.tasks.set(durable.position, { row: { id: durable.position, lane: 'tasks', ...task }, at: now });
-  }
-  if (copied.inbox) durable.inbox.set(copied.inbox, now);
-  for (const answer of copied.answers) durable.responses.set(responseKey(answer.scope, answer.key), answer);
-  for (const id of copied.clear) durable.timers.delete(id);
-  for (const timer of copied.set) durable.timers.set(timer.id, timer);
-  for (const level of levels) durable.levels.set(level.name, level);
-  return versions;
+  return () => {
+    const versions = copied.writes.map((write) => store(durable, write, now));
+    for (const task of enqueue?.(copied.tasks) ? [] : copied.tasks) {
+      durable.position += 1;
+      durable.outbox.tasks.set(durable.position, { row: { id: durable.position, lane: 'tasks', ...task }, at: now });
+    }
+    if (copied.inbox) durable.inbox.set(copied.inbox, now);
+    for (const answer of copied.answers) durable.responses.set(responseKey(answer.scope, answer.key), answer);
+    for (const id of copied.clear) durable.timers.delete(id);
+    for (const timer of copied.set) durable.timers.set(timer.id, timer);
+    for (const level of levels) durable.levels.set(level.name, level);
+    return versions;
+  };
 }
 
 export function responseKey(scope: string, key: string): string {

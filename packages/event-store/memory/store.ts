@@ -1,9 +1,9 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import { outboxChannel, type Outbox } from '../outbox.ts';
-import type { EventStore, LoadedStream, StreamRead } from '../port.ts';
+import type { EventStore, LoadedStream, OutgoingTask, StreamRead, Version } from '../port.ts';
 import { storableJson } from '../storable.ts';
-import { append, findResponse } from './append.ts';
+import { append, checkAppend, findResponse } from './append.ts';
 import { compareNames } from './compare-names.ts';
 import { DurableState } from './durable.ts';
 import { deepFreeze } from './deep-freeze.ts';
@@ -21,14 +21,19 @@ export interface MemoryEventStoreOptions {
   wakeup?: Wakeup;
   /** Data that an earlier instance left, or that several instances share. */
   durable?: DurableState;
+  /** Puts an append's tasks into their queues, as one database does. @returns false if they must wait in the outbox */
+  enqueue?: ((tasks: OutgoingTask[]) => boolean) | undefined;
 }
 
 /** Creates a store in memory. Every call takes effect at once; what it returns is frozen, not copied. */
 export function memoryEventStore(options: MemoryEventStoreOptions): EventStore & Outbox {
-  const { topic, name, clock, wakeup, durable = new DurableState() } = options;
+  const { topic, name, clock, wakeup, enqueue, durable = new DurableState() } = options;
   return {
     async append(writes, effects = {}) {
-      const versions = append(durable, { writes, effects, now: clock.now() });
+      const own = { writes, effects, now: clock.now(), enqueue };
+      const versions = effects.joint
+        ? await effects.joint.join(() => checkAppend(durable, own), commitJointly)
+        : append(durable, own);
       if (writes.some((write) => write.events.length > 0)) wakeup?.wake(outboxChannel(name, 'log'));
       if (effects.tasks?.length) wakeup?.wake(outboxChannel(name, 'tasks'));
       return versions;
@@ -70,6 +75,11 @@ export function memoryEventStore(options: MemoryEventStoreOptions): EventStore &
     ping: async () => undefined,
     close: async () => undefined,
   };
+}
+
+async function commitJointly(checks: (() => () => Version[])[]): Promise<Version[][]> {
+  const checked = checks.map((check) => check());
+  return checked.map((apply) => apply());
 }
 
 function load(durable: DurableState, { stream, after, snapshotSchema }: StreamRead): LoadedStream {

@@ -2,24 +2,19 @@ import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { PlacedRecord } from '@tradewind/log/message.ts';
 import type { CodedError } from '@tradewind/messages/errors.ts';
 import type { Offer } from '@tradewind/tasks/port.ts';
+import type { QueuesInCommit } from '@tradewind/tasks/postgres/claims.ts';
 import type { OutboxLane } from '../outbox.ts';
 import { storeErrors, type AppendEffects, type OutgoingTask, type StreamWrite, type Version } from '../port.ts';
 import type { Database } from './database.ts';
 import { toStoreError, isTransientConflict } from './errors.ts';
 import { GroupSender } from './group-sender.ts';
+import { GroupStatement, type GroupRow } from './group-statement.ts';
+import { JointGroups, type JointStore } from './joint-groups.ts';
 import { toRecords, type Place } from './placed-events.ts';
 import { findConflict, recordHeads, shareHeads } from './stream-heads.ts';
 import { SingleAppendStatements } from './single-append.ts';
-import { createGroupParameters, prepareAppend, type PreparedAppend } from './prepare.ts';
+import { prepareAppend, type PreparedAppend } from './prepare.ts';
 
-const APPEND = {
-  name: 'append',
-  text: `
-    select failures, heads, places_after($3, heads) as places
-    from append_group($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15)`,
-};
-/** The most attempts for a group of appends that conflicts with another process's. */
-const ATTEMPTS = 5;
 /** The most advisory locks that one group takes, since all databases of a server share its lock table. */
 const MAX_LOCKS = 400;
 
@@ -36,6 +31,8 @@ interface Options {
   placed(records: PlacedRecord[]): void;
   /** Called after a commit that has changed timers. */
   timed(): void;
+  /** The work queues, if they are in the same database. Commands then need no outbox. */
+  queues?: QueuesInCommit | undefined;
   /** Offers an append's tasks to the consumers of this process, if that is possible now. */
   offer(tasks: OutgoingTask[]): Offer | undefined;
   /** Whether those consumers may begin with tasks that have just been committed. */
@@ -43,11 +40,6 @@ interface Options {
 }
 
 type AppendResult = PromiseSettledResult<Version[]>;
-interface AppendGroupRow {
-  failures: ('stream-conflict' | 'level-short' | 'already-handled' | 'key-used' | null)[] | null;
-  heads: Version[] | null;
-  places: Place[] | null;
-}
 
 /** What one statement has done. */
 interface Sent {
@@ -56,14 +48,20 @@ interface Sent {
 }
 
 /** Sends appends in groups, each one statement and one commit. */
-export class Appender {
+export class Appender implements JointStore {
+  readonly database: Database;
   readonly #options: Options;
   readonly #groups: GroupSender<PreparedAppend, Version[]>;
   readonly #single = new SingleAppendStatements();
+  readonly #statement: GroupStatement;
+  /** The groups of the commits to several stores of which this one is the first, by the schemas of those stores. */
+  readonly #joint = new Map<string, JointGroups>();
 
   constructor(options: Options) {
     this.#options = options;
-    const { width, size } = options;
+    const { database, queues, width, size } = options;
+    this.database = database;
+    this.#statement = new GroupStatement([database], queues);
     this.#groups = new GroupSender({
       width,
       size,
@@ -76,6 +74,7 @@ export class Appender {
 
   async append(writes: StreamWrite[], effects: AppendEffects): Promise<Version[]> {
     const append = prepareAppend(writes, effects);
+    if (effects.joint) return effects.joint.join({ store: this, append }, (parts) => Appender.#commitJointly(parts));
     const offer = effects.tasks?.length ? this.#options.offer(effects.tasks) : undefined;
     if (!offer) return this.#groups.add(append);
     append.isOffered = true;
@@ -86,6 +85,32 @@ export class Appender {
     if (this.#options.mayBegin()) offer.begin();
     else offer.decline();
     return versions;
+  }
+
+  committed(group: PreparedAppend[], row: GroupRow): Version[][] {
+    const sent = toSent(group, row);
+    this.#reportCommitted(group, sent);
+    return sent.results.map((result) => (result.status === 'fulfilled' ? result.value : []));
+  }
+
+  static async #commitJointly(parts: { store: Appender; append: PreparedAppend }[]): Promise<Version[][]> {
+    const schemaOf = ({ store }: (typeof parts)[number]) => store.database.entry?.schema ?? '';
+    const sorted = parts.toSorted((a, b) => (schemaOf(a) < schemaOf(b) ? -1 : 1));
+    const [first, ...others] = sorted.map(({ store }) => store);
+    if (!first || sorted.some((part) => schemaOf(part) === ''))
+      throw storeErrors.error('stream-conflict', 'the stores are not in one database');
+    const versions = await first.#groupsWith(others).add(sorted.map(({ append }) => append));
+    return parts.map((part) => versions[sorted.indexOf(part)] ?? []);
+  }
+
+  #groupsWith(others: Appender[]): JointGroups {
+    const name = others.map(({ database }) => database.entry?.schema).join();
+    const known = this.#joint.get(name);
+    if (known?.isFor([this, ...others])) return known;
+    const { clock, queues, size } = this.#options;
+    const groups = new JointGroups([this, ...others], { clock, queues, size, locks: MAX_LOCKS });
+    this.#joint.set(name, groups);
+    return groups;
   }
 
   /** Sends one group. Appends that are known to conflict are refused without asking the server. */
@@ -121,7 +146,8 @@ export class Appender {
     });
     if (places.length > 0) placed(toRecords(written, places));
     else if (written.some(({ append }) => append.writes.some(({ keys }) => keys.length > 0))) committed('log');
-    if (written.some(({ append }) => append.tasks.length > 0 && !append.isOffered)) committed('tasks');
+    if (written.some(({ append }) => append.tasks.length > 0 && !append.isOffered && !append.isQueued))
+      committed('tasks');
     if (written.some(({ append }) => append.timers.length > 0)) timed();
   }
 
@@ -130,6 +156,7 @@ export class Appender {
    * @returns undefined if there is none for this append, or it wrote nothing: the group statement then says why.
    */
   async #sendSingle(append: PreparedAppend): Promise<Sent | undefined> {
+    if (append.tasks.length > 0 && this.#options.queues) return undefined;
     const single = this.#single.build(append, this.#options.clock.now());
     if (!single) return undefined;
     try {
@@ -143,18 +170,12 @@ export class Appender {
     }
   }
 
-  async #sendGroup(group: PreparedAppend[], attempt = 1): Promise<Sent> {
-    try {
-      const { rows } = await this.#options.database.send<AppendGroupRow>(
-        APPEND,
-        createGroupParameters(group, this.#options.clock.now()),
-      );
-      const [row = { failures: null, heads: null, places: null }] = rows;
-      return { results: resultsOf(group, row), places: row.places ?? [] };
-    } catch (error) {
-      if (!isTransientConflict(error) || attempt === ATTEMPTS) throw error;
-      return this.#sendGroup(group, attempt + 1);
-    }
+  async #sendGroup(group: PreparedAppend[]): Promise<Sent> {
+    const [row = { failures: null, heads: null, places: null }] = await this.#statement.send(
+      [group],
+      this.#options.clock.now(),
+    );
+    return toSent(group, row);
   }
 
   /**
@@ -180,7 +201,11 @@ export class Appender {
   }
 }
 
-function resultsOf(group: PreparedAppend[], { failures, heads }: AppendGroupRow): AppendResult[] {
+function toSent(group: PreparedAppend[], row: GroupRow): Sent {
+  return { results: resultsOf(group, row), places: row.places ?? [] };
+}
+
+function resultsOf(group: PreparedAppend[], { failures, heads }: GroupRow): AppendResult[] {
   let next = 0;
   return group.map((append, at) => {
     const { writes } = append;

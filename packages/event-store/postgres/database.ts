@@ -4,6 +4,7 @@ import { StandardPool } from '@tradewind/chassis/postgres/pool.ts';
 import { schemaOf } from '@tradewind/chassis/postgres/schema.ts';
 import { advanceSequences, findLaggingSequences, type Sequence } from '@tradewind/chassis/postgres/sequences.ts';
 import { SharedPool } from '@tradewind/chassis/postgres/shared/pool.ts';
+import { toPrefaceExpression } from '@tradewind/chassis/postgres/shared/preface.ts';
 import type pg from 'pg';
 import type { Continuity } from '../continuity/port.ts';
 import { storeErrors } from '../port.ts';
@@ -18,6 +19,11 @@ export interface Statement {
 
 /** A small pool of connections to one database. */
 export interface Database {
+  /**
+   * For a schema on a shared pool: the SQL expression by which another store's transaction switches to this store. `id`
+   * changes whenever that expression does.
+   */
+  entry?: { id: string; schema: string; sql: string };
   /**
    * Runs a statement.
    * @throws whatever the driver throws.
@@ -54,6 +60,8 @@ const SETTINGS = {
   'tradewind.knows_log': 'on',
 };
 
+const UNPINNED = { 'tradewind.events_table': '' };
+
 /** The sequence that events and outgoing tasks share. */
 const POSITIONS: Sequence = {
   name: 'positions',
@@ -87,11 +95,15 @@ export function connect(url: string, connections: number, watch?: WatchConnectio
     if (!schema) return toDatabase(pool, run);
     const { settings, precondition } = pinRun(run, schema);
     const pinned = { ...options, settings: { ...SETTINGS, ...settings }, preconditions: [precondition] };
-    return toDatabase(new StandardPool(pinned), undefined);
+    const sql = toPrefaceExpression({ ...settings, search_path: schema }, [precondition]);
+    return { ...toDatabase(new StandardPool(pinned), undefined), entry: { id: `${schema}@${run}`, schema, sql } };
   };
   let last: { run: string; database: Database } | undefined;
   return {
     ...toDatabase(pool, undefined),
+    ...(schema && {
+      entry: { id: schema, schema, sql: toPrefaceExpression({ ...UNPINNED, search_path: schema }, []) },
+    }),
     bind: (run) => (last = last?.run === run ? last : { run, database: bind(run) }).database,
     identify: () =>
       pool

@@ -1,3 +1,4 @@
+import type { EncodedTask } from '@tradewind/tasks/postgres/claims.ts';
 import type { AppendEffects, LevelChange, StreamWrite } from '../port.ts';
 import { checkNames, rowsOf, storableJson, storableMessageJson } from '../storable.ts';
 
@@ -13,6 +14,10 @@ export interface PreparedAppend {
   /** The stored response, repeated for each of its idempotency keys. */
   responses: string[];
   tasks: string[];
+  /** The same tasks with their destinations. */
+  routes: EncodedTask[];
+  /** Set if the commit puts the tasks into their queues, so that they need no rows in the outbox. */
+  isQueued?: boolean;
   /** Set if consumers of this process get the tasks after the commit, so that the relay need not hurry. */
   isOffered?: boolean;
   timers: string[];
@@ -34,6 +39,7 @@ export function prepareAppend(writes: StreamWrite[], effects: AppendEffects): Pr
   checkNames(writes, effects);
   const { inbox, response, tasks = [], timers, levels = [] } = effects;
   const { set = [], clear = [] } = timers ?? {};
+  const routes = tasks.map((task) => ({ ...task, line: storableMessageJson(task, task.envelope.type) }));
   return {
     keys: keysOf(writes, effects),
     locks: writes.length + levels.length,
@@ -46,7 +52,8 @@ export function prepareAppend(writes: StreamWrite[], effects: AppendEffects): Pr
     })),
     ...(inbox && { inbox: JSON.stringify({ consumer: inbox.consumer, id: inbox.messageId }) }),
     responses: rowsOf(response).map((row) => storableJson(row, 'answer')),
-    tasks: tasks.map((task) => storableMessageJson(task, task.envelope.type)),
+    tasks: routes.map(({ line }) => line),
+    routes,
     timers: [...clear.map((id) => JSON.stringify({ id })), ...set.map((timer) => storableJson(timer, 'timer'))],
     levels: levels.map(prepareLevelChange),
   };
@@ -90,7 +97,7 @@ export function createGroupParameters(group: PreparedAppend[], now: number): unk
     list(withOwner(group, (append) => (append.inbox === undefined ? [] : [append.inbox]))),
     list(withOwner(group, (append) => append.responses)),
     list(withOwner(group, (append) => append.timers)),
-    list(withOwner(group, (append) => append.tasks)),
+    list(withOwner(group, (append) => (append.isQueued ? [] : append.tasks))),
     now,
     list(withOwner(group, (append) => append.levels.map(({ json }) => json))),
   ];

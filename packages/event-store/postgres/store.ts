@@ -8,6 +8,7 @@ import type { Tracer } from '@tradewind/chassis/tracer.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import type { PlacedRecord } from '@tradewind/log/message.ts';
 import type { Offer, Task } from '@tradewind/tasks/port.ts';
+import type { QueuesInCommit } from '@tradewind/tasks/postgres/claims.ts';
 import type { Continuity } from '../continuity/port.ts';
 import { outboxChannel, type Outbox, type OutboxLane } from '../outbox.ts';
 import type { EventStore, Timer, TimerCount } from '../port.ts';
@@ -45,6 +46,8 @@ export interface PostgresEventStoreOptions {
   watch?: WatchConnections | undefined;
   /** Migrates the database, for a service that adds its own tables. Default: only the store's tables. */
   migrate?: (url: string) => Promise<void>;
+  /** The work queues, if they are in the same database. A commit then puts its commands into them, and not into the outbox. */
+  queues?: QueuesInCommit | undefined;
   /** Lets commands reach the consumers of this process before the relay publishes them. The relay must use the same adapter. */
   offer?: ((messages: Task[], hurry: () => void) => Offer | undefined) | undefined;
   /** Called with the new records after each commit, if the store holds its topic. */
@@ -114,6 +117,7 @@ function createStore(
     clock,
     wakeup,
     tracer,
+    queues,
     offer,
     onPlaced,
     connections = 2,
@@ -134,6 +138,7 @@ function createStore(
     committed,
     placed: (records) => onPlaced?.(records),
     timed: () => wakeup?.wake(timersChannel(name)),
+    queues,
     offer: (tasks) => offer?.(tasks, () => committed('tasks')),
     mayBegin: () => leadership.mayBegin,
   });

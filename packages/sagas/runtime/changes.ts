@@ -2,6 +2,7 @@ import { messageFields } from '@tradewind/chassis/log-fields.ts';
 import { EventWriter } from '@tradewind/declaration/commands/own-events.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
 import { outcomeChannel } from '@tradewind/declaration/routes/prefer-wait.ts';
+import { joinTimers } from '@tradewind/declaration/runtime/shared-commits/draft.ts';
 import type { Aggregates, VersionedState } from '@tradewind/event-store/aggregates.ts';
 import type { AppendEffects, OutgoingTask, StreamWrite } from '@tradewind/event-store/port.ts';
 import type { Envelope, Lineage } from '@tradewind/messages/envelope.ts';
@@ -154,14 +155,6 @@ export class SagaChanges {
       'a compensation failed: look into it, then resume the saga',
     );
   }
-}
-
-/** A later change replaces the saga's own timer, and keeps the nudges. */
-function joinTimers(first: Change['timers'], next: Change['timers']): Change['timers'] {
-  if (!first || !next) return next ?? first;
-  const changed = new Set([...(next.clear ?? []), ...(next.set ?? []).map(({ id }) => id)]);
-  const kept = first.set?.filter(({ id }) => !changed.has(id)) ?? [];
-  return kept.length > 0 ? { ...next, set: [...kept, ...(next.set ?? [])] } : next;
 }
 
 /** Merges two changes into one. `next` was decided on the state that `first` leaves. */

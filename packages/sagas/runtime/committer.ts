@@ -1,10 +1,12 @@
 import { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
+import { Draft, type Step } from '@tradewind/declaration/runtime/shared-commits/draft.ts';
+import { commitAlone } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
 import type { Aggregates, VersionedState } from '@tradewind/event-store/aggregates.ts';
 import type { AppendEffects, StoredResponse } from '@tradewind/event-store/port.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import { needsInbox } from '../domain/duplicates.ts';
-import type { SagaState } from '../domain/state.ts';
+import { pendingSteps, type SagaState } from '../domain/state.ts';
 import type { SagaInput } from '../domain/transition.ts';
 import type { JournalEntry } from '../journal.ts';
 import { guessState } from './cache-guess.ts';
@@ -39,7 +41,7 @@ export type Decide = (
 ) => Promise<{ change: Change; inbox?: AppendEffects['inbox'] }>;
 
 interface Parts {
-  context: Pick<PartContext, 'runtime' | 'store'>;
+  context: Pick<PartContext, 'runtime' | 'store' | 'sharedCommits'>;
   states: Aggregates<SagaState, JournalEntry>;
   commands: SagaCommands;
   changes: SagaChanges;
@@ -72,14 +74,44 @@ export class Committer {
       const before = await (guess ?? states.loadOne(stream, true));
       handling.check?.(before.state);
       const { change, inbox } = await decide(before, fresh);
-      const { write, ofSubject, tasks, timers, after } = change;
+      const { write, timers, after } = change;
       const response = handling.respond?.({ stream, version: after.version });
       // Only an append would show that a guess was wrong, so an input that writes nothing is decided on the stored state.
       if (write.events.length === 0 && !(inbox ?? response ?? timers)) return guess && attempt(true);
-      await context.store.append([write, ...ofSubject], { inbox, response, timers, tasks });
-      change.committed();
+      await this.#write(id, change, { inbox, response });
     };
     await retryOnConflict(context.runtime, attempt);
+  }
+
+  /**
+   * Decides an answer as a further step of a shared commit.
+   * @returns undefined if it changes nothing in the state that is known here, or needs an inbox row
+   */
+  async prepare(id: string, draft: Draft, handling: Handling): Promise<Step | undefined> {
+    const { states, streamOf } = this.#parts;
+    const turn = await draft.take<VersionedState<SagaState>>(this.queue, id, { waits: true });
+    if (!turn) return undefined;
+    const before =
+      turn.latest ?? (await (guessState(states, streamOf(id), handling) ?? states.loadOne(streamOf(id), true)));
+    const { change, inbox } = await this.deciderOf(id, handling)(before, false);
+    if (inbox || change.write.events.length === 0) return undefined;
+    turn.latest = change.after;
+    return this.#toStep(change, {});
+  }
+
+  #write(id: string, change: Change, effects: AppendEffects): Promise<void> {
+    const [{ sharedCommits }, step] = [this.#parts.context, this.#toStep(change, effects)];
+    // A command that is sent again may have a receipt, which would make a shared commit fail.
+    const isFirst = change.tasks.length > 0 && pendingSteps(change.after.state).every(({ attempt }) => attempt === 1);
+    if (!sharedCommits || !isFirst) return commitAlone(step);
+    const draft = new Draft();
+    draft.hold(this.queue, id, { latest: change.after });
+    return sharedCommits.commit(step, draft);
+  }
+
+  #toStep({ write, ofSubject, tasks, timers, committed }: Change, effects: AppendEffects): Step {
+    const { store } = this.#parts.context;
+    return { store, writes: [write, ...ofSubject], effects: { ...effects, timers, tasks }, committed };
   }
 
   deciderOf(id: string, handling: Handling): Decide {

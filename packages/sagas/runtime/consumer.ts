@@ -24,13 +24,17 @@ export function createConsumer(context: PartContext, sagas: Sagas) {
   const isInUse = async () =>
     (await store.listStreams(`${definition.name}-`, '', 1)).length > 0 || (await log.lag(group)).length > 0;
   const isDormant = definition.dormant && context.use(definition.dormant);
+  const startAll = async () => {
+    const running = await start();
+    return running.concat(context.sharedCommits?.addSender(group, sagas.toSender(mustWait)) ?? []);
+  };
   return {
     routes,
     problems,
     aroundAppend: (append: EventStore['append']) => sagas.startingWith(append, mustWait),
     async start(): Promise<Stoppable[]> {
       if (events.length === 0) return [];
-      return isDormant ? [startWhenInUse({ isInUse, start, ...runtime })] : start();
+      return isDormant ? [startWhenInUse({ isInUse, start: startAll, ...runtime })] : startAll();
     },
   };
 }

@@ -1,5 +1,7 @@
+import type { TakenAttribute } from '@tradewind/declaration/commands/engine-events.ts';
 import { readStreamId } from '@tradewind/declaration/commands/stream-id.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
+import type { Sender } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
 import { Aggregates, type VersionedState } from '@tradewind/event-store/aggregates.ts';
 import type { EventStore, Timer } from '@tradewind/event-store/port.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
@@ -21,11 +23,12 @@ import { Committer, type InputOptions } from './committer.ts';
 import { EarlyStart } from './early-start.ts';
 import { Family, type Kin } from './family.ts';
 import { SagaInputs } from './inputs.ts';
+import { createSender } from './own-answers.ts';
 import { SagaTimers, type TimerSettings } from './saga-timers.ts';
 import { toFailedSaga, type FailedSaga, type TimerData } from './timer.ts';
 
 interface SagasOptions extends TimerSettings, Pick<ChangeParts, 'subject' | 'count'> {
-  context: Pick<PartContext, 'contract' | 'runtime' | 'store' | 'personal' | 'wakeup'>;
+  context: Pick<PartContext, 'contract' | 'runtime' | 'store' | 'personal' | 'wakeup' | 'sharedCommits'>;
   /**
    * Returns the plan for a new saga.
    * @throws CodedError `saga-not-deployed`
@@ -166,8 +169,13 @@ export class Sagas implements Kin {
     return this.#earlyStart.around(append, mustWait);
   }
 
+  /** Returns what lets these sagas take their answers in a shared commit, unless an answer must wait. */
+  toSender(mustWait: (event: Envelope) => boolean): Sender {
+    return createSender({ definition: this.definition, inputs: this.#inputs, committer: this.#committer, mustWait });
+  }
+
   /** Handles an event from the log. It takes effect once, however often it is delivered. */
-  async handleEvent(envelope: Envelope): Promise<void> {
+  async handleEvent(envelope: Envelope & TakenAttribute): Promise<void> {
     // This is undefined if another process committed the event. It may have started the saga, so the store is read.
     const startedEarly = this.#inputs.isOwnStart(envelope) && this.#earlyStart.take(envelope);
     if (startedEarly) return;
@@ -181,6 +189,7 @@ export class Sagas implements Kin {
       } else {
         if ('step' in addressed.input) this.#earlyStart.noteAnswer(envelope);
         const { id, input, rivals } = addressed;
+        if (envelope.taken && 'isAnswer' in input) continue;
         const toInput = rivals ? (saga: SagaState) => this.#chooseStep(id, saga, rivals, envelope) : () => input;
         await this.#batching.handle(id, { cause, inbox, toInput, answerTo: envelope.causationid });
       }

@@ -43,6 +43,8 @@ export interface Plan {
   seed: number;
   /** The number of replicas of each service, in start order. */
   replicas: Record<string, number>;
+  /** Set if the services run as under `tradewind serve`: the replicas with one index are one process on one database. */
+  oneDatabase?: true;
   /** How long a saga waits for an answer before it sends the command again. */
   stepTimeoutMs: number;
   /** The users' steps, sorted by time. */
@@ -66,15 +68,18 @@ export interface Plan {
  */
 const REPLICATED_PROBABILITY = 0.3;
 const SAGAS_REPLICATED_PROBABILITY = 0.5;
+/** Each seed that is a multiple of this plays two processes on one database. The others play a process for each service. */
+const ONE_DATABASE_EVERY = 3;
 /** The step timeouts to draw from: the default, or so short that answers come late and outages outlast all attempts. */
 const STEP_TIMEOUTS_MS = [10_000, 10_000, 1_500, 300];
 
 export function createPlan(seed: number, { targets, driver }: { targets: FaultTargets; driver: Planner }): Plan {
   const random = seededRandom(`${seed}:plan`);
+  const oneDatabase = seed % ONE_DATABASE_EVERY === 0;
   const replicas = Object.fromEntries(
     targets.services.map(({ name, hasSagas }) => [
       name,
-      random.next() < (hasSagas ? SAGAS_REPLICATED_PROBABILITY : REPLICATED_PROBABILITY) ? 2 : 1,
+      random.next() < (hasSagas ? SAGAS_REPLICATED_PROBABILITY : REPLICATED_PROBABILITY) || oneDatabase ? 2 : 1,
     ]),
   );
   const { steps, poisonRecords } = driver.plan(seed);
@@ -90,6 +95,7 @@ export function createPlan(seed: number, { targets, driver }: { targets: FaultTa
   return {
     seed,
     replicas,
+    ...(oneDatabase && { oneDatabase }),
     stepTimeoutMs: oneOf(seededRandom(`${seed}:settings`), STEP_TIMEOUTS_MS),
     steps,
     faults: faults.sort((a, b) => a.at - b.at),

@@ -1,5 +1,7 @@
 import { memoryTasks, type MemoryTasks } from '@tradewind/tasks/memory/tasks.ts';
+import { encodeTask } from '@tradewind/tasks/message.ts';
 import { tasksErrors, type Delivery, type Task, type Tasks } from '@tradewind/tasks/port.ts';
+import { queueChannel, routeToQueues, type DeclaredTopology } from '@tradewind/tasks/topology.ts';
 import { deliver, createPortCaller } from '../runtime/port-call.ts';
 import { portOperations } from '../runtime/port-operation.ts';
 import type { SimulatedProcess } from '../runtime/process.ts';
@@ -54,9 +56,33 @@ export function faultyTasks(
           ),
         () => queue,
       ),
+    waitingIn: connection.waitingIn,
     close: () => connection.close(),
   };
   return { tasks, connection };
+}
+
+/** Creates the function by which a commit on one database queues its commands, and claims those of its own process. */
+export function enqueueInCommit({ durable, wakeups, oneDatabase }: Simulation, process: SimulatedProcess) {
+  return (messages: Task[]): boolean => {
+    if (!oneDatabase || !messages.every((message) => queuesOf(durable.tasks, message))) return false;
+    for (const message of messages)
+      for (const queue of queuesOf(durable.tasks, message) ?? []) {
+        durable.tasks.enqueue(queue, encodeTask(message));
+        wakeups.wake(queueChannel(queue));
+      }
+    if (messages.length > 0 && !process.dead)
+      for (const { running } of oneDatabase.togetherWith(process.machine)) running?.tasks.claim();
+    return true;
+  };
+}
+
+function queuesOf(topology: DeclaredTopology, { exchange, routingKey }: Task): string[] | undefined {
+  try {
+    return routeToQueues(topology, exchange, routingKey);
+  } catch {
+    return undefined;
+  }
 }
 
 async function publishWithFaults(

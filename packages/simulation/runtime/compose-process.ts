@@ -17,7 +17,7 @@ import { faultyLog } from '../ports/log.ts';
 import { ownAdapters } from '../ports/own-ports.ts';
 import { faultyParkingLot } from '../ports/parking-lot.ts';
 import { faultyStore } from '../ports/store.ts';
-import { faultyTasks } from '../ports/tasks.ts';
+import { enqueueInCommit, faultyTasks } from '../ports/tasks.ts';
 import { plainTextTokens } from '../ports/tokens.ts';
 import { faultyContinuity } from '../restores/restorable-store.ts';
 import type { SimulatedProcess } from './process.ts';
@@ -50,6 +50,7 @@ export function composeProcess(simulation: Simulation, process: SimulatedProcess
   const ports: ServicePorts = {
     ...storagePorts(simulation, process, declared, runtime),
     tasks: access.tasks && tasks,
+    sharedCommits: simulation.oneDatabase?.sharedCommitsOf(process),
     http: access.calls.length > 0 ? http : undefined,
   };
   const service = createService(
@@ -87,7 +88,9 @@ function databasePorts(
   const clock = process.trueClock;
   const wakeup = simulation.wakeups.forProcess(process);
   const kept = simulation.durable.of(name);
-  const store = needs.store && memoryEventStore({ topic: topicOf(name), name, clock, wakeup, durable: kept.store });
+  const enqueue = enqueueInCommit(simulation, process);
+  const store =
+    needs.store && memoryEventStore({ topic: topicOf(name), name, clock, wakeup, enqueue, durable: kept.store });
   const lot = hasParkingLot(declared) && memoryParkingLot({ clock, durable: kept.lot });
   return {
     wakeup,

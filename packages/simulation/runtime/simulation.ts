@@ -18,6 +18,7 @@ import { RestoreRecord } from '../restores/restore-record.ts';
 import { createClock } from '../time/process-clock.ts';
 import { Scheduler } from '../time/scheduler.ts';
 import type { DriverOptions, DriverRun } from './driver-run.ts';
+import { OneDatabase } from './one-database.ts';
 import { SIMULATION_EPOCH_MS, type SimulatedProcess } from './process.ts';
 import { Replica } from './replica.ts';
 import { SimulatedSchedules } from './schedules.ts';
@@ -60,6 +61,7 @@ export class Simulation {
   readonly limits = new LimitWatch(this);
   readonly logger: Logger;
   readonly replicas: Replica[];
+  readonly oneDatabase: OneDatabase | undefined;
   /** The methods of user-defined ports that are not `async`, and were seen to return a promise. */
   readonly promising = new Set<string>();
   /** The versions that have read with each consumer group, during a release. */
@@ -87,6 +89,7 @@ export class Simulation {
     this.replicas = Object.entries(plan.replicas)
       .flatMap(([service, length]) => Array.from({ length }, (_, index) => ({ service, index })))
       .map((id, index) => new Replica(id, index, plan.release && 'old'));
+    this.oneDatabase = plan.oneDatabase && !plan.release ? new OneDatabase(this.replicas) : undefined;
   }
 
   reportUncaught({ name, machine, version }: SimulatedProcess, error: unknown): void {

@@ -55,7 +55,7 @@ export class Supervisor {
     const { running } = replica;
     if (!running) return;
     if (!silent) running.tasks.crash();
-    this.#end(replica, running, downMs);
+    this.#end(replica, running, { silent, downMs });
   }
 
   /** Stops a replica's process gracefully, then starts a new one. */
@@ -79,7 +79,7 @@ export class Supervisor {
             if (replica.running !== running) return;
             running.tasks.crash();
             process.hasStopped = true;
-            this.#end(replica, running, downMs);
+            this.#end(replica, running, { silent: false, downMs });
           }),
     );
   }
@@ -98,10 +98,11 @@ export class Supervisor {
     for (const replica of this.#stopped.splice(0)) this.start(replica);
   }
 
-  #end(replica: Replica, { process }: RunningService, downMs: number): void {
+  #end(replica: Replica, { process }: RunningService, how: { silent: boolean; downMs: number }): void {
     process.end();
     replica.running = undefined;
     this.#simulation.trace.note(process, 'has ended');
-    this.#simulation.scheduler.after(downMs * 1_000, () => this.start(replica));
+    this.#simulation.scheduler.after(how.downMs * 1_000, () => this.start(replica));
+    for (const other of this.#simulation.oneDatabase?.togetherWith(replica) ?? []) this.crash(other, how);
   }
 }

@@ -90,9 +90,10 @@ function aim(fault: Fault, operation: string, calls: number, at: number): Fault 
   return 'calls' in fault ? { ...fault, at, operation, calls } : fault;
 }
 
-/** Leaves out second replicas that no fault needs. */
+/** Leaves out the one database and second replicas, unless the breach needs them. */
 async function fewerReplicas(plan: Plan, trial: Trial<Plan>): Promise<Plan> {
-  let least = plan;
+  const { oneDatabase, ...apart } = plan;
+  let least = oneDatabase && !(await trial(apart)) ? plan : apart;
   for (const service of Object.keys(plan.replicas)) {
     const needed = plan.faults.some(
       (fault) => 'replica' in fault && fault.replica.service === service && fault.replica.index > 0,

@@ -40,6 +40,9 @@ export interface MemoryTasks extends Tasks {
    * Makes the broker declare this client dead while it keeps running, so its messages are redelivered to any consumer.
    */
   expireSession(): void;
+  /** Takes the ready messages of this client's queues at once, as the commit that has sent them does on one database. */
+  claim(): void;
+  waitingIn(queue: string): number;
   /** Whether any handler is running. */
   busy(): boolean;
 }
@@ -70,6 +73,8 @@ export function memoryTasks(options: MemoryTasksOptions): MemoryTasks {
     close: () => client.close(),
     crash: () => client.crash(),
     expireSession: () => client.expireSession(),
+    claim: () => client.claim(),
+    waitingIn: (queue) => client.waitingIn(queue),
     busy: () => client.busy(),
   };
 }
@@ -186,6 +191,15 @@ class MemoryTasksClient {
   expireSession(): void {
     this.#durable.endSession(this.#session.id);
     this.#wake(this.#durable.queues.keys());
+  }
+
+  claim(): void {
+    if (!this.#over) this.#deliver();
+  }
+
+  waitingIn(queue: string): number {
+    const isConsumed = [...this.#consumers].some((consumer) => consumer.queue === queue);
+    return isConsumed && this.#durable.queues.get(queue)?.depth(this.#options.clock.now()).ready === 0 ? 0 : Infinity;
   }
 
   busy(): boolean {

@@ -1,3 +1,5 @@
+import type { Clock } from '@tradewind/chassis/clock.ts';
+import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import type { DeliveryWorker, InFlightDelivery } from '../delivery-worker.ts';
 import { LowWatermark } from './low-watermark.ts';
 import type { StoredQueue } from './topology-cache.ts';
@@ -5,20 +7,33 @@ import type { StoredQueue } from './topology-cache.ts';
 /** A delivery that a session has claimed. While one that was offered has no row, its `id` and `session` are 0. */
 export interface ClaimedDelivery extends InFlightDelivery {
   queue: StoredQueue;
+  /** Set if the commit that sent the message has claimed it. */
+  inCommit?: true;
 }
+
+/**
+ * Claims that wait for a slot go back to their queue, where other processes can take them: after the first time if no delivery
+ * has started meanwhile, and after the second in any case. That is well before a silent session is ended.
+ */
+const PATIENCE_MS = { stalled: 250, moving: 2_000 };
 
 /** A queue with the consumers that this process has on it. */
 export class ConsumedQueue {
   readonly queue: string;
   readonly watermark = new LowWatermark();
   readonly #workers = new Set<DeliveryWorker<ClaimedDelivery>>();
-  /** Deliveries that were offered in this process and wait for a slot, oldest first. */
-  readonly #offers = new Set<ClaimedDelivery>();
+  /** Deliveries that this process has claimed or offered, and that wait for a slot: oldest first, each with its time. */
+  readonly #offers = new Map<ClaimedDelivery, number>();
   #holds = 0;
+  readonly #clock: Pick<Clock, 'elapsed'>;
+  #startedAt = -Infinity;
+  /** Whether messages are known to wait in the table. */
+  hasBacklog = false;
   /** Whether the queue may have messages. It is false after a fetch that did not fill its slots, until a wakeup. */
   mayHaveMessages = true;
 
-  constructor(queue: string) {
+  constructor(queue: string, clock: Pick<Clock, 'elapsed'> = systemClock) {
+    this.#clock = clock;
     this.queue = queue;
   }
 
@@ -42,13 +57,30 @@ export class ConsumedQueue {
     return slots;
   }
 
-  inFlight(): ClaimedDelivery[] {
-    return [...this.#workers].flatMap((worker) => [...worker.inFlight]);
+  /** See `Tasks.waitingIn`. */
+  get waiting(): number {
+    return this.hasBacklog ? Infinity : this.#offers.size;
   }
 
-  /** Starts a delivery that has no row, as soon as no older message is before it. */
+  inFlight(): ClaimedDelivery[] {
+    return [...[...this.#workers].flatMap((worker) => [...worker.inFlight]), ...this.#offers.keys()];
+  }
+
+  /** Whether the claims that wait for a slot should go back to the queue. */
+  get isOverdue(): boolean {
+    const now = this.#clock.elapsed();
+    const [since = now] = this.#offers.values();
+    return now - since >= PATIENCE_MS[now - this.#startedAt >= PATIENCE_MS.stalled ? 'stalled' : 'moving'];
+  }
+
+  /** Takes back the claims that wait for a slot. */
+  withdrawClaims(): ClaimedDelivery[] {
+    return [...this.#offers.keys()].filter((claimed) => claimed.inCommit && this.withdraw(claimed));
+  }
+
+  /** Starts a delivery that was not fetched, as soon as no older message is before it. */
   offer(claimed: ClaimedDelivery): void {
-    this.#offers.add(claimed);
+    this.#offers.set(claimed, this.#clock.elapsed());
     this.startOffers();
   }
 
@@ -71,8 +103,10 @@ export class ConsumedQueue {
   }
 
   startOffers(): void {
-    for (const claimed of this.#offers) {
+    for (const [claimed, since] of this.#offers) {
       if (this.mayHaveMessages || this.#holds > 0 || this.freeSlots === 0) return;
+      // A process that was frozen may have lost its claims to another.
+      if (claimed.inCommit && this.#clock.elapsed() - since >= PATIENCE_MS.moving) return;
       this.#offers.delete(claimed);
       this.dispatch(claimed);
     }
@@ -85,6 +119,7 @@ export class ConsumedQueue {
   dispatch(claimed: ClaimedDelivery): boolean {
     let freest: DeliveryWorker<ClaimedDelivery> | undefined;
     for (const worker of this.#workers) if (worker.freeSlots > (freest?.freeSlots ?? 0)) freest = worker;
+    if (freest) this.#startedAt = this.#clock.elapsed();
     freest?.start(claimed);
     return freest !== undefined;
   }

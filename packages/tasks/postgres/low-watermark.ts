@@ -34,6 +34,13 @@ export class LowWatermark {
     return 0;
   }
 
+  /** Makes the next scans begin before a message that is ready again. */
+  lowerTo(id: number): void {
+    this.#floor = Math.min(this.#floor, id - 1);
+    this.#lately = Math.min(this.#lately, id - 1);
+    this.#passed = Math.min(this.#passed, id - 1);
+  }
+
   /**
    * Records the end of a scan.
    * @param last the highest id that it fetched; everything below has been fetched too.

@@ -23,6 +23,11 @@ export class PendingSettlements {
     return this.#waiters.length > 0;
   }
 
+  /** Whether all are of claims that are done. Nobody waits for those, and the next poll writes them at no cost. */
+  get canWaitForPoll(): boolean {
+    return this.#pending.every(({ claimed, settlement }) => claimed.inCommit && settlement.type === 'done');
+  }
+
   add(settled: PendingSettlement): void {
     this.#pending.push(settled);
     this.#given += 1;

@@ -7,6 +7,7 @@ import type { Random } from '@tradewind/chassis/random.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import type { Tasks, TasksFeatures } from '../port.ts';
 import { queueChannel } from '../topology.ts';
+import { Claims, type QueuesInCommit } from './claims.ts';
 import { PostgresConsumers } from './consumers.ts';
 import { openTasksDatabase } from './database.ts';
 import { selectDeadLetters, selectQueueDepths, redriveDeadLetters } from './dead-letters.ts';
@@ -39,6 +40,12 @@ export interface PostgresTasksOptions {
   watch?: WatchConnections | undefined;
 }
 
+export interface PostgresTasks extends Tasks {
+  /** Lets an event store in the same database queue and claim commands in its commits. */
+  inCommit: QueuesInCommit;
+  pendingWork: PendingWork;
+}
+
 const DEFAULTS = { sessionMs: 5_000, pollMs: 250, lingerMs: 2, settleMs: 25, notify: true };
 /** The channel on which processes tell each other the names of queues that have messages. */
 export const TASKS_CHANNEL = 'tradewind_tasks';
@@ -58,7 +65,7 @@ export const postgresTasksFeatures: TasksFeatures = {
  * Opens durable work queues on PostgreSQL, which need no broker.
  * @throws CodedError `tasks-unavailable` when the server does not answer.
  */
-export async function openPostgresTasks(options: PostgresTasksOptions): Promise<Tasks & { pendingWork: PendingWork }> {
+export async function openPostgresTasks(options: PostgresTasksOptions): Promise<PostgresTasks> {
   const { url, clock, random, wakeup, logger, sessionMs, pollMs, lingerMs, settleMs, notify } = {
     ...DEFAULTS,
     ...options,
@@ -89,6 +96,7 @@ export async function openPostgresTasks(options: PostgresTasksOptions): Promise<
     pollMs,
     lingerMs,
     settleMs,
+    onReleased: wakeConsumers,
     ...(logger && { logger }),
   });
   const publisher = new PostgresTaskPublisher({ database, topologies, fetchLoop, onPublished: wakeConsumers });
@@ -116,6 +124,8 @@ export async function openPostgresTasks(options: PostgresTasksOptions): Promise<
     declare: (topology) => consumers.declare(topology),
     publish: (messages) => direct.publish(messages, (servedIn) => publisher.publish(messages, servedIn)),
     offer: (messages, hurry) => direct.offer(messages, hurry),
+    inCommit: new Claims({ url, wakeup, topologies, fetchLoop, onPublished: wakeConsumers }),
+    waitingIn: (queue) => fetchLoop.consumed(queue)?.waiting ?? Infinity,
     consume: (queue, { prefetch }, handle) => consumers.consume(queue, prefetch, handle),
     depths: () => selectQueueDepths(database),
     deadLetters: (queue, limit) => selectDeadLetters(database, topologies, queue, limit),

@@ -31,6 +31,10 @@ export const oneDatabaseConfig = {
     .max(24, 'must have 24 characters or fewer')
     .default('tradewind')
     .describe("Schema of the platform's own tables, and the beginning of the name of each service's schema"),
+  SHARED_COMMITS: z
+    .enum(['on', 'off'], 'must be on or off')
+    .default('on')
+    .describe('Whether the steps of a saga [share commits](/docs/operate/serve.md#a-saga-runs-where-it-is-decided)'),
   PERSONAL_KEYS_IN_DATABASE: z
     .enum(['true', 'false'], 'must be true or false')
     .default('false')

@@ -15,11 +15,13 @@ export class PreconditionFailed extends Error {
 
 const INVALID_TEXT = '22P02';
 
-/**
- * Builds the statement that applies settings to its transaction, and fails unless the preconditions hold. Plain SQL cannot
- * raise an error, so the statement casts the reason to a number.
- */
+/** Builds the statement that applies settings to its transaction, and fails unless the preconditions hold. */
 export function toPrefaceText(settings: SessionSettings, preconditions: Precondition[]): string {
+  return `select where ${toPrefaceExpression(settings, preconditions)} is null`;
+}
+
+/** Builds the expression in a preface. Plain SQL cannot raise an error, so it casts the reason to a number. */
+export function toPrefaceExpression(settings: SessionSettings, preconditions: Precondition[]): string {
   const checks = preconditions.map(
     ({ holds, reason }) => `(case when ${holds} then '0' else ${pg.escapeLiteral(reason)} end)::int`,
   );
@@ -28,7 +30,7 @@ export function toPrefaceText(settings: SessionSettings, preconditions: Precondi
   const changes = [...stops, ...Object.entries(settings)].map(
     ([name, value]) => `set_config(${pg.escapeLiteral(name)}, ${pg.escapeLiteral(value)}, true)`,
   );
-  return `select where concat(${[...checks, ...changes].join(', ')}) is null`;
+  return `concat(${[...checks, ...changes].join(', ')})`;
 }
 
 /** Returns `PreconditionFailed` for the error of a preface's check, and any other error as it is. */

@@ -9,6 +9,7 @@ import { Refusal } from '@tradewind/messages/decider.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
 import { scopedText } from '@tradewind/messages/tenant.ts';
 import type { PartContext } from '../../part.ts';
+import type { Draft } from '../shared-commits/draft.ts';
 import { freeze, isolate } from '../state/isolation.ts';
 import { decodeState, encodeState } from '../state/snapshot.ts';
 import { describeUnstorable } from '../state/warnings.ts';
@@ -32,6 +33,7 @@ export interface AggregateRules {
 /** A decision of an aggregate, with the state that it was made on. */
 export interface AggregateExecution extends Execution {
   before?: VersionedState<unknown>;
+  after?: VersionedState<unknown>;
   events: Named[];
 }
 
@@ -67,16 +69,40 @@ export class AggregateExecutor implements Executor {
     return this.#states.loadOne(this.#streamOf(scoped), true);
   }
 
-  inTurn<T>({ data }: Named, { tenant }: Lineage, work: () => Promise<T>): Promise<T> {
-    return this.#queue.run([scopedText(tenant, String((data as Record<string, unknown>)[this.#rules.id]))], work);
+  inTurn<T>(command: Named, lineage: Lineage, work: () => Promise<T>): Promise<T> {
+    return this.#queue.run([this.#turnOf(command, lineage)], work);
   }
 
-  async execute({ type, data }: Named, { lineage, fresh }: ExecutionContext): Promise<AggregateExecution> {
+  execute(command: Named, { lineage, fresh }: ExecutionContext): Promise<AggregateExecution> {
+    return this.#decide(command, lineage, (stream) => this.#states.loadOne(stream, fresh));
+  }
+
+  async executeIn(draft: Draft, command: Named, lineage: Lineage): Promise<Execution | undefined> {
+    const turn = await draft.take<VersionedState<unknown>>(this.#queue, this.#turnOf(command, lineage));
+    if (!turn) return undefined;
+    const execution = await this.#decide(
+      command,
+      lineage,
+      async (stream) => turn.latest ?? this.#states.loadOne(stream),
+    );
+    turn.latest = execution.after ?? turn.latest;
+    return execution;
+  }
+
+  #turnOf({ data }: Named, { tenant }: Lineage): string {
+    return scopedText(tenant, String((data as Record<string, unknown>)[this.#rules.id]));
+  }
+
+  async #decide(
+    { type, data }: Named,
+    lineage: Lineage,
+    load: (stream: string) => Promise<VersionedState<unknown>>,
+  ): Promise<AggregateExecution> {
     const { contract, runtime } = this.#context;
     let before: VersionedState<unknown> | undefined;
     try {
       const id = readStreamId(data, this.#rules.id, lineage.tenant);
-      const loaded = (before = await this.#states.loadOne(this.#streamOf(id), fresh));
+      const loaded = (before = await load(this.#streamOf(id)));
       const events = checkEvents(
         contract,
         this.#rules.decide[type]?.(data, isolate(loaded.state), { now: runtime.clock.now() }),
@@ -85,7 +111,7 @@ export class AggregateExecutor implements Executor {
       const after = checkFoldable(() => this.#states.evolve(loaded, copies));
       const encoded = new EventWriter(this.#context, id, lineage).events(events);
       const write = { stream: loaded.stream, expected: loaded.version, events: encoded };
-      return { before, events, write, committed: () => this.#states.cacheCommitted(loaded, after) };
+      return { before, after, events, write, committed: () => this.#states.cacheCommitted(loaded, after) };
     } catch (refusal) {
       if (!(refusal instanceof Refusal)) throw refusal;
       const write = before && { stream: before.stream, expected: before.version, events: [] };

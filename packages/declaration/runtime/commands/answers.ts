@@ -1,11 +1,15 @@
 import type { StreamWrite } from '@tradewind/event-store/port.ts';
 import { CommandAnswered, toDetail } from '../../commands/engine-events.ts';
 import { EventWriter } from '../../commands/own-events.ts';
+import type { Step } from '../shared-commits/draft.ts';
+import { commitAlone } from '../shared-commits/shared-commits.ts';
 import type { Execution, Executor } from './executor.ts';
 import type { Guarded, GuardParts } from './guarded.ts';
 import { withoutEndedCalls } from './outside-calls.ts';
 import { recordAnswer, type Answer, type RecordedAnswer } from './receipt.ts';
 import type { StoredReceipt } from './receipt-store.ts';
+
+type Answered = Pick<Guarded, 'executor' | 'lineage' | 'receiptId' | 'compensation'>;
 
 /** Commits the answer to a command together with its receipt. */
 export class Answers {
@@ -18,27 +22,38 @@ export class Answers {
   /** Commits an answer that follows from the receipt, such as that to a repeated command. */
   async commitDecided(guarded: Guarded, stored: StoredReceipt, decided: RecordedAnswer): Promise<void> {
     const answer = await this.#parts.receipts.toAnswer(guarded.lineage.causationid, decided);
-    await this.#commit(guarded, stored, decided, [this.#answerWrite(guarded, answer)]);
+    await this.#commit(this.#toStep(guarded, stored, decided, [this.#answerWrite(guarded, answer)]));
   }
 
-  /** Commits the events of an execution. One without events is answered by an event of the engine. */
-  async commitExecuted(guarded: Guarded, stored: StoredReceipt, execution: Execution): Promise<void> {
+  commitExecuted(guarded: Guarded, stored: StoredReceipt, execution: Execution): Promise<void> {
+    return this.#commit(this.toStep(guarded, stored, execution));
+  }
+
+  /** Returns the step that stores the events of an execution. One without events is answered by an event of the engine. */
+  toStep(answered: Answered, stored: StoredReceipt, execution: Execution): Step {
     const { write, committed } = execution;
-    if (write?.events.length) await this.#commit(guarded, stored, this.#parts.receipts.toRecorded(write), [write]);
-    else {
-      const answer = toEventlessAnswer(execution, guarded.executor);
-      await this.#commit(guarded, stored, answer, [...(write ? [write] : []), this.#answerWrite(guarded, answer)]);
-    }
-    committed?.();
+    if (write?.events.length)
+      return { ...this.#toStep(answered, stored, this.#parts.receipts.toRecorded(write), [write]), committed };
+    const answer = toEventlessAnswer(execution, answered.executor);
+    const writes = [...(write ? [write] : []), this.#answerWrite(answered, answer)];
+    return { ...this.#toStep(answered, stored, answer, writes), committed };
   }
 
-  async #commit(guarded: Guarded, stored: StoredReceipt, answer: RecordedAnswer, writes: StreamWrite[]): Promise<void> {
-    const { receiptId, compensation } = guarded;
+  #toStep(
+    { receiptId, compensation }: Answered,
+    stored: StoredReceipt,
+    answer: RecordedAnswer,
+    writes: StreamWrite[],
+  ): Step {
     const receipt = withoutEndedCalls(this.#parts.calls, receiptId, recordAnswer(stored.receipt, answer, compensation));
-    await this.#parts.receipts.save(receiptId, stored, receipt, writes);
+    return this.#parts.receipts.toAppend(receiptId, stored, receipt, writes);
   }
 
-  #answerWrite({ lineage }: Guarded, answer: Answer): StreamWrite {
+  #commit(step: Step): Promise<void> {
+    return this.#parts.context.sharedCommits?.commit(step) ?? commitAlone(step);
+  }
+
+  #answerWrite({ lineage }: Answered, answer: Answer): StreamWrite {
     const event = new EventWriter(this.#parts.context, lineage.correlationid, lineage).message(CommandAnswered, answer);
     return { stream: `answers:${lineage.correlationid}`, expected: 'any', events: [event] };
   }

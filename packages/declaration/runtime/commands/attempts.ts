@@ -1,6 +1,7 @@
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import { checkWaitIsOver } from '../workers/retries.ts';
 import { Answers } from './answers.ts';
+import type { EarlyBegins } from './early-begins.ts';
 import type { Guarded, GuardParts } from './guarded.ts';
 import { OutsideCalls } from './outside-calls.ts';
 import { decideCommand, decideCompensation, type ReceiptDecision } from './receipt.ts';
@@ -14,8 +15,10 @@ export class Attempts {
   readonly #parts: GuardParts;
   readonly #outside: OutsideCalls;
   readonly #answers: Answers;
+  readonly #early: EarlyBegins | undefined;
 
-  constructor(parts: GuardParts) {
+  constructor(parts: GuardParts, early: EarlyBegins | undefined) {
+    this.#early = early;
     this.#parts = parts;
     this.#outside = new OutsideCalls(parts);
     this.#answers = new Answers(parts);
@@ -28,13 +31,18 @@ export class Attempts {
    */
   async handle(guarded: Guarded, mayBeNew = !guarded.compensation && !guarded.limit): Promise<Hindrance | undefined> {
     const { context, receipts } = this.#parts;
+    const early = guarded.executor.actsOutside && !guarded.compensation ? this.#early : undefined;
     try {
+      if (early) guarded.begun = await early.take(guarded.receiptId);
+      const assumed = mayBeNew ? (guarded.begun ?? NO_RECEIPT) : undefined;
       const result = await retryOnConflict(context.runtime, async (again) =>
-        this.#attempt(guarded, mayBeNew && !again ? NO_RECEIPT : await receipts.find(guarded.receiptId), again),
+        this.#attempt(guarded, assumed && !again ? assumed : await receipts.find(guarded.receiptId), again),
       );
       return result === 'already-handled' ? undefined : result;
     } finally {
       guarded.limit?.release();
+      // A record that was made during this attempt must not let a later delivery skip the receipt.
+      early?.forget(guarded.receiptId);
     }
   }
 

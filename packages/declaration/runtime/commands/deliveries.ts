@@ -6,6 +6,7 @@ import { workerErrors } from '../workers/errors.ts';
 import { LimitedCall } from '../workers/limited-call.ts';
 import { Slots } from '../workers/slots.ts';
 import { Attempts } from './attempts.ts';
+import type { EarlyBegins } from './early-begins.ts';
 import type { Guarded, GuardParts } from './guarded.ts';
 import { toWire } from './receipt-store.ts';
 
@@ -18,10 +19,10 @@ export class Deliveries {
   readonly #slots: Slots;
   readonly #attempts: Attempts;
 
-  constructor(parts: GuardParts) {
+  constructor(parts: GuardParts, early: EarlyBegins | undefined) {
     this.#parts = parts;
     this.#slots = new Slots(parts.context.use(commandSettings).PREFETCH);
-    this.#attempts = new Attempts(parts);
+    this.#attempts = new Attempts(parts, early);
   }
 
   /** Handles a message of a queue, which has been decoded as `command`. */

@@ -3,6 +3,7 @@ import type { CommandType, Named } from '@tradewind/messages/contract.ts';
 import type { Refusal } from '@tradewind/messages/decider.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
 import type { RetryPolicy } from '@tradewind/tasks/port.ts';
+import type { Draft } from '../shared-commits/draft.ts';
 import type { Limited } from '../workers/limiter.ts';
 
 /** Runs the user's code for the commands of one aggregate or worker. */
@@ -18,6 +19,8 @@ export interface Executor {
    */
   inTurn<T>(command: Named, lineage: Lineage, work: () => Promise<T>): Promise<T>;
   execute(command: Named, context: ExecutionContext): Promise<Execution>;
+  /** For an aggregate: decides a command on the state that a draft leaves. @returns undefined if another command has the turn */
+  executeIn?(draft: Draft, command: Named, lineage: Lineage): Promise<Execution | undefined>;
 }
 
 export interface ExecutionContext {

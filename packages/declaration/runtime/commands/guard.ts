@@ -7,8 +7,11 @@ import { commandSettings, consumeCommands } from '../../parts/handler.ts';
 import type { DoubtfulCommand, EventCause, Implied } from '../../recovery.ts';
 import { WorkerCalls } from '../workers/calls.ts';
 import { Deliveries } from './deliveries.ts';
+import { EarlyBegins } from './early-begins.ts';
 import type { Executor } from './executor.ts';
+import type { GuardParts } from './guarded.ts';
 import { ReceiptRecovery } from './receipt-recovery.ts';
+import { createReceiver } from './receiver.ts';
 import { receiptSettings, ReceiptStore } from './receipt-store.ts';
 
 /**
@@ -21,6 +24,8 @@ export class Guard {
   /** The calls that the service's workers run in this process. */
   readonly calls: WorkerCalls;
   readonly #context: PartContext;
+  readonly #parts: GuardParts;
+  readonly #early: EarlyBegins;
   readonly #deliveries: Deliveries;
   readonly #recovery: ReceiptRecovery;
   readonly #executors = new Map<string, { command: CommandType; executor: Executor }>();
@@ -29,8 +34,9 @@ export class Guard {
     this.#context = context;
     this.calls = new WorkerCalls(context);
     const receipts = new ReceiptStore(context, context.use(receiptSettings).RECEIPTS);
-    const parts = { context, executors: this.#executors, receipts, calls: this.calls };
-    this.#deliveries = new Deliveries(parts);
+    const parts = (this.#parts = { context, executors: this.#executors, receipts, calls: this.calls });
+    this.#early = new EarlyBegins(parts);
+    this.#deliveries = new Deliveries(parts, context.sharedCommits && this.#early);
     this.#recovery = new ReceiptRecovery(parts);
   }
 
@@ -46,10 +52,19 @@ export class Guard {
       const consumers = await consumeCommands(this.#context, commands, (command, { lineage, inbox }, envelope) =>
         this.#deliveries.take({ command, executor, lineage }, envelope, inbox.consumer),
       );
+      const receivers = commands.flatMap(
+        (each) =>
+          this.#context.sharedCommits?.addReceiver(
+            each.queue,
+            createReceiver(this.#parts, this.#early, each, executor),
+          ) ?? [],
+      );
       // The last of the list stops first, so no consumer waits for a call that never returns.
       return [
         { stop: async () => executor.limited?.limiter.leave() },
+        { stop: () => this.#early.stop() },
         ...consumers,
+        ...receivers,
         { stop: async () => this.#stop() },
       ];
     };

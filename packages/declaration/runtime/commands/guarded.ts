@@ -6,7 +6,7 @@ import type { WorkerCalls } from '../workers/calls.ts';
 import type { LimitedCall } from '../workers/limited-call.ts';
 import type { Execution, Executor, Executors } from './executor.ts';
 import type { Compensation } from './receipt.ts';
-import type { ReceiptStore } from './receipt-store.ts';
+import type { ReceiptStore, StoredReceipt } from './receipt-store.ts';
 
 /** A command that the guard is processing. */
 export interface Guarded {
@@ -19,6 +19,8 @@ export interface Guarded {
   compensation?: Compensation;
   /** The result of a worker, which is kept so that a conflict at its commit does not run the worker again. */
   executed?: Execution;
+  /** The receipt in which the sender's commit has recorded that this process begins the call. */
+  begun?: StoredReceipt | undefined;
   /** When the delivered message was sent. */
   time: string;
   /** Set for a worker with limits. */

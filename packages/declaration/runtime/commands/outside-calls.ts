@@ -17,8 +17,8 @@ export class OutsideCalls {
 
   /** @returns the result, and the receipt as it is stored now */
   async execute(guarded: Guarded, found: StoredReceipt, context: ExecutionContext) {
-    const { compensation, executed } = guarded;
-    const stored = compensation || executed ? found : await this.#begin(guarded, found);
+    const { compensation, executed, begun } = guarded;
+    const stored = compensation || executed || found === begun ? found : await this.#begin(guarded, found);
     const execution = executed ?? (await this.#run(guarded, stored.receipt, context));
     if (execution.refusal && !compensation) await this.#checkRefusalIsFinal(guarded, stored);
     return { stored, execution };
@@ -30,7 +30,7 @@ export class OutsideCalls {
    */
   async #checkRefusalIsFinal({ receiptId }: Guarded, { receipt }: StoredReceipt): Promise<void> {
     if (!(await this.#parts.calls.mayBeRunning(receiptId, receipt.runners))) return;
-    await this.#recordEnd(receiptId);
+    await recordEnd(this.#parts, receiptId);
     throw workerErrors.error('worker-unavailable', `${receiptId} was refused while an earlier call for it still runs`);
   }
 
@@ -42,30 +42,33 @@ export class OutsideCalls {
 
   async #run(guarded: Guarded, { backoff }: Receipt, context: ExecutionContext): Promise<Execution> {
     const { command, executor, compensation, receiptId, limit } = guarded;
-    const onEnd = async () => void (compensation ?? (await this.#recordEnd(receiptId)));
+    const onEnd = async () => void (compensation ?? (await recordEnd(this.#parts, receiptId)));
     try {
       const call = () => executor.execute(command, { ...context, onLateEnd: () => void onEnd() });
       return (guarded.executed = await (limit ? limit.run(call) : call()));
     } catch (error) {
       const { clock, random } = this.#parts.context.runtime;
       const next = afterFailure(error, backoff ?? {}, { policy: executor.retry, now: clock.now(), random });
-      await (next ? this.#recordEnd(receiptId, { backoff: next.backoff }) : onEnd());
+      await (next ? recordEnd(this.#parts, receiptId, { backoff: next.backoff }) : onEnd());
       throw next?.error ?? error;
     }
   }
+}
 
-  /**
-   * Records that this process runs no call for a command any more, and the wait before the next call. If that fails, the
-   * command's compensation only waits longer, and the attempt is not counted.
-   */
-  async #recordEnd(receiptId: string, next?: Pick<Receipt, 'backoff'>): Promise<void> {
-    const { context, receipts, calls } = this.#parts;
-    await retryOnConflict(context.runtime, async () => {
-      const stored = await receipts.find(receiptId);
-      const receipt = withoutEndedCalls(calls, receiptId, next ? { ...stored.receipt, ...next } : stored.receipt);
-      if (receipt !== stored.receipt) await receipts.save(receiptId, stored, receipt);
-    }).catch(() => undefined);
-  }
+/**
+ * Records that this process runs no call for a command any more, and the wait before the next call. If that fails, the
+ * command's compensation only waits longer, and the attempt is not counted.
+ */
+export async function recordEnd(
+  { context, receipts, calls }: GuardParts,
+  receiptId: string,
+  next?: Pick<Receipt, 'backoff'>,
+): Promise<void> {
+  await retryOnConflict(context.runtime, async () => {
+    const stored = await receipts.find(receiptId);
+    const receipt = withoutEndedCalls(calls, receiptId, next ? { ...stored.receipt, ...next } : stored.receipt);
+    if (receipt !== stored.receipt) await receipts.save(receiptId, stored, receipt);
+  }).catch(() => undefined);
 }
 
 /** Takes this process off a receipt's runners, unless it still runs a call for that command. */

@@ -1,3 +1,4 @@
+import type { PlannedAppend } from '@tradewind/event-store/joint-append.ts';
 import type { EventStore, StreamWrite } from '@tradewind/event-store/port.ts';
 import type { WireMessage } from '@tradewind/messages/codec.ts';
 import { tenantField } from '@tradewind/messages/tenant.ts';
@@ -51,13 +52,24 @@ export class ReceiptStore {
    */
   async save(
     commandId: string,
-    { revision }: StoredReceipt,
+    stored: StoredReceipt,
     receipt: Receipt,
     writes: StreamWrite[] = [],
   ): Promise<StoredReceipt> {
+    const { store, effects } = this.toAppend(commandId, stored, receipt);
+    await store.append(writes, effects);
+    return { revision: stored.revision + 1, receipt };
+  }
+
+  /** Returns the append that replaces a receipt, together with these writes. */
+  toAppend(
+    commandId: string,
+    { revision }: StoredReceipt,
+    receipt: Receipt,
+    writes: StreamWrite[] = [],
+  ): PlannedAppend {
     const level = { name: receiptName(commandId), expected: revision, data: receipt };
-    await this.#context.store.append(writes, { levels: [level] });
-    return { revision: revision + 1, receipt };
+    return { store: this.#context.store, writes, effects: { levels: [level] } };
   }
 
   /** Returns the answer that a receipt keeps for the events of a write. */

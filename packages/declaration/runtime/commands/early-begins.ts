@@ -1,0 +1,79 @@
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import type { Step } from '../shared-commits/draft.ts';
+import type { GuardParts } from './guarded.ts';
+import { recordEnd } from './outside-calls.ts';
+import { recordBegun } from './receipt.ts';
+import { NO_RECEIPT, toWire, type StoredReceipt } from './receipt-store.ts';
+
+/**
+ * A call must begin this soon after its receipt says so. Its first heartbeat then comes long before other processes stop
+ * waiting for it.
+ */
+const VALID_MS = 3_000;
+
+interface EarlyBegin {
+  /** The receipt, once it is committed; undefined if it may not be. */
+  stored: Promise<StoredReceipt | undefined>;
+  until: number;
+  cancelExpiry(): void;
+}
+
+/**
+ * Records that a worker's call begins in the commit that sends its command, which saves the worker a commit. If the command
+ * does not reach this process in time, the record is taken back, so that its compensation need not wait.
+ */
+export class EarlyBegins {
+  readonly #parts: GuardParts;
+  readonly #begins = new Map<string, EarlyBegin>();
+
+  constructor(parts: GuardParts) {
+    this.#parts = parts;
+  }
+
+  prepare(command: Envelope): Step | undefined {
+    const { context, receipts, calls } = this.#parts;
+    const [{ clock }, { id }] = [context.runtime, command];
+    if (this.#begins.has(id)) return undefined;
+    const receipt = recordBegun({}, toWire(command), { process: calls.process, at: clock.now() });
+    const { promise: stored, resolve } = Promise.withResolvers<StoredReceipt | undefined>();
+    const cancelExpiry = clock.after(VALID_MS, () => void this.#expire(id));
+    this.#begins.set(id, { stored, until: clock.elapsed() + VALID_MS, cancelExpiry });
+    return {
+      ...receipts.toAppend(id, NO_RECEIPT, receipt),
+      committed: () => resolve({ revision: 1, receipt }),
+      abandoned: () => resolve(undefined),
+    };
+  }
+
+  /** Returns the receipt that lets this process call the worker now, if it has one. Each is given out once. */
+  async take(id: string): Promise<StoredReceipt | undefined> {
+    const begin = this.forget(id);
+    const stored = await begin?.stored;
+    return begin && this.#parts.context.runtime.clock.elapsed() < begin.until ? stored : undefined;
+  }
+
+  forget(id: string): EarlyBegin | undefined {
+    const begin = this.#begins.get(id);
+    this.#begins.delete(id);
+    begin?.cancelExpiry();
+    return begin;
+  }
+
+  /** Takes back all records, since no further command will be delivered. */
+  async stop(): Promise<void> {
+    await Promise.all([...this.#begins.keys()].map((id) => this.#expire(id)));
+  }
+
+  /** A receipt that is still as it was committed has had no call. Of any other, only this process is taken off. */
+  async #expire(id: string): Promise<void> {
+    const begin = this.#begins.get(id);
+    if (!begin) return;
+    // A delivery that comes meanwhile waits, so that its own record is not the one that is taken off.
+    begin.stored = begin.stored.then(async (stored) => {
+      const withdrawn = stored && (await this.#parts.receipts.save(id, stored, {}).catch(() => undefined));
+      return void (withdrawn ?? (await recordEnd(this.#parts, id)));
+    });
+    await begin.stored;
+    if (this.#begins.get(id) === begin) this.forget(id);
+  }
+}

@@ -1,0 +1,154 @@
+import type { Clock } from '@tradewind/chassis/clock.ts';
+import type { Stoppable } from '@tradewind/chassis/service.ts';
+import { appendTogether } from '@tradewind/event-store/joint-append.ts';
+import type { OutgoingTask } from '@tradewind/event-store/port.ts';
+import type { Envelope, NewEvent } from '@tradewind/messages/envelope.ts';
+import { Draft, type Step } from './draft.ts';
+
+/** The aggregate or worker of a queue. */
+export interface Receiver {
+  /** Whether its step answers the command. That of a worker only records that its call begins. */
+  answers: boolean;
+  /** @returns undefined if the command must wait for its delivery */
+  prepare(command: Envelope, draft: Draft): Promise<Step | undefined>;
+}
+
+/** The sagas of one kind. */
+export interface Sender {
+  concerns(event: Envelope): boolean;
+  /** @returns undefined if the answer must come from the log */
+  prepare(answer: Envelope, draft: Draft): Promise<Step | undefined>;
+}
+
+/** A commit takes on no further command once it has this many steps. */
+const MAX_STEPS = 32;
+/** The longest time for deciding the steps. If they or their commit take longer, a store is held up, and none is shared for a while. */
+const PATIENCE_MS = 1_000;
+const PAUSE_MS = 5_000;
+/** After a conflict, the streams of a commit are written by themselves for this long. */
+const CONTENDED_MS = 1_000;
+
+/**
+ * Lets the steps that follow from a commit, and need nothing from outside, take part in it: a saga's command is answered by
+ * its aggregate, and the saga goes on. The services of a process share one, if all their stores are in one database. Sharing only
+ * saves time. Whatever goes wrong with a further step, the first is committed alone, and queue and log do the rest.
+ */
+export class SharedCommits {
+  readonly #clock: Clock;
+  readonly #receivers = new Map<string, Receiver>();
+  readonly #senders = new Map<string, Sender>();
+  #contended = { until: -Infinity, streams: new Set<string>() };
+  #pausedUntil = -Infinity;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  addReceiver(queue: string, receiver: Receiver): Stoppable {
+    this.#receivers.set(queue, receiver);
+    return { stop: async () => void this.#receivers.delete(queue) };
+  }
+
+  /** @param name what the ids of the sender's commands have before their first colon */
+  addSender(name: string, sender: Sender): Stoppable {
+    this.#senders.set(name, sender);
+    return { stop: async () => void this.#senders.delete(name) };
+  }
+
+  /**
+   * Commits a step, with those that follow from it if possible.
+   * @param draft has the turns that the caller holds
+   * @throws as `EventStore.append` for the first step
+   */
+  async commit(first: Step, draft = new Draft()): Promise<void> {
+    const mayShare = this.#clock.elapsed() >= this.#pausedUntil && this.#add(draft, first);
+    if (!mayShare || !(await this.#share(first, draft))) await commitAlone(first);
+  }
+
+  async #share(first: Step, draft: Draft): Promise<boolean> {
+    const [clock, beganAt] = [this.#clock, this.#clock.elapsed()];
+    let isCommitted = false;
+    try {
+      await new Promise<void>((resolve) => {
+        const cancel = clock.after(PATIENCE_MS, resolve);
+        // A step that throws does so again when its message is delivered, and is reported then.
+        const end = () => (cancel(), resolve());
+        this.#follow(first, draft).then(end, end);
+      });
+      const appends = draft.close();
+      isCommitted = draft.steps.length > 1 && (await appendTogether(appends));
+      if (isCommitted) for (const step of draft.steps) step.committed?.();
+      return isCommitted;
+    } finally {
+      if (!isCommitted) this.#noteFailure(draft, clock.elapsed() - beganAt);
+      draft.release();
+    }
+  }
+
+  async #follow(step: Step, draft: Draft): Promise<void> {
+    const next = [...(await this.#takeAnswers(step, draft)), ...(await this.#passCommands(step, draft))];
+    for (const each of next) await this.#follow(each, draft);
+  }
+
+  /** An answer that is left to the log is overtaken by none of the later ones. */
+  async #takeAnswers({ writes }: Step, draft: Draft): Promise<Step[]> {
+    const steps: Step[] = [];
+    for (const { stream, events } of writes)
+      for (const event of events) {
+        const [sender, answer] = [this.#senderOf(event.causationid), { ...event, subject: stream }];
+        if (!sender?.concerns(answer)) continue;
+        const step = await sender.prepare(copy(answer), draft);
+        if (!step || !this.#add(draft, step, event)) return steps;
+        steps.push(step);
+      }
+    return steps;
+  }
+
+  /** A command that is left to its queue is overtaken by none of the later ones. */
+  async #passCommands({ effects: { tasks = [] } }: Step, draft: Draft): Promise<Step[]> {
+    const steps: Step[] = [];
+    for (const task of tasks) {
+      const receiver = this.#senderOf(task.envelope.id) && this.#receivers.get(task.routingKey);
+      if (!receiver || draft.steps.length >= MAX_STEPS || draft.queued.has(task.routingKey)) continue;
+      draft.queued.add(task.routingKey);
+      const step = await receiver.prepare(copy(task.envelope), draft);
+      if (!step || !this.#add(draft, step, receiver.answers ? task : undefined)) continue;
+      draft.queued.delete(task.routingKey);
+      steps.push(step);
+    }
+    return steps;
+  }
+
+  #senderOf(commandId: string): Sender | undefined {
+    return this.#senders.get(commandId.slice(0, Math.max(0, commandId.indexOf(':'))));
+  }
+
+  #add(draft: Draft, step: Step, handled?: OutgoingTask | NewEvent): boolean {
+    const { until, streams } = this.#contended;
+    const isContended = this.#clock.elapsed() < until && step.writes.some(({ stream }) => streams.has(stream));
+    const isAdded = !isContended && draft.add(step, handled);
+    if (!isAdded) step.abandoned?.();
+    return isAdded;
+  }
+
+  #noteFailure({ steps }: Draft, tookMs: number): void {
+    const now = this.#clock.elapsed();
+    if (tookMs >= PATIENCE_MS) this.#pausedUntil = now + PAUSE_MS;
+    if (steps.length < 2) return;
+    if (now >= this.#contended.until) this.#contended = { until: now + CONTENDED_MS, streams: new Set() };
+    for (const { writes, abandoned } of steps) {
+      for (const { stream } of writes) this.#contended.streams.add(stream);
+      abandoned?.();
+    }
+  }
+}
+
+export async function commitAlone({ store, writes, effects, committed }: Step): Promise<void> {
+  await store.append(writes, effects);
+  committed?.();
+}
+
+/** The user's code gets a copy of a message, as it does from a queue or the log. */
+function copy(message: Envelope): Envelope {
+  return JSON.parse(JSON.stringify(message)) as Envelope;
+}
