@@ -34,7 +34,7 @@ export async function startServices({ database, watch, retryWindow, ...options }
     holder,
     retryWindow,
     sameRun,
-    sharesCommits: database.config.SHARED_COMMITS === 'on',
+    sharesCommits: database.sharesCommits,
     stir: () => watch.stir(),
     hasWork: (question) => watch.hasWork(question),
     untilAwake: async () => (session.hasPeers ? clock.sleep(peersAwakeAt - clock.elapsed()) : undefined),

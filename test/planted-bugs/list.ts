@@ -6,6 +6,7 @@ import { limitBugs } from './limits.ts';
 import { logBugs } from './log.ts';
 import { messageBugs } from './messages.ts';
 import { parkingBugs } from './parking.ts';
+import { oneDatabaseBugs } from './one-database.ts';
 import { outboxBugs } from './outbox.ts';
 import { participantBugs } from './participants.ts';
 import { readingBugs } from './reading.ts';
@@ -34,4 +35,5 @@ export const mutants: Mutant[] = [
   ...limitBugs,
   ...automationBugs,
   ...tenantBugs,
+  ...oneDatabaseBugs,
 ];

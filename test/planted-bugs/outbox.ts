@@ -11,8 +11,9 @@ export const outboxBugs: Mutant[] = [
     patches: [
       {
         file: 'packages/sagas/runtime/committer.ts',
-        find: 'timers, tasks });',
-        replace: 'timers }); await context.store.append([], { tasks });',
+        find: 'await this.#write(id, change, { inbox, response });',
+        replace: `await this.#write(id, { ...change, tasks: [] }, { inbox, response });
+          await context.store.append([], { tasks: change.tasks });`,
       },
     ],
   },

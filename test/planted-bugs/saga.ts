@@ -79,6 +79,12 @@ export const sagaBugs: Mutant[] = [
   {
     name: 'timer-lost',
     description: 'the timeout of a step is not stored with its command',
-    patches: [{ file: runtime, find: 'response, timers,', replace: 'response, timers: timers?.clear && timers,' }],
+    patches: [
+      {
+        file: runtime,
+        find: '...effects, timers,',
+        replace: '...effects, timers: timers?.set?.length ? undefined : timers,',
+      },
+    ],
   },
 ];

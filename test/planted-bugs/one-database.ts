@@ -1,0 +1,66 @@
+import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
+
+const planted =
+  (system?: string) =>
+  (name: string, description: string, file: string, ...[find, replace]: [string, string]): Mutant => ({
+    name,
+    description,
+    ...(system && { system }),
+    patches: [{ file: `packages/${file}`, find, replace }],
+  });
+const [inShop, inFerry] = [planted(), planted('test/declared/ferry/system.ts')];
+const sharing = 'declaration/runtime/shared-commits/shared-commits.ts';
+
+/** Planted bugs in claims and shared commits, which only the seeds on one database play. */
+export const oneDatabaseBugs: Mutant[] = [
+  inShop(
+    'claim-without-a-lease',
+    'a claimed command leaves its queue at once, so no process takes it over',
+    'tasks/memory/tasks.ts',
+    'if (!this.#over) this.#deliver();',
+    `if (!this.#over) this.#deliver();
+    for (const { worker } of this.#consumers) for (const item of worker.inFlight) this.#settle(item, { type: 'done' });`,
+  ),
+  inShop(
+    'claim-before-the-commit',
+    'a command is claimed and run although its commit is refused',
+    'event-store/memory/append.ts',
+    'check(durable, copied);',
+    'if (enqueue?.(copied.tasks)) copied.tasks = []; check(durable, copied);',
+  ),
+  inFerry(
+    'shared-commit-in-parts',
+    'one store keeps its part of a shared commit that another refuses',
+    'event-store/memory/store.ts',
+    'const checked = checks.map((check) => check());',
+    'const checked = checks.map((check) => check()()).map((versions) => () => versions);',
+  ),
+  inFerry(
+    'shared-step-unchecked',
+    "an aggregate's answer is added to a shared commit, whatever version its stream has by then",
+    'declaration/runtime/commands/receiver.ts',
+    'return { ...step, committed',
+    "return { ...step, writes: step.writes.map((write) => ({ ...write, expected: 'any' as const })), committed",
+  ),
+  inFerry(
+    'refused-steps-cached',
+    'the steps of a shared commit that was refused are cached as if they were stored',
+    sharing,
+    'if (isCommitted) for (const step',
+    'for (const step',
+  ),
+  inFerry(
+    'first-step-lost',
+    'when a shared commit is refused, its first step is not committed alone',
+    sharing,
+    'return isCommitted;',
+    'return draft.steps.length > 1;',
+  ),
+  inFerry(
+    'early-begin-unrecorded',
+    "a worker is called without a receipt, as if its sender's commit had stored one",
+    'declaration/runtime/commands/early-begins.ts',
+    'committed: () => resolve({ revision: 1, receipt }),',
+    'effects: {}, committed: () => resolve({ revision: 0, receipt }),',
+  ),
+];
