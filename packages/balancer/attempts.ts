@@ -57,6 +57,7 @@ export class Attempts {
   readonly #request: HttpRequest;
   readonly #options: AttemptsOptions;
   readonly #repeatable: boolean;
+  readonly #patienceMs: number;
   readonly #tried = new Set<string>();
   /** The latest attempt, while it is in flight. */
   #running: { attempt: Attempt; ended: Promise<Attempted> } | undefined;
@@ -70,7 +71,9 @@ export class Attempts {
   #erring: string[] | undefined;
   #paused = false;
 
-  constructor(request: HttpRequest, options: AttemptsOptions) {
+  /** @param patienceMs as for `Attempt.whenStuck` */
+  constructor(request: HttpRequest, options: AttemptsOptions, patienceMs = 0) {
+    this.#patienceMs = patienceMs;
     this.#request = request;
     this.#options = options;
     this.#repeatable = request.repeatable ?? reads(request);
@@ -120,7 +123,7 @@ export class Attempts {
         this.#forget(attempt);
         resolve(new Attempted({ error }, 'never-sent'));
         abort.abort(error);
-      });
+      }, this.#patienceMs);
       this.#send(attempt, call, abort.signal).then(
         (attempted) => {
           abort.unlink();

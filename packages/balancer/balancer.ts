@@ -14,6 +14,7 @@ import { defaultHealthPolicy, neverAway, observe, warmth, type HealthEvent, type
 import { latencyMs, observeAtLeast, observeLatency, speeds, unknownLatency } from './latency.ts';
 import { addOwnError, isOutlier } from './outliers.ts';
 import { FEW_WAITING, LivelyTime, seemsHung } from './silence.ts';
+import { Stalls } from './stalls.ts';
 import type { Candidate, Strategy } from './strategies/strategy.ts';
 
 /**
@@ -42,8 +43,9 @@ export interface Attempt {
   end(event: AttemptEnd): void;
   /**
    * Calls `tell` once if the endpoint hangs or is ejected during the attempt, so that the request can move to another.
+   * @param patienceMs for how long the request stays with an endpoint whose silence may be one of its usual stalls
    */
-  whenStuck(tell: (how: Stuck) => void): void;
+  whenStuck(tell: (how: Stuck) => void, patienceMs?: number): void;
 }
 
 export interface BalancerOptions {
@@ -113,8 +115,8 @@ export class Balancer {
     let waiter: Waiter | undefined;
     return {
       origin: endpoint.origin,
-      whenStuck: (tell) => {
-        waiter = { tell, place: endpoint.waiting.length };
+      whenStuck: (tell, patienceMs = 0) => {
+        waiter = { tell, patientUntil: begun + patienceMs, place: endpoint.waiting.length };
         endpoint.waiting.push(waiter);
       },
       end: (event) => {
@@ -131,6 +133,8 @@ export class Balancer {
     if (!endpoint || this.#endpoints.size === 1) return;
     const now = this.#options.clock.elapsed();
     if (SIGNS_OF_LIFE.has(event)) this.#hear(endpoint, event, now);
+    // The stalls of a process that is gone say nothing about its successor.
+    if (event === 'unreachable') endpoint.stalls = new Stalls();
     const before = endpoint.health;
     endpoint.health = observe(before, event, now, this.#policy);
     if (endpoint.health.status === before.status) return;
@@ -138,7 +142,7 @@ export class Balancer {
     // A replica that returns is measured anew: the latency of its outage would keep requests away from it for minutes.
     if (endpoint.health.status === 'active') endpoint.latency = unknownLatency;
     // An endpoint that is ejected for its error rate still answers, so its requests in flight are not moved.
-    else if (event !== 'outlier') tellWaiting(endpoint, event === 'unreachable' ? 'idle' : 'failing');
+    else if (event !== 'outlier') tellWaiting(endpoint, event === 'unreachable' ? 'idle' : 'failing', now);
   }
 
   /** Counts a server error against an endpoint, because another endpoint answered the same request without an error. */
@@ -153,6 +157,11 @@ export class Balancer {
     this.observe(origin, 'outlier');
   }
 
+  /** Records that a probe is sent to an endpoint. */
+  noteProbe(origin: string): void {
+    this.#endpoints.get(origin)?.stalls.probeSent(this.#options.clock.elapsed());
+  }
+
   /**
    * Records that a probe has got no answer. That counts only if other endpoints answered meanwhile and this one
    * answered no request: otherwise the machine may be busy, or this process may have stalled.
@@ -163,8 +172,10 @@ export class Balancer {
     const endpoint = this.#endpoints.get(origin);
     if (!endpoint || hasAnswered(endpoint) || !this.#all.some(hasAnswered)) return;
     endpoint.silent = true;
-    tellWaiting(endpoint, 'idle');
-    if (isOver) this.observe(origin, 'probe-failed');
+    const now = this.#options.clock.elapsed();
+    tellWaiting(endpoint, 'idle', now);
+    // A silent endpoint gets no requests anyway. An ejection would keep it out for long after its stall has ended.
+    if (isOver && !endpoint.stalls.isUsual(now)) this.observe(origin, 'probe-failed');
   }
 
   /**
@@ -235,6 +246,7 @@ export class Balancer {
     if (sign !== 'answered') endpoint.hungUp = false;
     this.#lively.beat(now);
     endpoint.answeredAt = now;
+    endpoint.stalls.heard(now);
     endpoint.heardAt = this.#lively.ms;
     endpoint.silent = endpoint.hungUp;
     for (const other of this.#all) {
@@ -258,8 +270,12 @@ function measureLatency(endpoint: KnownEndpoint, end: AttemptEnd, begun: number,
   if (end === 'given-up') endpoint.latency = observeAtLeast(latency, now - begun, now);
 }
 
-function tellWaiting({ waiting }: KnownEndpoint, how: Stuck): void {
-  for (const { tell } of waiting.splice(0)) tell(how);
+/** Tells the waiting requests that an endpoint is stuck. During a usual stall, patient ones stay until a later probe. */
+function tellWaiting(endpoint: KnownEndpoint, how: Stuck, now: number): void {
+  const isUsual = endpoint.stalls.isUsual(now);
+  const told = endpoint.waiting.filter(({ patientUntil }) => !isUsual || now >= patientUntil);
+  for (const waiter of told) stopWaiting(endpoint, waiter);
+  for (const { tell } of told) tell(how);
 }
 
 function stopWaiting({ waiting }: KnownEndpoint, waiter: Waiter): void {

@@ -1,6 +1,7 @@
 import { neverAway, type Health } from './health.ts';
 import { unknownLatency, type Latency } from './latency.ts';
 import { noAnswers, type Suspicion, type Tally } from './outliers.ts';
+import { Stalls } from './stalls.ts';
 
 export interface Endpoint {
   /** The endpoint's origin, such as `http://10.0.0.7:8080`. */
@@ -42,6 +43,8 @@ export type Stuck = 'idle' | 'failing';
  */
 export interface Waiter {
   tell(how: Stuck): void;
+  /** Until this time, by `Clock.elapsed`, the request stays with an endpoint that may only be stalling. */
+  patientUntil: number;
   /** The waiter's index in `waiting`. */
   place: number;
 }
@@ -54,6 +57,7 @@ export interface KnownEndpoint extends EndpointStatus {
   heardAt: number;
   /** The endpoint's last sign of life, by `Clock.elapsed`. */
   answeredAt: number;
+  stalls: Stalls;
   /** Callbacks for when the endpoint hangs or is ejected, one for each request in flight. */
   waiting: Waiter[];
   /** The endpoint closed a connection without notice, and has answered no probe since. */
@@ -80,6 +84,7 @@ export function newEndpoint({ origin, weight = 1, tier = 0 }: Endpoint): KnownEn
     load: undefined,
     heardAt: 0,
     answeredAt: -Infinity,
+    stalls: new Stalls(),
     waiting: [],
     hungUp: false,
     tally: noAnswers,

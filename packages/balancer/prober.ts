@@ -140,6 +140,7 @@ export class Prober implements Stoppable {
   async #probe(origin: string): Promise<void> {
     const { http, clock, timeoutMs } = this.#options;
     const begun = clock.elapsed();
+    this.#balancer.noteProbe(origin);
     const cancel = clock.after(SILENT_MS, () => this.#balancer.observeSilence(origin, begun, false));
     const request = { service: origin, method: 'GET', path: PATH, headers: {} };
     const answer = http.send({ ...request, deadline: clock.now() + timeoutMs }).finally(cancel);

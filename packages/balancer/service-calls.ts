@@ -74,9 +74,13 @@ const SHARES_RESERVE = 0.2;
 /** Without calls, no trial would close the breaker, and it would show an outage long after its end. */
 const BREAKER_FORGETS_MS = 30_000;
 
+/** A write leaves a stalling replica this long before its deadline at the latest, so that another can answer it. */
+const LAST_CHANCE_MS = 2_000;
+
 /** Applies the policies to the calls to one service: a concurrency limit, a circuit breaker, and retries. */
 export class ServiceCalls {
   readonly #attemptsOptions: AttemptsOptions;
+  readonly #clock: Clock;
   readonly #lightSignals: boolean;
   readonly #limit: Bulkhead | AdaptiveLimit;
   readonly #breaker: CircuitBreaker;
@@ -92,6 +96,7 @@ export class ServiceCalls {
   constructor(options: ServiceCallsOptions) {
     const { http, balancer, clock, random, maxInFlight = Infinity, onBreaker } = options;
     const budget = this.#budget;
+    this.#clock = clock;
     this.#lightSignals = options.lightSignals ?? false;
     this.#attemptsOptions = { http, balancer, budget, onRepeat: (reason) => (this.#repeats[reason] += 1) };
     this.#limit =
@@ -154,7 +159,9 @@ export class ServiceCalls {
   }
 
   #attempt(request: HttpRequest, call: Call): Promise<HttpResponse> {
-    const attempts = new Attempts(request, this.#attemptsOptions);
+    // A second copy of a write adds work where CPU is short already.
+    const patienceMs = reads(request) ? 0 : request.deadline - this.#clock.now() - LAST_CHANCE_MS;
+    const attempts = new Attempts(request, this.#attemptsOptions, patienceMs);
     const next = (each: Call) => attempts.next(each);
     const mayHedge = reads(request) && this.#attemptsOptions.balancer.endpoints.length > 1;
     return this.#retry
