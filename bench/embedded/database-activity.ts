@@ -32,6 +32,10 @@ const TABLES = `
     pg_total_relation_size(relid)::float8 / 1024 as kilobytes
   from pg_stat_user_tables`;
 
+const STATEMENTS = `
+  select coalesce(sum(calls), 0)::float8 as statements from pg_stat_statements join pg_database d on d.oid = dbid
+  where datname <> 'postgres' and query !~* '^(select set_config|begin|commit)|pg_stat_user_tables'`;
+
 /** Asks the PostgreSQL of a measured program. Peers and releases keep theirs in the same place of their data folder. */
 export async function readActivity(data: string): Promise<DatabaseActivity> {
   const [server] = await query<{ commits: number; walKilobytes: number; databases: string[] }>(
@@ -44,6 +48,18 @@ export async function readActivity(data: string): Promise<DatabaseActivity> {
     server.databases.map((database) => query<TableActivity & { name: string }>(data, database, TABLES)),
   );
   return { ...server, tables: new Map(tables.flat().map(({ name, ...table }) => [name, table])) };
+}
+
+/**
+ * Counts the statements that the program's databases have run, without `begin`, `commit` and the preface that sets a
+ * transaction's schema. Returns NaN unless the server has loaded pg_stat_statements.
+ */
+export async function countStatements(data: string): Promise<number> {
+  const [loaded] = await query(data, 'postgres', `select from pg_settings where name = 'pg_stat_statements.max'`);
+  if (!loaded) return NaN;
+  await query(data, 'postgres', 'create extension if not exists pg_stat_statements');
+  const [row] = await query<{ statements: number }>(data, 'postgres', STATEMENTS);
+  return row?.statements ?? NaN;
 }
 
 /** Returns the activity between two readings, divided by a number of orders. */

@@ -6,6 +6,8 @@ export interface Pressure {
   window: number;
   /** An optional cap on the sagas started per second. */
   perSecond?: number;
+  /** Whether all guests of the hotel ask for the same room. */
+  isHot?: boolean;
 }
 
 /** Starts sagas in a measured program, and counts those that have settled. */

@@ -1,7 +1,17 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 
-const NODE_FLAGS = ['--max-semi-space-size=8', '--import', import.meta.resolve('./count-trips.ts')];
+export const SEMI_SPACE = '--max-semi-space-size=8';
+const NODE_FLAGS = [SEMI_SPACE, '--import', import.meta.resolve('./count-trips.ts')];
+
+/** The processes of a program that only starts them. They are measured in its place. */
+interface Site {
+  /** The origin of each process that takes requests. */
+  origins: string[];
+  pids: number[];
+  /** The URL by which the processes reach their database. */
+  databaseUrl: string;
+}
 
 /**
  * A measured program's message that it is ready. `servers` are the ids of processes that it uses but did not start,
@@ -11,6 +21,7 @@ interface ProgramReady {
   origin: string;
   token: string;
   servers?: number[];
+  site?: Site;
 }
 /** Messages from a measured program to the benchmark. */
 export type ProgramMessage =
@@ -19,13 +30,14 @@ export type ProgramCommand = 'check' | 'count-trips' | 'stop';
 
 /** A program that is measured, in a process of its own. */
 export interface MeasuredProgram {
-  /** Process ids of the program and its `servers`. */
+  /** Process ids of the program and its `servers`, or those of its `site`. */
   pids: number[];
   /** The program's data folder. */
   folder: string;
   process: ChildProcess;
   origin: string;
   token: string;
+  site?: Site | undefined;
   /** Checks the program's data. @returns what is inconsistent */
   check(): Promise<string[]>;
   /** Counts the statements that the program has sent to PostgreSQL since the first call. */
@@ -60,7 +72,8 @@ export async function startMeasuredProgram(
   });
   const ready = await waitForMessage(child, 'ready');
   return {
-    pids: [child.pid ?? 0, ...(ready.servers ?? [])],
+    site: ready.site,
+    pids: ready.site?.pids ?? [child.pid ?? 0, ...(ready.servers ?? [])],
     folder,
     process: child,
     origin: ready.origin,

@@ -25,9 +25,11 @@ const METRICS = {
   memory: cost('memory, all processes (PSS)', 'MB', (each) => each.megabytes),
   commits: cost('commits per order', 'commits', (each) => each.counts?.commits),
   trips: cost('round trips per order', 'trips', (each) => each.counts?.trips),
+  statements: cost('statements per order', 'statements', (each) => each.counts?.statements),
   rows: cost('rows written per order', 'rows', (each) => each.counts?.rows),
   wal: cost('WAL per order', 'KB', (each) => each.counts?.walKilobytes),
   kept: cost('disk kept per order', 'KB', (each) => each.counts?.keptKilobytes),
+  grown: cost('growth of all tables per order', 'KB', (each) => each.counts?.grownKilobytes),
 } satisfies Record<string, Metric>;
 
 /** The metrics to show. Each maps a peer's name to the goal for that peer's row. */

@@ -6,11 +6,11 @@ import type { MeasuredProgram } from '../embedded/measured-program.ts';
 
 /** One card in so many is declined. */
 const DECLINE_EVERY = 25;
-/** Rooms are added for this many bookings a second, and on a faster machine for more, until `STOCKING_SHARE` of a phase is over. */
-const STOCK_PER_SECOND = { least: 700, most: 5_000 };
-const STOCKING_SHARE = 1 / 3;
+/** Rooms are added for this many bookings a second, or for twice the best rate so far if that is more. */
+const LEAST_STOCK_PER_SECOND = 500;
 /** One guest books no more rooms a second than this. */
 const MAX_A_GUEST = 400;
+const HOT_ROOM = 'the-suite';
 const STOCKING_AT_ONCE = 64;
 
 interface Stay {
@@ -19,19 +19,25 @@ interface Stay {
   outcome: string;
 }
 
-/** Guests who each book a free room, and wait for the outcome in the same request. */
+/** Guests who each book a room, and wait for the outcome in the same request. They go to the processes in turn. */
 export class Guests implements Load {
-  readonly #pool: Pool;
+  readonly #pools: Pool[];
   readonly #token: string;
   readonly #stays: Stay[] = [];
   readonly #inFlight = new Set<Promise<void>>();
   #rooms = 0;
+  #roomsAskedFor = 0;
+  /** Rooms that a guest had to add first, since the stock had run out. */
+  #lateRooms = 0;
   #sent = 0;
+  #bestRate = 0;
+  /** The guests who asked for the hot room, and those who got it. */
+  readonly #hot = { asked: 0, confirmed: 0 };
   #onSettled: () => void = () => undefined;
   #failure: unknown;
 
-  constructor({ origin, token }: MeasuredProgram) {
-    this.#pool = new Pool(origin);
+  constructor({ origin, site, token }: MeasuredProgram) {
+    this.#pools = (site?.origins ?? [origin]).map((each) => new Pool(each));
     this.#token = token;
   }
 
@@ -43,28 +49,26 @@ export class Guests implements Load {
     return this.#inFlight.size;
   }
 
-  async prepareFor(ms: number, { window, perSecond = Infinity }: Pressure): Promise<void> {
-    const roomsFor = (rate: number) =>
-      this.#sent + 2 * window + (ms / 1_000) * Math.min(rate, 2 * perSecond, MAX_A_GUEST * window);
-    const until = performance.now() + STOCKING_SHARE * ms;
+  async prepareFor(ms: number, { window, perSecond = Infinity, isHot }: Pressure): Promise<void> {
+    if (isHot) return this.#addRoom(HOT_ROOM, 0);
+    const rate = Math.min(Math.max(LEAST_STOCK_PER_SECOND, 2 * this.#bestRate), 2 * perSecond, MAX_A_GUEST * window);
     const stock = async () => {
-      while (this.#rooms < roomsFor(STOCK_PER_SECOND[performance.now() < until ? 'most' : 'least'])) {
-        const roomId = `room-${(this.#rooms += 1)}`;
-        await this.#post('/rooms', roomId, { roomId });
-      }
+      while (this.#rooms < this.#roomsAskedFor + 2 * window + (rate * ms) / 1_000) await this.#addNextRoom();
     };
     await Promise.all(Array.from({ length: STOCKING_AT_ONCE }, stock));
   }
 
-  async runFor(ms: number, { window, perSecond }: Pressure): Promise<void> {
+  async runFor(ms: number, { window, perSecond, isHot = false }: Pressure): Promise<void> {
+    const settledBefore = this.settled;
     const fill = () => {
-      while (this.unsettled < window && !this.#failure) this.#book();
+      while (this.unsettled < window && !this.#failure) this.#book(isHot);
     };
-    const timer = perSecond === undefined ? undefined : setInterval(() => this.#book(), 1_000 / perSecond);
+    const timer = perSecond === undefined ? undefined : setInterval(() => this.#book(isHot), 1_000 / perSecond);
     if (!timer) (this.#onSettled = fill)();
     await sleep(ms);
     clearInterval(timer);
     this.#onSettled = () => undefined;
+    if (!isHot) this.#bestRate = Math.max(this.#bestRate, (1_000 * (this.settled - settledBefore)) / ms);
   }
 
   async refresh(): Promise<void> {
@@ -74,6 +78,8 @@ export class Guests implements Load {
   async drain(): Promise<void> {
     await Promise.all(this.#inFlight);
     await this.refresh();
+    const { asked, confirmed } = this.#hot;
+    if (asked > 0 && confirmed !== 1) throw new Error(`${confirmed} of ${asked} guests got the one room.`);
   }
 
   async outcomesSince(time: string): ReturnType<Load['outcomesSince']> {
@@ -87,12 +93,24 @@ export class Guests implements Load {
     };
   }
 
-  close(): Promise<void> {
-    return this.#pool.destroy();
+  async close(): Promise<void> {
+    if (this.#lateRooms > 0)
+      process.stderr.write(`  ${this.#lateRooms} guests had to add their room, and were slower.\n`);
+    await Promise.all(this.#pools.map((pool) => pool.destroy()));
   }
 
-  #book(): void {
-    const booking = this.#stay((this.#sent += 1))
+  /** Half of the rooms are added by the process that will not book them, so no cache has more luck than in production. */
+  #addNextRoom(): Promise<void> {
+    this.#rooms += 1;
+    return this.#addRoom(`room-${this.#rooms}`, this.#rooms >> 1);
+  }
+
+  async #addRoom(roomId: string, turn: number): Promise<void> {
+    await this.#post(turn, '/rooms', roomId, { roomId });
+  }
+
+  #book(isHot: boolean): void {
+    const booking = this.#stay((this.#sent += 1), isHot)
       .catch((error: unknown) => void (this.#failure ??= error))
       .finally(() => {
         this.#inFlight.delete(booking);
@@ -101,29 +119,53 @@ export class Guests implements Load {
     this.#inFlight.add(booking);
   }
 
-  /** @throws Error unless the booking ends as its card says */
-  async #stay(number: number): Promise<void> {
+  async #stay(number: number, isHot: boolean): Promise<void> {
     const [beganAt, began] = [Date.now(), performance.now()];
-    const [card, expected] = number % DECLINE_EVERY === 0 ? ['expired', 'cancelled'] : ['visa', 'confirmed'];
-    const bookingId = `booking-${number}`;
-    const { outcome } = await this.#post('/bookings', bookingId, { bookingId, roomId: `room-${number}`, card });
-    if (outcome !== expected) throw new Error(`${bookingId} is ${outcome}, with ${this.#rooms} rooms`);
+    const outcome = await (isHot ? this.#askForHotRoom(number) : this.#askForFreeRoom(number));
     this.#stays.push({ beganAt, tookMs: performance.now() - began, outcome });
   }
 
-  async #post(path: string, key: string, body: object): Promise<{ outcome?: string }> {
+  /** @throws Error unless the booking ends as its card says */
+  async #askForFreeRoom(number: number): Promise<string> {
+    const room = (this.#roomsAskedFor += 1);
+    if (room > this.#rooms) {
+      this.#lateRooms += 1;
+      await this.#addNextRoom();
+    }
+    const [card, expected] = number % DECLINE_EVERY === 0 ? ['expired', 'cancelled'] : ['visa', 'confirmed'];
+    return this.#ask(number, { roomId: `room-${room}`, card }, [expected]);
+  }
+
+  async #askForHotRoom(number: number): Promise<string> {
+    this.#hot.asked += 1;
+    const outcome = await this.#ask(number, { roomId: HOT_ROOM, card: 'visa' }, ['confirmed', 'cancelled']);
+    if (outcome === 'confirmed') this.#hot.confirmed += 1;
+    return outcome;
+  }
+
+  async #ask(number: number, stay: { roomId: string; card: string }, expected: string[]): Promise<string> {
+    const bookingId = `booking-${number}`;
+    const { outcome = 'pending' } = await this.#post(number, '/bookings', bookingId, { bookingId, ...stay });
+    if (!expected.includes(outcome)) throw new Error(`${bookingId} of ${stay.roomId} is ${outcome}.`);
+    return outcome;
+  }
+
+  /** @param turn chooses the process */
+  async #post(turn: number, path: string, key: string, body: object): Promise<{ outcome?: string }> {
+    const pool = this.#pools[turn % this.#pools.length];
+    if (!pool) throw new Error('The hotel has no process.');
     const headers = {
       authorization: `Bearer ${this.#token}`,
       'content-type': 'application/json',
       'idempotency-key': key,
       prefer: 'wait=30',
     };
-    const answer = await this.#pool.request({ method: 'POST', path, headers, body: JSON.stringify(body) });
+    const answer = await pool.request({ method: 'POST', path, headers, body: JSON.stringify(body) });
     const text = await answer.body.text();
     if (answer.statusCode < 300) return JSON.parse(text) as { outcome?: string };
     if (![429, 503].includes(answer.statusCode)) throw new Error(`POST ${path} got ${answer.statusCode}: ${text}`);
     // A request that was shed is sent again. Its wait counts for its time.
     await sleep(100);
-    return this.#post(path, key, body);
+    return this.#post(turn, path, key, body);
   }
 }

@@ -3,28 +3,66 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { packTradewind, UsersProject } from '../../e2e/harness/users-project.ts';
 import type { Benchmark } from '../benchmark.ts';
+import type { Phase } from '../embedded/measure-program.ts';
+import type { MeasuredProgram } from '../embedded/measured-program.ts';
 import { side } from '../embedded/peers.ts';
 import { describeLimits, OURS, rows, type Shown } from '../embedded/rows.ts';
-import { sizes } from '../embedded/sizes.ts';
 import { measureInTurns, type PhaseResults } from '../embedded/turns.ts';
+import { row, type BenchmarkRow } from '../result.ts';
+import { measureRoundTrip } from './far-database.ts';
 import { Guests } from './guests.ts';
 
-const PHASES = [
-  { window: 64, warmUpMs: 5_000, measureMs: 6_000, counted: true, isWhole: true },
-  { window: 500, warmUpMs: 2_000, measureMs: 5_000, isWhole: true },
-  { window: 1, warmUpMs: 500, measureMs: 2_500, counted: true },
-  { window: 1, perSecond: 10, warmUpMs: 2_000, measureMs: 8_000 },
+/** This phase is not shown. It warms the compilers up, and tells how many rooms the next one will need. */
+const WARM_UP: Phase = { window: 64, warmUpMs: 2_500, measureMs: 1_000 };
+const NEAR: Phase[] = [
+  WARM_UP,
+  { window: 64, warmUpMs: 1_500, measureMs: 4_000, counted: true, isWhole: true },
+  { window: 500, warmUpMs: 500, measureMs: 4_000, isWhole: true },
+  { window: 1, warmUpMs: 500, measureMs: 2_000, counted: true },
+  { window: 1, perSecond: 10, warmUpMs: 1_000, measureMs: 5_000 },
+  { window: 64, isHot: true, warmUpMs: 500, measureMs: 2_000, isWhole: true },
 ];
-const PEERS = { DBOS: side('hotel/dbos.ts'), Restate: side('hotel/restate.ts') };
+const FAR: Phase[] = [WARM_UP, { window: 1, warmUpMs: 500, measureMs: 2_000 }];
 const RATE = { DBOS: { ratio: 2.2 }, Restate: { ratio: 1.5 } };
 const both = (ratio: number) => ({ DBOS: { ratio }, Restate: { ratio } });
 
-/** Measures the tutorial's hotel, installed from the package, beside the same saga on other workflow engines. */
+const HEADLINES = [
+  { what: '1 in flight: placed → settled, p50', label: 'One booking alone, until its outcome', readme: true },
+  {
+    what: '1 in flight, database 1 ms away: placed → settled, p50',
+    label: 'The same, with the database 1 ms away',
+    readme: true,
+  },
+  { what: '10 a second: CPU per booking', label: 'CPU per booking, at 10 a second', readme: true },
+  { what: '64 in flight: bookings settled', label: 'Bookings settled, 64 in flight', readme: true },
+  { what: '500 in flight: bookings settled', label: 'Bookings settled, 500 in flight' },
+  { what: '64 in flight, one room: bookings settled', label: 'Bookings settled, when all want one room' },
+  { what: '64 in flight: disk kept per booking', label: 'Bytes kept for good, per booking', readme: true },
+  { what: '64 in flight: memory, all processes (PSS)', label: 'Memory with the servers, 64 in flight', readme: true },
+];
+
+/**
+ * Measures the tutorial's hotel, installed from the package, beside the same saga on other workflow engines. The short
+ * form is one turn of the same phases.
+ */
 export const hotel: Benchmark = async ({ short, say }) => {
-  const { runs, phases } = sizes(short, PHASES);
-  const [busy, crowded, alone, steady] = await withProject((PROJECT) => {
-    const sides = { [OURS]: { ...side('hotel/tradewind.ts'), env: { PROJECT } }, ...PEERS };
-    return measureInTurns({ runs, phases, sides, say, openLoad: async (subject) => new Guests(subject) });
+  const runs = short ? 1 : 5;
+  const roundTrips: number[] = [];
+  const [[, busy, crowded, alone, steady, hot], [, far]] = await withProject(async (PROJECT) => {
+    const sides = {
+      [OURS]: side('hotel/tradewind.ts'),
+      DBOS: side('hotel/dbos.ts'),
+      Restate: side('hotel/restate.ts'),
+    };
+    const inTurns = (DATABASE: string, phases: Phase[], openLoad: (subject: MeasuredProgram) => Promise<Guests>) =>
+      measureInTurns({ runs, sides, say, phases, openLoad, env: { PROJECT, DATABASE } });
+    const near = await inTurns('near', NEAR, async (subject) => new Guests(subject));
+    say('  With the database 1 ms away:');
+    const behindProxy = await inTurns('far', FAR, async (subject) => {
+      roundTrips.push(await measureRoundTrip(subject.site?.databaseUrl ?? ''));
+      return new Guests(subject);
+    });
+    return [near, behindProxy];
   });
   const show = (results: PhaseResults | undefined, load: string, shown: Shown) => rows(results, load, shown, 'booking');
   return {
@@ -32,26 +70,48 @@ export const hotel: Benchmark = async ({ short, say }) => {
     method,
     runs,
     limits: `At 64 in flight: ${describeLimits(busy)} ${limits}`,
-    headlines: [
-      { what: '1 in flight: placed → settled, p50', label: 'One booking alone, until its outcome', readme: true },
-      { what: '10 a second: CPU per booking', label: 'CPU per booking, at 10 a second', readme: true },
-      { what: '64 in flight: bookings settled', label: 'Bookings settled, 64 in flight', readme: true },
-      { what: '500 in flight: bookings settled', label: 'Bookings settled, 500 in flight' },
-    ],
+    headlines: HEADLINES,
     rows: [
-      ...show(alone, '1 in flight', { p50: both(1.1), cpu: {}, commits: {}, rows: {} }),
+      ...show(alone, '1 in flight', {
+        p50: both(1.1),
+        cpu: {},
+        statements: { DBOS: { atMost: 12 } },
+        commits: {},
+        rows: {},
+      }),
+      ...show(far, '1 in flight, database 1 ms away', { p50: { DBOS: { ratio: 1.5 } } }),
+      row({ what: 'a round trip through the proxy (`select 1`)', unit: 'ms', better: 'lower', ours: roundTrips }),
       ...show(steady, '10 a second', { cpu: both(1), p50: {} }),
       ...show(busy, '64 in flight', {
         rate: RATE,
         p99: {},
         cpu: {},
+        memory: {},
+        statements: { DBOS: { atMost: 2.5 } },
         rows: { DBOS: { atMost: 22 } },
         wal: { DBOS: { atMost: 10 } },
+        kept: {},
+        grown: {},
       }),
       ...show(crowded, '500 in flight', { rate: RATE, cpu: {} }),
+      rateKept(busy, crowded),
+      ...show(hot, '64 in flight, one room', { rate: {}, p99: {}, cpu: {} }),
     ],
   };
 };
+
+/** Divides our rate at 500 in flight by that at 64, turn by turn. */
+function rateKept(busy: PhaseResults | undefined, crowded: PhaseResults | undefined): BenchmarkRow {
+  const rates = (results: PhaseResults | undefined) => results?.get(OURS)?.map(({ perSecond }) => perSecond) ?? [];
+  const ours = rates(crowded).map((rate, turn) => rate / (rates(busy)[turn] ?? NaN));
+  return row({
+    what: '500 in flight: share of the rate at 64',
+    unit: '×',
+    better: 'higher',
+    ours,
+    goal: { atLeast: 0.95 },
+  });
+}
 
 /** Installs the working copy's package and the hotel into a project outside of the checkout. */
 async function withProject<Result>(work: (folder: string) => Promise<Result>): Promise<Result> {
@@ -67,12 +127,20 @@ async function withProject<Result>(work: (folder: string) => Promise<Result>): P
   }
 }
 
-const method =
-  'examples/hotel is installed from the tarball, and runs by `tradewind serve` with its defaults. Each guest books a free room over HTTP, and gets ' +
-  'the outcome in the answer (`Prefer: wait`); times are the guest’s. One card in 25 is declined. The peers run the same saga behind Express, as three steps on ' +
-  'two tables: hold the room, charge, confirm. They check no token, and keep no events and no read model. All sides take turns on an empty PostgreSQL ' +
-  'with the same settings, flush before they go on, and have their books checked afterwards. CPU is that of all their processes. Commits, rows ' +
-  'and WAL are PostgreSQL’s, so they leave out Restate’s own log.';
+const method = [
+  'examples/hotel is installed from the tarball, and runs as two processes of `tradewind serve` with their defaults. Each guest books a free room over HTTP, and gets ' +
+    'the outcome in the answer (`Prefer: wait`). The guests go to the two processes in turn, and times are theirs. One card in 25 is declined. ' +
+    'All sides take turns on an empty PostgreSQL with the same settings, flush before they go on, and have their books checked afterwards.',
+  'The peers run the same saga behind Express, as three steps on two tables: hold the room, charge, confirm. They check no token, and keep no events and no read model. ' +
+    'Each peer has two processes too. Those of DBOS have an executor id each. Those of Restate share one Restate server. Restate advises a balancer ' +
+    'in front of them; here each deploys the workflow under its own name, so Restate does not pay for that hop.',
+  'PostgreSQL is reached by a Unix socket. For “1 ms away”, a proxy on loopback holds the data in both directions, and one row shows the round trip that it gave. ' +
+    'Restate’s server and its log stay near. With “one room”, all guests ask for the same room, and exactly one must get it. ' +
+    'Our room stores an event for each refusal, while the peers only read its row.',
+  'CPU and memory are those of a side’s two processes and its servers, without the proxy and the guests. Statements are counted by pg_stat_statements, background work included. ' +
+    '`begin`, `commit` and our preface `select set_config` are left out. “Kept” is the growth of the tables and indexes whose rows stay, so it leaves out queues, timers and receipts. ' +
+    'Statements, commits, rows, WAL and disk are PostgreSQL’s, so they leave out Restate’s own log and state.',
+].join('\n\n');
 
 const limits =
   'A booking alone waits for six commits in a row, and no function takes much of Node’s time. It writes 8 events, 4 commands, 3 receipts, 3 timers and about 10 rows of its view. Under load, the appends of a store take turns, so a slow flush holds all of them up.';

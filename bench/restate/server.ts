@@ -6,13 +6,17 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { Pool } from 'undici';
 
-export interface RestateServer {
+export interface RestateConnection {
   /** The connections through which workflows and objects are called. */
   ingress: Pool;
   /** Registers the handlers that are served at `origin`. */
   register(origin: string): Promise<void>;
   /** Rows of Restate's own tables, such as `state` and `sys_invocation`. */
   query<Row>(sql: string): Promise<Row[]>;
+}
+
+export interface RestateServer extends RestateConnection {
+  pid: number;
   stop(): Promise<void>;
 }
 
@@ -44,24 +48,34 @@ export async function startRestate(folder: string): Promise<RestateServer> {
   const exited = once(child, 'exit');
   const kill = () => void child.kill('SIGKILL');
   process.once('exit', kill);
-  const socket = (name: string) =>
-    new Pool('http://localhost', { socketPath: path.join(folder, NODE, `${name}.sock`) });
-  const [ingress, admin] = [socket('ingress'), socket('admin')];
+  const { admin, ...connection } = connectToRestate(folder);
   const server: RestateServer = {
-    ingress,
-    register: async (origin) => void (await answer(admin, '/deployments', { uri: origin })),
-    query: async <Row>(sql: string) => ((await answer(admin, '/query', { query: sql })) as { rows: Row[] }).rows,
+    ...connection,
+    pid: child.pid ?? 0,
     async stop() {
       process.removeListener('exit', kill);
       child.kill('SIGTERM');
       await Promise.race([exited, sleep(2_000, undefined, { ref: false })]);
       child.kill('SIGKILL');
       await exited;
-      await Promise.all([ingress.destroy(), admin.destroy()]);
+      await Promise.all([connection.ingress.destroy(), admin.destroy()]);
     },
   };
   await untilReady(admin, () => child.exitCode ?? child.signalCode);
   return server;
+}
+
+/** Connects to the server that runs on a data folder. */
+export function connectToRestate(folder: string): RestateConnection & { admin: Pool } {
+  const socket = (name: string) =>
+    new Pool('http://localhost', { socketPath: path.join(folder, NODE, `${name}.sock`) });
+  const admin = socket('admin');
+  return {
+    admin,
+    ingress: socket('ingress'),
+    register: async (origin) => void (await answer(admin, '/deployments', { uri: origin })),
+    query: async <Row>(sql: string) => ((await answer(admin, '/query', { query: sql })) as { rows: Row[] }).rows,
+  };
 }
 
 async function answer(pool: Pool, where: string, body: object): Promise<unknown> {

@@ -1,10 +1,6 @@
-import { once } from 'node:events';
-import type { AddressInfo } from 'node:net';
-import { startPostgres } from '@tradewind/embedded/postgres/server.ts';
 import express, { type Request } from 'express';
 import pg from 'pg';
-import { serveMeasuredProgram } from '../embedded/measured-program.ts';
-import type { Outcome, Step } from '../shop/saga.ts';
+import type { Outcome, Step } from '../../shop/saga.ts';
 
 export interface Stay {
   bookingId: string;
@@ -12,18 +8,14 @@ export interface Stay {
   card: string;
 }
 
-/** A workflow engine that runs the hotel's saga. */
-interface Engine {
-  /** Runs a saga once for each key, and resolves with its outcome. */
-  book(stay: Stay, key: string): Promise<Outcome>;
-  stop(): Promise<void>;
-}
+/** Has a workflow engine run the saga once for each key, and resolves with its outcome. */
+type Book = (stay: Stay, key: string) => Promise<Outcome>;
 
 const TABLES = `
-  create table rooms (room_id text primary key, booking_id text);
-  create table bookings (booking_id text primary key, room_id text not null, status text not null);
-  create index on bookings (room_id);
-  create index on bookings (status)`;
+  create table if not exists rooms (room_id text primary key, booking_id text);
+  create table if not exists bookings (booking_id text primary key, room_id text not null, status text not null);
+  create index if not exists by_room on bookings (room_id);
+  create index if not exists by_status on bookings (status)`;
 
 /** Each statement may run twice, as a step may. */
 const STATEMENTS = {
@@ -41,13 +33,16 @@ const MISMATCHES = `
   select b.booking_id || ' is ' || status as breach from bookings b left join rooms r using (room_id)
   where (status = 'confirmed') <> (r.booking_id is not distinct from b.booking_id) or status = 'pending'`;
 
-/** Opens the hotel of a peer: two tables in a PostgreSQL with the platform's settings, and a bank in memory. */
-export async function openHotel(folder: string) {
-  const postgres = await startPostgres({ folder: `${folder}/postgres`, say: () => undefined });
-  await postgres.createDatabases(['hotel']);
-  const url = postgres.url('hotel');
+/** Lists the bookings that disagree with their rooms. */
+export async function findMismatches(url: string): Promise<string[]> {
+  const pool = new pg.Pool({ connectionString: url });
+  const { rows } = await pool.query<{ breach: string }>(MISMATCHES).finally(() => pool.end());
+  return rows.map(({ breach }) => breach);
+}
+
+/** Opens the hotel in a process of a peer: two tables, and a bank in memory. */
+export async function openHotel(url: string) {
   const pool = new pg.Pool({ connectionString: url, max: 10 });
-  pool.on('error', () => undefined); // The server ends idle connections as it stops, which is no error here.
   await pool.query(TABLES);
   const run = async (name: keyof typeof STATEMENTS, ...values: string[]) =>
     (await pool.query({ name, text: STATEMENTS[name], values })).rowCount === 1;
@@ -61,32 +56,18 @@ export async function openHotel(folder: string) {
     return isPaid ? 'confirmed' : 'cancelled';
   }
 
-  /** Serves the routes that the guests use, until the benchmark stops the program. */
-  async function serve(engine: Engine): Promise<void> {
+  /** Serves the routes that the guests use. */
+  function serve(port: number, book: Book): void {
     const app = express().disable('x-powered-by').use(express.json());
+    app.get('/health/ready', (_, response) => void response.end());
     app.post('/rooms', async ({ body }: Request<object, unknown, Stay>, response) => {
       response.json({ added: await run('add', body.roomId) });
     });
     app.post('/bookings', async (request: Request<object, unknown, Stay>, response) => {
-      response.json({ outcome: await engine.book(request.body, request.header('idempotency-key') ?? '') });
+      response.json({ outcome: await book(request.body, request.header('idempotency-key') ?? '') });
     });
-    const server = app.listen(0, '127.0.0.1');
-    await once(server, 'listening');
-    const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-    await serveMeasuredProgram(
-      { origin, token: 'none' },
-      {
-        check: async () => (await pool.query<{ breach: string }>(MISMATCHES)).rows.map(({ breach }) => breach),
-        async stop() {
-          server.closeAllConnections();
-          server.close();
-          await engine.stop();
-          await pool.end();
-          await postgres.stop();
-        },
-      },
-    );
+    app.listen(port, '127.0.0.1');
   }
 
-  return { url, saga, serve };
+  return { saga, serve };
 }
