@@ -9,6 +9,7 @@ const planted =
     patches: [{ file: `packages/${file}`, find, replace }],
   });
 const [inShop, inFerry] = [planted(), planted('test/declared/ferry/system.ts')];
+const inHotel = planted('examples/hotel/system.ts');
 const sharing = 'declaration/runtime/shared-commits/shared-commits.ts';
 
 /** Planted bugs in claims and shared commits, which only the seeds on one database play. */
@@ -28,14 +29,14 @@ export const oneDatabaseBugs: Mutant[] = [
     'check(durable, copied);',
     'if (enqueue?.(copied.tasks)) copied.tasks = []; check(durable, copied);',
   ),
-  inFerry(
+  inHotel(
     'shared-commit-in-parts',
     'one store keeps its part of a shared commit that another refuses',
     'event-store/memory/store.ts',
     'const checked = checks.map((check) => check());',
     'const checked = checks.map((check) => check()()).map((versions) => () => versions);',
   ),
-  inFerry(
+  inHotel(
     'shared-step-unchecked',
     "an aggregate's answer is added to a shared commit, whatever version its stream has by then",
     'declaration/runtime/commands/receiver.ts',

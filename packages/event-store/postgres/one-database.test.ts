@@ -82,6 +82,7 @@ describe('a command', () => {
     const [other, own] = [await start(async () => DONE), await start(slow)];
     await own.send(1);
     await expect(own.send(2, 0)).rejects.toMatchObject({ code: 'stream-conflict' });
+    await waitUntil('it has begun', () => own.got.length > 0);
     expect(own.got.map((each) => [numberOf(each), each.attempt, each.redelivered])).toEqual([[1, 1, false]]);
     expect(await select('select xmin::text from b__tasks.messages where session is not null')).toEqual(
       await select('select xmin::text from one.events'),
@@ -152,6 +153,7 @@ describe('a command', () => {
     const slow = gate();
     const [other, own] = [await start(async () => DONE), await start(slow, { prefetch: 1 })];
     await own.send(1);
+    await waitUntil('it has begun', () => own.got.length > 0);
     await select('select b__tasks.finish(session) from b__tasks.messages');
     await waitUntil('it has come again', () => other.got.length === 1);
     await own.send(2);
@@ -188,7 +190,8 @@ describe('a commit to two stores', () => {
   test('writes to each its own part, in one transaction with its commands', async () => {
     const { one, two, got } = await start(gate());
     expect(await appendTogether([to(two, 'b', 0, [task(1)]), to(one, 'a')])).toBe(true);
-    expect([await streamsOf('one'), await streamsOf('two'), got.length]).toEqual([['a'], ['b'], 1]);
+    await waitUntil('the command has begun', () => got.length === 1);
+    expect([await streamsOf('one'), await streamsOf('two')]).toEqual([['a'], ['b']]);
     const tables = ['one.events', 'two.events', 'b__tasks.messages'];
     expect(await select(tables.map((table) => `select xmin::text from ${table}`).join(' union '))).toHaveLength(1);
   });
