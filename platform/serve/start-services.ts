@@ -50,8 +50,8 @@ export async function startServices({ database, watch, retryWindow, ...options }
   const env = { ...options.env, PERSONAL_KEYS_URL: reach.personalKeys };
   const services = options.system.services.map((each) => withDeferredStarts(each, options.deferralSecret));
   const assembly = await assemble({ ...options, services, env, databases: reach.databases, rest, amongOthers });
-  watch.onGone = (gone) => releaseLeases(assembly, gone);
-  return { ...assembly, run, stop: () => ((watch.onGone = undefined), assembly.stop()) };
+  watch.takeOver = (gone) => releaseLeases(assembly, gone);
+  return { ...assembly, run, stop: () => ((watch.takeOver = undefined), assembly.stop()) };
 }
 
 /** Frees the partitions and relays of a process whose session has ended. */

@@ -34,8 +34,8 @@ interface Look {
 export class Watch {
   /** A process that alone stopped resting, for a slow look, would take the others for dead. */
   readonly rest = new Rest(systemClock, { heedsSlowLooks: false });
-  /** Is called for a process whose session has ended. If it fails, that process's leases expire by themselves. */
-  onGone: ((holder: string) => Promise<void>) | undefined;
+  /** Set while the services run. It frees the leases of a process whose session has ended, before those expire. */
+  takeOver: ((holder: string) => Promise<void>) | undefined;
   readonly #database: OneDatabase;
   readonly #logger: Logger;
   readonly #due = new Signal(pollingClock(this.rest.clock));
@@ -96,6 +96,8 @@ export class Watch {
     this.#follow = follow;
     const run = async () => {
       while (this.#follow) {
+        // Services that start would take resting processes for dead.
+        if (!this.takeOver) this.stir();
         await this.#look().catch((error: unknown) => this.#noteFailure(error));
         await this.#due.wait(LOOK_EVERY_MS);
       }
@@ -149,7 +151,7 @@ export class Watch {
     const gone = before.filter((holder) => !present.includes(holder));
     if (gone.length > 0 || this.#peers.length !== before.length) this.#events.wake('peers');
     if (wanted !== 'serve' || run !== this.#run) return;
-    for (const holder of gone) this.onGone?.(holder).catch(() => undefined);
+    for (const holder of gone) this.takeOver?.(holder).catch(() => undefined);
   }
 
   #probeIfDue(): void {
