@@ -1,4 +1,3 @@
-import { decodeJwt } from 'jose';
 import type { TokenVerifier } from '../auth/token-verifier.ts';
 
 /**
@@ -18,7 +17,8 @@ export function createMultiIssuerVerifier(first: TokenVerifier, others: Record<s
 
 function decodeIssuer(token: string): string | undefined {
   try {
-    return decodeJwt(token).iss;
+    // Node decodes several times faster than `jose`, and every request passes here.
+    return (JSON.parse(Buffer.from(token.split('.', 2)[1] ?? '', 'base64url').toString()) as { iss?: string }).iss;
   } catch {
     return undefined; // A malformed token is left to the verifier, which reports what is wrong with it.
   }
