@@ -93,6 +93,20 @@ test('idle processes rest, wake for a timer, and lose no partition to each other
   expect(await bed.checkLedger(tower)).toMatchObject(settled);
 });
 
+test('a start that gets no turn in time is refused, and leaves nothing behind', async () => {
+  const running = await bed.serve(small, { STARTS_IN_FLIGHT: '1', DEADLINE_MS: '1000' });
+  await lend(running, 'first');
+  const blocking = sql(bed.url, 'begin; lock table tradewind_east.events; select pg_sleep(2); commit');
+  const locks = `select from pg_locks where relation = 'tradewind_east.events'::regclass and mode = 'AccessExclusiveLock' and granted`;
+  await waitUntil('the store is locked', async () => (await sql(bed.url, locks)).length > 0);
+  const [, refused] = await Promise.all([lend(running, 'slow'), lend(running, 'refused')]);
+  expect(refused).toMatchObject({ status: 503, headers: { 'retry-after': '1' }, body: { code: 'overloaded' } });
+  await blocking;
+  await untilEnded(running, '/east/loans/slow');
+  expect((await bed.request(running, 'GET /east/loans/refused')).status).toBe(404);
+  expect(await bed.checkLedger(small)).toMatchObject(settled);
+});
+
 test('a process notices that its connections were dropped in silence, and the other does its work meanwhile', async () => {
   const { searchParams, hostname, port } = new URL(bed.url);
   const socket = searchParams.get('host');

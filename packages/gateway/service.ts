@@ -31,6 +31,7 @@ import { Places } from './http/places.ts';
 import { ReadWaits } from './http/read-waits.ts';
 import { createReadinessCheck } from './http/readiness.ts';
 import { partyOf } from './http/shares.ts';
+import { createStartLines, type StartLimits } from './http/starts.ts';
 import { WebhookRefusals } from './http/webhook-refusals.ts';
 import { LiveStreams } from './live/live-streams.ts';
 import { prefersEventStream } from './live/request.ts';
@@ -60,6 +61,8 @@ export interface GatewaySettings {
   maxInFlight: number;
   /** The most requests that wait for an outcome, and the most reads that wait for a write. */
   maxWaiting: number;
+  /** Paces the starts of sagas. Set it only if the services are in the gateway's process, since it knows no replicas. */
+  starts?: StartLimits;
   /** The most bytes of request bodies that have not arrived in full. */
   unfinishedBytes?: number;
   /** The limits of event streams, which do not count as requests in flight. */
@@ -178,7 +181,7 @@ export function gateway(
 function createForwarding(
   { http, directory, wakeup, places }: Omit<GatewayPorts, 'tokens'> & { places: Places },
   runtime: ServiceRuntime,
-  { timeoutMs, maxWaiting: limit, streams }: GatewaySettings,
+  { timeoutMs, maxWaiting: limit, streams, starts }: GatewaySettings,
 ) {
   const { clock } = runtime;
   const ask = createAsk(http, runtime);
@@ -187,6 +190,7 @@ function createForwarding(
   const reads = new ReadWaits({ clock, wakeup, limit });
   const outcomes = new OutcomeWaits({ ask, clock, timeoutMs, wakeup, limit });
   const live = new LiveStreams({ http, ask, runtime, timeoutMs, reads, wakeup, limits: streams });
+  const lineOf = createStartLines(starts, clock);
   const forward = async (entry: FoundRoute, asked: Awaited<ReturnType<ReturnType<typeof createPrepare>>>) => {
     const { raw, request, caller } = asked;
     const { live: source, listener } = entry;
@@ -198,7 +202,10 @@ function createForwarding(
       return raw.method === 'GET' && prefersEventStream(raw.headers)
         ? live.open({ ...asked, source })
         : reads.read(party, request, send);
-    const answer = await send(request);
+    const line = lineOf(entry);
+    const answer = await (line
+      ? places.send(party, request, (each) => line.run(each, raw.signal, () => ask(each, caller)))
+      : send(request));
     return entry.idempotent && isOutcomePending(answer) ? outcomes.wait({ ...asked, party }, answer) : answer;
   };
   return { forward, interruptWaits: () => [logReaders, outcomes, live].forEach((waits) => waits.interruptWaits()) };

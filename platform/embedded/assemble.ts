@@ -22,6 +22,7 @@ import { openStoppable, type Closing } from './close-all.ts';
 import { composeService, type ComposedService } from './compose-services.ts';
 import { joinMetrics } from './metrics.ts';
 import { createRuntimes } from './runtimes.ts';
+import { readStartLimits } from './start-limits.ts';
 import { watchForWork } from './watch-for-work.ts';
 
 export interface AssemblyOptions extends Pick<TracerOptions, 'collect'> {
@@ -51,6 +52,10 @@ export type Assembly = Awaited<ReturnType<typeof assemble>>;
 export function assemble(options: AssemblyOptions) {
   return openStoppable(async (closing) => {
     const { system, env, databases, tokens, logger, rest, amongOthers, collect } = options;
+    const limits = {
+      ...toGatewaySettings(readConfig(z.object(admissionConfig), env)),
+      starts: readStartLimits(system, env),
+    };
     const clock = rest?.clock ?? systemClock;
     const stir = () => (amongOthers ?? rest)?.stir();
     for (const warning of system.warnings ?? []) logger.warn({ code: 'declaration-doubtful' }, warning);
@@ -66,9 +71,8 @@ export function assemble(options: AssemblyOptions) {
     const services = await composeAll(options, compose);
 
     const runtime = await runtimes.open('gateway');
-    const admission = toGatewaySettings(readConfig(z.object(admissionConfig), env));
     const ports = { http: calls.openClient(runtime), tokens, wakeup: brokers.wakeup };
-    const door = gateway(manifestOf(system), ports, runtime, admission);
+    const door = gateway(manifestOf(system), ports, runtime, limits);
     await amongOthers?.untilAwake();
     const running = await startAll([...services.map(({ component }) => component), door], logger);
     closing.push(running.stop, () => door.interruptWaits?.());

@@ -1,3 +1,4 @@
+import { startsConfig } from '@tradewind/embedded/start-limits.ts';
 import { admissionConfig } from '@tradewind/gateway/config.ts';
 import { port, processConfig } from '@tradewind/service-runner/config.ts';
 import { z } from 'zod';
@@ -17,6 +18,7 @@ export const serveConfig = {
     .enum(['on', 'off'], 'must be on or off')
     .default('off')
     .describe("Serve the console at `/console`, for callers with an operator's token"),
+  ...startsConfig,
   LOG_LEVEL,
   START_WITHIN_MS,
   DRAIN_MS,

@@ -16,6 +16,7 @@ import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { readSettings } from '@tradewind/declaration/runtime/create-service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { closeAll } from '@tradewind/embedded/close-all.ts';
+import { readStartLimits } from '@tradewind/embedded/start-limits.ts';
 import { admissionConfig } from '@tradewind/gateway/config.ts';
 import type { PathPrefix } from '@tradewind/gateway/http/path-prefix.ts';
 import { processConfig, readLogLayout, readPartitions } from '@tradewind/service-runner/config.ts';
@@ -73,6 +74,7 @@ export function readSystemConfig(system: System, env: Environment) {
   const { START_WITHIN_MS: startWithinMs } = readConfig(z.object({ ...admissionConfig, START_WITHIN_MS }), env);
   readPartitions(env);
   readLogLayout(env);
+  readStartLimits(system, env);
   for (const each of system.services) readSettings(each, env);
   return { config, keys: placeKeys(system, config, env), startWithinMs };
 }

@@ -652,6 +652,9 @@ declare module 'tradewind/chassis/keyed-queue.ts' {
   export class KeyedQueue {
     #private;
     run<T>(keys: string[], work: () => Promise<T>): Promise<T>;
+    isBusy(key: string): boolean;
+    /** Waits for the turn of a key. @returns the function that ends the turn */
+    acquire(key: string): Promise<() => void>;
     /** Resolves when the currently queued tasks of these keys have ended. */
     settled(keys: readonly string[]): Promise<void>;
   }
@@ -1223,6 +1226,10 @@ declare module 'tradewind/declaration/commands/engine-events.ts' {
   export interface ConvertedAttribute {
     converted?: boolean;
   }
+  /** The extension attribute of an answer that its saga has taken in the answer's own commit. */
+  export interface TakenAttribute {
+    taken?: boolean;
+  }
   /** Extension attributes by which a compensation names the command that it undoes. */
   export interface UndoAttributes {
     /** The id of the command to undo. */
@@ -1591,6 +1598,7 @@ declare module 'tradewind/declaration/part.ts' {
   import type { Tasks } from 'tradewind/tasks/port.ts';
   import type { z } from 'zod';
   import type { ChangeSource } from 'tradewind/internal/declaration/runtime/live/change-source.ts';
+  import type { SharedCommits } from 'tradewind/internal/declaration/runtime/shared-commits/shared-commits.ts';
   import type { PartOutline } from 'tradewind/declaration/outline-types.ts';
   import type { PartRecovery } from 'tradewind/declaration/recovery.ts';
   import type { Served } from 'tradewind/internal/declaration/routes/served.ts';
@@ -1747,6 +1755,8 @@ declare module 'tradewind/declaration/part.ts' {
     readonly watchCall?: WatchCall | undefined;
     /** Carries hints within this process and, on one database, to the processes that wait for them. */
     readonly wakeup?: Wakeup | undefined;
+    /** Lets sagas, aggregates and workers share commits, if all services run in this process on one database. */
+    readonly sharedCommits?: SharedCommits | undefined;
     /** All parts of the service, for a part that serves others. */
     readonly parts: readonly Part[];
     /** Returns the value of another part, such as a port's adapter or the values of settings. */
@@ -1901,6 +1911,7 @@ declare module 'tradewind/declaration/parts/handler.ts' {
   import type { CommandType } from 'tradewind/messages/contract.ts';
   import type { Envelope, Lineage } from 'tradewind/messages/envelope.ts';
   import type { Consumer } from 'tradewind/tasks/port.ts';
+  import type { ConvertedAttribute } from 'tradewind/declaration/commands/engine-events.ts';
   import type { Part, PartContext } from 'tradewind/declaration/part.ts';
   export const commandSettings: import("tradewind/declaration/part.ts").Settings<{
     PREFETCH: import("zod").ZodDefault<import("zod").ZodCoercedNumber<unknown>>;
@@ -1931,6 +1942,10 @@ declare module 'tradewind/declaration/parts/handler.ts' {
   }): Part<undefined>;
   /** Starts a consumer on the queue of each command. The calling part must list `commandSettings` in `uses`. */
   export function consumeCommands<Command extends CommandType>(context: PartContext, commands: readonly Command[], handle: Handle<Command>): Promise<Consumer[]>;
+  /** Creates the function that validates a delivered command, and converts its values unless the sender has. */
+  export function commandDecoder<Command extends CommandType>(commands: readonly Command[]): (envelope: Envelope & ConvertedAttribute) => ReturnType<Command>;
+  /** Returns the lineage of the events that a command produces. */
+  export function lineageOf({ id, correlationid, traceparent, tenant }: Envelope): Lineage;
   export {};
 }
 
@@ -2926,6 +2941,16 @@ declare module 'tradewind/event-store/port.ts' {
      * The changes to levels, at most one for each. An append that would take more than there is fails with `level-short`.
      */
     levels?: LevelChange[];
+    /** Set by `appendTogether`. A wrapper of `append` must pass it on. */
+    joint?: JointCommit;
+  }
+  /** Where the adapters of several stores in one database meet, to make their appends in one commit. */
+  export interface JointCommit {
+    /**
+     * Adds a store's part. The last store to arrive commits the parts of all, and gets the versions of each, in their order.
+     * @throws CodedError `stream-conflict` if another part was refused, or what `commit` throws
+     */
+    join<Part>(part: Part, commit: (parts: Part[]) => Promise<Version[][]>): Promise<Version[]>;
   }
   /** Events that were recovered from the log, with their effects, for `takeBack` to commit together. */
   export interface RecoveredBatch {
@@ -3208,11 +3233,10 @@ declare module 'tradewind/internal/chassis/postgres/shared/preface.ts' {
   export class PreconditionFailed extends Error {
     readonly name = "PreconditionFailed";
   }
-  /**
-   * Builds the statement that applies settings to its transaction, and fails unless the preconditions hold. Plain SQL cannot
-   * raise an error, so the statement casts the reason to a number.
-   */
+  /** Builds the statement that applies settings to its transaction, and fails unless the preconditions hold. */
   export function toPrefaceText(settings: SessionSettings, preconditions: Precondition[]): string;
+  /** Builds the expression in a preface. Plain SQL cannot raise an error, so it casts the reason to a number. */
+  export function toPrefaceExpression(settings: SessionSettings, preconditions: Precondition[]): string;
   /** Returns `PreconditionFailed` for the error of a preface's check, and any other error as it is. */
   export function explainPrefaceError(error: unknown, preconditions: Precondition[]): unknown;
 }
@@ -3418,6 +3442,7 @@ declare module 'tradewind/internal/declaration/runtime/commands/aggregate-execut
   import type { Named } from 'tradewind/messages/contract.ts';
   import type { Lineage } from 'tradewind/messages/envelope.ts';
   import type { PartContext } from 'tradewind/declaration/part.ts';
+  import type { Draft } from 'tradewind/internal/declaration/runtime/shared-commits/draft.ts';
   import type { Execution, ExecutionContext, Executor } from 'tradewind/internal/declaration/runtime/commands/executor.ts';
   import { type Decided } from 'tradewind/declaration/commands/own-events.ts';
   /** The definition of an aggregate, without the types of its messages and its state. */
@@ -3436,6 +3461,7 @@ declare module 'tradewind/internal/declaration/runtime/commands/aggregate-execut
   /** A decision of an aggregate, with the state that it was made on. */
   export interface AggregateExecution extends Execution {
     before?: VersionedState<unknown>;
+    after?: VersionedState<unknown>;
     events: Named[];
   }
   /** Loads aggregates and decides their commands. The user's code cannot change a cached state: see isolation.ts. */
@@ -3445,8 +3471,9 @@ declare module 'tradewind/internal/declaration/runtime/commands/aggregate-execut
     constructor(rules: AggregateRules, context: PartContext);
     /** Reads the state of an aggregate as the store holds it now, for the current tenant; version 0 if it has no events. */
     load(id: string): Promise<VersionedState<unknown>>;
-    inTurn<T>({ data }: Named, { tenant }: Lineage, work: () => Promise<T>): Promise<T>;
-    execute({ type, data }: Named, { lineage, fresh }: ExecutionContext): Promise<AggregateExecution>;
+    inTurn<T>(command: Named, lineage: Lineage, work: () => Promise<T>): Promise<T>;
+    execute(command: Named, { lineage, fresh }: ExecutionContext): Promise<AggregateExecution>;
+    executeIn(draft: Draft, command: Named, lineage: Lineage): Promise<Execution | undefined>;
   }
   /** Builds the fold that turns an aggregate's events into its state, and changes no state that it is given. */
   export function foldOf(rules: AggregateRules): {
@@ -3463,6 +3490,7 @@ declare module 'tradewind/internal/declaration/runtime/commands/executor.ts' {
   import type { Refusal } from 'tradewind/messages/decider.ts';
   import type { Lineage } from 'tradewind/messages/envelope.ts';
   import type { RetryPolicy } from 'tradewind/tasks/port.ts';
+  import type { Draft } from 'tradewind/internal/declaration/runtime/shared-commits/draft.ts';
   import type { Limited } from 'tradewind/internal/declaration/runtime/workers/limiter.ts';
   /** Runs the user's code for the commands of one aggregate or worker. */
   export interface Executor {
@@ -3477,6 +3505,8 @@ declare module 'tradewind/internal/declaration/runtime/commands/executor.ts' {
      */
     inTurn<T>(command: Named, lineage: Lineage, work: () => Promise<T>): Promise<T>;
     execute(command: Named, context: ExecutionContext): Promise<Execution>;
+    /** For an aggregate: decides a command on the state that a draft leaves. @returns undefined if another command has the turn */
+    executeIn?(draft: Draft, command: Named, lineage: Lineage): Promise<Execution | undefined>;
   }
   export interface ExecutionContext {
     /** The lineage for the resulting events. Its `causationid` is the id of the command. */
@@ -3605,11 +3635,96 @@ declare module 'tradewind/internal/declaration/runtime/service-ports.ts' {
     keys?: KeyStore | undefined;
     http?: HttpClient | undefined;
     wakeup: Wakeup;
+    /** The same for all services of the process, if their stores and the work queue are in one database. */
+    sharedCommits?: PartContext['sharedCommits'];
     /** The adapter of each of the service's own ports. */
     adapters?: ReadonlyMap<Port, unknown>;
   }
   /** Values of a service's settings, by the names of their variables. */
   export type SettingValues = Record<string, unknown>;
+}
+
+declare module 'tradewind/internal/declaration/runtime/shared-commits/draft.ts' {
+  import type { KeyedQueue } from 'tradewind/chassis/keyed-queue.ts';
+  import type { PlannedAppend } from 'tradewind/internal/event-store/joint-append.ts';
+  import type { AppendEffects, OutgoingTask } from 'tradewind/event-store/port.ts';
+  import type { NewEvent } from 'tradewind/messages/envelope.ts';
+  /** What one saga, aggregate or worker would commit by itself. */
+  export interface Step extends PlannedAppend {
+    /** Caches and counts the step, after its commit. */
+    committed?(): void;
+    /** Called instead if the step was not committed, or if that is unknown. */
+    abandoned?(): void;
+  }
+  /** A draft's hold on one saga or aggregate. `latest` is the state that the draft's steps leave it in. */
+  export interface Turn<State> {
+    latest?: State;
+  }
+  /** The steps that are to share a commit, while they are being decided. It does no I/O. */
+  export class Draft {
+    #private;
+    readonly steps: Step[];
+    /** The queues that get a command which no step has prepared for. */
+    readonly queued: Set<string>;
+    /** Notes a turn that the caller has, and keeps until the commit. */
+    hold<State>(queue: KeyedQueue, key: string, turn: Turn<State>): Turn<State>;
+    /**
+     * Takes the turn of a key until the draft is released. A draft waits only for its first turn, so no two wait for each other.
+     * @returns undefined if somebody else has it
+     */
+    take<State>(queue: KeyedQueue, key: string, { waits }?: {
+      waits?: boolean | undefined;
+    }): Promise<Turn<State> | undefined>;
+    /**
+     * @param handled the command or answer that the step has consumed
+     * @returns false if the step cannot be part of the commit
+     */
+    add(step: Step, handled?: OutgoingTask | NewEvent): boolean;
+    /** Accepts no further step. @returns one append for each store, without the commands that are answered already */
+    close(): PlannedAppend[];
+    release(): void;
+  }
+  /** Joins the changes that two steps make to timers. The later change of a timer counts. */
+  export function joinTimers(first: AppendEffects['timers'], next: AppendEffects['timers']): AppendEffects['timers'];
+}
+
+declare module 'tradewind/internal/declaration/runtime/shared-commits/shared-commits.ts' {
+  import type { Clock } from 'tradewind/chassis/clock.ts';
+  import type { Stoppable } from 'tradewind/chassis/service.ts';
+  import type { Envelope } from 'tradewind/messages/envelope.ts';
+  import { Draft, type Step } from 'tradewind/internal/declaration/runtime/shared-commits/draft.ts';
+  /** The aggregate or worker of a queue. */
+  export interface Receiver {
+    /** Whether its step answers the command. That of a worker only records that its call begins. */
+    answers: boolean;
+    /** @returns undefined if the command must wait for its delivery */
+    prepare(command: Envelope, draft: Draft): Promise<Step | undefined>;
+  }
+  /** The sagas of one kind. */
+  export interface Sender {
+    concerns(event: Envelope): boolean;
+    /** @returns undefined if the answer must come from the log */
+    prepare(answer: Envelope, draft: Draft): Promise<Step | undefined>;
+  }
+  /**
+   * Lets the steps that follow from a commit, and need nothing from outside, take part in it: a saga's command is answered by
+   * its aggregate, and the saga goes on. The services of a process share one, if all their stores are in one database. Sharing only
+   * saves time. Whatever goes wrong with a further step, the first is committed alone, and queue and log do the rest.
+   */
+  export class SharedCommits {
+    #private;
+    constructor(clock: Clock);
+    addReceiver(queue: string, receiver: Receiver): Stoppable;
+    /** @param name what the ids of the sender's commands have before their first colon */
+    addSender(name: string, sender: Sender): Stoppable;
+    /**
+     * Commits a step, with those that follow from it if possible.
+     * @param draft has the turns that the caller holds
+     * @throws as `EventStore.append` for the first step
+     */
+    commit(first: Step, draft?: Draft): Promise<void>;
+  }
+  export function commitAlone({ store, writes, effects, committed }: Step): Promise<void>;
 }
 
 declare module 'tradewind/internal/declaration/runtime/workers/calls.ts' {
@@ -3971,6 +4086,23 @@ declare module 'tradewind/internal/declaration/webhooks/webhook.ts' {
    */
   export function webhook<C extends Contract, Header extends string, Delivery extends object, Result extends Decided<WebhookMessage<C, NoInfer<Key>>>, Key extends string = 'the field that the option key names', Item = Delivery>(contract: C, name: string, definition: WebhookDefinition<Header, Delivery, Key, Result, Item>): Part<undefined, NamesIn<Result> & keyof C['events']>;
   export {};
+}
+
+declare module 'tradewind/internal/event-store/joint-append.ts' {
+  import { type AppendEffects, type EventStore, type StreamWrite } from 'tradewind/event-store/port.ts';
+  /** An append that has not been made yet. */
+  export interface PlannedAppend {
+    store: Pick<EventStore, 'append'>;
+    writes: StreamWrite[];
+    effects: AppendEffects;
+  }
+  /**
+   * Makes appends to different stores of one database in one commit: all or none. Each passes its own store's wrappers,
+   * which seal, attribute and check it, and the adapters meet behind those.
+   * @returns false if nothing was written, since one of the appends was refused
+   * @throws CodedError `store-unavailable` if the outcome is unknown
+   */
+  export function appendTogether(appends: PlannedAppend[]): Promise<boolean>;
 }
 
 declare module 'tradewind/internal/event-store/relay/lease.ts' {
@@ -4751,9 +4883,10 @@ declare module 'tradewind/internal/sagas/domain/choose-step.ts' {
 declare module 'tradewind/internal/sagas/runtime/committer.ts' {
   import { KeyedQueue } from 'tradewind/chassis/keyed-queue.ts';
   import type { PartContext } from 'tradewind/declaration/part.ts';
+  import { Draft, type Step } from 'tradewind/internal/declaration/runtime/shared-commits/draft.ts';
   import type { Aggregates, VersionedState } from 'tradewind/event-store/aggregates.ts';
   import type { AppendEffects, StoredResponse } from 'tradewind/event-store/port.ts';
-  import type { SagaState } from 'tradewind/sagas/domain/state.ts';
+  import { type SagaState } from 'tradewind/sagas/domain/state.ts';
   import type { SagaInput } from 'tradewind/sagas/domain/transition.ts';
   import type { JournalEntry } from 'tradewind/sagas/journal.ts';
   import type { Cause, Change, SagaChanges } from 'tradewind/sagas/runtime/changes.ts';
@@ -4786,7 +4919,7 @@ declare module 'tradewind/internal/sagas/runtime/committer.ts' {
     inbox?: AppendEffects['inbox'];
   }>;
   interface Parts {
-    context: Pick<PartContext, 'runtime' | 'store'>;
+    context: Pick<PartContext, 'runtime' | 'store' | 'sharedCommits'>;
     states: Aggregates<SagaState, JournalEntry>;
     commands: SagaCommands;
     changes: SagaChanges;
@@ -4804,6 +4937,11 @@ declare module 'tradewind/internal/sagas/runtime/committer.ts' {
     handle(id: string, handling: Handling): Promise<void>;
     /** Like `handle`, for a caller that has the saga's turn in `queue`. */
     commit(id: string, handling: Handling, decide?: Decide): Promise<void>;
+    /**
+     * Decides an answer as a further step of a shared commit.
+     * @returns undefined if it changes nothing in the state that is known here, or needs an inbox row
+     */
+    prepare(id: string, draft: Draft, handling: Handling): Promise<Step | undefined>;
     deciderOf(id: string, handling: Handling): Decide;
   }
   export {};
@@ -5321,6 +5459,23 @@ declare module 'tradewind/internal/simulation/checks/limits.ts' {
     watch(process: SimulatedProcess, ports: ServicePorts): ServicePorts;
   }
   export {};
+}
+
+declare module 'tradewind/internal/simulation/runtime/one-database.ts' {
+  import { SharedCommits } from 'tradewind/internal/declaration/runtime/shared-commits/shared-commits.ts';
+  import type { SimulatedProcess } from 'tradewind/simulation/runtime/process.ts';
+  import type { Replica } from 'tradewind/simulation/runtime/replica.ts';
+  /**
+   * Makes the replicas with one index behave as a process of `tradewind serve`: they claim each other's commands, share
+   * commits, and end together.
+   */
+  export class OneDatabase {
+    #private;
+    constructor(replicas: Replica[]);
+    /** Lists the replicas in the same process as this one, itself included. */
+    togetherWith(machine: SimulatedProcess['machine']): Replica[];
+    sharedCommitsOf(process: SimulatedProcess): SharedCommits;
+  }
 }
 
 declare module 'tradewind/internal/simulation/runtime/schedules.ts' {
@@ -8535,7 +8690,9 @@ declare module 'tradewind/sagas/runtime/saga-timers.ts' {
 }
 
 declare module 'tradewind/sagas/runtime/sagas.ts' {
+  import type { TakenAttribute } from 'tradewind/declaration/commands/engine-events.ts';
   import type { PartContext } from 'tradewind/declaration/part.ts';
+  import type { Sender } from 'tradewind/internal/declaration/runtime/shared-commits/shared-commits.ts';
   import { type VersionedState } from 'tradewind/event-store/aggregates.ts';
   import type { EventStore, Timer } from 'tradewind/event-store/port.ts';
   import type { Envelope } from 'tradewind/messages/envelope.ts';
@@ -8551,7 +8708,7 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
   import { type TimerSettings } from 'tradewind/sagas/runtime/saga-timers.ts';
   import { type FailedSaga } from 'tradewind/sagas/runtime/timer.ts';
   interface SagasOptions extends TimerSettings, Pick<ChangeParts, 'subject' | 'count'> {
-    context: Pick<PartContext, 'contract' | 'runtime' | 'store' | 'personal' | 'wakeup'>;
+    context: Pick<PartContext, 'contract' | 'runtime' | 'store' | 'personal' | 'wakeup' | 'sharedCommits'>;
     /**
      * Returns the plan for a new saga.
      * @throws CodedError `saga-not-deployed`
@@ -8571,7 +8728,7 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
     constructor(definition: SagaDefinition, options: SagasOptions);
     /** The parts that read and prepare changes without committing them, for a recovery. */
     get parts(): {
-      context: Pick<PartContext, "store" | "contract" | "runtime" | "personal" | "wakeup">;
+      context: Pick<PartContext, "store" | "contract" | "runtime" | "personal" | "wakeup" | "sharedCommits">;
       subject: import("tradewind/sagas/definition.ts").SagaSubject | undefined;
       settings: TimerSettings;
       commands: SagaCommands;
@@ -8612,8 +8769,10 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
     concerns(envelope: Envelope): boolean;
     /** Makes the appends of the service also start the sagas that their events trigger, unless the event must wait. */
     startingWith(append: EventStore['append'], mustWait: (event: Envelope) => boolean): EventStore['append'];
+    /** Returns what lets these sagas take their answers in a shared commit, unless an answer must wait. */
+    toSender(mustWait: (event: Envelope) => boolean): Sender;
     /** Handles an event from the log. It takes effect once, however often it is delivered. */
-    handleEvent(envelope: Envelope): Promise<void>;
+    handleEvent(envelope: Envelope & TakenAttribute): Promise<void>;
     /**
      * Whether a timer belongs to this kind of saga. A timer without a saga name was set by the hand-written code that a
      * saga with a custom `format` replaces.
@@ -9549,6 +9708,8 @@ declare module 'tradewind/simulation/plan/plan.ts' {
     seed: number;
     /** The number of replicas of each service, in start order. */
     replicas: Record<string, number>;
+    /** Set if the services run as under `tradewind serve`: the replicas with one index are one process on one database. */
+    oneDatabase?: true;
     /** How long a saga waits for an answer before it sends the command again. */
     stepTimeoutMs: number;
     /** The users' steps, sorted by time. */
@@ -9867,6 +10028,7 @@ declare module 'tradewind/simulation/runtime/simulation.ts' {
   import { RestoreRecord } from 'tradewind/simulation/restores/restore-record.ts';
   import { Scheduler } from 'tradewind/simulation/time/scheduler.ts';
   import type { DriverOptions, DriverRun } from 'tradewind/simulation/runtime/driver-run.ts';
+  import { OneDatabase } from 'tradewind/internal/simulation/runtime/one-database.ts';
   import { type SimulatedProcess } from 'tradewind/simulation/runtime/process.ts';
   import { Replica } from 'tradewind/simulation/runtime/replica.ts';
   import { SimulatedSchedules } from 'tradewind/internal/simulation/runtime/schedules.ts';
@@ -9906,6 +10068,7 @@ declare module 'tradewind/simulation/runtime/simulation.ts' {
     readonly limits: LimitWatch;
     readonly logger: Logger;
     readonly replicas: Replica[];
+    readonly oneDatabase: OneDatabase | undefined;
     /** The methods of user-defined ports that are not `async`, and were seen to return a promise. */
     readonly promising: Set<string>;
     /** The versions that have read with each consumer group, during a release. */
@@ -10205,6 +10368,9 @@ declare module 'tradewind/tasks/memory/tasks.ts' {
      * Makes the broker declare this client dead while it keeps running, so its messages are redelivered to any consumer.
      */
     expireSession(): void;
+    /** Takes the ready messages of this client's queues at once, as the commit that has sent them does on one database. */
+    claim(): void;
+    waitingIn(queue: string): number;
     /** Whether any handler is running. */
     busy(): boolean;
   }
@@ -10242,6 +10408,11 @@ declare module 'tradewind/tasks/port.ts' {
      * @param hurry is called when a message needs its publish to get further.
      */
     offer?(messages: Task[], hurry: () => void): Offer;
+    /**
+     * Returns how many messages this process knows to wait for its consumers of a queue. It is `Infinity` if there is no such
+     * consumer, or if the queue itself has a backlog. Only an adapter that claims commands in their sender's commit has it.
+     */
+    waitingIn?(queue: string): number;
     /**
      * Handles a queue's messages, up to `prefetch` at a time. When a consumer dies, its unsettled deliveries come again,
      * to any consumer. A `handle` that rejects counts as `retry`.

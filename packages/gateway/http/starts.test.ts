@@ -1,0 +1,67 @@
+import { expect, test } from '@jest/globals';
+import type { HttpRequest } from '@tradewind/chassis/http/client.ts';
+import { VirtualClock } from '../../../test/virtual-clock.ts';
+import { createStartLines } from './starts.ts';
+
+/** Sets up a service that works on 10 starts at a time, for 100 ms each: 100 a second. */
+function setUp() {
+  const clock = new VirtualClock();
+  const route = { method: 'POST', path: '/bookings', service: 'bookings' } as const;
+  const lineOf = createStartLines({ paths: [route.path], inFlight: 10 }, clock);
+  const load = { now: 0, most: 0 };
+  const send = async () => {
+    load.most = Math.max(load.most, (load.now += 1));
+    await clock.sleep(100);
+    load.now -= 1;
+    return { status: 202, headers: {}, body: Buffer.alloc(0) };
+  };
+  const start = async (more: Partial<HttpRequest> = {}, signal?: AbortSignal) => {
+    const begun = clock.now();
+    const request = { ...route, headers: {}, deadline: begun + 10_000, ...more };
+    const answer = await lineOf(route)!
+      .run(request, signal, send)
+      .then(
+        () => 'started',
+        (error: { code: string }) => error.code,
+      );
+    return { answer, ms: clock.now() - begun, at: clock.now() };
+  };
+  return { clock, route, lineOf, load, start };
+}
+
+test('only the routes that start sagas have a line, and each service has its own', () => {
+  const { route, lineOf } = setUp();
+  expect([lineOf({ ...route, method: 'GET' }), lineOf({ ...route, path: '/rooms' })]).toEqual([undefined, undefined]);
+  expect(lineOf({ ...route, service: 'other' })).not.toBe(lineOf(route));
+});
+
+test('a burst waits in line as long as its deadline allows, and the rest is refused undone', async () => {
+  const { start, load } = setUp();
+  const answers = await Promise.all(Array.from({ length: 1_000 }, () => start()));
+  expect(load.most).toBe(10);
+  expect(new Set(answers.slice(0, 800).map(({ answer }) => answer))).toEqual(new Set(['started']));
+  expect(answers.at(-1)).toMatchObject({ answer: 'overloaded', ms: 8_000 });
+});
+
+test('at twice its capacity a line keeps its rate, refuses the rest at once, and lets a modest caller pass', async () => {
+  const { clock, start } = setUp();
+  const [begun, sent] = [clock.now(), [] as ReturnType<typeof start>[]];
+  for (let n = 0; n < 3_000; n += 1) {
+    sent.push(start());
+    await clock.sleep(5);
+  }
+  expect(await start({ isWithinShare: true })).toMatchObject({ answer: 'started', ms: 105 });
+  const { started = [], overloaded = [] } = Object.groupBy(await Promise.all(sent), ({ answer }) => answer);
+  expect(started.filter(({ at }) => at - begun <= 15_000).length).toBeGreaterThanOrEqual(1_490);
+  expect(Math.max(...started.map(({ ms }) => ms))).toBeLessThan(3_500);
+  expect(new Set(overloaded.map(({ ms }) => ms))).toEqual(new Set([0]));
+});
+
+test('a start whose client has gone leaves the line', async () => {
+  const { start } = setUp();
+  const [leaving, running] = [new AbortController(), Array.from({ length: 10 }, () => start())];
+  const waiting = start({}, leaving.signal);
+  leaving.abort();
+  expect(await waiting).toMatchObject({ answer: 'overloaded', ms: 0 });
+  await Promise.all(running);
+});

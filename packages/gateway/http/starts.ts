@@ -1,0 +1,85 @@
+import type { Clock } from '@tradewind/chassis/clock.ts';
+import type { HttpRequest, HttpResponse } from '@tradewind/chassis/http/client.ts';
+import type { PublicRoute } from '@tradewind/declaration/manifest.ts';
+import { Admission } from '@tradewind/resilience/admission.ts';
+import { refusal } from '@tradewind/resilience/errors.ts';
+
+/** A start is refused at once if it would wait for more than this part of its time, and is given up after the greater part. */
+const SHARE_OF_TIME = { expected: 0.3, atMost: 0.8 };
+/** The pace of a line is judged only after this long, so that a burst or a short stall refuses nothing. */
+const JUDGED_AFTER_MS = 1_000;
+const RETRY_AFTER_MS = 1_000;
+
+export interface StartLimits {
+  /** The paths whose `POST` starts a saga. */
+  paths: string[];
+  /** How many starts a service works on at a time. */
+  inFlight: number;
+}
+
+/** Returns the function that finds the line of a route, if that starts a saga. Each service has one. */
+export function createStartLines(limits: StartLimits | undefined, clock: Clock) {
+  const [paths, lines] = [new Set(limits?.paths), new Map<string, StartLine>()];
+  return ({ method, path, service }: PublicRoute): StartLine | undefined => {
+    if (!limits || method !== 'POST' || !paths.has(path)) return undefined;
+    if (!lines.has(service)) lines.set(service, new StartLine(limits.inFlight, clock));
+    return lines.get(service);
+  };
+}
+
+/**
+ * Lets a service begin sagas no faster than it goes on with them. A start is answered after its first commit, so the limits
+ * of requests do not bound the work that it leaves behind. Unpaced, starts fill each commit, and few sagas end.
+ */
+class StartLine {
+  readonly #clock: Clock;
+  readonly #admission: Admission;
+  /** When each waiting start has come, and how many had passed by then. The oldest is first. */
+  readonly #waiting = new Set<{ since: number; passed: number }>();
+  #passed = 0;
+
+  constructor(limit: number, clock: Clock) {
+    this.#clock = clock;
+    this.#admission = new Admission({ clock, limit, queue: Infinity, refuse });
+  }
+
+  /**
+   * Sends a start in its turn. A burst waits, but under a lasting overload further starts are refused at once. A caller who
+   * has less in flight than others goes first.
+   * @param signal aborts when the client has gone
+   * @throws CodedError `overloaded`, or as `send`
+   */
+  async run(request: HttpRequest, signal: AbortSignal | undefined, send: () => Promise<HttpResponse>) {
+    await (this.#admission.isFree ? this.#admission.enter(request) : this.#wait(request, signal));
+    try {
+      return await send();
+    } finally {
+      this.#passed += 1;
+      this.#admission.leave();
+    }
+  }
+
+  async #wait({ deadline, isWithinShare }: HttpRequest, signal: AbortSignal | undefined): Promise<void> {
+    const now = this.#clock.now();
+    if (!isWithinShare && this.#expectedWaitMs() > SHARE_OF_TIME.expected * (deadline - now)) throw refuse();
+    const own = { since: this.#clock.elapsed(), passed: this.#passed };
+    this.#waiting.add(own);
+    try {
+      const priority = isWithinShare ? 1 : 0;
+      await this.#admission.enter({ deadline: now + SHARE_OF_TIME.atMost * (deadline - now), priority, signal });
+    } finally {
+      this.#waiting.delete(own);
+    }
+  }
+
+  /** Estimates the wait at the end of the line, from its pace since the oldest of its starts has come. */
+  #expectedWaitMs(): number {
+    const [oldest] = this.#waiting;
+    const ms = oldest ? this.#clock.elapsed() - oldest.since : 0;
+    return oldest && ms >= JUDGED_AFTER_MS ? (this.#waiting.size * ms) / (this.#passed - oldest.passed) : 0;
+  }
+}
+
+function refuse() {
+  return refusal('overloaded', RETRY_AFTER_MS);
+}
