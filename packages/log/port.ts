@@ -121,6 +121,11 @@ export interface SubscribeOptions {
    * this time at most.
    */
   gatherMs?: number;
+  /**
+   * Whether a record is worth a fetch. Where [stores hold their topics](postgres/holding.ts), the others come with the next
+   * such record, or with the next poll. Default: each record is.
+   */
+  isUrgent?: ((envelope: Envelope) => boolean) | undefined;
   /** Where a group without a position starts. Default `beginning`. */
   from?: 'beginning' | 'end';
   /**

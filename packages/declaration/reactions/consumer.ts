@@ -3,7 +3,7 @@ import { correlationKey } from '@tradewind/log/correlation-key.ts';
 import { Parking } from '@tradewind/log/parking/parking.ts';
 import { startRedriver } from '@tradewind/log/parking/redriver.ts';
 import { parkingProblems, parkingRoutes } from '@tradewind/log/parking/routes.ts';
-import type { LogRecord } from '@tradewind/log/port.ts';
+import type { LogRecord, SubscribeOptions } from '@tradewind/log/port.ts';
 import { traceHandling } from '@tradewind/log/trace-handling.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
@@ -20,6 +20,8 @@ interface EventConsumer {
   width?: number;
   /** Whether an event is for `handle`, judged by its type. Default: if it is one of `events`. */
   concerns?(envelope: Envelope): boolean;
+  /** See `SubscribeOptions.isUrgent`. */
+  isUrgent?: SubscribeOptions['isUrgent'];
   /** Leaves out records before they can be parked. */
   wants?(record: LogRecord): boolean;
   handle(envelope: Envelope): Promise<void>;
@@ -30,7 +32,7 @@ interface EventConsumer {
  * event on which `handle` fails is parked, with the later ones of its id.
  */
 export function createEventConsumer(context: PartContext, consumer: EventConsumer) {
-  const { group, events, name = group, width = 50, concerns = isOneOf(events), wants, handle } = consumer;
+  const { group, events, name = group, width = 50, concerns = isOneOf(events), isUrgent, wants, handle } = consumer;
   const { log, lot, runtime } = context;
   const { tracer } = runtime;
   const parking = new Parking({ lot, group, key: correlationKey, ...runtime });
@@ -45,7 +47,7 @@ export function createEventConsumer(context: PartContext, consumer: EventConsume
     mustWait: (envelope: Envelope) =>
       !parking.canHandleAll([{ topic: '', partition: 0, offset: -1, key: envelope.partitionkey, envelope, at: 0 }]),
     start: async (): Promise<Stoppable[]> => [
-      await log.subscribe({ group, topics }, (batch) => parking.handleBatch(batch, { width, cares }, traced)),
+      await log.subscribe({ group, topics, isUrgent }, (batch) => parking.handleBatch(batch, { width, cares }, traced)),
       startRedriver({ parking, ...runtime, handle: traced }),
     ],
   };

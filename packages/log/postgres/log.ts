@@ -1,7 +1,6 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
 import type { PendingWork } from '@tradewind/chassis/postgres/pending-work.ts';
-import type { Broadcast } from '@tradewind/chassis/postgres/shared/pool.ts';
 import type { Precondition } from '@tradewind/chassis/postgres/shared/preface.ts';
 import { openBroadcast } from '@tradewind/chassis/postgres/wakeup-broadcast.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
@@ -14,6 +13,7 @@ import type { Log } from '../port.ts';
 import { connectLogDatabase } from './database.ts';
 import { postgresLogFeatures } from './features.ts';
 import { evictMembers, postgresGroupStore } from './group-store.ts';
+import { LogHints } from './hints.ts';
 import { postgresHolding, type Holding } from './holding.ts';
 import { migrate } from './migrate.ts';
 import { pendingWorkOfLog } from './pending-work.ts';
@@ -79,12 +79,10 @@ export async function openPostgresLog(options: PostgresLogOptions): Promise<Post
   const durable = connectLogDatabase(url, { durable: true, watch, preconditions });
   const quick = connectLogDatabase(url, { durable: false, watch, preconditions });
   const recent = new RecentRecords(clock);
-  const onWakeup = (channel: string): void => {
-    recent.forget(channel);
-    options.wakeup.wake(channel);
-  };
+  const hints = new LogHints(options.wakeup, (names) => notices.send(names));
+  const onWakeup = (hint: string) => hints.receive(hint, (channel) => recent.forget(channel));
   const notices = await openBroadcast({ url, channel: CHANNEL, clock, onWakeup });
-  const wakeup = notifyingWakeup(options.wakeup, notices);
+  const wakeup = hints.wakeupFor();
   const topics = new TopicCache(durable);
   const stores = new Stores(url, (own) =>
     connectLogDatabase(own, { durable: false, isStore: true, watch, preconditions }),
@@ -117,7 +115,7 @@ export async function openPostgresLog(options: PostgresLogOptions): Promise<Post
       recent.watch(subscription.topics);
       if (subscription.from === 'end') for (const topic of subscription.topics) await noteEnds(topic);
       const id = options.holder === undefined ? random.id() : `${options.holder}:${random.id()}`;
-      const member = new GroupMember(runtime, id, subscription, handle);
+      const member = new GroupMember({ ...runtime, wakeup: hints.wakeupFor(subscription) }, id, subscription, handle);
       await member.start(subscription.from ?? 'beginning');
       members.add(member);
       return member;
@@ -130,7 +128,7 @@ export async function openPostgresLog(options: PostgresLogOptions): Promise<Post
     ...postgresHolding(durable, topics, stores),
     announce(topic, records) {
       recent.add(records.map((each) => ({ ...each, topic })));
-      wakeReaders(wakeup, topic, records);
+      hints.announce(topic, records);
     },
     async evict(holder) {
       for (const group of await evictMembers(quick, `${holder}:`)) wakeup.wake(groupChannel(group));
@@ -141,16 +139,5 @@ export async function openPostgresLog(options: PostgresLogOptions): Promise<Post
       await retention.stop();
       await Promise.all([notices.close(), durable.close(), quick.close(), stores.close()]);
     },
-  };
-}
-
-/** Wakes readers in this process directly, and those in others by a notification of the server. */
-function notifyingWakeup(wakeup: Wakeup, notices: Broadcast): Wakeup {
-  return {
-    wake(channel) {
-      wakeup.wake(channel);
-      notices.send([channel]);
-    },
-    listen: (channel, task) => wakeup.listen(channel, task),
   };
 }

@@ -1,7 +1,9 @@
 import type { Stoppable } from '@tradewind/chassis/service.ts';
+import type { TakenAttribute } from '@tradewind/declaration/commands/engine-events.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
 import { createEventConsumer } from '@tradewind/declaration/reactions/consumer.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { eventsReadBy, qualifiedName } from '../needs.ts';
 import { startWhenInUse } from './dormancy.ts';
 import type { Sagas } from './sagas.ts';
@@ -19,6 +21,7 @@ export function createConsumer(context: PartContext, sagas: Sagas) {
     name: definition.name,
     width: context.use(sagaSettings).WIDTH,
     concerns: (envelope) => sagas.concerns(envelope),
+    isUrgent: (envelope: Envelope & TakenAttribute) => !envelope.taken && sagas.concerns(envelope),
     handle: (envelope) => sagas.handleEvent(envelope),
   });
   const isInUse = async () =>

@@ -200,3 +200,26 @@ test('a store or a log that has gone back alone is refused', async () => {
   await sql(ofLog, 'update log.partitions set store = null');
   await expect(place(undefined)).rejects.toThrow('the log is older than the store of rooms');
 });
+
+test('a reader is woken only for a record that is urgent to it, and then gets the earlier ones too', async () => {
+  const [writer, reader] = [await openProcess(), await openProcess()];
+  await writer.place('stores');
+  const got = { own: [] as unknown[], other: [] as unknown[] };
+  const isUrgent = ({ data }: LogRecord['envelope']) => (data as { n: number }).n === 1;
+  for (const [group, { log }] of [
+    ['own', writer],
+    ['other', reader],
+  ] as const)
+    await log.subscribe({ group, topics: [TOPIC], isUrgent }, async (all) => {
+      got[group].push(all.map(({ offset }) => offset));
+    });
+  const plain = await reader.subscribe('plain');
+  const allHave = (offset: number) => () => [got.own, got.other].every((batches) => batches.flat().includes(offset));
+  await writer.append('a', 'any', 2);
+  await waitUntil('the first fetches are over', allHave(1));
+  await writer.append('a');
+  await waitUntil('the plain reader has the third record', () => plain.got.length === 3);
+  await writer.append('a', 'any', 2);
+  await waitUntil('both have been woken', allHave(4));
+  expect([got.own.at(-1), got.other.at(-1)]).toEqual(Array(2).fill([2, 3, 4]));
+});

@@ -1,0 +1,58 @@
+import type { Broadcast } from '@tradewind/chassis/postgres/shared/pool.ts';
+import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
+import { partitionChannel } from '../group/member.ts';
+import { decodeMessage, type PlacedRecord } from '../message.ts';
+import type { SubscribeOptions } from '../port.ts';
+
+/** Marks a hint about records for which no `isUrgent` is true. Release 0.4.0 ignores it, and finds them by its poll. */
+const QUIET = 'quiet ';
+/** Begins the name of a channel in this process that carries only the other hints. */
+const URGENT = 'urgent ';
+
+/** Wakes the members of groups: those in this process directly, and those in others by a notification of the server. */
+export class LogHints {
+  readonly #local: Wakeup;
+  readonly #send: Broadcast['send'];
+  /** The subscriptions with `isUrgent`, by group. All processes of a system have the same. */
+  readonly #choosy = new Map<string, SubscribeOptions>();
+
+  constructor(local: Wakeup, send: Broadcast['send']) {
+    this.#local = local;
+    this.#send = send;
+  }
+
+  /** Returns the wakeups for a member of a subscription, or for a publisher. */
+  wakeupFor(subscription?: SubscribeOptions): Wakeup {
+    if (subscription?.isUrgent) this.#choosy.set(subscription.group, subscription);
+    const prefix = subscription?.isUrgent ? URGENT : '';
+    return {
+      wake: (channel) => this.#tell(channel),
+      listen: (channel, task) => this.#local.listen(prefix + channel, task),
+    };
+  }
+
+  /** Tells of records that a store has just committed. */
+  announce(topic: string, records: PlacedRecord[]): void {
+    const choosy = [...this.#choosy.values()].filter(({ topics }) => topics.includes(topic));
+    const isUrgent = ({ line }: PlacedRecord) => {
+      const { envelope } = decodeMessage(line);
+      return choosy.some((subscription) => subscription.isUrgent?.(envelope));
+    };
+    for (const [partition, own] of Map.groupBy(records, (each) => each.partition))
+      this.#tell((choosy.length === 0 || own.some(isUrgent) ? '' : QUIET) + partitionChannel({ topic, partition }));
+  }
+
+  /** Passes on a hint. @param before is called with its channel first. */
+  receive(hint: string, before?: (channel: string) => void): void {
+    const isQuiet = hint.startsWith(QUIET);
+    const channel = isQuiet ? hint.slice(QUIET.length) : hint;
+    before?.(channel);
+    this.#local.wake(channel);
+    if (!isQuiet) this.#local.wake(URGENT + channel);
+  }
+
+  #tell(hint: string): void {
+    this.receive(hint);
+    this.#send([hint]);
+  }
+}
