@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { readServiceReport } from '@tradewind/chassis/service-report.ts';
+import { SharedCommits } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
 import { overdueIn, readSlowCalls } from '@tradewind/declaration/runtime/workers/slow-calls.ts';
 import { contract, get, id, post, Refusal, saga, service, worker, z, type Duration } from 'tradewind';
 import { SystemTestBed, type Replica } from '../system-test-bed.ts';
@@ -162,3 +163,27 @@ test('a worker that hangs does not starve the worker that undoes it', async () =
   await bed.clock.sleep(120_000);
   await expectLedgerToHold(bed, declared);
 });
+
+test.each([
+  ['at once', 100],
+  ['later', 3_500],
+])(
+  'a job whose start has recorded its call, and that is cancelled %s while it waits for a slot, is never begun',
+  async (_, ms) => {
+    const declared = printShop();
+    const sharedCommits = new SharedCommits(bed.clock);
+    const replica = await bed.start(declared, { settings: { PREFETCH: 1 }, ports: () => ({ sharedCommits }) });
+    const receipt = () => bed.memory.of('prints').store.levels.get('receipt:prints.printing:render:0:waits')?.data;
+    await order(replica, 'hang');
+    await bed.clock.sleep(100);
+    await order(replica, 'waits');
+    await bed.clock.sleep(ms);
+    expect(Object.keys(receipt() as object)).toEqual(ms < 3_000 ? ['begun', 'runners'] : []);
+    await bed.request(replica, 'POST /jobs/waits/cancel');
+    expect(await ending(bed, replica, '/jobs/waits')).toMatchObject({ outcome: 'cancelled' });
+    release();
+    await ending(bed, replica, '/jobs/hang');
+    expect(of('waits')).toEqual([]);
+    await expectLedgerToHold(bed, declared);
+  },
+);

@@ -6,7 +6,8 @@ import type { Task } from '../port.ts';
 import { requireQueue, routeToQueues } from '../topology.ts';
 import type { ClaimedDelivery } from './consumed-queue.ts';
 import { isSessionOver } from './failure.ts';
-import type { Claimant, FetchLoop } from './fetch-loop.ts';
+import type { FetchLoop } from './fetch-loop.ts';
+import type { Claimant } from './held-claims.ts';
 import type { StoredQueue, StoredTopology, TopologyCache } from './topology-cache.ts';
 
 /** A message of an append, with the line that `encodeTask` would give. */
@@ -47,7 +48,7 @@ interface Options {
   url: string;
   wakeup: Wakeup;
   topologies: Pick<TopologyCache, 'known' | 'refresh'>;
-  fetchLoop: Pick<FetchLoop, 'claimant' | 'consumed' | 'receive' | 'doubt'>;
+  fetchLoop: Pick<FetchLoop, 'claimant' | 'consumed' | 'claims' | 'doubt'>;
   /** Called with the queues that got messages which no consumer has yet. */
   onPublished(queues: Iterable<string>): void;
 }
@@ -134,7 +135,7 @@ export class Claims implements QueuesInCommit {
         return { id: ids[at] ?? 0, session: claimant.session, queue, retries: 0, delivery, inCommit: true };
       });
     wakeup.wake(CLAIMED_CHANNEL);
-    fetchLoop.receive(claims, claimant);
+    fetchLoop.claims.receive(claims, claimant);
   }
 
   async #noteFailure(error: unknown): Promise<boolean> {

@@ -73,9 +73,12 @@ export class ConsumedQueue {
     return now - since >= PATIENCE_MS[now - this.#startedAt >= PATIENCE_MS.stalled ? 'stalled' : 'moving'];
   }
 
-  /** Takes back the claims that wait for a slot. */
+  /** Takes back the claims that wait for a slot. The table gets them, so later claims wait until they are fetched. */
   withdrawClaims(): ClaimedDelivery[] {
-    return [...this.#offers.keys()].filter((claimed) => claimed.inCommit && this.withdraw(claimed));
+    const claims = [...this.#offers.keys()].filter((claimed) => claimed.inCommit && this.withdraw(claimed));
+    for (const { id } of claims) this.watermark.lowerTo(id);
+    if (claims.length > 0) this.hasBacklog = this.mayHaveMessages = true;
+    return claims;
   }
 
   /** Starts a delivery that was not fetched, as soon as no older message is before it. */

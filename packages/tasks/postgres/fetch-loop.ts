@@ -1,4 +1,3 @@
-import { AsyncResource } from 'node:async_hooks';
 import { pollingClock, type Clock } from '@tradewind/chassis/clock.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { DeliveryWorker } from '../delivery-worker.ts';
@@ -6,6 +5,7 @@ import { tasksErrors } from '../port.ts';
 import type { TasksDatabase } from './database.ts';
 import { isSessionOver, isTopologyChanged } from './failure.ts';
 import { ConsumedQueue, type ClaimedDelivery } from './consumed-queue.ts';
+import { HeldClaims, type Claimant } from './held-claims.ts';
 import { queuesOf, type Publication } from './publication.ts';
 import type { SessionKeeper, ConsumerSession } from './session.ts';
 import { PendingSettlements, type PendingSettlement } from './settlements.ts';
@@ -14,15 +14,6 @@ import type { TopologyCache } from './topology-cache.ts';
 
 const RECOVER = { name: 'tasks-recover', text: 'select tasks.recover($1, $2, $3) as stands' };
 const ADOPT = { name: 'tasks-adopt', text: 'select id::float8 from tasks.adopt($1, $2, $3, $4) as id order by id' };
-/** Makes claimed messages ready, each in its place in its queue. */
-const RELEASE = {
-  name: 'tasks-release',
-  text: `
-    update tasks.messages m set session = null
-    where m.session = $1 and m.ctid = any(array(
-      select held.ctid from unnest($2::int[], $3::bigint[]) as r(queue, id)
-      cross join lateral (select h.ctid from tasks.messages h where h.queue = r.queue and h.id = r.id offset 0) as held))`,
-};
 
 /** The most settlements (outcomes of deliveries) that one statement of the fetch loop writes. */
 const MAX_SETTLEMENTS = 1_000;
@@ -31,12 +22,6 @@ const LIGHT_STEP = 8;
 const RETRY_AFTER_MS = 200;
 
 type PlannedFetch = QueueFetch & { consumed: ConsumedQueue };
-
-/** The session in whose name a commit may claim messages. It is replaced whenever the session recovers. */
-export interface Claimant {
-  readonly session: number;
-  readonly epoch: number;
-}
 
 /** Messages that wait to be published by the fetch loop's next statement. */
 interface Handover {
@@ -73,11 +58,7 @@ export class FetchLoop {
   readonly #options: Options;
   readonly #queues = new Map<string, ConsumedQueue>();
   readonly #settlements = new PendingSettlements();
-  /** A handler must not run in the asynchronous context of the sender, which has its trace and its principal. */
-  readonly #context = new AsyncResource('FetchLoop');
-  #claimant: Claimant | undefined;
-  /** The claims that the next step gives back to their queues. */
-  #released: ClaimedDelivery[] = [];
+  readonly claims = new HeldClaims(this.#queues, () => this.stepSoon());
   #handover: Handover | undefined;
   #stepping: Promise<void> | undefined;
   /** When the next step is due, if one waits. */
@@ -109,9 +90,9 @@ export class FetchLoop {
    * @returns whether it was the last of its queue.
    */
   async removeConsumer(queue: string, worker: DeliveryWorker<ClaimedDelivery>, ms: number): Promise<boolean> {
-    this.#release(this.#queues.get(queue)?.withdrawClaims() ?? []);
+    this.claims.release(this.#queues.get(queue));
     await this.flushed(ms);
-    this.#release(this.#queues.get(queue)?.withdrawClaims() ?? []);
+    this.claims.release(this.#queues.get(queue));
     if (this.#queues.get(queue)?.removeConsumer(worker) !== true) return false;
     this.#queues.delete(queue);
     return true;
@@ -124,32 +105,12 @@ export class FetchLoop {
 
   /** Undefined while the session may hold messages that no consumer has. */
   get claimant(): Claimant | undefined {
-    return this.#unsure || this.#closed ? undefined : this.#claimant;
-  }
-
-  /** Starts the deliveries that a commit has claimed. If the session has recovered since, they are back in their queues. */
-  receive(claims: ClaimedDelivery[], claimant: Claimant): void {
-    if (claimant !== this.#claimant) return;
-    for (const claimed of claims) {
-      const consumed = this.#queues.get(claimed.delivery.queue);
-      if (consumed) this.#context.runInAsyncScope(() => consumed.offer(claimed));
-      else this.#release([claimed]);
-    }
+    return this.#unsure || this.#closed ? undefined : this.claims.claimant;
   }
 
   /** Notes that a commit with claims may have taken effect, although its answer was lost. */
   doubt(): void {
     this.#unsure = true;
-    this.stepSoon();
-  }
-
-  #release(claims: ClaimedDelivery[]): void {
-    this.#released = this.#released.concat(claims);
-    for (const { id, delivery } of claims) {
-      const consumed = this.#queues.get(delivery.queue);
-      consumed?.watermark.lowerTo(id);
-      if (consumed) Object.assign(consumed, { hasBacklog: true, mayHaveMessages: true });
-    }
     this.stepSoon();
   }
 
@@ -215,7 +176,7 @@ export class FetchLoop {
   /** Begins a step if there is a reason to: at the end of this event loop turn, or a moment later. */
   stepSoon(): void {
     if (this.#stepping || this.#closed) return;
-    if (this.#handover || this.#released.length > 0 || this.#unsure) return this.#stepNow();
+    if (this.#handover || this.claims.isReleasing() || this.#unsure) return this.#stepNow();
     const fetching = this.#queuesToFetch().length > 0;
     if (!fetching && this.#settlements.size === 0) return;
     const { clock } = this.#options;
@@ -273,7 +234,7 @@ export class FetchLoop {
       if (this.#queues.size === 0) return;
       for (const consumed of this.#queues.values()) {
         consumed.mayHaveMessages = true;
-        if (consumed.isOverdue) this.#release(consumed.withdrawClaims());
+        if (consumed.isOverdue) this.claims.release(consumed);
       }
       this.stepSoon();
       this.#pollLater();
@@ -289,14 +250,14 @@ export class FetchLoop {
   }
 
   async #step(): Promise<void> {
-    const { sessionKeeper, clock, logger } = this.#options;
+    const { database, sessionKeeper, clock, logger, onReleased } = this.#options;
     const handover = this.#handover;
     this.#handover = undefined;
     try {
       const session = await sessionKeeper.current();
       if (this.#unsure) await this.#recover(session);
-      if (this.#claimant?.session !== session.id) this.#claimAs(session);
-      while (this.#released.length > 0) await this.#writeReleases(session);
+      this.claims.claimFor(session);
+      while (this.claims.isReleasing()) onReleased(await this.claims.writeReleases(database, session));
       const waiting = await this.#exchange(session, handover?.publication);
       handover?.resolve(waiting);
       this.#failing = false;
@@ -311,8 +272,7 @@ export class FetchLoop {
 
   /** Returns to their queues the deliveries that this session claimed in a response that was lost. */
   async #recover(session: ConsumerSession): Promise<void> {
-    this.#claimant = undefined;
-    this.#released = [];
+    this.claims.abandon();
     const ids = [
       ...this.#inFlight().filter((claimed) => claimed.session === session.id),
       ...this.#settlements.ofSession(session.id),
@@ -321,25 +281,6 @@ export class FetchLoop {
     if (!row?.stands) await this.#options.sessionKeeper.discard(session);
     session.epoch += 1;
     this.#unsure = false;
-  }
-
-  /** The claims of a session that has ended are back in their queues. */
-  #claimAs({ id, epoch }: ConsumerSession): void {
-    this.#claimant = { session: id, epoch };
-    for (const consumed of this.#queues.values())
-      for (const claimed of consumed.inFlight())
-        if (claimed.inCommit && claimed.session !== id) consumed.withdraw(claimed);
-  }
-
-  /** If this fails, the recovery that follows gives the claims back. */
-  async #writeReleases({ id }: ConsumerSession): Promise<void> {
-    const claims = this.#released.splice(0);
-    await this.#options.database.rows(RELEASE, [
-      id,
-      claims.map(({ queue }) => queue.id),
-      claims.map((each) => each.id),
-    ]);
-    this.#options.onReleased(new Set(claims.map(({ delivery }) => delivery.queue)));
   }
 
   /** @returns the queues in which published messages wait for a consumer, or undefined if the server refused the step */
@@ -394,8 +335,7 @@ export class FetchLoop {
    */
   #dispatch({ consumed, slots }: PlannedFetch, deliveries: ClaimedDelivery[]): boolean {
     consumed.watermark.scanned(this.#options.clock.elapsed(), deliveries.at(-1)?.id ?? 0);
-    consumed.hasBacklog =
-      deliveries.length === slots || this.#released.some(({ delivery }) => delivery.queue === consumed.queue);
+    consumed.hasBacklog = deliveries.length === slots || this.claims.isReleasing(consumed.queue);
     if (consumed.hasBacklog) consumed.mayHaveMessages = true;
     for (const claimed of deliveries)
       if (!consumed.dispatch(claimed)) this.#settlements.add({ claimed, settlement: { type: 'back' } });

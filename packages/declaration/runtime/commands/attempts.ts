@@ -33,6 +33,8 @@ export class Attempts {
     const { context, receipts } = this.#parts;
     const early = guarded.executor.actsOutside && !guarded.compensation ? this.#early : undefined;
     try {
+      // A command that still waits for its slot needs no call only to be undone.
+      if (guarded.compensation && this.#early) await this.#early.withdraw(guarded.receiptId);
       if (early) guarded.begun = await early.take(guarded.receiptId);
       const assumed = mayBeNew ? (guarded.begun ?? NO_RECEIPT) : undefined;
       const result = await retryOnConflict(context.runtime, async (again) =>

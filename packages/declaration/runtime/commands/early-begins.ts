@@ -36,7 +36,7 @@ export class EarlyBegins {
     if (this.#begins.has(id)) return undefined;
     const receipt = recordBegun({}, toWire(command), { process: calls.process, at: clock.now() });
     const { promise: stored, resolve } = Promise.withResolvers<StoredReceipt | undefined>();
-    const cancelExpiry = clock.after(VALID_MS, () => void this.#expire(id));
+    const cancelExpiry = clock.after(VALID_MS, () => void this.withdraw(id));
     this.#begins.set(id, { stored, until: clock.elapsed() + VALID_MS, cancelExpiry });
     return {
       ...receipts.toAppend(id, NO_RECEIPT, receipt),
@@ -61,11 +61,14 @@ export class EarlyBegins {
 
   /** Takes back all records, since no further command will be delivered. */
   async stop(): Promise<void> {
-    await Promise.all([...this.#begins.keys()].map((id) => this.#expire(id)));
+    await Promise.all([...this.#begins.keys()].map((id) => this.withdraw(id)));
   }
 
-  /** A receipt that is still as it was committed has had no call. Of any other, only this process is taken off. */
-  async #expire(id: string): Promise<void> {
+  /**
+   * Takes a record back, if it was not given out. A receipt that is still as it was committed has had no call. Of any other,
+   * only this process is taken off.
+   */
+  async withdraw(id: string): Promise<void> {
     const begin = this.#begins.get(id);
     if (!begin) return;
     // A delivery that comes meanwhile waits, so that its own record is not the one that is taken off.
