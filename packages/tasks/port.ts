@@ -30,10 +30,10 @@ export interface Tasks {
   offer?(messages: Task[], hurry: () => void): Offer;
 
   /**
-   * Returns how many messages this process knows to wait for its consumers of a queue. It is `Infinity` if there is no such
-   * consumer, or if the queue itself has a backlog. Only an adapter that claims commands in their sender's commit has it.
+   * Returns for how many milliseconds this process's consumers of a queue have been unable to start a message: 0 if one
+   * would start at once, and `Infinity` if there is no consumer, or the queue has a backlog. An adapter may lack the method.
    */
-  waitingIn?(queue: string): number;
+  delayOf?(queue: string): number;
 
   /**
    * Handles a queue's messages, up to `prefetch` at a time. When a consumer dies, its unsettled deliveries come again,

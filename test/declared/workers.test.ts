@@ -166,7 +166,7 @@ test('a worker that hangs does not starve the worker that undoes it', async () =
 
 test.each([
   ['at once', 100],
-  ['later', 3_500],
+  ['later', 1_000],
 ])(
   'a job whose start has recorded its call, and that is cancelled %s while it waits for a slot, is never begun',
   async (_, ms) => {
@@ -174,11 +174,9 @@ test.each([
     const sharedCommits = new SharedCommits(bed.clock);
     const replica = await bed.start(declared, { settings: { PREFETCH: 1 }, ports: () => ({ sharedCommits }) });
     const receipt = () => bed.memory.of('prints').store.levels.get('receipt:prints.printing:render:0:waits')?.data;
-    await order(replica, 'hang');
-    await bed.clock.sleep(100);
-    await order(replica, 'waits');
+    await Promise.all(['hang', 'waits'].map((jobId) => order(replica, jobId)));
     await bed.clock.sleep(ms);
-    expect(Object.keys(receipt() as object)).toEqual(ms < 3_000 ? ['begun', 'runners'] : []);
+    expect(Object.keys(receipt() as object)).toEqual(ms < 400 ? ['begun', 'runners'] : []);
     await bed.request(replica, 'POST /jobs/waits/cancel');
     expect(await ending(bed, replica, '/jobs/waits')).toMatchObject({ outcome: 'cancelled' });
     release();

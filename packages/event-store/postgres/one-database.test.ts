@@ -136,7 +136,7 @@ describe('a command', () => {
     for (const n of [1, 2, 3]) await send(n);
     await waitUntil('two are ready', async () => (await tasks.depths())[0]?.ready === 2);
     await send(4);
-    expect(tasks.waitingIn?.('work')).toBe(Infinity);
+    expect(tasks.delayOf?.('work')).toBe(Infinity);
     slow.open();
     await emptied();
     expect(got.map((each) => [numberOf(each), each.redelivered])).toEqual([1, 2, 3, 4].map((n) => [n, false]));

@@ -21,7 +21,8 @@ export function createConsumer(context: PartContext, sagas: Sagas) {
     name: definition.name,
     width: context.use(sagaSettings).WIDTH,
     concerns: (envelope) => sagas.concerns(envelope),
-    isUrgent: (envelope: Envelope & TakenAttribute) => !envelope.taken && sagas.concerns(envelope),
+    isUrgent: (envelope: Envelope & TakenAttribute) =>
+      sagas.concerns(envelope) && !(envelope.taken && envelope.causationid.startsWith(`${group}:`)),
     handle: (envelope) => sagas.handleEvent(envelope),
   });
   const isInUse = async () =>

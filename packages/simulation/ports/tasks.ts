@@ -56,7 +56,7 @@ export function faultyTasks(
           ),
         () => queue,
       ),
-    waitingIn: connection.waitingIn,
+    delayOf: connection.delayOf,
     close: () => connection.close(),
   };
   return { tasks, connection };

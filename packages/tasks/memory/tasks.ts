@@ -42,7 +42,7 @@ export interface MemoryTasks extends Tasks {
   expireSession(): void;
   /** Takes the ready messages of this client's queues at once, as the commit that has sent them does on one database. */
   claim(): void;
-  waitingIn(queue: string): number;
+  delayOf(queue: string): number;
   /** Whether any handler is running. */
   busy(): boolean;
 }
@@ -74,7 +74,7 @@ export function memoryTasks(options: MemoryTasksOptions): MemoryTasks {
     crash: () => client.crash(),
     expireSession: () => client.expireSession(),
     claim: () => client.claim(),
-    waitingIn: (queue) => client.waitingIn(queue),
+    delayOf: (queue) => client.delayOf(queue),
     busy: () => client.busy(),
   };
 }
@@ -197,9 +197,9 @@ class MemoryTasksClient {
     if (!this.#over) this.#deliver();
   }
 
-  waitingIn(queue: string): number {
-    const isConsumed = [...this.#consumers].some((consumer) => consumer.queue === queue);
-    return isConsumed && this.#durable.queues.get(queue)?.depth(this.#options.clock.now()).ready === 0 ? 0 : Infinity;
+  delayOf(queue: string): number {
+    const hasSlot = [...this.#consumers].some((consumer) => consumer.queue === queue && consumer.worker.freeSlots > 0);
+    return hasSlot && this.#durable.queues.get(queue)?.depth(this.#options.clock.now()).ready === 0 ? 0 : Infinity;
   }
 
   busy(): boolean {

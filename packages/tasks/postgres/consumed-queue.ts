@@ -15,7 +15,7 @@ export interface ClaimedDelivery extends InFlightDelivery {
  * Claims that wait for a slot go back to their queue, where other processes can take them: after the first time if no delivery
  * has started meanwhile, and after the second in any case. That is well before a silent session is ended.
  */
-const PATIENCE_MS = { stalled: 250, moving: 2_000 };
+const PATIENCE_MS = { stalled: 500, moving: 2_000 };
 
 /** A queue with the consumers that this process has on it. */
 export class ConsumedQueue {
@@ -57,9 +57,12 @@ export class ConsumedQueue {
     return slots;
   }
 
-  /** See `Tasks.waitingIn`. */
-  get waiting(): number {
-    return this.hasBacklog ? Infinity : this.#offers.size;
+  /** See `Tasks.delayOf`. */
+  get delayMs(): number {
+    if (this.hasBacklog) return Infinity;
+    if (this.#offers.size === 0 && this.freeSlots > 0) return 0;
+    const [since = this.#startedAt] = this.#offers.values();
+    return Math.max(1, this.#clock.elapsed() - since);
   }
 
   inFlight(): ClaimedDelivery[] {

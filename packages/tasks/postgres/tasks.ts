@@ -125,7 +125,7 @@ export async function openPostgresTasks(options: PostgresTasksOptions): Promise<
     publish: (messages) => direct.publish(messages, (servedIn) => publisher.publish(messages, servedIn)),
     offer: (messages, hurry) => direct.offer(messages, hurry),
     inCommit: new Claims({ url, wakeup, topologies, fetchLoop, onPublished: wakeConsumers }),
-    waitingIn: (queue) => fetchLoop.consumed(queue)?.waiting ?? Infinity,
+    delayOf: (queue) => fetchLoop.consumed(queue)?.delayMs ?? Infinity,
     consume: (queue, { prefetch }, handle) => consumers.consume(queue, prefetch, handle),
     depths: () => selectQueueDepths(database),
     deadLetters: (queue, limit) => selectDeadLetters(database, topologies, queue, limit),

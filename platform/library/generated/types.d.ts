@@ -10370,7 +10370,7 @@ declare module 'tradewind/tasks/memory/tasks.ts' {
     expireSession(): void;
     /** Takes the ready messages of this client's queues at once, as the commit that has sent them does on one database. */
     claim(): void;
-    waitingIn(queue: string): number;
+    delayOf(queue: string): number;
     /** Whether any handler is running. */
     busy(): boolean;
   }
@@ -10412,7 +10412,7 @@ declare module 'tradewind/tasks/port.ts' {
      * Returns how many messages this process knows to wait for its consumers of a queue. It is `Infinity` if there is no such
      * consumer, or if the queue itself has a backlog. Only an adapter that claims commands in their sender's commit has it.
      */
-    waitingIn?(queue: string): number;
+    delayOf?(queue: string): number;
     /**
      * Handles a queue's messages, up to `prefetch` at a time. When a consumer dies, its unsettled deliveries come again,
      * to any consumer. A `handle` that rejects counts as `retry`.

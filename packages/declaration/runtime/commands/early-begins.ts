@@ -5,17 +5,18 @@ import { recordEnd } from './outside-calls.ts';
 import { recordBegun } from './receipt.ts';
 import { NO_RECEIPT, toWire, type StoredReceipt } from './receipt-store.ts';
 
-/**
- * A call must begin this soon after its receipt says so. Its first heartbeat then comes long before other processes stop
- * waiting for it.
- */
+/** A call is recorded early only if its worker's queue is at most this far behind. */
+const MAX_DELAY_MS = 100;
+/** The record is taken back this long after its commit. That is before its claim would go to another process. */
+const WITHDRAW_AFTER_MS = 400;
+/** A call must begin this soon after its recorded time. Its first heartbeat then comes long before others stop waiting for it. */
 const VALID_MS = 3_000;
 
 interface EarlyBegin {
   /** The receipt, once it is committed; undefined if it may not be. */
   stored: Promise<StoredReceipt | undefined>;
   until: number;
-  cancelExpiry(): void;
+  cancelExpiry?(): void;
 }
 
 /**
@@ -30,18 +31,24 @@ export class EarlyBegins {
     this.#parts = parts;
   }
 
-  prepare(command: Envelope): Step | undefined {
+  /** @param delayMs see `Tasks.delayOf` */
+  prepare(command: Envelope, delayMs: number): Step | undefined {
     const { context, receipts, calls } = this.#parts;
     const [{ clock }, { id }] = [context.runtime, command];
-    if (this.#begins.has(id)) return undefined;
+    if (delayMs > MAX_DELAY_MS || this.#begins.has(id)) return undefined;
     const receipt = recordBegun({}, toWire(command), { process: calls.process, at: clock.now() });
     const { promise: stored, resolve } = Promise.withResolvers<StoredReceipt | undefined>();
-    const cancelExpiry = clock.after(VALID_MS, () => void this.withdraw(id));
-    this.#begins.set(id, { stored, until: clock.elapsed() + VALID_MS, cancelExpiry });
+    const begin: EarlyBegin = { stored, until: clock.elapsed() + VALID_MS };
+    this.#begins.set(id, begin);
+    const settle = (outcome?: StoredReceipt) => {
+      resolve(outcome);
+      if (this.#begins.get(id) === begin)
+        begin.cancelExpiry = clock.after(WITHDRAW_AFTER_MS, () => void this.withdraw(id));
+    };
     return {
       ...receipts.toAppend(id, NO_RECEIPT, receipt),
-      committed: () => resolve({ revision: 1, receipt }),
-      abandoned: () => resolve(undefined),
+      committed: () => settle({ revision: 1, receipt }),
+      abandoned: () => settle(),
     };
   }
 
@@ -55,7 +62,7 @@ export class EarlyBegins {
   forget(id: string): EarlyBegin | undefined {
     const begin = this.#begins.get(id);
     this.#begins.delete(id);
-    begin?.cancelExpiry();
+    begin?.cancelExpiry?.();
     return begin;
   }
 

@@ -39,9 +39,9 @@ export function createReceiver(parts: GuardParts, early: EarlyBegins, type: Comm
     async prepare(envelope: Envelope & UndoAttributes, draft) {
       // A compensation depends on its command's receipt, and so do a worker's limits and its own waits between calls.
       if (envelope.undoes !== undefined || executor.limited || executor.retry) return undefined;
-      const waiting = tasks.waitingIn?.(type.queue) ?? Infinity;
-      if (executor.actsOutside) return waiting < Infinity ? early.prepare(envelope) : undefined;
-      if (waiting > 0) return undefined;
+      const delayMs = tasks.delayOf?.(type.queue) ?? Infinity;
+      if (executor.actsOutside) return early.prepare(envelope, delayMs);
+      if (delayMs > 0) return undefined;
       return actAs(principalOf(envelope), () => inTenant(envelope.tenant, () => answer(envelope, draft)));
     },
   };

@@ -39,6 +39,7 @@ export class Draft {
    * @returns undefined if somebody else has it
    */
   async take<State>(queue: KeyedQueue, key: string, { waits = false } = {}): Promise<Turn<State> | undefined> {
+    if (this.#isClosed) return undefined;
     const held = this.#turns.get(queue)?.get(key);
     if (held) return held as Turn<State>;
     if (queue.isBusy(key) && !(waits && this.#turns.size === 0)) return undefined;
@@ -59,9 +60,13 @@ export class Draft {
     return true;
   }
 
-  /** Accepts no further step. @returns one append for each store, without the commands that are answered already */
-  close(): PlannedAppend[] {
+  /** Accepts no further step, and gives out no further turn. */
+  stop(): void {
     this.#isClosed = true;
+  }
+
+  /** Returns one append for each store, without the commands that are answered already. */
+  toAppends(): PlannedAppend[] {
     return [...Map.groupBy(this.steps, ({ store }) => store)].map(([store, steps]) => {
       const all = steps.map(({ effects }) => effects);
       const writes = joinWrites(steps.flatMap((step) => step.writes));
@@ -80,7 +85,7 @@ export class Draft {
   }
 
   release(): void {
-    this.#isClosed = true;
+    this.stop();
     for (const release of this.#releases.splice(0)) release();
   }
 

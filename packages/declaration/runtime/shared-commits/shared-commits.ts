@@ -75,8 +75,8 @@ export class SharedCommits {
         const end = () => (cancel(), resolve());
         this.#follow(first, draft).then(end, end);
       });
-      const appends = draft.close();
-      isCommitted = draft.steps.length > 1 && (await appendTogether(appends));
+      draft.stop();
+      isCommitted = draft.steps.length > 1 && (await appendTogether(draft.toAppends()));
       if (isCommitted) for (const step of draft.steps) step.committed?.();
       return isCommitted;
     } finally {
@@ -127,8 +127,11 @@ export class SharedCommits {
     const { until, streams } = this.#contended;
     const isContended = this.#clock.elapsed() < until && step.writes.some(({ stream }) => streams.has(stream));
     const isAdded = !isContended && draft.add(step, handled);
-    if (!isAdded) step.abandoned?.();
-    return isAdded;
+    if (isAdded) return true;
+    // The draft's turns have the state that this step would leave, so nothing more may be decided on them.
+    draft.stop();
+    step.abandoned?.();
+    return false;
   }
 
   #noteFailure({ steps }: Draft, tookMs: number): void {
