@@ -46,18 +46,22 @@ export class GroupStatement {
   async send(groups: PreparedAppend[][], now: number, attempt = 1): Promise<GroupRow[]> {
     const entry = this.#enter(groups);
     try {
-      const { rows } = await this.#database.send<{ stores: GroupRow[]; claims: number[] | null }>(
-        entry ? this.#queuing : this.#plain,
-        [...groups.flatMap((group) => createGroupParameters(group, now)), ...(entry?.values ?? [])],
-      );
-      const { stores = [], claims } = rows[0] ?? {};
-      entry?.committed(claims ?? [], (append) => Boolean(stores[0]?.failures?.[append]));
-      return stores;
+      return await this.#run(groups, now, entry);
     } catch (error) {
       const mayHelp = (await entry?.failed(error)) || isTransientConflict(error);
       if (!mayHelp || attempt === ATTEMPTS) throw error;
       return this.send(groups, now, attempt + 1);
     }
+  }
+
+  async #run(groups: PreparedAppend[][], now: number, entry: QueueEntry | undefined): Promise<GroupRow[]> {
+    const { rows } = await this.#database.send<{ stores: GroupRow[]; claims: number[] | null }>(
+      entry ? this.#queuing : this.#plain,
+      [...groups.flatMap((group) => createGroupParameters(group, now)), ...(entry?.values ?? [])],
+    );
+    const { stores = [], claims } = rows[0] ?? {};
+    entry?.committed(claims ?? [], (append) => Boolean(stores[0]?.failures?.[append]));
+    return stores;
   }
 
   /** Routes the commands anew for each attempt, and notes which appends need no rows in the outbox. */

@@ -3680,8 +3680,10 @@ declare module 'tradewind/internal/declaration/runtime/shared-commits/draft.ts' 
      * @returns false if the step cannot be part of the commit
      */
     add(step: Step, handled?: OutgoingTask | NewEvent): boolean;
-    /** Accepts no further step. @returns one append for each store, without the commands that are answered already */
-    close(): PlannedAppend[];
+    /** Accepts no further step, and gives out no further turn. */
+    stop(): void;
+    /** Returns one append for each store, without the commands that are answered already. */
+    toAppends(): PlannedAppend[];
     release(): void;
   }
   /** Joins the changes that two steps make to timers. The later change of a timer counts. */
@@ -6582,6 +6584,11 @@ declare module 'tradewind/log/port.ts' {
      * this time at most.
      */
     gatherMs?: number;
+    /**
+     * Whether a record is worth a fetch. Where [stores hold their topics](postgres/holding.ts), the others come with the next
+     * such record, or with the next poll. Default: each record is.
+     */
+    isUrgent?: ((envelope: Envelope) => boolean) | undefined;
     /** Where a group without a position starts. Default `beginning`. */
     from?: 'beginning' | 'end';
     /**
@@ -10409,8 +10416,8 @@ declare module 'tradewind/tasks/port.ts' {
      */
     offer?(messages: Task[], hurry: () => void): Offer;
     /**
-     * Returns how many messages this process knows to wait for its consumers of a queue. It is `Infinity` if there is no such
-     * consumer, or if the queue itself has a backlog. Only an adapter that claims commands in their sender's commit has it.
+     * Returns for how many milliseconds this process's consumers of a queue have been unable to start a message: 0 if one
+     * would start at once, and `Infinity` if there is no consumer, or the queue has a backlog. An adapter may lack the method.
      */
     delayOf?(queue: string): number;
     /**

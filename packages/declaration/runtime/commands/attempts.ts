@@ -31,11 +31,8 @@ export class Attempts {
    */
   async handle(guarded: Guarded, mayBeNew = !guarded.compensation && !guarded.limit): Promise<Hindrance | undefined> {
     const { context, receipts } = this.#parts;
-    const early = guarded.executor.actsOutside && !guarded.compensation ? this.#early : undefined;
     try {
-      // A command that still waits for its slot needs no call only to be undone.
-      if (guarded.compensation && this.#early) await this.#early.withdraw(guarded.receiptId);
-      if (early) guarded.begun = await early.take(guarded.receiptId);
+      if (this.#early) guarded.begun = await this.#early.settleFor(guarded);
       const assumed = mayBeNew ? (guarded.begun ?? NO_RECEIPT) : undefined;
       const result = await retryOnConflict(context.runtime, async (again) =>
         this.#attempt(guarded, assumed && !again ? assumed : await receipts.find(guarded.receiptId), again),
@@ -44,7 +41,7 @@ export class Attempts {
     } finally {
       guarded.limit?.release();
       // A record that was made during this attempt must not let a later delivery skip the receipt.
-      early?.forget(guarded.receiptId);
+      if (!guarded.compensation) this.#early?.forget(guarded.receiptId);
     }
   }
 

@@ -1,6 +1,6 @@
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { Step } from '../shared-commits/draft.ts';
-import type { GuardParts } from './guarded.ts';
+import type { Guarded, GuardParts } from './guarded.ts';
 import { recordEnd } from './outside-calls.ts';
 import { recordBegun } from './receipt.ts';
 import { NO_RECEIPT, toWire, type StoredReceipt } from './receipt-store.ts';
@@ -43,7 +43,7 @@ export class EarlyBegins {
     const settle = (outcome?: StoredReceipt) => {
       resolve(outcome);
       if (this.#begins.get(id) === begin)
-        begin.cancelExpiry = clock.after(WITHDRAW_AFTER_MS, () => void this.withdraw(id));
+        begin.cancelExpiry = clock.after(WITHDRAW_AFTER_MS, () => void this.#withdraw(id));
     };
     return {
       ...receipts.toAppend(id, NO_RECEIPT, receipt),
@@ -52,8 +52,12 @@ export class EarlyBegins {
     };
   }
 
-  /** Returns the receipt that lets this process call the worker now, if it has one. Each is given out once. */
-  async take(id: string): Promise<StoredReceipt | undefined> {
+  /**
+   * Returns the receipt that lets this process call the worker now, if it has one. Each is given out once. A compensation
+   * takes the record back instead, so that a command that still waits is not called only to be undone.
+   */
+  async settleFor({ receiptId: id, compensation }: Guarded): Promise<StoredReceipt | undefined> {
+    if (compensation) return void (await this.#withdraw(id));
     const begin = this.forget(id);
     const stored = await begin?.stored;
     return begin && this.#parts.context.runtime.clock.elapsed() < begin.until ? stored : undefined;
@@ -68,14 +72,14 @@ export class EarlyBegins {
 
   /** Takes back all records, since no further command will be delivered. */
   async stop(): Promise<void> {
-    await Promise.all([...this.#begins.keys()].map((id) => this.withdraw(id)));
+    await Promise.all([...this.#begins.keys()].map((id) => this.#withdraw(id)));
   }
 
   /**
    * Takes a record back, if it was not given out. A receipt that is still as it was committed has had no call. Of any other,
    * only this process is taken off.
    */
-  async withdraw(id: string): Promise<void> {
+  async #withdraw(id: string): Promise<void> {
     const begin = this.#begins.get(id);
     if (!begin) return;
     // A delivery that comes meanwhile waits, so that its own record is not the one that is taken off.
