@@ -1,5 +1,5 @@
 import { mkdirSync, rmSync } from 'node:fs';
-import { startPostgres } from '@tradewind/embedded/postgres/server.ts';
+import { startPostgres } from '@tradewind/start/postgres/server.ts';
 import { startKafka, startRabbit } from '../test/brokers/containers.ts';
 import { versionOf } from '../test/brokers/images.ts';
 import type { Benchmark } from './benchmark.ts';

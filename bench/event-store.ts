@@ -1,5 +1,5 @@
 import { mkdirSync, rmSync } from 'node:fs';
-import { startPostgres, type PostgresServer } from '@tradewind/embedded/postgres/server.ts';
+import { startPostgres, type PostgresServer } from '@tradewind/start/postgres/server.ts';
 import type { Benchmark } from './benchmark.ts';
 import { measureAppends } from './event-store/appends.ts';
 import { measureFolding } from './event-store/folding.ts';

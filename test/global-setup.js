@@ -1,6 +1,6 @@
 import { mkdtempSync, chmodSync } from 'node:fs';
 import path from 'node:path';
-import { startPostgres } from '../platform/embedded/postgres/server.ts';
+import { startPostgres } from '../platform/start/postgres/server.ts';
 import { compileCache } from './compile-cache.ts';
 
 /** Starts one real PostgreSQL for all tests of a run; each test makes databases of its own (test/database.ts). */

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { embeddedDatabasesOf } from '@tradewind/access/databases.ts';
 import { recoverPlatform } from '@tradewind/access/recovery.ts';
-import { startPostgres } from '@tradewind/embedded/postgres/server.ts';
+import { startPostgres } from '@tradewind/start/postgres/server.ts';
 import { libraryOf, lender, reporter } from './sample-library.ts';
 import { sql, SystemOnPostgres } from './system-on-postgres.ts';
 import { waitUntil } from './wait-until.ts';

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import type { Announcement } from '@tradewind/access/connection-info.ts';
 import type { Platform } from '@tradewind/access/platform.ts';
-import { startEmbedded, type EmbeddedOptions } from '@tradewind/embedded/start.ts';
+import { startEmbedded, type EmbeddedOptions } from '@tradewind/start/start.ts';
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { waitUntilSettled } from '@tradewind/ledger/wait.ts';
 import pg from 'pg';

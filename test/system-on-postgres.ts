@@ -6,7 +6,7 @@ import { embeddedDatabasesOf } from '@tradewind/access/databases.ts';
 import type { RunningServices } from '@tradewind/access/platform.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import type { System } from '@tradewind/declaration/system.ts';
-import { startInOneProcess } from '@tradewind/embedded/one-process.ts';
+import { startInOneProcess } from '@tradewind/start/one-process.ts';
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { waitUntilSettled } from '@tradewind/ledger/wait.ts';
 import pg from 'pg';

@@ -1,4 +1,4 @@
-import { startEmbedded } from '@tradewind/embedded/start.ts';
+import { startEmbedded } from '@tradewind/start/start.ts';
 import { shop } from '@tradewind/shop/loaded.ts';
 import { serveMeasuredProgram } from './measured-program.ts';
 

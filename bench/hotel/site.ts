@@ -1,4 +1,4 @@
-import { startPostgres } from '@tradewind/embedded/postgres/server.ts';
+import { startPostgres } from '@tradewind/start/postgres/server.ts';
 import type { Launched } from '@tradewind/host/launch.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
 import { serveMeasuredProgram } from '../embedded/measured-program.ts';

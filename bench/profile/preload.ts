@@ -15,7 +15,7 @@ export interface Profile {
   timeDeltas?: number[];
 }
 
-const { Client } = createRequire(new URL('../../platform/embedded/start.ts', import.meta.url))('pg') as typeof pg;
+const { Client } = createRequire(new URL('../../platform/start/start.ts', import.meta.url))('pg') as typeof pg;
 const statements: Statements = {};
 type Query = (this: pg.Client & { database?: string }, config: unknown, ...rest: unknown[]) => unknown;
 const query = Client.prototype.query as Query;

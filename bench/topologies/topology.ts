@@ -12,8 +12,8 @@ import { ServiceProcess } from '@tradewind/compose/fleet/service-process.ts';
 import { startCompose, type ComposePlatform } from '@tradewind/compose/platform.ts';
 import { docker } from '@tradewind/compose/servers/docker.ts';
 import { findFreeServerPorts } from '@tradewind/compose/servers/free-ports.ts';
-import { openHost } from '@tradewind/embedded/host.ts';
-import { findOrphan } from '@tradewind/embedded/postgres/pid-file.ts';
+import { openHost } from '@tradewind/start/host.ts';
+import { findOrphan } from '@tradewind/start/postgres/pid-file.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
 import { loadShop } from './shop/loaded.ts';
 

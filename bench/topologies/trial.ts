@@ -1,6 +1,6 @@
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import type { RetryingClient } from '@tradewind/client/client.ts';
-import { closeAll } from '@tradewind/embedded/close-all.ts';
+import { closeAll } from '@tradewind/assembly/close-all.ts';
 import { countSettledOrders } from '@tradewind/shop/demo/count-settled-orders.ts';
 import { Orders, type NewOrder } from '../../e2e/harness/orders.ts';
 import { waitUntil } from '../../test/wait-until.ts';

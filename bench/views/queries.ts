@@ -1,5 +1,5 @@
 import { mkdirSync, rmSync } from 'node:fs';
-import { startPostgres } from '@tradewind/embedded/postgres/server.ts';
+import { startPostgres } from '@tradewind/start/postgres/server.ts';
 import type { Benchmark } from '../benchmark.ts';
 import { row, type BenchmarkRow } from '../result.ts';
 import { HALLS, MAX_CENTS, openSales, SALES_OF_A_BUYER, wordOf, WORDS, type Sales } from './sales.ts';

@@ -6,7 +6,7 @@ import { tokenIdentity } from '@tradewind/access/token-identity.ts';
 import { openLocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { defaultPorts } from '@tradewind/compose/servers/docker.ts';
-import { startPostgres } from '@tradewind/embedded/postgres/server.ts';
+import { startPostgres } from '@tradewind/start/postgres/server.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { withConnection } from '@tradewind/service-runner/postgres/with-connection.ts';

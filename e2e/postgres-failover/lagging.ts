@@ -2,7 +2,7 @@ import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { lockDataFolder } from '@tradewind/access/data-folder.ts';
 import { databasesOf } from '@tradewind/access/databases.ts';
-import { startServices, toAnnouncement } from '@tradewind/embedded/services.ts';
+import { startServices, toAnnouncement } from '@tradewind/start/services.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
 import { shop } from '@tradewind/shop/loaded.ts';
 import { waitUntil } from '../../test/wait-until.ts';

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { embeddedDatabasesOf } from '@tradewind/access/databases.ts';
 import type { RunningServices } from '@tradewind/access/platform.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
-import { startServices } from '@tradewind/embedded/services.ts';
+import { startServices } from '@tradewind/start/services.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { formatCheckResult } from '@tradewind/ledger/format.ts';

@@ -1,10 +1,10 @@
 import { execFileSync } from 'node:child_process';
 import { appendFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { FolderWriter } from '@tradewind/embedded/backup/folder-writer.ts';
-import { takeBaseBackup } from '@tradewind/embedded/postgres/base-backup.ts';
-import { postgresAccount } from '@tradewind/embedded/postgres/binaries.ts';
-import { startPostgres, type PostgresServer } from '@tradewind/embedded/postgres/server.ts';
+import { FolderWriter } from '@tradewind/start/backup/folder-writer.ts';
+import { takeBaseBackup } from '@tradewind/start/postgres/base-backup.ts';
+import { postgresAccount } from '@tradewind/start/postgres/binaries.ts';
+import { startPostgres, type PostgresServer } from '@tradewind/start/postgres/server.ts';
 import { isProcessAlive } from '@tradewind/host/process-alive.ts';
 import { withClient } from '../../test/running-platform.ts';
 import { waitUntil } from '../../test/wait-until.ts';

@@ -1,8 +1,8 @@
 import { chmodSync, mkdtempSync } from 'node:fs';
 import { embeddedDatabasesOf } from '@tradewind/access/databases.ts';
 import type { RunningServices } from '@tradewind/access/platform.ts';
-import { openHost } from '@tradewind/embedded/host.ts';
-import { startServices, toAnnouncement } from '@tradewind/embedded/services.ts';
+import { openHost } from '@tradewind/start/host.ts';
+import { startServices, toAnnouncement } from '@tradewind/start/services.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
 import { shop } from '@tradewind/shop/loaded.ts';
 import pg from 'pg';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { createIssuerFromPem } from '@tradewind/chassis/jose/issuer.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
-import { closeAll } from '@tradewind/embedded/close-all.ts';
+import { closeAll } from '@tradewind/assembly/close-all.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
 import { packTradewind, UsersProject } from '../harness/users-project.ts';
 import { ServingProcess } from './process.ts';

@@ -4,8 +4,8 @@ import { chownSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'nod
 import { connect } from 'node:net';
 import path from 'node:path';
 import { openAuthority, openServerCertificate } from '@tradewind/compose/servers/certificates.ts';
-import { postgresAccount } from '@tradewind/embedded/postgres/binaries.ts';
-import { startPostgres, type PostgresServer } from '@tradewind/embedded/postgres/server.ts';
+import { postgresAccount } from '@tradewind/start/postgres/binaries.ts';
+import { startPostgres, type PostgresServer } from '@tradewind/start/postgres/server.ts';
 import { withClient } from '../../test/running-platform.ts';
 import { waitUntil } from '../../test/wait-until.ts';
 

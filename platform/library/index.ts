@@ -52,6 +52,6 @@ export { Breaches } from '@tradewind/ledger/breaches.ts';
 export type { OwnSource } from '@tradewind/ledger/sources.ts';
 
 // These exports run a system inside an application.
-export { embed } from '@tradewind/serve/embed/embed.ts';
+export { embed } from '@tradewind/embed/embed.ts';
 export { RequestFailed } from '@tradewind/chassis/http/request-failed.ts';
-export type { AppCaller, Embedded, Handle, Transaction } from '@tradewind/serve/embed/types.ts';
+export type { AppCaller, Embedded, Handle, Transaction } from '@tradewind/embed/types.ts';

@@ -1,4 +1,4 @@
-import { startsConfig } from '@tradewind/embedded/start-limits.ts';
+import { startsConfig } from '@tradewind/assembly/start-limits.ts';
 import { admissionConfig } from '@tradewind/gateway/config.ts';
 import { port, processConfig } from '@tradewind/service-runner/config.ts';
 import { z } from 'zod';

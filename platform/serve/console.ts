@@ -8,7 +8,7 @@ import { TraceStore } from '@tradewind/console/traces/store.ts';
 import { manifestOf } from '@tradewind/declaration/manifest.ts';
 import { outlineOf } from '@tradewind/declaration/outline.ts';
 import type { System } from '@tradewind/declaration/system.ts';
-import { readStatusOf } from '@tradewind/embedded/status.ts';
+import { readStatusOf } from '@tradewind/assembly/status.ts';
 import type { RunningSystem, RunSystemOptions } from './run-system.ts';
 import type { Services } from './start-services.ts';
 

@@ -8,7 +8,7 @@ import { configErrors } from '@tradewind/chassis/config.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import { inSchema } from '@tradewind/chassis/postgres/schema.ts';
 import type { System } from '@tradewind/declaration/system.ts';
-import { abandonedDatabasesOf, judgeLeftDatabases } from '@tradewind/embedded/postgres/left-databases.ts';
+import { abandonedDatabasesOf, judgeLeftDatabases } from '@tradewind/access/left-databases.ts';
 import { PERSONAL_KEYS } from '@tradewind/privacy/keys/port.ts';
 import { startupErrors } from '@tradewind/service-runner/errors.ts';
 import { checkSettings } from '@tradewind/service-runner/postgres/check-settings.ts';

@@ -1,8 +1,8 @@
 import type { OneDatabase } from '@tradewind/access/one-database/open.ts';
 import { SharedWakeup } from '@tradewind/chassis/hints/shared-wakeup.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
-import type { AmongOthers } from '@tradewind/embedded/among-others.ts';
-import { assemble, type Assembly, type AssemblyOptions } from '@tradewind/embedded/assemble.ts';
+import type { AmongOthers } from '@tradewind/assembly/among-others.ts';
+import { assemble, type Assembly, type AssemblyOptions } from '@tradewind/assembly/assemble.ts';
 import { withDeferredStarts } from '@tradewind/sagas/deferred/deferred-starts.ts';
 import type { StartupRetryWindow } from '@tradewind/service-runner/startup-retry.ts';
 import type { Watch } from './watch.ts';

@@ -17,7 +17,7 @@ import { policyErrors } from '@tradewind/resilience/errors.ts';
 import { questionErrors } from '@tradewind/declaration/questions/errors.ts';
 import { workerErrors } from '@tradewind/declaration/runtime/workers/errors.ts';
 import { sagaErrors } from '@tradewind/sagas/errors.ts';
-import { embedErrors } from '@tradewind/serve/embed/errors.ts';
+import { embedErrors } from '@tradewind/embed/errors.ts';
 import { startupErrors } from '@tradewind/service-runner/errors.ts';
 import { simulationErrors } from '@tradewind/simulation/runtime/port-operation.ts';
 import { tasksErrors } from '@tradewind/tasks/port.ts';

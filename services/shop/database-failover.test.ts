@@ -17,7 +17,7 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import pg from 'pg';
 import { waitUntil } from '../../test/wait-until.ts';
-import { startPostgres, type PostgresServer } from '@tradewind/embedded/postgres/server.ts';
+import { startPostgres, type PostgresServer } from '@tradewind/start/postgres/server.ts';
 
 const AT_ONCE = 3;
 const root = mkdtempSync('/var/tmp/tradewind-failover-');

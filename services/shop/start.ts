@@ -1,4 +1,4 @@
-import { servePlatform } from '@tradewind/embedded/serve.ts';
+import { servePlatform } from '@tradewind/start/command.ts';
 import { serveUntilSignal } from '@tradewind/host/serve-until-signal.ts';
 import { shopFile } from './file.ts';
 

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { consoleLink } from '@tradewind/access/console-secret.ts';
 import type { Platform } from '@tradewind/access/platform.ts';
 import { loadSystem } from '@tradewind/declaration/system/load.ts';
-import { startEmbedded } from '@tradewind/embedded/start.ts';
+import { startEmbedded } from '@tradewind/start/start.ts';
 import type { Browser } from 'playwright-core';
 import { launchBrowser } from '../browser.ts';
 import { describeWith } from '../describe-with.ts';

@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { afterEach, expect, test } from '@jest/globals';
 import { loadSystem } from '@tradewind/declaration/system/load.ts';
-import { startEmbedded } from '@tradewind/embedded/start.ts';
+import { startEmbedded } from '@tradewind/start/start.ts';
 import { Launched } from '@tradewind/host/launch.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
 import { embed } from 'tradewind';

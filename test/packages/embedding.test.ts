@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { cpSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
-import { startPostgres, type PostgresServer } from '@tradewind/embedded/postgres/server.ts';
+import { startPostgres, type PostgresServer } from '@tradewind/start/postgres/server.ts';
 import pg from 'pg';
 import { Launched } from '@tradewind/host/launch.ts';
 import { waitUntil } from '../wait-until.ts';

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import path from 'node:path';
-import { stopOrphan } from '@tradewind/embedded/postgres/pid-file.ts';
+import { stopOrphan } from '@tradewind/start/postgres/pid-file.ts';
 import { Launched } from '@tradewind/host/launch.ts';
 import type { InstallFolder } from './install-folder.ts';
 

@@ -1,6 +1,6 @@
 import { chmodSync, globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { stopOrphan } from '@tradewind/embedded/postgres/pid-file.ts';
+import { stopOrphan } from '@tradewind/start/postgres/pid-file.ts';
 
 /** Names the folder that holds all data folders of one run. */
 export const SCRATCH_VARIABLE = 'TRADEWIND_COMPAT_SCRATCH';

@@ -8,7 +8,7 @@ import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { cacheToken } from '@tradewind/client/cache-token.ts';
 import { RetryingClient } from '@tradewind/client/client.ts';
 import { ServiceProcess } from '@tradewind/compose/fleet/service-process.ts';
-import { startPostgres, type PostgresServer } from '@tradewind/embedded/postgres/server.ts';
+import { startPostgres, type PostgresServer } from '@tradewind/start/postgres/server.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
 import { readWholeNumber } from '@tradewind/host/read-whole-number.ts';
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';

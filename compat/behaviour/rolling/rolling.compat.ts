@@ -9,7 +9,7 @@ import { cacheToken } from '@tradewind/client/cache-token.ts';
 import { RetryingClient } from '@tradewind/client/client.ts';
 import { registerWorkload } from '@tradewind/shop/demo/register.ts';
 import { embeddedDatabasesOf } from '@tradewind/access/databases.ts';
-import { startPostgres, type PostgresServer } from '@tradewind/embedded/postgres/server.ts';
+import { startPostgres, type PostgresServer } from '@tradewind/start/postgres/server.ts';
 import { readWholeNumber } from '@tradewind/host/read-whole-number.ts';
 import { formatCheckResult } from '@tradewind/ledger/format.ts';
 import { waitUntilSettled } from '@tradewind/ledger/wait.ts';

@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { createProgress, progressBlocks } from '@tradewind/client/progress.ts';
-import type { BackupOptions } from '@tradewind/embedded/backup/back-up.ts';
+import type { BackupOptions } from '@tradewind/start/backup/back-up.ts';
 import type { Command } from 'commander';
 import { addCommand } from '../command-help.ts';
 import { dataFolder } from '../local-platform.ts';
@@ -30,7 +30,7 @@ export function backup(program: Command, context: CommandContext): void {
     exits: { 0: 'the backup is complete and on the disk', 2: FAILED, [INTERRUPTED]: INTERRUPTED_MEANING },
   }).action((folder: string, { json }: Options, command: Command) =>
     withProgress(folder, command, context, async (options) => {
-      const { backUp } = await import('@tradewind/embedded/backup/back-up.ts');
+      const { backUp } = await import('@tradewind/start/backup/back-up.ts');
       const made = await backUp(options);
       const text = [
         `${options.backup} has ${made.system} as of ${made.takenAt} (${megabytes(made.bytes)} MB).`,
@@ -55,7 +55,7 @@ export function restore(program: Command, context: CommandContext): void {
     .option('--replace', 'if the data folder has data, move that into its subfolder replaced-TIME')
     .action((folder: string, { json, replace }: Options, command: Command) =>
       withProgress(folder, command, context, async (options) => {
-        const { restore: run } = await import('@tradewind/embedded/backup/restore.ts');
+        const { restore: run } = await import('@tradewind/start/backup/restore.ts');
         const made = await run({ ...options, replace: replace ?? false });
         const lines = [
           `${options.data} has ${made.system} as of ${made.takenAt}.`,

@@ -41,10 +41,10 @@ export function start(program: Command, context: CommandContext): void {
       const told = once(context.interrupted(), 'abort');
       const own = chooseSystemFile(given);
       // These modules are slow to load, so they are imported lazily to keep `--help` fast.
-      const { formatWelcome } = await import('@tradewind/embedded/welcome.ts');
+      const { formatWelcome } = await import('@tradewind/start/welcome.ts');
       const serve = watch
-        ? (await import('@tradewind/embedded/watch/watch.ts')).watchPlatform
-        : (await import('@tradewind/embedded/serve.ts')).servePlatform;
+        ? (await import('@tradewind/start/watch/watch.ts')).watchPlatform
+        : (await import('@tradewind/start/command.ts')).servePlatform;
       await serve(own ?? context.edition.system.file, withOverrides(context.env, { PORT: port, DATA: data }), {
         say: context.err,
         stopRequested: told,

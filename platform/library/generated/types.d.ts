@@ -38,9 +38,9 @@ declare module 'tradewind' {
   export { audit, type Finding } from 'tradewind/ledger/audit.ts';
   export { Breaches } from 'tradewind/ledger/breaches.ts';
   export type { OwnSource } from 'tradewind/ledger/sources.ts';
-  export { embed } from 'tradewind/internal/platform/serve/embed/embed.ts';
+  export { embed } from 'tradewind/internal/platform/embed/embed.ts';
   export { RequestFailed } from 'tradewind/internal/chassis/http/request-failed.ts';
-  export type { AppCaller, Embedded, Handle, Transaction } from 'tradewind/internal/platform/serve/embed/types.ts';
+  export type { AppCaller, Embedded, Handle, Transaction } from 'tradewind/internal/platform/embed/types.ts';
 }
 
 declare module 'tradewind/chassis/bloom-filter.ts' {
@@ -4636,8 +4636,8 @@ declare module 'tradewind/internal/platform/client/typed/transport.ts' {
   export function mayBeRenewed(error: unknown, session: Session): error is RequestFailed;
 }
 
-declare module 'tradewind/internal/platform/serve/embed/embed.ts' {
-  import type { Embedded, EmbedOptions } from 'tradewind/internal/platform/serve/embed/types.ts';
+declare module 'tradewind/internal/platform/embed/embed.ts' {
+  import type { Embedded, EmbedOptions } from 'tradewind/internal/platform/embed/types.ts';
   /**
    * Starts a system in this process, on one PostgreSQL database, which it migrates. It opens no port, installs no signal
    * handler and ends no process.
@@ -4647,7 +4647,7 @@ declare module 'tradewind/internal/platform/serve/embed/embed.ts' {
   export function embed(file: string | URL, options?: EmbedOptions): Promise<Embedded>;
 }
 
-declare module 'tradewind/internal/platform/serve/embed/types.ts' {
+declare module 'tradewind/internal/platform/embed/types.ts' {
   import type { IncomingMessage, ServerResponse } from 'node:http';
   import type { Logger } from 'tradewind/chassis/logger.ts';
   import type { CommandType, DataOf, Named } from 'tradewind/messages/contract.ts';

@@ -3,7 +3,7 @@ import { consoleLink } from '@tradewind/access/console-secret.ts';
 import { readLocalConfig } from '@tradewind/access/local-config.ts';
 import { readWholeNumber } from '@tradewind/host/read-whole-number.ts';
 import type { Platform } from '@tradewind/access/platform.ts';
-import { startEmbedded } from '@tradewind/embedded/start.ts';
+import { startEmbedded } from '@tradewind/start/start.ts';
 import { shop } from '../loaded.ts';
 import { playDemo } from './demo.ts';
 import type { DemoReport } from './report.ts';

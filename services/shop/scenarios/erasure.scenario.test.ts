@@ -9,7 +9,7 @@ import { createServerAccess } from '@tradewind/compose/servers/access.ts';
 import { openPasswords } from '@tradewind/compose/servers/accounts.ts';
 import { findFreeServerPorts } from '@tradewind/compose/servers/free-ports.ts';
 import { commandQueues, topics } from '@tradewind/contracts/topology.ts';
-import { startEmbedded } from '@tradewind/embedded/start.ts';
+import { startEmbedded } from '@tradewind/start/start.ts';
 import { runTradewind } from '../../../test/run-tradewind.ts';
 import { withClient } from '../../../test/running-platform.ts';
 import { shop } from '../loaded.ts';

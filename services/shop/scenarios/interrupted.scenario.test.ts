@@ -6,8 +6,8 @@ import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { isProcessAlive } from '@tradewind/host/process-alive.ts';
-import { findOrphan } from '@tradewind/embedded/postgres/pid-file.ts';
-import { startPostgres } from '@tradewind/embedded/postgres/server.ts';
+import { findOrphan } from '@tradewind/start/postgres/pid-file.ts';
+import { startPostgres } from '@tradewind/start/postgres/server.ts';
 
 const MAIN = fileURLToPath(new URL('../start.ts', import.meta.url));
 

@@ -111,9 +111,9 @@ async function openStopped(
     const { release } = lockDataFolder(folder, system.name);
     return { system, access, close: async () => release() };
   }
-  const { openHost } = await import('@tradewind/embedded/host.ts');
+  const { openHost } = await import('@tradewind/start/host.ts');
   const { embeddedDatabasesOf } = await import('@tradewind/access/databases.ts');
-  const { abandonedDatabasesOf } = await import('@tradewind/embedded/postgres/left-databases.ts');
+  const { abandonedDatabasesOf } = await import('@tradewind/access/left-databases.ts');
   const host = await openHost({ data: folder, system: system.name, port: 0, say: err });
   try {
     const databases = await host.openDatabases(embeddedDatabasesOf(system), abandonedDatabasesOf(system));

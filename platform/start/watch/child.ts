@@ -7,7 +7,7 @@ import { readLocalConfig } from '@tradewind/access/local-config.ts';
 import type { RunningServices } from '@tradewind/access/platform.ts';
 import { acceptUserModules, importedFiles } from '@tradewind/access/user-modules.ts';
 import { manifestOf } from '@tradewind/declaration/manifest.ts';
-import { abandonedDatabasesOf } from '../postgres/left-databases.ts';
+import { abandonedDatabasesOf } from '@tradewind/access/left-databases.ts';
 import { startServices, toAnnouncement } from '../services.ts';
 import type { ChildMessage, StartMessage } from './messages.ts';
 

@@ -8,7 +8,7 @@ import { systemLogger } from '@tradewind/chassis/system/logger.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { loadSystem } from '@tradewind/declaration/system/load.ts';
 import { processConfig } from '@tradewind/service-runner/config.ts';
-import { runSystem } from '../run-system.ts';
+import { runSystem } from '@tradewind/serve/run-system.ts';
 import { askAs, toCaller, trustingTokens } from './caller.ts';
 import { createRouteFinder } from './find-route.ts';
 import { createHandle } from './handle.ts';
@@ -17,7 +17,7 @@ import { createEnqueue } from './transaction.ts';
 import type { Embedded, EmbedOptions } from './types.ts';
 
 /** Implements `embed`. */
-export async function startEmbedded(file: string | URL, options: EmbedOptions): Promise<Embedded> {
+export async function openEmbedded(file: string | URL, options: EmbedOptions): Promise<Embedded> {
   const given = options.env ?? process.env;
   // Each handler has a prefix of its own.
   const env = { ...given, DATABASE_URL: options.databaseUrl ?? given['DATABASE_URL'], PATH_PREFIX: undefined };

@@ -32,11 +32,11 @@ import { frontOf } from '@tradewind/gateway/express/front.ts';
 import { operatorName } from '@tradewind/host/operator-name.ts';
 import { Registry } from 'prom-client';
 import { z } from 'zod';
-import { assemble } from './assemble.ts';
-import { openStoppable, type Closing } from './close-all.ts';
+import { assemble } from '@tradewind/assembly/assemble.ts';
+import { openStoppable, type Closing } from '@tradewind/assembly/close-all.ts';
 import { createFaultLines } from './fault-lines.ts';
 import { createSocketCalls } from './socket-calls.ts';
-import { readStatusOf } from './status.ts';
+import { readStatusOf } from '@tradewind/assembly/status.ts';
 
 /** Size limit of platform.log, and of platform.log.1, which holds the earlier lines. */
 const MAX_LOG_BYTES = 50_000_000;

@@ -5,7 +5,7 @@ import { DescribedFault } from '@tradewind/access/faults/describe-fault.ts';
 import type { Environment } from '@tradewind/access/local-config.ts';
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { openHost, type Host } from '../host.ts';
-import type { ServeOptions } from '../serve.ts';
+import type { ServeOptions } from '../command.ts';
 import { formatUp } from '../welcome.ts';
 import type { Loaded } from './messages.ts';
 import { Version } from './version.ts';

@@ -8,6 +8,6 @@ import type { Embedded, EmbedOptions } from './types.ts';
  */
 export async function embed(file: string | URL, options: EmbedOptions = {}): Promise<Embedded> {
   // The runtime is loaded only now, since every declaration imports this module with `tradewind`.
-  const { startEmbedded } = await import('./start-embedded.ts');
-  return startEmbedded(file, options);
+  const { openEmbedded } = await import('./open.ts');
+  return openEmbedded(file, options);
 }

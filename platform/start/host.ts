@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { lockDataFolder, type DataFolderLock } from '@tradewind/access/data-folder.ts';
 import { assertGatewayPortAvailable } from '@tradewind/access/gateway-port.ts';
-import { closeAll } from './close-all.ts';
+import { closeAll } from '@tradewind/assembly/close-all.ts';
 import { checkLeftDatabases, nameOnServer } from './postgres/left-databases.ts';
 import { supervisePostgres } from './postgres/supervise.ts';
 

@@ -5,9 +5,6 @@ import { abandonPart, abandonService } from '@tradewind/declaration/stored-names
 import { startupErrors } from '@tradewind/service-runner/errors.ts';
 import { withConnection } from '@tradewind/service-runner/postgres/with-connection.ts';
 
-const PREFIX = 'tradewind_';
-
-const DATABASES = `select substr(datname, length($1) + 1) as name from pg_database where starts_with(datname, $1) order by 1`;
 /** Lists the tables of a database, or of the schema `$1` that stands for one, with the names that adapters give schemas. */
 const TABLES = `
   select * from (
@@ -15,37 +12,16 @@ const TABLES = `
     from pg_tables where $1::text is null or schemaname = $1 or starts_with(schemaname, $1 || '__')) as tables
   where schema not in ('pg_catalog', 'information_schema', 'parking') and name not like '%migrations'`;
 
-/** Returns the name that a system's database has on the embedded server. */
-export function nameOnServer(database: string): string {
-  return `${PREFIX}${database}`;
-}
-
 /** Lists the databases whose data a system or one of its services gives up. */
 export function abandonedDatabasesOf({ abandoned = [], services }: System): string[] {
   return [...abandoned, ...services.flatMap((each) => each.abandoned ?? [])].map(databaseName);
 }
 
 /**
- * Finds the databases that a system has left behind with their data, by dropping or renaming a service or a port.
- * @param url returns the connection string of a database, by its name on the server.
+ * Finds the databases, or schemas, that a system has left behind with their data, by dropping or renaming a service or a port.
+ * @param url returns the connection string of one, by its name in the system.
  * @returns a warning for each
  * @throws CodedError `data-orphaned` if the system also needs a new database, which would be the renamed one
- */
-export async function checkLeftDatabases(
-  url: (database: string) => string,
-  wanted: string[],
-  abandoned: string[],
-): Promise<string[]> {
-  const { rows } = await withConnection(url('postgres'), (connection) =>
-    connection.query<{ name: string }>({ text: DATABASES, values: [PREFIX] }),
-  );
-  const existing = rows.map(({ name }) => name);
-  return judgeLeftDatabases({ existing, wanted, abandoned }, (name) => url(nameOnServer(name)));
-}
-
-/**
- * Works like `checkLeftDatabases`, for databases or schemas that the caller has listed.
- * @param url returns the connection string of one, by its name in the system.
  */
 export async function judgeLeftDatabases(
   { existing, wanted, abandoned }: Record<'existing' | 'wanted' | 'abandoned', string[]>,
