@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import path from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
-import { startPostgres } from '@tradewind/embedded/postgres/server.ts';
+import { startPostgres } from '@tradewind/start/postgres/server.ts';
 import { Launched } from '@tradewind/host/launch.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
 import { withConnection } from '@tradewind/service-runner/postgres/with-connection.ts';
