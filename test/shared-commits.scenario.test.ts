@@ -1,4 +1,5 @@
 import { afterEach, expect, test } from '@jest/globals';
+import { assembleSystem } from '@tradewind/declaration/system.ts';
 import type { RunningSystem } from '@tradewind/serve/run-system.ts';
 import pg from 'pg';
 import { aggregate, contract, post, Refusal, saga, service, system, worker, z } from 'tradewind';
@@ -39,9 +40,8 @@ const booking = holding('booking')
   .step(seats.Name, { done: seats.Named, rejected: seats.Taken })
   .step(trips.Pay, { done: trips.Paid, rejected: trips.Declined });
 const option = holding('option').cancelOn(seats.Recalled, ({ tripId }) => ({ id: tripId, reason: 'recalled' }));
-const travel = system('travel', {
-  services: [service(seats, [seat]), service(trips, [pay, post('/bookings', booking), post('/options', option)])],
-});
+const services = [service(seats, [seat]), service(trips, [pay, post('/bookings', booking), post('/options', option)])];
+const travel = assembleSystem(system('travel', { services }), services);
 
 const closing: (() => Promise<void>)[] = [];
 afterEach(async () => {

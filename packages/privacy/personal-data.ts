@@ -46,6 +46,8 @@ export interface Personal {
   open<Data>(message: Described<never>, all: Data[]): Promise<Data[]>;
   /** Decrypts the sealed values of messages that are in their wire format. */
   openAll<Message extends WireMessage>(messages: Message[]): Promise<Message[]>;
+  /** Returns a message as a queue or the log would deliver it: with placeholders for the values of erased people. */
+  asDelivered<Message extends WireMessage>(message: Message): Promise<Message>;
   /**
    * Returns the service's store with reads that decrypt only stored responses, so that a load never waits for a key.
    */
@@ -136,6 +138,10 @@ function createPersonal(messages: PersonalMessages, sealer: Sealer, raw: EventSt
     open: ({ definition }, all) =>
       sealer.open((replace) => all.map((data) => messages.replace({ type: wireType(definition), data }, replace).data)),
     openAll: (all) => sealer.open((replace) => all.map((message) => messages.replace(message, replace))),
+    async asDelivered(clear) {
+      const sealed = await sealer.seal((replace) => messages.replace(clear, replace));
+      return sealer.open((replace) => messages.replace(sealed, replace));
+    },
     leaveSealed: (store) => (raw ? { ...raw, append: store.append, findResponse: store.findResponse } : store),
     async sealWithNote(clear, note) {
       const message = await sealer.seal((replace) => messages.replace(clear, replace));

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import type { ServicePorts } from '@tradewind/declaration/runtime/create-service.ts';
 import { SharedCommits } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
 import type { SubscribeOptions } from '@tradewind/log/port.ts';
-import { aggregate, contract, get, id, post, saga, service, z } from 'tradewind';
+import { aggregate, contract, get, id, personal, post, saga, service, z } from 'tradewind';
 import { SystemTestBed } from '../system-test-bed.ts';
 import { ending, expectLedgerToHold } from './endings.ts';
 
@@ -83,4 +83,30 @@ test('an answer that one saga has taken is still urgent to another', async () =>
   expect(subscriptions.filter(({ isUrgent }) => isUrgent?.(answer)).map(({ group }) => group)).toEqual([
     'pads.together',
   ]);
+});
+
+test('an aggregate sees the placeholder of an erased person in a shared commit too', async () => {
+  const named = z.object({ guestId: id, name: personal(z.string(), { subject: 'guestId' }) });
+  const desk = contract('desk', { commands: { Greet: named }, events: { Greeted: z.object({ guestId: id }) } });
+  const seen: string[] = [];
+  const guest = aggregate(desk, 'guest', {
+    id: 'guestId',
+    initial: {},
+    decide: { Greet: ({ guestId, name }) => (seen.push(name), desk.Greeted({ guestId })) },
+    evolve: {},
+  });
+  const visit = saga(desk, 'visit', { input: named.extend({ visitId: id }), id: 'visitId' }).step(desk.Greet, {
+    done: desk.Greeted,
+  });
+  const replica = await bed.start(service(desk, [guest, post('/visits', visit)]), {
+    ports: () => ({ sharedCommits: new SharedCommits(bed.clock) }),
+  });
+  const arrive = (visitId: string) =>
+    bed.request(replica, 'POST /visits', { body: { visitId, guestId: 'g', name: 'Ada' } });
+  await arrive('first');
+  await bed.request(replica, 'POST /personal-data/desk/erasures', { body: { subject: 'g' } });
+  await bed.clock.sleep(6_000);
+  await arrive('second');
+  expect(seen).toEqual(['Ada', '[erased]']);
+  expect(bed.stored('desk').filter((event) => 'taken' in event)).toHaveLength(2);
 });

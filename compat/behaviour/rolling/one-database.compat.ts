@@ -58,10 +58,8 @@ async function post(token: string, route: string, body: object): Promise<void> {
   await waitUntil(`${route} is answered`, async () => {
     const { origin } = [...serving.values()][Math.floor(Math.random() * serving.size)]!;
     const answer = await fetch(origin + route, { method: 'POST', headers, body: JSON.stringify(body) }).catch(() => {});
-    return answer?.text().then(
-      () => answer.ok,
-      () => false,
-    );
+    await answer?.body?.cancel().catch(() => {});
+    return answer?.ok === true;
   });
 }
 

@@ -171,10 +171,9 @@ export class Appender implements JointStore {
   }
 
   async #sendGroup(group: PreparedAppend[]): Promise<Sent> {
-    const [row = { failures: null, heads: null, places: null }] = await this.#statement.send(
-      [group],
-      this.#options.clock.now(),
-    );
+    const outcome = await this.#statement.send([group], this.#options.clock.now());
+    const [row] = outcome.refused ? [] : outcome.stores;
+    if (!row) throw new Error('append_group has returned no row');
     return toSent(group, row);
   }
 

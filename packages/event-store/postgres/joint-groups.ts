@@ -5,7 +5,7 @@ import { storeErrors, type Version } from '../port.ts';
 import type { Database } from './database.ts';
 import { toStoreError } from './errors.ts';
 import { GroupSender } from './group-sender.ts';
-import { GroupStatement, refusedIn, type GroupRow } from './group-statement.ts';
+import { GroupStatement, type GroupRow } from './group-statement.ts';
 import type { PreparedAppend } from './prepare.ts';
 
 /** A store's side of a commit to several stores. */
@@ -67,16 +67,14 @@ export class JointGroups {
   async #send(group: JointAppend[]): Promise<Result[]> {
     if (group.length === 0) return [];
     const ofStores = this.#stores.map((_, at) => group.flatMap(({ appends }) => appends[at] ?? []));
-    try {
-      const rows = await this.#statement.send(ofStores, this.#clock.now());
-      const versions = rows.map((row, at) => this.#stores[at]?.committed(ofStores[at] ?? [], row) ?? []);
-      return group.map((_, at) => ({ status: 'fulfilled', value: versions.map((ofStore) => ofStore[at] ?? []) }));
-    } catch (error) {
-      const refused = refusedIn(error);
-      if (!refused) return group.map(() => failure(error));
-      const others = await this.#send(group.filter((_, at) => !refused.includes(at)));
-      return group.map((_, at) => (refused.includes(at) ? conflict() : (others.shift() ?? conflict())));
+    const outcome = await this.#statement.send(ofStores, this.#clock.now()).catch((error: unknown) => ({ error }));
+    if ('error' in outcome) return group.map(() => failure(outcome.error));
+    if (outcome.refused) {
+      const others = await this.#send(group.filter((_, at) => !outcome.refused.includes(at)));
+      return group.map((_, at) => (outcome.refused.includes(at) ? conflict() : (others.shift() ?? conflict())));
     }
+    const versions = outcome.stores.map((row, at) => this.#stores[at]?.committed(ofStores[at] ?? [], row) ?? []);
+    return group.map((_, at) => ({ status: 'fulfilled', value: versions.map((ofStore) => ofStore[at] ?? []) }));
   }
 }
 

@@ -214,6 +214,25 @@ describe('a commit to two stores', () => {
     expect(got.map(numberOf)).toEqual([0, 2, 5]);
   });
 
+  test('writes nothing that it must take back, for a conflict that follows another', async () => {
+    const { one, two, got } = await start(async () => DONE);
+    await two.append(to(two, 'taken').writes);
+    const commit = (a: string, b: string, n: number) => appendTogether([to(one, a, 0, [task(n)]), to(two, b)]);
+    const drawn = () => select('select last_value from one.positions');
+    expect(await appendTogether([to(one, 'a'), to(two, 'taken')])).toBe(false);
+    const before = await drawn();
+    expect([await commit('b', 'taken', 2), await drawn()]).toEqual([false, before]);
+    expect(
+      await Promise.all([commit('c', 'c', 3), commit('c', 'd', 4), commit('e', 'taken', 5), commit('f', 'f', 6)]),
+    ).toEqual([true, false, false, true]);
+    await emptied();
+    expect([await streamsOf('one'), await streamsOf('two'), got.map(numberOf)]).toEqual([
+      ['c', 'f'],
+      ['c', 'f', 'taken'],
+      [3, 6],
+    ]);
+  });
+
   test('does not cross one that another process makes in the other direction', async () => {
     const [p, q] = [await start(), await start()];
     const repeat = async (first: EventStore, second: EventStore) => {

@@ -1,4 +1,5 @@
 import { actAs } from '@tradewind/chassis/acting.ts';
+import type { PartContext } from '@tradewind/declaration/part.ts';
 import type { Draft, Step } from '@tradewind/declaration/runtime/shared-commits/draft.ts';
 import type { Sender } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
@@ -14,16 +15,17 @@ interface Parts {
   definition: SagaDefinition;
   inputs: SagaInputs;
   committer: Committer;
+  personal: PartContext['personal'];
   /** Whether the consumer would hold an event back, as it does behind a parked record with the same key. */
   mustWait(event: Envelope): boolean;
 }
 
 /** Lets the sagas of one kind take the answers to their commands in the commit of those answers. */
-export function createSender({ definition, inputs, committer, mustWait }: Parts): Sender {
+export function createSender({ definition, inputs, committer, personal, mustWait }: Parts): Sender {
   const ordered = sourcesInOrder(definition);
   const prepare = async (answer: Envelope, draft: Draft): Promise<Step | undefined> => {
     if (ordered.has(answer.source) || mustWait(answer)) return undefined;
-    const [addressed, ...others] = inputs.read(answer);
+    const [addressed, ...others] = inputs.read(personal ? await personal.asDelivered(answer) : answer);
     if (!addressed || 'start' in addressed || others.length > 0) return undefined;
     return committer.prepare(addressed.id, draft, {
       cause: { ...causeOf(answer), ...SYSTEM },

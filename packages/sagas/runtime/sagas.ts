@@ -171,7 +171,14 @@ export class Sagas implements Kin {
 
   /** Returns what lets these sagas take their answers in a shared commit, unless an answer must wait. */
   toSender(mustWait: (event: Envelope) => boolean): Sender {
-    return createSender({ definition: this.definition, inputs: this.#inputs, committer: this.#committer, mustWait });
+    const { personal } = this.#options.context;
+    return createSender({
+      definition: this.definition,
+      inputs: this.#inputs,
+      committer: this.#committer,
+      personal,
+      mustWait,
+    });
   }
 
   /** Handles an event from the log. It takes effect once, however often it is delivered. */

@@ -21,14 +21,18 @@ import { NO_RECEIPT } from './receipt-store.ts';
  * receipt, so a repeated or overtaken command makes that commit fail, and is then delivered as ever.
  */
 export function createReceiver(parts: GuardParts, early: EarlyBegins, type: CommandType, executor: Executor): Receiver {
-  const { tasks, runtime } = parts.context;
+  const { tasks, runtime, personal } = parts.context;
   const [decode, answers, tallies] = [commandDecoder([type]), new Answers(parts), deliveryTallies(runtime.metrics)];
   const operation = { type: 'process', system: tasks.features.adapter, destination: type.queue } as const;
 
   const answer = async (envelope: Envelope, draft: Draft): Promise<Step | undefined> => {
     const span = startMessageSpan(runtime.tracer ?? noTracer, envelope, operation);
     const lineage = { ...lineageOf(continueUnder(span, envelope)), ...principalOf(envelope) };
-    const execution = await executor.executeIn?.(draft, decode(envelope), lineage);
+    const execution = await executor.executeIn?.(
+      draft,
+      decode(personal ? await personal.asDelivered(envelope) : envelope),
+      lineage,
+    );
     if (!execution) return undefined;
     const step = answers.toStep({ executor, lineage, receiptId: envelope.id }, NO_RECEIPT, execution);
     return { ...step, committed: () => (step.committed?.(), span.end(), void (tallies.done.value += 1)) };
