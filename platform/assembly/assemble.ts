@@ -99,7 +99,7 @@ async function composeAll(
     // On one database the services are opened in turn, since each migration takes a connection beside the pool.
     if (amongOthers) await opening.at(-1);
   }
-  // All must have ended before a failure counts, so that nothing is opened after the rest was closed.
+  // Every opening must end before a failure is thrown. Otherwise a service could open after the cleanup has run.
   await Promise.allSettled(opening);
   return Promise.all(opening);
 }
@@ -110,7 +110,7 @@ function listWork(services: ComposedService[], { log, tasks }: Awaited<ReturnTyp
   return [tasks.pendingWork, ...ofStores, ...ofLots, log.pendingWork(ofStores.map(({ url }) => url))];
 }
 
-/** Lets each write end a rest. One that makes no event, such as the request for a redrive, is found by a poll. */
+/** Lets each write end a rest, since only a poll finds a write that makes no event, such as the request for a redrive. */
 function stirOnWrites(handler: Handler, stir: () => void): Handler {
   return (request) => {
     if (request.method !== 'GET' && request.method !== 'HEAD') stir();

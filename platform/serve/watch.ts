@@ -32,7 +32,7 @@ interface Look {
  * for work then does its job too.
  */
 export class Watch {
-  /** A process that alone stopped resting, for a slow look, would take the others for dead. */
+  /** A slow look does not end the rest: a process that woke up alone would take the resting ones for dead. */
   readonly rest = new Rest(systemClock, { heedsSlowLooks: false });
   /** Set while the services run. It frees the leases of a process whose session has ended, before those expire. */
   takeOver: ((holder: string) => Promise<void>) | undefined;
@@ -105,7 +105,7 @@ export class Watch {
     this.#loop = run();
   }
 
-  /** Makes a look that also asks for work. Work wakes all processes, and a failure this one. */
+  /** Makes a look that also asks for work. Work wakes all processes; a failed look wakes only this process. */
   async hasWork(question: WorkQuestion): Promise<boolean> {
     const isBusy = await this.#look(question).catch((error: unknown) => this.#noteFailure(error));
     if (isBusy) this.stir();

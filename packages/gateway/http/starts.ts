@@ -4,7 +4,7 @@ import type { PublicRoute } from '@tradewind/declaration/manifest.ts';
 import { Admission } from '@tradewind/resilience/admission.ts';
 import { refusal } from '@tradewind/resilience/errors.ts';
 
-/** A start is refused at once if it would wait for more than this part of its time, and is given up after the greater part. */
+/** Parts of a start's time until its deadline. It is refused if it would wait beyond `expected`, and given up after `atMost`. */
 const SHARE_OF_TIME = { expected: 0.3, atMost: 0.8 };
 /** The pace of a line is judged only after this long, so that a burst or a short stall refuses nothing. */
 const JUDGED_AFTER_MS = 1_000;
@@ -17,7 +17,7 @@ export interface StartLimits {
   inFlight: number;
 }
 
-/** Returns the function that finds the line of a route, if that starts a saga. Each service has one. */
+/** Returns the function that finds the line of a route, if the route starts a saga. Each service has one line. */
 export function createStartLines(limits: StartLimits | undefined, clock: Clock) {
   const [paths, lines] = [new Set(limits?.paths), new Map<string, StartLine>()];
   return ({ method, path, service }: PublicRoute): StartLine | undefined => {

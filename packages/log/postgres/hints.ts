@@ -6,7 +6,7 @@ import type { SubscribeOptions } from '../port.ts';
 
 /** Marks a hint about records for which no `isUrgent` is true. Release 0.4.0 ignores it, and finds them by its poll. */
 const QUIET = 'quiet ';
-/** Begins the name of a channel in this process that carries only the other hints. */
+/** The prefix of the channels in this process that carry only the hints without `QUIET`. */
 const URGENT = 'urgent ';
 
 /** Wakes the members of groups: those in this process directly, and those in others by a notification of the server. */

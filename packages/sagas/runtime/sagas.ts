@@ -169,7 +169,7 @@ export class Sagas implements Kin {
     return this.#earlyStart.around(append, mustWait);
   }
 
-  /** Returns what lets these sagas take their answers in a shared commit, unless an answer must wait. */
+  /** Returns the `Sender` by which these sagas take their answers in a shared commit, unless an answer must wait. */
   toSender(mustWait: (event: Envelope) => boolean): Sender {
     const { personal } = this.#options.context;
     return createSender({

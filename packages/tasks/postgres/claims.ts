@@ -108,7 +108,7 @@ export class Claims implements QueuesInCommit {
     };
   }
 
-  /** Whatever is wrong with a message, the relay reports when it publishes it. */
+  /** Returns undefined if a message cannot be routed. It then waits in the outbox, and the relay reports the error. */
   #route(topology: StoredTopology, tasks: EncodedTask[], append: number, mayClaim: boolean): Copy[] | undefined {
     try {
       return tasks.flatMap(({ exchange, routingKey, line }) =>

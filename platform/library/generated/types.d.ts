@@ -3656,7 +3656,7 @@ declare module 'tradewind/internal/declaration/runtime/shared-commits/draft.ts' 
     /** Called instead if the step was not committed, or if that is unknown. */
     abandoned?(): void;
   }
-  /** A draft's hold on one saga or aggregate. `latest` is the state that the draft's steps leave it in. */
+  /** A draft's exclusive use of one saga or aggregate in this process. `latest` is its state after the draft's steps. */
   export interface Turn<State> {
     latest?: State;
   }
@@ -3666,11 +3666,11 @@ declare module 'tradewind/internal/declaration/runtime/shared-commits/draft.ts' 
     readonly steps: Step[];
     /** The queues that get a command which no step has prepared for. */
     readonly queued: Set<string>;
-    /** Notes a turn that the caller has, and keeps until the commit. */
+    /** Registers a turn that the caller has taken already. The caller keeps that turn until the commit. */
     hold<State>(queue: KeyedQueue, key: string, turn: Turn<State>): Turn<State>;
     /**
-     * Takes the turn of a key until the draft is released. A draft waits only for its first turn, so no two wait for each other.
-     * @returns undefined if somebody else has it
+     * Takes the turn of a key until the draft is released. A draft waits only for its first turn, so two drafts cannot deadlock.
+     * @returns undefined if other work has the turn, or the draft is stopped
      */
     take<State>(queue: KeyedQueue, key: string, { waits }?: {
       waits?: boolean | undefined;
@@ -3697,7 +3697,7 @@ declare module 'tradewind/internal/declaration/runtime/shared-commits/shared-com
   import { Draft, type Step } from 'tradewind/internal/declaration/runtime/shared-commits/draft.ts';
   /** The aggregate or worker of a queue. */
   export interface Receiver {
-    /** Whether its step answers the command. That of a worker only records that its call begins. */
+    /** Whether the receiver's step answers the command. A worker's step only records that its call begins. */
     answers: boolean;
     /** @returns undefined if the command must wait for its delivery */
     prepare(command: Envelope, draft: Draft): Promise<Step | undefined>;
@@ -3710,8 +3710,9 @@ declare module 'tradewind/internal/declaration/runtime/shared-commits/shared-com
   }
   /**
    * Lets the steps that follow from a commit, and need nothing from outside, take part in it: a saga's command is answered by
-   * its aggregate, and the saga goes on. The services of a process share one, if all their stores are in one database. Sharing only
-   * saves time. Whatever goes wrong with a further step, the first is committed alone, and queue and log do the rest.
+   * its aggregate, and the saga goes on. The services of a process use one instance, if all their stores are in one database.
+   * Sharing only saves time. If anything goes wrong with a further step, the first step is committed alone, and the others go
+   * through the queue and the log.
    */
   export class SharedCommits {
     #private;
@@ -7655,6 +7656,8 @@ declare module 'tradewind/privacy/personal-data.ts' {
     open<Data>(message: Described<never>, all: Data[]): Promise<Data[]>;
     /** Decrypts the sealed values of messages that are in their wire format. */
     openAll<Message extends WireMessage>(messages: Message[]): Promise<Message[]>;
+    /** Returns a message as a queue or the log would deliver it: with placeholders for the values of erased people. */
+    asDelivered<Message extends WireMessage>(message: Message): Promise<Message>;
     /**
      * Returns the service's store with reads that decrypt only stored responses, so that a load never waits for a key.
      */
@@ -8776,7 +8779,7 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
     concerns(envelope: Envelope): boolean;
     /** Makes the appends of the service also start the sagas that their events trigger, unless the event must wait. */
     startingWith(append: EventStore['append'], mustWait: (event: Envelope) => boolean): EventStore['append'];
-    /** Returns what lets these sagas take their answers in a shared commit, unless an answer must wait. */
+    /** Returns the `Sender` by which these sagas take their answers in a shared commit, unless an answer must wait. */
     toSender(mustWait: (event: Envelope) => boolean): Sender;
     /** Handles an event from the log. It takes effect once, however often it is delivered. */
     handleEvent(envelope: Envelope & TakenAttribute): Promise<void>;

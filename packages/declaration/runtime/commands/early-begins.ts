@@ -76,8 +76,8 @@ export class EarlyBegins {
   }
 
   /**
-   * Takes a record back, if it was not given out. A receipt that is still as it was committed has had no call. Of any other,
-   * only this process is taken off.
+   * Takes a record back, if it was not given out. An unchanged receipt has had no call, and is emptied. From a receipt that
+   * has changed since, only this process's call is removed.
    */
   async #withdraw(id: string): Promise<void> {
     const begin = this.#begins.get(id);

@@ -18,7 +18,7 @@ import { NO_RECEIPT } from './receipt-store.ts';
 
 /**
  * Lets an aggregate or a worker take part in the commit that sends its command. The step expects that the command has no
- * receipt, so a repeated or overtaken command makes that commit fail, and is then delivered as ever.
+ * receipt, so a repeated or overtaken command makes that commit fail, and is then delivered by its queue.
  */
 export function createReceiver(parts: GuardParts, early: EarlyBegins, type: CommandType, executor: Executor): Receiver {
   const { tasks, runtime, personal } = parts.context;

@@ -12,7 +12,7 @@ export interface Step extends PlannedAppend {
   abandoned?(): void;
 }
 
-/** A draft's hold on one saga or aggregate. `latest` is the state that the draft's steps leave it in. */
+/** A draft's exclusive use of one saga or aggregate in this process. `latest` is its state after the draft's steps. */
 export interface Turn<State> {
   latest?: State;
 }
@@ -28,15 +28,15 @@ export class Draft {
   readonly #releases: (() => void)[] = [];
   #isClosed = false;
 
-  /** Notes a turn that the caller has, and keeps until the commit. */
+  /** Registers a turn that the caller has taken already. The caller keeps that turn until the commit. */
   hold<State>(queue: KeyedQueue, key: string, turn: Turn<State>): Turn<State> {
     this.#turns.set(queue, (this.#turns.get(queue) ?? new Map()).set(key, turn));
     return turn;
   }
 
   /**
-   * Takes the turn of a key until the draft is released. A draft waits only for its first turn, so no two wait for each other.
-   * @returns undefined if somebody else has it
+   * Takes the turn of a key until the draft is released. A draft waits only for its first turn, so two drafts cannot deadlock.
+   * @returns undefined if other work has the turn, or the draft is stopped
    */
   async take<State>(queue: KeyedQueue, key: string, { waits = false } = {}): Promise<Turn<State> | undefined> {
     if (this.#isClosed) return undefined;

@@ -7,7 +7,7 @@ import { Draft, type Step } from './draft.ts';
 
 /** The aggregate or worker of a queue. */
 export interface Receiver {
-  /** Whether its step answers the command. That of a worker only records that its call begins. */
+  /** Whether the receiver's step answers the command. A worker's step only records that its call begins. */
   answers: boolean;
   /** @returns undefined if the command must wait for its delivery */
   prepare(command: Envelope, draft: Draft): Promise<Step | undefined>;
@@ -22,7 +22,10 @@ export interface Sender {
 
 /** A commit takes on no further command once it has this many steps. */
 const MAX_STEPS = 32;
-/** The longest time for deciding the steps. If they or their commit take longer, a store is held up, and none is shared for a while. */
+/**
+ * The longest time for deciding the steps. If a shared commit fails after this long, a store is held up, so no commit is
+ * shared for `PAUSE_MS`.
+ */
 const PATIENCE_MS = 1_000;
 const PAUSE_MS = 5_000;
 /** After a conflict, the streams of a commit are written by themselves for this long. */
@@ -30,8 +33,9 @@ const CONTENDED_MS = 1_000;
 
 /**
  * Lets the steps that follow from a commit, and need nothing from outside, take part in it: a saga's command is answered by
- * its aggregate, and the saga goes on. The services of a process share one, if all their stores are in one database. Sharing only
- * saves time. Whatever goes wrong with a further step, the first is committed alone, and queue and log do the rest.
+ * its aggregate, and the saga goes on. The services of a process use one instance, if all their stores are in one database.
+ * Sharing only saves time. If anything goes wrong with a further step, the first step is committed alone, and the others go
+ * through the queue and the log.
  */
 export class SharedCommits {
   readonly #clock: Clock;
@@ -90,7 +94,7 @@ export class SharedCommits {
     for (const each of next) await this.#follow(each, draft);
   }
 
-  /** An answer that is left to the log is overtaken by none of the later ones. */
+  /** Lets sagas take the answers among a step's events. It stops at the first answer that is left to the log, to keep their order. */
   async #takeAnswers({ writes }: Step, draft: Draft): Promise<Step[]> {
     const steps: Step[] = [];
     for (const { stream, events } of writes)
@@ -104,7 +108,7 @@ export class SharedCommits {
     return steps;
   }
 
-  /** A command that is left to its queue is overtaken by none of the later ones. */
+  /** Passes a step's commands to their receivers. Once a command is left to its queue, so are the later ones of that queue. */
   async #passCommands({ effects: { tasks = [] } }: Step, draft: Draft): Promise<Step[]> {
     const steps: Step[] = [];
     for (const task of tasks) {
