@@ -32,6 +32,8 @@ interface Options {
 }
 
 const LOCK_NOT_AVAILABLE = '55P03';
+/** After a lock timeout, the commits that have queued meanwhile are refused, since each would hold up the first store again. */
+const BLOCKED_MS = 100;
 
 /** Sends the commits that span the same stores in groups, each one statement. */
 export class JointGroups {
@@ -39,6 +41,7 @@ export class JointGroups {
   readonly #clock: Clock;
   readonly #statement: GroupStatement;
   readonly #groups: GroupSender<JointAppend, Version[][]>;
+  #blockedUntil = -Infinity;
 
   /** @param stores in the order of their names */
   constructor(stores: [JointStore, ...JointStore[]], { clock, queues, size, locks }: Options) {
@@ -65,10 +68,10 @@ export class JointGroups {
   }
 
   async #send(group: JointAppend[]): Promise<Result[]> {
-    if (group.length === 0) return [];
+    if (group.length === 0 || this.#clock.elapsed() < this.#blockedUntil) return group.map(conflict);
     const ofStores = this.#stores.map((_, at) => group.flatMap(({ appends }) => appends[at] ?? []));
     const outcome = await this.#statement.send(ofStores, this.#clock.now()).catch((error: unknown) => ({ error }));
-    if ('error' in outcome) return group.map(() => failure(outcome.error));
+    if ('error' in outcome) return this.#fail(group, outcome.error);
     if (outcome.refused) {
       const others = await this.#send(group.filter((_, at) => !outcome.refused.includes(at)));
       return group.map((_, at) => (outcome.refused.includes(at) ? conflict() : (others.shift() ?? conflict())));
@@ -76,12 +79,15 @@ export class JointGroups {
     const versions = outcome.stores.map((row, at) => this.#stores[at]?.committed(ofStores[at] ?? [], row) ?? []);
     return group.map((_, at) => ({ status: 'fulfilled', value: versions.map((ofStore) => ofStore[at] ?? []) }));
   }
+
+  #fail(group: JointAppend[], error: unknown): Result[] {
+    if (sqlstate(error) !== LOCK_NOT_AVAILABLE)
+      return group.map(() => ({ status: 'rejected', reason: toStoreError(error) }));
+    this.#blockedUntil = this.#clock.elapsed() + BLOCKED_MS;
+    return group.map(conflict);
+  }
 }
 
 function conflict(): Result {
   return { status: 'rejected', reason: storeErrors.error('stream-conflict', 'a store has refused its part') };
-}
-
-function failure(error: unknown): Result {
-  return sqlstate(error) === LOCK_NOT_AVAILABLE ? conflict() : { status: 'rejected', reason: toStoreError(error) };
 }

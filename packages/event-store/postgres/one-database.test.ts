@@ -147,6 +147,10 @@ describe('a command', () => {
     for (const n of [1, 2, 3]) await own.send(n);
     await waitUntil('two have come', () => other.got.length === 2);
     expect([own.got.map(numberOf), other.got.map(numberOf)]).toEqual([[1], [2, 3]]);
+    // The slow process claims no further command, so the next one is ready from its commit on.
+    await other.consumer?.stop();
+    await own.send(4);
+    expect(await select('select session is null from b__tasks.messages order by id')).toEqual([false, true]);
   });
 
   test('comes again as redelivered when its process is taken for dead, which then claims under a new session', async () => {
@@ -249,6 +253,7 @@ describe('a commit to two stores', () => {
     await admin.query('begin; lock table two.events');
     expect(await appendTogether([to(one, 'a'), to(two, 'a')])).toBe(false);
     await admin.query('drop schema two cascade; commit');
+    await clock.sleep(150);
     await migrate(pool.urlOf('two'));
     expect(await appendTogether([to(one, 'a'), to(two, 'a')])).toBe(false);
     expect([await streamsOf('one'), await streamsOf('two')]).toEqual([[], []]);

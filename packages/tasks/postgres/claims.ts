@@ -113,7 +113,7 @@ export class Claims implements QueuesInCommit {
     try {
       return tasks.flatMap(({ exchange, routingKey, line }) =>
         routeToQueues(topology, exchange, routingKey).map((name) => {
-          const isClaimed = mayClaim && this.#options.fetchLoop.consumed(name) !== undefined;
+          const isClaimed = mayClaim && this.#options.fetchLoop.consumed(name)?.takesClaims === true;
           return { append, name, queue: requireQueue(topology, name), line, isClaimed };
         }),
       );

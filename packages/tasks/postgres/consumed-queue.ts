@@ -9,13 +9,17 @@ export interface ClaimedDelivery extends InFlightDelivery {
   queue: StoredQueue;
   /** Set if the commit that sent the message has claimed it. */
   inCommit?: true;
+  /** When its handler began, by `Clock.elapsed`. */
+  startedAt?: number;
 }
 
 /**
- * Claims that wait for a slot go back to their queue, where other processes can take them: after the first time if no delivery
- * has started meanwhile, and after the second in any case. That is well before a silent session is ended.
+ * Claims that wait for a slot go back to their queue, where other processes can take them: after the first time if the handlers
+ * are slow, and after the second in any case. That is well before a silent session is ended.
  */
-const PATIENCE_MS = { stalled: 500, moving: 2_000 };
+const PATIENCE_MS = { slow: 500, quick: 2_000 };
+/** Beside a handler that takes this long, a claim saves little. */
+const SLOW_MS = 250;
 
 /** A queue with the consumers that this process has on it. */
 export class ConsumedQueue {
@@ -69,11 +73,24 @@ export class ConsumedQueue {
     return [...[...this.#workers].flatMap((worker) => [...worker.inFlight]), ...this.#offers.keys()];
   }
 
+  /**
+   * Whether a commit should claim a message for this queue. Slow handlers without a free slot leave it to any process, unless
+   * it would then overtake a claim that waits.
+   */
+  get takesClaims(): boolean {
+    return this.#offers.size > 0 || !((this.hasBacklog || this.freeSlots === 0) && this.#isSlow);
+  }
+
   /** Whether the claims that wait for a slot should go back to the queue. */
   get isOverdue(): boolean {
     const now = this.#clock.elapsed();
     const [since = now] = this.#offers.values();
-    return now - since >= PATIENCE_MS[now - this.#startedAt >= PATIENCE_MS.stalled ? 'stalled' : 'moving'];
+    return now - since >= PATIENCE_MS[this.#isSlow ? 'slow' : 'quick'];
+  }
+
+  get #isSlow(): boolean {
+    const now = this.#clock.elapsed();
+    return [...this.#workers].some(({ inFlight: [oldest] }) => now - (oldest?.startedAt ?? now) >= SLOW_MS);
   }
 
   /** Takes back the claims that wait for a slot. The table gets them, so later claims wait until they are fetched. */
@@ -112,7 +129,7 @@ export class ConsumedQueue {
     for (const [claimed, since] of this.#offers) {
       if (this.mayHaveMessages || this.#holds > 0 || this.freeSlots === 0) return;
       // A process that was frozen may have lost its claims to another.
-      if (claimed.inCommit && this.#clock.elapsed() - since >= PATIENCE_MS.moving) return;
+      if (claimed.inCommit && this.#clock.elapsed() - since >= PATIENCE_MS.quick) return;
       this.#offers.delete(claimed);
       this.dispatch(claimed);
     }
@@ -125,7 +142,7 @@ export class ConsumedQueue {
   dispatch(claimed: ClaimedDelivery): boolean {
     let freest: DeliveryWorker<ClaimedDelivery> | undefined;
     for (const worker of this.#workers) if (worker.freeSlots > (freest?.freeSlots ?? 0)) freest = worker;
-    if (freest) this.#startedAt = this.#clock.elapsed();
+    if (freest) this.#startedAt = claimed.startedAt = this.#clock.elapsed();
     freest?.start(claimed);
     return freest !== undefined;
   }
