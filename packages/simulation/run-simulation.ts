@@ -27,6 +27,7 @@ import type { SimulatedSystem } from './simulated-system.ts';
 
 /** A fault that waits for a port call stays armed for this long after the last step. */
 const AFTER_LAST_STEP_MS = 500;
+const ON_ONE_DATABASE = 'each process runs all services, on one database';
 const RECOVERED_WITHIN_MS = 180_000;
 
 /** Builds the scenario that simulates a whole system with its users. */
@@ -72,6 +73,7 @@ async function runPlan(simulation: Simulation, driver: Driver): Promise<SeedOutc
   simulation.providers = new Providers(simulation, clients);
   const operators = new Operators(clients);
   const driven = (simulation.driven = driver.begin(simulation, clients));
+  if (simulation.oneDatabase) simulation.trace.tell(() => ({ kind: 'form', text: ON_ONE_DATABASE }));
   for (const replica of simulation.replicas) supervisor.start(replica);
   const failed = await setUp(simulation, driven, clients);
   if (failed) return { ...resultSoFar(simulation), breaches: [failed] };

@@ -5,6 +5,7 @@ import { createPortCaller } from '../runtime/port-call.ts';
 import { portOperations } from '../runtime/port-operation.ts';
 import type { SimulatedProcess } from '../runtime/process.ts';
 import type { Simulation } from '../runtime/simulation.ts';
+import { toCommitMoment } from '../story/shared-stories.ts';
 import { describeAppend } from './describe.ts';
 import { faultyMethods } from './faulty-methods.ts';
 
@@ -101,7 +102,7 @@ export function faultyStore(
 
 /** Adds each commit that has events or commands to the failure report, at the time when it takes effect. */
 function withCommitsTold(
-  { trace }: Simulation,
+  { trace, oneDatabase }: Simulation,
   store: EventStore & Outbox,
   service: string,
   { version }: SimulatedProcess,
@@ -109,22 +110,17 @@ function withCommitsTold(
   if (!trace.moments) return store;
   const append: EventStore['append'] = (writes, effects) => {
     const appended = store.append(writes, effects);
-    const events = writes.flatMap((write) => write.events);
-    const commands = (effects?.tasks ?? []).map(({ envelope }) => envelope);
     // The caller gets the adapter's own promise, since an extra one would change the order of events in a traced run.
-    if (events.length + commands.length > 0)
-      appended.then(
-        () =>
-          trace.tell(() => ({
-            kind: 'commit',
-            service,
-            version,
-            streams: writes.map(({ stream }) => stream),
-            events,
-            commands,
-          })),
-        () => undefined,
-      );
+    appended.then(
+      () => {
+        const own = { writes, effects: effects ?? {} };
+        const steps = oneDatabase?.stories?.stepsOf(own) ?? [own];
+        const moments = steps.flatMap((step) => toCommitMoment(step, service) ?? []);
+        for (const [at, moment] of moments.entries())
+          trace.tell(() => ({ ...moment, version, ...(at > 0 && { isShared: true }) }));
+      },
+      () => undefined,
+    );
     return appended;
   };
   return { ...store, append };

@@ -1,5 +1,6 @@
 import { SharedCommits } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
 import { GATEWAY } from '../plan/targets.ts';
+import { SharedStories } from '../story/shared-stories.ts';
 import type { SimulatedProcess } from './process.ts';
 import type { Replica } from './replica.ts';
 
@@ -11,7 +12,11 @@ export class OneDatabase {
   readonly #replicas: Replica[];
   readonly #shared = new Map<Replica | undefined, SharedCommits>();
 
-  constructor(replicas: Replica[]) {
+  /** Set if the run is traced. */
+  readonly stories: SharedStories | undefined;
+
+  constructor(replicas: Replica[], isTraced: boolean) {
+    this.stories = isTraced ? new SharedStories() : undefined;
     this.#replicas = replicas.filter(({ id }) => id.service !== GATEWAY);
   }
 
@@ -25,7 +30,7 @@ export class OneDatabase {
     const [first] = this.togetherWith(process.machine);
     const known = this.#shared.get(first);
     if (known) return known;
-    const created = new SharedCommits(process.clock);
+    const created = new SharedCommits(process.clock, { sending: (steps) => this.stories?.note(steps) });
     this.#shared.set(first, created);
     process.atEnd(() => this.#shared.delete(first));
     return created;

@@ -89,7 +89,7 @@ export class Simulation {
     this.replicas = Object.entries(plan.replicas)
       .flatMap(([service, length]) => Array.from({ length }, (_, index) => ({ service, index })))
       .map((id, index) => new Replica(id, index, plan.release && 'old'));
-    this.oneDatabase = plan.oneDatabase && !plan.release ? new OneDatabase(this.replicas) : undefined;
+    this.oneDatabase = plan.oneDatabase && !plan.release ? new OneDatabase(this.replicas, traced) : undefined;
   }
 
   reportUncaught({ name, machine, version }: SimulatedProcess, error: unknown): void {

@@ -25,6 +25,8 @@ export interface CommitMoment extends OfProcess {
   kind: 'commit';
   service: string;
   streams?: string[];
+  /** Set for a step that shares the commit of the moment before. */
+  isShared?: boolean;
   events: NewEvent[];
   commands: NewEvent[];
 }
@@ -41,9 +43,9 @@ export interface CallMoment extends OfProcess {
   result: string;
 }
 
-/** A fault, or a step of a roll-out. */
+/** A fault, a step of a roll-out, or the form in which the system runs. */
 interface FaultMoment {
-  kind: 'fault' | 'release';
+  kind: 'fault' | 'release' | 'form';
   service?: string;
   text: string;
 }

@@ -89,6 +89,7 @@ function tellMoment(
       return tellCall(moment);
     case 'fault':
     case 'release':
+    case 'form':
       return toNote(moment.kind, moment.service, moment.text);
     case 'error':
       return tellError(moment.who, moment.error, locate(moment.error));
@@ -134,7 +135,7 @@ function tellCommit(moment: CommitMoment, commits: CommitTeller): Told | undefin
     who: service,
     isMinor: happened.length === 0,
     isUnique: hasOwnEvents,
-    text: `${about}: ${[outcome, sent].filter(Boolean).join('; ')}`,
+    text: `${about}: ${[outcome, sent].filter(Boolean).join('; ')}${moment.isShared ? ' (same commit)' : ''}`,
     drawn: [
       ...(events ? [shown] : []),
       ...sends.map(({ name, to }) => ({ from: service, to, label: `${about}: ${name}` })),

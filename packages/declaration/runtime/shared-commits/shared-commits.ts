@@ -20,6 +20,12 @@ export interface Sender {
   prepare(answer: Envelope, draft: Draft): Promise<Step | undefined>;
 }
 
+/** Is told of each commit that has more than one step. */
+interface Observer {
+  sending?(steps: readonly Step[]): void;
+  ended?(outcome: 'committed' | 'refused'): void;
+}
+
 /** A commit takes on no further command once it has this many steps. */
 const MAX_STEPS = 32;
 /**
@@ -39,12 +45,14 @@ const CONTENDED_MS = 1_000;
  */
 export class SharedCommits {
   readonly #clock: Clock;
+  readonly #observer: Observer;
   readonly #receivers = new Map<string, Receiver>();
   readonly #senders = new Map<string, Sender>();
   #contended = { until: -Infinity, streams: new Set<string>() };
   #pausedUntil = -Infinity;
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, observer: Observer = {}) {
+    this.#observer = observer;
     this.#clock = clock;
   }
 
@@ -80,7 +88,10 @@ export class SharedCommits {
         this.#follow(first, draft).then(end, end);
       });
       draft.stop();
-      isCommitted = draft.steps.length > 1 && (await appendTogether(draft.toAppends()));
+      if (draft.steps.length < 2) return false;
+      this.#observer.sending?.(draft.steps);
+      isCommitted = await appendTogether(draft.toAppends());
+      this.#observer.ended?.(isCommitted ? 'committed' : 'refused');
       if (isCommitted) for (const step of draft.steps) step.committed?.();
       return isCommitted;
     } finally {
