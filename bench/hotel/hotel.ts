@@ -143,4 +143,4 @@ const method = [
 ].join('\n\n');
 
 const limits =
-  'A booking alone waits for six commits in a row, and no function takes much of Node’s time. It writes 8 events, 4 commands, 3 receipts, 3 timers and about 10 rows of its view. Under load, the appends of a store take turns, so a slow flush holds all of them up.';
+  'A booking alone waits for two commits in a row. They write 8 events, 2 receipts, a claim, a timer and the stored answer, and its view adds about 10 rows. No function takes much of Node’s time. Under load, the appends of a store take turns, so a slow flush holds all of them up.';

@@ -3,8 +3,10 @@ import path from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { createProgress } from '@tradewind/client/progress.ts';
 import type { ScenarioName } from '@tradewind/simulation/scenario.ts';
+import { tellStory } from '@tradewind/simulation/story/story.ts';
 import type { Patch } from './mutants/mutant.ts';
 import { runCommand } from './run-command.ts';
+import { loadScenario } from './threads/load-scenario.ts';
 
 const ROOT = path.resolve(import.meta.dirname, '../..');
 const inFile = (name: string) => (find: string, replace: string) => ({ file: `examples/hotel/${name}`, find, replace });
@@ -47,6 +49,16 @@ test('a state that no snapshot could keep is named, and is no breach', async () 
       expect.stringMatching(/^warning: rooms: .* class Key at state\.key, which cannot be stored/),
     ]),
   });
+}, 120_000);
+
+test('a story on one database says so, and tells each step of a shared commit once and after its cause', async () => {
+  const { scenario, system } = await loadScenario('platform', path.join(ROOT, 'examples/hotel/system.ts'));
+  const { moments = [], seen = {} } = await scenario.run(scenario.createPlan(12), { traced: true });
+  const texts = tellStory(system!, moments, { withReads: false, locate: () => undefined }).map(({ text }) => text);
+  expect(texts[0]).toMatch(/on one database/);
+  expect(texts.filter((text) => / Held/.test(text))).toHaveLength(seen['rooms.Held']!);
+  const shared = texts.flatMap((text, at) => (text.endsWith('Hold → Held (same commit)') ? [texts[at - 1]] : []));
+  expect(shared).toEqual(Array(Math.max(1, shared.length)).fill(expect.stringMatching(/Requested; sends Hold$/)));
 }, 120_000);
 
 describe('an ordinary mistake in the hotel is found within 200 seeds, and told in 25 lines', () => {
