@@ -61,7 +61,7 @@ export const oneDatabaseBugs: Mutant[] = [
     'early-begin-unrecorded',
     "a worker is called without a receipt, as if its sender's commit had stored one",
     'declaration/runtime/commands/early-begins.ts',
-    'committed: () => resolve({ revision: 1, receipt }),',
-    'effects: {}, committed: () => resolve({ revision: 0, receipt }),',
+    'committed: () => settle({ revision: 1, receipt }),',
+    'effects: {}, committed: () => settle({ revision: 0, receipt }),',
   ),
 ];
