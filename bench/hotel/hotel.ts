@@ -143,4 +143,4 @@ const method = [
 ].join('\n\n');
 
 const limits =
-  'A booking alone waits for two commits in a row. They write 8 events, 2 receipts, a claim, a timer and the stored answer, and its view adds about 10 rows. No function takes much of Node’s time. Under load, the appends of a store take turns, so a slow flush holds all of them up.';
+  'A booking alone waits for two commits in a row. They write 8 events, 2 receipts, a claim, a timer and the stored answer, and its view adds about 10 rows. No function takes much of Node’s time. At 10 a second nothing is batched: each booking also pays for two commits of the view, for the hints and fetches between the processes, and for the polls of two processes that never rest. The peers keep neither events nor a view. Under load, the appends of a store take turns, so a slow flush holds all of them up.';

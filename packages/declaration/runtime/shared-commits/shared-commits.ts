@@ -74,10 +74,10 @@ export class SharedCommits {
    */
   async commit(first: Step, draft = new Draft()): Promise<void> {
     const mayShare = this.#clock.elapsed() >= this.#pausedUntil && this.#add(draft, first);
-    if (!mayShare || !(await this.#share(first, draft))) await commitAlone(first);
+    if (!mayShare || !(await this.#share(draft))) await commitAlone(first);
   }
 
-  async #share(first: Step, draft: Draft): Promise<boolean> {
+  async #share(draft: Draft): Promise<boolean> {
     const [clock, beganAt] = [this.#clock, this.#clock.elapsed()];
     let isCommitted = false;
     try {
@@ -85,7 +85,7 @@ export class SharedCommits {
         const cancel = clock.after(PATIENCE_MS, resolve);
         // A step that throws does so again when its message is delivered, and is reported then.
         const end = () => (cancel(), resolve());
-        this.#follow(first, draft).then(end, end);
+        this.#follow(draft).then(end, end);
       });
       draft.stop();
       if (draft.steps.length < 2) return false;
@@ -100,38 +100,35 @@ export class SharedCommits {
     }
   }
 
-  async #follow(step: Step, draft: Draft): Promise<void> {
-    const next = [...(await this.#takeAnswers(step, draft)), ...(await this.#passCommands(step, draft))];
-    for (const each of next) await this.#follow(each, draft);
+  /** Follows each step in the order of the draft, which is that of the streams. The steps that this adds are followed too. */
+  async #follow(draft: Draft): Promise<void> {
+    let mayTake = true;
+    for (const step of draft.steps) {
+      mayTake &&= await this.#takeAnswers(step, draft);
+      await this.#passCommands(step, draft);
+    }
   }
 
-  /** Lets sagas take the answers among a step's events. It stops at the first answer that is left to the log, to keep their order. */
-  async #takeAnswers({ writes }: Step, draft: Draft): Promise<Step[]> {
-    const steps: Step[] = [];
+  /** Lets sagas take the answers among a step's events. @returns false if one is left to the log, and so all later ones are */
+  async #takeAnswers({ writes }: Step, draft: Draft): Promise<boolean> {
     for (const { stream, events } of writes)
       for (const event of events) {
         const [sender, answer] = [this.#senderOf(event.causationid), { ...event, subject: stream }];
         if (!sender?.concerns(answer)) continue;
         const step = await sender.prepare(copy(answer), draft);
-        if (!step || !this.#add(draft, step, event)) return steps;
-        steps.push(step);
+        if (!step || !this.#add(draft, step, event)) return false;
       }
-    return steps;
+    return true;
   }
 
   /** Passes a step's commands to their receivers. Once a command is left to its queue, so are the later ones of that queue. */
-  async #passCommands({ effects: { tasks = [] } }: Step, draft: Draft): Promise<Step[]> {
-    const steps: Step[] = [];
+  async #passCommands({ effects: { tasks = [] } }: Step, draft: Draft): Promise<void> {
     for (const task of tasks) {
       const receiver = this.#senderOf(task.envelope.id) && this.#receivers.get(task.routingKey);
       if (!receiver || draft.steps.length >= MAX_STEPS || draft.queued.has(task.routingKey)) continue;
-      draft.queued.add(task.routingKey);
       const step = await receiver.prepare(copy(task.envelope), draft);
-      if (!step || !this.#add(draft, step, receiver.answers ? task : undefined)) continue;
-      draft.queued.delete(task.routingKey);
-      steps.push(step);
+      if (!step || !this.#add(draft, step, receiver.answers ? task : undefined)) draft.queued.add(task.routingKey);
     }
-    return steps;
   }
 
   #senderOf(commandId: string): Sender | undefined {
