@@ -3708,6 +3708,11 @@ declare module 'tradewind/internal/declaration/runtime/shared-commits/shared-com
     /** @returns undefined if the answer must come from the log */
     prepare(answer: Envelope, draft: Draft): Promise<Step | undefined>;
   }
+  /** Is told of each commit that has more than one step. */
+  interface Observer {
+    sending?(steps: readonly Step[]): void;
+    ended?(outcome: 'committed' | 'refused'): void;
+  }
   /**
    * Lets the steps that follow from a commit, and need nothing from outside, take part in it: a saga's command is answered by
    * its aggregate, and the saga goes on. The services of a process use one instance, if all their stores are in one database.
@@ -3716,7 +3721,7 @@ declare module 'tradewind/internal/declaration/runtime/shared-commits/shared-com
    */
   export class SharedCommits {
     #private;
-    constructor(clock: Clock);
+    constructor(clock: Clock, observer?: Observer);
     addReceiver(queue: string, receiver: Receiver): Stoppable;
     /** @param name what the ids of the sender's commands have before their first colon */
     addSender(name: string, sender: Sender): Stoppable;
@@ -3728,6 +3733,7 @@ declare module 'tradewind/internal/declaration/runtime/shared-commits/shared-com
     commit(first: Step, draft?: Draft): Promise<void>;
   }
   export function commitAlone({ store, writes, effects, committed }: Step): Promise<void>;
+  export {};
 }
 
 declare module 'tradewind/internal/declaration/runtime/workers/calls.ts' {
@@ -5466,6 +5472,7 @@ declare module 'tradewind/internal/simulation/checks/limits.ts' {
 
 declare module 'tradewind/internal/simulation/runtime/one-database.ts' {
   import { SharedCommits } from 'tradewind/internal/declaration/runtime/shared-commits/shared-commits.ts';
+  import { SharedStories } from 'tradewind/internal/simulation/story/shared-stories.ts';
   import type { SimulatedProcess } from 'tradewind/simulation/runtime/process.ts';
   import type { Replica } from 'tradewind/simulation/runtime/replica.ts';
   /**
@@ -5474,7 +5481,9 @@ declare module 'tradewind/internal/simulation/runtime/one-database.ts' {
    */
   export class OneDatabase {
     #private;
-    constructor(replicas: Replica[]);
+    /** Set if the run is traced. */
+    readonly stories: SharedStories | undefined;
+    constructor(replicas: Replica[], isTraced: boolean);
     /** Lists the replicas in the same process as this one, itself included. */
     togetherWith(machine: SimulatedProcess['machine']): Replica[];
     sharedCommitsOf(process: SimulatedProcess): SharedCommits;
@@ -5497,6 +5506,22 @@ declare module 'tradewind/internal/simulation/runtime/schedules.ts' {
     /** Wraps a store so that the timers of ticks that are held back are never due. */
     around<Store extends EventStore>(store: Store): Store;
   }
+}
+
+declare module 'tradewind/internal/simulation/story/shared-stories.ts' {
+  import type { PlannedAppend } from 'tradewind/internal/event-store/joint-append.ts';
+  import type { CommitMoment } from 'tradewind/simulation/story/moment.ts';
+  type Append = Pick<PlannedAppend, 'writes' | 'effects'>;
+  /** Remembers the steps of shared commits, so that a story tells them in their order, and not store by store. */
+  export class SharedStories {
+    #private;
+    note(steps: readonly Append[]): void;
+    /** Returns the steps to tell for a store's part of a shared commit: all for the first part, and none for the others. */
+    stepsOf(append: Append): readonly Append[] | undefined;
+  }
+  /** @param store the service whose store has made the append. A step of a shared commit may be another service's. */
+  export function toCommitMoment(append: Append, store: string): CommitMoment | undefined;
+  export {};
 }
 
 declare module 'tradewind/internal/views/indexes/indexes.ts' {
@@ -10193,6 +10218,8 @@ declare module 'tradewind/simulation/story/moment.ts' {
     kind: 'commit';
     service: string;
     streams?: string[];
+    /** Set for a step that shares the commit of the moment before. */
+    isShared?: boolean;
     events: NewEvent[];
     commands: NewEvent[];
   }
@@ -10207,9 +10234,9 @@ declare module 'tradewind/simulation/story/moment.ts' {
     /** The call's result, such as `→ true`; empty for `undefined`. */
     result: string;
   }
-  /** A fault, or a step of a roll-out. */
+  /** A fault, a step of a roll-out, or the form in which the system runs. */
   interface FaultMoment {
-    kind: 'fault' | 'release';
+    kind: 'fault' | 'release' | 'form';
     service?: string;
     text: string;
   }
