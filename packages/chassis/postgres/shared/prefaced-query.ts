@@ -8,7 +8,9 @@ export interface Preface {
 
 /** The members of the driver's `Query` that its types leave out. */
 interface QueryInternals extends pg.Query {
+  name?: string;
   text: string;
+  hasBeenParsed(connection: pg.Connection): unknown;
   prepare(connection: pg.Connection): void;
   handleCommandComplete(message: unknown, connection: pg.Connection): void;
 }
@@ -42,6 +44,12 @@ export class PrefacedQuery extends Query {
       }
       connection.bind({ statement: name }, true);
       connection.execute({}, true);
+    }
+    // Over TLS, PgBouncer stalls on a named statement's text that begins within its buffer of 4 KB and ends beyond it. So the
+    // text is sent by a write of its own, which PgBouncer reads into an empty buffer.
+    if (this.name && !this.hasBeenParsed(connection)) {
+      connection.stream.uncork();
+      connection.stream.cork();
     }
     super.prepare(connection);
   }
