@@ -53,6 +53,7 @@ export async function runSimulation(
   { traced = false }: { traced?: boolean } = {},
 ): Promise<SeedOutcome> {
   const simulation = new Simulation(plan, system, traced);
+  if (simulation.oneDatabase) simulation.trace.tell(() => ({ kind: 'form', text: ON_ONE_DATABASE }));
   try {
     return await runPlan(simulation, system.driver);
   } catch (error) {
@@ -73,7 +74,6 @@ async function runPlan(simulation: Simulation, driver: Driver): Promise<SeedOutc
   simulation.providers = new Providers(simulation, clients);
   const operators = new Operators(clients);
   const driven = (simulation.driven = driver.begin(simulation, clients));
-  if (simulation.oneDatabase) simulation.trace.tell(() => ({ kind: 'form', text: ON_ONE_DATABASE }));
   for (const replica of simulation.replicas) supervisor.start(replica);
   const failed = await setUp(simulation, driven, clients);
   if (failed) return { ...resultSoFar(simulation), breaches: [failed] };
