@@ -86,7 +86,10 @@ async function start(options: OneProcessOptions, logger: Logger, closing: Closin
   const collect = traces.add.bind(traces);
   const starting = assemble({ system, env, databases, tokens, logger, metrics, collect, ...manner });
   closing.push(async () => (await starting.catch(() => undefined))?.stop());
-  const [assembly, files] = await Promise.all([starting, bundle(system.console, noteImport)]);
+  const bundling = bundle(system.console, noteImport);
+  // A bundle ends by stopping esbuild. If it outlived a failed start, it would hang the bundle of the next one.
+  await Promise.allSettled([starting, bundling]);
+  const [assembly, files] = await Promise.all([starting, bundling]);
   const { gateway, brokers } = assembly;
 
   const url = (name: string) => requireDatabaseUrl(withKeyStore({ databases, personalKeys }), name);
