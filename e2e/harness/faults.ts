@@ -15,6 +15,8 @@ export interface FaultTarget {
    * @param ms duration of `stopped`
    */
   inject(how: FaultMode, ms: number): Promise<void>;
+  /** Kills a server, and starts it again only after `ms`. A service has a supervisor, which does not wait. */
+  killFor?(ms: number): Promise<void>;
   /** Resolves when the target answers again. */
   waitUntilHealthy(withinMs: number): Promise<void>;
   /** Returns how often the target's supervisor restarted it. */
@@ -50,11 +52,13 @@ export function combineTargets(victims: FaultTarget[]): FaultTarget {
 }
 
 function containerTarget(container: ComposeContainer): FaultTarget {
+  const killFor = async (ms: number) => {
+    await container.kill();
+    await sleep(ms);
+    await container.start();
+  };
   const strikes: Record<FaultMode, (ms: number) => Promise<void>> = {
-    async killed() {
-      await container.kill();
-      await container.start();
-    },
+    killed: () => killFor(0),
     async stopped(ms) {
       await container.pause();
       await sleep(ms).finally(() => container.unpause());
@@ -64,6 +68,7 @@ function containerTarget(container: ComposeContainer): FaultTarget {
   return {
     name: container.name,
     inject: (how, ms) => strikes[how](ms),
+    killFor,
     waitUntilHealthy: (withinMs) => untilHealthy(container, withinMs),
     deaths: () => 0,
   };

@@ -54,19 +54,23 @@ interface TargetedFault {
   victim: FaultTarget;
   how: FaultMode;
   load: number;
+  /** How long a server that is killed stays off. Default: it is started again at once. */
+  offMs?: number | undefined;
 }
 
 /** Injects one fault under load, with the assertions of `injectUnderLoad`. */
-export async function injectAndMeasure(testBed: LocalTestBed, { victim, how, load }: TargetedFault): Promise<FaultRow> {
+export async function injectAndMeasure(testBed: LocalTestBed, fault: TargetedFault): Promise<FaultRow> {
+  const { victim, how, load, offMs = 0 } = fault;
+  const killFor = how === 'killed' && offMs > 0 ? victim.killFor : undefined;
   try {
     return await injectUnderLoad(testBed, {
       victim: victim.name,
-      how: modeDescriptions[how],
+      how: killFor ? `killed, off for ${offMs / 1_000} s` : modeDescriptions[how],
       run: `${victim.name}-${how}`,
       load,
       warmMs: WARM_UP_MS,
       withinMs: RECOVERED_WITHIN_MS,
-      inject: () => victim.inject(how, STOPPED_MS),
+      inject: () => killFor?.(offMs) ?? victim.inject(how, STOPPED_MS),
       waitUntilHealthy: (withinMs) => victim.waitUntilHealthy(withinMs),
       deaths: () => victim.deaths(),
     });

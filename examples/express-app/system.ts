@@ -31,7 +31,7 @@ export const booking = saga(bookings, 'booking', {
   confirmed: bookings.Confirmed,
   cancelled: bookings.Cancelled,
 })
-  .step(rooms.Hold, { done: rooms.Held, rejected: rooms.Refused })
+  .step(rooms.Hold, { done: rooms.Held, rejected: rooms.Refused, attempts: 18 })
   .undo(rooms.Release, { done: rooms.Released });
 
 export const status = view('status', {

@@ -2,6 +2,7 @@ import { get, post, saga, service, view, worker, z } from 'tradewind';
 import { bank } from './bank.ts';
 import { bookings, rooms, stay } from './contracts.ts';
 
+// Each attempt waits 10 s for its answer, so a booking outlasts an outage of three minutes.
 const booking = saga(bookings, 'booking', {
   input: stay,
   id: 'bookingId',
@@ -9,9 +10,9 @@ const booking = saga(bookings, 'booking', {
   confirmed: bookings.Confirmed,
   cancelled: bookings.Cancelled,
 })
-  .step(rooms.Hold, { done: rooms.Held, rejected: rooms.Refused })
+  .step(rooms.Hold, { done: rooms.Held, rejected: rooms.Refused, attempts: 18 })
   .undo(rooms.Release, { done: rooms.Released })
-  .step(bookings.Charge, { done: bookings.Charged, rejected: bookings.Declined, timeout: '5s' })
+  .step(bookings.Charge, { done: bookings.Charged, rejected: bookings.Declined, attempts: 18 })
   .undo(bookings.Refund, { done: bookings.Refunded });
 
 const charge = worker(bookings.Charge, {
