@@ -40,6 +40,15 @@ test('a row says what failed, how long clients noticed, and what became of the o
   );
 });
 
+test('orders that timed out are told before the tables', () => {
+  const page = (...rows: FaultRow[]) => renderResultsPage([{ name: 'x', machine: '', at: '', load: 1, rows }]);
+  const clean = { ...row, givenUp: 0 };
+  expect(page(clean, row)).toMatch(
+    /timed out in 1 of the 2 faults below:\*\* 3 of 1,204 with kafka killed\.\n\n## Method/,
+  );
+  expect(page(clean, clean)).toContain('In the 2 faults below, no order timed out.');
+});
+
 test('what clients notice that do not try again has a table of its own', () => {
   const reads = { sent: 1_500, slowest: 420, failed: { 'GET /sagas: 503': 2, 'GET /orders: ECONNRESET': 1 } };
   const pod: FaultRow = { ...row, victim: 'orders', how: 'pod hung', reads, lastRequest: 640 };

@@ -9,7 +9,14 @@ their orders. \`make e2e\` with \`E2E_KEEP=1\` writes it; [e2e](/e2e/README.md) 
 **No acknowledged order was lost, and none was placed or charged twice.** A fault is listed only if that is true, every
 order has settled, and the [ledger](/packages/ledger/README.md) holds.
 
-## Method
+**But a fault can cancel orders.** A saga gives up when it gets no answer for [too long](/docs/build/sagas.md#how-long-an-outage-a-saga-outlasts). Its order is then
+cancelled and undone: the ledger holds, and the sale is gone. The column *timed out* counts these orders.
+
+- The shop's saga outlasts 30 s, or longer while answers are slow. Its brokers were started again at once, and Kafka was back just within that time. A longer outage of a broker cancels its orders.
+- The hotel's saga outlasts three minutes, and its brokers stayed off for 45 s. A booking that times out fails that test.
+`;
+
+const METHOD = `## Method
 
 1. Orders come at a steady rate, whatever happens to earlier ones. Nine clients in ten send an order again under the same
    key until it is answered; one in ten gives up at the first failure.
@@ -76,8 +83,19 @@ export function renderResultsPage(results: FaultResults[]): string {
     ({ name }) => (['kind', 'hotel'] as const).find((each) => name.startsWith(each)) ?? 'compose',
   );
   const sections = [...byTopology].map(([topology, all]) => `${SECTIONS[topology]}\n\n${tables(all)}`);
-  const parts = [INTRODUCTION, ...sections, ...singleTries(results.flatMap(({ rows }) => rows))];
+  const all = results.flatMap(({ rows }) => rows);
+  const parts = [INTRODUCTION, summariseTimeouts(all), METHOD, ...sections, ...singleTries(all)];
   return withRelativeLinks('docs/evidence/e2e.md', parts.join('\n'));
+}
+
+/** Says how much business the faults have cancelled, and names each fault that has. */
+function summariseTimeouts(rows: FaultRow[]): string {
+  const cancelling = rows.filter(({ givenUp }) => givenUp > 0);
+  if (cancelling.length === 0) return `In the ${rows.length} faults below, no order timed out.\n`;
+  const each = cancelling.map(
+    ({ victim, how, givenUp, attempted }) => `${whole(givenUp)} of ${whole(attempted)} with ${victim} ${how}`,
+  );
+  return `**Orders timed out in ${cancelling.length} of the ${rows.length} faults below:** ${each.join('; ')}.\n`;
 }
 
 /** Renders the section on reads without retries, for the faults during which there were reads. */

@@ -16,7 +16,13 @@ export const ordering = saga(sales, 'order', {
   confirmed: sales.Confirmed,
   cancelled: (order, { reason }) => sales.Cancelled({ ...order, reason }),
 })
-  .step(shows.Hold, { each: (order) => order.seats, atOnce: 10, done: shows.Held, rejected: shows.Refused })
+  .step(shows.Hold, {
+    each: (order) => order.seats,
+    atOnce: 10,
+    done: shows.Held,
+    rejected: shows.Refused,
+    attempts: 18,
+  })
   .undo(shows.Release, { done: shows.Released })
   .step(billing.Charge, {
     when: (_, { Held }) => totalOf(Held) > 0, // Free tickets need no card.

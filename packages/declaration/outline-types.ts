@@ -86,6 +86,21 @@ export interface SagaOutline {
   /** The events that start the saga, as `SERVICE.NAME`. */
   startsOn: string[];
   cancelsOn: string[];
+  /** The steps that give up after some time, those of child sagas too. An outline of release 0.4.0 lacks them. */
+  limits?: TimeLimit[];
+}
+
+/** A command with a limited number of attempts, or a wait for an event with a deadline. */
+export interface TimeLimit {
+  step: string;
+  /** The child saga that has the step, at any depth. */
+  child?: string;
+  /** Absent for a wait. */
+  attempts?: number;
+  /** Absent if a command waits for `STEP_TIMEOUT_MS`, or if a deadline is computed. */
+  timeoutMs?: number;
+  /** What becomes of the saga when the step gives up. */
+  outcome: 'cancelled' | 'child-cancelled' | 'goes-on';
 }
 
 export interface StepOutline {

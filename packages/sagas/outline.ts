@@ -1,8 +1,8 @@
-import type { SagaOutline, StepOutline } from '@tradewind/declaration/outline-types.ts';
+import type { SagaOutline, StepOutline, TimeLimit } from '@tradewind/declaration/outline-types.ts';
 import { nameOf } from '@tradewind/messages/contract.ts';
 import type { SagaDefinition, StepDefinition, Trigger } from './definition.ts';
 import type { Plan, Trait } from './domain/events.ts';
-import { flowOf } from './domain/flow.ts';
+import { flowOf, hasTrait } from './domain/flow.ts';
 
 /** Describes the steps that a new saga gets, as JSON for the console. */
 export function sagaOutline({ contract, title: name, plan, steps, triggers }: SagaDefinition): SagaOutline {
@@ -34,7 +34,34 @@ export function sagaOutline({ contract, title: name, plan, steps, triggers }: Sa
     afterwards: plan.afterwards.map((stage) => stage.flatMap(describe)),
     startsOn: eventsThat('start'),
     cancelsOn: eventsThat('cancel'),
+    limits: limitsOf({ plan, steps }),
   };
+}
+
+/** Compensations are left out, since they are sent until they are done. */
+function limitsOf({ plan, steps }: Pick<SagaDefinition, 'plan' | 'steps'>): TimeLimit[] {
+  const planned = [...plan.steps, ...plan.afterwards].flat().flatMap((name) => steps.get(name) ?? []);
+  return planned.flatMap((step) => limitsOfStep(step, hasTrait(plan, step.name, 'tolerated')));
+}
+
+function limitsOfStep(step: StepDefinition, isTolerated: boolean): TimeLimit[] {
+  const own = { step: step.name, ...(step.timeoutMs !== undefined && { timeoutMs: step.timeoutMs }) };
+  if (step.kind === 'child')
+    return limitsOf(step.saga.definition).map((limit) => ({
+      child: step.saga.definition.title,
+      ...limit,
+      ...(isTolerated && limit.outcome === 'cancelled' && { outcome: 'child-cancelled' }),
+    }));
+  // A command tolerates only rejections, and no timeout.
+  if (step.kind === 'command')
+    return step.afterwards || step.attempts === Infinity
+      ? []
+      : [{ ...own, attempts: step.attempts, outcome: 'cancelled' }];
+  return hasDeadline(step) ? [{ ...own, outcome: isTolerated ? 'goes-on' : 'cancelled' }] : [];
+}
+
+function hasDeadline({ kind, timeoutMs, due }: StepDefinition): boolean {
+  return kind === 'event' && (timeoutMs ?? due) !== undefined;
 }
 
 function notesOf(step: StepDefinition, plan: Plan): string[] {

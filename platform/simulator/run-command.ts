@@ -3,11 +3,12 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { escapeControls } from '@tradewind/access/escape-controls.ts';
+import type { OutlastedOutage } from '@tradewind/sagas/outages.ts';
 import { formatBreach, toBreachStory } from './report/breach-story.ts';
 import { drawPage } from './report/page.ts';
 import { traceOf } from './report/trace-of.ts';
 import { formatEscapes, formatUnrepeatable } from './report/unrepeatable.ts';
-import { simulateSeed, simulateSeeds, type SimulateOptions, type Verdict } from './simulate.ts';
+import { outagesIn, simulateSeed, simulateSeeds, type SimulateOptions, type Verdict } from './simulate.ts';
 import type { Examined } from './threads/messages.ts';
 
 interface OneSeed {
@@ -35,6 +36,8 @@ export interface SimulationReport {
   seen: Record<string, number>;
   /** What is no breach, but probably a mistake, such as a state that cannot be stored. */
   warnings: string[];
+  /** How long an outage each saga outlasts, by its declaration. */
+  outages: OutlastedOutage[];
   /** The failure report as the terminal shows it, if a seed has a breach. */
   story?: string;
   breach?: { seed: number; invariant: string; subject: string; detail: string; replay: string; page?: string };
@@ -46,7 +49,7 @@ export interface SimulationReport {
  */
 export async function runCommand(options: CommandOptions): Promise<{ report: SimulationReport; lines: string[] }> {
   const { seeds } = options;
-  const { verdict, seen, warnings, count, before, clean } = await ('seed' in seeds
+  const { verdict, seen, warnings, outages, count, before, clean } = await ('seed' in seeds
     ? playOne(seeds, options)
     : playMany(seeds, options));
   const { story, breach } = tell(verdict, options);
@@ -55,10 +58,10 @@ export async function runCommand(options: CommandOptions): Promise<{ report: Sim
   const lines = [...before, ...warnings.map((each) => `warning: ${each}`), ...(holds ? [clean] : story)].map(
     escapeControls,
   );
-  return { report: { holds, seeds: count, seen, warnings, ...told, ...(breach && { breach }) }, lines };
+  return { report: { holds, seeds: count, seen, warnings, outages, ...told, ...(breach && { breach }) }, lines };
 }
 
-interface Played extends Pick<SimulationReport, 'seen' | 'warnings'> {
+interface Played extends Pick<SimulationReport, 'seen' | 'warnings' | 'outages'> {
   verdict: Verdict;
   count: number;
   /** The lines of output that are printed before the verdict. */
@@ -74,6 +77,7 @@ async function playOne(one: OneSeed, options: CommandOptions): Promise<Played> {
     verdict,
     seen,
     warnings: [...new Set(warnings)],
+    outages: outagesIn(examined),
     count: 1,
     before: describeSeed(examined, one),
     clean: 'no breach',
@@ -89,6 +93,7 @@ async function playMany(seeds: { from: number; count: number }, options: Command
     verdict,
     seen: Object.fromEntries(seen),
     warnings: [...summary.warnings],
+    outages: summary.outages,
     count,
     before,
     clean: `${count} ${count === 1 ? 'seed' : 'seeds'}, no breach`,

@@ -1,5 +1,6 @@
 import { setFlagsFromString } from 'node:v8';
 import { progressBar, type Progress } from '@tradewind/client/progress.ts';
+import type { OutlastedOutage } from '@tradewind/sagas/outages.ts';
 import type { Breach } from '@tradewind/simulation/checks/breach.ts';
 import { SeedSummary } from './report/summary.ts';
 import type { Examined, ThreadSetup } from './threads/messages.ts';
@@ -40,7 +41,11 @@ export async function simulateSeeds(
   let next = seeds.from;
   let stopped: Verdict | undefined;
   const work = async (thread: SeedThread, index: number): Promise<void> => {
-    if (index === 0) stopped = findUnrepeatable(seeds.from, thread, await thread.examine(seeds.from, false)) ?? stopped;
+    if (index === 0) {
+      const examined = await thread.examine(seeds.from, false);
+      summary.outages = outagesIn(examined);
+      stopped = findUnrepeatable(seeds.from, thread, examined) ?? stopped;
+    }
     while (next < seeds.from + seeds.count && broken.length === 0 && !stopped) {
       const seed = next++;
       const results = await thread.play(seed);
@@ -77,6 +82,11 @@ export function simulateSeed(
     const found: Verdict = broken ? { type: 'breach', seed, examined: broken } : { type: 'holds' };
     return { verdict: findUnrepeatable(seed, thread, examined) ?? found, examined };
   });
+}
+
+/** Returns how long an outage each saga outlasts. The scenarios of one system all say the same. */
+export function outagesIn(examined: Examined[]): OutlastedOutage[] {
+  return examined.find(({ outages }) => outages)?.outages ?? [];
 }
 
 function findUnrepeatable(seed: number, { escapes }: SeedThread, examined: Examined[]): Verdict | undefined {

@@ -1,6 +1,9 @@
 import path from 'node:path';
 import { expect, test } from '@jest/globals';
 import { createProgress } from '@tradewind/client/progress.ts';
+import { loadSystem } from '@tradewind/declaration/system/load.ts';
+import { toSimulated } from '@tradewind/simulation/simulated-system.ts';
+import { listOutages } from '@tradewind/simulation/system/outages.ts';
 import { runCommand } from '@tradewind/simulator/run-command.ts';
 
 const ROOT = path.resolve(import.meta.dirname, '../..');
@@ -22,10 +25,24 @@ test.each([
     });
     expect(lines.at(-1)).toBe('5 seeds, no breach');
     expect(lines.join('\n')).toContain(says);
+    const told = lines.flatMap((line) => /^the saga (\S+) outlasts /.exec(line)?.[1] ?? []);
+    expect(told).toEqual(report.outages.map(({ service, saga }) => `${service}.${saga}`));
+    expect(told).not.toEqual([]);
     expect(Object.keys(report.seen)).toContainEqual(expect.stringMatching(/\.charge:tolerated$/));
   },
   120_000,
 );
+
+test.each([
+  ['examples/hotel', ['booking']],
+  ['examples/express-app', ['booking']],
+  ['examples/tickets', ['order', 'payout', 'reminder', 'renewal']],
+  ['platform/starter/template', ['transfer']],
+])('each saga of %s outlasts an outage of more than a minute', async (folder, sagas) => {
+  const outages = listOutages(toSimulated(await loadSystem(path.join(ROOT, folder, 'system.ts')), undefined));
+  const patient = outages.filter(({ outlastsMs }) => (outlastsMs ?? Infinity) > 60_000);
+  expect([patient.map(({ saga }) => saga).sort(), outages.length]).toEqual([sagas, sagas.length]);
+});
 
 test.each(['platform', 'restores'] as const)(
   'tenants with the same ids stay apart in some seeds of %s',

@@ -75,6 +75,7 @@ export class SagaInspector {
       name: definition.title,
       service: definition.contract.service,
       idField: definition.id,
+      stepTimeoutMs: this.#sagas.parts.settings.stepTimeoutMs,
       counts: { running: 0, completing: 0, compensating: 0, 'compensation-failed': 0, ...countBy(open, 'state') },
       atSteps: countBy(open, 'step'),
       complete: timers.length < MAX_OPEN,

@@ -61,6 +61,7 @@ export const listSchema = z
     name: z.string(),
     service: z.string(),
     idField: z.string(),
+    stepTimeoutMs: count.optional().meta({ description: 'The `STEP_TIMEOUT_MS` of the process that answers.' }),
     counts: z.record(z.enum(openStates), count),
     atSteps: z.record(z.string(), count).meta({ description: 'Open sagas, by the first step that they are at.' }),
     complete: z.boolean().meta({ description: 'False where more may be open than are counted.' }),

@@ -1,9 +1,10 @@
 import { count } from '@tradewind/chassis/config.ts';
 import { settings } from '@tradewind/declaration/parts/settings.ts';
+import { DEFAULT_STEP_TIMEOUT_MS } from '../outages.ts';
 
 export const sagaSettings = settings({
   STEP_TIMEOUT_MS: count
-    .default(10_000)
+    .default(DEFAULT_STEP_TIMEOUT_MS)
     .describe(
       'How long a saga waits for an answer before it sends the command again; up to six times as long while answers are slow',
     ),

@@ -1,4 +1,6 @@
 import { percentile } from '@tradewind/host/percentile.ts';
+import { describeOutage, type OutlastedOutage } from '@tradewind/sagas/outages.ts';
+import { formatSpan } from '@tradewind/simulation/story/format.ts';
 import type { ScenarioResult } from '../threads/messages.ts';
 
 /** Statistics over many seeds. */
@@ -9,6 +11,7 @@ export class SeedSummary {
   /** In how many seeds each thing happened that must happen sometimes. */
   readonly sometimes = new Map<string, number>();
   readonly warnings = new Set<string>();
+  outages: OutlastedOutage[] = [];
   readonly #threads: number;
   readonly #begun = performance.now();
   /** Each seed's statistics, keyed by what was counted. */
@@ -79,6 +82,9 @@ export class SeedSummary {
       ...rows.map(({ name, text }) => `  ${name.padEnd(width)}  ${text}`),
       ...[...this.sometimes].map(([says, seeds]) => `in ${count(seeds)} of ${count(this.seeds)} seeds: ${says}`),
       ...(never.length > 0 ? [`never happened, so not tested: ${never.join(', ')}`] : []),
+      ...this.outages.map(
+        (each) => `the saga ${each.service}.${each.saga} ${describeOutage(each, formatSpan).join(' ')}`,
+      ),
       `${count(faults)} faults of ${this.#byKind.size} kinds; ${this.#speed()}`,
     ];
   }

@@ -1,3 +1,4 @@
+import type { OutlastedOutage } from '@tradewind/sagas/outages.ts';
 import type { Breach } from '@tradewind/simulation/checks/breach.ts';
 import type { ReleaseRules } from '@tradewind/simulation/releases/plan.ts';
 import type { ScenarioName, SeedOutcome } from '@tradewind/simulation/scenario.ts';
@@ -37,6 +38,8 @@ export interface Examined {
   differs?: [string, string];
   /** The shrunk form of the first breach, if shrinking was asked for. */
   shrunk?: Shrunk;
+  /** How long an outage each saga of the system outlasts. */
+  outages?: OutlastedOutage[];
 }
 
 export interface Shrunk {

@@ -38,16 +38,17 @@ const jobs: Jobs = {
   },
   async examine({ seed, shrinks }) {
     const { examine } = await import('./examine.ts');
+    const { listOutages } = await import('@tradewind/simulation/system/outages.ts');
     const results = [];
-    for (const each of loaded)
-      results.push(
-        await examine(each, {
-          seed,
-          run: (plan, options) => run(each, plan, options),
-          shrinks: () => shrinks && world.escapes.length === 0,
-          onShrinking: (tried) => post({ type: 'shrinking', tried }),
-        }),
-      );
+    for (const each of loaded) {
+      const examined = await examine(each, {
+        seed,
+        run: (plan, options) => run(each, plan, options),
+        shrinks: () => shrinks && world.escapes.length === 0,
+        onShrinking: (tried) => post({ type: 'shrinking', tried }),
+      });
+      results.push({ ...examined, ...(each.system && { outages: listOutages(each.system) }) });
+    }
     return results;
   },
 };

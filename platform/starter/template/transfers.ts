@@ -6,6 +6,7 @@ const ofSender = ({ transferId, from, points }: Transfer) => ({ accountId: from,
 const ofReceiver = ({ transferId, to, points }: Transfer) => ({ accountId: to, transferId, points });
 
 // No transaction spans two accounts. If a step is refused or gets no answer, the saga undoes what may have been done.
+// Each attempt waits 10 s for its answer, so a transfer outlasts an outage of three minutes.
 export const transferring = saga(transfers, 'transfer', {
   input: transfer,
   id: 'transferId',
@@ -13,9 +14,9 @@ export const transferring = saga(transfers, 'transfer', {
   confirmed: transfers.Confirmed,
   cancelled: (input, { reason, detail }) => transfers.Cancelled({ ...input, why: detail ?? reason }),
 })
-  .step(accounts.Withdraw, { data: ofSender, done: accounts.Withdrawn })
+  .step(accounts.Withdraw, { data: ofSender, done: accounts.Withdrawn, attempts: 18 })
   .undo(accounts.Restore, { data: ofSender, done: accounts.Restored })
-  .step(accounts.Deposit, { data: ofReceiver, done: accounts.Deposited })
+  .step(accounts.Deposit, { data: ofReceiver, done: accounts.Deposited, attempts: 18 })
   .undo(accounts.Reclaim, { data: ofReceiver, done: accounts.Reclaimed });
 
 const history = view('history', {

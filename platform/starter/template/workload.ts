@@ -13,4 +13,6 @@ export default workload({
       await post('/transfers', { transferId: id, from, to, points: random.int(1, 80) });
     },
   },
+  // In some seeds a service stays away for longer than a transfer waits, so that timeouts are played too.
+  away: '1h',
 });

@@ -13,6 +13,7 @@ import { usePolled } from '../poll.ts';
 import { Flow, type Mark } from './flow.tsx';
 import { Intervene } from './intervene.tsx';
 import { OneSaga } from './one-saga.tsx';
+import { Outage } from './outage.tsx';
 import { SagaState, STATE_TITLES, Waits } from './state.tsx';
 
 const PAGE_SIZE = '15';
@@ -62,6 +63,7 @@ function SagaKind({ saga, query }: { saga: SagaOutline; query: URLSearchParams }
     <>
       <Panel title={name} aside={<ServiceLink name={service} />}>
         <Failure error={openError ?? endedError} />
+        <Outage saga={saga} stepTimeoutMs={open?.stepTimeoutMs} />
         <Flow
           saga={saga}
           markOf={markOf}
