@@ -14,6 +14,7 @@ cancelled and undone: the ledger holds, and the sale is gone. The column *timed 
 
 - The shop's saga outlasts 30 s, or longer while answers are slow. Its brokers were started again at once, and Kafka was back just within that time. A longer outage of a broker cancels its orders.
 - The hotel's saga outlasts three minutes, and its brokers stayed off for 45 s. A booking that times out fails that test.
+  With a saga that outlasted only the default 30 s, a restart of Kafka that took 47 s cancelled 203 of 836 bookings.
 `;
 
 const METHOD = `## Method

@@ -29,7 +29,7 @@ const leg = saga(trips, 'leg', { input: trip, id: 'tripId', cancelled: trips.Leg
 const [held, paid] = [{ done: seats.Held }, { key: 'tripId' }] as const;
 
 /** A system in which one trip is started and paid. Its `STEP_TIMEOUT_MS` is 4 s. */
-function systemWith(travelling: typeof begun): SimulatedSystem {
+function systemWith(travelling: typeof begun | typeof leg): SimulatedSystem {
   const decide = { Hold: seats.Held, Free: seats.Freed, Pay: seats.Paid };
   const seat = aggregate(seats, 'seat', { id: 'tripId', initial: {}, decide, evolve: {} });
   const services = [service(seats, [seat, post('/payments', seats.Pay)]), service(trips, [post('/trips', travelling)])];
