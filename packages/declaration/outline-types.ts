@@ -6,6 +6,8 @@ export interface Outline {
   name: string;
   description?: string;
   hasTenants?: true;
+  /** The tenant that is meant where none is named. */
+  firstTenant?: string;
   routes: { method: string; path: string; service: string }[];
   services: ServiceOutline[];
   links: Link[];

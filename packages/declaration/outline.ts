@@ -5,6 +5,7 @@ import { manifestOf, type Manifest } from './manifest.ts';
 import type { Link, MessageOutline, Outline, ServiceOutline } from './outline-types.ts';
 import type { DeclaredService } from './service.ts';
 import type { System } from './system.ts';
+import { firstOf } from './tenants/tenants.ts';
 
 /** The kinds of parts that the outline lists by name. */
 const NAMED_KINDS = ['saga', 'aggregate', 'view', 'worker', 'port', 'schedule', 'reaction', 'webhook'];
@@ -12,11 +13,13 @@ const NAMED_KINDS = ['saga', 'aggregate', 'view', 'worker', 'port', 'schedule', 
 /** Describes a system for people, as JSON: the console draws it without the system's code. */
 export function outlineOf(system: System, { routes }: Pick<Manifest, 'routes'> = manifestOf(system)): Outline {
   const { name, description, services } = system;
+  const firstTenant = firstOf(system.tenants);
   const parts = services.flatMap(({ parts, contract }) => parts.flatMap((part) => part.outline?.(contract) ?? []));
   return {
     name,
     ...(description !== undefined && { description }),
     ...(system.tenants && { hasTenants: true }),
+    ...(firstTenant !== undefined && { firstTenant }),
     routes,
     services: services.map(toServiceOutline),
     links: services.flatMap((from) => services.flatMap((to) => linksBetween(from, to))),

@@ -1,4 +1,5 @@
 import type { SagaOutline, StepOutline } from '@tradewind/declaration/outline-types.ts';
+import { useState } from 'preact/hooks';
 import type { Tone } from '../extension.d.ts';
 import { formatDuration } from '../format.ts';
 import { Badge } from '../parts/layout.tsx';
@@ -18,8 +19,14 @@ interface Props {
   outcomes: { confirmed?: Mark | undefined; cancelled?: Mark | undefined };
 }
 
-/** Draws a saga's steps in order, and beneath them the compensations, which lead back. */
+/** A saga with more stages than this shows only names and marks at first, so that it fits on a screen. */
+const MOST_DETAILED_STAGES = 10;
+
+/** Draws a saga's steps in order, and beneath them the compensations, which lead back. A long saga takes several lines. */
 export function Flow({ saga: { name, steps, afterwards, startsOn, cancelsOn }, markOf, outcomes }: Props) {
+  const stages = steps.length + afterwards.length;
+  const isLong = stages > MOST_DETAILED_STAGES;
+  const [isDetailed, setDetailed] = useState(false);
   const lastUndone = steps.findLastIndex((stage) => stage.some(({ undo }) => undo));
   const stage = (each: StepOutline[], at: number) => (
     <li key={each[0]?.name} class={beginsOtherArm(each, [...steps, ...afterwards]) ? 'instead' : ''}>
@@ -37,8 +44,18 @@ export function Flow({ saga: { name, steps, afterwards, startsOn, cancelsOn }, m
     </li>
   );
   return (
-    <div class="scroll" tabIndex={0} role="group" aria-label={`Flow of ${name}`}>
-      <ol class="flow" aria-label={`Steps of ${name}`}>
+    <div role="group" aria-label={`Flow of ${name}`}>
+      {isLong && (
+        <label class="details">
+          <input type="checkbox" checked={isDetailed} onChange={() => setDetailed(!isDetailed)} />
+          Show services, answers and conditions
+        </label>
+      )}
+      <ol
+        class={isLong && !isDetailed ? 'flow brief' : 'flow'}
+        style={{ '--stages': stages + 2 }}
+        aria-label={`Steps of ${name}`}
+      >
         <li>
           <div class="forth">
             <End title="started" events={startsOn} />

@@ -1,7 +1,8 @@
 import type { ViewOutline } from '@tradewind/declaration/outline-types.ts';
+import type { Traffic } from '../../status.ts';
 import type { PageProps } from '../extension.d.ts';
 import { href, toQuery } from '../address.ts';
-import { call } from '../api.ts';
+import { ask, call } from '../api.ts';
 import { countOf } from '../format.ts';
 import { Filter } from '../parts/find.tsx';
 import { Badge, Empty, Facts, Failure, Panel, ServiceLink, Tabs, Unknown } from '../parts/layout.tsx';
@@ -24,7 +25,12 @@ export function ViewsPage({ rest: [id], query }: PageProps) {
       </Empty>
     );
   if (!view) return <Unknown what="view" name={id} />;
-  const tabs = views.map((each) => ({ title: idOf(each), href: href(['views', idOf(each)]), current: each === view }));
+  const tenant = query.get('tenant') ?? undefined;
+  const tabs = views.map((each) => ({
+    title: idOf(each),
+    href: href(['views', idOf(each)], { tenant }),
+    current: each === view,
+  }));
   return (
     <>
       {views.length > 1 && <Tabs label="Views" tabs={tabs} />}
@@ -59,17 +65,52 @@ function Summary({ view: { name, service, version, key, reads, group } }: { view
   );
 }
 
+type Filters = Record<string, string | undefined>;
+
 function Rows({ view, query }: { view: ViewOutline; query: URLSearchParams }) {
+  const { hasTenants, firstTenant } = usePlatform().system;
+  const tenant = query.get('tenant') || firstTenant;
+  const filters: Filters = {
+    ...(hasTenants && { tenant }),
+    ...Object.fromEntries(view.by.map((field) => [field, query.get(field) ?? undefined])),
+  };
+  const at = (values: Filters) => href(['views', idOf(view)], values);
+  return (
+    <Panel title="Rows" aside={Object.keys(filters).length > 0 && <Filter values={filters} at={at} />}>
+      {hasTenants && tenant === undefined ? (
+        <TenantChoice at={(chosen) => at({ ...filters, tenant: chosen })} />
+      ) : (
+        <RowTable view={view} filters={filters} cursor={query.get('cursor') ?? undefined} />
+      )}
+    </Panel>
+  );
+}
+
+/** Asks for a tenant. There is no list of tenants, so it offers those of the latest events. */
+function TenantChoice({ at }: { at(tenant: string): string }) {
+  const { value: traffic } = usePolled(() => ask<Traffic>('traffic'), 5_000);
+  const seen = traffic?.services.flatMap(({ latest }) => latest.flatMap(({ tenant }) => tenant ?? []));
+  const tenants = [...new Set(seen)].sort();
+  return (
+    <Empty>
+      Each tenant has its own rows. Enter a tenant above
+      {tenants.length > 0 ? ', or choose one that was active lately:' : '.'}
+      {tenants.map((tenant, place) => (
+        <span key={tenant}>
+          {place > 0 && ','} <a href={at(tenant)}>{tenant}</a>
+        </span>
+      ))}
+    </Empty>
+  );
+}
+
+function RowTable({ view, filters, cursor }: { view: ViewOutline; filters: Filters; cursor: string | undefined }) {
   const { fields } = view;
-  const by = usePlatform().system.hasTenants ? ['tenant', ...view.by] : view.by;
-  const filters = Object.fromEntries(by.map((field) => [field, query.get(field) ?? undefined]));
-  const cursor = query.get('cursor') ?? undefined;
   const path = `/views/${idOf(view)}/rows${toQuery({ ...filters, cursor, limit: PAGE_SIZE })}`;
   const load = () => call<{ items: Record<string, unknown>[]; nextCursor?: string }>('GET', path);
   const { value, error } = usePolled(load, 2_000, path);
-  const form = <Filter values={filters} at={(values) => href(['views', idOf(view)], values)} />;
   return (
-    <Panel title="Rows" aside={by.length > 0 && form}>
+    <>
       <Failure error={error} />
       <Table
         label={`Rows of ${view.name}`}
@@ -82,7 +123,7 @@ function Rows({ view, query }: { view: ViewOutline; query: URLSearchParams }) {
         next={value?.nextCursor}
         at={(at) => href(['views', idOf(view)], { ...filters, cursor: at })}
       />
-    </Panel>
+    </>
   );
 }
 
