@@ -40,6 +40,9 @@ const knownAttributes = z.object({
       'Who caused it: a customer (`app_user`), an operator (`user`), a service, a caller without a token, or the system itself. Absent means unknown.',
   }),
   authid: id.optional().meta({ description: 'The id of that customer, operator or service.' }),
+  authroles: z.string().optional().meta({
+    description: "The roles of the system's own that this caller had, separated by commas.",
+  }),
   tenant: id.optional().meta({ description: 'The tenant that it belongs to, in a system that has tenants.' }),
   keydigest: z.string().max(64).optional().meta({
     description:

@@ -9,6 +9,8 @@ export interface Principal {
   authtype: (typeof authTypes)[number];
   /** The id of the customer, staff member or service. */
   authid?: string;
+  /** The roles of the system's own that the caller had, separated by commas. Releases up to 0.4.0 do not write it. */
+  authroles?: string;
 }
 
 /**

@@ -21,13 +21,32 @@ export const PRINCIPAL_KINDS: readonly string[] = Object.values(LABELS);
  * Reads a message's principal. It is `unknown` if the message has none, as those of releases up to 0.2.0, or a kind
  * that is not in `authTypes`.
  */
-export function principalOf({ authtype, authid }: Partial<Principal>): Principal {
+export function principalOf({ authtype, authid, authroles }: Partial<Principal>): Principal {
   if (authtype === undefined || !Object.hasOwn(LABELS, authtype)) return UNKNOWN;
-  return typeof authid === 'string' ? { authtype, authid } : { authtype };
+  if (typeof authid !== 'string') return { authtype };
+  return typeof authroles === 'string' ? { authtype, authid, authroles } : { authtype, authid };
 }
 
 /** Formats a message's principal: `customer:ID`, `operator:ID`, `service:NAME`, `anonymous`, `system` or `unknown`. */
 export function formatPrincipal(message: Partial<Principal>): string {
   const { authtype, authid } = principalOf(message);
   return authid === undefined ? LABELS[authtype] : `${LABELS[authtype]}:${authid}`;
+}
+
+/** Who caused an event, as the routes for operators tell it. */
+export interface Attribution {
+  /** The principal, as `formatPrincipal` gives it. */
+  by: string;
+  /** The roles of the system's own that the caller had; absent if there were none. */
+  roles?: string[] | undefined;
+}
+
+export function attributionOf(message: Partial<Principal>): Attribution {
+  const { authroles } = principalOf(message);
+  return { by: formatPrincipal(message), ...(authroles && { roles: authroles.split(',') }) };
+}
+
+/** Formats a caller for people, such as `customer:ada as organiser`. */
+export function describeAttribution({ by, roles = [] }: Attribution): string {
+  return roles.length > 0 ? `${by} as ${roles.join(', ')}` : by;
 }

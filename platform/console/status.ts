@@ -114,6 +114,9 @@ export interface SeenEvent {
   correlationId: string;
   /** The principal who caused the event, such as `operator:olga`. */
   by: string;
+  /** The roles of the system's own that this caller had. */
+  roles?: string[] | undefined;
+  tenant?: string;
 }
 
 /** The longest name that a person can give themselves in the console. */

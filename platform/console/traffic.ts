@@ -1,6 +1,7 @@
 import type { ServiceOutline } from '@tradewind/declaration/outline-types.ts';
 import { logErrors, type Log, type LogRecord, type PartitionEnds } from '@tradewind/log/port.ts';
-import { formatPrincipal } from '@tradewind/messages/principal.ts';
+import { attributionOf } from '@tradewind/messages/principal.ts';
+import { tenantField } from '@tradewind/messages/tenant.ts';
 import type { SeenEvent, Traffic } from './status.ts';
 
 /** Rates are averaged over this window, or over a shorter one if a partition got more than `MAX_READ` records in it. */
@@ -90,7 +91,8 @@ function toSeenEvent({ name: service, events }: ServiceOutline, { at, envelope }
     type,
     ...(name && { name }),
     correlationId: envelope.correlationid,
-    by: formatPrincipal(envelope),
+    ...attributionOf(envelope),
+    ...tenantField(envelope.tenant),
   };
 }
 

@@ -12,6 +12,14 @@ import { DESKTOP, visitConsole } from './visit.ts';
 
 jest.setTimeout(120_000);
 
+/** A script that lists the boxes of a flow which reach beyond their panel, or whose text reaches beyond them. */
+const MISPLACED = `[...document.querySelectorAll('.flow .step, .flow .block')].filter((box) => {
+  const range = document.createRange();
+  range.selectNodeContents(box);
+  const [text, own, panel] = [range, box, box.closest('.panel')].map((each) => each.getBoundingClientRect());
+  return text.right > own.right || own.right > Math.min(panel.right, innerWidth);
+}).map((box) => box.textContent)`;
+
 let data: string;
 let platform: Platform;
 let browser: Browser;
@@ -20,7 +28,7 @@ describeWith('chromium', () => {
   beforeAll(async () => {
     data = mkdtempSync('/var/tmp/tradewind-test-');
     chmodSync(data, 0o755);
-    const system = await loadSystem(path.join(import.meta.dirname, '../declared/clinic/system.ts'));
+    const system = await loadSystem(path.join(import.meta.dirname, 'long-sagas.ts'));
     [platform, browser] = await Promise.all([
       startEmbedded({ system, data, port: 0, say: () => undefined, logLevel: 'silent' }),
       launchBrowser(),
@@ -49,4 +57,59 @@ describeWith('chromium', () => {
       },
       DESKTOP,
     ));
+
+  test('the page of a view asks for a tenant without an error, and staff are shown with their role', async () => {
+    const token = await platform.token({ customer: 'ada', tenant: 'south', roles: ['customer', 'doctor'] });
+    const patient = { patientId: 'p2', name: 'Grace', doctorId: 'ada' };
+    for (const [route, body] of Object.entries({ '/visits': { ...patient, visitId: 'v2' }, '/patients': patient })) {
+      const headers = {
+        authorization: `Bearer ${token}`,
+        'content-type': 'application/json',
+        'idempotency-key': route,
+      };
+      await fetch(platform.origin + route, { method: 'POST', headers, body: JSON.stringify(body) });
+    }
+    await visitConsole(browser, `${consoleLink(platform)}&/views`, async (page) => {
+      await page.getByRole('link', { name: 'south', exact: true }).click();
+      await page.getByRole('cell', { name: 'Grace' }).waitFor();
+      for (const address of ['#/sagas/visit/south%2Fv2', '#/time.travel/clinic.patient/south%2Fp2', '#/map/clinic']) {
+        await page.evaluate(`location.hash = '${address}'`);
+        await page.getByRole('heading', { name: address === '#/map/clinic' ? 'Latest events' : /south\// }).waitFor();
+        await page.getByText('customer:ada as doctor').first().waitFor();
+      }
+    });
+  });
+
+  test('sagas of 16 and 40 steps lie wholly within the window, and no text leaves its box', () =>
+    visitConsole(browser, consoleLink(platform), async (page) => {
+      for (const [saga, steps] of Object.entries({ claim: 16, appeal: 40 })) {
+        await page.evaluate(`location.hash = '#/sagas/${saga}'`);
+        await page
+          .getByRole('list', { name: `Steps of ${saga}` })
+          .getByText('0 here')
+          .first()
+          .waitFor();
+        expect(await page.locator('.forth .step.command').count()).toBe(steps);
+        for (const [width, isDetailed] of [
+          [1_400, false],
+          [1_000, false],
+          [1_400, true],
+          [1_000, true],
+        ] as const) {
+          await page.getByRole('checkbox', { name: /^Show services/ }).setChecked(isDetailed);
+          await page
+            .getByText('done: Stamped')
+            .first()
+            .waitFor({ state: isDetailed ? 'visible' : 'hidden' });
+          await page.setViewportSize({ width, height: 900 });
+          expect({ saga, width, misplaced: await page.evaluate(MISPLACED) }).toEqual({ saga, width, misplaced: [] });
+        }
+      }
+    }));
+
+  test("a saga's page says how long an outage it outlasts", () =>
+    visitConsole(browser, `${consoleLink(platform)}&/sagas/visit`, async (page) => {
+      await page.getByText('This saga outlasts an outage of 30 s.').waitFor();
+      await page.getByText('Then bill of the child billing has had 3 attempts of 10 s').waitFor();
+    }));
 });

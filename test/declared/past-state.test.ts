@@ -1,4 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import type { PastState } from '@tradewind/declaration/routes/past-state.ts';
+import { describeAttribution } from '@tradewind/messages/principal.ts';
 import { aggregate, contract, id, post, service, z } from 'tradewind';
 import { SystemTestBed, type Replica } from '../system-test-bed.ts';
 
@@ -17,7 +19,7 @@ let replica: Replica;
 let begun: number;
 
 beforeAll(async () => {
-  replica = await bed.start(service(lists, [list, post('/lists', lists.Add)]));
+  replica = await bed.start(service(lists, [list, post('/lists', lists.Add, { roles: ['operator', 'editor'] })]));
   begun = bed.clock.now();
   for (const word of WORDS) {
     await bed.clock.sleep(1_000);
@@ -47,6 +49,17 @@ test.each<[string, () => string, number]>([
     data: { word },
   }));
   expect(body.events).toMatchObject(last.slice(-20));
+});
+
+test("an event names its caller as before, and the caller's own roles beside that", async () => {
+  for (const caller of ['customer:ada;roles=customer,editor,owner', 'operator:olga'])
+    await bed.request(replica, 'POST /lists', { caller, body: { listId: 'l3', word: 'w' } });
+  const { events } = (await bed.request(replica, 'GET /aggregates/lists.list/l3')).body as PastState;
+  expect(events.map(({ by, roles }) => ({ by, roles }))).toEqual([
+    { by: 'customer:ada', roles: ['editor', 'owner'] },
+    { by: 'operator:olga' },
+  ]);
+  expect(events.map(describeAttribution)).toEqual(['customer:ada as editor, owner', 'operator:olga']);
 });
 
 test('a time without a zone, a customer and an unknown id are refused', async () => {

@@ -45,13 +45,18 @@ export function toPrincipal(caller: Caller): Principal {
     case 'anonymous':
       return { authtype: 'unauthenticated' };
     case 'customer':
-      return { authtype: 'app_user', authid: caller.customerId };
+      return { authtype: 'app_user', authid: caller.customerId, ...ownRolesOf(caller) };
     case 'operator':
-      return { authtype: 'user', authid: caller.actor ?? caller.name };
+      return { authtype: 'user', authid: caller.actor ?? caller.name, ...ownRolesOf(caller) };
     case 'listener':
     case 'service':
       return { authtype: 'service_account', authid: caller.name };
   }
+}
+
+function ownRolesOf({ role, roles }: Caller): Pick<Principal, 'authroles'> {
+  const authroles = roles?.filter((each) => each !== role).join(',');
+  return authroles ? { authroles } : {};
 }
 
 /** Formats a caller as the audit trail names them, such as `operator:olga`. */

@@ -2,7 +2,7 @@ import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
-import { formatPrincipal } from '@tradewind/messages/principal.ts';
+import { attributionOf } from '@tradewind/messages/principal.ts';
 import { scopedId } from '@tradewind/messages/tenant.ts';
 import { z } from 'zod';
 import { foldOf, type AggregateRules } from '../runtime/commands/aggregate-executor.ts';
@@ -34,7 +34,19 @@ const pastStateSchema = z.strictObject({
   latest: z.int().min(1).meta({ description: 'The version that the aggregate has now.' }),
   state: z.unknown(),
   events: z
-    .array(z.strictObject({ version: z.int(), time: z.string(), type: z.string(), by: z.string(), data: z.unknown() }))
+    .array(
+      z.strictObject({
+        version: z.int(),
+        time: z.string(),
+        type: z.string(),
+        by: z.string(),
+        roles: z
+          .array(z.string())
+          .optional()
+          .meta({ description: "The roles of the system's own that the caller had." }),
+        data: z.unknown(),
+      }),
+    )
     .meta({ description: `The last ${SHOWN_EVENTS} of those events, oldest first.` }),
 });
 
@@ -65,7 +77,7 @@ export function pastStateRoute(rules: AggregateRules, context: PartContext): Rou
         version: past.length - shown.length + place + 1,
         time: event.time,
         ...decoder.decode(event),
-        by: formatPrincipal(event),
+        ...attributionOf(event),
       }));
       return {
         status: 200,

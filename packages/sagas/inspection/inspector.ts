@@ -1,6 +1,6 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { EventStore, Timer } from '@tradewind/event-store/port.ts';
-import { formatPrincipal } from '@tradewind/messages/principal.ts';
+import { attributionOf } from '@tradewind/messages/principal.ts';
 import type { SagaState } from '../domain/state.ts';
 import { Journal } from '../journal.ts';
 import type { Sagas } from '../runtime/sagas.ts';
@@ -101,7 +101,7 @@ export class SagaInspector {
           time,
           type,
           name,
-          by: formatPrincipal(envelope),
+          ...attributionOf(envelope),
           data,
           ...traceOf(envelope),
         };

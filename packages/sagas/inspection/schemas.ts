@@ -103,6 +103,10 @@ export const storySchema = summarySchema
           description:
             'Who caused it: `customer:ID`, `operator:ID`, `service:NAME`, `anonymous`, `system` or `unknown`.',
         }),
+        roles: z
+          .array(z.string())
+          .optional()
+          .meta({ description: "The roles of the system's own that the caller had." }),
         data: z.unknown(),
         traceId,
       }),

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { escapeControls } from '@tradewind/access/escape-controls.ts';
 import type { Log, LogRecord } from '@tradewind/log/port.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
-import { formatPrincipal, PRINCIPAL_KINDS } from '@tradewind/messages/principal.ts';
+import { attributionOf, describeAttribution, formatPrincipal, PRINCIPAL_KINDS } from '@tradewind/messages/principal.ts';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { withBrokers } from '../brokers.ts';
 import { addCommandGroup, addCommand } from '../command-help.ts';
@@ -217,7 +217,7 @@ function toJson({ topic, partition, offset, envelope }: LogRecord): object {
 function formatLine({ envelope }: LogRecord): string {
   const { time, type, subject, streamversion } = envelope;
   const version = streamversion === undefined ? '' : `@${streamversion}`;
-  return `${time}  ${type.replace(/^tradewind\./, '').padEnd(28)}  ${escapeControls(`${subject}${version}  by ${formatPrincipal(envelope)}`)}`;
+  return `${time}  ${type.replace(/^tradewind\./, '').padEnd(28)}  ${escapeControls(`${subject}${version}  by ${describeAttribution(attributionOf(envelope))}`)}`;
 }
 
 function byTime(a: LogRecord, b: LogRecord): number {

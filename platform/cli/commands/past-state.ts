@@ -1,5 +1,6 @@
 import { escapeControlsInLines } from '@tradewind/access/escape-controls.ts';
 import type { PastState } from '@tradewind/declaration/routes/past-state.ts';
+import { describeAttribution } from '@tradewind/messages/principal.ts';
 import { scopedTarget } from '@tradewind/messages/tenant.ts';
 import type { Command } from 'commander';
 import { apiPath, withApi } from '../api.ts';
@@ -45,7 +46,7 @@ function formatPastState({ version, latest, state, events }: PastState): string 
     String(event.version),
     event.time,
     event.type,
-    event.by,
+    describeAttribution(event),
     JSON.stringify(event.data),
   ]);
   return [

@@ -1,4 +1,5 @@
 import type { PastState } from '@tradewind/declaration/routes/past-state.ts';
+import { describeAttribution } from '@tradewind/messages/principal.ts';
 import { scopedTarget } from '@tradewind/messages/tenant.ts';
 import { href } from './address.ts';
 import { call } from './api.ts';
@@ -65,9 +66,15 @@ function Past({ name, id, at }: { name: string; id: string; at: string | undefin
           <Table
             label="Events up to this version"
             columns={['version', 'time', 'event', 'by', 'data']}
-            rows={past.events.toReversed().map(({ version, time, type, by, data }) => ({
+            rows={past.events.toReversed().map(({ version, time, type, data, ...who }) => ({
               key: String(version),
-              cells: [<a href={hrefAt(version)}>{version}</a>, formatExactTime(time), type, by, JSON.stringify(data)],
+              cells: [
+                <a href={hrefAt(version)}>{version}</a>,
+                formatExactTime(time),
+                type,
+                describeAttribution(who),
+                JSON.stringify(data),
+              ],
             }))}
             empty="This is the state before the first event."
           />

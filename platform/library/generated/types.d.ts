@@ -1453,6 +1453,8 @@ declare module 'tradewind/declaration/outline-types.ts' {
     name: string;
     description?: string;
     hasTenants?: true;
+    /** The tenant that is meant where none is named. */
+    firstTenant?: string;
     routes: {
       method: string;
       path: string;
@@ -1540,6 +1542,20 @@ declare module 'tradewind/declaration/outline-types.ts' {
     /** The events that start the saga, as `SERVICE.NAME`. */
     startsOn: string[];
     cancelsOn: string[];
+    /** The steps that give up after some time, those of child sagas too. An outline of release 0.4.0 lacks them. */
+    limits?: TimeLimit[];
+  }
+  /** A command with a limited number of attempts, or a wait for an event with a deadline. */
+  export interface TimeLimit {
+    step: string;
+    /** The child saga that has the step, at any depth. */
+    child?: string;
+    /** Absent for a wait. */
+    attempts?: number;
+    /** Absent if a command waits for `STEP_TIMEOUT_MS`, or if a deadline is computed. */
+    timeoutMs?: number;
+    /** What becomes of the saga when the step gives up. */
+    outcome: 'cancelled' | 'child-cancelled' | 'goes-on';
   }
   export interface StepOutline {
     name: string;
@@ -6938,6 +6954,8 @@ declare module 'tradewind/messages/envelope.ts' {
     authtype: (typeof authTypes)[number];
     /** The id of the customer, staff member or service. */
     authid?: string;
+    /** The roles of the system's own that the caller had, separated by commas. Releases up to 0.4.0 do not write it. */
+    authroles?: string;
   }
   /**
    * Where a message comes from: what caused it, and which process and trace it belongs to.
@@ -7125,9 +7143,19 @@ declare module 'tradewind/messages/principal.ts' {
    * Reads a message's principal. It is `unknown` if the message has none, as those of releases up to 0.2.0, or a kind
    * that is not in `authTypes`.
    */
-  export function principalOf({ authtype, authid }: Partial<Principal>): Principal;
+  export function principalOf({ authtype, authid, authroles }: Partial<Principal>): Principal;
   /** Formats a message's principal: `customer:ID`, `operator:ID`, `service:NAME`, `anonymous`, `system` or `unknown`. */
   export function formatPrincipal(message: Partial<Principal>): string;
+  /** Who caused an event, as the routes for operators tell it. */
+  export interface Attribution {
+    /** The principal, as `formatPrincipal` gives it. */
+    by: string;
+    /** The roles of the system's own that the caller had; absent if there were none. */
+    roles?: string[] | undefined;
+  }
+  export function attributionOf(message: Partial<Principal>): Attribution;
+  /** Formats a caller for people, such as `customer:ada as organiser`. */
+  export function describeAttribution({ by, roles }: Attribution): string;
 }
 
 declare module 'tradewind/messages/versions.ts' {

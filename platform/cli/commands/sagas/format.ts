@@ -1,4 +1,5 @@
 import { asRecord } from '@tradewind/messages/as-record.ts';
+import { describeAttribution } from '@tradewind/messages/principal.ts';
 import { describeWait } from '@tradewind/sagas/inspection/describe-wait.ts';
 import {
   openStates,
@@ -113,7 +114,12 @@ export function formatStory(story: SagaStory): string {
     formatNumber(step.attempts),
     step.at ?? '',
   ]);
-  const happened = events.map(({ time, name: event, by, data }) => [time, event, by, summariseData(event, data)]);
+  const happened = events.map(({ time, name: event, data, ...who }) => [
+    time,
+    event,
+    describeAttribution(who),
+    summariseData(event, data),
+  ]);
   return [
     head,
     formatTable(['STEP', 'STATE', 'ATTEMPTS', 'SINCE'], steps),

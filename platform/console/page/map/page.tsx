@@ -1,5 +1,6 @@
 import type { Link, ServiceOutline } from '@tradewind/declaration/outline-types.ts';
 import type { PageProps } from '../extension.d.ts';
+import { describeAttribution } from '@tradewind/messages/principal.ts';
 import type { SeenEvent, Traffic } from '../../status.ts';
 import { href } from '../address.ts';
 import { AGGREGATES_PATH } from '../aggregates.tsx';
@@ -116,14 +117,14 @@ function LatestEvents({ events }: { events: SeenEvent[] | undefined }) {
       <Table
         label="Latest events"
         columns={['time', 'service', 'event', 'id', 'by']}
-        rows={events?.map(({ id, at, service, name, correlationId, by }, place) => ({
+        rows={events?.map(({ id, at, service, name, correlationId, ...who }, place) => ({
           key: `${id} ${place}`,
           cells: [
             <time>{formatTime(at)}</time>,
             <ServiceLink name={service} />,
             name,
             <IdLink id={correlationId} />,
-            by,
+            describeAttribution(who),
           ],
         }))}
         empty={

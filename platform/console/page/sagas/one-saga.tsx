@@ -1,6 +1,7 @@
 import type { SagaOutline } from '@tradewind/declaration/outline-types.ts';
 import { PARENT_STEP } from '@tradewind/sagas/domain/flow.ts';
 import type { SagaStory } from '@tradewind/sagas/inspection/schemas.ts';
+import { describeAttribution } from '@tradewind/messages/principal.ts';
 import { scopedTarget } from '@tradewind/messages/tenant.ts';
 import { href } from '../address.ts';
 import { call } from '../api.ts';
@@ -154,7 +155,7 @@ function Events({ events }: { events: SagaStory['events'] }) {
                 <time dateTime={event.time}>{formatExactTime(event.time)}</time>
                 <span>
                   <strong>{event.name}</strong> <span class="quiet">{describeEvent(event, system)}</span>{' '}
-                  <span class="quiet">({event.by})</span>
+                  <span class="quiet">({describeAttribution(event)})</span>
                 </span>
               </summary>
               <Json value={event.data} />
