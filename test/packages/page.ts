@@ -31,6 +31,13 @@ function toRun(text: string): Instruction {
   return { type: 'run', command, prints };
 }
 
+/** @throws Error unless the text has the lines to replace exactly once */
+export function applyEdit(text: string, { file, before, after }: Extract<Instruction, { type: 'edit' }>): string {
+  const [head, tail, ...more] = text.split(before);
+  if (tail === undefined || more.length > 0) throw new Error(`${file} must have these lines once:\n${before}`);
+  return head + after + tail;
+}
+
 /** Writes the whole files that a page shows. @returns their names */
 export function writeFilesOf(page: string, project: InstallFolder): string[] {
   const files = instructionsIn(page).filter((each) => each.type === 'write');

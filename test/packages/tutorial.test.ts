@@ -2,7 +2,7 @@ import { afterAll, expect, test } from '@jest/globals';
 import { waitUntil } from '../wait-until.ts';
 import { InstallFolder } from './install-folder.ts';
 import { npmStart } from './npm-start.ts';
-import { instructionsIn, writeFilesOf, type Instruction } from './page.ts';
+import { applyEdit, instructionsIn, writeFilesOf, type Instruction } from './page.ts';
 
 const BROKEN = 'only confirmed bookings are paid';
 const project = new InstallFolder();
@@ -55,10 +55,7 @@ async function run(command: string, shown: string[]): Promise<void> {
 async function follow(instruction: Instruction): Promise<void> {
   if (instruction.type === 'run') return run(instruction.command, instruction.prints);
   if (instruction.type === 'write') return project.write(instruction.file, instruction.text);
-  const { file, before, after } = instruction;
-  const [head, tail, ...more] = project.read(file).split(before);
-  if (tail === undefined || more.length > 0) throw new Error(`${file} must have these lines once:\n${before}`);
-  project.write(file, head + after + tail);
+  project.write(instruction.file, applyEdit(project.read(instruction.file), instruction));
   isFixed = true;
 }
 
