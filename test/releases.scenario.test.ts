@@ -1,6 +1,6 @@
 import { execFile, execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { appendFileSync, readdirSync, rmSync } from 'node:fs';
+import { appendFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
@@ -134,6 +134,31 @@ describe('rehearse', () => {
     expect(out).toContain('Played 4 of 4 open sagas: ends confirmed × 4.');
     expect(out).toContain('note: the aggregate shows.show: the field released is added (× 1)');
     expect(code).toBe(0);
+  });
+
+  test('the example of the manual accepts a difference, progress is on stderr, and a malformed file is refused', async () => {
+    const manual = readFileSync(path.resolve(import.meta.dirname, '../docs/build/releases.md'), 'utf8');
+    const [, example = ''] = /^```ts\n(\/\/ accepted-differences\.ts\n.*?)^```$/ms.exec(manual) ?? [];
+    const file = path.join(folder, 'accepted-differences.ts');
+    const quickly = () =>
+      tradewind('--topology database rehearse --against v1 --sagas 0 --sample 50', { DATABASE_URL: reader });
+    edit(folder, releases.changedEvolve);
+    try {
+      writeFileSync(file, example);
+      expect(await quickly()).toEqual({
+        code: 0,
+        out: expect.stringMatching(/sample of 50 %[^]*^accepted: the aggregate shows\.show: price .* \(× 1\): \w/m),
+        err: expect.stringMatching(/^folding events \[█+\] (\d+)\/\1, \d+ s$/m),
+      });
+      writeFileSync(file, example.replace('only:', 'if:'));
+      expect(await quickly()).toEqual({
+        code: 2,
+        out: '',
+        err: expect.stringMatching(/^[^\n]*accepted-differences\.ts, entry 1, only: [^\n]*\n$/),
+      });
+    } finally {
+      rmSync(file);
+    }
   });
 
   test('the code of neither version reaches a server, and what it prints is no part of the JSON', async () => {

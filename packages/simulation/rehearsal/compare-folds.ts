@@ -10,10 +10,12 @@ import { topicOf } from '@tradewind/messages/names.ts';
 import { isView } from '@tradewind/views/declared-view.ts';
 import { describeKey } from '@tradewind/views/fold/scope.ts';
 import type { Version } from '../plan/plan.ts';
-import { firstLineOf, formatValue } from '../story/format.ts';
-import { changesBetween } from './changes.ts';
-import type { Finding, Findings } from './findings.ts';
+import { firstLineOf } from '../story/format.ts';
+import { changesBetween, type Change } from './changes.ts';
+import { describeChange } from './describe-change.ts';
+import type { Findings, Kind } from './findings.ts';
 import type { RealData } from './real-data.ts';
+import { Sample } from './sample.ts';
 
 /** The most states and rows of one version, which are all in memory. */
 const MAX_VALUES = 2_000_000;
@@ -30,13 +32,26 @@ interface Folding {
   values: Map<string, unknown>;
   /** The errors, by the stream of the event that has caused them. */
   errors: Map<string, string>;
-  take(service: string, event: Envelope): void;
+  /** The number of events that were folded, and of those that the sample has left out. */
+  events: Record<Fate, number>;
+  /** @returns undefined for an event that does not concern this part */
+  take(service: string, event: Envelope): Fate | undefined;
+}
+
+type Fate = 'folded' | 'leftOut';
+
+/** The events of an aggregate or a view that a sample has left out, with the old version. */
+export interface LeftOut {
+  subject: string;
+  events: number;
+  of: number;
 }
 
 interface Options {
   versions: Record<Version, System>;
   data: RealData;
   findings: Findings;
+  sample?: Sample;
   onProgress(events: number): void;
 }
 
@@ -44,8 +59,8 @@ interface Options {
  * Folds all stored events into aggregates and views with both versions, and notes what differs.
  * @throws CodedError `declaration-invalid` if that takes too much memory
  */
-export async function compareFolds({ versions, data, findings, onProgress }: Options) {
-  const [olds, news] = [foldingsOf(versions.old), foldingsOf(versions.new)];
+export async function compareFolds({ versions, data, findings, sample = new Sample(undefined), onProgress }: Options) {
+  const [olds, news] = [foldingsOf(versions.old, sample), foldingsOf(versions.new, sample)];
   const all = [...olds.values(), ...news.values()];
   let events = 0;
   for (const [service, store] of data) {
@@ -57,10 +72,11 @@ export async function compareFolds({ versions, data, findings, onProgress }: Opt
       onProgress(events);
       if (sizeOf(all) > 2 * MAX_VALUES)
         refuseDeclaration(
-          `a rehearsal takes up to ${MAX_VALUES.toLocaleString('en')} aggregates and rows: use a smaller copy`,
+          `a rehearsal takes up to ${MAX_VALUES.toLocaleString('en')} aggregates and rows: take a part of them with --sample`,
         );
     }
   }
+  onProgress(events);
   for (const [name, next] of news) noteErrors(olds.get(name), next, findings);
   for (const [name, old] of olds) {
     const next = news.get(name);
@@ -68,33 +84,53 @@ export async function compareFolds({ versions, data, findings, onProgress }: Opt
     else noteMissing(old, findings);
   }
   const count = (noun: Folding['noun']) => sizeOf([...olds.values()].filter((each) => each.noun === noun));
-  return { events, aggregates: count('aggregate'), rows: count('view') };
+  return { events, aggregates: count('aggregate'), rows: count('view'), leftOut: listLeftOut(olds) };
+}
+
+function listLeftOut(foldings: Map<string, Folding>): LeftOut[] {
+  return [...foldings.values()].flatMap(({ subject, events: { folded, leftOut } }) =>
+    leftOut > 0 ? [{ subject, events: leftOut, of: folded + leftOut }] : [],
+  );
 }
 
 const sizeOf = (foldings: Folding[]): number => foldings.reduce((sum, { values }) => sum + values.size, 0);
 
 function fold(folding: Folding, service: string, event: Envelope): void {
   try {
-    folding.take(service, event);
+    const fate = folding.take(service, event);
+    if (fate) folding.events[fate] += 1;
   } catch (error) {
     if (!folding.errors.has(event.subject)) folding.errors.set(event.subject, `${event.type}: ${firstLineOf(error)}`);
   }
 }
 
+/** What an event does to one state or row. */
+interface Update {
+  id: string;
+  applyTo(values: Folding['values']): void;
+}
+
 /** Returns a system's aggregates and views, by the names under which they are stored. */
-function foldingsOf({ services }: System): Map<string, Folding> {
+function foldingsOf({ services }: System, sample: Sample): Map<string, Folding> {
   const foldings = new Map<string, Folding>();
   const add = (
     stored: string,
-    own: Omit<Folding, 'values' | 'errors' | 'take'>,
-    take: (values: Folding['values'], service: string, event: Envelope) => void,
+    own: Omit<Folding, 'values' | 'errors' | 'events' | 'take'>,
+    updateOf: (service: string, event: Envelope) => Update | undefined,
   ) => {
-    const values = new Map<string, unknown>();
-    foldings.set(`${own.noun} ${stored}`, {
+    const [name, values] = [`${own.noun} ${stored}`, new Map<string, unknown>()];
+    foldings.set(name, {
       ...own,
       values,
       errors: new Map(),
-      take: (...all) => take(values, ...all),
+      events: { folded: 0, leftOut: 0 },
+      take(service, event) {
+        const update = updateOf(service, event);
+        if (!update) return undefined;
+        if (!sample.has(name, update.id)) return 'leftOut';
+        update.applyTo(values);
+        return 'folded';
+      },
     });
   };
   for (const { name: owner, contract, parts } of services) {
@@ -104,10 +140,11 @@ function foldingsOf({ services }: System): Map<string, Folding> {
       add(
         `${owner}.${prefix}`,
         { noun: 'aggregate', subject: `the aggregate ${owner}.${aggregate.name}` },
-        (states, service, event) => {
-          const { subject: stream } = event;
-          if (service === owner && stream.startsWith(prefix))
-            states.set(stream, evolve(states.has(stream) ? states.get(stream) : initial, decoder.decode(event)));
+        (service, event) => {
+          const { subject: id } = event;
+          const applyTo: Update['applyTo'] = (states) =>
+            states.set(id, evolve(states.has(id) ? states.get(id) : initial, decoder.decode(event)));
+          return service === owner && id.startsWith(prefix) ? { id, applyTo } : undefined;
         },
       );
     }
@@ -117,62 +154,67 @@ function foldingsOf({ services }: System): Map<string, Folding> {
       version,
       fold: { blind },
     } of parts.filter(isView))
-      add(
-        `${owner}.${storedAs}`,
-        { noun: 'view', subject: `the view ${owner}.${name}`, version },
-        (rows, service, event) => {
-          const step = blind.topics.includes(topicOf(service)) ? blind.stepOf(event) : undefined;
-          const row = step?.apply(rows.get(step.key) as string | undefined);
-          if (step && row === undefined) rows.delete(step.key);
-          else if (step) rows.set(step.key, row);
-        },
-      );
+      add(`${owner}.${storedAs}`, { noun: 'view', subject: `the view ${owner}.${name}`, version }, (service, event) => {
+        const step = blind.topics.includes(topicOf(service)) ? blind.stepOf(event) : undefined;
+        if (!step) return undefined;
+        const applyTo: Update['applyTo'] = (rows) => {
+          const row = step.apply(rows.get(step.key) as string | undefined);
+          if (row === undefined) rows.delete(step.key);
+          else rows.set(step.key, row);
+        };
+        return { id: step.key, applyTo };
+      });
   }
   return foldings;
 }
 
 function noteMissing({ noun, subject, values }: Folding, findings: Findings): void {
   const level = noun === 'view' ? 'note' : 'difference';
-  for (const id of values.keys()) findings.add({ level, subject, what: 'the new version does not have it' }, id);
+  for (const [id, before] of values)
+    findings.addUnlessAccepted({ level, subject, what: 'the new version does not have it' }, { id, before });
 }
 
 function noteErrors(old: Folding | undefined, { subject, errors }: Folding, findings: Findings): void {
   for (const [stream, error] of errors) {
     const what = old?.errors.has(stream) ? BOTH_THROW : 'the new version throws';
-    findings.add({ level: 'difference', subject, what }, stream, error);
+    const occurrence = { id: stream, before: old?.errors.get(stream), after: error };
+    findings.addUnlessAccepted({ level: 'difference', subject, what }, occurrence, error);
   }
 }
 
 function compare(old: Folding, next: Folding, findings: Findings): void {
-  const { subject, noun } = next;
-  for (const id of new Set([...old.values.keys(), ...next.values.keys()]))
-    if (!old.errors.has(id) && !next.errors.has(id))
-      for (const { detail, ...kind } of describeChanges(old, next, id))
-        findings.add({ ...kind, subject }, noun === 'view' ? describeKey(id) : id, detail);
+  for (const key of new Set([...old.values.keys(), ...next.values.keys()]))
+    if (!old.errors.has(key) && !next.errors.has(key) && old.values.get(key) !== next.values.get(key))
+      compareOne(old, next, key, findings);
 }
 
-type Described = Pick<Finding, 'level' | 'what'> & { detail?: string };
-
-/** Describes how one state or row differs, each kind of difference once. */
-function describeChanges(old: Folding, next: Folding, id: string): Described[] {
-  const [before, after] = [old.values.get(id), next.values.get(id)];
-  if (before === after) return [];
+/** Notes how one state or row differs. Each kind of difference counts once, at its first place that is not accepted. */
+function compareOne(old: Folding, next: Folding, key: string, findings: Findings): void {
+  const { subject } = next;
+  const isView = next.noun === 'view';
+  const id = isView ? describeKey(key) : key;
+  const parse = (value: unknown): unknown => (isView && typeof value === 'string' ? JSON.parse(value) : value);
+  const whole = { before: parse(old.values.get(key)), after: parse(next.values.get(key)) };
   // The stored rows of a view stay as they are, unless it has a new version.
   const level = next.version === old.version ? 'difference' : 'note';
-  if (next.noun === 'view' && (before === undefined || after === undefined))
-    return [{ level, what: `only the ${after === undefined ? 'old' : 'new'} version has a row for this key` }];
-  const parse = (value: unknown): unknown => (next.noun === 'view' ? JSON.parse(String(value)) : value);
-  const changes = changesBetween(parse(before), parse(after)).map((change): Described => {
-    const place = change.path || 'the state';
-    if (change.type === 'changed')
-      return {
-        level,
-        what: `${place} has another value`,
-        detail: `${formatValue(change.before, 60)} → ${formatValue(change.after, 60)}`,
-      };
-    return { level: next.noun === 'view' ? level : 'note', what: `the field ${place} is ${change.type}` };
-  });
-  return [...new Map(changes.toReversed().map((each) => [each.what, each])).values()].reverse();
+  if (isView && (whole.before === undefined || whole.after === undefined)) {
+    const what = `only the ${whole.after === undefined ? 'old' : 'new'} version has a row for this key`;
+    return findings.addUnlessAccepted({ level, subject, what }, { id, ...whole, whole });
+  }
+  const kindOf = ({ type, path }: Change): Kind =>
+    type === 'changed'
+      ? { level, subject, what: `${path || 'the state'} has another value` }
+      : { level: isView ? level : 'note', subject, what: `the field ${path} is ${type}` };
+  const unmeant = changesBetween(whole.before, whole.after).filter(
+    (change) => !findings.isAccepted(kindOf(change), { id, before: change.before, after: change.after, whole }),
+  );
+  for (const [first] of Map.groupBy(unmeant, (change) => kindOf(change).what).values())
+    if (first) findings.add(kindOf(first), id, detailOf(first));
+}
+
+function detailOf({ type, path, place, before, after }: Change): string {
+  const shown = type === 'changed' ? describeChange(before, after, place) : '';
+  return [place !== path && place, shown].filter(Boolean).join(': ');
 }
 
 /** Creates the check that an event which only the new version upcasts fits its newest schema afterwards. */
@@ -197,7 +239,7 @@ function createUpcastCheck(
       next.check(event);
     } catch (error) {
       const kind = { level: 'difference', subject: `the event ${nameOf(known)}`, what: 'its upcaster fails' } as const;
-      findings.add(kind, event.subject, firstLineOf(error));
+      findings.addUnlessAccepted(kind, { id: event.subject, after: firstLineOf(error) }, firstLineOf(error));
     }
   };
 }

@@ -1,3 +1,5 @@
+import { Acceptances, type Occurrence } from './accepted.ts';
+
 /** One kind of difference between two versions, with the streams, rows or sagas that have it. */
 export interface Finding {
   /** A `note` is what a release usually means to change. */
@@ -10,14 +12,30 @@ export interface Finding {
   examples: { id: string; detail: string }[];
 }
 
+export type Kind = Pick<Finding, 'level' | 'subject' | 'what'>;
+
 const MAX_EXAMPLES = 3;
 /** A state that is keyed by ids would otherwise give a kind of difference for each id. */
 const MAX_KINDS = 8;
 
 export class Findings {
   readonly #all = new Map<string, Finding>();
+  readonly #acceptances: Acceptances;
 
-  add(kind: Pick<Finding, 'level' | 'subject' | 'what'>, id: string, detail = ''): void {
+  constructor(acceptances = new Acceptances()) {
+    this.#acceptances = acceptances;
+  }
+
+  /** Whether a case of a difference is meant, and so is no finding. */
+  isAccepted({ level, subject, what }: Kind, occurrence: Occurrence): boolean {
+    return level === 'difference' && this.#acceptances.accepts(`${subject}: ${what}`, occurrence);
+  }
+
+  addUnlessAccepted(kind: Kind, occurrence: Occurrence, detail?: string): void {
+    if (!this.isAccepted(kind, occurrence)) this.add(kind, occurrence.id, detail);
+  }
+
+  add(kind: Kind, id: string, detail = ''): void {
     const { level, subject } = kind;
     const keyOf = (what: string) => `${level} ${subject} ${what}`;
     const isFull = () =>

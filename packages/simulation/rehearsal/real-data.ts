@@ -7,6 +7,8 @@ import { blank, ERASED, mapEntries } from '@tradewind/messages/personal.ts';
 export interface RealStore {
   /** Reads all events, in the order of their commits. */
   events(): AsyncIterable<Envelope>;
+  /** Counts them, for the display of progress. */
+  countEvents?(): Promise<number>;
   timers(): AsyncIterable<Timer>;
   /** Reads the events of these streams, each stream in its order. */
   streams(names: string[]): Promise<Envelope[]>;

@@ -6,6 +6,7 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { RealStore } from '@tradewind/simulation/rehearsal/real-data.ts';
 
 const EVENTS = 'select stream, version, envelope from events order by position';
+const COUNT = 'select count(*)::float8 as events from events';
 const STREAMS = 'select stream, version, envelope from events where stream = any($1) order by position';
 const TIMERS = 'select id, due_at::float8 as "dueAt", data from timers order by id';
 const LEVELS = `
@@ -40,6 +41,7 @@ export async function openRealStore(service: string, url: string): Promise<RealS
     async *events() {
       for await (const row of rowsOf<EventRow>(client, EVENTS, [])) yield toEvent(row);
     },
+    countEvents: async () => (await client.query<{ events: number }>(COUNT)).rows[0]?.events ?? 0,
     timers: () => rowsOf<Timer>(client, TIMERS, []),
     streams: async (names) => (await client.query<EventRow>(STREAMS, [names])).rows.map(toEvent),
     levels: async (names) => (await client.query<Level>(LEVELS, [names])).rows,
