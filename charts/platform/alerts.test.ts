@@ -55,6 +55,7 @@ const staleness = `tradewind_history_staleness_seconds{${ofPod('order-history')}
 const personal = `sagas_in_progress{${ofPod('orders')}, step="refund-payment", waits_for="operator"}`;
 const oldest = `saga_oldest_step_seconds{${ofPod('orders')}, step="take-payment"}`;
 const compensation = `saga_oldest_step_seconds{${ofPod('orders')}, step="refund-payment"}`;
+const overdue = `sagas_overdue{${ofPod('orders')}, step="refund-payment", queue="payments.refund-payment"}`;
 const parkedSagas = `sagas_parked_total{${ofPod('orders')}, step="refund-payment"}`;
 const outbox = `outbox_oldest_seconds{${ofPod('orders')}, lane="log"}`;
 const leader = `outbox_leader{${ofPod('orders')}, lane="log"}`;
@@ -191,6 +192,11 @@ const scenarios: [what: string, series: GivenSeries, firing: Record<string, stri
     { '12m': ['TradewindSagaParked warning'], '28m': ['TradewindSagaWaits warning'], '44m': [] },
   ],
   [
+    'a command has had no answer for long',
+    { ...busy, [overdue]: meanwhile(0, 1) },
+    { '26m': ['TradewindSagaOverdue warning'], '44m': [] },
+  ],
+  [
     'a canary is aborted',
     {
       ...busy,
@@ -313,6 +319,33 @@ describeWith('helm', () => {
       expect(inDays(31, [])).toContain('SUCCESS');
       expect(inDays(29, ['postgres-tls', 'rabbitmq-tls'])).toContain('SUCCESS');
       expect(Math.round((ends[0]! * 1_000 - Date.now()) / 86_400_000)).toBeCloseTo(825, -1);
+    });
+
+    test('the alert for an overdue saga has the newest error of its queue', () => {
+      const queue = 'payments.refund-payment';
+      const failure = (of: string, error: string, at: number) => ({
+        series: `command_last_failure_timestamp_seconds{${ofPod('payments')}, queue="${of}", error="${error}"}`,
+        values: `${at}x9`,
+      });
+      const failures = [
+        failure(queue, 'older', 1),
+        failure(queue, 'answered 400', 2),
+        failure('payments.other', 'other', 3),
+      ];
+      const input_series = [{ series: overdue, values: '1x9' }, ...failures];
+      const exp_labels = { namespace: 'tradewind', step: 'refund-payment', queue, severity: 'warning' };
+      const exp_annotations = {
+        summary:
+          'Sagas need a person, at refund-payment: tradewind sagas list --needs-operator. Last error: answered 400',
+        runbook_url: 'https://git.example.org/alerts.md#tradewindsagaoverdue',
+      };
+      const alert_rule_test = [
+        { eval_time: '5m', alertname: 'TradewindSagaOverdue', exp_alerts: [{ exp_labels, exp_annotations }] },
+      ];
+      const rules = readRules('--set', 'alerts.runbooks=https://git.example.org/alerts.md');
+      expect(
+        runPromtool(rules, { evaluation_interval: '1m', tests: [{ interval: '1m', input_series, alert_rule_test }] }),
+      ).toContain('SUCCESS');
     });
 
     test('an alert says in its summary who is concerned, and leads to its section', () => {

@@ -16,6 +16,7 @@ import type { QuestionType } from '@tradewind/messages/question.ts';
 import type { Personal } from '@tradewind/privacy/personal-data.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
 import type { z } from 'zod';
+import type { SagaDirectory } from './runtime/dead-letters/saga-directory.ts';
 import type { ChangeSource } from './runtime/live/change-source.ts';
 import type { SharedCommits } from './runtime/shared-commits/shared-commits.ts';
 import type { PartOutline } from './outline-types.ts';
@@ -182,6 +183,8 @@ export interface PartContext {
   readonly wakeup?: Wakeup | undefined;
   /** Lets sagas, aggregates and workers share commits, if all services run in this process on one database. */
   readonly sharedCommits?: SharedCommits | undefined;
+  /** Tells the services what has become of a saga's commands, if all services run in this process. */
+  readonly sagaDirectory?: SagaDirectory | undefined;
   /** All parts of the service, for a part that serves others. */
   readonly parts: readonly Part[];
   /** Returns the value of another part, such as a port's adapter or the values of settings. */

@@ -46,6 +46,9 @@ test('topics, queues, databases, rights, routes and the order of the start deriv
       { method: 'POST', path: '/lamps/{id}/on', service: 'lamps', idempotent: true },
       { method: 'GET', path: '/lamps/{id}', service: 'lamps', tokenOptional: true },
       { method: 'GET', path: '/log/lamps', service: 'lamps' },
+      { method: 'GET', path: '/dead-letters/lamps/command', service: 'lamps' },
+      { method: 'GET', path: '/dead-letters/lamps/archive', service: 'lamps' },
+      { method: 'POST', path: '/dead-letters/lamps/archive', service: 'lamps' },
       { method: 'GET', path: '/log/rooms', service: 'rooms' },
     ],
   });

@@ -17,8 +17,21 @@ export interface CheckResult {
   summary: string[];
   /** The number of breaches that a person has acknowledged, if there are any. They break no invariant. */
   acknowledgedBreaches?: number;
+  /** The steps that operators have ended by hand, and the dead letters that they have archived, if there are any. */
+  byHand?: { count: number; latest: HandAction[] };
   /** Whether the check read all data or continued from an earlier check. It is set only with a state file. */
   reading?: Reading;
+}
+
+export interface HandAction {
+  /** The id of the saga, or the correlation id of the dead letter. */
+  subject: string;
+  /** Completes "The operator has …", such as `skipped void`. */
+  what: string;
+  by: string;
+  reason: string;
+  /** The time in RFC 3339 format. */
+  at: string;
 }
 
 export type Reading =

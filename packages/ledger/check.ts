@@ -10,6 +10,7 @@ import { begin, type Continuing } from './continuing/begin.ts';
 import { defaultSummary } from './format.ts';
 import { gatherStore, gatherTopic, type Listener } from './gather.ts';
 import { acknowledged } from './general/acknowledged.ts';
+import { ActionsByHand } from './general/by-hand.ts';
 import { deferredStartsAreMade } from './general/deferred-starts.ts';
 import { LogHoldsEvents } from './general/log-holds-events.ts';
 import { personalKeysExist } from './general/personal-keys.ts';
@@ -85,7 +86,8 @@ export async function check(system: System, sources: LedgerSources, options: Che
     personalKeysExist(context),
     await deferredStartsAreMade(context),
   ];
-  const listeners = listenersOf([streams, ...general], declared);
+  const byHand = new ActionsByHand(context);
+  const listeners = [...listenersOf([streams, ...general], declared), byHand];
   const gathering = { sources, listeners, last, next, responsesSince: continuedSince };
 
   showAcknowledged(options, listeners);
@@ -102,7 +104,9 @@ export async function check(system: System, sources: LedgerSources, options: Che
     await gatherTopic(each, gathering);
   }
   onProgress('judging');
-  const result = await conclude([...general, ...declared.map(({ run }) => run)], context, log, options);
+  const result = await byHand.addTo(
+    await conclude([...general, ...declared.map(({ run }) => run)], context, log, options),
+  );
   if (next) states.commit(JSON.stringify(next));
   return { ...result, ...(reading && { reading }) };
 }

@@ -10,6 +10,7 @@ export function formatCheckResult(result: CheckResult): string {
     ...result.invariants.map((each) => line(each, width, judged)),
     '',
     ...result.summary,
+    ...actionsByHand(result),
     ...notes(result),
     conclusion(result),
   ]
@@ -24,6 +25,13 @@ function line(invariant: InvariantResult, width: number, judged: number): string
     ([what, count]) => (count ? [`${what} ${number(count)}`] : []),
   );
   return [start, holds ? says : broken(invariant), ...counts].join('  ');
+}
+
+function actionsByHand({ byHand: { count, latest } = { count: 0, latest: [] } }: CheckResult): string[] {
+  const lines = latest
+    .slice(0, SHOWN)
+    .map(({ subject, by, what, at, reason }) => `By hand: ${subject}: ${by} has ${what} at ${at}: ${reason}`);
+  return count > SHOWN ? [...lines, `By hand: ${formatCount(count - SHOWN, 'earlier actions')}.`] : lines;
 }
 
 function notes({ acknowledgedBreaches: count, reading }: CheckResult): string[] {

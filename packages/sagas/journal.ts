@@ -3,7 +3,7 @@ import { Decoder } from '@tradewind/messages/codec.ts';
 import type { EventType, Named } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { SagaDefinition } from './definition.ts';
-import { engine, type EngineEvent, type SagaEvent } from './domain/events.ts';
+import { endedByHand, engine, type EngineEvent, type SagaEvent } from './domain/events.ts';
 import { absent, evolve, pendingSteps, type SagaState } from './domain/state.ts';
 import { findStep } from './find-step.ts';
 
@@ -27,7 +27,9 @@ export class Journal {
   }
 
   write(event: EngineEvent, id: string): JournalEntry[] {
-    const stored = this.#definition.format?.write(event as SagaEvent, id) ?? [event];
+    // A custom format would lose who has ended a step by hand, and why.
+    const format = endedByHand(event) ? undefined : this.#definition.format;
+    const stored = format?.write(event as SagaEvent, id) ?? [event];
     return stored.map((each) =>
       each === event ? { message: engine.events[event.type], event } : this.ofContract(each),
     );

@@ -23,6 +23,7 @@ import type { SagaDefinition, SagaFormat, SagaSubject, Trigger } from './definit
 import type { Cancellation } from './domain/state.ts';
 import { sagaNeeds } from './needs.ts';
 import { sagaOutline } from './outline.ts';
+import { sentCommandFinder } from './inspection/sent-command.ts';
 import { operatorRoutes } from './routes/operator-routes.ts';
 import { sagaProblems } from './routes/problems.ts';
 import { cancelRoute, readRoute, startRoute } from './routes/saga-routes.ts';
@@ -298,6 +299,7 @@ export class Saga<
   create(context: PartContext): CreatedPart<Sagas> {
     const { definition } = this;
     const sagas = context.use(sagaHost).add(definition, definition.subject && context.use(definition.subject));
+    context.sagaDirectory?.add(sentCommandFinder(definition, context.store));
     const consumer = createConsumer(context, sagas);
     const routes = definition.operatorRoutes === false ? [] : operatorRoutes(context, sagas);
     const problems = { ...consumer.problems, ...(routes.length > 0 && sagaProblems) };

@@ -57,6 +57,11 @@ export interface Tasks {
    * @returns how many. @throws CodedError `queue-unknown`
    */
   redrive(queue: string, ids?: string[]): Promise<number>;
+  /**
+   * Removes these dead letters for good. The caller keeps a record of them first. An adapter may lack the method.
+   * @returns how many. @throws CodedError `queue-unknown`
+   */
+  discard?(queue: string, ids: string[]): Promise<number>;
   close(): Promise<void>;
 }
 

@@ -7,6 +7,7 @@ import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { Rest } from '@tradewind/chassis/rest.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { manifestOf } from '@tradewind/declaration/manifest.ts';
+import { SagaDirectory } from '@tradewind/declaration/runtime/dead-letters/saga-directory.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { admissionConfig, toGatewaySettings } from '@tradewind/gateway/config.ts';
@@ -65,7 +66,7 @@ export function assemble(options: AssemblyOptions) {
     );
     const brokers = await openBrokers({ ...options, clock, stir }, closing);
     const calls = (options.openCalls ?? createDirectCalls)(closing);
-    const shared = { ...brokers, calls, databases, env, amongOthers };
+    const shared = { ...brokers, calls, databases, env, amongOthers, sagaDirectory: new SagaDirectory() };
     const compose = async (each: DeclaredService) =>
       composeService(each, await runtimes.open(each.name), shared, closing);
     const services = await composeAll(options, compose);

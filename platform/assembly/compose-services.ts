@@ -6,6 +6,7 @@ import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import { accessOf } from '@tradewind/declaration/access.ts';
 import { createService, readSettings } from '@tradewind/declaration/runtime/create-service.ts';
+import type { SagaDirectory } from '@tradewind/declaration/runtime/dead-letters/saga-directory.ts';
 import type { SharedCommits } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { PostgresLog } from '@tradewind/log/postgres/log.ts';
@@ -25,6 +26,7 @@ interface SharedPorts {
   log: PostgresLog;
   tasks: PostgresTasks;
   sharedCommits: SharedCommits | undefined;
+  sagaDirectory?: SagaDirectory;
   wakeup: Wakeup;
   calls: ServiceCalls;
   databases: Record<string, string>;
@@ -40,7 +42,7 @@ interface SharedPorts {
 export async function composeService(
   declared: DeclaredService,
   runtime: ServiceRuntime,
-  { log, tasks, sharedCommits, wakeup, calls, databases, env, amongOthers }: SharedPorts,
+  { log, tasks, sharedCommits, sagaDirectory, wakeup, calls, databases, env, amongOthers }: SharedPorts,
   closing: Closing,
 ) {
   const access = accessOf(declared);
@@ -56,7 +58,16 @@ export async function composeService(
   const near = access.log ? ({ log, layout, ...commands } as const) : undefined;
   const storage = await openStorage(declared, { url, settings, embedded: !amongOthers, near }, resources);
   const http = access.calls.length > 0 ? calls.openClient(runtime) : undefined;
-  const ports = { ...storage, sharedCommits, wakeup, http, log: access.log && log, tasks: access.tasks && tasks };
+  const ports = {
+    ...storage,
+    sharedCommits,
+    sagaDirectory,
+    sharesDatabaseWithLog: amongOthers !== undefined,
+    wakeup,
+    http,
+    log: access.log && log,
+    tasks: access.tasks && tasks,
+  };
   const service = createService(declared, { ...ports, partitions: readPartitions(env) }, runtime, settings);
   const component = calls.expose(service, withHealth(createServiceHandler(service, runtime), service), runtime);
   return { ...storage, declared, service, component, metrics: runtime.metrics };

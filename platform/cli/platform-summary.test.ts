@@ -38,7 +38,9 @@ orders-7d9c5f6b8-abcde    ready                                       log
 payments-7d9c5f6b8-abcde  store-unavailable for 40 s  1,200 for 38 s
 payments-7d9c5f6b8-xyzzy  hangs
 
-Not ready: payments.`,
+Not ready: payments.
+In the process payments-7d9c5f6b8-abcde, payments is not ready.
+The process payments-7d9c5f6b8-xyzzy gives no report: hangs.`,
   );
   expect(formatPlatformSummary({ services: { orders: 'ready' } }, NOW)).toMatch(/\n\nEvery service is ready\.$/);
 });
@@ -73,4 +75,21 @@ test('a process with several services has a line for each; waiting callers, open
 platform  orders   ready  postgres 8/8, 3 waiting                                                log
 platform  gateway  ready                           orders breaker open, payments 1 of 3 ejected`,
   );
+});
+
+test('ready services with dead letters, parked records or stuck sagas end with those, and with no all-clear', () => {
+  const text = formatPlatformSummary(
+    {
+      services: { jobs: 'ready' },
+      queues: [{ queue: 'jobs.void', ready: 0, unsettled: 0, retrying: 0, dead: 13 }],
+      groups: [{ group: 'jobs.job', lag: 0, parked: 1 }],
+      needOperator: [{ saga: 'job', count: 2, oldest: 'j1', why: 'void: answered 400' }],
+    },
+    NOW,
+  );
+  expect(text.split('\n\n').at(-1)?.split('\n')).toEqual([
+    'jobs.job has 1 parked record: tradewind parked list',
+    'jobs.void has 13 dead letters: tradewind dead-letters list',
+    '2 sagas of job need an operator: tradewind sagas show j1 (void: answered 400)',
+  ]);
 });

@@ -1,8 +1,12 @@
 import { shortenQueueName } from '@tradewind/console/queue-name.ts';
 import type { QueueDepth } from '@tradewind/tasks/port.ts';
+import { formatNeed } from './commands/sagas/format.ts';
 import { formatNumber } from './number-format.ts';
 import { formatProcessReports, type ServiceProcessReport } from './process-reports.ts';
 import { formatFields, formatTable } from './table.ts';
+
+/** An outbox whose oldest row is older than this counts as trouble, as it does for the alert. */
+const OUTBOX_LATE_SECONDS = 60;
 
 /** The data that `tradewind status` prints. The fields of a component that does not answer are missing. */
 export interface PlatformSummary {
@@ -15,6 +19,8 @@ export interface PlatformSummary {
   counts?: Record<string, Record<string, number>> | undefined;
   /** The open sagas by state, for a system without a `counts` route. Null while a saga's service does not answer. */
   openSagas?: Record<string, Record<string, number> | null> | undefined;
+  /** The kinds of sagas of which some need an operator, each with the one that has waited longest, and its last error. */
+  needOperator?: { saga: string; count: number; oldest: string; why: string }[];
   queues?: QueueDepth[];
   /** The lag of each consumer group, and its parked records if the processes report them. */
   groups?: { group: string; lag: number; parked?: number }[];
@@ -40,7 +46,7 @@ export function formatPlatformSummary(summary: PlatformSummary, now: number): st
     ...(queues ? [formatQueues(queues)] : []),
     ...(groups ? [formatGroups(groups)] : []),
     ...(processes ? [formatProcessReports(processes, now)] : []),
-    ...(services ? [formatVerdict(findUnready(summary), processes)] : []),
+    ...(services ? [formatVerdict(summary)] : []),
   ]
     .filter(Boolean)
     .join('\n\n');
@@ -87,12 +93,47 @@ function formatCounts(counts: Record<string, number> | null | undefined, none: s
   );
 }
 
-function formatVerdict(unready: string[], processes: ServiceProcessReport[] = []): string {
-  const overdue = processes.flatMap((each) => ('error' in each ? [] : (each.overdue ?? [])));
-  const workers = [...Map.groupBy(overdue, ({ worker }) => worker)].map(([worker, each]) => {
-    const calls = each.reduce((sum, { calls }) => sum + calls, 0);
-    return `The worker ${worker} hangs: ${calls === 1 ? '1 call is' : `${formatNumber(calls)} calls are`} overdue.`;
-  });
-  const readiness = unready.length === 0 ? 'Every service is ready.' : `Not ready: ${unready.join(', ')}.`;
-  return [...(workers.length > 0 && unready.length === 0 ? [] : [readiness]), ...workers].join('\n');
+function formatVerdict(summary: PlatformSummary): string {
+  const [unready, troubles] = [findUnready(summary), listTroubles(summary)];
+  if (unready.length > 0) return [`Not ready: ${unready.join(', ')}.`, ...troubles].join('\n');
+  return troubles.length > 0 ? troubles.join('\n') : 'Every service is ready.';
+}
+
+/** Says in a sentence each what the tables show to be wrong, and where to look next. */
+function listTroubles({ needOperator = [], queues = [], groups = [], processes = [] }: PlatformSummary): string[] {
+  const reports = processes.flatMap((each) => ('error' in each ? [] : [each]));
+  const overdue = reports.flatMap((each) => each.overdue ?? []);
+  const counted = (count: number | null | undefined, noun: string) =>
+    `${formatNumber(count ?? 0)} ${noun}${count === 1 ? '' : 's'}`;
+  return [
+    ...processes.flatMap(troublesOf),
+    ...[...Map.groupBy(overdue, ({ worker }) => worker)].map(([worker, each]) => {
+      const calls = each.reduce((sum, { calls }) => sum + calls, 0);
+      return `The worker ${worker} hangs: ${counted(calls, 'call')} ${calls === 1 ? 'is' : 'are'} overdue.`;
+    }),
+    ...groups.flatMap(({ group, parked }) =>
+      parked ? `${group} has ${counted(parked, 'parked record')}: tradewind parked list` : [],
+    ),
+    ...queues.flatMap(({ queue, dead }) =>
+      dead ? `${queue} has ${counted(dead, 'dead letter')}: tradewind dead-letters list` : [],
+    ),
+    ...needOperator.map(
+      ({ saga, count, oldest, why }) => `${formatNeed(saga, count)}: tradewind sagas show ${oldest} (${why})`,
+    ),
+  ];
+}
+
+function troublesOf(report: ServiceProcessReport): string[] {
+  if ('error' in report) return [`The process ${report.process} gives no report: ${report.error}.`];
+  const { process, service, ready, calls, outbox } = report;
+  const troubles = [
+    ...(ready ? [] : ['is not ready']),
+    ...calls.flatMap((each) =>
+      each.breaker === 'closed' && each.ejected.length === 0 ? [] : `has trouble calling ${each.service}`,
+    ),
+    ...(outbox.some(({ oldestSeconds }) => oldestSeconds > OUTBOX_LATE_SECONDS)
+      ? ['does not get its outbox published']
+      : []),
+  ];
+  return troubles.map((trouble) => `In the process ${process}, ${service} ${trouble}.`);
 }

@@ -42,6 +42,7 @@ export function partsIn(routes: readonly RouteName[]) {
   const views = find('DELETE', /^\/views\/([^/{]+)\/retired$/);
   const groups = find('POST', /^\/parked\/([^/{]+)\/redrive$/);
   const personal = find('POST', /^\/personal-data\/([^/{]+)\/erasures$/);
+  const archives = find('POST', /^\/dead-letters\/([^/{]+)\/archive$/);
   const aggregates = find('GET', /^\/aggregates\/([^/{]+\.[^/{]+)\/\{id\}$/);
   const roots = [
     ...aggregates.map((name) => `/aggregates/${name}/`),
@@ -49,8 +50,9 @@ export function partsIn(routes: readonly RouteName[]) {
     ...find('GET', /^(\/log\/[^/{]+)$/).map((path) => `${path}/`),
     ...sagas.map((name) => `/sagas/${name}/`),
     ...views.map((name) => `/views/${name}/`),
+    ...archives.map((name) => `/dead-letters/${name}/`),
     ...groups.map((name) => `/parked/${name}/`),
   ];
   const isGenerated = ({ path }: RouteName): boolean => roots.some((root) => `${path}/`.startsWith(root));
-  return { sagas, aggregates, views, groups, personal, isGenerated };
+  return { sagas, aggregates, views, groups, personal, archives, isGenerated };
 }

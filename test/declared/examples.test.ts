@@ -33,6 +33,19 @@ test.each([
   120_000,
 );
 
+test('steps that a simulated operator skips or answers have their effects once, in some seeds', async () => {
+  const { lines } = await runCommand({
+    file: path.join(ROOT, 'test/declared/rental/system.ts'),
+    scenarios: ['platform'],
+    seeds: { from: 1, count: 3 },
+    threads: 1,
+    progress: createProgress({ write: () => undefined }),
+    replayCommand: (seed) => `replay ${seed}`,
+  });
+  expect(lines.at(-1)).toBe('3 seeds, no breach');
+  expect(lines.join('\n')).toMatch(/\/answer +200[^]*\/skip +200/);
+}, 120_000);
+
 test.each([
   ['examples/hotel', ['booking']],
   ['examples/express-app', ['booking']],

@@ -1,4 +1,5 @@
 import { automationBugs } from './automation.ts';
+import { byHandBugs } from './by-hand.ts';
 import { callBugs } from './calls.ts';
 import { declaredBugs } from './declared.ts';
 import { flowBugs } from './flows.ts';
@@ -36,4 +37,5 @@ export const mutants: Mutant[] = [
   ...automationBugs,
   ...tenantBugs,
   ...oneDatabaseBugs,
+  ...byHandBugs,
 ];

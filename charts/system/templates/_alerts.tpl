@@ -60,6 +60,15 @@
   for: 15m
   labels: { severity: warning }
   annotations: { summary: "Sagas still need a person, at {{ "{{ $labels.step }}" }}: tradewind sagas list" }
+# The error is looked up for the summary, and is no label of the alert, so that another text does not begin a new alert.
+- alert: TradewindSagaOverdue
+  expr: max by (step, queue) (sagas_overdue{ {{- $here }}}) > 0
+  for: 1m
+  labels: { severity: warning }
+  annotations:
+    summary: >-
+      Sagas need a person, at {{ "{{ $labels.step }}" }}: tradewind sagas list --needs-operator
+      {{ "{{-" }} with printf `topk(1, command_last_failure_timestamp_seconds{ {{- $here }}, queue=%q})` $labels.queue | query {{ "}}" }}. Last error: {{ "{{ . | first | label `error` }}{{ end }}" }}
 - alert: TradewindCanaryAborted
   expr: max by (deployment, why) (canary_phase{ {{- $here }}, phase="Aborted"}) > 0
   labels: { severity: warning }

@@ -1,5 +1,6 @@
 import { contract } from '@tradewind/messages/contract.ts';
 import { z } from 'zod';
+import type { Withdrawal } from './withdrawal.ts';
 
 /** A message embedded in another message, in the version in which it was written. */
 export const wireMessage = z.object({ type: z.string(), data: z.unknown() });
@@ -47,4 +48,6 @@ export interface UndoAttributes {
   undoestype?: string;
   /** Wire types of the events that mean the original command had no effect, without versions, separated by spaces. */
   undoesunless?: string;
+  /** Set if an operator has ended the original command's step by hand: what the operator says of its effect. */
+  undoeseffect?: Withdrawal['effect'];
 }

@@ -1,6 +1,6 @@
 import { count } from '@tradewind/chassis/config.ts';
 import { inTenant } from '@tradewind/chassis/tenant.ts';
-import { Decoder } from '@tradewind/messages/codec.ts';
+import { Decoder, wireType } from '@tradewind/messages/codec.ts';
 import type { CommandType } from '@tradewind/messages/contract.ts';
 import type { Envelope, Lineage } from '@tradewind/messages/envelope.ts';
 import { reviewOptions } from '@tradewind/messages/options.ts';
@@ -8,7 +8,9 @@ import { commandHandler } from '@tradewind/tasks/command-handler.ts';
 import type { Consumer, Delivery } from '@tradewind/tasks/port.ts';
 import { tenantField } from '@tradewind/messages/tenant.ts';
 import type { ConvertedAttribute } from '../commands/engine-events.ts';
+import { CommandWithdrawn, type Withdrawal } from '../commands/withdrawal.ts';
 import type { Part, PartContext } from '../part.ts';
+import { Withdrawals } from '../runtime/commands/withdrawals.ts';
 import { settings } from './settings.ts';
 
 export const commandSettings = settings({
@@ -61,25 +63,45 @@ export function handler<Command extends CommandType>(
   };
 }
 
-/** Starts a consumer on the queue of each command. The calling part must list `commandSettings` in `uses`. */
+const notices = new Decoder([CommandWithdrawn]);
+
+/**
+ * Starts a consumer on the queue of each command. The calling part must list `commandSettings` in `uses`.
+ * @param withdrawals keeps the commands whose steps an operator has ended. A service without a store cannot keep them.
+ */
 export function consumeCommands<Command extends CommandType>(
   context: PartContext,
   commands: readonly Command[],
   handle: Handle<Command>,
+  withdrawals: Partial<Pick<Withdrawals, 'record' | 'covers'>> = hasStore(context) ? new Withdrawals(context) : {},
 ): Promise<Consumer[]> {
   const { tasks, runtime } = context;
   const { PREFETCH: prefetch } = context.use(commandSettings);
   const decode = commandDecoder(commands);
   const tracing = { tracer: runtime.tracer, system: tasks.features.adapter };
-  const consume = (delivery: Delivery) =>
+  const takeNotice = commandHandler(
+    (envelope) => notices.parse(envelope).data as Withdrawal,
+    async (withdrawal) => withdrawals.record?.(withdrawal),
+    runtime.logger,
+    tracing,
+  );
+  const takeCommand = (delivery: Delivery) =>
     commandHandler(
       decode,
-      async (command, envelope) =>
-        void (await inTenant(envelope.tenant, () => handle(command, contextOf(delivery, envelope), envelope))),
+      async (command, envelope) => {
+        if (withdrawals.covers && (await withdrawals.covers(delivery))) return;
+        await inTenant(envelope.tenant, () => handle(command, contextOf(delivery, envelope), envelope));
+      },
       runtime.logger,
       tracing,
     )(delivery);
+  const consume = (delivery: Delivery) =>
+    (delivery.envelope.type === wireType(CommandWithdrawn.definition) ? takeNotice : takeCommand)(delivery);
   return Promise.all(commands.map(({ queue }) => tasks.consume(queue, { prefetch }, consume)));
+}
+
+function hasStore({ contract, parts }: PartContext): boolean {
+  return Object.keys(contract.events).length > 0 || parts.some((each) => each.needs?.(contract).store);
 }
 
 /** Creates the function that validates a delivered command, and converts its values unless the sender has. */

@@ -14,6 +14,7 @@ import type { KnownValues } from '@tradewind/privacy/known-values.ts';
 import { countDeliveries, registerQueueMetrics } from '@tradewind/tasks/metrics.ts';
 import { z } from 'zod';
 import { taskTopologyOf, topicsOf } from '../access.ts';
+import { createDeadLetterDesk } from './dead-letters/desk.ts';
 import { createFeed } from './feed/route.ts';
 import { createChangesRoute } from './live/changes-route.ts';
 import type { CreatedPart, Part, PartContext } from '../part.ts';
@@ -56,7 +57,12 @@ export function createService(
   const pruning = responseRetentionMs === undefined ? {} : { responseRetentionMs };
   const parts = createPartsOn(declared, wrapped, runtime, values);
   const changes = createChangesRoute(declared.name, parts, ports.log);
-  const created = [...parts, createFeed(declared, ports.log, ports.store), changes];
+  const created = [
+    ...parts,
+    createFeed(declared, ports.log, ports.store),
+    changes,
+    createDeadLetterDesk(declared, ports, runtime),
+  ];
   const { store, tasks } = ports;
   const { queues } = taskTopologyOf(declared);
   if (tasks && queues.length > 0) registerQueueMetrics(queues, { tasks, ...runtime });
@@ -202,6 +208,7 @@ function createPartsOn(
     tenants: declared.tenants,
     watchCall: ports.watchCall,
     wakeup: ports.wakeup,
+    sagaDirectory: ports.sagaDirectory,
     // A hand-written wrapper of `append` may not expect a commit that spans services.
     get sharedCommits() {
       return isWrapped ? undefined : ports.sharedCommits;

@@ -19,6 +19,7 @@ interface PausablePorts {
   store?: (EventStore & Outbox) | undefined;
   continuity?: Continuity | undefined;
   restorable?: boolean;
+  sharesDatabaseWithLog?: boolean;
   log?: Log | undefined;
   tasks?: Tasks | undefined;
 }
@@ -33,11 +34,15 @@ export function makePausable<Ports extends PausablePorts>(
   runtime: ServiceRuntime,
   servesAnyway: boolean,
 ): { ports: Ports; pausable?: PausableService } {
-  const { store, continuity, tasks } = given;
+  const { store, continuity, tasks, sharesDatabaseWithLog } = given;
   const log =
     given.log && given.restorable ? { ...given.log, subscribe: followStoredPositions(given.log, runtime) } : given.log;
   if (!store || !continuity || !log) return { ports: { ...given, log } };
-  const pausable = new PausableService({ service, continuity, log }, runtime, servesAnyway ? 'serve' : 'hold');
+  const pausable = new PausableService(
+    { service, continuity, log, sharesDatabaseWithLog },
+    runtime,
+    servesAnyway ? 'serve' : 'hold',
+  );
   const ports = {
     store: guardStore(store, pausable.check),
     log: pausable.wrapLog(log),

@@ -21,6 +21,8 @@ export interface ServicePorts {
    * check periodically whether those were rolled back.
    */
   restorable?: boolean;
+  /** Whether the store, the log and the work queue are in one database, so that a restore leaves nothing to repair. */
+  sharesDatabaseWithLog?: boolean;
   log?: Log | undefined;
   /** Partitions of the topics that the service has to create. Default 4. */
   partitions?: number | undefined;
@@ -38,6 +40,8 @@ export interface ServicePorts {
   wakeup: Wakeup;
   /** The same for all services of the process, if their stores and the work queue are in one database. */
   sharedCommits?: PartContext['sharedCommits'];
+  /** The same for all services of the process, if it runs the whole system. */
+  sagaDirectory?: PartContext['sagaDirectory'];
   /** The adapter of each of the service's own ports. */
   adapters?: ReadonlyMap<Port, unknown>;
 }

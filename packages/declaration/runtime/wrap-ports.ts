@@ -2,8 +2,9 @@ import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import { createPersonalData } from '@tradewind/privacy/personal-data.ts';
 import type { CreatedPart } from '../part.ts';
-import type { DeclaredService } from '../service.ts';
+import { hasOwnQueue, type DeclaredService } from '../service.ts';
 import { attributePorts } from './attribution.ts';
+import { keepFailures } from './dead-letters/failures.ts';
 import { makePausable } from './pausable-service.ts';
 import type { ServicePorts, SettingValues } from './service-ports.ts';
 
@@ -23,7 +24,9 @@ export function wrapPorts(
   const { ports: checked, pausable } = makePausable(name, given, runtime, settings['ON_LOG_MISMATCH'] === 'serve');
 
   // 2. Attribution names the principal in each new event and command.
-  const attributed = attributePorts(checked);
+  // Failures are kept beneath the sealing, which takes personal values out of their errors.
+  const queues = declared.needs.handles.filter(hasOwnQueue).map(({ queue }) => queue);
+  const attributed = attributePorts(keepFailures(checked, queues, runtime));
 
   // 3. Sealing encrypts personal fields on their way out, and decrypts them on their way in, if the service has any.
   const sealing = messages && createPersonalData({ contract, messages, ports: attributed, runtime, settings });

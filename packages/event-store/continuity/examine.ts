@@ -15,7 +15,11 @@ import { compare, findLostMarks, findMissing, type Comparison, type StoreAndLog 
 import type { Finding } from './finding.ts';
 import type { Continuity, DatabaseIdentity } from './port.ts';
 
-export type ExaminedPorts = Omit<StoreAndLog, 'store'> & { continuity: Continuity };
+export type ExaminedPorts = Omit<StoreAndLog, 'store'> & {
+  continuity: Continuity;
+  /** Set if the log is in the store's database, so that both are always restored together. */
+  sharesDatabaseWithLog?: boolean | undefined;
+};
 
 /** What a process remembers of the last time that its store and its log agreed. */
 export interface Agreed {

@@ -141,7 +141,7 @@ export class ContinuityGuard {
   #conclude(examination: Examination, beganAt: number): void {
     const { run, change } = examination;
     const finding = prevailing(this.#finding, examination.finding);
-    logExamination(this.#runtime.logger, this.#finding, { ...examination, finding });
+    logExamination(this.#runtime.logger, this.#finding, { ...examination, finding }, this.#ports);
     this.#finding = finding;
     this.#remember(examination, beganAt);
     const hold = decideHold(finding, this.#setting);

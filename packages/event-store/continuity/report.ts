@@ -1,6 +1,6 @@
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import { Gauge, type Registry } from 'prom-client';
-import { isReplacement, type Examination } from './examine.ts';
+import { isReplacement, type Examination, type ExaminedPorts } from './examine.ts';
 import type { Finding } from './finding.ts';
 
 const GAUGES: { name: string; help: string; types: Finding['type'][] }[] = [
@@ -47,7 +47,12 @@ export function registerFindingMetrics(metrics: Registry, current: () => Finding
 }
 
 /** Logs the result of comparing store and log if it differs from the previous one, and warns of a replaced database. */
-export function logExamination(logger: Logger, before: Finding | undefined, { finding, change }: Examination): void {
+export function logExamination(
+  logger: Logger,
+  before: Finding | undefined,
+  { finding, change }: Examination,
+  { sharesDatabaseWithLog }: Pick<ExaminedPorts, 'sharesDatabaseWithLog'> = {},
+): void {
   if (finding.type !== (before?.type ?? 'agreement')) {
     const [level, message] = LINES[finding.type];
     logger[level]('detail' in finding ? { detail: finding.detail } : {}, message);
@@ -55,6 +60,8 @@ export function logExamination(logger: Logger, before: Finding | undefined, { fi
   if (finding.type === 'agreement' && isReplacement(change))
     logger.warn(
       {},
-      'the database was replaced, and has all that the log has; if it may lack its last commits, run tradewind recover',
+      sharesDatabaseWithLog
+        ? 'the database was replaced, as by a restore or a move; its stores, log and queue agree, and need no repair'
+        : 'the database was replaced, and has all that the log has; if it may lack its last commits, run tradewind recover',
     );
 }

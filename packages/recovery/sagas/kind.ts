@@ -113,7 +113,8 @@ export class SagaKind {
   stepDoneIn(envelope: Envelope): Omit<Sender, 'id'> | undefined {
     try {
       const event = this.journal.read(this.journal.decode(envelope));
-      if (event?.type !== 'SagaStepDone') return undefined;
+      // The participant has no event of a step that an operator has ended.
+      if (event?.type !== 'SagaStepDone' || event.data.byHand) return undefined;
       const step = this.commandStep(event.data.step);
       return step && { step, instance: event.data.step };
     } catch {

@@ -38,6 +38,13 @@ const decisionSchema = z.object({
 /** What the functions of a declaration have said about a step, when the saga reached it. */
 export type Decision = z.infer<typeof decisionSchema>;
 
+const byHandSchema = z
+  .object({ action: z.enum(['skipped', 'answered']), by: z.string(), reason: z.string() })
+  .meta({ description: 'Set if an operator has ended the step. Its service has then published no such answer.' });
+
+/** Who has ended a step by hand, and why. */
+export type ByHand = z.infer<typeof byHandSchema>;
+
 const planSchema = z.object({
   steps: stages.meta({ description: 'Until the saga is confirmed. The steps of one list run side by side.' }),
   afterwards: stages.meta({ description: 'After that. These steps cannot cancel the saga.' }),
@@ -63,11 +70,16 @@ export const engine = contract('engine', {
       summary: 'The saga has reached a step, and has decided whether it runs, for which items, or until when.',
     },
     SagaStepDone: {
-      schema: z.object({ step, answer: wireMessage.optional() }),
+      schema: z.object({ step, answer: wireMessage.optional(), byHand: byHandSchema.optional() }),
       summary: 'A step, or a compensation, is done.',
     },
     SagaStepTolerated: {
-      schema: z.object({ step, answer: wireMessage.optional(), reason: z.string().optional() }),
+      schema: z.object({
+        step,
+        answer: wireMessage.optional(),
+        reason: z.string().optional(),
+        byHand: byHandSchema.optional(),
+      }),
       summary: 'A step has failed in a way that the saga tolerates. It had no effect, and is not undone.',
     },
     SagaEventKept: {
@@ -101,6 +113,12 @@ export type FlowEvent = Extract<EngineEvent, { type: 'SagaStepDecided' | 'SagaSt
 
 /** The events that any saga has. One with a custom format has no others. */
 export type SagaEvent = Exclude<EngineEvent, FlowEvent>;
+
+/** Returns the step that an operator has ended by this event, if that is the case. */
+export function endedByHand({ type, data }: EngineEvent): (ByHand & { step: string }) | undefined {
+  if (type !== 'SagaStepDone' && type !== 'SagaStepTolerated') return undefined;
+  return data.byHand && { step: data.step, ...data.byHand };
+}
 
 /** Wraps data as version 1 of a saga's input, for a custom format that reads it from its own event. */
 export function firstInput(data: unknown): z.infer<typeof wireMessage> {

@@ -1,5 +1,5 @@
 import type { WireMessage } from '@tradewind/messages/codec.ts';
-import type { Decision, FlowEvent, Parent, Plan, EngineEvent } from './events.ts';
+import type { ByHand, Decision, FlowEvent, Parent, Plan, EngineEvent } from './events.ts';
 import { compensationStages, firstStages, needsDecision, PARENT_STEP, runningOf, stagesAfter } from './flow.ts';
 import { baseOf, positionOf, suffixOf, withoutItem } from './instance.ts';
 
@@ -40,6 +40,7 @@ export interface DoneStep {
   tolerated?: true;
   /** Why a tolerated child saga was cancelled. */
   reason?: string;
+  byHand?: ByHand;
 }
 
 /** A saga whose compensation, or a step after its confirmation, was rejected. It waits for a person to resume it. */

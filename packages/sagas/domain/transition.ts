@@ -1,6 +1,6 @@
 import type { WireMessage } from '@tradewind/messages/codec.ts';
 import { fold } from '@tradewind/messages/decider.ts';
-import { engine, type Decision, type Parent, type Plan, type EngineEvent } from './events.ts';
+import { engine, type ByHand, type Decision, type Parent, type Plan, type EngineEvent } from './events.ts';
 import { cancelsFor, flowOf, hasTrait } from './flow.ts';
 import { baseOf, names, suffixOf } from './instance.ts';
 import {
@@ -44,7 +44,15 @@ export type SagaInput =
   | { type: 'timeout'; awaited: (PendingStep & { expired: boolean })[] }
   | ({ type: 'cancel'; byParent?: boolean } & Cancellation)
   /** A person resumes a saga whose compensation failed. */
-  | { type: 'resume'; by: string };
+  | { type: 'resume'; by: string }
+  /** A person ends a pending step, with or without an answer. */
+  | {
+      type: 'mend';
+      instance: string;
+      outcome: 'done' | 'tolerated' | 'rejected';
+      answer?: WireMessage;
+      byHand: ByHand;
+    };
 
 /** The properties of a step that transitions depend on. */
 export type StepRule =
@@ -141,6 +149,8 @@ function decide(input: SagaInput, saga: SagaState, rules: SagaRules): EngineEven
       return cancel(input, saga, rules);
     case 'resume':
       return saga.status === 'compensation-failed' ? [engine.SagaResumed({ step: saga.step, by: input.by })] : [];
+    case 'mend':
+      return mend(input, underway(saga), rules);
   }
 }
 
@@ -153,6 +163,23 @@ function start({ input, plan, parent, cancelled }: Input<'start'>): EngineEvent[
 
 function cancel(input: Input<'cancel'>, saga: SagaState, rules: SagaRules): EngineEvent[] {
   return saga.status === 'running' && (input.byParent || !isHeld(saga)) ? [compensate(saga, input, rules)] : [];
+}
+
+/**
+ * Ends a step by hand. The step is undone like one without an answer even after a rejection, since its command may
+ * still be under way. The rejection is stored after the cancellation, where it no longer lets the saga go on.
+ */
+function mend(
+  { instance: step, outcome, answer, byHand }: Input<'mend'>,
+  saga: Underway | undefined,
+  rules: SagaRules,
+) {
+  if (!saga?.pending.some((each) => each.step === step)) return [];
+  const ended = { step, ...(answer && { answer }), byHand };
+  if (outcome === 'done') return [engine.SagaStepDone(ended)];
+  const detail = `${step}: an operator has given a rejection as its answer`;
+  const cancelling = outcome === 'rejected' ? failed({ step, detail, unclear: true }, saga, rules) : [];
+  return [...cancelling, engine.SagaStepTolerated(ended)];
 }
 
 /**

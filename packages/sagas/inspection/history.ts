@@ -1,5 +1,6 @@
 import { traceFields } from '@tradewind/chassis/log-fields.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
+import type { ByHand } from '../domain/events.ts';
 import { cancellationOf, stepsAt, type SagaState } from '../domain/state.ts';
 import type { SagaSummary } from './schemas.ts';
 
@@ -9,6 +10,8 @@ export interface Moment {
   /** The name of the event in its contract. */
   name: string;
   after: SagaState;
+  /** Set if an operator has ended a step by the event. */
+  byHand?: (ByHand & { step: string }) | undefined;
 }
 
 export function traceOf({ traceparent }: Envelope): { traceId?: string } {

@@ -1,6 +1,7 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { EventStore, Timer } from '@tradewind/event-store/port.ts';
 import { attributionOf } from '@tradewind/messages/principal.ts';
+import { endedByHand } from '../domain/events.ts';
 import type { SagaState } from '../domain/state.ts';
 import { Journal } from '../journal.ts';
 import type { Sagas } from '../runtime/sagas.ts';
@@ -9,7 +10,7 @@ import { matches } from './filter.ts';
 import { summarise, traceOf, type Moment } from './history.ts';
 import { openStates, type SagaFilter, type SagaList, type SagaStory, type SagaSummary } from './schemas.ts';
 import { progressOf } from './progress.ts';
-import { waitsOf } from './waits.ts';
+import { mendableOf, needOf, waitsOf } from './waits.ts';
 
 /** The most open sagas that are read for one response. They are found by their timers, since each has one. */
 const MAX_OPEN = 10_000;
@@ -21,6 +22,7 @@ const BATCH_SIZE = 100;
 
 export interface SagaQuery extends SagaFilter {
   state: SagaSummary['state'] | 'open' | 'all';
+  needsOperator?: 'true' | undefined;
   limit: number;
   /** The last saga of the previous page. */
   after?: Place | undefined;
@@ -77,6 +79,7 @@ export class SagaInspector {
       idField: definition.id,
       stepTimeoutMs: this.#sagas.parts.settings.stepTimeoutMs,
       counts: { running: 0, completing: 0, compensating: 0, 'compensation-failed': 0, ...countBy(open, 'state') },
+      needOperator: open.filter(isMarked).length,
       atSteps: countBy(open, 'step'),
       complete: timers.length < MAX_OPEN,
       ...(query.countEnded && { ended: await this.#countEnded() }),
@@ -88,11 +91,15 @@ export class SagaInspector {
     const [history = []] = await this.#historiesOf([id]);
     const found = this.#toFound(id, history, await this.#timerOf(id));
     if (!found) return undefined;
+    const mendable = mendableOf(found.state, this.#sagas.definition.steps);
+    const byHand = history.flatMap((each) => (each.byHand ? { ...each.byHand, at: each.envelope.time } : []));
     return {
       name: this.#sagas.definition.title,
       ...found.summary,
       input: this.#sagas.inputOf(found.state),
       progress: progressOf(history),
+      ...(mendable.length > 0 && { mendable }),
+      ...(byHand.length > 0 && { byHand }),
       events: history.map(({ envelope, name }, index) => {
         const { id: eventId, time, type, data } = envelope;
         return {
@@ -169,14 +176,18 @@ export class SagaInspector {
     return step?.afterwards ? 'completing' : 'running';
   }
 
-  #isWanted(saga: SagaSummary, { state, ...filter }: Pick<SagaQuery, 'state'> & SagaFilter): boolean {
+  #isWanted(
+    saga: SagaSummary,
+    { state, needsOperator, ...filter }: Pick<SagaQuery, 'state' | 'needsOperator'> & SagaFilter,
+  ): boolean {
+    if (needsOperator && !saga.needsOperator) return false;
     const hasState = state === 'all' || (state === 'open' ? saga.steps.length > 0 : saga.state === state);
     return hasState && matches(saga, filter, this.#clock.now());
   }
 
   async #listOpen(open: OpenSaga[], query: SagaQuery): Promise<Page> {
     const { state, limit, after } = query;
-    const wanted = open
+    const wanted = (query.needsOperator ? open.filter(isMarked) : open)
       .filter((each) => (state === 'open' || each.state === state) && (!after || compare(each, after) > 0))
       .sort(compare);
     const isSpent = this.#startBudget();
@@ -252,8 +263,13 @@ export class SagaInspector {
   #toFound(id: string, history: Moment[], timer: TimerData | undefined): Found | undefined {
     const [summary, state] = [summarise(id, history), history.at(-1)?.after];
     if (!summary || !state) return undefined;
-    const waits = waitsOf(state, this.#sagas.definition.steps, timer);
-    return { summary: { ...summary, ...(waits.length > 0 && { waits }) }, state };
+    const { definition, parts } = this.#sagas;
+    const waits = waitsOf(state, definition.steps, timer, (saga, pending) => parts.commands.idOf(id, saga, pending));
+    const needsOperator = needOf(state, summary, timer);
+    return {
+      summary: { ...summary, ...(waits.length > 0 && { waits }), ...(needsOperator && { needsOperator }) },
+      state,
+    };
   }
 
   async #historiesOf(ids: string[]): Promise<Moment[][]> {
@@ -264,10 +280,16 @@ export class SagaInspector {
       return events.map((envelope) => {
         const entry = this.#journal.decode(envelope);
         after = this.#journal.evolve(after, entry);
-        return { envelope, name: entry.event.type, after };
+        const event = this.#journal.read(entry);
+        return { envelope, name: entry.event.type, after, byHand: event && endedByHand(event) };
       });
     });
   }
+}
+
+/** Whether a saga's timer says that the saga needs an operator. */
+function isMarked({ timer }: OpenSaga): boolean {
+  return (timer.parked ?? timer.overdue) !== undefined;
 }
 
 function compare(a: Place, b: Place): number {

@@ -30,7 +30,12 @@ export function progressOf(history: readonly Moment[]): StepProgress[] {
     }
     before = after;
   }
-  return listed.flatMap(({ name }) => known.get(name) ?? []).map(toShown);
+  const mended = new Map(
+    history.flatMap(({ byHand }) => (byHand ? [[baseOf(byHand.step), byHand.action] as const] : [])),
+  );
+  return listed
+    .flatMap(({ name }) => known.get(name) ?? [])
+    .map((step) => ({ ...toShown(step), ...(mended.has(step.name) && { byHand: mended.get(step.name) }) }));
 }
 
 /** Released clients know a fixed set of states, so the two others go into a field of their own. */

@@ -28,6 +28,9 @@ const waitSchema = z.strictObject({
   }),
   message: z.string().optional().meta({ description: 'The command that is not answered, or the awaited event.' }),
   attempt: count.optional(),
+  command: z.strictObject({ service: z.string(), id: z.string() }).optional().meta({
+    description: 'The command that is not answered. GET /dead-letters/SERVICE/command has its last error.',
+  }),
   item: z.string().optional().meta({ description: 'The key of the item, for a step with a list.' }),
   saga: z.string().optional().meta({ description: 'The name and the id of the child or the parent.' }),
   until: instant.optional().meta({ description: 'When the wait ends or times out.' }),
@@ -53,6 +56,10 @@ const summarySchema = z.strictObject({
   reason: z.string().optional().meta({ description: 'Why it was cancelled.' }),
   detail: z.string().optional(),
   failure: z.strictObject({ step: z.string(), detail: z.string(), since: instant }).optional(),
+  needsOperator: z.strictObject({ step: z.string(), since: instant }).optional().meta({
+    description:
+      'Set if a step that must be done was rejected, or if a command has been sent again for long without an answer.',
+  }),
   traceId,
 });
 
@@ -63,6 +70,7 @@ export const listSchema = z
     idField: z.string(),
     stepTimeoutMs: count.optional().meta({ description: 'The `STEP_TIMEOUT_MS` of the process that answers.' }),
     counts: z.record(z.enum(openStates), count),
+    needOperator: count.optional().meta({ description: 'The open sagas that have `needsOperator`, in any state.' }),
     atSteps: z.record(z.string(), count).meta({ description: 'Open sagas, by the first step that they are at.' }),
     complete: z.boolean().meta({ description: 'False where more may be open than are counted.' }),
     ended: z.strictObject({ confirmed: count, cancelled: count, complete: z.boolean() }).optional(),
@@ -80,6 +88,10 @@ const stepProgress = z.strictObject({
     description:
       'Set if the saga has gone past the step without its effect. A skipped step is `not-started`, and a tolerated one `done`.',
   }),
+  byHand: z
+    .enum(['skipped', 'answered'])
+    .optional()
+    .meta({ description: 'Set if an operator has ended the step, or one of its items.' }),
   attempts: count,
   at: instant.optional().meta({ description: 'When it got this state.' }),
   undoes: z.string().optional(),
@@ -87,11 +99,36 @@ const stepProgress = z.strictObject({
   items: z.strictObject({ done: count, all: count }).optional(),
 });
 
+const possibleAnswer = z.strictObject({
+  event: z.string(),
+  means: z.enum(['done', 'tolerated', 'rejected']),
+  fields: z.array(z.string()),
+});
+
+const mendableStep = z.strictObject({
+  step: z.string(),
+  item: z.string().optional(),
+  answers: z.array(possibleAnswer),
+});
+
+const endedByHand = z.strictObject({
+  step: z.string(),
+  action: z.enum(['skipped', 'answered']),
+  by: z.string(),
+  reason: z.string(),
+  at: instant,
+});
+
 export const storySchema = summarySchema
   .extend({
     name: z.string(),
     input: z.unknown(),
     progress: z.array(stepProgress).meta({ description: 'Its steps, and then the compensations that it needs.' }),
+    mendable: z
+      .array(mendableStep)
+      .optional()
+      .meta({ description: 'The steps that an operator can end by hand now, with the answers that each takes.' }),
+    byHand: z.array(endedByHand).optional().meta({ description: 'The steps that operators have ended by hand.' }),
     events: z.array(
       z.strictObject({
         version: count,
@@ -126,6 +163,7 @@ export const interventionResultSchema = z
   .meta({ id: 'SagaIntervention' });
 
 export type SagaFilter = z.infer<typeof filterSchema>;
+export type PossibleAnswer = z.infer<typeof possibleAnswer>;
 export type Wait = z.infer<typeof waitSchema>;
 export type InterventionResult = z.infer<typeof interventionResultSchema>;
 export type SagaSummary = z.infer<typeof summarySchema>;

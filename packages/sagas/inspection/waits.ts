@@ -1,21 +1,28 @@
 import { nameOf } from '@tradewind/messages/contract.ts';
 import type { SagaDefinition, StepDefinition } from '../definition.ts';
 import { baseOf } from '../domain/instance.ts';
-import { childOf, itemKeyOf, type SagaState, type Underway } from '../domain/state.ts';
+import { childOf, itemKeyOf, underway, type PendingStep, type SagaState, type Underway } from '../domain/state.ts';
 import { findStep } from '../find-step.ts';
+import { possibleAnswersOf } from '../mending/answers.ts';
 import { answersTo } from '../needs.ts';
 import type { TimerData } from '../runtime/timer.ts';
-import type { Wait } from './schemas.ts';
+import type { SagaStory, SagaSummary, Wait } from './schemas.ts';
 
 /**
  * Says what a saga waits for, at each step that it is at.
  * @param timer the data of the saga's timer, which knows when each wait ends.
  */
-export function waitsOf(saga: SagaState, steps: SagaDefinition['steps'], timer: TimerData = {}): Wait[] {
+export function waitsOf(
+  saga: SagaState,
+  steps: SagaDefinition['steps'],
+  timer: TimerData = {},
+  commandIdOf?: (saga: Underway, pending: PendingStep) => string,
+): Wait[] {
   if (saga.status === 'compensation-failed')
     return [{ step: saga.step, for: 'operator', ...itemOf(saga.halted, saga.step) }];
   if (!('pending' in saga)) return [];
-  return saga.pending.map(({ step, attempt }): Wait => {
+  return saga.pending.map((pending): Wait => {
+    const { step, attempt } = pending;
     const declared = findStep(steps, step);
     if (declared?.kind === 'parent') return { step, for: 'parent', saga: `${saga.parent?.saga} ${saga.parent?.id}` };
     const found = { step, ...itemOf(saga, step) };
@@ -24,9 +31,38 @@ export function waitsOf(saga: SagaState, steps: SagaDefinition['steps'], timer: 
     const dueAt = timer.awaited?.find((each) => each.step === baseOf(step) && each.attempt === attempt)?.dueAt;
     return {
       ...found,
+      ...commandOf(declared, () => commandIdOf?.(saga, pending)),
       ...reasonOf(declared, attempt, dueAt === undefined ? {} : { until: new Date(dueAt).toISOString() }),
     };
   });
+}
+
+/** Lists the steps that an operator can end by hand. The wait for a child or a parent ends with that saga. */
+export function mendableOf(state: SagaState, steps: SagaDefinition['steps']): NonNullable<SagaStory['mendable']> {
+  const saga = underway(state);
+  if (!saga) return [];
+  return saga.pending.flatMap(({ step }) => {
+    const declared = findStep(steps, step);
+    if (!declared || declared.kind === 'child' || declared.kind === 'parent') return [];
+    return { step, ...itemOf(saga, step), answers: possibleAnswersOf(declared, saga) };
+  });
+}
+
+/** Says whether a saga needs an operator. Its timer marks a step that has had no answer for long. */
+export function needOf(
+  state: SagaState,
+  { failure, since = '' }: SagaSummary,
+  { overdue }: TimerData = {},
+): SagaSummary['needsOperator'] {
+  if (failure) return { step: failure.step, since: failure.since };
+  const pending = underway(state)?.pending.find(({ step, attempt }) => baseOf(step) === overdue && attempt > 1);
+  return pending && { step: pending.step, since };
+}
+
+function commandOf(step: StepDefinition | undefined, findId: () => string | undefined): Pick<Wait, 'command'> {
+  if (step?.kind !== 'command') return {};
+  const id = findId();
+  return id === undefined ? {} : { command: { service: step.send.service, id } };
 }
 
 function itemOf(saga: Underway, step: string): Pick<Wait, 'item'> {

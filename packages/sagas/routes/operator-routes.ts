@@ -15,6 +15,7 @@ import { INTERVENTION_PATHS, MAX_IDS, type InterventionAction } from '../inspect
 import { intervene, STATE_FOR } from '../inspection/interventions.ts';
 import { filterSchema, interventionResultSchema, listSchema, sagaStates, storySchema } from '../inspection/schemas.ts';
 import type { Sagas } from '../runtime/sagas.ts';
+import { mendRoutes } from './mend-route.ts';
 
 const params = z.strictObject({ id: streamId });
 const scopedStreamId = z.string().refine((id) => isStreamId(unscopedId(id)), ID_RULE);
@@ -25,6 +26,7 @@ const listQuery = filterSchema.extend({
     .meta({
       description: 'Open sagas come longest at their step first; with ended ones, the order is that of the ids.',
     }),
+  needsOperator: z.literal('true').optional().meta({ description: 'Only the sagas that have `needsOperator`.' }),
   limit: z.coerce.number().int().min(0).max(200).default(50),
   cursor: z.string().optional().meta({ description: '`nextCursor` of the previous page.' }),
   countEnded: z
@@ -49,7 +51,7 @@ const cursors = createCursorCodec<Place>({
 
 /**
  * Creates the routes for the role `operator`: list sagas, show one with its history, resume one whose compensation
- * failed, and resume or cancel all that match.
+ * failed, resume or cancel all that match, and end a step by hand.
  */
 export function operatorRoutes(context: PartContext, sagas: Sagas): Route[] {
   const { title: name } = sagas.definition;
@@ -63,7 +65,9 @@ export function operatorRoutes(context: PartContext, sagas: Sagas): Route[] {
   const unknown = () => new Problem('saga-unknown', `There is no such ${name}.`);
   const check = ({ status }: SagaState): void => {
     if (status === 'absent') throw unknown();
-    if (status !== 'compensation-failed') throw new Problem('saga-not-failed', `This ${name} is ${status}.`);
+    const cure =
+      status === 'ended' ? '' : ' It sends its commands again by itself. A step that cannot succeed can be skipped.';
+    if (status !== 'compensation-failed') throw new Problem('saga-not-failed', `This ${name} is ${status}.${cure}`);
   };
   const interventionRoute = (action: InterventionAction, summary: string) =>
     defineRoute({
@@ -130,5 +134,6 @@ export function operatorRoutes(context: PartContext, sagas: Sagas): Route[] {
     }),
     interventionRoute('resume', `Resume every ${name} that waits for an operator and matches.`),
     interventionRoute('cancel', `Cancel every ${name} that is running and matches.`),
+    ...mendRoutes({ context, sagas, inspector, describe }),
   ];
 }

@@ -22,5 +22,20 @@ export const sagaProblems: ProblemKinds = {
     title: 'The saga does not wait for an operator',
     help: 'Only a saga whose compensation failed can be resumed; GET /sagas/NAME?state=compensation-failed lists them.',
   },
+  'saga-not-at-step': {
+    status: 409,
+    title: 'The saga is not at this step',
+    help: 'Name one of the `steps` of GET /sagas/NAME/{id}. The step may have ended meanwhile.',
+  },
+  'saga-step-not-skippable': {
+    status: 409,
+    title: 'The saga cannot go past this step in that way',
+    help: '`detail` names the cause and the cure, such as a later step that needs the answer.',
+  },
+  'saga-answer-invalid': {
+    status: 422,
+    title: 'The answer does not fit the step',
+    help: '`mendable` of GET /sagas/NAME/{id} lists the events that the step takes, with their fields.',
+  },
   ...cursorProblems,
 };

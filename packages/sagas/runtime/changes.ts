@@ -10,7 +10,7 @@ import { SYSTEM } from '@tradewind/messages/principal.ts';
 import { aboutScoped } from '@tradewind/messages/tenant.ts';
 import type { SagaDefinition, SagaSubject } from '../definition.ts';
 import type { EngineEvent } from '../domain/events.ts';
-import type { SagaState } from '../domain/state.ts';
+import { underway, type SagaState } from '../domain/state.ts';
 import { transition, type SagaInput, type Transition } from '../domain/transition.ts';
 import type { Journal, JournalEntry } from '../journal.ts';
 import { announcedBy } from './announcements.ts';
@@ -69,7 +69,7 @@ export class SagaChanges {
   }
 
   async prepare(input: SagaInput, before: VersionedState<SagaState>, occasion: Occasion): Promise<Change> {
-    const { context, states, timers, count } = this.#parts;
+    const { context, states, commands, timers, count } = this.#parts;
     const { id, cause } = occasion;
     const { result, subject } = await this.#decide(input, before.state, occasion);
     const lineage = { ...cause, ...aboutScoped(id) };
@@ -77,7 +77,9 @@ export class SagaChanges {
     const entries = this.#entriesOf(id, before.state, result);
     const events = entries.map(({ message, event }) => writer.message(message, event.data));
     const concluded = result.conclusion && subject?.conclude(result.conclusion, lineage);
-    const asked = this.#commandsOf(result, lineage);
+    const mended = input.type === 'mend' ? underway(before.state) : undefined;
+    const withdrawals = mended ? commands.withdrawalsFor(id, mended, result.events, writer) : [];
+    const asked = [...withdrawals, ...this.#commandsOf(result, lineage)];
     const after = states.evolve(before, entries);
     return {
       write: { stream: before.stream, expected: before.version, events },

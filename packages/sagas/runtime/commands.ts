@@ -1,12 +1,22 @@
 import type { UndoAttributes } from '@tradewind/declaration/commands/engine-events.ts';
 import { checkMadeData, type EventWriter } from '@tradewind/declaration/commands/own-events.ts';
+import { CommandWithdrawn, type Withdrawal } from '@tradewind/declaration/commands/withdrawal.ts';
 import { toTask } from '@tradewind/declaration/reactions/command-task.ts';
 import type { OutgoingTask } from '@tradewind/event-store/port.ts';
 import { wireType, type WireMessage } from '@tradewind/messages/codec.ts';
 import { tenantOf, unscopedId } from '@tradewind/messages/tenant.ts';
 import type { ChildStep, CommandStep, SagaDefinition, StepDefinition } from '../definition.ts';
+import { endedByHand, type EngineEvent } from '../domain/events.ts';
 import { suffixOf, withoutItem } from '../domain/instance.ts';
-import { childOf, decisionOf, underway, type PendingStep, type SagaState, type Underway } from '../domain/state.ts';
+import {
+  childOf,
+  decisionOf,
+  underway,
+  type DoneStep,
+  type PendingStep,
+  type SagaState,
+  type Underway,
+} from '../domain/state.ts';
 import type { SagaRules } from '../domain/transition.ts';
 import { sagaErrors } from '../errors.ts';
 import { findStep } from '../find-step.ts';
@@ -129,6 +139,28 @@ export class SagaCommands {
     });
   }
 
+  /**
+   * Builds the notices that take back the commands of steps which an operator has ended.
+   * @param saga the state before these events.
+   */
+  withdrawalsFor(id: string, saga: Underway, events: EngineEvent[], writer: EventWriter): OutgoingTask[] {
+    return events.flatMap((event) => {
+      const byHand = endedByHand(event);
+      const pending = saga.pending.find((each) => each.step === byHand?.step);
+      const step = pending && this.stepOf(pending.step);
+      if (!byHand || !pending || step?.kind !== 'command') return [];
+      const { id: commandId, subject, isOwn } = this.#addressOf(id, saga, pending);
+      const { undoes, undoestype = '' } = isOwn ? this.#undoAttributes(id, saga, pending.step) : {};
+      const withdrawal: Withdrawal = {
+        commandId,
+        commandType: step.send.definition.type,
+        effect: effectOf({ byHand, ...(event.type === 'SagaStepTolerated' && { tolerated: true }) }),
+        ...(undoes !== undefined && { undoes: { id: undoes, type: undoestype } }),
+      };
+      return [toTask(step.send, writer.message(CommandWithdrawn, withdrawal), subject)];
+    });
+  }
+
   #addressOf(id: string, saga: Underway, pending: Pick<PendingStep, 'step' | 'resumed'>): Address {
     const { step, resumed } = pending;
     const formatted = this.#definition.format?.command(step, this.inputOf(saga) as never, resumed);
@@ -146,10 +178,18 @@ export class SagaCommands {
     const { undoes } = this.stepOf(instance);
     const step = undoes === undefined ? undefined : this.stepOf(undoes);
     if (step?.kind !== 'command') return {};
+    const undone = step.name + suffixOf(instance);
+    const mended = saga.done.find((each) => each.byHand && each.step === undone);
     return {
-      undoes: this.idOf(id, saga, { step: step.name + suffixOf(instance), resumed: 0 }),
+      ...(mended && { undoeseffect: effectOf(mended) }),
+      undoes: this.idOf(id, saga, { step: undone, resumed: 0 }),
       undoestype: step.send.definition.type,
       undoesunless: [...step.rejected, ...(step.tolerated ?? [])].map(({ definition }) => definition.type).join(' '),
     };
   }
+}
+
+function effectOf({ byHand, tolerated }: Pick<DoneStep, 'byHand' | 'tolerated'>): Withdrawal['effect'] {
+  if (tolerated) return 'none';
+  return byHand?.action === 'answered' ? 'done' : 'unknown';
 }

@@ -6,12 +6,12 @@ import type { Abilities } from '../domain/roster.ts';
 import { sagaErrors } from '../errors.ts';
 import { LONGEST_TIMER_MS, toScheduleTimer } from '../schedules/names.ts';
 import { MOST_TIMES } from './answer-times.ts';
-import { createSagaMetrics, registerSagaProgress } from './metrics.ts';
+import { createSagaMetrics, registerOverdueSagas, registerSagaProgress } from './metrics.ts';
 import { Presence } from './presence.ts';
 import { Sagas } from './sagas.ts';
 import { sagaSettings } from './settings.ts';
 import { startTimerPoller } from './timer-poller.ts';
-import { countWaitingSagas, longestTimeoutOf } from './timer.ts';
+import { countOverdueSagas, countWaitingSagas, longestTimeoutOf } from './timer.ts';
 
 const TIMER_INTERVAL_MS = 250;
 
@@ -30,13 +30,18 @@ export const sagaHost: Part<SagaHost, never> = {
   needs: () => ({ store: true }),
   create(context) {
     const { runtime, store } = context;
-    const { STEP_TIMEOUT_MS: stepTimeoutMs, REMINDER_MS: reminderMs } = context.use(sagaSettings);
+    const {
+      STEP_TIMEOUT_MS: stepTimeoutMs,
+      REMINDER_MS: reminderMs,
+      NEEDS_OPERATOR_MS: needsOperatorMs,
+    } = context.use(sagaSettings);
     const definitions = context.parts.filter(hasDefinition).map(({ definition }) => definition);
     const steps = definitions.flatMap((each) => [...each.steps.values()]);
     const abilities = definitions.map((each) => [each.name, abilitiesOf(each)] as const);
     const presence = new Presence(store, runtime, Object.fromEntries(abilities));
     const countEvents = createSagaMetrics(runtime.metrics, steps);
     registerSagaProgress(runtime, steps, () => countWaitingSagas(store));
+    registerOverdueSagas(runtime, steps, () => countOverdueSagas(store));
     const all: Sagas[] = [];
     const schedules = new Map<string, HandleSchedule>();
     return {
@@ -51,6 +56,7 @@ export const sagaHost: Part<SagaHost, never> = {
             count: countEvents,
             stepTimeoutMs,
             reminderMs,
+            needsOperatorMs,
           });
           all.push(sagas);
           return sagas;

@@ -85,3 +85,25 @@ export function registerSagaProgress(
     },
   });
 }
+
+/** Registers the gauge of the sagas that need an operator because a command has had no answer for long. */
+export function registerOverdueSagas(
+  { metrics, clock }: ServiceRuntime,
+  steps: StepDefinition[],
+  count: () => Promise<{ step: string; sagas: number }[]>,
+): void {
+  const read = shareRead(clock, count);
+  new Gauge({
+    name: 'sagas_overdue',
+    help: 'Sagas that need an operator, since the command of their step has had no answer for long, by step and its queue.',
+    labelNames: ['step', 'queue'],
+    registers: [metrics],
+    async collect() {
+      const overdue = await read();
+      this.reset();
+      if (!overdue) return;
+      for (const { name: step, send } of steps.filter((each) => each.kind === 'command'))
+        this.set({ step, queue: send.queue }, overdue.find((each) => each.step === step)?.sagas ?? 0);
+    },
+  });
+}

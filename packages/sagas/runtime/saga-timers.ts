@@ -27,6 +27,8 @@ import {
 export interface TimerSettings {
   stepTimeoutMs: number;
   reminderMs: number;
+  /** Default: a command without an answer never makes its saga need an operator. */
+  needsOperatorMs?: number | undefined;
 }
 
 interface TimerContext {
@@ -42,6 +44,7 @@ export class SagaTimers {
   readonly #commands: SagaCommands;
   readonly #clock: Pick<Clock, 'now'>;
   readonly #reminderMs: number;
+  readonly #needsOperatorMs: number;
   readonly #answerTimes: AnswerTimes;
 
   constructor(definition: SagaDefinition, commands: SagaCommands, clock: Pick<Clock, 'now'>, settings: TimerSettings) {
@@ -49,6 +52,7 @@ export class SagaTimers {
     this.#commands = commands;
     this.#clock = clock;
     this.#reminderMs = settings.reminderMs;
+    this.#needsOperatorMs = settings.needsOperatorMs ?? Infinity;
     this.#answerTimes = new AnswerTimes(settings.stepTimeoutMs);
   }
 
@@ -103,7 +107,9 @@ export class SagaTimers {
       return { ...entry, dueAt: now + forMs, forMs };
     });
     const dueAt = Math.min(now + LONGEST_WAIT_MS, ...awaited.map((each) => each.dueAt));
-    return { dueAt, data: { awaited, since: firstAsked(awaited, before, now) } };
+    const since = firstAsked(awaited, before, now);
+    const overdue = now - since >= this.#needsOperatorMs && awaited.find(({ attempt }) => attempt > 1)?.step;
+    return { dueAt, data: { awaited, since, ...(overdue && { overdue }) } };
   }
 
   /**

@@ -15,6 +15,7 @@ import type { SagaState } from '../domain/state.ts';
 import type { SagaInput } from '../domain/transition.ts';
 import { sagaErrors } from '../errors.ts';
 import { Journal, type JournalEntry } from '../journal.ts';
+import { toMendInput, type Mending } from '../mending/to-input.ts';
 import { qualifiedName } from '../needs.ts';
 import { Batching } from './batching.ts';
 import { causeOf, SagaChanges, type Cause, type ChangeParts } from './changes.ts';
@@ -87,8 +88,8 @@ export class Sagas implements Kin {
 
   /** The parts that read and prepare changes without committing them, for a recovery. */
   get parts() {
-    const { context, subject, stepTimeoutMs, reminderMs } = this.#options;
-    const settings: TimerSettings = { stepTimeoutMs, reminderMs };
+    const { context, subject, stepTimeoutMs, reminderMs, needsOperatorMs } = this.#options;
+    const settings: TimerSettings = { stepTimeoutMs, reminderMs, needsOperatorMs };
     return { context, subject, settings, commands: this.#commands, inputs: this.#inputs, changes: this.#changes };
   }
 
@@ -114,6 +115,17 @@ export class Sagas implements Kin {
   /** Tries the failed compensation of a saga again, if it has one. */
   resume(id: string, by: string, options: InputOptions): Promise<void> {
     return this.#committer.handle(id, { ...options, toInput: () => ({ type: 'resume', by }) });
+  }
+
+  /**
+   * Ends a pending step by hand, and takes back its command.
+   * @throws as `toMendInput`, and what the functions of the next steps throw
+   */
+  mend(id: string, mending: Mending, options: InputOptions): Promise<void> {
+    return this.#committer.handle(id, {
+      ...options,
+      toInput: (saga) => toMendInput(this.definition, id, saga, mending),
+    });
   }
 
   chooseChildPlan(): Plan {

@@ -9,6 +9,11 @@ export const sagaSettings = settings({
       'How long a saga waits for an answer before it sends the command again; up to six times as long while answers are slow',
     ),
   REMINDER_MS: count.default(900_000).describe('Interval at which the log repeats that a saga is compensation-failed'),
+  NEEDS_OPERATOR_MS: count
+    .default(120_000)
+    .describe(
+      'A saga that sends a command again after this long without an answer [needs an operator](/docs/operate/stuck-sagas.md)',
+    ),
   SAGA_BYTES: count
     .default(16 * 1024 * 1024)
     .describe(

@@ -27,6 +27,8 @@ export interface TimerData {
   awaited?: AwaitedStep[];
   /** When the awaited steps' commands were first sent, in epoch milliseconds. */
   since?: number;
+  /** The name of a step whose command has been sent again for so long that the saga needs an operator. */
+  overdue?: string;
   parked?: Omit<FailedSaga, 'id'>;
   /** The trace context of the message that set the timer, so that a timeout continues the same trace. */
   traceparent?: string;
@@ -132,6 +134,14 @@ export async function countWaitingSagas(store: Pick<EventStore, 'countTimers'>):
       since,
     }));
   return (await Promise.all([count('answer'), count('operator')])).flat();
+}
+
+/** Counts by step the sagas whose command has had no answer for long. */
+export async function countOverdueSagas(
+  store: Pick<EventStore, 'countTimers'>,
+): Promise<{ step: string; sagas: number }[]> {
+  const counted = await store.countTimers({ text: ['overdue'], since: ['since'] });
+  return counted.map(({ text: step, timers: sagas }) => ({ step, sagas }));
 }
 
 /** Returns the steps that sagas in progress may still need, with the number of sagas for each set of them. */

@@ -1,3 +1,4 @@
+import { supersededBy } from '@tradewind/declaration/runtime/dead-letters/reports.ts';
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { check } from '@tradewind/ledger/check.ts';
 import { memorySources } from '@tradewind/ledger/memory/sources.ts';
@@ -56,7 +57,7 @@ function unjudged({ invariants }: CheckResult): Breach[] {
     }));
 }
 
-/** Checks that every poison message became a dead letter, and that no other message did. */
+/** Checks that every poison message became a dead letter, and that no other message did, unless an operator has ended its step by hand. */
 function* checkDeadLetters({ durable, activeFaults: { poisonTaskIds } }: Simulation): Iterable<Breach> {
   const aside = new Set<string>();
   for (const { name, dead } of durable.tasks.queues.values())
@@ -65,11 +66,11 @@ function* checkDeadLetters({ durable, activeFaults: { poisonTaskIds } }: Simulat
       reason,
       attempts,
     } of dead) {
-      const {
-        envelope: { id, correlationid },
-      } = decodeTask(line);
+      const { envelope } = decodeTask(line);
+      const { id, correlationid } = envelope;
+      const dataOf = (level: string) => durable.of(name.replace(/\..*/, '')).store.levels.get(level)?.data;
       aside.add(id);
-      if (!poisonTaskIds.has(id))
+      if (!poisonTaskIds.has(id) && supersededBy(envelope, dataOf) !== 'withdrawn')
         yield {
           invariant: 'no-dead-letters',
           subject: correlationid,

@@ -5,7 +5,7 @@ import { asRecord } from '@tradewind/messages/as-record.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import type { CommandType, DataOf, EventType } from '@tradewind/messages/contract.ts';
 import type { NewEvent } from '@tradewind/messages/envelope.ts';
-import { engine, type Decision, type EngineEvent } from '@tradewind/sagas/domain/events.ts';
+import { endedByHand, engine, type Decision, type EngineEvent } from '@tradewind/sagas/domain/events.ts';
 import { scheduleEvents, type ScheduleEvent } from '@tradewind/sagas/schedules/events.ts';
 import type { Version } from '../plan/plan.ts';
 import { formatValue } from './format.ts';
@@ -90,7 +90,7 @@ export class CommitTeller {
   #describe(event: NewEvent): string | undefined {
     const ofEngine = engineEvents.find(event);
     if (ofEngine === CommandAnswered) return describeAnswer(event.data as DataOf<typeof CommandAnswered>);
-    if (ofEngine) return describeProgress(engineEvents.decode(event) as EngineEvent);
+    if (ofEngine) return describeEngineEvent(engineEvents.decode(event) as EngineEvent);
     if (ofSchedules.find(event)) return describeSchedule(ofSchedules.decode(event) as ScheduleEvent);
     const name = this.#find(event)?.type ?? event.type;
     const news = this.#takeNews(event);
@@ -123,6 +123,13 @@ function describeAnswer(answer: DataOf<typeof CommandAnswered>): string {
  */
 function describeReason({ reason, detail }: { reason: string; detail?: string | undefined }): string {
   return reason === 'step-timed-out' && detail ? `${reason}: ${detail}` : reason;
+}
+
+function describeEngineEvent(event: EngineEvent): string | undefined {
+  const byHand = endedByHand(event);
+  return byHand
+    ? `${byHand.by} has ${byHand.action} ${byHand.step} by hand (${byHand.reason})`
+    : describeProgress(event);
 }
 
 function describeProgress(event: EngineEvent): string | undefined {

@@ -117,6 +117,21 @@ export function retriesConformance(use: () => TasksTestBed, features: TasksFeatu
     await consumer.stop();
   });
 
+  test('a discarded dead letter is neither listed nor redriven, and the others stay', async () => {
+    const { tasks, queue, until } = use();
+    const { name, send, depth, expectDepth } = await queue({ retry: { ...quick, attempts: 1 } });
+    const failing = await tasks.consume(name, { prefetch: 1 }, async () => again('never'));
+    await send(3);
+    await until('all are dead', async () => (await depth())?.dead === 3);
+    await failing.stop();
+
+    const [first, second, third] = await tasks.deadLetters(name, 10);
+    expect(await tasks.discard?.(name, [second?.id ?? '', 'no-such-id'])).toBe(1);
+    expect(await tasks.deadLetters(name, 10)).toEqual([first, third]);
+    expect(await tasks.redrive(name)).toBe(2);
+    await expectDepth({ ready: 2, unsettled: 0, retrying: 0, dead: 0 });
+  });
+
   test('dead letters and redrive of a queue that was never declared: the queue is unknown', async () => {
     const { tasks, name } = use();
     await expect(tasks.deadLetters(name('nowhere'), 1)).rejects.toMatchObject({ code: 'queue-unknown' });

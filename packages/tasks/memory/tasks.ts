@@ -34,6 +34,7 @@ export interface MemoryTasksOptions {
 }
 
 export interface MemoryTasks extends Tasks {
+  discard: NonNullable<Tasks['discard']>;
   /** Ends this client without notice, as a broken connection does: its messages are redelivered at once. */
   crash(): void;
   /**
@@ -70,6 +71,7 @@ export function memoryTasks(options: MemoryTasksOptions): MemoryTasks {
     depths: async () => client.depths(),
     deadLetters: async (queue, limit) => client.deadLetters(queue, limit),
     redrive: async (queue, ids) => client.redrive(queue, ids),
+    discard: async (queue, ids) => client.discard(queue, ids),
     close: () => client.close(),
     crash: () => client.crash(),
     expireSession: () => client.expireSession(),
@@ -176,6 +178,10 @@ class MemoryTasksClient {
     for (const { line } of revived) this.#durable.enqueue(queue, line);
     this.#wake([queue]);
     return revived.length;
+  }
+
+  discard(queue: string, ids: string[]): number {
+    return requireQueue(this.#durable, queue).takeDead(ids).length;
   }
 
   async close(): Promise<void> {

@@ -38,6 +38,11 @@ const REDRIVE = {
     select count(*)::int as count from given`,
 };
 
+const DISCARD = {
+  name: 'tasks-discard',
+  text: 'delete from tasks.dead where queue = $1 and id = any($2::bigint[]) returning id',
+};
+
 export function selectQueueDepths(database: TasksDatabase): Promise<QueueDepth[]> {
   return database.rows<QueueDepth & Record<string, unknown>>(DEPTHS);
 }
@@ -60,9 +65,20 @@ export async function redriveDeadLetters(
   ids: string[] | undefined,
 ): Promise<number> {
   const { id } = requireQueue(await topologies.refresh(), queue);
-  const [row] = await database.rows<{ count: number }>(REDRIVE, [
-    id,
-    ids?.filter((each) => /^\d{1,18}$/.test(each)) ?? null,
-  ]);
+  const [row] = await database.rows<{ count: number }>(REDRIVE, [id, ids?.filter(isLetterId) ?? null]);
   return row?.count ?? 0;
+}
+
+export async function discardDeadLetters(
+  database: TasksDatabase,
+  topologies: TopologyCache,
+  queue: string,
+  ids: string[],
+): Promise<number> {
+  const { id } = requireQueue(await topologies.refresh(), queue);
+  return (await database.rows(DISCARD, [id, ids.filter(isLetterId)])).length;
+}
+
+function isLetterId(id: string): boolean {
+  return /^\d{1,18}$/.test(id);
 }

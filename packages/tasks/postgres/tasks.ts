@@ -10,7 +10,7 @@ import { queueChannel } from '../topology.ts';
 import { Claims, type QueuesInCommit } from './claims.ts';
 import { PostgresConsumers } from './consumers.ts';
 import { openTasksDatabase } from './database.ts';
-import { selectDeadLetters, selectQueueDepths, redriveDeadLetters } from './dead-letters.ts';
+import { discardDeadLetters, selectDeadLetters, selectQueueDepths, redriveDeadLetters } from './dead-letters.ts';
 import { DirectDeliveries } from './direct-deliveries.ts';
 import { migrateTasks } from './migrate.ts';
 import { pendingWorkOfTasks } from './pending-work.ts';
@@ -134,6 +134,7 @@ export async function openPostgresTasks(options: PostgresTasksOptions): Promise<
       if (count > 0) wakeConsumers([queue]);
       return count;
     },
+    discard: (queue, ids) => discardDeadLetters(database, topologies, queue, ids),
     close: () => (closing ??= close()),
   };
 }

@@ -84,6 +84,19 @@ export class DeadLetterQueues {
     });
   }
 
+  async discard(queue: string, ids: string[]): Promise<number> {
+    const chosen = new Set(ids);
+    return this.#browse(queue, async (browse) => {
+      let removed = 0;
+      for await (const message of this.#messages(browse, queue))
+        if (chosen.has(deadLetterId(message))) {
+          browse.channel.ack(message);
+          removed += 1;
+        }
+      return { result: removed, removed };
+    });
+  }
+
   #browse<Result>(queue: string, read: (browse: Browse) => Promise<BrowseResult<Result>>): Promise<Result> {
     const result = this.#last
       .then(() => this.#browseNow(queue, read))

@@ -111,6 +111,7 @@ export async function openRabbitTasks(options: RabbitTasksOptions): Promise<Task
       }),
     deadLetters: (queue, limit) => deadLetters.list(queue, limit),
     redrive: (queue, ids) => deadLetters.redrive(queue, ids),
+    discard: (queue, ids) => deadLetters.discard(queue, ids),
     close: () => (closing ??= close()),
   };
 }

@@ -1,3 +1,4 @@
+import { describeReport } from '@tradewind/declaration/runtime/dead-letters/describe.ts';
 import { tasksErrors, type DeadLetter, type Tasks } from '@tradewind/tasks/port.ts';
 import { Argument, Option, type Command } from 'commander';
 import { withBrokers } from '../brokers.ts';
@@ -7,23 +8,25 @@ import { suggest } from '../completion/suggest.ts';
 import { formatFields as entries, formatTable } from '../table.ts';
 import { UserError, writeResult, type CommandContext } from '../terminal.ts';
 import { wholeNumberParser } from '../whole-number.ts';
+import { archive, archived, withReports } from './dead-letter-archive.ts';
 
 type QueuedDeadLetter = DeadLetter & { queue: string };
 
 /** The most dead letters of a queue that are searched for one id. */
 const MAX_DEAD_LETTERS = 100_000;
 
-/** `tradewind dead-letters`: lists, shows and redrives tasks that failed permanently. */
+/** `tradewind dead-letters`: lists, shows, redrives and archives tasks that failed permanently. */
 export function deadLetters(program: Command, context: CommandContext): void {
   const parent = addCommandGroup(program, 'dead-letters', {
-    summary: 'tasks that failed permanently: read them, and put them back',
+    summary: 'tasks that failed permanently: read them, put them back, or archive them',
     examples: [
       'dead-letters list',
       `dead-letters show ${someQueue(context)} 17`,
       `dead-letters redrive ${someQueue(context)} --all`,
+      `dead-letters archive ${someQueue(context)} 17 --reason "sent by hand"`,
     ],
   });
-  for (const add of [list, show, redrive]) add(parent, context);
+  for (const add of [list, show, redrive, archive, archived]) add(parent, context);
 }
 
 const someQueue = ({ system }: CommandContext) => system.names.queues[0] ?? 'QUEUE';
@@ -46,16 +49,27 @@ function list(parent: Command, context: CommandContext): void {
     )
     .action(({ queue, limit, json }: { queue?: string; limit: number; json?: true }, command: Command) =>
       withBrokers(command, context, async ({ tasks }) => {
-        const letters = await (queue === undefined
+        const found = await (queue === undefined
           ? readAllDeadLetters(tasks, limit)
           : readDeadLetters(tasks, queue, limit));
+        const letters = await withReports(found, command, context);
+        const notes = letters.map(describeReport);
         const { keyName = 'correlation' } = context.system;
         writeResult(context, json, letters, () =>
           letters.length === 0
             ? 'There is no dead letter.'
             : formatTable(
-                ['QUEUE', 'ID', 'DIED', 'ATTEMPTS', keyName.toUpperCase(), 'TYPE', 'REASON'],
-                letters.map((each) => [
+                [
+                  'QUEUE',
+                  'ID',
+                  'DIED',
+                  'ATTEMPTS',
+                  keyName.toUpperCase(),
+                  'TYPE',
+                  'REASON',
+                  ...(notes.some(Boolean) ? ['SINCE THEN'] : []),
+                ],
+                letters.map((each, at) => [
                   each.queue,
                   each.id,
                   time(each),
@@ -63,6 +77,7 @@ function list(parent: Command, context: CommandContext): void {
                   each.envelope.correlationid,
                   each.envelope.type,
                   each.reason,
+                  ...(notes.some(Boolean) ? [notes[at] ?? ''] : []),
                 ]),
               ),
         );
@@ -80,7 +95,8 @@ function show(parent: Command, context: CommandContext): void {
     .argument('<id>', 'id of the dead letter, as `list` shows it')
     .action((queue: string, id: string, { json }: { json?: true }, command: Command) =>
       withBrokers(command, context, async ({ tasks }) => {
-        const letter = (await readDeadLetters(tasks, queue, MAX_DEAD_LETTERS)).find((each) => each.id === id);
+        const found = (await readDeadLetters(tasks, queue, MAX_DEAD_LETTERS)).filter((each) => each.id === id);
+        const [letter] = await withReports(found, command, context);
         if (!letter) throw new UserError(`there is no dead letter ${id} in ${queue}`);
         writeResult(context, json, letter, () => {
           const { reason, attempts, exchange, routingKey, envelope } = letter;
@@ -90,6 +106,7 @@ function show(parent: Command, context: CommandContext): void {
             died: time(letter),
             attempts: formatNumber(attempts),
             reason,
+            'since then': describeReport(letter),
             exchange,
             'routing key': routingKey,
           });

@@ -14,13 +14,15 @@ import { fetchRoutes } from '../served-routes.ts';
 import { partsIn } from '../system-names.ts';
 import { resolveTarget, type PlatformTarget } from '../target.ts';
 import { firstLine, UserError, writeResult, type CommandContext } from '../terminal.ts';
+import { withLastErrors } from './sagas/find.ts';
+import { formatWhy } from './sagas/format.ts';
 
 /** `tradewind status`: shows readiness, counts, queue depths and consumer lag. */
 export function status(program: Command, context: CommandContext): void {
   addCommand(program, 'status', {
     summary: 'show whether the services are ready, with queue depths and consumer lag',
     description:
-      'Shows whether each service is ready, the counts that the system declares (or else its open sagas), queue depths, consumer lag, and the state of each process. If the gateway or a broker does not answer, it shows the rest.',
+      'Shows whether each service is ready, the counts that the system declares (or else its open sagas), queue depths, consumer lag, and the state of each process. If the gateway or a broker does not answer, it shows the rest. The last lines name what needs attention.',
     examples: ['status', 'status --json | jq .services', 'status && echo all ready'],
     exits: { 0: 'every service is ready', 1: 'a service is not ready' },
   }).action(async ({ json }: { json?: true }, command: Command) => {
@@ -55,12 +57,17 @@ async function askGateway(command: Command, context: CommandContext, place: Plat
     command,
     context,
     async (api) => {
-      const [services, counts] = await Promise.all([fetchReadiness(api), describeCounts(api, place, context)]);
+      const [services, counts, needOperator = []] = await Promise.all([
+        fetchReadiness(api),
+        describeCounts(api, place, context),
+        findNeeds(api).catch(() => undefined),
+      ]);
       return {
         gateway: api.origin,
         ...(place.type === 'folder' && { pid: place.platform.pid }),
         services,
         ...counts,
+        ...(needOperator.length > 0 && { needOperator }),
       };
     },
     { retryWindowMs: 0 },
@@ -126,6 +133,19 @@ async function countOpenSagas(api: OperatorApi): Promise<PlatformSummary['openSa
     return [name, status === 200 ? (body as SagaList).counts : null] as const;
   });
   return Object.fromEntries(await Promise.all(counted));
+}
+
+/** Counts the sagas of each kind that need an operator, and says why the one that has waited longest does. */
+async function findNeeds(api: OperatorApi): Promise<PlatformSummary['needOperator']> {
+  const found = partsIn(await fetchRoutes(api)).sagas.map(async (saga) => {
+    const { status, body } = await api.send({ method: 'GET', path: `/sagas/${saga}?needsOperator=true&limit=1` });
+    const { needOperator: count = 0, sagas: [oldest] = [] } = status === 200 ? (body as SagaList) : {};
+    if (!oldest) return [];
+    const told = await withLastErrors(api, oldest);
+    const why = (told.failure ?? told.lastErrors) ? formatWhy(told) : undefined;
+    return [{ saga, count, oldest: oldest.id, why: why ?? `${oldest.needsOperator?.step}: no answer` }];
+  });
+  return (await Promise.all(found)).flat();
 }
 
 /** Fetches the system's counts; undefined while the service that provides them does not answer. */

@@ -1181,6 +1181,7 @@ declare module 'tradewind/declaration/commands/aggregate-executor.ts' {
 
 declare module 'tradewind/declaration/commands/engine-events.ts' {
   import { z } from 'zod';
+  import type { Withdrawal } from 'tradewind/internal/declaration/commands/withdrawal.ts';
   /** A message embedded in another message, in the version in which it was written. */
   export const wireMessage: z.ZodObject<{
     type: z.ZodString;
@@ -1238,6 +1239,8 @@ declare module 'tradewind/declaration/commands/engine-events.ts' {
     undoestype?: string;
     /** Wire types of the events that mean the original command had no effect, without versions, separated by spaces. */
     undoesunless?: string;
+    /** Set if an operator has ended the original command's step by hand: what the operator says of its effect. */
+    undoeseffect?: Withdrawal['effect'];
   }
 }
 
@@ -1613,6 +1616,7 @@ declare module 'tradewind/declaration/part.ts' {
   import type { Personal } from 'tradewind/privacy/personal-data.ts';
   import type { Tasks } from 'tradewind/tasks/port.ts';
   import type { z } from 'zod';
+  import type { SagaDirectory } from 'tradewind/internal/declaration/runtime/dead-letters/saga-directory.ts';
   import type { ChangeSource } from 'tradewind/internal/declaration/runtime/live/change-source.ts';
   import type { SharedCommits } from 'tradewind/internal/declaration/runtime/shared-commits/shared-commits.ts';
   import type { PartOutline } from 'tradewind/declaration/outline-types.ts';
@@ -1773,6 +1777,8 @@ declare module 'tradewind/declaration/part.ts' {
     readonly wakeup?: Wakeup | undefined;
     /** Lets sagas, aggregates and workers share commits, if all services run in this process on one database. */
     readonly sharedCommits?: SharedCommits | undefined;
+    /** Tells the services what has become of a saga's commands, if all services run in this process. */
+    readonly sagaDirectory?: SagaDirectory | undefined;
     /** All parts of the service, for a part that serves others. */
     readonly parts: readonly Part[];
     /** Returns the value of another part, such as a port's adapter or the values of settings. */
@@ -1929,6 +1935,7 @@ declare module 'tradewind/declaration/parts/handler.ts' {
   import type { Consumer } from 'tradewind/tasks/port.ts';
   import type { ConvertedAttribute } from 'tradewind/declaration/commands/engine-events.ts';
   import type { Part, PartContext } from 'tradewind/declaration/part.ts';
+  import { Withdrawals } from 'tradewind/internal/declaration/runtime/commands/withdrawals.ts';
   export const commandSettings: import("tradewind/declaration/part.ts").Settings<{
     PREFETCH: import("zod").ZodDefault<import("zod").ZodCoercedNumber<unknown>>;
   }>;
@@ -1956,8 +1963,11 @@ declare module 'tradewind/declaration/parts/handler.ts' {
     uses?: readonly Part[];
     create(context: PartContext): Handle<Command>;
   }): Part<undefined>;
-  /** Starts a consumer on the queue of each command. The calling part must list `commandSettings` in `uses`. */
-  export function consumeCommands<Command extends CommandType>(context: PartContext, commands: readonly Command[], handle: Handle<Command>): Promise<Consumer[]>;
+  /**
+   * Starts a consumer on the queue of each command. The calling part must list `commandSettings` in `uses`.
+   * @param withdrawals keeps the commands whose steps an operator has ended. A service without a store cannot keep them.
+   */
+  export function consumeCommands<Command extends CommandType>(context: PartContext, commands: readonly Command[], handle: Handle<Command>, withdrawals?: Partial<Pick<Withdrawals, 'record' | 'covers'>>): Promise<Consumer[]>;
   /** Creates the function that validates a delivered command, and converts its values unless the sender has. */
   export function commandDecoder<Command extends CommandType>(commands: readonly Command[]): (envelope: Envelope & ConvertedAttribute) => ReturnType<Command>;
   /** Returns the lineage of the events that a command produces. */
@@ -3257,6 +3267,41 @@ declare module 'tradewind/internal/chassis/postgres/shared/preface.ts' {
   export function explainPrefaceError(error: unknown, preconditions: Precondition[]): unknown;
 }
 
+declare module 'tradewind/internal/declaration/commands/withdrawal.ts' {
+  import { type DataOf } from 'tradewind/messages/contract.ts';
+  import { z } from 'zod';
+  /**
+   * The notice by which a saga takes back a command, since an operator has ended its step by hand. It travels through the
+   * command's own queue, and is stored in no stream.
+   */
+  export const CommandWithdrawn: import("tradewind/messages/contract.ts").EventType<"CommandWithdrawn", {
+    commandId: string;
+    commandType: string;
+    effect: "unknown" | "done" | "none";
+    undoes?: {
+      id: string;
+      type: string;
+    } | undefined;
+  }, "engine"> & {
+    readonly definition: {
+      schema: z.ZodObject<{
+        commandId: z.ZodString;
+        commandType: z.ZodString;
+        effect: z.ZodEnum<{
+          unknown: "unknown";
+          done: "done";
+          none: "none";
+        }>;
+        undoes: z.ZodOptional<z.ZodObject<{
+          id: z.ZodString;
+          type: z.ZodString;
+        }, z.core.$strip>>;
+      }, z.core.$strip>;
+    };
+  };
+  export type Withdrawal = DataOf<typeof CommandWithdrawn>;
+}
+
 declare module 'tradewind/internal/declaration/questions/answer.ts' {
   import { type Contract } from 'tradewind/messages/contract.ts';
   import type { QuestionType } from 'tradewind/internal/messages/question.ts';
@@ -3583,6 +3628,50 @@ declare module 'tradewind/internal/declaration/runtime/commands/guard.ts' {
   export const guard: Part<Guard, never>;
 }
 
+declare module 'tradewind/internal/declaration/runtime/commands/withdrawals.ts' {
+  import type { Envelope } from 'tradewind/messages/envelope.ts';
+  import type { Delivery } from 'tradewind/tasks/port.ts';
+  import type { UndoAttributes } from 'tradewind/declaration/commands/engine-events.ts';
+  import type { Withdrawal } from 'tradewind/internal/declaration/commands/withdrawal.ts';
+  import type { PartContext } from 'tradewind/declaration/part.ts';
+  import type { Executors } from 'tradewind/internal/declaration/runtime/commands/executor.ts';
+  /** Records in the receipts that an operator has ended a command's step, so that no copy of the command begins any more. */
+  export class Withdrawals {
+    #private;
+    /** @param executors those of the guard. A hand-written handler has none. */
+    constructor(context: PartContext, executors?: Executors);
+    record({ commandId, commandType, effect, undoes }: Withdrawal): Promise<void>;
+    /** A compensation has a queue of its own, and may overtake the notice about its command. So it repeats that notice. */
+    recordCarriedBy({ undoes, undoestype, undoeseffect: effect }: Envelope & UndoAttributes): Promise<void>;
+    /** Whether a command of a hand-written handler is withdrawn. The guard needs no such look-up, since it reads receipts. */
+    covers({ envelope, attempt }: Delivery): Promise<boolean>;
+  }
+}
+
+declare module 'tradewind/internal/declaration/runtime/dead-letters/saga-directory.ts' {
+  /** What a saga knows of a command that it has sent. */
+  export interface SentCommand {
+    saga: {
+      name: string;
+      id: string;
+      hasEnded: boolean;
+    };
+    /**
+     * Whether the service has answered the command's step. A step that an operator has ended does not count: until the receipt
+     * has that, a redrive would run the command.
+     */
+    isAnswered: boolean;
+  }
+  type Finder = (commandId: string) => Promise<SentCommand | undefined>;
+  /** Lets the services of one process ask its sagas about their commands. Services that run apart have no directory. */
+  export class SagaDirectory {
+    #private;
+    add(finder: Finder): void;
+    find(commandId: string): Promise<SentCommand | undefined>;
+  }
+  export {};
+}
+
 declare module 'tradewind/internal/declaration/runtime/live/change-source.ts' {
   import type { Log, LogRecord } from 'tradewind/log/port.ts';
   /** How far the data of a source has followed the log. */
@@ -3633,6 +3722,8 @@ declare module 'tradewind/internal/declaration/runtime/service-ports.ts' {
      * check periodically whether those were rolled back.
      */
     restorable?: boolean;
+    /** Whether the store, the log and the work queue are in one database, so that a restore leaves nothing to repair. */
+    sharesDatabaseWithLog?: boolean;
     log?: Log | undefined;
     /** Partitions of the topics that the service has to create. Default 4. */
     partitions?: number | undefined;
@@ -3653,6 +3744,8 @@ declare module 'tradewind/internal/declaration/runtime/service-ports.ts' {
     wakeup: Wakeup;
     /** The same for all services of the process, if their stores and the work queue are in one database. */
     sharedCommits?: PartContext['sharedCommits'];
+    /** The same for all services of the process, if it runs the whole system. */
+    sagaDirectory?: PartContext['sagaDirectory'];
     /** The adapter of each of the service's own ports. */
     adapters?: ReadonlyMap<Port, unknown>;
   }
@@ -4905,6 +4998,410 @@ declare module 'tradewind/internal/sagas/domain/choose-step.ts' {
   export function chooseStep(rivals: readonly StepInput[], state: SagaState, ruleOf: SagaRules['ruleOf']): StepInput;
 }
 
+declare module 'tradewind/internal/sagas/inspection/schemas.ts' {
+  import { z } from 'zod';
+  export const openStates: readonly ["running", "completing", "compensating", "compensation-failed"];
+  export const sagaStates: readonly ["running", "completing", "compensating", "compensation-failed", "confirmed", "cancelled"];
+  export const filterSchema: z.ZodObject<{
+    step: z.ZodOptional<z.ZodString>;
+    reason: z.ZodOptional<z.ZodString>;
+    olderThan: z.ZodOptional<z.ZodString>;
+    newerThan: z.ZodOptional<z.ZodString>;
+  }, z.core.$strict>;
+  const waitSchema: z.ZodObject<{
+    step: z.ZodString;
+    for: z.ZodEnum<{
+      unknown: "unknown";
+      answer: "answer";
+      child: "child";
+      parent: "parent";
+      event: "event";
+      time: "time";
+      operator: "operator";
+    }>;
+    message: z.ZodOptional<z.ZodString>;
+    attempt: z.ZodOptional<z.ZodInt>;
+    command: z.ZodOptional<z.ZodObject<{
+      service: z.ZodString;
+      id: z.ZodString;
+    }, z.core.$strict>>;
+    item: z.ZodOptional<z.ZodString>;
+    saga: z.ZodOptional<z.ZodString>;
+    until: z.ZodOptional<z.ZodISODateTime>;
+  }, z.core.$strict>;
+  const summarySchema: z.ZodObject<{
+    id: z.ZodString;
+    state: z.ZodEnum<{
+      confirmed: "confirmed";
+      cancelled: "cancelled";
+      running: "running";
+      completing: "completing";
+      compensating: "compensating";
+      "compensation-failed": "compensation-failed";
+    }>;
+    steps: z.ZodArray<z.ZodString>;
+    waits: z.ZodOptional<z.ZodArray<z.ZodObject<{
+      step: z.ZodString;
+      for: z.ZodEnum<{
+        unknown: "unknown";
+        answer: "answer";
+        child: "child";
+        parent: "parent";
+        event: "event";
+        time: "time";
+        operator: "operator";
+      }>;
+      message: z.ZodOptional<z.ZodString>;
+      attempt: z.ZodOptional<z.ZodInt>;
+      command: z.ZodOptional<z.ZodObject<{
+        service: z.ZodString;
+        id: z.ZodString;
+      }, z.core.$strict>>;
+      item: z.ZodOptional<z.ZodString>;
+      saga: z.ZodOptional<z.ZodString>;
+      until: z.ZodOptional<z.ZodISODateTime>;
+    }, z.core.$strict>>>;
+    stoppedAt: z.ZodOptional<z.ZodArray<z.ZodString>>;
+    since: z.ZodOptional<z.ZodISODateTime>;
+    startedAt: z.ZodISODateTime;
+    updatedAt: z.ZodISODateTime;
+    reason: z.ZodOptional<z.ZodString>;
+    detail: z.ZodOptional<z.ZodString>;
+    failure: z.ZodOptional<z.ZodObject<{
+      step: z.ZodString;
+      detail: z.ZodString;
+      since: z.ZodISODateTime;
+    }, z.core.$strict>>;
+    needsOperator: z.ZodOptional<z.ZodObject<{
+      step: z.ZodString;
+      since: z.ZodISODateTime;
+    }, z.core.$strict>>;
+    traceId: z.ZodOptional<z.ZodString>;
+  }, z.core.$strict>;
+  export const listSchema: z.ZodObject<{
+    name: z.ZodString;
+    service: z.ZodString;
+    idField: z.ZodString;
+    stepTimeoutMs: z.ZodOptional<z.ZodInt>;
+    counts: z.ZodRecord<z.ZodEnum<{
+      running: "running";
+      completing: "completing";
+      compensating: "compensating";
+      "compensation-failed": "compensation-failed";
+    }>, z.ZodInt>;
+    needOperator: z.ZodOptional<z.ZodInt>;
+    atSteps: z.ZodRecord<z.ZodString, z.ZodInt>;
+    complete: z.ZodBoolean;
+    ended: z.ZodOptional<z.ZodObject<{
+      confirmed: z.ZodInt;
+      cancelled: z.ZodInt;
+      complete: z.ZodBoolean;
+    }, z.core.$strict>>;
+    sagas: z.ZodArray<z.ZodObject<{
+      id: z.ZodString;
+      state: z.ZodEnum<{
+        confirmed: "confirmed";
+        cancelled: "cancelled";
+        running: "running";
+        completing: "completing";
+        compensating: "compensating";
+        "compensation-failed": "compensation-failed";
+      }>;
+      steps: z.ZodArray<z.ZodString>;
+      waits: z.ZodOptional<z.ZodArray<z.ZodObject<{
+        step: z.ZodString;
+        for: z.ZodEnum<{
+          unknown: "unknown";
+          answer: "answer";
+          child: "child";
+          parent: "parent";
+          event: "event";
+          time: "time";
+          operator: "operator";
+        }>;
+        message: z.ZodOptional<z.ZodString>;
+        attempt: z.ZodOptional<z.ZodInt>;
+        command: z.ZodOptional<z.ZodObject<{
+          service: z.ZodString;
+          id: z.ZodString;
+        }, z.core.$strict>>;
+        item: z.ZodOptional<z.ZodString>;
+        saga: z.ZodOptional<z.ZodString>;
+        until: z.ZodOptional<z.ZodISODateTime>;
+      }, z.core.$strict>>>;
+      stoppedAt: z.ZodOptional<z.ZodArray<z.ZodString>>;
+      since: z.ZodOptional<z.ZodISODateTime>;
+      startedAt: z.ZodISODateTime;
+      updatedAt: z.ZodISODateTime;
+      reason: z.ZodOptional<z.ZodString>;
+      detail: z.ZodOptional<z.ZodString>;
+      failure: z.ZodOptional<z.ZodObject<{
+        step: z.ZodString;
+        detail: z.ZodString;
+        since: z.ZodISODateTime;
+      }, z.core.$strict>>;
+      needsOperator: z.ZodOptional<z.ZodObject<{
+        step: z.ZodString;
+        since: z.ZodISODateTime;
+      }, z.core.$strict>>;
+      traceId: z.ZodOptional<z.ZodString>;
+    }, z.core.$strict>>;
+    nextCursor: z.ZodOptional<z.ZodString>;
+  }, z.core.$strict>;
+  const stepProgress: z.ZodObject<{
+    name: z.ZodString;
+    state: z.ZodEnum<{
+      done: "done";
+      failed: "failed";
+      "not-started": "not-started";
+      waiting: "waiting";
+      stopped: "stopped";
+    }>;
+    passed: z.ZodOptional<z.ZodEnum<{
+      tolerated: "tolerated";
+      skipped: "skipped";
+    }>>;
+    byHand: z.ZodOptional<z.ZodEnum<{
+      skipped: "skipped";
+      answered: "answered";
+    }>>;
+    attempts: z.ZodInt;
+    at: z.ZodOptional<z.ZodISODateTime>;
+    undoes: z.ZodOptional<z.ZodString>;
+    round: z.ZodOptional<z.ZodInt>;
+    items: z.ZodOptional<z.ZodObject<{
+      done: z.ZodInt;
+      all: z.ZodInt;
+    }, z.core.$strict>>;
+  }, z.core.$strict>;
+  const possibleAnswer: z.ZodObject<{
+    event: z.ZodString;
+    means: z.ZodEnum<{
+      done: "done";
+      rejected: "rejected";
+      tolerated: "tolerated";
+    }>;
+    fields: z.ZodArray<z.ZodString>;
+  }, z.core.$strict>;
+  export const storySchema: z.ZodObject<{
+    id: z.ZodString;
+    state: z.ZodEnum<{
+      confirmed: "confirmed";
+      cancelled: "cancelled";
+      running: "running";
+      completing: "completing";
+      compensating: "compensating";
+      "compensation-failed": "compensation-failed";
+    }>;
+    steps: z.ZodArray<z.ZodString>;
+    waits: z.ZodOptional<z.ZodArray<z.ZodObject<{
+      step: z.ZodString;
+      for: z.ZodEnum<{
+        unknown: "unknown";
+        answer: "answer";
+        child: "child";
+        parent: "parent";
+        event: "event";
+        time: "time";
+        operator: "operator";
+      }>;
+      message: z.ZodOptional<z.ZodString>;
+      attempt: z.ZodOptional<z.ZodInt>;
+      command: z.ZodOptional<z.ZodObject<{
+        service: z.ZodString;
+        id: z.ZodString;
+      }, z.core.$strict>>;
+      item: z.ZodOptional<z.ZodString>;
+      saga: z.ZodOptional<z.ZodString>;
+      until: z.ZodOptional<z.ZodISODateTime>;
+    }, z.core.$strict>>>;
+    stoppedAt: z.ZodOptional<z.ZodArray<z.ZodString>>;
+    since: z.ZodOptional<z.ZodISODateTime>;
+    startedAt: z.ZodISODateTime;
+    updatedAt: z.ZodISODateTime;
+    reason: z.ZodOptional<z.ZodString>;
+    detail: z.ZodOptional<z.ZodString>;
+    failure: z.ZodOptional<z.ZodObject<{
+      step: z.ZodString;
+      detail: z.ZodString;
+      since: z.ZodISODateTime;
+    }, z.core.$strict>>;
+    needsOperator: z.ZodOptional<z.ZodObject<{
+      step: z.ZodString;
+      since: z.ZodISODateTime;
+    }, z.core.$strict>>;
+    traceId: z.ZodOptional<z.ZodString>;
+    name: z.ZodString;
+    input: z.ZodUnknown;
+    progress: z.ZodArray<z.ZodObject<{
+      name: z.ZodString;
+      state: z.ZodEnum<{
+        done: "done";
+        failed: "failed";
+        "not-started": "not-started";
+        waiting: "waiting";
+        stopped: "stopped";
+      }>;
+      passed: z.ZodOptional<z.ZodEnum<{
+        tolerated: "tolerated";
+        skipped: "skipped";
+      }>>;
+      byHand: z.ZodOptional<z.ZodEnum<{
+        skipped: "skipped";
+        answered: "answered";
+      }>>;
+      attempts: z.ZodInt;
+      at: z.ZodOptional<z.ZodISODateTime>;
+      undoes: z.ZodOptional<z.ZodString>;
+      round: z.ZodOptional<z.ZodInt>;
+      items: z.ZodOptional<z.ZodObject<{
+        done: z.ZodInt;
+        all: z.ZodInt;
+      }, z.core.$strict>>;
+    }, z.core.$strict>>;
+    mendable: z.ZodOptional<z.ZodArray<z.ZodObject<{
+      step: z.ZodString;
+      item: z.ZodOptional<z.ZodString>;
+      answers: z.ZodArray<z.ZodObject<{
+        event: z.ZodString;
+        means: z.ZodEnum<{
+          done: "done";
+          rejected: "rejected";
+          tolerated: "tolerated";
+        }>;
+        fields: z.ZodArray<z.ZodString>;
+      }, z.core.$strict>>;
+    }, z.core.$strict>>>;
+    byHand: z.ZodOptional<z.ZodArray<z.ZodObject<{
+      step: z.ZodString;
+      action: z.ZodEnum<{
+        skipped: "skipped";
+        answered: "answered";
+      }>;
+      by: z.ZodString;
+      reason: z.ZodString;
+      at: z.ZodISODateTime;
+    }, z.core.$strict>>>;
+    events: z.ZodArray<z.ZodObject<{
+      version: z.ZodInt;
+      id: z.ZodString;
+      time: z.ZodISODateTime;
+      type: z.ZodString;
+      name: z.ZodString;
+      by: z.ZodString;
+      roles: z.ZodOptional<z.ZodArray<z.ZodString>>;
+      data: z.ZodUnknown;
+      traceId: z.ZodOptional<z.ZodString>;
+    }, z.core.$strict>>;
+  }, z.core.$strict>;
+  export const interventionResultSchema: z.ZodObject<{
+    sagas: z.ZodArray<z.ZodObject<{
+      id: z.ZodString;
+      state: z.ZodEnum<{
+        confirmed: "confirmed";
+        cancelled: "cancelled";
+        running: "running";
+        completing: "completing";
+        compensating: "compensating";
+        "compensation-failed": "compensation-failed";
+      }>;
+      steps: z.ZodArray<z.ZodString>;
+      waits: z.ZodOptional<z.ZodArray<z.ZodObject<{
+        step: z.ZodString;
+        for: z.ZodEnum<{
+          unknown: "unknown";
+          answer: "answer";
+          child: "child";
+          parent: "parent";
+          event: "event";
+          time: "time";
+          operator: "operator";
+        }>;
+        message: z.ZodOptional<z.ZodString>;
+        attempt: z.ZodOptional<z.ZodInt>;
+        command: z.ZodOptional<z.ZodObject<{
+          service: z.ZodString;
+          id: z.ZodString;
+        }, z.core.$strict>>;
+        item: z.ZodOptional<z.ZodString>;
+        saga: z.ZodOptional<z.ZodString>;
+        until: z.ZodOptional<z.ZodISODateTime>;
+      }, z.core.$strict>>>;
+      stoppedAt: z.ZodOptional<z.ZodArray<z.ZodString>>;
+      since: z.ZodOptional<z.ZodISODateTime>;
+      startedAt: z.ZodISODateTime;
+      updatedAt: z.ZodISODateTime;
+      reason: z.ZodOptional<z.ZodString>;
+      detail: z.ZodOptional<z.ZodString>;
+      failure: z.ZodOptional<z.ZodObject<{
+        step: z.ZodString;
+        detail: z.ZodString;
+        since: z.ZodISODateTime;
+      }, z.core.$strict>>;
+      needsOperator: z.ZodOptional<z.ZodObject<{
+        step: z.ZodString;
+        since: z.ZodISODateTime;
+      }, z.core.$strict>>;
+      traceId: z.ZodOptional<z.ZodString>;
+    }, z.core.$strict>>;
+    skipped: z.ZodArray<z.ZodObject<{
+      id: z.ZodString;
+      why: z.ZodString;
+    }, z.core.$strict>>;
+    nextCursor: z.ZodOptional<z.ZodString>;
+  }, z.core.$strict>;
+  export type SagaFilter = z.infer<typeof filterSchema>;
+  export type PossibleAnswer = z.infer<typeof possibleAnswer>;
+  export type Wait = z.infer<typeof waitSchema>;
+  export type InterventionResult = z.infer<typeof interventionResultSchema>;
+  export type SagaSummary = z.infer<typeof summarySchema>;
+  export type SagaList = z.infer<typeof listSchema>;
+  export type SagaStory = z.infer<typeof storySchema>;
+  export type StepProgress = z.infer<typeof stepProgress>;
+  export {};
+}
+
+declare module 'tradewind/internal/sagas/mending/answers.ts' {
+  import { type WireMessage } from 'tradewind/messages/codec.ts';
+  import type { StepDefinition } from 'tradewind/sagas/definition.ts';
+  import type { Underway } from 'tradewind/sagas/domain/state.ts';
+  import type { PossibleAnswer } from 'tradewind/internal/sagas/inspection/schemas.ts';
+  /** The answer that an operator gives to a step. `event` may be left out if only one event means that the step is done. */
+  export interface GivenAnswer {
+    event?: string | undefined;
+    data: unknown;
+  }
+  export function possibleAnswersOf(step: StepDefinition, saga: Underway): PossibleAnswer[];
+  /**
+   * Checks an operator's answer against the step's declaration and the event's contract.
+   * @throws Problem `saga-answer-invalid`
+   */
+  export function readAnswer(id: string, saga: Underway, step: StepDefinition, given: GivenAnswer): {
+    outcome: PossibleAnswer['means'];
+    answer: WireMessage;
+  };
+}
+
+declare module 'tradewind/internal/sagas/mending/to-input.ts' {
+  import type { SagaDefinition } from 'tradewind/sagas/definition.ts';
+  import { type SagaState } from 'tradewind/sagas/domain/state.ts';
+  import type { SagaInput } from 'tradewind/sagas/domain/transition.ts';
+  import { type GivenAnswer } from 'tradewind/internal/sagas/mending/answers.ts';
+  /** An operator's request to end a step by hand. Without `answer`, the step is skipped. */
+  export interface Mending {
+    /** The name of the instance, such as `void`, or `hold.2` for the third item of a list. */
+    step: string;
+    by: string;
+    reason: string;
+    answer?: GivenAnswer | undefined;
+  }
+  /**
+   * Turns an operator's request into an input for a saga in this state.
+   * @throws Problem `saga-not-at-step` · `saga-step-not-skippable` · `saga-answer-invalid`
+   */
+  export function toMendInput(definition: SagaDefinition, id: string, state: SagaState, mending: Mending): SagaInput;
+}
+
 declare module 'tradewind/internal/sagas/runtime/committer.ts' {
   import { KeyedQueue } from 'tradewind/chassis/keyed-queue.ts';
   import type { PartContext } from 'tradewind/declaration/part.ts';
@@ -5759,8 +6256,23 @@ declare module 'tradewind/ledger/check-result.ts' {
     summary: string[];
     /** The number of breaches that a person has acknowledged, if there are any. They break no invariant. */
     acknowledgedBreaches?: number;
+    /** The steps that operators have ended by hand, and the dead letters that they have archived, if there are any. */
+    byHand?: {
+      count: number;
+      latest: HandAction[];
+    };
     /** Whether the check read all data or continued from an earlier check. It is set only with a state file. */
     reading?: Reading;
+  }
+  export interface HandAction {
+    /** The id of the saga, or the correlation id of the dead letter. */
+    subject: string;
+    /** Completes "The operator has …", such as `skipped void`. */
+    what: string;
+    by: string;
+    reason: string;
+    /** The time in RFC 3339 format. */
+    at: string;
   }
   export type Reading = {
     kind: 'full';
@@ -7387,6 +7899,7 @@ declare module 'tradewind/platform/cli/system-names.ts' {
     views: string[];
     groups: string[];
     personal: string[];
+    archives: string[];
     isGenerated: ({ path }: RouteName) => boolean;
   };
   export {};
@@ -8146,6 +8659,16 @@ declare module 'tradewind/sagas/domain/events.ts' {
   }, z.core.$strip>;
   /** What the functions of a declaration have said about a step, when the saga reached it. */
   export type Decision = z.infer<typeof decisionSchema>;
+  const byHandSchema: z.ZodObject<{
+    action: z.ZodEnum<{
+      skipped: "skipped";
+      answered: "answered";
+    }>;
+    by: z.ZodString;
+    reason: z.ZodString;
+  }, z.core.$strip>;
+  /** Who has ended a step by hand, and why. */
+  export type ByHand = z.infer<typeof byHandSchema>;
   const planSchema: z.ZodObject<{
     steps: z.ZodArray<z.ZodArray<z.ZodString>>;
     afterwards: z.ZodArray<z.ZodArray<z.ZodString>>;
@@ -8229,6 +8752,14 @@ declare module 'tradewind/sagas/domain/events.ts' {
           type: z.ZodString;
           data: z.ZodUnknown;
         }, z.core.$strip>>;
+        byHand: z.ZodOptional<z.ZodObject<{
+          action: z.ZodEnum<{
+            skipped: "skipped";
+            answered: "answered";
+          }>;
+          by: z.ZodString;
+          reason: z.ZodString;
+        }, z.core.$strip>>;
       }, z.core.$strip>;
       summary: string;
     };
@@ -8240,6 +8771,14 @@ declare module 'tradewind/sagas/domain/events.ts' {
           data: z.ZodUnknown;
         }, z.core.$strip>>;
         reason: z.ZodOptional<z.ZodString>;
+        byHand: z.ZodOptional<z.ZodObject<{
+          action: z.ZodEnum<{
+            skipped: "skipped";
+            answered: "answered";
+          }>;
+          by: z.ZodString;
+          reason: z.ZodString;
+        }, z.core.$strip>>;
       }, z.core.$strip>;
       summary: string;
     };
@@ -8299,6 +8838,10 @@ declare module 'tradewind/sagas/domain/events.ts' {
   }>;
   /** The events that any saga has. One with a custom format has no others. */
   export type SagaEvent = Exclude<EngineEvent, FlowEvent>;
+  /** Returns the step that an operator has ended by this event, if that is the case. */
+  export function endedByHand({ type, data }: EngineEvent): (ByHand & {
+    step: string;
+  }) | undefined;
   /** Wraps data as version 1 of a saga's input, for a custom format that reads it from its own event. */
   export function firstInput(data: unknown): z.infer<typeof wireMessage>;
   export {};
@@ -8306,7 +8849,7 @@ declare module 'tradewind/sagas/domain/events.ts' {
 
 declare module 'tradewind/sagas/domain/state.ts' {
   import type { WireMessage } from 'tradewind/messages/codec.ts';
-  import type { Decision, Parent, Plan, EngineEvent } from 'tradewind/sagas/domain/events.ts';
+  import type { ByHand, Decision, Parent, Plan, EngineEvent } from 'tradewind/sagas/domain/events.ts';
   /**
    * The state of one saga. Snapshots store it, so a change of its shape, other than an optional field, needs a new schema
    * name in `runtime/sagas.ts`.
@@ -8349,6 +8892,7 @@ declare module 'tradewind/sagas/domain/state.ts' {
     tolerated?: true;
     /** Why a tolerated child saga was cancelled. */
     reason?: string;
+    byHand?: ByHand;
   }
   /** A saga whose compensation, or a step after its confirmation, was rejected. It waits for a person to resume it. */
   export interface CompensationFailed {
@@ -8416,7 +8960,7 @@ declare module 'tradewind/sagas/domain/state.ts' {
 
 declare module 'tradewind/sagas/domain/transition.ts' {
   import type { WireMessage } from 'tradewind/messages/codec.ts';
-  import { type Decision, type Parent, type Plan, type EngineEvent } from 'tradewind/sagas/domain/events.ts';
+  import { type ByHand, type Decision, type Parent, type Plan, type EngineEvent } from 'tradewind/sagas/domain/events.ts';
   import { type Cancellation, type DoneStep, type PendingStep, type SagaState, type Underway } from 'tradewind/sagas/domain/state.ts';
   /** An input to a saga's state machine. */
   export type SagaInput = 
@@ -8462,6 +9006,14 @@ declare module 'tradewind/sagas/domain/transition.ts' {
    | {
     type: 'resume';
     by: string;
+  }
+  /** A person ends a pending step, with or without an answer. */
+   | {
+    type: 'mend';
+    instance: string;
+    outcome: 'done' | 'tolerated' | 'rejected';
+    answer?: WireMessage;
+    byHand: ByHand;
   };
   /** The properties of a step that transitions depend on. */
   export type StepRule = {
@@ -8566,7 +9118,7 @@ declare module 'tradewind/sagas/routes/operator-routes.ts' {
   import type { Sagas } from 'tradewind/sagas/runtime/sagas.ts';
   /**
    * Creates the routes for the role `operator`: list sagas, show one with its history, resume one whose compensation
-   * failed, and resume or cancel all that match.
+   * failed, resume or cancel all that match, and end a step by hand.
    */
   export function operatorRoutes(context: PartContext, sagas: Sagas): Route[];
 }
@@ -8583,7 +9135,7 @@ declare module 'tradewind/sagas/runtime/changes.ts' {
   import type { Envelope, Lineage } from 'tradewind/messages/envelope.ts';
   import type { SagaDefinition, SagaSubject } from 'tradewind/sagas/definition.ts';
   import type { EngineEvent } from 'tradewind/sagas/domain/events.ts';
-  import type { SagaState } from 'tradewind/sagas/domain/state.ts';
+  import { type SagaState } from 'tradewind/sagas/domain/state.ts';
   import { type SagaInput } from 'tradewind/sagas/domain/transition.ts';
   import type { Journal, JournalEntry } from 'tradewind/sagas/journal.ts';
   import type { SagaCommands } from 'tradewind/sagas/runtime/commands.ts';
@@ -8639,6 +9191,7 @@ declare module 'tradewind/sagas/runtime/commands.ts' {
   import type { OutgoingTask } from 'tradewind/event-store/port.ts';
   import { type WireMessage } from 'tradewind/messages/codec.ts';
   import type { SagaDefinition, StepDefinition } from 'tradewind/sagas/definition.ts';
+  import { type EngineEvent } from 'tradewind/sagas/domain/events.ts';
   import { type PendingStep, type SagaState, type Underway } from 'tradewind/sagas/domain/state.ts';
   import type { SagaRules } from 'tradewind/sagas/domain/transition.ts';
   /** The fields that are encoded in a command's id. */
@@ -8677,6 +9230,11 @@ declare module 'tradewind/sagas/runtime/commands.ts' {
      * @throws CodedError `message-invalid` if the data of a step does not fit its command
      */
     tasksFor(id: string, saga: Underway, asked: readonly PendingStep[], writer: EventWriter): OutgoingTask[];
+    /**
+     * Builds the notices that take back the commands of steps which an operator has ended.
+     * @param saga the state before these events.
+     */
+    withdrawalsFor(id: string, saga: Underway, events: EngineEvent[], writer: EventWriter): OutgoingTask[];
   }
 }
 
@@ -8731,6 +9289,8 @@ declare module 'tradewind/sagas/runtime/saga-timers.ts' {
   export interface TimerSettings {
     stepTimeoutMs: number;
     reminderMs: number;
+    /** Default: a command without an answer never makes its saga need an operator. */
+    needsOperatorMs?: number | undefined;
   }
   interface TimerContext {
     id: string;
@@ -8763,6 +9323,7 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
   import type { Plan } from 'tradewind/sagas/domain/events.ts';
   import type { SagaState } from 'tradewind/sagas/domain/state.ts';
   import type { SagaInput } from 'tradewind/sagas/domain/transition.ts';
+  import { type Mending } from 'tradewind/internal/sagas/mending/to-input.ts';
   import { SagaChanges, type Cause, type ChangeParts } from 'tradewind/sagas/runtime/changes.ts';
   import { SagaCommands } from 'tradewind/sagas/runtime/commands.ts';
   import { type InputOptions } from 'tradewind/internal/sagas/runtime/committer.ts';
@@ -8809,6 +9370,11 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
     cancel(id: string, reason: string, options: InputOptions): Promise<void>;
     /** Tries the failed compensation of a saga again, if it has one. */
     resume(id: string, by: string, options: InputOptions): Promise<void>;
+    /**
+     * Ends a pending step by hand, and takes back its command.
+     * @throws as `toMendInput`, and what the functions of the next steps throw
+     */
+    mend(id: string, mending: Mending, options: InputOptions): Promise<void>;
     chooseChildPlan(): Plan;
     /**
      * Finds the sagas of another kind in the same service.
@@ -8871,6 +9437,8 @@ declare module 'tradewind/sagas/runtime/timer.ts' {
     awaited?: AwaitedStep[];
     /** When the awaited steps' commands were first sent, in epoch milliseconds. */
     since?: number;
+    /** The name of a step whose command has been sent again for so long that the saga needs an operator. */
+    overdue?: string;
     parked?: Omit<FailedSaga, 'id'>;
     /** The trace context of the message that set the timer, so that a timeout continues the same trace. */
     traceparent?: string;
@@ -8921,6 +9489,11 @@ declare module 'tradewind/sagas/runtime/timer.ts' {
   export function toFailedSaga({ id, data }: Timer): FailedSaga | undefined;
   /** Counts the sagas in progress by step, by having the store count their timers. */
   export function countWaitingSagas(store: Pick<EventStore, 'countTimers'>): Promise<WaitingSagas[]>;
+  /** Counts by step the sagas whose command has had no answer for long. */
+  export function countOverdueSagas(store: Pick<EventStore, 'countTimers'>): Promise<{
+    step: string;
+    sagas: number;
+  }[]>;
   /** Returns the steps that sagas in progress may still need, with the number of sagas for each set of them. */
   export function countNeeds(store: Pick<EventStore, 'countTimers'>): Promise<{
     saga: string;
@@ -10427,6 +11000,7 @@ declare module 'tradewind/tasks/memory/tasks.ts' {
     sessionMs?: number;
   }
   export interface MemoryTasks extends Tasks {
+    discard: NonNullable<Tasks['discard']>;
     /** Ends this client without notice, as a broken connection does: its messages are redelivered at once. */
     crash(): void;
     /**
@@ -10497,6 +11071,11 @@ declare module 'tradewind/tasks/port.ts' {
      * @returns how many. @throws CodedError `queue-unknown`
      */
     redrive(queue: string, ids?: string[]): Promise<number>;
+    /**
+     * Removes these dead letters for good. The caller keeps a record of them first. An adapter may lack the method.
+     * @returns how many. @throws CodedError `queue-unknown`
+     */
+    discard?(queue: string, ids: string[]): Promise<number>;
     close(): Promise<void>;
   }
   export interface Offer {

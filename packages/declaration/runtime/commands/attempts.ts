@@ -51,7 +51,9 @@ export class Attempts {
     const decision = compensation ? decideCompensation(stored.receipt, compensation) : decideCommand(stored.receipt);
     if (compensation && (await calls.mayBeRunning(receiptId, stored.receipt.runners))) return { type: 'running' };
     if (decision.type === 'finish') return decision;
-    if (decision.type === 'answer') return void (await this.#answers.commitDecided(guarded, stored, decision.answer));
+    // A call that was running when its command was withdrawn has had its effect, so its result is recorded.
+    if (decision.type === 'answer' && !(decision.answer.withdrawn && guarded.executed))
+      return void (await this.#answers.commitDecided(guarded, stored, decision.answer));
     return this.#executeWhenAllowed(guarded, stored, fresh);
   }
 

@@ -13,6 +13,7 @@ import type { GuardParts } from './guarded.ts';
 import { ReceiptRecovery } from './receipt-recovery.ts';
 import { createReceiver } from './receiver.ts';
 import { receiptSettings, ReceiptStore } from './receipt-store.ts';
+import { Withdrawals } from './withdrawals.ts';
 
 /**
  * Deduplicates commands before they reach aggregates and workers. It answers a repeated command without a second
@@ -28,6 +29,7 @@ export class Guard {
   readonly #early: EarlyBegins;
   readonly #deliveries: Deliveries;
   readonly #recovery: ReceiptRecovery;
+  readonly #withdrawals: Withdrawals;
   readonly #executors = new Map<string, { command: CommandType; executor: Executor }>();
 
   constructor(context: PartContext) {
@@ -38,6 +40,7 @@ export class Guard {
     this.#early = new EarlyBegins(parts);
     this.#deliveries = new Deliveries(parts, context.sharedCommits && this.#early);
     this.#recovery = new ReceiptRecovery(parts);
+    this.#withdrawals = new Withdrawals(context, this.#executors);
   }
 
   /**
@@ -49,8 +52,14 @@ export class Guard {
     return async () => {
       this.calls.start();
       executor.limited?.limiter.start();
-      const consumers = await consumeCommands(this.#context, commands, (command, { lineage, inbox }, envelope) =>
-        this.#deliveries.take({ command, executor, lineage }, envelope, inbox.consumer),
+      const consumers = await consumeCommands(
+        this.#context,
+        commands,
+        async (command, { lineage, inbox }, envelope) => {
+          await this.#withdrawals.recordCarriedBy(envelope);
+          await this.#deliveries.take({ command, executor, lineage }, envelope, inbox.consumer);
+        },
+        { record: (withdrawal) => this.#withdrawals.record(withdrawal) },
       );
       const receivers = commands.flatMap(
         (each) =>

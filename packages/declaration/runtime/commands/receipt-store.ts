@@ -81,6 +81,7 @@ export class ReceiptStore {
 
   /** Returns the answer to give to a repeated command, with the events that its receipt only refers to. */
   async toAnswer(commandId: string, { place, ...answer }: RecordedAnswer): Promise<Answer> {
+    delete answer.withdrawn;
     if (!place || answer.outcome !== 'events') return answer;
     const [loaded] = await this.#context.store.load([place]);
     const caused = loaded?.events.filter(({ causationid }) => causationid === commandId) ?? [];

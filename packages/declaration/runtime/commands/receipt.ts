@@ -2,12 +2,17 @@ import { parseWireType, type WireMessage } from '@tradewind/messages/codec.ts';
 import type { DataOf } from '@tradewind/messages/contract.ts';
 import type { Backoff } from '../workers/retries.ts';
 import { CommandAnswered } from '../../commands/engine-events.ts';
+import type { Withdrawal } from '../../commands/withdrawal.ts';
 
 /** The recorded outcome of a command. */
 export type Answer = DataOf<typeof CommandAnswered>;
 
 /** An answer as a receipt keeps it. With a `place`, its events have no data, and are those that follow there. */
-export type RecordedAnswer = Answer & { place?: { stream: string; after: number } };
+export type RecordedAnswer = Answer & {
+  place?: { stream: string; after: number };
+  /** Marks the answer that stands in for a withdrawn command. A call that was already running replaces it. */
+  withdrawn?: true;
+};
 
 /** A service's stored record of one command and its compensations, by which repeats are recognised. */
 export interface Receipt {
@@ -39,6 +44,8 @@ export type ReceiptDecision =
   | { type: 'finish'; command: WireMessage };
 
 const OVERTAKEN: Answer = { outcome: 'rejected', detail: 'its compensation came first' };
+
+const WITHDRAWN: Answer = { outcome: 'rejected', detail: 'an operator has ended its step by hand' };
 
 export function decideCommand({ answer, undone }: Receipt): ReceiptDecision {
   if (answer) return { type: 'answer', answer };
@@ -79,6 +86,24 @@ export function recordAnswer(receipt: Receipt, answer: RecordedAnswer, compensat
   if (!compensation)
     return { answer, ...(undone && { undone }), ...(runners && { runners }), ...(first && backoff && { backoff }) };
   return { ...(first && { answer: first }), undone: { ...undone, [compensation.id]: answer } };
+}
+
+/**
+ * Returns the receipt of a command that is withdrawn, or whose compensation is; the same receipt if that has its answer.
+ * The withdrawn message gets an answer, so every later copy counts as a repeat. A worker's command is still undone if an
+ * operator has done it by hand, if a call of unknown outcome has begun, or if one still runs. An aggregate has nothing to undo.
+ */
+export function recordWithdrawal(
+  receipt: Receipt,
+  withdrawn: Pick<Withdrawal, 'effect'> & { actsOutside: boolean; compensationId?: string },
+): Receipt {
+  const { effect, actsOutside, compensationId: id } = withdrawn;
+  const { answer, begun, runners, undone } = receipt;
+  const mayBeDone = actsOutside && { done: true, none: runners !== undefined, unknown: begun !== undefined }[effect];
+  const standIn: RecordedAnswer = { ...(mayBeDone ? { outcome: 'accepted' } : WITHDRAWN), withdrawn: true };
+  const answered = answer ? receipt : recordAnswer(receipt, standIn);
+  if (id === undefined || undone?.[id]) return answered;
+  return { ...answered, undone: { ...undone, [id]: { outcome: 'done', withdrawn: true } } };
 }
 
 /** Returns the receipt with an event added that answered its command, or a compensation of that command. */

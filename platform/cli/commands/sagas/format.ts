@@ -1,5 +1,6 @@
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { describeAttribution } from '@tradewind/messages/principal.ts';
+import type { ByHand } from '@tradewind/sagas/domain/events.ts';
 import { describeWait } from '@tradewind/sagas/inspection/describe-wait.ts';
 import {
   openStates,
@@ -11,6 +12,7 @@ import {
 } from '@tradewind/sagas/inspection/schemas.ts';
 import { formatNumber } from '../../number-format.ts';
 import { formatFields, formatTable } from '../../table.ts';
+import type { WithErrors } from './find.ts';
 
 const MAX_WAITS = 3;
 
@@ -29,7 +31,7 @@ export function formatLists(lists: SagaList[], state: string, isFiltered: boolea
       (saga.stoppedAt ?? saga.steps).join(', '),
       saga.updatedAt,
       formatWhy(saga) ?? '',
-      formatWaits(saga),
+      saga.needsOperator && !saga.failure ? `an operator; ${formatWaits(saga)}` : formatWaits(saga),
     ]),
   );
   const more = lists.flatMap(({ name, nextCursor }) =>
@@ -48,8 +50,18 @@ export function formatLists(lists: SagaList[], state: string, isFiltered: boolea
     '',
     rows.length === 0 ? none : formatTable(['SAGA', 'ID', 'STATE', 'AT', 'UPDATED', 'WHY', 'WAITS FOR'], rows),
     ...more,
+    ...lists.flatMap(({ name, needOperator }) =>
+      needOperator ? `${formatNeed(name, needOperator)}: tradewind sagas list --needs-operator` : [],
+    ),
     ...(isPartial ? ['Not all open sagas were searched: --state all reads every saga.'] : []),
   ].join('\n');
+}
+
+/** Formats a sentence such as `2 sagas of booking need an operator`, without its full stop. */
+export function formatNeed(name: string, count: number): string {
+  return count === 1
+    ? `1 saga of ${name} needs an operator`
+    : `${formatNumber(count)} sagas of ${name} need an operator`;
 }
 
 /** Builds the table row of one saga's counts. An incomplete count is marked with a plus. */
@@ -62,13 +74,19 @@ function toCountRow({ name, counts, complete, ended }: SagaList): string[] {
   return [name, ...cells];
 }
 
-function formatWhy({ failure, reason, detail }: SagaSummary): string | undefined {
+export function formatWhy({
+  failure,
+  lastErrors: [last] = [],
+  reason,
+  detail,
+}: WithErrors<SagaSummary>): string | undefined {
   if (failure) return `${failure.step}: ${failure.detail}`;
+  if (last) return `${last.step}: ${last.error.replace(/\n.*/s, '')}`;
   return detail === undefined ? reason : `${reason}: ${detail}`;
 }
 
 /** Of many steps, such as the items of a list, only the first are named. */
-function formatWaits({ waits = [] }: SagaSummary): string {
+export function formatWaits({ waits = [] }: SagaSummary): string {
   const more = waits.length > MAX_WAITS ? [`${formatNumber(waits.length - MAX_WAITS)} more`] : [];
   return [...waits.slice(0, MAX_WAITS).map((wait) => describeWait(wait)), ...more].join('; ');
 }
@@ -88,16 +106,17 @@ export function formatInterventions(results: (InterventionResult & { name: strin
   ].join('\n');
 }
 
-export function formatStory(story: SagaStory): string {
+export function formatStory(story: WithErrors<SagaStory>): string {
   const { name, id, state, failure, startedAt, traceId, input, progress, events } = story;
   const head = formatFields({
     saga: name,
     id,
     state,
-    why: formatWhy({ ...story, failure: undefined }),
+    why: formatWhy({ ...story, failure: undefined, lastErrors: [] }),
     waits: failure
       ? `since ${failure.since} for \`tradewind sagas resume\`; ${formatWhy(story)}`
       : story.waits && `since ${story.since} for ${formatWaits(story)}`,
+    ...troubleOf(story),
     started: startedAt,
     trace: traceId,
     input: JSON.stringify(input),
@@ -105,7 +124,7 @@ export function formatStory(story: SagaStory): string {
   const steps = progress.map((step) => [
     step.undoes === undefined ? step.name : `${step.name} (undoes ${step.undoes})`,
     [
-      step.passed ?? step.state,
+      step.byHand && step.state !== 'waiting' && !step.items ? `${step.byHand} by hand` : (step.passed ?? step.state),
       step.items && `${step.items.done} of ${step.items.all}`,
       step.round && `round ${step.round}`,
     ]
@@ -127,11 +146,21 @@ export function formatStory(story: SagaStory): string {
   ].join('\n\n');
 }
 
+function troubleOf({ id, needsOperator, lastErrors }: WithErrors<SagaStory>): Record<string, string | undefined> {
+  const options = `${id} --step ${needsOperator?.step} --reason TEXT`;
+  return {
+    'last error': lastErrors?.map(({ step, error, at }) => `${step} at ${at}: ${error}`).join('; '),
+    needs: needsOperator && `an operator: correct the cause, or run \`tradewind sagas skip ${options}\``,
+  };
+}
+
 /**
  * Summarises an event's data. The first event's input and plan are left out, since they are printed above the events.
  */
 function summariseData(event: string, data: unknown): string {
   if (event === 'SagaStarted') return '';
+  const { byHand, ...rest } = asRecord(data) as { byHand?: ByHand };
+  if (byHand) return `${summariseData('SagaStepDone', rest)}, ${byHand.action} by hand: ${byHand.reason}`;
   const { step, answer } = asRecord(data) as { step?: string; answer?: { type: string; data: unknown } };
   if (!answer && event !== 'SagaStepDone') return JSON.stringify(data);
   return answer

@@ -1,3 +1,4 @@
+import { mapInBatches } from '@tradewind/chassis/map-in-batches.ts';
 import {
   INTERVENTION_PATHS,
   interveneAll,
@@ -8,24 +9,26 @@ import {
   type InterventionResult,
   type SagaFilter,
   type SagaList,
-  type SagaStory,
+  type SagaSummary,
 } from '@tradewind/sagas/inspection/schemas.ts';
 import { scopedTarget } from '@tradewind/messages/tenant.ts';
 import { Option, type Command } from 'commander';
-import { Refused, withApi, type OperatorApi } from '../../api.ts';
+import { withApi, type OperatorApi } from '../../api.ts';
 import { colourStates } from '../../colour-states.ts';
 import { addCommand, addCommandGroup } from '../../command-help.ts';
-import { suggest } from '../../completion/suggest.ts';
 import type { ExtensionDefinition, OwnSagas } from '../../extension.ts';
-import { fetchRoutes, unknownName } from '../../served-routes.ts';
-import { partsIn } from '../../system-names.ts';
+import { fetchRoutes } from '../../served-routes.ts';
 import { UserError, writeResult, type CommandContext } from '../../terminal.ts';
 import { wholeNumberParser } from '../../whole-number.ts';
 import { addFilterOptions, filterIn } from './filter-options.ts';
+import { findStory, kindsIn, sagaOption, withLastErrors } from './find.ts';
 import { formatInterventions, formatLists, formatStory } from './format.ts';
+import { answer, skip } from './mend.ts';
 
 const LARGEST_PAGE = 200;
 const DEFAULT_LIMIT = 50;
+/** The most sagas whose last errors are fetched at a time. */
+const ERRORS_AT_ONCE = 10;
 const DONE = { resume: 'resumed', cancel: 'cancelled' };
 
 interface Options extends SagaFilter {
@@ -33,28 +36,27 @@ interface Options extends SagaFilter {
   state?: string;
   limit?: number;
   cursor?: string;
+  needsOperator?: true;
   all?: true;
   dryRun?: true;
   json?: true;
 }
 
-/** `tradewind sagas`: lists, shows, resumes and cancels sagas. */
+/** `tradewind sagas`: lists, shows, resumes and cancels sagas, and ends their steps by hand. */
 export function sagas(program: Command, context: CommandContext, { sagas: own }: ExtensionDefinition): void {
   const parent = addCommandGroup(program, 'sagas', {
-    summary: 'find sagas, see why they wait, and resume or cancel one or many',
+    summary: 'find sagas, see why they wait, resume or cancel them, and end a step by hand',
     examples: [
       'sagas list',
       'sagas list --state cancelled',
       'sagas show 7f3a',
       'sagas resume 7f3a',
+      'sagas skip 7f3a --step refund --reason "refunded by hand"',
       'sagas cancel --older-than 2h --dry-run',
     ],
   });
-  for (const add of [list, show, resume, cancel]) add(parent, context, own);
+  for (const add of [list, show, resume, cancel, skip, answer]) add(parent, context, own);
 }
-
-const sagaOption = ({ system }: CommandContext) =>
-  suggest(new Option('--saga <name>', 'only sagas with this name'), system.names.sagas);
 
 function list(parent: Command, context: CommandContext, own: OwnSagas | undefined): void {
   const [name = 'NAME'] = context.system.names.sagas;
@@ -62,10 +64,11 @@ function list(parent: Command, context: CommandContext, own: OwnSagas | undefine
     summary: 'count sagas by state, and list those that match with what they wait for',
     description:
       'Counts the sagas of each kind by state, and lists some. Open sagas are sorted by how long they have been at their step, ended ones by id. ' +
-      'A saga in the state compensation-failed waits for an operator to resume it.',
+      'A saga needs an operator if it is in the state compensation-failed, or if its command has had no answer for long.',
     examples: [
       'sagas list',
       `sagas list --saga ${name} --state all --limit 500`,
+      'sagas list --needs-operator',
       'sagas list --older-than 15m',
       'sagas list --state cancelled --reason timed-out --newer-than 1d',
       "sagas list --state compensation-failed --json | jq -r '.[].sagas[].id'",
@@ -86,21 +89,30 @@ function list(parent: Command, context: CommandContext, own: OwnSagas | undefine
         wholeNumberParser(0, 10_000),
       ),
     )
+    .addOption(new Option('--needs-operator', 'only sagas that need an operator'))
     .addOption(new Option('--cursor <cursor>', 'go on after an earlier page of one kind of saga'))
     .action((options: Options) =>
       withApi(command, context, async (api) => {
         const { state = 'open', limit = DEFAULT_LIMIT, cursor, json } = options;
-        const filter = filterIn(options);
+        const filter = { ...filterIn(options), ...(options.needsOperator && { needsOperator: 'true' }) };
         const kinds = await chooseKinds(api, options, own);
         if (!Array.isArray(kinds)) return kinds.list(api, context, options);
         if (cursor !== undefined && kinds.length > 1) throw new UserError('--cursor needs --saga');
         const query = { state, ...filter, ...(cursor !== undefined && { cursor }) };
         const lists = await Promise.all(kinds.map((kind) => fetchList(api, kind, query, limit)));
+        for (const each of lists)
+          each.sagas = await mapInBatches(each.sagas, ERRORS_AT_ONCE, async (saga) =>
+            isFailing(saga) ? withLastErrors(api, saga) : saga,
+          );
         writeResult(context, json, lists, () =>
           colourStates(context, formatLists(lists, state, Object.keys(filter).length > 0)),
         );
       }),
     );
+}
+
+function isFailing({ waits = [] }: SagaSummary): boolean {
+  return waits.some(({ attempt = 1 }) => attempt > 1);
 }
 
 function show(parent: Command, context: CommandContext, own: OwnSagas | undefined): void {
@@ -115,7 +127,7 @@ function show(parent: Command, context: CommandContext, own: OwnSagas | undefine
       withApi(command, context, async (api) => {
         const kinds = await chooseKinds(api, options, own);
         if (!Array.isArray(kinds)) return kinds.show(api, context, { id, ...options });
-        const story = await findStory(api, kinds, id);
+        const story = await withLastErrors(api, await findStory(api, kinds, id));
         writeResult(context, options.json, story, () => colourStates(context, formatStory(story)));
       }),
     );
@@ -205,18 +217,12 @@ async function chooseKinds(
   own: OwnSagas | undefined,
 ): Promise<string[] | OwnSagas> {
   const routes = await fetchRoutes(api);
-  const { saga, state, limit, cursor } = options;
-  const isPlain = [saga, state, limit, cursor, ...Object.values(filterIn(options))].every(
+  const { saga, state, limit, cursor, needsOperator } = options;
+  const isPlain = [saga, state, limit, cursor, needsOperator, ...Object.values(filterIn(options))].every(
     (given) => given === undefined,
   );
   if (own && isPlain && routes.some(({ path }) => path === own.route)) return own;
   return kindsIn(routes, saga);
-}
-
-function kindsIn(routes: Awaited<ReturnType<typeof fetchRoutes>>, saga: string | undefined): string[] {
-  const { sagas: names } = partsIn(routes);
-  if (saga !== undefined && !names.includes(saga)) throw unknownName('saga', saga, names);
-  return saga === undefined ? names : [saga];
 }
 
 /**
@@ -240,24 +246,4 @@ async function fetchList(
     all.nextCursor = page.nextCursor;
   }
   return all;
-}
-
-/**
- * Fetches a saga's history by id.
- * @throws UserError unless exactly one of the kinds has a saga of that id.
- */
-async function findStory(api: OperatorApi, kinds: string[], id: string): Promise<SagaStory> {
-  const asked = kinds.map((kind) =>
-    api
-      .request<SagaStory>({ method: 'GET', path: scopedTarget(id, (own) => `/sagas/${kind}/${own}`) })
-      .catch((error: unknown) => {
-        if (error instanceof Refused && error.status === 404) return [];
-        throw error;
-      }),
-  );
-  const [story, ...others] = (await Promise.all(asked)).flat();
-  if (!story) throw new UserError(`there is no ${kinds.join(' or ') || 'saga'} ${JSON.stringify(id)} (saga-unknown)`);
-  if (others.length === 0) return story;
-  const names = [story, ...others].map(({ name }) => name);
-  throw new UserError(`several sagas have this id: say which with --saga ${names.join(' or ')}`);
 }

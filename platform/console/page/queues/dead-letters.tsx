@@ -1,15 +1,19 @@
+import { mapInBatches } from '@tradewind/chassis/map-in-batches.ts';
+import { deadLettersPath, describeReport, reportPath } from '@tradewind/declaration/runtime/dead-letters/describe.ts';
+import type { CommandReport } from '@tradewind/declaration/runtime/dead-letters/schemas.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { PageProps } from '../extension.d.ts';
 import { href, toQuery } from '../address.ts';
-import { ApiProblem, ask } from '../api.ts';
+import { ApiProblem, ask, call } from '../api.ts';
 import { countOf, formatCount } from '../format.ts';
 import { Action } from '../parts/action.tsx';
 import { Filter } from '../parts/find.tsx';
-import { Empty, Failure, Panel } from '../parts/layout.tsx';
+import { Empty, Failure, Panel, Tabs } from '../parts/layout.tsx';
 import { Pager } from '../parts/table.tsx';
 import { usePlatform } from '../platform.ts';
 import { usePolled } from '../poll.ts';
+import { Archives, useArchivingServices } from './archive.tsx';
 import { StuckMessage } from './stuck-message.tsx';
 
 interface DeadLetter {
@@ -22,9 +26,24 @@ interface DeadLetter {
 
 /** The timeout for reading dead letters. RabbitMQ moves each message to show it, which takes long for thousands. */
 const DEADLINE_MS = 60_000;
+const REPORTS_AT_ONCE = 5;
 
 /** The page that lists dead letters, the commands that failed on every attempt, by queue. */
 export function DeadLettersPage({ query }: PageProps) {
+  const isArchive = query.get('state') === 'archived';
+  const tabs = [
+    { title: 'dead', href: href(['dead-letters']), current: !isArchive },
+    { title: 'archived', href: href(['dead-letters'], { state: 'archived' }), current: isArchive },
+  ];
+  return (
+    <>
+      <Tabs label="States" tabs={tabs} />
+      {isArchive ? <Archives query={query} /> : <Queues query={query} />}
+    </>
+  );
+}
+
+function Queues({ query }: Pick<PageProps, 'query'>) {
   const { search, queue: paged, cursor } = Object.fromEntries(query);
   const { status } = usePlatform();
   const [told, tell] = useState('');
@@ -32,7 +51,8 @@ export function DeadLettersPage({ query }: PageProps) {
   return (
     <>
       <p class="lead" role="status">
-        {told || 'A command that fails on every attempt waits here. Mend the cause, then redrive it.'}
+        {told ||
+          'A command that fails on every attempt waits here. Mend the cause and redrive it, or archive it. One that is superseded needs nothing, and is archived once its saga has ended.'}
       </p>
       {queues?.length === 0 ? (
         <Empty>There is no dead letter.</Empty>
@@ -88,14 +108,29 @@ function Queue({ queue, dead, search, cursor, tell }: QueueProps) {
     refresh();
   };
   const { letters = [], nextCursor, cutAt } = value ?? {};
+  const canArchive = useArchivingServices().some((service) => queue.startsWith(`${service}.`));
+  const reportOf = useReports(queue, canArchive ? letters : []);
+  const archive = (ids?: string[]) => requestArchive(queue, ids).then((text) => text && (tell(text), refresh()));
+  const aside = !search && (
+    <>
+      <Action run={() => redrive()}>Redrive all</Action>
+      {canArchive && <Action run={() => archive()}>Archive all…</Action>}
+    </>
+  );
   return (
-    <Panel title={queue} aside={!search && <Action run={() => redrive()}>Redrive all</Action>}>
+    <Panel title={queue} aside={aside}>
       <Failure error={error} />
       {value && letters.length === 0 && <Empty>There is none{search && ' with this text'}.</Empty>}
       <ul class="entries">
         {letters.map(({ id, ...letter }) => (
-          <StuckMessage key={id} {...letter}>
+          <StuckMessage
+            key={id}
+            {...letter}
+            note={describeReport(reportOf(letter))}
+            isSettled={reportOf(letter).superseded !== undefined}
+          >
             <Action run={() => redrive(id)}>Redrive</Action>
+            {canArchive && <Action run={() => archive([id])}>Archive…</Action>}
           </StuckMessage>
         ))}
       </ul>
@@ -107,6 +142,31 @@ function Queue({ queue, dead, search, cursor, tell }: QueueProps) {
       <Pager cursor={cursor} next={nextCursor} at={(at) => href(['dead-letters'], { search, queue, cursor: at })} />
     </Panel>
   );
+}
+
+/** Polls what has become of the commands of these dead letters. A service that does not answer leaves them unmarked. */
+function useReports(queue: string, letters: DeadLetter[]): (letter: Pick<DeadLetter, 'envelope'>) => CommandReport {
+  const paths = [...new Set(letters.map(({ envelope }) => reportPath(queue, envelope)))];
+  const read = async (path: string) => [path, await call<CommandReport>('GET', path).catch(() => ({}))] as const;
+  const { value } = usePolled(
+    async () => new Map(await mapInBatches(paths, REPORTS_AT_ONCE, read)),
+    15_000,
+    paths.join(),
+  );
+  return ({ envelope }) => value?.get(reportPath(queue, envelope)) ?? {};
+}
+
+/** Asks for a reason, and archives these dead letters or all. @returns what to tell, unless the operator backs out */
+async function requestArchive(queue: string, ids: string[] | undefined): Promise<string | undefined> {
+  const reason = prompt('An archived dead letter never runs, and this cannot be undone. Why do you archive it?');
+  if (reason === null) return undefined;
+  const body = { queue, reason, ...(ids ? { ids } : { all: true }) };
+  const { archived, complete } = await call<{ archived: number; complete: boolean }>(
+    'POST',
+    `${deadLettersPath(queue)}/archive`,
+    { body },
+  );
+  return `${countOf(archived, 'dead letter')} archived from ${queue}.${complete ? '' : ' There are more.'}`;
 }
 
 /**

@@ -11,12 +11,16 @@ interface Props {
   reason: string;
   attempts: number;
   at: string | number;
+  /** What has become of the message since. */
+  note?: string | undefined;
+  /** Whether nobody needs to act, so that the reason is not shown as an alarm. */
+  isSettled?: boolean;
   /** The buttons that act on the message. */
-  children: ComponentChildren;
+  children?: ComponentChildren;
 }
 
 /** Shows a parked record or a dead letter. */
-export function StuckMessage({ envelope, reason, attempts, at, children }: Props) {
+export function StuckMessage({ envelope, reason, attempts, at, note, isSettled, children }: Props) {
   const { system } = usePlatform();
   const { type, correlationid } = envelope ?? {};
   const [firstLine, ...stack] = reason.split('\n');
@@ -30,7 +34,8 @@ export function StuckMessage({ envelope, reason, attempts, at, children }: Props
             {formatTime(at)} · {attempts > 0 ? countOf(attempts, 'attempt') : 'not tried'}
           </span>
         </p>
-        <p class={attempts > 0 ? 'bad' : 'quiet'}>{firstLine}</p>
+        <p class={attempts > 0 && !isSettled ? 'bad' : 'quiet'}>{firstLine}</p>
+        {note && <p>{note}</p>}
         <details>
           <summary>The message{stack.length > 0 && ' and the stack'}</summary>
           <Json value={envelope} />

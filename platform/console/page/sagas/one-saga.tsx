@@ -1,11 +1,12 @@
 import type { SagaOutline } from '@tradewind/declaration/outline-types.ts';
 import { PARENT_STEP } from '@tradewind/sagas/domain/flow.ts';
-import type { SagaStory } from '@tradewind/sagas/inspection/schemas.ts';
 import { describeAttribution } from '@tradewind/messages/principal.ts';
+import type { LastError } from '@tradewind/sagas/inspection/last-errors.ts';
+import type { SagaStory, StepProgress } from '@tradewind/sagas/inspection/schemas.ts';
 import { scopedTarget } from '@tradewind/messages/tenant.ts';
 import { href } from '../address.ts';
 import { call } from '../api.ts';
-import { formatDuration, formatExactTime } from '../format.ts';
+import { formatDuration, formatExactTime, formatTime } from '../format.ts';
 import { Action } from '../parts/action.tsx';
 import { Facts, Failure, Json, Panel } from '../parts/layout.tsx';
 import { usePlatform } from '../platform.ts';
@@ -13,7 +14,8 @@ import { usePolled } from '../poll.ts';
 import { Trace } from '../traces/trace.tsx';
 import { Flow, type Mark } from './flow.tsx';
 import { requestIntervention } from './intervene.tsx';
-import { SagaState, Waits } from './state.tsx';
+import { Mend } from './mend.tsx';
+import { SagaState, useLastErrors, Waits } from './state.tsx';
 import { describeEvent } from './story.ts';
 
 const MARKS: Record<SagaStory['progress'][number]['state'] | 'skipped' | 'tolerated', Mark | undefined> = {
@@ -25,6 +27,12 @@ const MARKS: Record<SagaStory['progress'][number]['state'] | 'skipped' | 'tolera
   stopped: { tone: 'bad', text: 'stopped here' },
   failed: { tone: 'bad', text: 'failed' },
 };
+
+function markFor({ state, passed, byHand, items }: StepProgress): Mark | undefined {
+  return byHand && state !== 'waiting' && !items
+    ? { tone: 'quiet', text: `${byHand} by hand` }
+    : MARKS[passed ?? state];
+}
 
 export function sagaPath(name: string, id: string, tail = ''): string {
   return scopedTarget(id, (own) => `/sagas/${name}/${own}${tail}`);
@@ -41,15 +49,14 @@ export function OneSaga({ saga, id }: { saga: SagaOutline; id: string }) {
     () => call<SagaStory>('GET', sagaPath(name, id)),
     (last) => (hasEnded(last) ? 10_000 : 700),
   );
+  const lastErrors = useLastErrors(story);
   const own = usePlatform().ownPages.find(({ showsSaga }) => showsSaga === name);
   return (
     <>
-      <Panel
-        title={`${name} ${id}`}
-        aside={<span aria-live="polite">{story && <SagaState state={story.state} />}</span>}
-      >
+      <Panel title={`${name} ${id}`} aside={<span aria-live="polite">{story && <SagaState {...story} />}</span>}>
         <Failure error={error} />
         {story && <Progress saga={saga} story={story} />}
+        {story && <Trouble story={story} lastErrors={lastErrors} />}
         <div class="actions">
           {story && <Actions story={story} onChange={refresh} />}
           <a href={href(['sagas', name])}>Back to the list</a>
@@ -58,6 +65,12 @@ export function OneSaga({ saga, id }: { saga: SagaOutline; id: string }) {
       </Panel>
       {story && (
         <>
+          <Mend
+            story={story}
+            pathOf={(tail) => sagaPath(name, id, tail)}
+            isUrgent={story.needsOperator !== undefined || lastErrors.length > 0}
+            onChange={refresh}
+          />
           <div class="columns wider-left">
             <Events events={story.events} />
             <Panel title="Input">
@@ -67,6 +80,29 @@ export function OneSaga({ saga, id }: { saga: SagaOutline; id: string }) {
           <Trace id={id} />
         </>
       )}
+    </>
+  );
+}
+
+/** Shows why a saga's commands fail, and what operators have done by hand. */
+function Trouble({ story: { needsOperator, byHand = [] }, lastErrors }: { story: SagaStory; lastErrors: LastError[] }) {
+  return (
+    <>
+      {needsOperator && (
+        <p class="bad">
+          The step {needsOperator.step} needs an operator. It has not succeeded since {formatTime(needsOperator.since)}.
+        </p>
+      )}
+      {lastErrors.map(({ step, error, at }) => (
+        <p key={step} class="failure">
+          Last error of {step}, {formatTime(at)}: {error}
+        </p>
+      ))}
+      {byHand.map(({ step, action, by, reason, at }) => (
+        <p key={step}>
+          {by} has {action} {step} by hand, {formatTime(at)}: {reason}
+        </p>
+      ))}
     </>
   );
 }
@@ -101,14 +137,9 @@ function hasEnded({ state }: SagaStory): boolean {
 function Progress({ saga, story }: { saga: SagaOutline; story: SagaStory }) {
   const { state, progress, reason, detail, failure, startedAt, updatedAt } = story;
   const markOf = (step: string): Mark | undefined => {
-    const {
-      state: its = 'not-started',
-      passed,
-      attempts = 0,
-      round = 1,
-      items,
-    } = progress.find(({ name }) => name === step) ?? {};
-    const mark = MARKS[passed ?? its];
+    const found = progress.find(({ name }) => name === step);
+    const { attempts = 0, round = 1, items } = found ?? {};
+    const mark = found && markFor(found);
     const more = [
       items && `${items.done} of ${items.all}`,
       round > 1 && `round ${round}`,

@@ -1,6 +1,6 @@
 import type { SagaOutline } from '@tradewind/declaration/outline-types.ts';
 import type { InterventionAction } from '@tradewind/sagas/inspection/intervene-all.ts';
-import type { SagaList } from '@tradewind/sagas/inspection/schemas.ts';
+import type { SagaList, SagaSummary } from '@tradewind/sagas/inspection/schemas.ts';
 import type { PageProps } from '../extension.d.ts';
 import { href, toQuery } from '../address.ts';
 import { call } from '../api.ts';
@@ -14,11 +14,15 @@ import { Flow, type Mark } from './flow.tsx';
 import { Intervene } from './intervene.tsx';
 import { OneSaga } from './one-saga.tsx';
 import { Outage } from './outage.tsx';
-import { SagaState, STATE_TITLES, Waits } from './state.tsx';
+import { SagaState, STATE_TITLES, useLastErrors, Waits } from './state.tsx';
 
 const PAGE_SIZE = '15';
 /** The label of each filter's field, by its name in the address and the route. */
 const FILTERS = { step: 'step', reason: 'reason', olderThan: 'older than, as 15m', newerThan: 'newer than, as 2d' };
+/** The tab of this state has all sagas that need an operator, also those that are in another state. */
+const NEEDS_OPERATOR = 'compensation-failed';
+const selectionOf = (state: string) => (state === NEEDS_OPERATOR ? { needsOperator: 'true' } : { state });
+const countsOf = (open: SagaList | undefined) => ({ ...open?.counts, [NEEDS_OPERATOR]: open?.needOperator });
 const ACTIONS = new Map<string, InterventionAction[]>([
   ['all', ['resume', 'cancel']],
   ['open', ['resume', 'cancel']],
@@ -83,11 +87,11 @@ function Search({ name, open, query }: { name: string; open: SagaList | undefine
   const isFiltered = Object.values(filter).some(Boolean);
   // A filter may make the service read thousands of sagas for one page, so such a list is polled less often.
   const list = usePolled(
-    () => readList(name, { state, ...filter, cursor, limit: PAGE_SIZE }),
+    () => readList(name, { ...selectionOf(state), ...filter, cursor, limit: PAGE_SIZE }),
     isFiltered ? 10_000 : 2_000,
     at({ cursor }),
   );
-  const counts: Record<string, number | undefined> = isFiltered ? {} : { ...open?.counts };
+  const counts: Record<string, number | undefined> = isFiltered ? {} : countsOf(open);
   return (
     <Panel title="By state" aside={<Lookup label={open?.idField ?? 'id'} at={(id) => href(['sagas', name, id])} />}>
       <Tabs
@@ -119,22 +123,43 @@ function Conditions({ filter }: { filter: Record<string, string | undefined> }) 
   return words.length > 0 ? <p class="quiet">Filtered by: {words.join(', ')}</p> : null;
 }
 
+function StepWithError({ step, waits }: { step: string } & Pick<SagaSummary, 'waits'>) {
+  const [last] = useLastErrors({ waits });
+  return <>{last ? `${last.step}: ${last.error}` : step}</>;
+}
+
 function SagaTable({ name, list }: { name: string; list: SagaList | undefined }) {
   return (
     <Table
       label={`Sagas of ${name}`}
       columns={[list?.idField ?? 'id', 'state', 'step or reason', 'waits for', 'since', 'started']}
       rows={list?.sagas.map(
-        ({ id, state, steps, stoppedAt = [], waits, reason, failure, startedAt, updatedAt, since = updatedAt }) => ({
+        ({
+          id,
+          state,
+          steps,
+          stoppedAt = [],
+          waits,
+          reason,
+          failure,
+          needsOperator,
+          startedAt,
+          updatedAt,
+          since = updatedAt,
+        }) => ({
           key: id,
           cells: [
             <a class="id long" href={href(['sagas', name, id])}>
               {id}
             </a>,
-            <SagaState state={state} />,
-            failure
-              ? `${failure.step}: ${failure.detail}`
-              : steps.join(', ') || [stoppedAt.join(', '), reason].filter(Boolean).join(': '),
+            <SagaState state={state} needsOperator={needsOperator} />,
+            failure ? (
+              `${failure.step}: ${failure.detail}`
+            ) : needsOperator ? (
+              <StepWithError step={needsOperator.step} waits={waits} />
+            ) : (
+              steps.join(', ') || [stoppedAt.join(', '), reason].filter(Boolean).join(': ')
+            ),
             <Waits waits={waits} />,
             <time dateTime={since}>{formatTime(since)}</time>,
             <time dateTime={startedAt}>{formatTime(startedAt)}</time>,

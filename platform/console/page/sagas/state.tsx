@@ -1,8 +1,11 @@
 import { describeWait } from '@tradewind/sagas/inspection/describe-wait.ts';
+import { fetchLastErrors, type LastError } from '@tradewind/sagas/inspection/last-errors.ts';
 import type { SagaSummary } from '@tradewind/sagas/inspection/schemas.ts';
 import type { Tone } from '../extension.d.ts';
+import { call } from '../api.ts';
 import { formatCount, formatTime } from '../format.ts';
 import { Badge } from '../parts/layout.tsx';
+import { usePolled } from '../poll.ts';
 
 type State = SagaSummary['state'];
 
@@ -24,6 +27,14 @@ export function Waits({ waits = [] }: Pick<SagaSummary, 'waits'>) {
   return <>{[...waits.slice(0, MAX_WAITS).map((wait) => describeWait(wait, formatTime)), ...more].join('; ')}</>;
 }
 
-export function SagaState({ state }: { state: State }) {
+export function SagaState({ state, needsOperator }: Pick<SagaSummary, 'state' | 'needsOperator'>) {
+  if (needsOperator && state !== 'compensation-failed')
+    return <Badge tone="bad">{`${state}, needs an operator`}</Badge>;
   return <Badge tone={TONES[state] ?? 'busy'}>{STATE_TITLES[state]}</Badge>;
+}
+
+/** Polls the last errors of the commands that a saga waits for. */
+export function useLastErrors(saga: Pick<SagaSummary, 'waits'> | undefined): LastError[] {
+  const commands = saga?.waits?.map(({ command }) => command?.id).join();
+  return usePolled(() => fetchLastErrors(saga ?? {}, (path) => call('GET', path)), 5_000, commands).value ?? [];
 }

@@ -16,6 +16,7 @@ interface EngineData {
   items?: string[];
   children?: string[];
   dueAt?: number;
+  byHand?: { action: string; reason: string };
 }
 
 const MAX_SHOWN = 8;
@@ -30,6 +31,7 @@ export function describeEvent({ name, data }: { name: string; data: unknown }, s
     answer?.type && `answered by ${nameOfMessage(answer.type, system)}`,
     attempt && `attempt ${attempt}`,
     describeDecision(asRecord(data) as EngineData),
+    describeByHand(asRecord(data) as EngineData),
     reason,
     detail,
     steps.length > 0 && `${answer ? 'for' : 'next'} ${firstOf(steps)}`,
@@ -38,6 +40,10 @@ export function describeEvent({ name, data }: { name: string; data: unknown }, s
   ]
     .filter(Boolean)
     .join(' · ');
+}
+
+function describeByHand({ byHand }: EngineData): string | undefined {
+  return byHand && `${byHand.action} by hand: ${byHand.reason}`;
 }
 
 function describeDecision({ holds, items, children, dueAt }: EngineData): string | undefined {

@@ -1,0 +1,24 @@
+/** What a saga knows of a command that it has sent. */
+export interface SentCommand {
+  saga: { name: string; id: string; hasEnded: boolean };
+  /**
+   * Whether the service has answered the command's step. A step that an operator has ended does not count: until the receipt
+   * has that, a redrive would run the command.
+   */
+  isAnswered: boolean;
+}
+
+type Finder = (commandId: string) => Promise<SentCommand | undefined>;
+
+/** Lets the services of one process ask its sagas about their commands. Services that run apart have no directory. */
+export class SagaDirectory {
+  readonly #finders: Finder[] = [];
+
+  add(finder: Finder): void {
+    this.#finders.push(finder);
+  }
+
+  async find(commandId: string): Promise<SentCommand | undefined> {
+    return (await Promise.all(this.#finders.map((find) => find(commandId)))).find(Boolean);
+  }
+}

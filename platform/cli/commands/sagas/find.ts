@@ -1,0 +1,51 @@
+import { fetchLastErrors, type LastError } from '@tradewind/sagas/inspection/last-errors.ts';
+import type { SagaStory, SagaSummary } from '@tradewind/sagas/inspection/schemas.ts';
+import { scopedTarget } from '@tradewind/messages/tenant.ts';
+import { Option } from 'commander';
+import { Refused, type OperatorApi } from '../../api.ts';
+import { suggest } from '../../completion/suggest.ts';
+import { unknownName, type ServedRoute } from '../../served-routes.ts';
+import { partsIn } from '../../system-names.ts';
+import { UserError, type CommandContext } from '../../terminal.ts';
+
+/** A saga with the last errors of the commands that it waits for. */
+export type WithErrors<Saga extends SagaSummary> = Saga & { lastErrors?: LastError[] };
+
+export const sagaOption = ({ system }: CommandContext) =>
+  suggest(new Option('--saga <name>', 'only sagas with this name'), system.names.sagas);
+
+export function kindsIn(routes: ServedRoute[], saga: string | undefined): string[] {
+  const { sagas: names } = partsIn(routes);
+  if (saga !== undefined && !names.includes(saga)) throw unknownName('saga', saga, names);
+  return saga === undefined ? names : [saga];
+}
+
+/**
+ * Fetches a saga's history by id.
+ * @throws UserError unless exactly one of the kinds has a saga of that id.
+ */
+export async function findStory(api: OperatorApi, kinds: string[], id: string): Promise<SagaStory> {
+  const asked = kinds.map((kind) =>
+    api
+      .request<SagaStory>({ method: 'GET', path: scopedTarget(id, (own) => `/sagas/${kind}/${own}`) })
+      .catch((error: unknown) => {
+        if (error instanceof Refused && error.status === 404) return [];
+        throw error;
+      }),
+  );
+  const [story, ...others] = (await Promise.all(asked)).flat();
+  if (!story) throw new UserError(`there is no ${kinds.join(' or ') || 'saga'} ${JSON.stringify(id)} (saga-unknown)`);
+  if (others.length === 0) return story;
+  const names = [story, ...others].map(({ name }) => name);
+  throw new UserError(`several sagas have this id: say which with --saga ${names.join(' or ')}`);
+}
+
+/** Adds the last errors to a saga. A service that is down must not hold up the command, so it is asked only once. */
+export async function withLastErrors<Saga extends SagaSummary>(
+  api: OperatorApi,
+  saga: Saga,
+): Promise<WithErrors<Saga>> {
+  api.stopRetrying();
+  const lastErrors = await fetchLastErrors(saga, (path) => api.request({ method: 'GET', path }));
+  return { ...saga, ...(lastErrors.length > 0 && { lastErrors }) };
+}
