@@ -34,6 +34,7 @@ const history = view('history', {
 export default service(transfers, [
   transferring,
   post('/transfers', transferring),
+  post('/transfers/{transferId}/cancel', transferring.cancel),
   get('/transfers', history),
   get('/transfers/{transferId}', history),
 ]);

@@ -8,9 +8,12 @@ export default workload({
     for (const accountId of PEOPLE) await post('/accounts', { accountId, points: 100 });
   },
   visits: {
-    async transfer({ post, random, id }) {
+    async transfer({ post, random, sleep, id }) {
       const [from, to] = [random.pick(PEOPLE), random.pick([...PEOPLE, 'nobody'])];
       await post('/transfers', { transferId: id, from, to, points: random.int(1, 80) });
+      if (random.chance(0.7)) return;
+      await sleep(random.int(0, 30));
+      await post(`/transfers/${id}/cancel`);
     },
   },
   // In some seeds a service stays away for longer than a transfer waits, so that timeouts are played too.
