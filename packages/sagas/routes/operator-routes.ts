@@ -66,7 +66,9 @@ export function operatorRoutes(context: PartContext, sagas: Sagas): Route[] {
   const check = ({ status }: SagaState): void => {
     if (status === 'absent') throw unknown();
     const cure =
-      status === 'ended' ? '' : ' It sends its commands again by itself. A step that cannot succeed can be skipped.';
+      status === 'ended'
+        ? ''
+        : ' Only a refused step needs resuming. To go past a step that cannot succeed, use `tradewind sagas skip`.';
     if (status !== 'compensation-failed') throw new Problem('saga-not-failed', `This ${name} is ${status}.${cure}`);
   };
   const interventionRoute = (action: InterventionAction, summary: string) =>

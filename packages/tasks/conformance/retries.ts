@@ -117,6 +117,18 @@ export function retriesConformance(use: () => TasksTestBed, features: TasksFeatu
     await consumer.stop();
   });
 
+  test('dead letters are listed oldest first, also when their ids get another digit', async () => {
+    const { tasks, queue, until } = use();
+    const { name, send, depth } = await queue({ retry: { ...quick, attempts: 1 } });
+    const failing = await tasks.consume(name, { prefetch: 1 }, async () => again('never'));
+    await send(105);
+    await until('all are dead', async () => (await depth())?.dead === 105);
+    await failing.stop();
+    expect((await tasks.deadLetters(name, 105)).map(({ envelope }) => Number(envelope.id))).toEqual([
+      ...Array(105).keys(),
+    ]);
+  });
+
   test('a discarded dead letter is neither listed nor redriven, and the others stay', async () => {
     const { tasks, queue, until } = use();
     const { name, send, depth, expectDepth } = await queue({ retry: { ...quick, attempts: 1 } });

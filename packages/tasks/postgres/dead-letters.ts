@@ -24,7 +24,7 @@ const SELECT_DEAD_LETTERS = {
   name: 'tasks-letters',
   text: `
     select id::text as id, reason, attempts, (extract(epoch from at) * 1000)::float8 as at, task
-    from tasks.dead where queue = $1 order by id limit $2`,
+    from tasks.dead where queue = $1 order by dead.id limit $2`,
 };
 /** The statement that redrives dead letters. They get new ids, and so go to the end of the queue. */
 const REDRIVE = {

@@ -51,7 +51,7 @@ export function formatLists(lists: SagaList[], state: string, isFiltered: boolea
     rows.length === 0 ? none : formatTable(['SAGA', 'ID', 'STATE', 'AT', 'UPDATED', 'WHY', 'WAITS FOR'], rows),
     ...more,
     ...lists.flatMap(({ name, needOperator }) =>
-      needOperator ? `${formatNeed(name, needOperator)}: tradewind sagas list --needs-operator` : [],
+      needOperator && !isFiltered ? `${formatNeed(name, needOperator)}: tradewind sagas list --needs-operator` : [],
     ),
     ...(isPartial ? ['Not all open sagas were searched: --state all reads every saga.'] : []),
   ].join('\n');
