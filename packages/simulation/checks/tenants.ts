@@ -118,7 +118,7 @@ export class TenantWatch {
       as: as.replace(/;tenant=[^;]*/, `;tenant=${STRANGER}`),
     }));
     const lists = manifest.routes.filter(
-      ({ method, path }) => method === 'GET' && !/\{|^\/(log|parked|sagas)\b/.test(path),
+      ({ method, path }) => method === 'GET' && !/\{|^\/(log|parked|dead-letters|sagas)\b/.test(path),
     );
     const all = [...lists.map(({ path }) => ({ path, as: `operator:admin;tenant=${STRANGER}` })), ...made];
     const routeOf = ({ path }: { path: string }) => {

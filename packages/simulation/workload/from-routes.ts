@@ -9,7 +9,7 @@ import { examplesOf, isId } from './example.ts';
 import type { PlayedWorkload } from './visits.ts';
 
 /** Matches the routes that the runtime adds. The workload skips them, since the injected faults call them. */
-const OF_THE_RUNTIME = /^\/(sagas|views|parked|log|personal-data)(\/|$)|\/(rebuild|retired)$/;
+const OF_THE_RUNTIME = /^\/(sagas|views|parked|dead-letters|log|personal-data)(\/|$)|\/(rebuild|retired)$/;
 /** The number of different values that each string field takes. */
 const FEW = 3;
 
