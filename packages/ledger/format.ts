@@ -31,7 +31,7 @@ function actionsByHand({ byHand: { count, latest } = { count: 0, latest: [] } }:
   const lines = latest
     .slice(0, SHOWN)
     .map(({ subject, by, what, at, reason }) => `By hand: ${subject}: ${by} has ${what} at ${at}: ${reason}`);
-  return count > SHOWN ? [...lines, `By hand: ${formatCount(count - SHOWN, 'earlier actions')}.`] : lines;
+  return count > SHOWN ? [...new Set(lines), `By hand: ${formatCount(count, 'actions')} in all.`] : [...new Set(lines)];
 }
 
 function notes({ acknowledgedBreaches: count, reading }: CheckResult): string[] {

@@ -64,6 +64,7 @@ function isForOperators({ path: own, service }: PublicRoute, { services }: Manif
     '/sagas/',
     `/aggregates/${service}.`,
     `/views/${service}.`,
+    `/dead-letters/${service}/`,
     `/log/${service}/`,
     `/personal-data/${service}/`,
   ].some((prefix) => `${own}/`.startsWith(prefix));

@@ -48,12 +48,17 @@ const addedRoutes: PublicRoute[] = [
     .filter(({ path }) => /^\/(sagas\/saga|parked\/orders\.saga)/.test(path))
     .map((route) => ({ ...route, path: route.path.replace(/saga(?!s)/, 'refund') })),
   ...['saga', 'refund'].flatMap((name) =>
-    ['resumptions', 'cancellations'].map((tail): PublicRoute => ({
+    ['resumptions', 'cancellations', '{id}/skip', '{id}/answer'].map((tail): PublicRoute => ({
       method: 'POST',
       path: `/sagas/${name}/${tail}`,
       service: 'orders',
     })),
   ),
+  ...['customers', 'inventory', 'orders', 'payments'].flatMap((service): PublicRoute[] => [
+    { method: 'GET', path: `/dead-letters/${service}/command`, service },
+    { method: 'GET', path: `/dead-letters/${service}/archive`, service },
+    { method: 'POST', path: `/dead-letters/${service}/archive`, service },
+  ]),
   { method: 'PATCH', path: '/products/{productId}', service: 'inventory', idempotent: true },
   { method: 'POST', path: '/products/{productId}/write-offs', service: 'inventory', idempotent: true },
   { method: 'GET', path: '/personal-data/customers/events', service: 'customers', priority: -1 },

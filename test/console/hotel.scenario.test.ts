@@ -217,6 +217,17 @@ describeWith('chromium', () => {
       await panel(page, 'Events').getByText('SagaResumed').waitFor();
     }));
 
+  test('the form that ends a step by hand says why an answer does not fit', () =>
+    onConsole('#/sagas/treatment/worker', async (page) => {
+      await page.getByText(/Last error of heat.*the boiler is cold/).waitFor();
+      await page.getByRole('button', { name: 'Skip or answer heat…' }).click();
+      await page.getByLabel('Answer', { exact: true }).selectOption({ index: 1 });
+      await page.getByLabel(/^Data of/).fill('{ "colour": "red" }');
+      await page.getByLabel('Reason').fill('heated by hand');
+      await page.getByRole('button', { name: 'Answer heat', exact: true }).click();
+      await page.getByText('colour: there is no such field').waitFor();
+    }));
+
   test('after a fix, dead letters and parked records are redriven and a saga resumed, and the ledger holds', async () => {
     await post('/mend');
     await onConsole('#/dead-letters', async (page) => {

@@ -8,7 +8,7 @@ import { formatCheckResult } from '@tradewind/ledger/format.ts';
 import { memorySources } from '@tradewind/ledger/memory/sources.ts';
 import { listSchema, storySchema } from '@tradewind/sagas/inspection/schemas.ts';
 import type { Saga } from '@tradewind/sagas/saga.ts';
-import { contract, handler, invariant, post, Refusal, saga, service, system, worker, z } from 'tradewind';
+import { contract, handler, invariant, personal, post, Refusal, saga, service, system, worker, z } from 'tradewind';
 import { SystemTestBed, type Replica } from '../system-test-bed.ts';
 
 const job = z.object({ jobId: z.string() });
@@ -309,6 +309,16 @@ describe('an answer by hand', () => {
     });
     expect(made).toEqual(['hold', 'free']);
     await expectAtRest();
+  });
+
+  test('has its personal values sealed', async () => {
+    const signature = job.extend({ name: personal(z.string(), { subject: 'jobId' }) });
+    const { Countersigned } = contract('notary', { events: { Countersigned: signature } });
+    await start(begin().waitFor(Countersigned, { key: 'jobId' }));
+    expect(JSON.stringify((await answer('countersigned', { jobId: 'j1', name: 'Ada Quinn' })).body)).toContain(
+      'Ada Quinn',
+    );
+    expect(JSON.stringify(bed.stored('jobs'))).not.toContain('Quinn');
   });
 
   test('to a wait must name its saga', async () => {

@@ -57,7 +57,9 @@ test.each(Object.entries(quotes))('no reason and no log line quotes a personal v
   await bed.clock.sleep(60_000);
   const parked = JSON.stringify((await bed.request(second, 'GET /parked/guests.view.list.v1')).body);
   const dead = JSON.stringify(await second.ports.tasks!.deadLetters(guests.Text.queue, 10));
-  expect(`${parked} ${dead} ${bed.logged.join()}`).not.toMatch(/quinn|4915512345678/i);
+  const kept = JSON.stringify([...bed.memory.of('guests').store.levels.values()]) + (await second.metrics.metrics());
+  expect(kept.match(/worker failed for \S*\[hidden]/g)).toHaveLength(2);
+  expect(`${parked} ${dead} ${kept} ${bed.logged.join()}`).not.toMatch(/quinn|4915512345678/i);
   expect([
     parked.match(/row failed for \S*\[hidden]/)?.length,
     dead.match(/worker failed for \S*\[hidden]/)?.length,

@@ -137,6 +137,8 @@ describe('the tenant of a request', () => {
     ['', '/names/p1?tenant=north', 200],
     ['', '/names/p1?tenant=south', 'row-unknown'],
     ['operator:olga;tenant=north', '/sagas/visit', 'forbidden'],
+    ['operator:olga;tenant=north', '/dead-letters/clinic/archive', 'forbidden'],
+    ['operator:olga;tenant=north', '/dead-letters/clinic/command?id=any', 'forbidden'],
     ['listener:bi;tenant=north', '/log/clinic', 'forbidden'],
     ['listener:bi', '/log/clinic', 200],
   ])('%s asking for %s gets %s', async (caller, path, expected) => {
@@ -152,6 +154,22 @@ describe('the tenant of a request', () => {
     expect((await longest('POST /visits', { ...ada, visitId: 'v'.repeat(64) })).code).toBe(202);
     await bed.clock.sleep(5_000);
     expect(bed.happened('clinic')).toContain('billed');
+  });
+
+  test('decides whose step an operator skips', async () => {
+    const { north, south, platform } = await open();
+    for (const tenant of [north, south]) await tenant('POST /visits', { ...ada, visitId: 'v1' });
+    await bed.clock.sleep(3_000);
+    const body = { step: 'paid', reason: 'paid in cash' };
+    const answers = [
+      await north('POST /sagas/visit/v1/skip?tenant=south', body),
+      await platform('POST /sagas/visit/v1/skip', body),
+      await north('POST /sagas/visit/v1/skip', body),
+    ];
+    expect(answers.map(({ code }) => code)).toEqual(['forbidden', 'tenant-missing', 200]);
+    const outcomes = [north, south].map(async (tenant) => (await tenant('GET /visits/v1')).body.outcome);
+    expect(await Promise.all(outcomes)).toEqual(['confirmed', undefined]);
+    await expectLedgerToHold();
   });
 
   test('is in the ids that the operator of the platform sees, and cancels', async () => {

@@ -111,12 +111,8 @@ function Queue({ queue, dead, search, cursor, tell }: QueueProps) {
   const canArchive = useArchivingServices().some((service) => queue.startsWith(`${service}.`));
   const reportOf = useReports(queue, canArchive ? letters : []);
   const archive = (ids?: string[]) => requestArchive(queue, ids).then((text) => text && (tell(text), refresh()));
-  const aside = !search && (
-    <>
-      <Action run={() => redrive()}>Redrive all</Action>
-      {canArchive && <Action run={() => archive()}>Archive all…</Action>}
-    </>
-  );
+  const superseded = letters.filter((letter) => reportOf(letter).superseded).map(({ id }) => id);
+  const aside = !search && <QueueActions redrive={redrive} archive={canArchive && archive} superseded={superseded} />;
   return (
     <Panel title={queue} aside={aside}>
       <Failure error={error} />
@@ -129,6 +125,7 @@ function Queue({ queue, dead, search, cursor, tell }: QueueProps) {
             note={describeReport(reportOf(letter))}
             isSettled={reportOf(letter).superseded !== undefined}
           >
+            <WaitingSaga {...reportOf(letter)} />
             <Action run={() => redrive(id)}>Redrive</Action>
             {canArchive && <Action run={() => archive([id])}>Archive…</Action>}
           </StuckMessage>
@@ -142,6 +139,28 @@ function Queue({ queue, dead, search, cursor, tell }: QueueProps) {
       <Pager cursor={cursor} next={nextCursor} at={(at) => href(['dead-letters'], { search, queue, cursor: at })} />
     </Panel>
   );
+}
+
+function QueueActions(props: {
+  redrive(): Promise<void>;
+  archive: false | ((ids?: string[]) => Promise<unknown>);
+  superseded: string[];
+}) {
+  const { redrive, archive, superseded } = props;
+  return (
+    <div class="actions">
+      <Action run={() => redrive()}>Redrive all</Action>
+      {archive && superseded.length > 0 && (
+        <Action run={() => archive(superseded)}>Archive {formatCount(superseded.length)} superseded…</Action>
+      )}
+      {archive && <Action run={() => archive()}>Archive all…</Action>}
+    </div>
+  );
+}
+
+/** Links to the saga that still waits for a dead letter's command, where its step can be ended by hand. */
+function WaitingSaga({ saga, superseded }: CommandReport) {
+  return saga && !saga.hasEnded && !superseded ? <a href={href(['sagas', saga.name, saga.id])}>Open its saga</a> : null;
 }
 
 /** Polls what has become of the commands of these dead letters. A service that does not answer leaves them unmarked. */

@@ -36,8 +36,8 @@ export function Mend({ story, pathOf, isUrgent, onChange }: Props) {
       <p role="status">{told}</p>
       {isUrgent && (
         <p>
-          If you can correct the cause, do that instead. Otherwise do the step's work yourself, and then end the step
-          here.
+          If you can correct the cause, do that instead. Ending the step does none of its work, so do that yourself if
+          it is needed.
         </p>
       )}
       <div class="actions">

@@ -30,6 +30,12 @@ const ACTIONS = new Map<string, InterventionAction[]>([
   ['compensation-failed', ['resume']],
 ]);
 
+/** Only a saga whose step was rejected can be resumed, and the others that need an operator have no action for many. */
+function actionsOf(state: string, open: SagaList | undefined): InterventionAction[] {
+  const hasOnlyOthers = state === NEEDS_OPERATOR && open?.counts[NEEDS_OPERATOR] === 0;
+  return hasOnlyOthers ? [] : (ACTIONS.get(state) ?? []);
+}
+
 export function SagasPage({ rest: [name, id], query }: PageProps) {
   const { sagas } = usePlatform().system;
   const saga = name === undefined ? sagas[0] : sagas.find((each) => each.name === name);
@@ -111,7 +117,7 @@ function Search({ name, open, query }: { name: string; open: SagaList | undefine
       <Failure error={list.error} />
       <SagaTable name={name} list={list.value} />
       <Pager cursor={cursor} next={list.value?.nextCursor} at={(next) => at({ cursor: next })} />
-      <Intervene key={at({})} name={name} actions={ACTIONS.get(state) ?? []} filter={filter} onChange={list.refresh} />
+      <Intervene key={at({})} name={name} actions={actionsOf(state, open)} filter={filter} onChange={list.refresh} />
     </Panel>
   );
 }
