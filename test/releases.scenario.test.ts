@@ -45,20 +45,20 @@ afterEach(() => void git('checkout', '.'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 describe('simulate --against', () => {
-  test('a writer that goes before its reader is found, and the story tells which version did what', async () => {
-    edit(folder, releases.writerFirst);
-    const { code, out } = await tradewind('simulate --against v1 --seeds 20 --threads 1');
-    expect(out).toMatch(/^Seed \d+ breaks "each event can be handled by those who read it"/);
-    expect(out).toMatch(
-      /billing gets the new version[^]*billing \(new\) .* Charge → Charged[^]*sales \(old\) +throws.*charged\.v2/,
+  test('a release that leaves a message set aside fails, and the story tells which version did what', async () => {
+    const bikes = path.join(import.meta.dirname, 'declared/bikes');
+    const { code, out } = await tradewind(
+      `simulate ${bikes}/unprepared.ts --against ${bikes}/first.ts --from 5 --threads 1`,
     );
-    expect(out).toMatch(/Replay: npx tradewind simulate --against v1 --seed \d+/);
+    expect(out).toMatch(/fleet gets the new version[^]*fleet is rolled back[^]*\(old\) +throws: tradewind\.fleet/);
+    expect(out).toMatch(/stays (parked|a dead letter) after the release/);
+    expect(out).toMatch(/Replay: npx tradewind simulate .* --against .*first\.ts --seed \d+/);
     expect(code).toBe(1);
   });
 
-  test('a right release passes in its order, and leaves neither a checkout nor a change of the index', async () => {
+  test('a right release passes in any order, and leaves neither a checkout nor a change of the index', async () => {
     edit(folder, releases.right);
-    const { code, out } = await tradewind('simulate --against v1 --order sales,billing --no-rollback --seeds 8');
+    const { code, out } = await tradewind('simulate --against v1 --no-rollback --seeds 8');
     expect({ code, out }).toEqual({ code: 0, out: expect.stringContaining('8 seeds, no breach') });
     expect(git('diff', '--cached')).toBe('');
     expect(

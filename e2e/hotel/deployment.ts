@@ -33,7 +33,7 @@ export class Deployment {
   }
 
   #processOf(name: string, origin: string): SupervisedProcess {
-    const findPid = () => this.#findChild(name);
+    const findPid = () => this.findChildren(name)[0];
     const countRestarts = () => this.said.split(`\n${name} ended (`).length - 1;
     const kill = (signal: NodeJS.Signals = 'SIGKILL') => {
       const pid = findPid();
@@ -64,10 +64,10 @@ export class Deployment {
     };
   }
 
-  /** Finds the command's child process that runs a service. Its pid changes with each restart. */
-  #findChild(service: string): number | undefined {
-    const child = new RegExp(`^ *(\\d+) +${this.#command.child.pid} .*/main\\.ts ${service} `, 'm');
-    const [, pid] = child.exec(execFileSync('ps', ['-Awwo', 'pid=,ppid=,args='], { encoding: 'utf8' })) ?? [];
-    return pid === undefined ? undefined : Number(pid);
+  /** Finds the command's child processes that run a service. Their pids change with each restart. */
+  findChildren(service: string): number[] {
+    const child = new RegExp(`^ *(\\d+) +${this.#command.child.pid} .*/main\\.ts ${service} `, 'gm');
+    const listed = execFileSync('ps', ['-Awwo', 'pid=,ppid=,args='], { encoding: 'utf8' });
+    return [...listed.matchAll(child)].map(([, pid]) => Number(pid));
   }
 }

@@ -22,9 +22,9 @@ export class Buyers {
   readonly #failures: string[] = [];
   #members = 0;
 
-  constructor(origin: string, token: string) {
+  constructor(origin: () => string, token: string) {
     this.#client = new RetryingClient({
-      origin: () => origin,
+      origin,
       token: () => Promise.resolve(token),
       retryWindowMs: RETRY_WINDOW_MS,
     });
@@ -53,7 +53,6 @@ export class Buyers {
       method: 'GET',
       path: '/sagas/order?state=cancelled&reason=step-timed-out&limit=200',
     });
-    await this.#client.close();
     const expected = [this.orders.length, 2 * orders.confirmed, this.#members, 0];
     const found = [orders.confirmed + orders.cancelled, reminders.confirmed, renewals.confirmed, this.#failures.length];
     return {
@@ -64,6 +63,35 @@ export class Buyers {
         `${reminders.confirmed} reminders for two shows each; ${renewals.confirmed} first fees of ${this.#members} members; ` +
         `${this.#failures.length} requests failed. ${this.#failures.slice(0, 3).join(' ')}`,
     };
+  }
+
+  /** Compares each order's row, and the seats of its shows, with what follows from its number. */
+  async judgeRows(): Promise<{ holds: boolean; says: string }> {
+    const wrong: string[] = [];
+    for (const order of this.orders) {
+      const [venue, orderId = ''] = order.split('/');
+      const number = Number(orderId.slice('order-'.length));
+      const read = async (path: string) =>
+        (await this.#client.send({ method: 'GET', path: `${path}tenant=${venue}` })).body;
+      const { items } = (await read(`/orders?customerId=customer-${number}&`)) as { items: { status: string }[] };
+      const { taken, last } = (await read(`/shows/opera-${number}/seats?`)) as { taken: number[]; last?: string };
+      const isDeclined = CARDS[number % CARDS.length] === 'expired' && number % 6 !== 0;
+      const isConfirmed = number % 5 !== 0 && !isDeclined;
+      const expected = [[isConfirmed], isConfirmed ? [1] : [], `${number % 2 === 0 ? 0 : 4_000} EUR`];
+      const found = [
+        items.map(({ status }) => status === 'confirmed'),
+        taken,
+        last ?? (isConfirmed ? '' : expected[2]),
+      ];
+      if (JSON.stringify(found) !== JSON.stringify(expected))
+        wrong.push(`${order}: ${JSON.stringify([items, taken, last])}`);
+    }
+    const says = `${wrong.length} of ${this.orders.length} orders have a wrong row. ${wrong.slice(0, 3).join(' ')}`;
+    return { holds: wrong.length === 0, says };
+  }
+
+  close(): Promise<void> {
+    return this.#client.close();
   }
 
   /** Announces two shows, and orders three seats in them. Each fifth order asks for a seat twice, and each third buyer subscribes. */

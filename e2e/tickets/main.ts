@@ -72,7 +72,7 @@ async function startOnCompose(): Promise<Running> {
 }
 
 async function run(running: Running): Promise<boolean> {
-  const buyers = new Buyers(origin, await project.tradewind('token', '--role', 'operator', '--ttl', '24h'));
+  const buyers = new Buyers(() => origin, await project.tradewind('token', '--role', 'operator', '--ttl', '24h'));
   const stopLoad = buyers.start(perSecond);
   for (let turn = 0; turn < KILLS; turn += 1) {
     await sleep(BETWEEN_KILLS_MS);
@@ -80,6 +80,7 @@ async function run(running: Running): Promise<boolean> {
   }
   await stopLoad();
   const { holds, says } = await buyers.judge();
+  await buyers.close();
   project.write('accepted.txt', buyers.orders.join('\n'));
   const options = ['--json', '--wait', '120s', '--acknowledged', 'accepted.txt'];
   const ledger = JSON.parse(await project.judge('ledger', 'check', ...options)) as CheckResult;

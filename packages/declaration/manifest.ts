@@ -3,14 +3,14 @@ import { httpErrors, type HttpClient } from '@tradewind/chassis/http/client.ts';
 import type { Route } from '@tradewind/chassis/http/route.ts';
 import { hasTail } from '@tradewind/chassis/http/router.ts';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
-import type { Service } from '@tradewind/chassis/service.ts';
+import type { Service, ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import { accessOf, taskTopologyOf, type ServiceAccess } from './access.ts';
 import { toPublicRoute, type PublicRoute } from './public-route.ts';
 import { checkRoles } from './routes/roles.ts';
-import { createService } from './runtime/create-service.ts';
+import { createParts, createService, defaultsOf, type ServicePorts } from './runtime/create-service.ts';
 import { SystemMemory } from './runtime/memory-ports.ts';
 import type { DeclaredService } from './service.ts';
 import type { System } from './system.ts';
@@ -77,13 +77,27 @@ export function manifestOf(system: System): Manifest {
  * included.
  */
 export function inspect(declared: DeclaredService): Pick<Service, 'name' | 'routes' | 'problems'> {
+  return createService(declared, ...withoutWorld(declared), {});
+}
+
+/** The kinds of parts whose routes are the user's. The others bring the platform's routes for operators. */
+const WITH_OWN_ROUTES = ['route', 'webhook', 'router', 'custom'];
+
+/** Lists the public routes that the user has declared or written. */
+export function listOwnRoutes(declared: DeclaredService): Route[] {
+  return createParts(declared, ...withoutWorld(declared), defaultsOf(declared))
+    .flatMap(({ routes = [] }, at) => (WITH_OWN_ROUTES.includes(declared.parts[at]?.kind ?? '') ? routes : []))
+    .filter(({ audience }) => audience === 'public');
+}
+
+function withoutWorld(declared: DeclaredService): [ServicePorts, ServiceRuntime] {
   const runtime = {
     clock: stoppedClock,
     random: seededRandom(0),
     logger: pino({ level: 'silent' }),
     metrics: new Registry(),
   };
-  return createService(declared, new SystemMemory().portsOf(declared, runtime, { http: noHttp }), runtime, {});
+  return [new SystemMemory().portsOf(declared, runtime, { http: noHttp }), runtime];
 }
 
 const stoppedClock: Clock = {

@@ -55,8 +55,9 @@ export interface Needs {
   awaits?: readonly { command: CommandType; answer: EventType }[];
   /**
    * The part's consumer groups, each named `SERVICE` or `SERVICE.SUFFIX`. With `parks`, the service gets a parking lot.
+   * With `topics`, a position that another release has left in any other topic does not count as lag.
    */
-  groups?: readonly { name: string; parks?: boolean }[];
+  groups?: readonly { name: string; parks?: boolean; topics?: readonly string[] }[];
   /** Set if the part uses no personal field of the events that it reads, so that its service needs no keys for them. */
   leavesSealed?: boolean;
   /** The type of a saga's input. Events in the part's streams embed the input, with its personal fields encrypted. */

@@ -2,8 +2,8 @@ import { abandonPart } from '@tradewind/declaration/stored-names.ts';
 import { kebabCase } from '@tradewind/messages/names.ts';
 import { judgeEdits } from './edits.ts';
 import type { Finding } from './finding.ts';
-import { labelOf, servicesThat, type Parties } from './parties.ts';
-import { sagaOfInput, type MessageRecord } from './record.ts';
+import { labelOf, type Parties } from './parties.ts';
+import { sagaOfInput, writtenVersionOf, type MessageRecord } from './record.ts';
 
 /**
  * Judges the changes to one message.
@@ -83,27 +83,22 @@ function judgeOwnVersions(parties: Parties): Finding[] {
         code: 'version-added',
         message,
         version: has,
-        detail: describeNewVersion(parties),
+        detail: 'The version is new.',
         services: [],
       },
     ];
-  if (has === had) return [];
+  // A version that was never written may go again.
+  if (has >= writtenVersionOf(before)) return [];
   const detail = `The ${after.kind} had ${had} versions, and has ${has}. Versions are numbered by their place in the list.`;
   const cure = 'Keep every version that was deployed.';
   return [{ level: 'break', code: 'version-dropped', message, version: had, detail, services: namesOf(parties), cure }];
-}
-
-function describeNewVersion(parties: Parties): string {
-  const readers = servicesThat('reads', parties);
-  const both = servicesThat('writes', parties).find((each) => readers.includes(each));
-  return `The version is new.${both ? ` Old processes of ${both} cannot read it, so there is no way back once it is written.` : ''}`;
 }
 
 /** Checks that each reader knows every version that a service of another repository already writes. */
 function judgeCopies({ all, owner }: Parties): Finding[] {
   const written = Math.max(
     0,
-    ...all.map(({ checked, before }) => (!checked && before?.writes ? before.versions.length : 0)),
+    ...all.map(({ checked, before }) => (!checked && before?.writes ? writtenVersionOf(before) : 0)),
   );
   return all.flatMap(({ service, checked, after }): Finding[] => {
     if (!checked || !after?.reads || after.versions.length >= written) return [];

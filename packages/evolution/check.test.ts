@@ -7,6 +7,7 @@ import { saga } from '@tradewind/sagas/saga.ts';
 import { z } from 'zod';
 import { checkContracts } from './check.ts';
 import { recordOf } from './record.ts';
+import { releaseRecordOf } from './release-record.ts';
 
 const fields = { roomId: z.string().max(9), size: z.enum(['single', 'double']), note: z.string().optional() };
 const hold = z.object(fields);
@@ -44,12 +45,19 @@ function hotel({ commands = { Hold: hold }, events = { Held: hold }, answers = {
   };
 }
 
-const recordsOf = (release?: Release) => Object.values(hotel(release)).map(recordOf);
+const recordsOf = (release?: Release) => Object.values(hotel(release)).map(releaseRecordOf);
 const check = (now: Release, before?: Release) => checkContracts(Object.values(hotel(now)), recordsOf(before));
 const ALL = ['bookings', 'reports', 'rooms'];
 
 test('contracts that have not changed are compatible, and nothing is said of them', () => {
-  expect(check({})).toEqual({ verdict: 'compatible', findings: [], stages: [], precedences: [] });
+  expect(check({})).toEqual({
+    verdict: 'compatible',
+    findings: [],
+    stages: [],
+    precedences: [],
+    rollback: { verdict: 'open', changes: [] },
+    clients: { verdict: 'served', requests: [] },
+  });
 });
 
 describe.each<[string, z.ZodType, string, string]>([

@@ -1,12 +1,15 @@
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { MissingUpcaster } from '@tradewind/messages/contract.ts';
 import { judgeChanges } from './changes.ts';
+import { judgeClients, type ClientsReport } from './clients.ts';
 import type { Finding } from './finding.ts';
 import { planDeployment, precedencesOf, type Precedence } from './order.ts';
 import { labelOf, partiesOf, servicesThat, type Parties } from './parties.ts';
 import { judgeParts } from './parts.ts';
 import { judgeQuestions } from './questions.ts';
-import { keyOf, keyOfMessage, messagesKnownTo, recordOf, type MessageRecord, type ServiceRecord } from './record.ts';
+import { keyOf, keyOfMessage, messagesKnownTo, type MessageRecord, type ServiceRecord } from './record.ts';
+import { releaseRecordOf } from './release-record.ts';
+import { judgeRollback, type RollbackReport } from './rollback/rollback.ts';
 import { judgeServices } from './services.ts';
 import { tryUpcasters } from './upcasters.ts';
 
@@ -19,6 +22,9 @@ export interface Report {
    */
   stages: string[][];
   precedences: Precedence[];
+  /** Whether the release can be taken back, and whether its routes take what old clients send. Neither affects `verdict`. */
+  rollback?: RollbackReport;
+  clients?: ClientsReport;
 }
 
 const LEVELS: Finding['level'][] = ['break', 'unknown', 'safe', 'note'];
@@ -35,7 +41,7 @@ export function checkContracts(
   abandoned: readonly string[] = [],
 ): Report {
   const gone = removed.map((service): ServiceRecord => ({ format: 1, service, messages: [] }));
-  const current = services.map(recordOf);
+  const current = services.map(releaseRecordOf);
   const everything = partiesOf({ current: [...current, ...gone], recorded });
   const ofServices = judgeServices({ current, recorded, removed, abandoned });
   // A message of a service that is renamed or given up needs no finding of its own.
@@ -60,6 +66,8 @@ export function checkContracts(
     findings,
     stages,
     precedences,
+    rollback: judgeRollback(services, { current, recorded }),
+    clients: judgeClients({ current: [...current, ...gone], recorded }),
   };
 }
 

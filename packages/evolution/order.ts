@@ -1,5 +1,6 @@
 import { listOf, type Finding } from './finding.ts';
 import { labelOf, type Parties, type Party } from './parties.ts';
+import { writtenVersionOf } from './record.ts';
 
 /** One service must be deployed before another. */
 export interface Precedence {
@@ -17,8 +18,8 @@ export function precedencesOf(everything: Parties[]): Precedence[] {
   return everything.flatMap((parties) => {
     const { message, all } = parties;
     return all.flatMap((writer) => {
-      const version = writer.after?.writes ? writer.after.versions.length : 0;
-      if (version <= (writer.before?.writes ? writer.before.versions.length : 0)) return [];
+      const version = writer.after?.writes ? writtenVersionOf(writer.after) : 0;
+      if (version <= (writer.before?.writes ? writtenVersionOf(writer.before) : 0)) return [];
       const what = version > 1 ? `version ${version} of ${labelOf(message)}` : labelOf(message);
       const [takes, makes] = message.kind === 'event' ? ['read', 'publishes'] : ['handle', 'sends'];
       return all

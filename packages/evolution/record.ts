@@ -1,5 +1,6 @@
 import { bodiesOf } from '@tradewind/declaration/questions/protocol.ts';
 import { hasOwnQueue, type DeclaredService } from '@tradewind/declaration/service.ts';
+import { writtenVersion } from '@tradewind/messages/codec.ts';
 import { nameOf, type CommandType, type EventType } from '@tradewind/messages/contract.ts';
 import type { Saga } from '@tradewind/sagas/saga.ts';
 import { z } from 'zod';
@@ -29,6 +30,8 @@ const messageRecord = z.object({
   /** For an event that a saga awaits: the wire types of the commands that it answers. */
   answers: z.array(z.string()).optional(),
   versions: z.array(recordedSchema).min(1),
+  /** The version that is written, if that is not the newest. */
+  written: z.int().optional(),
 });
 
 /** A question that a service answers or asks, with the schemas of both bodies. */
@@ -37,6 +40,27 @@ const questionRecord = z.object({
   name: z.string(),
   request: recordedSchema,
   response: recordedSchema,
+});
+
+/** A public route of the user's, with all that a request must get right. */
+const routeRecord = z.object({
+  method: z.string(),
+  path: z.string(),
+  roles: z.array(z.string()),
+  headers: z.array(z.string()),
+  params: recordedSchema.optional(),
+  query: recordedSchema.optional(),
+  body: recordedSchema.optional(),
+});
+
+/** What a rollback and HTTP clients depend on, besides messages and parts. */
+const releaseRecord = z.object({
+  /** The signatures of the steps that each saga knows, and of those that a new saga gets. */
+  sagas: z.array(z.object({ name: z.string(), knows: z.array(z.string()), runs: z.array(z.string()) })),
+  schedules: z.array(z.string()),
+  /** The wire types of the service's retired events. */
+  retired: z.array(z.string()),
+  routes: z.array(routeRecord),
 });
 
 /**
@@ -52,10 +76,13 @@ export const serviceRecord = z.object({
   parts: z.array(partRecord).optional(),
   /** The names whose data the release has given up. */
   abandoned: z.array(z.string()).optional(),
+  /** Absent in what a start remembers, and in a record of 0.4.0 or earlier. */
+  release: releaseRecord.optional(),
 });
 
 export type MessageRecord = z.infer<typeof messageRecord>;
 export type QuestionRecord = z.infer<typeof questionRecord>;
+export type RouteRecord = z.infer<typeof routeRecord>;
 export type ServiceRecord = z.infer<typeof serviceRecord>;
 type Message = EventType | CommandType;
 
@@ -80,6 +107,7 @@ export function recordOf(declared: DeclaredService): ServiceRecord {
       reads: ownsEvent || isAmong([...needs.reads, ...needs.handles]),
       ...(answers.length > 0 && { answers: [...new Set(answers)].sort() }),
       versions: definition.versions.map(describeSchema),
+      ...(definition.writeOld && { written: writtenVersion(definition) }),
     };
   });
   const questions = questionRecordsOf(declared);
@@ -132,6 +160,10 @@ export function inputOf(service: string, { definition: { name, input } }: Saga):
 /** Returns the saga whose input a message is; undefined for a message of a contract. */
 export function sagaOfInput({ type }: Pick<MessageRecord, 'type'>): string | undefined {
   return type.startsWith(INPUT_OF) ? type.slice(INPUT_OF.length) : undefined;
+}
+
+export function writtenVersionOf({ versions, written = versions.length }: MessageRecord): number {
+  return written;
 }
 
 /** Returns the key that identifies a message on the wire. Its name in the code is not part of it. */

@@ -3,6 +3,7 @@ import { shareRead } from '@tradewind/chassis/share-read.ts';
 import { registerTallied } from '@tradewind/chassis/tallied-metrics.ts';
 import { Gauge, type Registry } from 'prom-client';
 import type { GroupLag, Log, Subscription } from './port.ts';
+import { lagIn } from './total-lag.ts';
 
 /** Wraps the log's `subscribe` with metrics for each consumer group's lag, and this process's partitions and records. */
 export function measureConsumers(
@@ -53,7 +54,7 @@ export function measureConsumers(
       );
       return handling;
     });
-    consumers.push({ group, readLag: shareRead(clock, () => log.lag(group)), reading });
+    consumers.push({ group, readLag: shareRead(clock, () => lagIn(log, group, subscription.topics)), reading });
     return reading;
   };
 }

@@ -1,9 +1,11 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { z } from 'zod';
+import { asRecord } from './as-record.ts';
 import type { Named } from './contract.ts';
 import { safeParseOnce } from './conversions.ts';
 import type { MessageDefinition } from './define-message.ts';
 import type { Envelope, Lineage, NewEvent } from './envelope.ts';
-import { messageErrors } from './errors.ts';
+import { CodedError, messageErrors } from './errors.ts';
 
 /** The attributes that an envelope needs besides its event or command. */
 export interface EnvelopeAttributes extends Lineage {
@@ -114,15 +116,68 @@ export function parseWireType(wire: string): { type: string; version: number } {
   return { type: wire.slice(0, at), version: Number(wire.slice(at + 2)) };
 }
 
-/** Puts data into an envelope, at the current version of its message. The data is not validated. */
+/** Matches the errors of a `Decoder` that lacks a message's type or version, as `CODE: MESSAGE`. */
+const UNREADABLE = /(?:^|: )message-(?:from-the-future|type-unknown): (\S+\.v\d+)$/m;
+
+/**
+ * Returns the wire type that a process could not read, if that is the reason of a failure. Another release may read it.
+ * @param reason an error, or its code and message, as a dead letter has them.
+ */
+export function unreadableTypeIn(reason: unknown): string | undefined {
+  const text = reason instanceof CodedError ? `${reason.code}: ${reason.message}` : reason;
+  return typeof text === 'string' ? UNREADABLE.exec(text)?.[1] : undefined;
+}
+
+/** Returns the version in which a message is written: the current one, or with `writeOld` the one before. */
+export function writtenVersion({ version, writeOld }: MessageDefinition): number {
+  return writeOld ? version - 1 : version;
+}
+
+/**
+ * Returns current data in the form in which it is stored or sent.
+ * @throws CodedError `message-invalid` if the version that is still written cannot carry it
+ */
+export function toWritten(definition: MessageDefinition, data: unknown): WireMessage {
+  const { type, version, versions, upcasters, writeOld } = definition;
+  const written = `${type}.v${writtenVersion(definition)}`;
+  const [schema, upcast] = [versions.at(-2), upcasters.at(-1)];
+  if (!writeOld || !schema || !upcast) return { type: written, data };
+  const parsed = safeParseOnce(schema, writeOld(asJson(data) as never), () => [schema]);
+  const old = asJson(dataOf(parsed, `the result of writeOld, as ${written}`));
+  // The writer goes on with the data that it has, so each reader must get the same.
+  const lost = findDifference(asJson(data), asJson(upcast(asJson(old) as never)));
+  if (lost === undefined) return { type: written, data: old };
+  throw messageErrors.error(
+    'message-invalid',
+    `${written} cannot carry this value of ${lost || 'the message'}: remove writeOld to write version ${version}`,
+    { details: { field: lost } },
+  );
+}
+
+function asJson(data: unknown): unknown {
+  return JSON.parse(JSON.stringify(data) ?? 'null');
+}
+
+/** Returns the name of the first field in which two values differ, '' if they have no fields, or undefined if they are equal. */
+function findDifference(left: unknown, right: unknown): string | undefined {
+  if (isDeepStrictEqual(left, right)) return undefined;
+  const [one, other] = [asRecord(left), asRecord(right)];
+  return Object.keys({ ...one, ...other }).find((name) => !isDeepStrictEqual(one[name], other[name])) ?? '';
+}
+
+/**
+ * Puts data into an envelope, in the version in which its message is written. The data is not validated.
+ * @throws as `toWritten`
+ */
 export function encode(definition: MessageDefinition, data: unknown, attributes: EnvelopeAttributes): NewEvent {
   const { now, ...rest } = attributes;
+  const written = toWritten(definition, data);
   return {
     specversion: '1.0',
-    type: wireType(definition),
+    type: written.type,
     time: new Date(now).toISOString(),
     datacontenttype: 'application/json',
     ...rest,
-    data,
+    data: written.data,
   };
 }

@@ -147,7 +147,9 @@ export function contract<
     );
   const commands = Object.entries(messages.commands ?? {}).map(([name, spec]) => toCommand(service, name, spec));
   const events = Object.entries(messages.events ?? {}).map(([name, spec]) => toEvent(service, name, spec));
-  for (const { definition } of events) definition.passed = commands.map((each) => each.definition.schema);
+  const passed = commands.map(({ definition }) => definition.schema);
+  const siblings = events.map(({ definition }) => definition.type);
+  for (const { definition } of events) Object.assign(definition, { passed, siblings });
   const all = [...commands, ...events];
   const questions = Object.entries(messages.questions ?? {}).map(([name, spec]) => toQuestion(service, name, spec));
   const repeated =
@@ -217,14 +219,19 @@ function toMessage(service: string, name: string, spec: MessageSpec): MessageTyp
   checkIsJson(`${service}.${name}`, schema);
   const bare = earlier.findIndex(({ upcast }) => typeof upcast !== 'function');
   if (bare >= 0) refuseMissingUpcaster({ service, name, version: bare + 2 });
-  const versions = [...earlier.map((each) => each.schema), schema];
-  const definition = defineMessage({ type, schema, summary, versions, upcasters: earlier.map((each) => each.upcast) });
+  const definition = defineMessage({ type, schema, summary, ...toVersions(schema, earlier) });
   return Object.assign((data: unknown) => ({ type: name, data }), {
     type: name,
     service,
     definition,
     ...(formerly !== name && { formerly }),
   });
+}
+
+function toVersions(schema: z.ZodType, earlier: Versioned['earlier']) {
+  const writeOld = earlier.at(-1)?.writeOld;
+  const versions = [...earlier.map((each) => each.schema), schema];
+  return { versions, upcasters: earlier.map((each) => each.upcast), ...(writeOld && { writeOld }) };
 }
 
 function checkMessageName(service: string, name: string): void {

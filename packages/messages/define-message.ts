@@ -10,10 +10,14 @@ export interface MessageDefinition<Schema extends z.ZodType = z.ZodType> {
   versions: z.ZodType[];
   /** `upcasters[n]` turns data of version n + 1 into version n + 2. */
   upcasters: ((data: never) => unknown)[];
+  /** Set while the version before the current one is still written: it turns current data into that version. */
+  writeOld?: (data: never) => unknown;
   schema: Schema;
   summary: string;
   /** For an event, the schemas of its contract's commands. A conversion that they have has run before the event is made. */
   passed?: readonly z.ZodType[];
+  /** For an event, the wire types of all events of its contract, without their versions. */
+  siblings?: readonly string[];
 }
 
 interface DefinitionInput<Schema extends z.ZodType> {
@@ -22,6 +26,7 @@ interface DefinitionInput<Schema extends z.ZodType> {
   summary: string;
   versions?: z.ZodType[];
   upcasters?: ((data: never) => unknown)[];
+  writeOld?: (data: never) => unknown;
 }
 
 /** Defines an event or a command; without `versions` it is at version 1. */

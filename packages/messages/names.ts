@@ -32,3 +32,8 @@ export function kebabCase(name: string): string {
 export function pascalCase(name: string): string {
   return name.replaceAll(/(?:^|[^A-Za-z0-9]+)([A-Za-z0-9]?)/g, (_, first: string) => first.toUpperCase());
 }
+
+/** Returns the topics that carry these events. */
+export function topicsOfEvents(events: readonly { service: string }[]): string[] {
+  return [...new Set(events.map(({ service }) => topicOf(service)))];
+}

@@ -1,6 +1,7 @@
 import type { Needs } from '@tradewind/declaration/part.ts';
 import type { Contract, EventType } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { topicsOfEvents } from '@tradewind/messages/names.ts';
 import type { SagaDefinition, StepDefinition } from './definition.ts';
 import { engine } from './domain/events.ts';
 
@@ -17,7 +18,7 @@ export function sagaNeeds(definition: SagaDefinition, { service }: Contract): Ne
     store: true,
     streams: name,
     input: definition.input,
-    groups: [{ name: qualifiedName(definition), parks: true }],
+    groups: [{ name: qualifiedName(definition), parks: true, topics: topicsOfEvents(eventsReadBy(definition)) }],
     publishes: Object.values(engine.events),
     sends: commands.map(({ send }) => send),
     reads: eventsReadBy(definition),

@@ -37,7 +37,8 @@ function withRedrives(lot: ParkingLot, since: number): ParkingLot {
         if (first && first.firstAt >= since) await lot.redrive(group, key, SYSTEM);
         seen.add(`${group} ${key}`);
       }
-      return status;
+      // A canary claims nothing, so it would ask for the same records again and again.
+      return { ...status, failed: [] };
     },
     async park(group, arrival) {
       const result = await lot.park(group, arrival);
@@ -45,6 +46,7 @@ function withRedrives(lot: ParkingLot, since: number): ParkingLot {
       return result;
     },
     claim: () => Promise.resolve([]),
+    changeReads: () => Promise.resolve(),
   };
 }
 

@@ -2,7 +2,7 @@ import type { Clock } from '@tradewind/chassis/clock.ts';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import { EventWriter, eventTypeOf } from '@tradewind/declaration/commands/own-events.ts';
 import { readStreamId } from '@tradewind/declaration/commands/stream-id.ts';
-import { wireType } from '@tradewind/messages/codec.ts';
+import { toWritten } from '@tradewind/messages/codec.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
 import type { CommandStep, SagaDefinition } from '@tradewind/sagas/definition.ts';
 import { chooseStep } from '@tradewind/sagas/domain/choose-step.ts';
@@ -51,7 +51,7 @@ export function beginRun(definition: SagaDefinition): SagaRun {
 export function start(run: SagaRun, data: unknown): SagaRun {
   const { input, id: idField, plan } = run.definition;
   const started = run.started ?? { id: readStreamId(data, idField), input: data };
-  return apply({ ...run, started }, { type: 'start', input: { type: wireType(input.definition), data }, plan });
+  return apply({ ...run, started }, { type: 'start', input: toWritten(input.definition, data), plan });
 }
 
 /**

@@ -150,7 +150,7 @@ function createView(declared: View, context: PartContext): CreatedPart<ViewReade
     log,
     runtime,
     catalogues: new Catalogues(store, declared),
-    parking: new Parking({ lot, group, key: parkingKey, ...runtime }),
+    parking: new Parking({ lot, group, key: parkingKey, events: declared.fold.events, ...runtime }),
     turns: new KeyedQueue(),
     personal: declared.fold.personal.length > 0 ? context.personal : undefined,
     onFolded(folded) {

@@ -21,7 +21,8 @@ export async function readStatus(
   { log, tasks, gateway, outboxes: readOutboxes, parkedRecords, slowCalls }: StatusSources,
 ): Promise<PlatformStatus> {
   const groupOf = async (group: string): Promise<PlatformStatus['groups'][number]> => {
-    const [lag, parked] = await Promise.all([totalLag(log, group), parkedRecords(group)]);
+    const { topics } = system.services.flatMap(({ needs }) => needs.groups).find(({ name }) => name === group) ?? {};
+    const [lag, parked] = await Promise.all([totalLag(log, group, topics), parkedRecords(group)]);
     return { group, lag, ...(parked !== undefined && { parked }) };
   };
   const withWorkers = system.services.filter(({ parts }) => parts.some(({ kind }) => kind === 'worker'));

@@ -14,6 +14,7 @@ import { readingBugs } from './reading.ts';
 import { rebuildBugs } from './rebuild.ts';
 import { requestBugs } from './requests.ts';
 import { restoreBugs } from './restores.ts';
+import { rolloutBugs } from './rollouts.ts';
 import { sagaBugs } from './saga.ts';
 import { tenantBugs } from './tenants.ts';
 import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
@@ -38,4 +39,5 @@ export const mutants: Mutant[] = [
   ...tenantBugs,
   ...oneDatabaseBugs,
   ...byHandBugs,
+  ...rolloutBugs,
 ];

@@ -32,8 +32,8 @@ export const messageBugs: Mutant[] = [
     patches: [
       {
         file: 'packages/declaration/reactions/consumer.ts',
-        find: '(batch) => parking.handleBatch(batch, { width, cares }, traced)),',
-        replace: 'async (batch) => void parking.handleBatch(batch, { width, cares }, traced).catch(() => undefined)),',
+        find: '(batch) => parking.handleBatch(batch, { width, cares }, traced),',
+        replace: 'async (batch) => void parking.handleBatch(batch, { width, cares }, traced).catch(() => undefined),',
       },
     ],
   },

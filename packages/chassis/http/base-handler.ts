@@ -1,3 +1,4 @@
+import { unreadableTypeIn } from '@tradewind/messages/codec.ts';
 import type { Service, ServiceRuntime } from '../service.ts';
 import { noTracer } from '../tracer.ts';
 import { traceFields } from '../log-fields.ts';
@@ -31,6 +32,11 @@ export function createBaseHandler(
       logger.error(
         { err: withoutTexts(error, privateTextsOf(raw)), ...describeRequest(about) },
         'a request failed unexpectedly',
+      );
+    else if (unreadableTypeIn(error) !== undefined)
+      logger.warn(
+        { err: error, ...describeRequest(about) },
+        'a request needs a message that only another release reads',
       );
     return response;
   };

@@ -8,7 +8,7 @@ import { traceHandling } from '@tradewind/log/trace-handling.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
-import { pascalCase, topicOf } from '@tradewind/messages/names.ts';
+import { pascalCase, topicsOfEvents } from '@tradewind/messages/names.ts';
 import type { PartContext } from '../part.ts';
 
 interface EventConsumer {
@@ -35,10 +35,12 @@ export function createEventConsumer(context: PartContext, consumer: EventConsume
   const { group, events, name = group, width = 50, concerns = isOneOf(events), isUrgent, wants, handle } = consumer;
   const { log, lot, runtime } = context;
   const { tracer } = runtime;
-  const parking = new Parking({ lot, group, key: correlationKey, ...runtime });
-  const topics = [...new Set(events.map(({ service }) => topicOf(service)))];
+  const parking = new Parking({ lot, group, key: correlationKey, events, ...runtime });
+  const topics = topicsOfEvents(events);
   const cares = (record: LogRecord) => concerns(record.envelope) && (wants?.(record) ?? true);
-  const plain = ({ envelope }: LogRecord) => handle(envelope);
+  // A redrive may bring an event that was parked for a release which has been taken back since.
+  const plain = ({ envelope }: LogRecord) =>
+    parking.types?.foreignTypeOf(envelope.type) === undefined ? handle(envelope) : Promise.resolve();
   const traced = tracer ? traceHandling(plain, { tracer, system: log.features.adapter, group }) : plain;
   return {
     routes: parkingRoutes({ lot, group, operation: pascalCase(name), ...runtime }),
@@ -46,10 +48,13 @@ export function createEventConsumer(context: PartContext, consumer: EventConsume
     /** Whether an event would have to wait behind a parked one. */
     mustWait: (envelope: Envelope) =>
       !parking.canHandleAll([{ topic: '', partition: 0, offset: -1, key: envelope.partitionkey, envelope, at: 0 }]),
-    start: async (): Promise<Stoppable[]> => [
-      await log.subscribe({ group, topics, isUrgent }, (batch) => parking.handleBatch(batch, { width, cares }, traced)),
-      startRedriver({ parking, ...runtime, handle: traced }),
-    ],
+    async start(): Promise<Stoppable[]> {
+      await parking.declareReads();
+      const reading = await log.subscribe({ group, topics, isUrgent }, (batch) =>
+        parking.handleBatch(batch, { width, cares }, traced),
+      );
+      return [reading, startRedriver({ parking, ...runtime, handle: traced })];
+    },
   };
 }
 

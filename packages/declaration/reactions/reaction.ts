@@ -1,5 +1,5 @@
 import type { LogRecord } from '@tradewind/log/port.ts';
-import { Decoder } from '@tradewind/messages/codec.ts';
+import { Decoder, wireType } from '@tradewind/messages/codec.ts';
 import { nameOf, type CommandType, type Contract, type EventType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
@@ -52,7 +52,7 @@ export class Reaction<Emits extends string = string> implements Part<undefined, 
 
   needs({ service }: Contract): Needs {
     const { event, commandIn } = this.definition;
-    const groups = [{ name: this.groupIn(service), parks: true }];
+    const groups = [{ name: this.groupIn(service), parks: true, topics: [topicOf(event.service)] }];
     return { store: true, groups, reads: [event], sends: [commandIn(service)], publishes: [PartAdded] };
   }
 
@@ -63,7 +63,7 @@ export class Reaction<Emits extends string = string> implements Part<undefined, 
   }
 
   create(context: PartContext): CreatedPart<undefined> {
-    const { event, commandIn, toData } = this.definition;
+    const { event, commandIn, toData, worker } = this.definition;
     const group = this.groupIn(context.contract.service);
     const command = commandIn(context.contract.service);
     const decoder = new Decoder([event]);
@@ -79,7 +79,12 @@ export class Reaction<Emits extends string = string> implements Part<undefined, 
         ...(traceparent && { traceparent }),
         ...tenantField(tenant),
       };
-      await context.tasks.publish([commandTask(context, command, checkMadeData(command, made, [event]), address)]);
+      // The command of a reaction's own worker carries the event, whose newest version `writeOld` might not be able to.
+      const isNewest = worker !== undefined && envelope.type === wireType(event.definition);
+      const sent = isNewest ? { ...command, definition: { ...command.definition, writeOld: undefined } } : command;
+      await context.tasks.publish([
+        commandTask(context, sent as CommandType, checkMadeData(command, made, [event]), address),
+      ]);
     };
     const wants = (record: LogRecord) => isSince(record, since);
     const consumer = createEventConsumer(context, { group, events: [event], wants, handle });

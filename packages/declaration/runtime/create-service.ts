@@ -12,6 +12,7 @@ import { CodedError } from '@tradewind/messages/errors.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import type { KnownValues } from '@tradewind/privacy/known-values.ts';
 import { countDeliveries, registerQueueMetrics } from '@tradewind/tasks/metrics.ts';
+import { startRedrivingUnreadable } from '@tradewind/tasks/unreadable-letters.ts';
 import { z } from 'zod';
 import { taskTopologyOf, topicsOf } from '../access.ts';
 import { createDeadLetterDesk } from './dead-letters/desk.ts';
@@ -61,6 +62,7 @@ export function createService(
     ...parts,
     createFeed(declared, ports.log, ports.store),
     changes,
+    takeUpCommands(declared, ports, runtime),
     createDeadLetterDesk(declared, ports, runtime),
   ];
   const { store, tasks } = ports;
@@ -157,6 +159,14 @@ function startWorkers(
   const relaying = { outbox: store, log: pinnedLog, tasks, wakeup, name, ...options };
   const relay = pausable ? pausable.startRelay(relaying) : startRelay(relaying);
   return [watch, startPruning({ store, ...options }, pruning), relay];
+}
+
+/** Creates the part that redrives the dead letters which an older process of the service could not read. */
+function takeUpCommands(declared: DeclaredService, { tasks }: ServicePorts, runtime: ServiceRuntime): CreatedPart {
+  const queues = taskTopologyOf(declared).queues.map(({ name }) => name);
+  if (!tasks || queues.length === 0) return {};
+  const known = [...declared.needs.handles, ...Object.values(declared.contract.events)].map((each) => each.definition);
+  return { start: () => [startRedrivingUnreadable({ tasks, queues, known, ...runtime })] };
 }
 
 /** Joins the events that the parts of a service derive from a stored one, in the order of the parts. */

@@ -39,14 +39,16 @@ function judgeCommands({ declared, last, current, events }: Evidence): Orphan[] 
       kind === 'command' && owner === declared.name ? [formerly] : [],
     );
   const ofWorkers = events.flatMap((event) => (isOfEngine(event) ? [] : (ownerOf(event, ':') ?? []))).map(pascalCase);
-  const kept = [...commandsIn(current), ...(declared.abandoned ?? [])].map(kebabCase);
+  // A webhook names its streams as a worker does.
+  const webhooks = declared.parts.flatMap(({ kind, storedAs }) => (kind === 'webhook' && storedAs ? [storedAs] : []));
+  const kept = [...commandsIn(current), ...webhooks, ...(declared.abandoned ?? [])].map(kebabCase);
   const hasGuard = declared.parts.some(({ kind }) => kind === 'guard');
   const gone = new Map([...(hasGuard ? ofWorkers : []), ...commandsIn(last)].map((name) => [kebabCase(name), name]));
   return [...gone]
     .filter(([stored]) => !kept.includes(stored))
     .map(([stored, name]) => ({
       harms: false,
-      text: `the command ${name} is gone, and nothing takes messages or dead letters from the queue ${declared.name}.${stored}: if it was renamed, give it { schema, formerly: '${name}' }; if nobody needs them, ${abandonPart(name)}`,
+      text: `the command${commandsIn(last).includes(name) ? '' : ' or webhook'} ${name} is gone, and nothing takes messages or dead letters from the queue ${declared.name}.${stored}: if it was renamed, give it { schema, formerly: '${name}' }; if nobody needs them, ${abandonPart(name)}`,
     }));
 }
 

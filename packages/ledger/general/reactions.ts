@@ -1,5 +1,7 @@
 import { isReaction, type Reaction } from '@tradewind/declaration/reactions/reaction.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
+import { totalLag } from '@tradewind/log/total-lag.ts';
+import { topicOf } from '@tradewind/messages/names.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { AuditContext, AuditRun, Finding, Handlers } from '../audit.ts';
 import type { KeptTable, StateTable } from '../tables.ts';
@@ -60,8 +62,8 @@ export class Reactions implements AuditRun {
   async beforeStores(): Promise<void> {
     if (this.#all.length === 0) return;
     const { log, tasks } = this.#context;
-    for (const { group } of this.#all)
-      if ((await log.lag(group)).some(({ committed, next }) => committed < next)) this.#busy.add(group);
+    for (const { group, reaction } of this.#all)
+      if ((await totalLag(log, group, [topicOf(reaction.definition.event.service)])) > 0) this.#busy.add(group);
     for await (const { group, state } of this.#context.setAside()) if (state === 'parked') this.#busy.add(group);
     const waiting = (await tasks.depths()).filter(({ ready, unsettled, retrying }) => ready || unsettled || retrying);
     for (const { group, queue } of this.#all) if (waiting.some((each) => each.queue === queue)) this.#busy.add(group);

@@ -2,6 +2,7 @@ import type { Clock } from '@tradewind/chassis/clock.ts';
 import { messageFields } from '@tradewind/chassis/log-fields.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import { hideTexts, withoutTexts } from '@tradewind/chassis/private-texts.ts';
+import { messageErrors } from '@tradewind/messages/errors.ts';
 import type { Registry } from 'prom-client';
 import { handleByKey } from '../handle-by-key.ts';
 import type { LogRecord } from '../port.ts';
@@ -9,7 +10,15 @@ import { isUnreadable, refuseUnreadable } from '../unreadable.ts';
 import { decideRedelivery, dispositionOf, type RecordRetryPolicy } from './redelivery.ts';
 import { ParkingCache, recordName } from './parking-cache.ts';
 import { parkingMetrics, type ParkingMetrics } from './metrics.ts';
-import { WAITS_BEHIND, parkingErrors, type HandlingFailure, type ParkingLot, type ParkingStatus } from './port.ts';
+import {
+  WAITS_BEHIND,
+  parkingErrors,
+  type HandlingFailure,
+  type ParkingLot,
+  type ParkingStatus,
+  type RecordLocation,
+} from './port.ts';
+import { ReadTypes } from './read-types.ts';
 
 export interface ParkingOptions {
   lot: ParkingLot;
@@ -23,6 +32,8 @@ export interface ParkingOptions {
   policy?: RecordRetryPolicy;
   /** Most keys that may be parked. Beyond that, batches are redelivered as if nothing could be parked. Default 10,000. */
   maxKeys?: number;
+  /** The events that this process reads. With them, an event of a type that only another release knows is left to that release. */
+  events?: ConstructorParameters<typeof ReadTypes>[0];
 }
 
 type Handle = (record: LogRecord) => Promise<void> | void;
@@ -36,6 +47,7 @@ const DEFAULT_RETRY_POLICY: RecordRetryPolicy = { attempts: 5, firstDelayMs: 50 
 export class Parking {
   readonly group: string;
   readonly lot: ParkingLot;
+  readonly types: ReadTypes | undefined;
   readonly #clock: Clock;
   readonly #logger: Logger;
   readonly #metrics: ParkingMetrics;
@@ -45,6 +57,11 @@ export class Parking {
   readonly #cache = new ParkingCache();
   /** Failed attempts by record, over all deliveries to this process. */
   readonly #tries = new Map<string, { attempts: number; firstAt: number }>();
+  /** The name of the record that this process has last failed on, by its parked key. */
+  readonly #failed = new Map<string, string>();
+  /** The foreign types that have been looked up in the lot, and the types that any process of the group reads. */
+  readonly #lookedUp = new Set<string>();
+  #readByGroup: readonly string[] = [];
 
   constructor({
     lot,
@@ -55,9 +72,11 @@ export class Parking {
     metrics,
     policy = DEFAULT_RETRY_POLICY,
     maxKeys = 10_000,
+    events,
   }: ParkingOptions) {
     this.lot = lot;
     this.group = group;
+    this.types = events && new ReadTypes(events);
     this.#clock = clock;
     this.#logger = logger;
     this.#metrics = parkingMetrics(metrics);
@@ -75,16 +94,17 @@ export class Parking {
     { width, cares = () => true }: { width: number; cares?: (record: LogRecord) => boolean },
     handle: Handle,
   ): Promise<void> {
-    await this.runBatch(batch, () =>
-      handleByKey(
-        batch.filter((record) => isUnreadable(record) || cares(record)),
+    await this.runBatch(batch, async () => {
+      if (batch.some((record) => this.#needsLookUp(record))) await this.#lookUp(batch);
+      await handleByKey(
+        batch.filter((record) => isUnreadable(record) || cares(record) || this.#isForOthers(record)),
         { key: this.#key, width },
         async (record) => {
           if (await this.skipOrPark(record)) return;
           await this.#tryOrPark(record, handle);
         },
-      ),
-    );
+      );
+    });
   }
 
   /** Runs `work` on consecutive records of a partition, after loading what earlier members have parked. */
@@ -99,10 +119,10 @@ export class Parking {
     }
   }
 
-  /** Whether none of these records is parked, dropped or unreadable, by the cached state. */
+  /** Whether none of these records is parked, dropped, unreadable or possibly for another release, by the cached state. */
   canHandleAll(records: LogRecord[]): boolean {
     return (
-      !records.some(isUnreadable) &&
+      !records.some((record) => isUnreadable(record) || this.#needsLookUp(record) || this.#isForOthers(record)) &&
       (this.#cache.isEmpty ||
         records.every((record) => dispositionOf(record, this.#key(record), this.#cache) === 'handle'))
     );
@@ -113,6 +133,7 @@ export class Parking {
    * @returns true if the record must not be handled: it is dropped, unreadable or parked.
    */
   async skipOrPark(record: LogRecord): Promise<boolean> {
+    if (this.#needsLookUp(record)) await this.#lookUp([record]);
     const key = this.#key(record);
     switch (dispositionOf(record, key, this.#cache)) {
       case 'skip':
@@ -141,6 +162,7 @@ export class Parking {
     for (;;) {
       const { attempts, firstAt } = this.#tries.get(name) ?? { attempts: 0, firstAt: this.#clock.now() };
       try {
+        if (this.#isForOthers(record)) throw messageErrors.error('message-type-unknown', record.envelope.type);
         await (isUnreadable(record) ? refuseUnreadable(record) : handle(record));
         this.#tries.delete(name);
         return undefined;
@@ -186,9 +208,11 @@ export class Parking {
     const fate = await this.lot.park(group, { record, key, failure, at: this.#clock.now() });
     if (fate !== 'parked') return;
     this.#cache.park(key);
+    this.noteFailure({ ...record, key });
     this.#metrics.parked(group, failure.code);
     const { envelope } = record;
-    this.#logger.error(
+    const waitsForRelease = /^message-(from-the-future|type-unknown)$/.test(failure.code);
+    this.#logger[waitsForRelease ? 'warn' : 'error'](
       {
         code: failure.code,
         group,
@@ -200,13 +224,48 @@ export class Parking {
         reason: hideTexts(failure.reason, envelope.data),
         ...messageFields(envelope),
       },
-      'a record is parked: its key waits for a person',
+      `a record is parked: its key waits for ${waitsForRelease ? 'a process that can read it' : 'a person'}`,
     );
   }
 
   async refresh(): Promise<ParkingStatus> {
     const standing = await this.#cache.refresh(() => this.lot.standing(this.group));
     this.#metrics.records(this.group, standing.records);
+    for (const key of this.#failed.keys()) if (!this.#cache.parked(key)) this.#failed.delete(key);
+    this.#readByGroup = standing.reads ?? [];
     return standing;
+  }
+
+  /** Tells the other processes of the group which types this one reads, unless the lot has them already. */
+  async declareReads(): Promise<void> {
+    const add = this.types?.own.filter((type) => !this.isReadByGroup(type)) ?? [];
+    if (add.length > 0) await this.lot.changeReads?.(this.group, { add });
+  }
+
+  isReadByGroup(type: string): boolean {
+    return this.#readByGroup.includes(type);
+  }
+
+  noteFailure(record: RecordLocation & { key: string }): void {
+    this.#failed.set(record.key, recordName(record));
+  }
+
+  hasFailedOn(record: RecordLocation & { key: string }): boolean {
+    return this.#failed.get(record.key) === recordName(record);
+  }
+
+  #isForOthers({ envelope }: LogRecord): boolean {
+    const type = this.types?.foreignTypeOf(envelope.type);
+    return type !== undefined && this.isReadByGroup(type);
+  }
+
+  /** The first event of a new type may come just after the start of the process that reads it, so the cache is too old. */
+  #needsLookUp({ envelope }: LogRecord): boolean {
+    return this.types?.foreignTypeOf(envelope.type) !== undefined && !this.#lookedUp.has(envelope.type);
+  }
+
+  async #lookUp(records: LogRecord[]): Promise<void> {
+    await this.refresh();
+    for (const record of records) if (this.#needsLookUp(record)) this.#lookedUp.add(record.envelope.type);
   }
 }

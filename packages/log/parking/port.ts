@@ -58,6 +58,9 @@ export interface ParkingLot {
    */
   relocate(group: string, id: string, to: Omit<RecordLocation, 'topic'>): Promise<void>;
 
+  /** Changes `reads` of a group's standing. An adapter may lack the method. */
+  changeReads?(group: string, change: { add?: string[]; remove?: string[] }): Promise<void>;
+
   close(): Promise<void>;
 }
 
@@ -82,7 +85,13 @@ export interface ParkingStatus {
   wanted: boolean;
   /** The number of records that were redriven successfully so far. */
   departed: number;
+  /** The oldest record of each key that awaits no redrive, if that record has failed itself. */
+  failed?: FailedRecord[];
+  /** The types of events that processes of the group have said they read, without their versions. */
+  reads?: string[];
 }
+
+export type FailedRecord = Pick<ParkedRecord, 'id' | 'key' | 'code' | keyof RecordLocation>;
 
 export interface ParkRequest {
   record: LogRecord;

@@ -5,11 +5,12 @@ import { messageFields } from '@tradewind/chassis/log-fields.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
 import type { Stoppable } from '@tradewind/chassis/service.ts';
-import { UNKNOWN } from '@tradewind/messages/principal.ts';
+import { SYSTEM, UNKNOWN } from '@tradewind/messages/principal.ts';
 import type { LogRecord } from '../port.ts';
 import { recordName } from './parking-cache.ts';
 import type { Parking } from './parking.ts';
 import type { ParkedRecord } from './port.ts';
+import { TakeUp } from './take-up.ts';
 
 interface RedriverOptions {
   parking: Parking;
@@ -26,27 +27,33 @@ const MAX_KEYS_IN_FLIGHT = 16;
 const CLAIM_MS = 30_000;
 
 /**
- * Handles parked records again on request: those of a key in order, one at a time, while new records of the key queue
+ * Handles parked records again, on request and as `TakeUp` decides: those of a key in order, one at a time, while new records of the key queue
  * behind them. The resulting events name the principal who asked for the redrive. Several replicas may run a redriver.
  */
 export function startRedriver({ parking, clock, random, logger, everyMs = 1_000, handle }: RedriverOptions): Stoppable {
   const stopping = new AbortController();
   const holder = random.id();
   const { lot, group } = parking;
+  const takeUp = new TakeUp(parking, logger);
 
   async function again(parked: ParkedRecord): Promise<void> {
     const { id, key, code } = parked;
     const failure = await parking.handleWithRetries(toLogRecord(parked), handle);
-    if (failure) return lot.fail(group, id, { ...failure, attempts: parked.attempts + failure.attempts });
+    if (failure) {
+      parking.noteFailure(parked);
+      return lot.fail(group, id, { ...failure, attempts: parked.attempts + failure.attempts });
+    }
     await lot.markHandled(group, id);
-    logger.warn(
+    logger[parked.redrivenBy?.authtype === SYSTEM.authtype ? 'info' : 'warn'](
       { group, key, record: recordName(parked), code, ...messageFields(parked.envelope) },
       'a parked record was handled',
     );
   }
 
   async function round(): Promise<void> {
-    const { wanted } = await parking.refresh();
+    const standing = await parking.refresh();
+    await parking.declareReads();
+    const wanted = (await takeUp.round(standing)) || standing.wanted;
     while (wanted && !stopping.signal.aborted) {
       const claimed = await lot.claim(group, holder, { ttlMs: CLAIM_MS, limit: MAX_KEYS_IN_FLIGHT });
       if (claimed.length === 0) return;

@@ -100,8 +100,13 @@ export async function openPostgresLog(options: PostgresLogOptions): Promise<Post
     lingerMs,
   };
   const retention = startRetention({ database: quick, clock, logger, everyMs: retentionEveryMs });
-  const members = new Set<GroupMember>();
-  const readers = { url, lag, groups: () => [...members].flatMap(({ group }) => group ?? []) };
+  const members = new Map<GroupMember, string[]>();
+  const readers = {
+    url,
+    lag,
+    groups: () => [...members.keys()].flatMap(({ group }) => group ?? []),
+    topicsOf: (name: string) => [...members].flatMap(([{ group }, read]) => (group === name ? read : [])),
+  };
   return {
     features: postgresLogFeatures,
     ensureTopics: (specs) => topics.ensure(specs),
@@ -117,7 +122,7 @@ export async function openPostgresLog(options: PostgresLogOptions): Promise<Post
       const id = options.holder === undefined ? random.id() : `${options.holder}:${random.id()}`;
       const member = new GroupMember({ ...runtime, wakeup: hints.wakeupFor(subscription) }, id, subscription, handle);
       await member.start(subscription.from ?? 'beginning');
-      members.add(member);
+      members.set(member, subscription.topics);
       return member;
     },
     async read(topic, partition, from, limit) {
@@ -135,7 +140,7 @@ export async function openPostgresLog(options: PostgresLogOptions): Promise<Post
     },
     pendingWork: (urls) => pendingWorkOfLog(readers, urls),
     async close() {
-      await Promise.all([...members].map((member) => member.stop()));
+      await Promise.all([...members.keys()].map((member) => member.stop()));
       await retention.stop();
       await Promise.all([notices.close(), durable.close(), quick.close(), stores.close()]);
     },

@@ -2,7 +2,7 @@ import { EventWriter } from '@tradewind/declaration/commands/own-events.ts';
 import type { VersionedState } from '@tradewind/event-store/aggregates.ts';
 import type { AppendEffects, OutgoingTask, StreamWrite } from '@tradewind/event-store/port.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
-import { wireType, type WireMessage } from '@tradewind/messages/codec.ts';
+import { toWritten, type WireMessage } from '@tradewind/messages/codec.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { sourceOf } from '@tradewind/messages/names.ts';
 import type { CommandStep, SagaDefinition } from '@tradewind/sagas/definition.ts';
@@ -134,7 +134,7 @@ export class SagaKind {
 
   /** Wraps the input of a new saga. */
   wrapInput(data: unknown): WireMessage {
-    return { type: wireType(this.definition.input.definition), data };
+    return toWritten(this.definition.input.definition, data);
   }
 
   /** Returns those of these sagas that the store does not have. */

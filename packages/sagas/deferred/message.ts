@@ -1,6 +1,6 @@
 import { currentPrincipal } from '@tradewind/chassis/acting.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
-import { Decoder, wireType, type WireMessage } from '@tradewind/messages/codec.ts';
+import { Decoder, toWritten, type WireMessage } from '@tradewind/messages/codec.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { sourceOf } from '@tradewind/messages/names.ts';
 import { tenantField } from '@tradewind/messages/tenant.ts';
@@ -43,7 +43,7 @@ export async function encodeStart(
     ...cause,
     correlationid: id,
     ...currentPrincipal(),
-    data: { saga: name, scope, key, input: { type: wireType(input.definition), data } },
+    data: { saga: name, scope, key, input: toWritten(input.definition, data) },
   };
   const { message, note } = (await personal?.sealWithNote(envelope, fingerprint)) ?? {
     message: envelope,

@@ -3,9 +3,12 @@ import type { Plan } from './events.ts';
 /**
  * The capabilities of one process, by saga: the plan that it would give a new saga, all steps that it knows, and the
  * version of the input. `plan` and `knows` have the signatures of steps. Where those differ from the names, `fullPlan`
- * is the plan itself.
+ * is the plan itself. `writtenInput` is set if the process still writes an older version of the input.
  */
-export type Abilities = Record<string, { plan: Plan; fullPlan?: Plan; knows: readonly string[]; inputVersion: number }>;
+export type Abilities = Record<
+  string,
+  { plan: Plan; fullPlan?: Plan; knows: readonly string[]; inputVersion: number; writtenInput?: number }
+>;
 
 export interface RosterEntry {
   /** When the process started, and when it last renewed this entry, in epoch milliseconds. */
@@ -70,7 +73,9 @@ export function findClash(others: Roster, own: RosterEntry): { saga: string; ste
 export function knowsLess(others: Roster, own: Abilities): boolean {
   return Object.entries(own).some(([saga, { knows, inputVersion }]) =>
     abilitiesIn(others, saga).some(
-      (other) => other.inputVersion > inputVersion || stepsOf(other.plan).some((step) => !knows.includes(step)),
+      (other) =>
+        (other.writtenInput ?? other.inputVersion) > inputVersion ||
+        stepsOf(other.plan).some((step) => !knows.includes(step)),
     ),
   );
 }

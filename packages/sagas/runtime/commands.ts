@@ -3,7 +3,7 @@ import { checkMadeData, type EventWriter } from '@tradewind/declaration/commands
 import { CommandWithdrawn, type Withdrawal } from '@tradewind/declaration/commands/withdrawal.ts';
 import { toTask } from '@tradewind/declaration/reactions/command-task.ts';
 import type { OutgoingTask } from '@tradewind/event-store/port.ts';
-import { wireType, type WireMessage } from '@tradewind/messages/codec.ts';
+import { toWritten, type WireMessage } from '@tradewind/messages/codec.ts';
 import { tenantOf, unscopedId } from '@tradewind/messages/tenant.ts';
 import type { ChildStep, CommandStep, SagaDefinition, StepDefinition } from '../definition.ts';
 import { endedByHand, type EngineEvent } from '../domain/events.ts';
@@ -95,7 +95,7 @@ export class SagaCommands {
       [child.definition.id]: unscopedId(childOf(saga, instance)),
     };
     const { input: known } = child.definition;
-    return { type: wireType(known.definition), data: checkMadeData(known, made, sources) };
+    return toWritten(known.definition, checkMadeData(known, made, sources));
   }
 
   /** Returns a saga's input, upcast to the current version. */

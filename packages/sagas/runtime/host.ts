@@ -1,8 +1,7 @@
 import type { Stoppable } from '@tradewind/chassis/service.ts';
 import type { Part, PartContext } from '@tradewind/declaration/part.ts';
+import { abilitiesOf } from '../abilities.ts';
 import type { SagaDefinition, SagaSubject } from '../definition.ts';
-import { PARENT_STEP, signaturesOf, withSignatures } from '../domain/flow.ts';
-import type { Abilities } from '../domain/roster.ts';
 import { sagaErrors } from '../errors.ts';
 import { LONGEST_TIMER_MS, toScheduleTimer } from '../schedules/names.ts';
 import { MOST_TIMES } from './answer-times.ts';
@@ -38,11 +37,14 @@ export const sagaHost: Part<SagaHost, never> = {
     const definitions = context.parts.filter(hasDefinition).map(({ definition }) => definition);
     const steps = definitions.flatMap((each) => [...each.steps.values()]);
     const abilities = definitions.map((each) => [each.name, abilitiesOf(each)] as const);
-    const presence = new Presence(store, runtime, Object.fromEntries(abilities));
+    const all: Sagas[] = [];
+    const kinOf = (name: string) => all.find((each) => each.definition.name === name);
+    const presence = new Presence(store, runtime, Object.fromEntries(abilities), async (saga, id) =>
+      kinOf(saga)?.load(id),
+    );
     const countEvents = createSagaMetrics(runtime.metrics, steps);
     registerSagaProgress(runtime, steps, () => countWaitingSagas(store));
     registerOverdueSagas(runtime, steps, () => countOverdueSagas(store));
-    const all: Sagas[] = [];
     const schedules = new Map<string, HandleSchedule>();
     return {
       value: {
@@ -52,7 +54,7 @@ export const sagaHost: Part<SagaHost, never> = {
             context,
             subject,
             choosePlan,
-            kinOf: (name) => all.find((each) => each.definition.name === name),
+            kinOf,
             count: countEvents,
             stepTimeoutMs,
             reminderMs,
@@ -67,12 +69,6 @@ export const sagaHost: Part<SagaHost, never> = {
     };
   },
 };
-
-function abilitiesOf({ plan, steps, input }: SagaDefinition): Abilities[string] {
-  const knows = [...[...steps.values()].flatMap(({ name, traits = [] }) => signaturesOf(name, traits)), PARENT_STEP];
-  const fullPlan = plan.flow && { fullPlan: plan };
-  return { plan: withSignatures(plan), ...fullPlan, knows, inputVersion: input.definition.version };
-}
 
 function hasDefinition(part: Part): part is Part & { definition: SagaDefinition } {
   return part.kind === 'saga';

@@ -2,7 +2,7 @@ import { CommandAnswered, toDetail } from '@tradewind/declaration/commands/engin
 import { toStreamId } from '@tradewind/declaration/commands/stream-id.ts';
 import { checkMadeData } from '@tradewind/declaration/commands/own-events.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
-import { Decoder, wireType, type WireMessage } from '@tradewind/messages/codec.ts';
+import { Decoder, writtenVersion, type WireMessage } from '@tradewind/messages/codec.ts';
 import type { DataOf, EventType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
@@ -41,7 +41,7 @@ export class SagaInputs {
     this.#decoder = new Decoder([CommandAnswered, ...eventsReadBy(definition)]);
     const starts = definition.triggers.filter(({ type }) => type === 'start').map(({ event }) => event);
     const own = starts.filter(({ service }) => service === definition.contract.service);
-    this.#ownStarts = new Set(own.map((event) => wireType(event.definition)));
+    this.#ownStarts = new Set(own.map(({ definition: event }) => `${event.type}.v${writtenVersion(event)}`));
     for (const step of definition.steps.values())
       if (hasKey(step))
         for (const { definition: answer } of answersTo(step))

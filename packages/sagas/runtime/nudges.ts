@@ -47,8 +47,9 @@ function asking({ definition, commands, id, result: { after, asked } }: Changed)
 function confirming({ commands, before, result }: Changed): Nudge[] {
   if (result.conclusion?.outcome !== 'confirmed') return [];
   return Object.entries(underway(before)?.decided ?? {}).flatMap(([instance, { children = [] }]) => {
-    const step = commands.stepOf(instance);
-    return step.kind === 'child' && children.length > 0 ? [{ saga: step.saga.definition.name, ids: children }] : [];
+    // After a rollback, a step without children may be unknown here.
+    const step = children.length > 0 ? commands.stepOf(instance) : undefined;
+    return step?.kind === 'child' ? [{ saga: step.saga.definition.name, ids: children }] : [];
   });
 }
 

@@ -17,7 +17,7 @@ import {
   type Roster,
 } from '../domain/roster.ts';
 import { sagaErrors } from '../errors.ts';
-import { countNeeds } from './timer.ts';
+import { findStranded, type LoadSaga } from './stranded.ts';
 
 const LEVEL = 'sagas:roster';
 const READ_INTERVAL_MS = 2_000;
@@ -33,14 +33,16 @@ export class Presence {
   readonly #store: EventStore;
   readonly #runtime: ServiceRuntime;
   readonly #sagas: Abilities;
+  readonly #load: LoadSaga | undefined;
   #self = { id: '', since: 0 };
   #others: Roster = {};
   readonly #plans = new Map<string, Plan | undefined>();
 
-  constructor(store: EventStore, runtime: ServiceRuntime, sagas: Abilities) {
+  constructor(store: EventStore, runtime: ServiceRuntime, sagas: Abilities, load?: LoadSaga) {
     this.#store = store;
     this.#runtime = runtime;
     this.#sagas = sagas;
+    this.#load = load;
   }
 
   /**
@@ -68,7 +70,9 @@ export class Presence {
     try {
       // Wait until the others have seen this process, and no longer start sagas that it could not continue.
       if (knowsLess(this.#others, this.#sagas)) await clock.sleep(2 * READ_INTERVAL_MS);
-      await this.#waitUntilSolved(() => this.#findStranded());
+      await this.#waitUntilSolved(() =>
+        findStranded(this.#sagas, { store: this.#store, now: clock.now(), load: this.#load }),
+      );
     } catch (error) {
       await renewing.stop();
       throw error;
@@ -96,19 +100,6 @@ export class Presence {
     return (
       clash && `other processes still give the saga ${clash.saga} the step ${clash.step}: keep it, with retired: true`
     );
-  }
-
-  async #findStranded(): Promise<string | undefined> {
-    for (const { saga, inputVersion, steps, sagas } of await countNeeds(this.#store)) {
-      const own = this.#sagas[saga];
-      const open = `${sagas} of the saga ${saga} ${sagas === 1 ? 'has' : 'have'} not ended`;
-      if (!own) return `${open}: keep the saga until then`;
-      if (inputVersion > own.inputVersion)
-        return `${open}, with version ${inputVersion} of its input: keep that version`;
-      const step = steps.find((each) => !own.knows.includes(each));
-      if (step) return `${open}, and may need the step ${step}: keep it, with retired: true`;
-    }
-    return undefined;
   }
 
   #keepRenewing(): Stoppable {
@@ -160,8 +151,8 @@ export class Presence {
     const { [this.#self.id]: own, ...others } = withoutEnded((level?.data ?? {}) as Roster, this.#runtime.clock.now());
     this.#others = others;
     const roster = { [this.#self.id]: this.#entry(), ...others };
-    for (const [saga, { inputVersion }] of Object.entries(this.#sagas))
-      this.#plans.set(saga, isInputKnown(roster, saga, inputVersion) ? choosePlan(roster, saga) : undefined);
+    for (const [saga, { inputVersion, writtenInput = inputVersion }] of Object.entries(this.#sagas))
+      this.#plans.set(saga, isInputKnown(roster, saga, writtenInput) ? choosePlan(roster, saga) : undefined);
     return { revision: level?.revision ?? 0, ownAt: own?.at ?? -Infinity };
   }
 

@@ -5,7 +5,7 @@ import type { Sender } from '@tradewind/declaration/runtime/shared-commits/share
 import { Aggregates, type VersionedState } from '@tradewind/event-store/aggregates.ts';
 import type { EventStore, Timer } from '@tradewind/event-store/port.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
-import { parseData, wireType } from '@tradewind/messages/codec.ts';
+import { parseData, toWritten } from '@tradewind/messages/codec.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { SYSTEM } from '@tradewind/messages/principal.ts';
 import type { SagaDefinition } from '../definition.ts';
@@ -14,6 +14,7 @@ import type { Plan } from '../domain/events.ts';
 import type { SagaState } from '../domain/state.ts';
 import type { SagaInput } from '../domain/transition.ts';
 import { sagaErrors } from '../errors.ts';
+import { findStep } from '../find-step.ts';
 import { Journal, type JournalEntry } from '../journal.ts';
 import { toMendInput, type Mending } from '../mending/to-input.ts';
 import { qualifiedName } from '../needs.ts';
@@ -234,7 +235,8 @@ export class Sagas implements Kin {
       return void (await this.#options.context.store.append([], { timers: { clear: [timerId] } }));
     }
     // A restore can lose a nudge, so a saga that waits for its family also looks at it whenever its timer is due.
-    const hasFamily = timer.awaited?.some(({ step }) => ['child', 'parent'].includes(this.#commands.stepOf(step).kind));
+    const kinds = timer.awaited?.map(({ step }) => findStep(this.definition.steps, step)?.kind);
+    const hasFamily = kinds?.some((kind) => kind === 'child' || kind === 'parent');
     try {
       if (hasFamily) await this.#family.visit(id, cause);
     } finally {
@@ -254,7 +256,7 @@ export class Sagas implements Kin {
   }
 
   #toStart(data: unknown, tenant: string | undefined): { id: string; toInput(): SagaInput } {
-    const input = { type: wireType(this.definition.input.definition), data };
+    const input = toWritten(this.definition.input.definition, data);
     const id = readStreamId(data, this.definition.id, tenant);
     return { id, toInput: () => ({ type: 'start', input, plan: this.#options.choosePlan() }) };
   }

@@ -1,8 +1,7 @@
 import type { EventStore, Timer, TimerPlaces } from '@tradewind/event-store/port.ts';
 import { parseWireType } from '@tradewind/messages/codec.ts';
 import type { SagaDefinition, StepDefinition } from '../definition.ts';
-import { withSignatures } from '../domain/flow.ts';
-import { stepsOf } from '../domain/roster.ts';
+import { neededSteps } from '../domain/needed-steps.ts';
 import type { PendingStep, Underway } from '../domain/state.ts';
 
 /** A step that a timer waits for. */
@@ -97,10 +96,8 @@ export function isExpired({ dueAt, forMs = Infinity }: AwaitedStep, now: number,
 }
 
 /** Builds the value of `TimerData.needs` for a saga. */
-export function describeNeeds(name: string, { status, input, plan, stages }: Underway): string {
-  const needsAll = status === 'running' || plan.flow !== undefined;
-  const steps = needsAll ? stepsOf(withSignatures(plan)) : (status === 'completing' ? plan.afterwards : stages).flat();
-  return [name, parseWireType(input.type).version, ...steps].join(' ');
+export function describeNeeds(name: string, saga: Underway): string {
+  return [name, parseWireType(saga.input.type).version, ...neededSteps(saga)].join(' ');
 }
 
 /** Returns when a step's command was first sent. Sending it again keeps that time. */

@@ -8,6 +8,7 @@ import type { Implied } from '@tradewind/declaration/recovery.ts';
 import { nameOf, type Contract, type EventType } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { topicsOfEvents } from '@tradewind/messages/names.ts';
 import { sagaHost } from '../runtime/host.ts';
 import { findOverruled, readingOf } from './changed-reading.ts';
 import type { ScheduleDefinition } from './definition.ts';
@@ -42,7 +43,7 @@ export class Schedule<Emits extends string = string> implements Part<undefined, 
       publishes: [...Object.values(scheduleEvents.events), ...(each ? [PartAdded] : [])],
       sends: 'send' in target ? [target.send] : [],
       reads: this.#triggers,
-      groups: each ? [{ name: this.#groupIn(service), parks: true }] : [],
+      groups: each ? [{ name: this.#groupIn(service), parks: true, topics: topicsOfEvents(this.#triggers) }] : [],
     };
   }
 
@@ -118,7 +119,8 @@ export class Schedule<Emits extends string = string> implements Part<undefined, 
 
   #forEachId(context: PartContext, runs: ScheduleRuns) {
     const group = this.#groupIn(context.contract.service);
-    const progress = new ReadProgress({ log: context.log, clock: context.runtime.clock, group });
+    const topics = topicsOfEvents(this.#triggers);
+    const progress = new ReadProgress({ log: context.log, clock: context.runtime.clock, group, topics });
     const [name, reads] = [this.name, readingOf(this.definition)];
     let since = 0;
     const handle = (envelope: Envelope) => runs.handleEvent(envelope, since);

@@ -34,12 +34,13 @@ function* pendingInQueues({ durable, clock }: Simulation): Generator<string> {
 }
 
 function* pendingInGroups({ durable, readers, plan }: Simulation): Generator<string> {
-  // A release leaves behind the groups that only the other version has.
-  const isLeft = (group: string) => readers.get(group)?.has(finalVersionOf(plan)) === false;
+  // A release leaves behind the groups, and the topics of a group, that only the other version has.
+  const isLeft = (place: string) => readers.get(place)?.has(finalVersionOf(plan)) === false;
   for (const [name, group] of durable.log.groups)
-    for (const { topic, partition, position } of isLeft(name) ? [] : group.leases.values()) {
+    for (const { topic, partition, position } of group.leases.values()) {
       const { next } = durable.log.partition({ topic, partition });
-      if (position < next) yield `${name} is at ${position} of ${next} in ${topic}/${partition}`;
+      if (position < next && !isLeft(`${name} ${topic}`))
+        yield `${name} is at ${position} of ${next} in ${topic}/${partition}`;
     }
 }
 

@@ -43,8 +43,8 @@ export function faultyLog(simulation: Simulation, process: SimulatedProcess, ser
       ),
     subscribe(subscription, consume) {
       const { readers } = simulation;
-      if (process.version)
-        readers.set(subscription.group, new Set(readers.get(subscription.group)).add(process.version));
+      for (const place of subscription.topics.map((topic) => `${subscription.group} ${topic}`))
+        if (process.version) readers.set(place, new Set(readers.get(place)).add(process.version));
       return callPort(
         operations.subscribe,
         () =>

@@ -1,4 +1,4 @@
-import type { ParkingLot } from '@tradewind/log/parking/port.ts';
+import type { ParkingLot, ParkRequest } from '@tradewind/log/parking/port.ts';
 import type { Dependency } from '../plan/targets.ts';
 import { createPortCaller } from '../runtime/port-call.ts';
 import { portOperations } from '../runtime/port-operation.ts';
@@ -10,14 +10,14 @@ import { faultyMethods } from './faulty-methods.ts';
 const operationsOn = (target: Dependency) =>
   portOperations(target, {
     reading: ['standing', 'list', 'find', 'aside'],
-    changing: ['park', 'redrive', 'claim', 'markHandled', 'fail', 'drop', 'relocate'],
+    changing: ['park', 'redrive', 'claim', 'markHandled', 'fail', 'drop', 'relocate', 'changeReads'],
   });
 
 /** Creates a process's parking lot adapter, whose calls faults can delay or fail. */
 export function faultyParkingLot(
   simulation: Simulation,
   process: SimulatedProcess,
-  lot: ParkingLot,
+  lot: Required<ParkingLot>,
   { service, database }: { service: string; database: Dependency },
 ): ParkingLot {
   const operations = operationsOn(database);
@@ -36,7 +36,8 @@ export function faultyParkingLot(
       callPort(
         operations.park,
         () => {
-          if (!poisonRecords.mayPark(service, group, arrival))
+          const isExpected = simulation.plan.release && waitsForRelease(arrival);
+          if (!isExpected && !poisonRecords.mayPark(service, group, arrival))
             simulation.breaches.push({
               invariant: 'only-poison-is-parked',
               subject: `${group} ${arrival.key}`,
@@ -54,4 +55,9 @@ export function faultyParkingLot(
       ),
     close: () => lot.close(),
   };
+}
+
+/** During a rollout, a process may park what it cannot read, and what waits behind that. None of it may stay. */
+function waitsForRelease({ failure }: ParkRequest): boolean {
+  return !failure || ['message-from-the-future', 'message-type-unknown'].includes(failure.code);
 }

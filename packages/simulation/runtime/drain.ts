@@ -3,6 +3,7 @@ import { parkedKeysByGroup, pendingWork } from '../checks/pending-work.ts';
 import { listTicks, listTimers, type AwaitedTimer } from '../checks/timers.ts';
 import type { Clients } from '../client/clients.ts';
 import type { Operators } from '../client/operators.ts';
+import { Leftovers } from '../releases/leftovers.ts';
 import type { Simulation } from './simulation.ts';
 
 /**
@@ -63,6 +64,7 @@ export class Drain {
   readonly #simulation: Simulation;
   readonly #clients: Clients;
   readonly #operators: Operators;
+  readonly #leftovers: Leftovers | undefined;
   readonly #resumptions = new Map<string, number>();
   #isOver: () => boolean;
   #jumps = 0;
@@ -73,6 +75,7 @@ export class Drain {
     this.#simulation = simulation;
     this.#clients = clients;
     this.#operators = operators;
+    this.#leftovers = simulation.plan.release && new Leftovers(simulation);
     this.#begunAt = this.#jumpedAt = simulation.clock.now();
     this.#isOver = timeLimit(simulation, LIVENESS_TIMEOUT_MS);
   }
@@ -86,7 +89,7 @@ export class Drain {
     const isAtRest = await runUntil(
       simulation,
       () => this.#look(),
-      () => this.#isOver() || this.#isEndless(),
+      () => this.#isOver() || this.#isEndless() || this.#leftovers?.hasFailed === true,
     );
     if (isAtRest) return [];
     return [
@@ -108,9 +111,7 @@ export class Drain {
    */
   #look(): boolean {
     const simulation = this.#simulation;
-    const parked = parkedKeysByGroup(simulation);
-    // Parked records are redriven first, since a pending response may depend on one.
-    for (const { group } of parked) this.#operators.redrive(group);
+    if (this.#awaitsLeftovers()) return false;
     const timers = listTimers(simulation).filter((timer) => timer.for !== 'ever');
     const ticks = this.#steerSchedules(timers);
     if (this.#clients.busy || !pendingWork(simulation).next().done) return false;
@@ -123,6 +124,13 @@ export class Drain {
     ];
     if (dues.length > 0) this.#wait(dues, ticks);
     return dues.length + ticks.length === 0;
+  }
+
+  /** Redrives parked records, on which a pending response may depend. A release gets no such help, but time. */
+  #awaitsLeftovers(): boolean {
+    if (this.#leftovers) return this.#leftovers.hasAny();
+    for (const { group } of parkedKeysByGroup(this.#simulation)) this.#operators.redrive(group);
+    return false;
   }
 
   /**

@@ -64,7 +64,7 @@ export class Simulation {
   readonly oneDatabase: OneDatabase | undefined;
   /** The methods of user-defined ports that are not `async`, and were seen to return a promise. */
   readonly promising = new Set<string>();
-  /** The versions that have read with each consumer group, during a release. */
+  /** The versions that have read each topic with each consumer group during a release, by `GROUP TOPIC`. */
   readonly readers = new Map<string, Set<Version>>();
   /** Wraps each service's store, beneath the faults. */
   aroundStore: <Store extends EventStore>(store: Store, service: string) => Store = (store) => store;

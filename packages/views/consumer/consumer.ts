@@ -23,6 +23,7 @@ export async function startConsumer(running: RunningView): Promise<Stoppable> {
     destination: topic,
     group,
   });
+  await parking.declareReads();
   const reading = await log.subscribe(
     {
       group,

@@ -3,7 +3,7 @@ import { handledEvents } from '@tradewind/declaration/handled-events.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import { messageErrors } from '@tradewind/messages/errors.ts';
 import { id } from '@tradewind/messages/id.ts';
-import { topicOf } from '@tradewind/messages/names.ts';
+import { topicsOfEvents } from '@tradewind/messages/names.ts';
 import { formatPrincipal } from '@tradewind/messages/principal.ts';
 import { z } from 'zod';
 import type { AnyDefinition } from '../definition.ts';
@@ -40,7 +40,7 @@ function createPlainFold(view: string, { from, row: schema, key, on }: AnyDefini
   );
   return {
     events,
-    topics: [...new Set(events.map(({ service }) => topicOf(service)))],
+    topics: topicsOfEvents(events),
     stepOf(envelope) {
       const found = decoder.find(envelope);
       if (!found) return undefined;

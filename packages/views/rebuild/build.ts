@@ -9,7 +9,7 @@ import { BATCH_SIZE, type RunningView } from '../running-view.ts';
 import type { Position } from '../store/port.ts';
 import { BuildInterrupted, type Attempt } from './attempt.ts';
 import { endsOfLog, type Follower } from './catch-up.ts';
-import { eventNamesOf } from './changed-events.ts';
+import { eventNamesOf, ownTypesOf } from './changed-events.ts';
 import { compareRows, type Comparison } from './compare.ts';
 import { prepareCandidate, switchOver, type Generations } from './generations.ts';
 import { readByTime } from './read-by-time.ts';
@@ -72,7 +72,8 @@ export class Build {
   }
 
   #switch(is: Generations, rebuild: Generations['rebuild']): Generations {
-    return { ...switchOver(is, rebuild), spelled: true, reads: eventNamesOf(this.#running.view) };
+    const reads = eventNamesOf(this.#running.view);
+    return { ...switchOver(is, rebuild), spelled: true, reads, known: ownTypesOf(this.#running) };
   }
 
   async #prepare(): Promise<{ writer: GenerationWriter; candidate: string }> {

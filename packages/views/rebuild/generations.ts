@@ -23,6 +23,8 @@ export interface Generations {
   spelled?: true | undefined;
   /** The events that the live generation has folded from the log's beginning on. */
   reads?: string[] | undefined;
+  /** The wire types of all events that the view's own service has declared while this version ran. */
+  known?: string[] | undefined;
   /** Set once this version has asked for an SQL view, so that a version without one knows to drop it. */
   published?: true | undefined;
   rebuild: RebuildState<Comparison>;

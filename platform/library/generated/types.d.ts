@@ -1374,6 +1374,7 @@ declare module 'tradewind/declaration/handled-events.ts' {
 }
 
 declare module 'tradewind/declaration/manifest.ts' {
+  import type { Route } from 'tradewind/chassis/http/route.ts';
   import type { Service } from 'tradewind/chassis/service.ts';
   import { type ServiceAccess } from 'tradewind/declaration/access.ts';
   import { type PublicRoute } from 'tradewind/declaration/public-route.ts';
@@ -1410,6 +1411,8 @@ declare module 'tradewind/declaration/manifest.ts' {
    * included.
    */
   export function inspect(declared: DeclaredService): Pick<Service, 'name' | 'routes' | 'problems'>;
+  /** Lists the public routes that the user has declared or written. */
+  export function listOwnRoutes(declared: DeclaredService): Route[];
 }
 
 declare module 'tradewind/declaration/objective.ts' {
@@ -1661,10 +1664,12 @@ declare module 'tradewind/declaration/part.ts' {
     }[];
     /**
      * The part's consumer groups, each named `SERVICE` or `SERVICE.SUFFIX`. With `parks`, the service gets a parking lot.
+     * With `topics`, a position that another release has left in any other topic does not count as lag.
      */
     groups?: readonly {
       name: string;
       parks?: boolean;
+      topics?: readonly string[];
     }[];
     /** Set if the part uses no personal field of the events that it reads, so that its service needs no keys for them. */
     leavesSealed?: boolean;
@@ -4449,6 +4454,20 @@ declare module 'tradewind/internal/event-store/relay/worker.ts' {
   export {};
 }
 
+declare module 'tradewind/internal/log/parking/read-types.ts' {
+  import { type KnownMessage } from 'tradewind/messages/codec.ts';
+  /** Tells how the code of one process relates to the types of the events that its consumer group meets. */
+  export class ReadTypes {
+    #private;
+    /** The types that the process reads, without their versions. */
+    readonly own: string[];
+    constructor(events: readonly Pick<KnownMessage, 'definition'>[]);
+    canRead(wireType: string): boolean;
+    /** Returns an event's type if the code of this process has never heard of it. Another release may read it. */
+    foreignTypeOf(wireType: string): string | undefined;
+  }
+}
+
 declare module 'tradewind/internal/messages/options.ts' {
   /**
    * All options of a declaration. A `guard` is an option whose absence allows more, or checks less. The compiler keeps
@@ -6723,6 +6742,7 @@ declare module 'tradewind/log/parking/memory/lot.ts' {
     /** The keys that have parked records. */
     readonly keys: Map<string, ParkedKey>;
     departed: number;
+    readonly reads: Set<string>;
     at({ topic, partition, offset }: RecordLocation): ParkedRecord | undefined;
     parked(key?: string): ParkedRecord[];
     release(key: string): void;
@@ -6731,7 +6751,7 @@ declare module 'tradewind/log/parking/memory/lot.ts' {
   export function memoryParkingLot({ clock, durable, }: {
     clock: Clock;
     durable?: DurableParkingLot;
-  }): ParkingLot;
+  }): Required<ParkingLot>;
   export {};
 }
 
@@ -6771,7 +6791,8 @@ declare module 'tradewind/log/parking/parking.ts' {
   import type { Registry } from 'prom-client';
   import type { LogRecord } from 'tradewind/log/port.ts';
   import { type RecordRetryPolicy } from 'tradewind/log/parking/redelivery.ts';
-  import { type HandlingFailure, type ParkingLot, type ParkingStatus } from 'tradewind/log/parking/port.ts';
+  import { type HandlingFailure, type ParkingLot, type ParkingStatus, type RecordLocation } from 'tradewind/log/parking/port.ts';
+  import { ReadTypes } from 'tradewind/internal/log/parking/read-types.ts';
   export interface ParkingOptions {
     lot: ParkingLot;
     group: string;
@@ -6784,6 +6805,8 @@ declare module 'tradewind/log/parking/parking.ts' {
     policy?: RecordRetryPolicy;
     /** Most keys that may be parked. Beyond that, batches are redelivered as if nothing could be parked. Default 10,000. */
     maxKeys?: number;
+    /** The events that this process reads. With them, an event of a type that only another release knows is left to that release. */
+    events?: ConstructorParameters<typeof ReadTypes>[0];
   }
   type Handle = (record: LogRecord) => Promise<void> | void;
   /**
@@ -6794,7 +6817,8 @@ declare module 'tradewind/log/parking/parking.ts' {
     #private;
     readonly group: string;
     readonly lot: ParkingLot;
-    constructor({ lot, group, key, clock, logger, metrics, policy, maxKeys, }: ParkingOptions);
+    readonly types: ReadTypes | undefined;
+    constructor({ lot, group, key, clock, logger, metrics, policy, maxKeys, events, }: ParkingOptions);
     /**
      * Handles consecutive records of a partition, different keys concurrently. It rejects only on an outage or a full
      * parking lot: a record that fails is parked.
@@ -6805,7 +6829,7 @@ declare module 'tradewind/log/parking/parking.ts' {
     }, handle: Handle): Promise<void>;
     /** Runs `work` on consecutive records of a partition, after loading what earlier members have parked. */
     runBatch(batch: LogRecord[], work: () => Promise<void>): Promise<void>;
-    /** Whether none of these records is parked, dropped or unreadable, by the cached state. */
+    /** Whether none of these records is parked, dropped, unreadable or possibly for another release, by the cached state. */
     canHandleAll(records: LogRecord[]): boolean;
     /**
      * Parks a record if its key is parked.
@@ -6820,6 +6844,15 @@ declare module 'tradewind/log/parking/parking.ts' {
      */
     park(record: LogRecord, failure: HandlingFailure): Promise<void>;
     refresh(): Promise<ParkingStatus>;
+    /** Tells the other processes of the group which types this one reads, unless the lot has them already. */
+    declareReads(): Promise<void>;
+    isReadByGroup(type: string): boolean;
+    noteFailure(record: RecordLocation & {
+      key: string;
+    }): void;
+    hasFailedOn(record: RecordLocation & {
+      key: string;
+    }): boolean;
   }
   export {};
 }
@@ -6879,6 +6912,11 @@ declare module 'tradewind/log/parking/port.ts' {
      * No other record of the group may have that position. A negative offset says that the log no longer has the record.
      */
     relocate(group: string, id: string, to: Omit<RecordLocation, 'topic'>): Promise<void>;
+    /** Changes `reads` of a group's standing. An adapter may lack the method. */
+    changeReads?(group: string, change: {
+      add?: string[];
+      remove?: string[];
+    }): Promise<void>;
     close(): Promise<void>;
   }
   export interface RecordLocation {
@@ -6900,7 +6938,12 @@ declare module 'tradewind/log/parking/port.ts' {
     wanted: boolean;
     /** The number of records that were redriven successfully so far. */
     departed: number;
+    /** The oldest record of each key that awaits no redrive, if that record has failed itself. */
+    failed?: FailedRecord[];
+    /** The types of events that processes of the group have said they read, without their versions. */
+    reads?: string[];
   }
+  export type FailedRecord = Pick<ParkedRecord, 'id' | 'key' | 'code' | keyof RecordLocation>;
   export interface ParkRequest {
     record: LogRecord;
     key: string;
@@ -6998,7 +7041,7 @@ declare module 'tradewind/log/parking/redriver.ts' {
     handle(record: LogRecord): Promise<void>;
   }
   /**
-   * Handles parked records again on request: those of a key in order, one at a time, while new records of the key queue
+   * Handles parked records again, on request and as `TakeUp` decides: those of a key in order, one at a time, while new records of the key queue
    * behind them. The resulting events name the principal who asked for the redrive. Several replicas may run a redriver.
    */
   export function startRedriver({ parking, clock, random, logger, everyMs, handle }: RedriverOptions): Stoppable;
@@ -7248,7 +7291,22 @@ declare module 'tradewind/messages/codec.ts' {
     type: string;
     version: number;
   };
-  /** Puts data into an envelope, at the current version of its message. The data is not validated. */
+  /**
+   * Returns the wire type that a process could not read, if that is the reason of a failure. Another release may read it.
+   * @param reason an error, or its code and message, as a dead letter has them.
+   */
+  export function unreadableTypeIn(reason: unknown): string | undefined;
+  /** Returns the version in which a message is written: the current one, or with `writeOld` the one before. */
+  export function writtenVersion({ version, writeOld }: MessageDefinition): number;
+  /**
+   * Returns current data in the form in which it is stored or sent.
+   * @throws CodedError `message-invalid` if the version that is still written cannot carry it
+   */
+  export function toWritten(definition: MessageDefinition, data: unknown): WireMessage;
+  /**
+   * Puts data into an envelope, in the version in which its message is written. The data is not validated.
+   * @throws as `toWritten`
+   */
   export function encode(definition: MessageDefinition, data: unknown, attributes: EnvelopeAttributes): NewEvent;
 }
 
@@ -7417,10 +7475,14 @@ declare module 'tradewind/messages/define-message.ts' {
     versions: z.ZodType[];
     /** `upcasters[n]` turns data of version n + 1 into version n + 2. */
     upcasters: ((data: never) => unknown)[];
+    /** Set while the version before the current one is still written: it turns current data into that version. */
+    writeOld?: (data: never) => unknown;
     schema: Schema;
     summary: string;
     /** For an event, the schemas of its contract's commands. A conversion that they have has run before the event is made. */
     passed?: readonly z.ZodType[];
+    /** For an event, the wire types of all events of its contract, without their versions. */
+    siblings?: readonly string[];
   }
   interface DefinitionInput<Schema extends z.ZodType> {
     type: string;
@@ -7428,6 +7490,7 @@ declare module 'tradewind/messages/define-message.ts' {
     summary: string;
     versions?: z.ZodType[];
     upcasters?: ((data: never) => unknown)[];
+    writeOld?: (data: never) => unknown;
   }
   /** Defines an event or a command; without `versions` it is at version 1. */
   export function defineMessage<Schema extends z.ZodType>(definition: DefinitionInput<Schema>): MessageDefinition<Schema>;
@@ -7584,6 +7647,10 @@ declare module 'tradewind/messages/names.ts' {
   export function kebabCase(name: string): string;
   /** Converts a name to Pascal case, such as `hold-room` to `HoldRoom`. */
   export function pascalCase(name: string): string;
+  /** Returns the topics that carry these events. */
+  export function topicsOfEvents(events: readonly {
+    service: string;
+  }[]): string[];
 }
 
 declare module 'tradewind/messages/personal.ts' {
@@ -7679,9 +7746,16 @@ declare module 'tradewind/messages/versions.ts' {
     earlier: {
       schema: z.ZodType;
       upcast: (data: never) => unknown;
+      writeOld?: (data: never) => unknown;
     }[];
-    /** Adds a version. A published version never changes. */
-    next<Next extends z.ZodType>(schema: Next, upcast: (old: z.output<Schema>) => z.output<Next>): Versioned<Next>;
+    /**
+     * Adds a version. A published version never changes.
+     * @param options.writeOld turns the new data into the old. While it is given, the release reads the new version, but still
+     * writes the old one, and so can be taken back.
+     */
+    next<Next extends z.ZodType>(schema: Next, upcast: (old: z.output<Schema>) => z.output<Next>, options?: {
+      writeOld?: (data: z.output<Next>) => z.output<Schema>;
+    }): Versioned<Next>;
   }
   /** Begins the versions of a message: `versions(first).next(second, (old) => …)`. */
   export function versions<Schema extends z.ZodType>(first: Schema): Versioned<Schema>;
@@ -9482,7 +9556,7 @@ declare module 'tradewind/sagas/runtime/timer.ts' {
    */
   export function isExpired({ dueAt, forMs }: AwaitedStep, now: number, isCommand: boolean): boolean;
   /** Builds the value of `TimerData.needs` for a saga. */
-  export function describeNeeds(name: string, { status, input, plan, stages }: Underway): string;
+  export function describeNeeds(name: string, saga: Underway): string;
   /** Returns when a step's command was first sent. Sending it again keeps that time. */
   export function firstAsked([first]: AwaitedStep[], before: TimerData | undefined, now: number): number;
   export function isNudge({ data }: Timer): boolean;
@@ -10707,7 +10781,7 @@ declare module 'tradewind/simulation/runtime/simulation.ts' {
     readonly oneDatabase: OneDatabase | undefined;
     /** The methods of user-defined ports that are not `async`, and were seen to return a promise. */
     readonly promising: Set<string>;
-    /** The versions that have read with each consumer group, during a release. */
+    /** The versions that have read each topic with each consumer group during a release, by `GROUP TOPIC`. */
     readonly readers: Map<string, Set<Version>>;
     /** Wraps each service's store, beneath the faults. */
     aroundStore: <Store extends EventStore>(store: Store, service: string) => Store;

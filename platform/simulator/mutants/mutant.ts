@@ -19,4 +19,6 @@ export interface Mutant {
   system?: string;
   /** The scenario that finds the bug soonest. Default `platform`. */
   scenario?: ScenarioName;
+  /** Set if `system` is played as the release after another, whose file is in the same folder. */
+  release?: { old: string; rollsBack: boolean };
 }

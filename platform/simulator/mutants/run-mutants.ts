@@ -5,6 +5,8 @@ import { SEED_TIMEOUT_MS, SeedThread } from '../threads/seed-thread.ts';
 import type { Mutant } from './mutant.ts';
 import { describeInvariants, type MutantResult } from './results.ts';
 
+const ROOT = path.join(import.meta.dirname, '../../..');
+
 export interface MutationReport {
   /** The result of each planted bug, in the order in which their searches ended. */
   mutants: MutantResult[];
@@ -52,16 +54,16 @@ export async function runMutants({
   await forEachConcurrently(
     [...Map.groupBy(wanted, (mutant) => `${mutant.system} ${scenarioOf(mutant)}`).values()].flatMap((alike) => {
       const tested = alike.map(({ name }) => name);
-      const { system, scenario } = alike[0] ?? {};
+      const { system, scenario, release } = alike[0] ?? {};
       const longest = Math.max(
         0,
         ...found.map(({ name, found: by }) => (tested.includes(name) ? (by?.seeds ?? 1) : 0)),
       );
-      return shareSeeds(longest, threads).map((share) => ({ ...share, system, scenario }));
+      return shareSeeds(longest, threads).map((share) => ({ ...share, system, scenario, release }));
     }),
     threads,
-    async ({ system, scenario, ...share }) =>
-      void control.push(await testMutant({ ...unpatched, system, scenario }, { file, ...share, timeoutMs })),
+    async ({ system, scenario, release, ...share }) =>
+      void control.push(await testMutant({ ...unpatched, system, scenario, release }, { file, ...share, timeoutMs })),
   );
   const broken = control.find((result) => result.found ?? result.error);
   say(`${'unpatched'.padEnd(width)}  ${broken ? describeResult(broken, most) : `passes ${describeSeeds(most)}`}`);
@@ -107,8 +109,13 @@ async function testMutant(
   { file, first, last, timeoutMs }: { file: string; first: number; last: number; timeoutMs: number },
 ): Promise<MutantResult> {
   const { name, description, patches } = mutant;
-  const played = mutant.system === undefined ? file : path.join(import.meta.dirname, '../../..', mutant.system);
-  const thread = new SeedThread({ file: played, patches, scenarios: [scenarioOf(mutant)] }, timeoutMs);
+  const played = mutant.system === undefined ? file : path.join(ROOT, mutant.system);
+  const release = mutant.release && {
+    ...mutant.release,
+    old: { file: path.join(ROOT, mutant.release.old), root: ROOT, newRoot: ROOT },
+    order: [],
+  };
+  const thread = new SeedThread({ file: played, patches, release, scenarios: [scenarioOf(mutant)] }, timeoutMs);
   try {
     for (let seed = first; seed <= last; seed += 1) {
       const breaches = (await thread.play(seed)).flatMap(({ outcome }) => outcome.breaches);

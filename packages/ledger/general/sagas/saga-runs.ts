@@ -1,3 +1,4 @@
+import { totalLag } from '@tradewind/log/total-lag.ts';
 import { toStreamId } from '@tradewind/declaration/commands/stream-id.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
@@ -175,8 +176,8 @@ export class SagaRuns {
   /** Whether the saga's service has unread or parked log records. */
   async #isBehind(): Promise<boolean> {
     const groups = this.#service.needs.groups.map(({ name }) => name);
-    for (const group of groups)
-      if ((await this.#context.log.lag(group)).some(({ committed, next }) => committed < next)) return true;
+    for (const { name, topics } of this.#service.needs.groups)
+      if ((await totalLag(this.#context.log, name, topics)) > 0) return true;
     for await (const { group, state } of this.#context.setAside())
       if (state === 'parked' && groups.includes(group)) return true;
     return false;

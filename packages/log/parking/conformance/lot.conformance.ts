@@ -53,11 +53,28 @@ export function parkingLotConformance(adapter: string, open: () => Promise<Parki
         records: 0,
         wanted: false,
         departed: 0,
+        failed: [],
+        reads: [],
       });
       expect(await comes('a', 1)).toBe('free');
       expect(await under.lot.list(group, { limit: 10 })).toEqual([]);
       expect(await under.lot.redrive(group)).toBe(0);
       expect(await claim()).toEqual([]);
+    });
+
+    test('a key counts as failed unless it awaits a redrive, or its oldest record was never tried', async () => {
+      for (const [offset, key] of ['a', 'b', 'c'].entries()) await fails(key, offset);
+      await comes('c', 3);
+      await under.lot.redrive(group, 'b');
+      await under.lot.drop(group, await idAt(2), { by: 'olga', reason: 'sent by hand', at: 9 });
+      expect((await under.other.standing(group)).failed).toMatchObject([{ key: 'a', offset: 0 }]);
+    });
+
+    test('the types that a group reads are those of all its processes, until they are removed', async () => {
+      await under.lot.changeReads?.(group, { add: ['held', 'released'] });
+      await under.other.changeReads?.(group, { add: ['held', 'sold'] });
+      await under.lot.changeReads?.(group, { remove: ['released'] });
+      expect((await under.other.standing(group)).reads?.toSorted()).toEqual(['held', 'sold']);
     });
 
     test('a record that failed is kept whole, once, and its key is parked for everybody', async () => {
@@ -132,6 +149,8 @@ export function parkingLotConformance(adapter: string, open: () => Promise<Parki
         records: 1,
         wanted: false,
         departed: 3,
+        failed: [{ id: await idAt(2), key: 'b', code: failure.code, topic: 't', partition: 0, offset: 2 }],
+        reads: [],
       });
       expect(await comes('a', 5)).toBe('free');
     });

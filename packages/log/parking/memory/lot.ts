@@ -1,5 +1,6 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import {
+  WAITS_BEHIND,
   waitsBehind,
   parkingErrors,
   type ParkRequest,
@@ -34,6 +35,7 @@ class DurableParkingGroup {
   /** The keys that have parked records. */
   readonly keys = new Map<string, ParkedKey>();
   departed = 0;
+  readonly reads = new Set<string>();
 
   at({ topic, partition, offset }: RecordLocation): ParkedRecord | undefined {
     return [...this.records.values()].find(
@@ -59,7 +61,7 @@ export function memoryParkingLot({
 }: {
   clock: Clock;
   durable?: DurableParkingLot;
-}): ParkingLot {
+}): Required<ParkingLot> {
   return {
     standing: async (name) => standing(durable.group(name)),
     async park(name, arrival) {
@@ -126,6 +128,11 @@ export function memoryParkingLot({
     async relocate(name, id, { partition, offset }) {
       Object.assign(durable.group(name).records.get(id) ?? {}, { partition, offset });
     },
+    async changeReads(name, { add = [], remove = [] }) {
+      const { reads } = durable.group(name);
+      for (const type of add) reads.add(type);
+      for (const type of remove) reads.delete(type);
+    },
     close: async () => undefined,
   };
 }
@@ -137,6 +144,13 @@ function standing(group: DurableParkingGroup): ParkingStatus {
     records: group.parked().length,
     wanted: [...group.keys.values()].some((key) => key.wanted),
     departed: group.departed,
+    reads: [...group.reads],
+    failed: [...group.keys].flatMap(([key, { wanted }]) => {
+      const [oldest] = wanted ? [] : group.parked(key);
+      return oldest && oldest.code !== WAITS_BEHIND
+        ? [{ ...placeOf(oldest), id: oldest.id, key, code: oldest.code }]
+        : [];
+    }),
   };
 }
 

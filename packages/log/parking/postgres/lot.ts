@@ -105,7 +105,20 @@ export async function openPostgresParkingLot({
     aside: (group) => query<ExcludedRecord & pg.QueryResultRow>(sql.ASIDE, [group]),
     relocate: async (group, id, { partition, offset }) =>
       void (await query(sql.RELOCATE, [group, id, partition, offset])),
-    pendingWork: { url, toConditions: () => [`exists (select from ${schemaNamed(url, 'parking')}.keys where wanted)`] },
+    changeReads: async (group, { add = [], remove = [] }) => void (await query(sql.CHANGE_READS, [group, add, remove])),
+    pendingWork: pendingWorkOfLot(url),
     close: () => pool.close(),
+  };
+}
+
+/** A lot has work while a redrive is wanted, and for a while after a failure, since another process may take that record up. */
+function pendingWorkOfLot(url: string): PendingWork {
+  const parking = schemaNamed(url, 'parking');
+  return {
+    url,
+    toConditions: (soon) => [
+      `exists (select from ${parking}.keys where wanted)`,
+      `exists (select from ${parking}.records where state = 'parked' and last_at between ${soon} - 60000 and ${soon} + 60000)`,
+    ],
   };
 }

@@ -1,3 +1,5 @@
+import { WAITS_BEHIND } from '../port.ts';
+
 /** A statement that each connection prepares once. */
 export interface ParkingStatement {
   name: string;
@@ -19,7 +21,19 @@ export const STANDING: ParkingStatement = {
     (select coalesce(json_agg(${PLACE}), '[]') from parking.records where group_name = $1 and state = 'dropped') as dropped,
     (select count(*)::int from parking.records where group_name = $1 and state = 'parked') as records,
     exists (select 1 from parking.keys where group_name = $1 and wanted) as wanted,
-    coalesce((select departed::float8 from parking.groups where group_name = $1), 0) as departed`,
+    coalesce((select departed::float8 from parking.groups where group_name = $1), 0) as departed,
+    coalesce((select reads from parking.groups where group_name = $1), '{}') as reads,
+    (select coalesce(json_agg(oldest), '[]') from parking.keys k cross join lateral (
+      select record_id::text as id, key, code, topic, partition, record_offset as offset from parking.records
+      where group_name = $1 and key = k.key and state = 'parked' order by record_id limit 1
+    ) as oldest where k.group_name = $1 and not k.wanted and oldest.code <> '${WAITS_BEHIND}') as failed`,
+};
+
+export const CHANGE_READS: ParkingStatement = {
+  name: 'parking-change-reads',
+  text: `
+  insert into parking.groups as g (group_name, reads) values ($1, $2)
+  on conflict (group_name) do update set reads = array(select unnest(g.reads || $2::text[]) except select unnest($3::text[]))`,
 };
 
 export const PARK: ParkingStatement = {

@@ -7,6 +7,8 @@ import { formatReport } from './format-report.ts';
 interface Options {
   records?: string;
   force?: true;
+  requireRollback?: true;
+  requireClients?: true;
   json?: true;
 }
 
@@ -24,18 +26,24 @@ export function contracts(program: Command, context: CommandContext): void {
 
   addCommand(group, 'check [file]', {
     summary: 'compare the contracts with their records, and say which service to deploy first',
-    description: `Compares the commands and events with the records of what is deployed. It names each change that would break a reader or a sender, or orphan stored data, and says which service to deploy first. ${THE_FILE}`,
-    examples: ['contracts check', 'contracts check rooms.ts --json'],
+    description: `Compares the commands and events with the records of what is deployed. It names each change that would break a reader or a sender, or orphan stored data, and says which service to deploy first, whether the release can be taken back, and what old HTTP clients can no longer send. ${THE_FILE}`,
+    examples: [
+      'contracts check',
+      'contracts check --require-rollback --require-clients',
+      'contracts check rooms.ts --json',
+    ],
     exits: {
       0: 'the contracts are compatible, in the order of deployment that is shown',
-      1: 'a change would break a service',
+      1: 'a change would break a service, or what an option requires',
       3: 'no break was found, but a change could not be judged',
     },
   })
     .addOption(recordsOption())
-    .action(async (file: string | undefined, { records, json }: Options) => {
+    .option('--require-rollback', 'also fail if a change closes the way back to the recorded release')
+    .option('--require-clients', 'also fail if a route no longer takes what old HTTP clients send')
+    .action(async (file: string | undefined, { records, json, ...required }: Options) => {
       const report = await (await load()).checkFile(file, records);
-      context.exit(EXIT_CODES[report.verdict]);
+      context.exit(exitCodeOf(report, required));
       writeResult(context, json, report, () => formatReport(report));
     });
 
@@ -60,6 +68,13 @@ export function contracts(program: Command, context: CommandContext): void {
           : `${formatReport(report)}\nNothing was recorded. If you know that this does no harm, add --force.`,
       );
     });
+}
+
+function exitCodeOf({ verdict, rollback, clients }: Report, { requireRollback, requireClients }: Options): number {
+  const verdicts = [verdict, requireRollback && rollback?.verdict, requireClients && clients?.verdict];
+  if (verdicts.some((each) => each === 'breaking' || each === 'closes' || each === 'refused'))
+    return EXIT_CODES.breaking;
+  return EXIT_CODES[verdicts.includes('unknown') ? 'unknown' : 'compatible'];
 }
 
 function recordsOption(): Option {

@@ -4,7 +4,7 @@ import { noteImport } from '@tradewind/access/user-modules.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { loadServices } from '@tradewind/declaration/system/load.ts';
 import { checkContracts, reportMissingUpcaster, type Report } from '@tradewind/evolution/check.ts';
-import { recordOf } from '@tradewind/evolution/record.ts';
+import { releaseRecordOf } from '@tradewind/evolution/release-record.ts';
 import { missingUpcasterOf } from '@tradewind/messages/contract.ts';
 import { resolveSystemFile } from '../../system-file.ts';
 import { UserError } from '../../terminal.ts';
@@ -52,7 +52,7 @@ export async function recordFile(
   return {
     report,
     changed: [
-      ...services.flatMap((each) => folder.write(recordOf(each))),
+      ...services.flatMap((each) => folder.write(releaseRecordOf(each))),
       ...removed.map((each) => folder.remove(each)),
     ],
   };

@@ -1,0 +1,3 @@
+import { rental } from './rental.ts';
+
+export default rental('first');
