@@ -151,6 +151,8 @@ test('after the database is put back under a running process, that process skips
   expect(
     await sql(bed.url, `select from tradewind_east.events where envelope::text ~ 'timed-out|"attempt":2'`),
   ).toEqual([]);
+  expect(bed.logged.join()).toContain('need no repair');
+  expect(bed.logged.join()).not.toContain('tradewind recover');
   expect(await bed.checkLedger(small)).toMatchObject(settled);
 });
 

@@ -418,6 +418,24 @@ test('a refund that fails permanently parks the saga until an operator resumes i
   });
 });
 
+test('a refund that an operator skips keeps who and why, although the released events have no place for that', async () => {
+  instead.TakePayment = () => [];
+  instead.RefundPayment = ({ data: { orderId } }) => [{ type: 'RefundFailed', data: { orderId, detail: 'closed' } }];
+  await platform.start(make());
+  await place();
+  await platform.clock.until(() => asked.includes('o1:take-payment'));
+  await cancel();
+  await reached('SagaParked');
+  const body = { step: 'refund-payment', reason: 'paid back in cash' };
+  await platform.request('POST', '/sagas/saga/o1/skip', { body });
+  await platform.clock.sleep(2_000);
+  expect((await platform.request('GET', '/sagas/saga/o1')).body).toMatchObject({
+    state: 'cancelled',
+    byHand: [{ ...body, by: 'operator:olga' }],
+  });
+  expect(asked.filter((id) => id.startsWith('o1:')).slice(-2)).toEqual(['o1:release-stock', 'o1:release-credit']);
+});
+
 test('a store that loses its answers after the commit makes nothing happen twice', async () => {
   let appends = 0;
   const losing = (store: Store) =>

@@ -22,7 +22,9 @@ export async function visitConsole(
   page.on('response', (response) => {
     // Such a 404 is expected: the page finds out which saga has an id by asking each kind.
     const isLookup = response.status() === 404 && new URL(response.url()).pathname.startsWith('/sagas/');
-    if (response.status() >= 400 && !isLookup) wrong.push(`${response.url()} ${response.status()}`);
+    // So is the refusal of an answer that a test has typed wrongly on purpose.
+    const isTyped = response.status() === 422 && response.url().endsWith('/answer');
+    if (response.status() >= 400 && !isLookup && !isTyped) wrong.push(`${response.url()} ${response.status()}`);
   });
   try {
     await page.goto(url);

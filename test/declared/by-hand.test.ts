@@ -240,6 +240,14 @@ describe('a skip', () => {
     await expectAtRest();
   });
 
+  test('is refused with the error of a next step whose code throws, and that saga needs an operator', async () => {
+    const data = () => JSON.parse('no JSON') as never;
+    await start(begin().wait('5s').step(bank.Hold, { data, done: bank.Held }));
+    await pass(130);
+    expect(await story()).toMatchObject({ state: 'running', needsOperator: { step: 'wait' } });
+    expect((await skip('wait')).body['detail']).toMatch(/^Nothing has changed.*no JSON/);
+  });
+
   test('needs an operator, a reason, and a saga', async () => {
     await start(waiting);
     const body = { step: 'wait', reason: 'why' };

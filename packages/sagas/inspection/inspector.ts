@@ -10,7 +10,7 @@ import { matches } from './filter.ts';
 import { summarise, traceOf, type Moment } from './history.ts';
 import { openStates, type SagaFilter, type SagaList, type SagaStory, type SagaSummary } from './schemas.ts';
 import { progressOf } from './progress.ts';
-import { mendableOf, needOf, waitsOf } from './waits.ts';
+import { mendableOf, needOf, waitsOf, type SeenTimer } from './waits.ts';
 
 /** The most open sagas that are read for one response. They are found by their timers, since each has one. */
 const MAX_OPEN = 10_000;
@@ -38,7 +38,7 @@ export interface Place {
 interface OpenSaga extends Place {
   state: (typeof openStates)[number];
   step: string;
-  timer: TimerData;
+  timer: SeenTimer;
 }
 
 /** A saga as it was read from the store. */
@@ -148,22 +148,28 @@ export class SagaInspector {
   }
 
   /** Reads a saga's timer. The store lists the timers that follow an id, so this asks for an id just before it. */
-  async #timerOf(id: string): Promise<TimerData | undefined> {
+  async #timerOf(id: string): Promise<SeenTimer | undefined> {
     const timerId = timerIdOf(this.#sagas.definition, id);
     const before = timerId.replace(
       /.$/su,
       (last) => `${String.fromCodePoint(Math.max(1, Number(last.codePointAt(0)) - 1))}\uffff`,
     );
     const timers = await this.#store.listTimers(before.toWellFormed(), 10);
-    return timers.find((timer) => timer.id === timerId)?.data as TimerData | undefined;
+    const timer = timers.find((each) => each.id === timerId);
+    return timer && this.#dataOf(timer);
   }
 
   #openAmong(timers: Timer[]): OpenSaga[] {
     return timers.filter((timer) => this.#sagas.owns(timer) && !isNudge(timer)).map((timer) => this.#toOpenSaga(timer));
   }
 
-  #toOpenSaga({ id: timerId, dueAt, data }: Timer): OpenSaga {
-    const timer = data as TimerData;
+  #dataOf({ dueAt, data }: Timer): SeenTimer {
+    const { needsOperatorMs = Infinity } = this.#sagas.parts.settings;
+    return { ...(data as TimerData), isLate: this.#clock.now() - dueAt >= needsOperatorMs };
+  }
+
+  #toOpenSaga(stored: Timer): OpenSaga {
+    const [{ id: timerId, dueAt }, timer] = [stored, this.#dataOf(stored)];
     const { id = timerId, parked, awaited, since = dueAt } = timer;
     if (parked) return { id, state: 'compensation-failed', step: parked.step, since: parked.since, timer };
     const step = awaited?.[0]?.step ?? '';
@@ -260,7 +266,7 @@ export class SagaInspector {
     return ids.flatMap((id, index) => this.#toFound(id, histories[index] ?? [], timers.get(id)) ?? []);
   }
 
-  #toFound(id: string, history: Moment[], timer: TimerData | undefined): Found | undefined {
+  #toFound(id: string, history: Moment[], timer: SeenTimer | undefined): Found | undefined {
     const [summary, state] = [summarise(id, history), history.at(-1)?.after];
     if (!summary || !state) return undefined;
     const { definition, parts } = this.#sagas;
@@ -289,7 +295,7 @@ export class SagaInspector {
 
 /** Whether a saga's timer says that the saga needs an operator. */
 function isMarked({ timer }: OpenSaga): boolean {
-  return (timer.parked ?? timer.overdue) !== undefined;
+  return (timer.parked ?? timer.overdue) !== undefined || timer.isLate === true;
 }
 
 function compare(a: Place, b: Place): number {

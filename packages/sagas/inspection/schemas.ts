@@ -58,7 +58,7 @@ const summarySchema = z.strictObject({
   failure: z.strictObject({ step: z.string(), detail: z.string(), since: instant }).optional(),
   needsOperator: z.strictObject({ step: z.string(), since: instant }).optional().meta({
     description:
-      'Set if a step that must be done was rejected, or if a command has been sent again for long without an answer.',
+      'Set if a step that must be done was rejected, a command has been sent again for long without an answer, or a wait should have ended long ago.',
   }),
   traceId,
 });

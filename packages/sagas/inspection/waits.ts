@@ -8,6 +8,9 @@ import { answersTo } from '../needs.ts';
 import type { TimerData } from '../runtime/timer.ts';
 import type { SagaStory, SagaSummary, Wait } from './schemas.ts';
 
+/** The data of a saga's timer. `isLate` is set if the timer has long been due, since its handling fails. */
+export type SeenTimer = TimerData & { isLate?: boolean };
+
 /**
  * Says what a saga waits for, at each step that it is at.
  * @param timer the data of the saga's timer, which knows when each wait ends.
@@ -52,10 +55,12 @@ export function mendableOf(state: SagaState, steps: SagaDefinition['steps']): No
 export function needOf(
   state: SagaState,
   { failure, since = '' }: SagaSummary,
-  { overdue }: TimerData = {},
+  { overdue, isLate }: SeenTimer = {},
 ): SagaSummary['needsOperator'] {
   if (failure) return { step: failure.step, since: failure.since };
-  const pending = underway(state)?.pending.find(({ step, attempt }) => baseOf(step) === overdue && attempt > 1);
+  const pending = underway(state)?.pending.find(
+    ({ step, attempt }) => isLate || (baseOf(step) === overdue && attempt > 1),
+  );
   return pending && { step: pending.step, since };
 }
 
