@@ -8,7 +8,20 @@ import { formatCheckResult } from '@tradewind/ledger/format.ts';
 import { memorySources } from '@tradewind/ledger/memory/sources.ts';
 import { listSchema, storySchema } from '@tradewind/sagas/inspection/schemas.ts';
 import type { Saga } from '@tradewind/sagas/saga.ts';
-import { contract, handler, invariant, personal, post, Refusal, saga, service, system, worker, z } from 'tradewind';
+import {
+  contract,
+  handler,
+  invariant,
+  personal,
+  post,
+  Refusal,
+  saga,
+  service,
+  system,
+  versions,
+  worker,
+  z,
+} from 'tradewind';
 import { SystemTestBed, type Replica } from '../system-test-bed.ts';
 
 const job = z.object({ jobId: z.string() });
@@ -160,6 +173,23 @@ describe('a skip', () => {
     await pass(90);
     expect(made).toEqual(['hold', 'charge', 'void', 'free']);
     expect(await ledger(everyChargeIsVoided)).toMatchObject({ holds: true, inFlight: 0, parkedRecords: [] });
+  });
+
+  test('whose notice an older process could not read is taken up by this one', async () => {
+    before = { charge: fail };
+    await start(waiting);
+    await banks.stop();
+    const older = await api.ports.tasks!.consume('bank.charge', { prefetch: 1 }, async ({ envelope }) => ({
+      type: 'dead',
+      reason: envelope.type.includes('engine') ? `message-type-unknown: ${envelope.type}` : 'it fails',
+    }));
+    await skip('charge');
+    await pass(5);
+    await older.stop();
+    banks = await bed.start(bankService);
+    await pass(5);
+    expect(await report('charge')).toMatchObject({ superseded: 'withdrawn' });
+    await expectAtRest();
   });
 
   test('withdraws the command of a hand-written handler', async () => {
@@ -327,6 +357,15 @@ describe('an answer by hand', () => {
       'Ada Quinn',
     );
     expect(JSON.stringify(bed.stored('jobs'))).not.toContain('Quinn');
+  });
+
+  test('is stored in the version that is still written', async () => {
+    const next = versions(job).next(job.extend({ ink: z.string() }), (old) => ({ ...old, ink: 'blue' }), {
+      writeOld: ({ jobId }) => ({ jobId }),
+    });
+    await start(begin().waitFor(contract('notary', { events: { Inked: next } }).events.Inked, { key: 'jobId' }));
+    expect((await answer('inked', { jobId: 'j1', ink: 'red' })).status).toBe(422);
+    expect(JSON.stringify((await answer('inked', { jobId: 'j1', ink: 'blue' })).body)).toContain('notary.inked.v1');
   });
 
   test('to a wait must name its saga', async () => {

@@ -15,6 +15,7 @@ import { countDeliveries, registerQueueMetrics } from '@tradewind/tasks/metrics.
 import { startRedrivingUnreadable } from '@tradewind/tasks/unreadable-letters.ts';
 import { z } from 'zod';
 import { taskTopologyOf, topicsOf } from '../access.ts';
+import { CommandWithdrawn } from '../commands/withdrawal.ts';
 import { createDeadLetterDesk } from './dead-letters/desk.ts';
 import { createFeed } from './feed/route.ts';
 import { createChangesRoute } from './live/changes-route.ts';
@@ -165,7 +166,9 @@ function startWorkers(
 function takeUpCommands(declared: DeclaredService, { tasks }: ServicePorts, runtime: ServiceRuntime): CreatedPart {
   const queues = taskTopologyOf(declared).queues.map(({ name }) => name);
   if (!tasks || queues.length === 0) return {};
-  const known = [...declared.needs.handles, ...Object.values(declared.contract.events)].map((each) => each.definition);
+  const known = [...declared.needs.handles, ...Object.values(declared.contract.events), CommandWithdrawn].map(
+    (each) => each.definition,
+  );
   return { start: () => [startRedrivingUnreadable({ tasks, queues, known, ...runtime })] };
 }
 

@@ -1,7 +1,8 @@
+import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { asStored } from '@tradewind/declaration/commands/own-events.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
-import { wireType, type WireMessage } from '@tradewind/messages/codec.ts';
+import { toWritten, type WireMessage } from '@tradewind/messages/codec.ts';
 import { nameOf, type EventType } from '@tradewind/messages/contract.ts';
 import { unscopedId } from '@tradewind/messages/tenant.ts';
 import type { StepDefinition } from '../definition.ts';
@@ -53,7 +54,7 @@ export function readAnswer(
   const key = 'key' in step ? step.key : undefined;
   if (key !== undefined && String(asRecord(data)[key]) !== unscopedId(id))
     refuse(`The field ${key} of ${chosen.event.type} must be ${unscopedId(id)}, the id of the saga.`);
-  return { outcome: chosen.means, answer: { type: wireType(chosen.event.definition), data } };
+  return { outcome: chosen.means, answer: write(chosen.event, data) };
 }
 
 function parse(event: EventType, data: unknown): unknown {
@@ -67,6 +68,15 @@ function parse(event: EventType, data: unknown): unknown {
   ];
   if (faults.length > 0) refuse(`The data does not fit ${nameOf(event)}. ${faults.slice(0, 10).join('; ')}.`);
   return asStored(event.type, parsed.data);
+}
+
+/** The answer is stored in the version that its service writes, so that the release before can still read the saga. */
+function write(event: EventType, data: unknown): WireMessage {
+  try {
+    return toWritten(event.definition, data);
+  } catch (error) {
+    return refuse(`${nameOf(event)} cannot be stored: ${errorMessage(error)}.`);
+  }
 }
 
 function fieldsOf({ definition: { schema } }: EventType): string[] | undefined {
