@@ -247,4 +247,4 @@ figures: ## plot the dashboards' queries while a replica and a gateway fail, int
 	@cd bench && npm ci --no-audit --no-fund --loglevel=error >/dev/null && ../$(NODE) figures/main.ts
 
 clean: ## remove installed packages, build output and the demo's data (run down-compose first: the containers' passwords are in that data)
-	rm -rf node_modules bench/node_modules site/node_modules site/dist site/.cache compat/node_modules packages/*/dist .cache .packages .tradewind .sbom examples/insights/.venv
+	rm -rf node_modules bench/node_modules site/node_modules dist site/dist site/.cache compat/node_modules packages/*/dist .cache .packages .tradewind .sbom examples/insights/.venv

@@ -44,6 +44,7 @@ export default tseslint.config(
       'node_modules/',
       'packages/*/dist/',
       'platform/library/generated/',
+      'dist/',
       '.tradewind/',
       '.cache/',
       '**/.venv/',

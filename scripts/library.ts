@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { buildSync } from 'esbuild';
-import ts from 'typescript';
+import type ts from 'typescript';
 import { createEmitter, emit, OWN_IMPORT, resolveImport, ROOT } from './emitter.ts';
 import { findListFaults, readPublicModules, readShopImports, toFile, toModuleName } from './public-modules.ts';
 
@@ -33,17 +33,6 @@ function describeTypes(program: ts.Program, roots: string[]): string {
   return [NOTICE, '/// <reference types="node" />\n', ...modules.sort()].join('\n');
 }
 
-function describeLoader(program: ts.Program, entry: string): string {
-  const values = [...(program.getSourceFile(entry)?.statements ?? [])]
-    .filter(ts.isExportDeclaration)
-    .flatMap(({ isTypeOnly, exportClause }) =>
-      !isTypeOnly && exportClause && ts.isNamedExports(exportClause) ? exportClause.elements : [],
-    )
-    .filter(({ isTypeOnly }) => !isTypeOnly)
-    .map(({ name }) => `  ${name.text},\n`);
-  return `${NOTICE}\nimport '../../node/hooks.js';\n\nexport const {\n${values.sort().join('')}} = await import('../${path.basename(entry)}');\n`;
-}
-
 /** Bundles an entry as plain JavaScript. The build fails if the entry imports a module of Node.js. */
 function bundleForBrowsers(entry: string): string {
   const { outputFiles } = buildSync({
@@ -70,8 +59,6 @@ const roots = listed.map(toFile);
 const program = createEmitter(roots);
 const generated = {
   'types.d.ts': describeTypes(program, roots),
-  'index.js': describeLoader(program, toFile('tradewind')),
-  'testing.js': describeLoader(program, toFile('tradewind/testing')),
   'client.js': bundleForBrowsers(toFile('tradewind/client')),
 };
 for (const [name, text] of Object.entries(generated)) {

@@ -1,13 +1,13 @@
 // @ts-check
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import module from 'node:module';
 import path from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { root, toBuilt } from './locations.js';
 
 const ROOT = path.resolve(import.meta.dirname, '../..');
 /** @param {string[]} names */
 const folder = (...names) => pathToFileURL(path.join(ROOT, ...names, path.sep)).href;
-const root = folder();
 // If two workspaces have the same folder name, as the gateways do, that of the later group wins.
 const workspaces = new Map(
   ['services', 'packages', 'platform'].flatMap((group) =>
@@ -23,6 +23,8 @@ const entries = new Map([
   ['tradewind/shop/commands', 'services/shop/commands.ts'],
 ]);
 const installed = root.includes('/node_modules/');
+/** A package that was installed from git with `--ignore-scripts` has no JavaScript, and runs from its sources. */
+const isBuilt = installed && existsSync(path.join(ROOT, 'dist'));
 
 /**
  * Resolves `tradewind` to this copy, whichever file imports it: a second copy would have its own classes, and
@@ -57,6 +59,9 @@ function load(url, context, nextLoad) {
 if (!module.registerHooks)
   throw new Error(`To import tradewind, Node.js 22.22 or 24.6 or newer is needed, and this is ${process.version}`);
 module.registerHooks({
-  resolve: (specifier, context, nextResolve) => nextResolve(redirect(specifier, context.parentURL), context),
-  ...(installed && { load }),
+  resolve(specifier, context, nextResolve) {
+    const wanted = redirect(specifier, context.parentURL);
+    return nextResolve(isBuilt ? toBuilt(wanted) : wanted, context);
+  },
+  ...(installed && !isBuilt && { load }),
 });

@@ -9,7 +9,7 @@ const root = new URL('../../../', import.meta.url);
  * @returns a check that throws when a patched file was never loaded
  */
 export function patchSources(patches: readonly Patch[]): () => void {
-  const byUrl = Map.groupBy(patches, ({ file }) => new URL(file, root).href);
+  const byUrl = Map.groupBy(patches, ({ file }) => import.meta.resolve(new URL(file, root).href));
   const loaded = new Set<string>();
   registerHooks({
     load(url, context, next) {

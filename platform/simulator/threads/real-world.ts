@@ -109,7 +109,8 @@ export class RealWorld {
   }
 
   #note(kind: Escape['kind'], what: string): void {
-    const frames = getCallSites(FRAMES).filter(({ scriptName }) => scriptName !== import.meta.url);
+    const [own, ...callers] = getCallSites(FRAMES);
+    const frames = callers.filter(({ scriptName }) => scriptName !== own?.scriptName);
     const at = frames.findIndex(({ scriptName }) => isUsersFile(toUrl(scriptName)));
     const between = at < 0 ? frames : frames.slice(0, at);
     const isExcused =

@@ -16,7 +16,7 @@ const sync = {
     'services/shop/console/**/*.{tsx,css,json}',
     'packages/**/*.{html,js}',
     'services/shop/manifest.json',
-    'platform/{cli/tradewind,node/choose,node/*.js,library/generated/*.js,compose/**/*.conf,console/page/tsconfig.json}',
+    'platform/{cli/tradewind,node/choose,node/*.js,library/*/*.js,compose/**/*.conf,console/page/tsconfig.json}',
     'operator/tradewind-operator',
   ].map((src) => ({ src, dest: '.' })),
 };
