@@ -33,7 +33,7 @@ test('the package holds what runs and its manual, and no tests of its own', () =
       'platform/deploy/templates/Dockerfile.template',
       'platform/cli/tradewind',
       'platform/console/page/main.tsx',
-      'platform/library/generated/index.js',
+      'platform/library/entries/index.js',
       'platform/library/generated/types.d.ts',
       'packages/messages/contract.ts',
       'services/contracts/orders.ts',
@@ -46,6 +46,8 @@ test('the package holds what runs and its manual, and no tests of its own', () =
       'platform/starter/template/accounts.test.ts',
     ]),
   );
+  // With this file, the entries would lead to the sources, as they do in a clone.
+  expect(files).not.toContain('platform/library/package.json');
   expect(
     files.filter(
       (file) =>

@@ -1,5 +1,5 @@
 import type { TokenSubject } from '@tradewind/chassis/jose/issuer.ts';
-import { RetryingClient, type ClientReply, type ClientRequest } from '@tradewind/client/client.ts';
+import type { ClientReply, ClientRequest } from '@tradewind/client/client.ts';
 import { cacheToken } from '@tradewind/client/cache-token.ts';
 import { operatorName } from '@tradewind/host/operator-name.ts';
 import type { Command } from 'commander';
@@ -75,6 +75,8 @@ export async function withApi<T>(
   // All users call as `cli`, and so share idempotency keys: a colleague can repeat a command without a second effect.
   const subject = caller ?? { operator: 'cli', actor: operatorName(terminal.env) };
   const token = cacheToken(() => issuer.issue({ ...subject, tenant }));
+  // The HTTP client is slow to load, so only a command that calls the platform loads it.
+  const { RetryingClient } = await import('@tradewind/client/client.ts');
   const client = new RetryingClient({ origin: () => gateway.origin, token, retryWindowMs });
   const hint = place.type === 'database' && !terminal.env.GATEWAY_URL ? '; set GATEWAY_URL to its address' : '';
   const outcome = new ChangeOutcome(key);

@@ -1,5 +1,5 @@
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
-import { DEFAULT_KEYS_KEPT } from '@tradewind/chassis/http/idempotency.ts';
+import { DEFAULT_KEYS_KEPT } from '@tradewind/chassis/http/keys-kept.ts';
 import type { ClientReply, ClientRequest } from '@tradewind/client/client.ts';
 import { INTERRUPTED, UncertainOutcome } from './terminal.ts';
 

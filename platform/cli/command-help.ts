@@ -1,4 +1,4 @@
-import { DEFAULT_KEYS_KEPT } from '@tradewind/chassis/http/idempotency.ts';
+import { DEFAULT_KEYS_KEPT } from '@tradewind/chassis/http/keys-kept.ts';
 import { Option, type Command } from 'commander';
 import { UNCERTAIN } from './terminal.ts';
 

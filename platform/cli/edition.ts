@@ -5,8 +5,8 @@ import type { DefaultSystem } from './terminal.ts';
 /** The default system and extra commands that an entry point, such as the shop's, adds to the command line. */
 export interface Edition {
   system: DefaultSystem & {
-    /** The export of the system's `commands.ts`. Without it, that file is searched for beside the system's file. */
-    extension?: Extension;
+    /** Loads the export of the system's `commands.ts`. Without it, that file is searched for beside the system's file. */
+    extension?(): Promise<Extension>;
     /** Returns the system's manifest, which avoids loading its services when only their names are needed. */
     manifest?(): Manifest;
   };

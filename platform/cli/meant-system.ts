@@ -16,6 +16,8 @@ const text = { type: 'string' } as const;
 export class MeantSystem {
   /** The first argument that is not an option; `help` if there is none. */
   readonly command: string;
+  /** Whether the arguments name no command, or only `help`. */
+  readonly asksForOverview: boolean;
   /** Whether this is the entry point's default system. */
   readonly isDefault: boolean;
   readonly #edition: Edition;
@@ -32,6 +34,7 @@ export class MeantSystem {
     const isLocal = topology === 'embedded' || topology === 'compose';
     const data = typeof values.data === 'string' ? values.data : undefined;
     this.command = positionals[0] ?? 'help';
+    this.asksForOverview = this.command === 'help' && positionals.length <= 1;
     this.#edition = edition;
     this.#file = systemFileOf(isLocal ? readIfAllowed(data, env) : undefined, edition);
     this.isDefault = this.#file === edition.system.file;
@@ -53,7 +56,7 @@ export class MeantSystem {
    * @throws UserError with file and line
    */
   async extension(): Promise<Extension | undefined> {
-    if (this.isDefault && this.#edition.system.extension) return this.#edition.system.extension;
+    if (this.isDefault && this.#edition.system.extension) return this.#edition.system.extension();
     const file = findCommandsFile(this.#file);
     if (file === undefined) return undefined;
     const loading = import(pathToFileURL(file).href) as Promise<{ default?: Extension }>;

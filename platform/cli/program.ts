@@ -1,32 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { escapeControls } from '@tradewind/access/escape-controls.ts';
 import { Command, CommanderError, Help, Option } from 'commander';
-import { asyncApi } from './commands/asyncapi.ts';
-import { backup, restore } from './commands/backup.ts';
-import { call } from './commands/call.ts';
-import { completion } from './commands/completion.ts';
-import { contracts } from './commands/contracts/contracts.ts';
-import { deadLetters } from './commands/dead-letters.ts';
-import { deploy } from './commands/deploy.ts';
-import { events } from './commands/events.ts';
-import { generate } from './commands/generate.ts';
-import { ledger } from './commands/ledger/ledger.ts';
-import { logLevel } from './commands/log-level.ts';
-import { move } from './commands/move/move.ts';
-import { newProject } from './commands/new.ts';
-import { parked } from './commands/parked.ts';
-import { personalData } from './commands/personal-data/personal-data.ts';
-import { projections } from './commands/projections/projections.ts';
-import { recover } from './commands/recover/recover.ts';
-import { rehearse } from './commands/rehearse.ts';
-import { routes } from './commands/routes.ts';
-import { sagas } from './commands/sagas/sagas.ts';
-import { serve } from './commands/serve.ts';
-import { simulate } from './commands/simulate.ts';
-import { start } from './commands/start.ts';
-import { status } from './commands/status.ts';
-import { runTests } from './commands/test.ts';
-import { token } from './commands/token.ts';
+import { loadBuiltIns, type AddBuiltIn } from './built-in.ts';
 import type { Edition } from './edition.ts';
 import type { ExtensionDefinition } from './extension.ts';
 import { toSafeTerminal } from './safe-terminal.ts';
@@ -34,36 +9,6 @@ import { MeantSystem, toUsersFault } from './meant-system.ts';
 import { namesOf } from './system-names.ts';
 import { topologies } from './target.ts';
 import { UncertainOutcome, firstLine, flushOutput, type CommandContext, UserError, type Terminal } from './terminal.ts';
-
-const commands: ((program: Command, context: CommandContext, extension: ExtensionDefinition) => void)[] = [
-  newProject,
-  start,
-  serve,
-  runTests,
-  simulate,
-  rehearse,
-  generate,
-  deploy,
-  move,
-  status,
-  routes,
-  call,
-  sagas,
-  projections,
-  deadLetters,
-  parked,
-  events,
-  ledger,
-  backup,
-  restore,
-  recover,
-  personalData,
-  contracts,
-  logLevel,
-  token,
-  asyncApi,
-  completion,
-];
 
 /**
  * The built-in commands that a system's commands.ts can extend. Other built-in commands do not load that file, except
@@ -114,8 +59,8 @@ function withHelpLast(args: string[]): string[] {
 }
 
 /**
- * Builds the program with all commands, worded for the current system. A user's files are loaded only as far as the
- * command needs them, and an error in them breaks only the commands that they add.
+ * Builds the program, worded for the current system. Commands and a user's files are loaded only as far as the
+ * arguments need them, and an error in those files breaks only the commands that they add.
  * @throws UserError
  */
 export async function createProgram(
@@ -125,18 +70,21 @@ export async function createProgram(
   const meant = new MeantSystem(edition, given.args, given.env);
   const system = { names: namesOf({ services: [], routes: [] }), manifest: () => meant.manifest() };
   const context: CommandContext = { ...given, edition, system };
+  const { command } = meant;
+  const builtIns = await loadBuiltIns(command === 'completion' ? undefined : command);
   const assemble = (extension: ExtensionDefinition = {}) => {
     const { keyName, fieldOptions } = extension;
     return assembleProgram({ ...context, system: { ...system, keyName, fieldOptions } }, extension, {
+      builtIns,
       commands: edition.commands,
       hidden: !meant.isDefault,
     });
   };
   const warn = (error: unknown) => given.err(`tradewind: ${escapeControls(firstLine(error))}`);
   if (given.args.includes('--version')) return assemble();
-  const { command } = meant;
   const explains = needsNames(command, given.args);
-  if (explains) await meant.manifest().then((manifest) => (system.names = namesOf(manifest)), warn);
+  // The list of commands shows none of the system's names.
+  if (explains && !meant.asksForOverview) await meant.manifest().then((manifest) => (system.names = namesOf(manifest)), warn);
   const general = assemble();
   const isGeneral = general.commands.some((each) => each.name() === command);
   if (isGeneral && !explains && !EXTENSIBLE.includes(command)) return general;
@@ -157,15 +105,15 @@ function needsNames(command: string, args: string[]): boolean {
 function assembleProgram(
   context: CommandContext,
   extension: ExtensionDefinition,
-  edition: { commands: Edition['commands']; hidden: boolean },
+  offered: { builtIns: AddBuiltIn[]; commands: Edition['commands']; hidden: boolean },
 ): Command {
   const program = createRoot(extension.examples);
   program.commandsGroup('Commands of this system:');
-  for (const register of edition.commands) register(program, context);
-  if (edition.hidden) hide(program);
+  for (const register of offered.commands) register(program, context);
+  if (offered.hidden) hide(program);
   for (const register of extension.commands ?? []) register(program, context);
   program.commandsGroup('Commands:');
-  for (const register of commands) register(program, context, extension);
+  for (const register of offered.builtIns) register(program, context, extension);
   program.helpCommand(true);
   redirectOutput(program, context);
   return program;

@@ -1,5 +1,8 @@
+import { createRequire } from 'node:module';
 import { escapeControls } from '@tradewind/access/escape-controls.ts';
-import stringWidth from 'string-width';
+import type StringWidth from 'string-width';
+
+const require = createRequire(import.meta.url);
 
 const NUMERIC = /^([A-Z]{3} )?[\d,.]+\+?$/;
 
@@ -28,4 +31,9 @@ export function formatFields(entries: Record<string, string | undefined>): strin
 /** Escapes a table cell. Names come from customers, and must not break the line or reorder the cells after it. */
 function onOneLine(text: string): string {
   return escapeControls(text.replaceAll(/\p{Cc}+/gu, ' '));
+}
+
+/** Returns how many columns of a terminal a text takes. The library for other scripts and for emoji is slow to load. */
+function stringWidth(text: string): number {
+  return /^[ -~]*$/.test(text) ? text.length : (require('string-width') as { default: typeof StringWidth }).default(text);
 }

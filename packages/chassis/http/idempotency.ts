@@ -11,8 +11,7 @@ const BARE_KEY = /^[\x21-\x7e]{1,128}$/;
  */
 const QUOTED_KEY = /^"((?:[\x20\x21\x23-\x5b\x5d-\x7e]|\\["\\]){1,128})"(?:; *[a-z*][a-z0-9_.*-]*(?:=[^\s,;]+)?)*$/;
 
-/** How long the response to a request is kept under its key, unless a setting says otherwise. */
-export const DEFAULT_KEYS_KEPT = '24h';
+export { DEFAULT_KEYS_KEPT } from './keys-kept.ts';
 
 /**
  * Reads a request's idempotency key, with its scope (caller and operation) and a fingerprint of method, path and body.

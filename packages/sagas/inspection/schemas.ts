@@ -1,7 +1,7 @@
 import { z } from 'zod';
+import { openStates, sagaStates } from './states.ts';
 
-export const openStates = ['running', 'completing', 'compensating', 'compensation-failed'] as const;
-export const sagaStates = [...openStates, 'confirmed', 'cancelled'] as const;
+export { openStates, sagaStates };
 
 const instant = z.iso.datetime();
 const count = z.int().min(0);

@@ -1,4 +1,3 @@
-import { LOG_LEVELS_PATH } from '@tradewind/chassis/http/log-levels.ts';
 import { logLevelNames, type LogLevelStatus } from '@tradewind/chassis/log-levels.ts';
 import { Argument, Option, type Command } from 'commander';
 import { mapAdminPorts, type AskProcess } from '../admin-ports.ts';
@@ -78,6 +77,7 @@ export function logLevel(program: Command, context: CommandContext): void {
  * @throws UserError
  */
 async function askLevels(process: string, ask: AskProcess, change?: object): Promise<Record<string, LogLevelStatus>> {
+  const { LOG_LEVELS_PATH } = await import('@tradewind/chassis/http/log-levels.ts');
   const answer = await ask(LOG_LEVELS_PATH, {
     signal: AbortSignal.timeout(ANSWER_WITHIN_MS),
     ...(change && { method: 'PUT', body: JSON.stringify(change) }),

@@ -1,4 +1,4 @@
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { errorCatalogue, type CodedError } from '@tradewind/messages/errors.ts';
 import type { Express } from 'express';
@@ -13,6 +13,9 @@ import { acceptHead, chain, type Middleware } from '../node/middleware.ts';
 import { toOriginForm } from '../node/target.ts';
 import { UnfinishedBodies } from '../node/unfinished-bodies.ts';
 import type { Handler } from '../raw.ts';
+
+// An import would read all exports of the module, and one of those loads Node's `fetch`.
+const { createServer } = process.getBuiltinModule('node:http');
 
 export interface ListenOptions {
   /** The port to listen on; 0 picks a free one. */

@@ -1,12 +1,16 @@
-import { createServer, request as sendRequest, type IncomingMessage } from 'node:http';
+import type { IncomingMessage } from 'node:http';
+import { createRequire } from 'node:module';
 import { duplexPair } from 'node:stream';
 import { asRecord } from '@tradewind/messages/as-record.ts';
-import express, { type Request, type RequestHandler, type Response } from 'express';
+import type Express from 'express';
+import type { Request, RequestHandler, Response } from 'express';
 import type { Clock } from '../../clock.ts';
 import { endToEndHeaders } from '../end-to-end.ts';
 import { Problem } from '../problem.ts';
 import type { RawRequest, RawResponse } from '../raw.ts';
 import type { Caller, RouteRequest } from '../route.ts';
+
+const require = createRequire(import.meta.url);
 
 /** The largest response of a router, since it is held in memory until it ends. */
 const MAX_RESPONSE_BYTES = 16 * 1024 * 1024;
@@ -40,6 +44,9 @@ export function serveInMemory(
   router: RequestHandler,
   clock: Clock,
 ): (raw: RawRequest, admitted: Pick<RouteRequest, 'caller' | 'deadline'>) => Promise<RawResponse> {
+  // Every system imports this module, and few have a router.
+  const express = require('express') as typeof Express;
+  const { createServer, request: sendRequest } = process.getBuiltinModule('node:http');
   const app = express().disable('x-powered-by').use(path, router);
   const server = createServer((request, response) => {
     // The real server adds the Date header. This one would read the real clock for it, even in the simulation.

@@ -1,7 +1,10 @@
-import { STATUS_CODES, type IncomingMessage } from 'node:http';
+import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { mapErrorToProblem } from '../map-error.ts';
 import { Problem } from '../problem.ts';
+
+// An import would read all exports of the module, and one of those loads Node's `fetch`.
+const { STATUS_CODES } = process.getBuiltinModule('node:http');
 
 const PROBLEM_CODES: Record<string, string> = {
   HPE_HEADER_OVERFLOW: 'headers-too-large',

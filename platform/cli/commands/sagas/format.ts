@@ -2,14 +2,8 @@ import { asRecord } from '@tradewind/messages/as-record.ts';
 import { describeAttribution } from '@tradewind/messages/principal.ts';
 import type { ByHand } from '@tradewind/sagas/domain/events.ts';
 import { describeWait } from '@tradewind/sagas/inspection/describe-wait.ts';
-import {
-  openStates,
-  sagaStates,
-  type InterventionResult,
-  type SagaList,
-  type SagaStory,
-  type SagaSummary,
-} from '@tradewind/sagas/inspection/schemas.ts';
+import type { InterventionResult, SagaList, SagaStory, SagaSummary } from '@tradewind/sagas/inspection/schemas.ts';
+import { openStates, sagaStates } from '@tradewind/sagas/inspection/states.ts';
 import { formatNumber } from '../../number-format.ts';
 import { formatFields, formatTable } from '../../table.ts';
 import type { WithErrors } from './find.ts';

@@ -4,13 +4,8 @@ import {
   interveneAll,
   type InterventionAction,
 } from '@tradewind/sagas/inspection/intervene-all.ts';
-import {
-  sagaStates,
-  type InterventionResult,
-  type SagaFilter,
-  type SagaList,
-  type SagaSummary,
-} from '@tradewind/sagas/inspection/schemas.ts';
+import type { InterventionResult, SagaFilter, SagaList, SagaSummary } from '@tradewind/sagas/inspection/schemas.ts';
+import { sagaStates } from '@tradewind/sagas/inspection/states.ts';
 import { scopedTarget } from '@tradewind/messages/tenant.ts';
 import { Option, type Command } from 'commander';
 import { withApi, type OperatorApi } from '../../api.ts';

@@ -1,0 +1,42 @@
+import type { Command } from 'commander';
+import type { ExtensionDefinition } from './extension.ts';
+import type { CommandContext } from './terminal.ts';
+
+export type AddBuiltIn = (program: Command, context: CommandContext, extension: ExtensionDefinition) => void;
+
+/** The loader of each built-in command, in the order of the help. */
+const LOADERS = new Map<string, () => Promise<AddBuiltIn>>([
+  ['new', async () => (await import('./commands/new.ts')).newProject],
+  ['start', async () => (await import('./commands/start.ts')).start],
+  ['serve', async () => (await import('./commands/serve.ts')).serve],
+  ['test', async () => (await import('./commands/test.ts')).runTests],
+  ['simulate', async () => (await import('./commands/simulate.ts')).simulate],
+  ['rehearse', async () => (await import('./commands/rehearse.ts')).rehearse],
+  ['generate', async () => (await import('./commands/generate.ts')).generate],
+  ['deploy', async () => (await import('./commands/deploy.ts')).deploy],
+  ['move', async () => (await import('./commands/move/move.ts')).move],
+  ['status', async () => (await import('./commands/status.ts')).status],
+  ['routes', async () => (await import('./commands/routes.ts')).routes],
+  ['call', async () => (await import('./commands/call.ts')).call],
+  ['sagas', async () => (await import('./commands/sagas/sagas.ts')).sagas],
+  ['projections', async () => (await import('./commands/projections/projections.ts')).projections],
+  ['dead-letters', async () => (await import('./commands/dead-letters.ts')).deadLetters],
+  ['parked', async () => (await import('./commands/parked.ts')).parked],
+  ['events', async () => (await import('./commands/events.ts')).events],
+  ['ledger', async () => (await import('./commands/ledger/ledger.ts')).ledger],
+  ['backup', async () => (await import('./commands/backup.ts')).backup],
+  ['restore', async () => (await import('./commands/backup.ts')).restore],
+  ['recover', async () => (await import('./commands/recover/recover.ts')).recover],
+  ['personal-data', async () => (await import('./commands/personal-data/personal-data.ts')).personalData],
+  ['contracts', async () => (await import('./commands/contracts/contracts.ts')).contracts],
+  ['log-level', async () => (await import('./commands/log-level.ts')).logLevel],
+  ['token', async () => (await import('./commands/token.ts')).token],
+  ['asyncapi', async () => (await import('./commands/asyncapi.ts')).asyncApi],
+  ['completion', async () => (await import('./commands/completion.ts')).completion],
+]);
+
+/** Loads the built-in command of this name. For any other name it loads them all, so that a near miss is suggested. */
+export function loadBuiltIns(name?: string): Promise<AddBuiltIn[]> {
+  const named = name === undefined ? undefined : LOADERS.get(name);
+  return Promise.all((named ? [named] : [...LOADERS.values()]).map((load) => load()));
+}

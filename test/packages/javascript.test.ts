@@ -1,0 +1,80 @@
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { afterAll, expect, test } from '@jest/globals';
+import { InstallFolder, ROOT } from './install-folder.ts';
+
+const project = new InstallFolder().useSharedInstall();
+afterAll(() => project.remove());
+
+/** Runs a program by a plain `node`, and returns the JSON that it prints. It must print no warning. */
+function evaluate(file: string, program: string, ...flags: string[]): unknown {
+  project.write(file, program);
+  const { stdout, stderr } = project.spawn(process.execPath, [...flags, file]);
+  expect(stderr).toBe('');
+  return JSON.parse(stdout);
+}
+
+test('every public path loads by require and by import as one module, without a hook or TypeScript', () => {
+  const paths = readFileSync(path.join(ROOT, 'platform/library/public-modules.txt'), 'utf8').match(/^[^#\s]+/gm);
+  const program = `
+    const modules = require('node:module');
+    modules.register = modules.registerHooks = () => { throw new Error('a hook is installed'); };
+    modules.syncBuiltinESMExports();
+    (async () => {
+      const twice = [];
+      for (const name of ${JSON.stringify(paths)}) {
+        const [required, imported] = [require(name), await import(name)];
+        if (Object.keys(imported).some((key) => imported[key] !== required[key])) twice.push(name);
+      }
+      const { Problem, RequestFailed } = require('tradewind');
+      if (Problem !== require('tradewind/chassis/http/problem.ts').Problem) twice.push('Problem');
+      if (RequestFailed !== require('tradewind/client').RequestFailed) twice.push('RequestFailed');
+      console.log(JSON.stringify(twice));
+    })();`;
+  expect(evaluate('paths.cjs', program, '--no-experimental-strip-types')).toEqual([]);
+});
+
+test("a plain node loads the shop's services, which a system names by their sources", () => {
+  const program = `
+    import { loadSystem } from './node_modules/tradewind/dist/packages/declaration/system/load.js';
+    console.log((await loadSystem('own-shop.mjs')).services.length);`;
+  project.write(
+    'own-shop.mjs',
+    `import { system } from 'tradewind';
+     import { shopWith } from 'tradewind/shop';
+     export default system('own', { services: shopWith({}).services });`,
+  );
+  expect(evaluate('shop.mjs', program)).toBe(6);
+});
+
+test.each([
+  ['dist/packages/messages/contract.js', []],
+  ['packages/messages/contract.ts', ['--enable-source-maps']],
+])("a stack trace names the user's line, and the line of our source in %s", (file, flags) => {
+  const program = `import { contract } from 'tradewind';
+    try { contract('No Name' as string); } catch (error) { console.log(JSON.stringify((error as Error).stack)); }`;
+  const stack = String(evaluate('fails.ts', program, ...flags));
+  const [, line] = new RegExp(`node_modules/tradewind/${file}:(\\d+)`).exec(stack) ?? [];
+  const source = readFileSync(path.join(ROOT, 'packages/messages/contract.ts'), 'utf8').split('\n');
+  expect(source[Number(line) - 1]).toContain('checkName(');
+  expect(stack).toContain('fails.ts:2:');
+});
+
+test.each([
+  ['the import', ['--eval', "import('tradewind')"], ['croner', 'prom-client', 'zod']],
+  ['--help', ['--help'], ['commander']],
+])('%s loads no package that it does not use', (what, args, used) => {
+  project.write('system.ts', "import 'tradewind';");
+  project.write(
+    'note-packages.cjs',
+    `require('node:module').registerHooks({
+       resolve(specifier, context, next) {
+         if (/^(?!node:|file:|tradewind)[a-z@]/.test(specifier) && context.parentURL?.includes('/tradewind/')) console.error(specifier);
+         return next(specifier, context);
+       },
+     });`,
+  );
+  const program = what === '--help' ? 'node_modules/.bin/tradewind' : process.execPath;
+  const { stderr } = project.spawn('env', ['NODE_OPTIONS=--require ./note-packages.cjs', program, ...args]);
+  expect([...new Set(stderr.trim().split('\n'))].sort()).toEqual(used);
+});
