@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (141642a6). Once you edit it, it is left alone.
+# Written by `tradewind generate` (22ae38b7). Once you edit it, it is left alone.
 # `skaffold dev` deploys the whole system to the cluster kind-tradewind, and again when a file is saved. `skaffold dev -p SERVICE --cleanup=false`
 # does so for one service, in an installed release. The cluster needs Strimzi. With Helm 4, skaffold must be 2.19 or newer.
 apiVersion: skaffold/v4beta13
@@ -20,7 +20,7 @@ build:
           - { src: "services/shop/console/**/*.{tsx,css,json}", dest: "." }
           - { src: "packages/**/*.{html,js}", dest: "." }
           - { src: services/shop/manifest.json, dest: "." }
-          - src: platform/{cli/tradewind,node/choose,node/*.js,library/generated/*.js,compose/**/*.conf,console/page/tsconfig.json}
+          - src: platform/{cli/tradewind,node/choose,node/*.js,library/*/*.js,compose/**/*.conf,console/page/tsconfig.json}
             dest: "."
           - { src: operator/tradewind-operator, dest: "." }
     - image: tradewind/orders

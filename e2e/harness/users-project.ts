@@ -10,7 +10,10 @@ const COMMAND = 'node_modules/.bin/tradewind';
 
 /** Packs the working copy into a folder. @returns the tarball's path */
 export async function packTradewind(folder: string): Promise<string> {
-  return path.join(folder, await new UsersProject(folder).run('npm', 'pack', '--silent', '--ignore-scripts=false', ROOT));
+  return path.join(
+    folder,
+    await new UsersProject(folder).run('npm', 'pack', '--silent', '--ignore-scripts=false', ROOT),
+  );
 }
 
 /** A user's project outside of the checkout. */

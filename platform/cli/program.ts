@@ -84,7 +84,8 @@ export async function createProgram(
   if (given.args.includes('--version')) return assemble();
   const explains = needsNames(command, given.args);
   // The list of commands shows none of the system's names.
-  if (explains && !meant.asksForOverview) await meant.manifest().then((manifest) => (system.names = namesOf(manifest)), warn);
+  if (explains && !meant.asksForOverview)
+    await meant.manifest().then((manifest) => (system.names = namesOf(manifest)), warn);
   const general = assemble();
   const isGeneral = general.commands.some((each) => each.name() === command);
   if (isGeneral && !explains && !EXTENSIBLE.includes(command)) return general;

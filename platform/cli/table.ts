@@ -35,5 +35,7 @@ function onOneLine(text: string): string {
 
 /** Returns how many columns of a terminal a text takes. The library for other scripts and for emoji is slow to load. */
 function stringWidth(text: string): number {
-  return /^[ -~]*$/.test(text) ? text.length : (require('string-width') as { default: typeof StringWidth }).default(text);
+  return /^[ -~]*$/.test(text)
+    ? text.length
+    : (require('string-width') as { default: typeof StringWidth }).default(text);
 }

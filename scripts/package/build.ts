@@ -15,7 +15,8 @@ const NOT_RUN = [
   'services/shop/{deploy,deploy.config.ts,released,tour,demo/crash}',
 ];
 
-const find = (pattern: string) => globSync(pattern, { cwd: ROOT, exclude: NOT_RUN }).map((file) => path.join(ROOT, file));
+const find = (pattern: string) =>
+  globSync(pattern, { cwd: ROOT, exclude: NOT_RUN }).map((file) => path.join(ROOT, file));
 const workspaces = new Map(
   find('{packages,services,platform}/*/package.json').map((file) => [
     (JSON.parse(readFileSync(file, 'utf8')) as { name: string }).name,

@@ -220,8 +220,8 @@ declare module 'tradewind/chassis/http/cursor.ts' {
 }
 
 declare module 'tradewind/chassis/http/express/serve-in-memory.ts' {
-  import { type IncomingMessage } from 'node:http';
-  import { type RequestHandler } from 'express';
+  import type { IncomingMessage } from 'node:http';
+  import type { RequestHandler } from 'express';
   import type { Clock } from 'tradewind/chassis/clock.ts';
   import type { RawRequest, RawResponse } from 'tradewind/chassis/http/raw.ts';
   import type { Caller, RouteRequest } from 'tradewind/chassis/http/route.ts';
@@ -255,8 +255,7 @@ declare module 'tradewind/chassis/http/fields.ts' {
 declare module 'tradewind/chassis/http/idempotency.ts' {
   import type { RawRequest } from 'tradewind/chassis/http/raw.ts';
   import type { Caller, IdempotencyKey, Route, RouteRequest } from 'tradewind/chassis/http/route.ts';
-  /** How long the response to a request is kept under its key, unless a setting says otherwise. */
-  export const DEFAULT_KEYS_KEPT = "24h";
+  export { DEFAULT_KEYS_KEPT } from 'tradewind/internal/chassis/http/keys-kept.ts';
   /**
    * Reads a request's idempotency key, with its scope (caller and operation) and a fingerprint of method, path and body.
    * The order of the body's fields does not matter.
@@ -3149,6 +3148,11 @@ declare module 'tradewind/event-store/retry-on-conflict.ts' {
   }, work: (fresh: boolean) => Promise<T>): Promise<T | 'already-handled'>;
 }
 
+declare module 'tradewind/internal/chassis/http/keys-kept.ts' {
+  /** How long the response to a request is kept under its key, unless a setting says otherwise. */
+  export const DEFAULT_KEYS_KEPT = "24h";
+}
+
 declare module 'tradewind/internal/chassis/http/request-failed.ts' {
   import type { ProblemDetails } from 'tradewind/chassis/http/problem.ts';
   /** The codes that callers most often tell apart. docs/errors.md has all, and a `Refusal` has one of your own. */
@@ -5019,8 +5023,8 @@ declare module 'tradewind/internal/sagas/domain/choose-step.ts' {
 
 declare module 'tradewind/internal/sagas/inspection/schemas.ts' {
   import { z } from 'zod';
-  export const openStates: readonly ["running", "completing", "compensating", "compensation-failed"];
-  export const sagaStates: readonly ["running", "completing", "compensating", "compensation-failed", "confirmed", "cancelled"];
+  import { openStates, sagaStates } from 'tradewind/internal/sagas/inspection/states.ts';
+  export { openStates, sagaStates };
   export const filterSchema: z.ZodObject<{
     step: z.ZodOptional<z.ZodString>;
     reason: z.ZodOptional<z.ZodString>;
@@ -5377,7 +5381,11 @@ declare module 'tradewind/internal/sagas/inspection/schemas.ts' {
   export type SagaList = z.infer<typeof listSchema>;
   export type SagaStory = z.infer<typeof storySchema>;
   export type StepProgress = z.infer<typeof stepProgress>;
-  export {};
+}
+
+declare module 'tradewind/internal/sagas/inspection/states.ts' {
+  export const openStates: readonly ["running", "completing", "compensating", "compensation-failed"];
+  export const sagaStates: readonly ["running", "completing", "compensating", "compensation-failed", "confirmed", "cancelled"];
 }
 
 declare module 'tradewind/internal/sagas/mending/answers.ts' {
@@ -7763,7 +7771,7 @@ declare module 'tradewind/messages/versions.ts' {
 
 declare module 'tradewind/platform/cli/api.ts' {
   import type { TokenSubject } from 'tradewind/chassis/jose/issuer.ts';
-  import { type ClientReply, type ClientRequest } from 'tradewind/platform/client/client.ts';
+  import type { ClientReply, ClientRequest } from 'tradewind/platform/client/client.ts';
   import type { Command } from 'commander';
   import { UserError, type CommandContext } from 'tradewind/platform/cli/terminal.ts';
   /** The platform refused a request. */
