@@ -15,7 +15,9 @@ function evaluate(file: string, program: string, ...flags: string[]): unknown {
 }
 
 test('every public path loads by require and by import as one module, without a hook or TypeScript', () => {
-  const paths = readFileSync(path.join(ROOT, 'platform/library/public-modules.txt'), 'utf8').match(/^[^#\s]+/gm);
+  const listed = readFileSync(path.join(ROOT, 'platform/library/public-modules.txt'), 'utf8');
+  // The modules of platform/ and services/ are listed for their types only.
+  const paths = listed.match(/^tradewind(?!\/platform\/|\/services\/)\S*/gm);
   const program = `
     const modules = require('node:module');
     modules.register = modules.registerHooks = () => { throw new Error('a hook is installed'); };
