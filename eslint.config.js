@@ -44,6 +44,7 @@ export default tseslint.config(
       'node_modules/',
       'packages/*/dist/',
       'platform/library/generated/',
+      'platform/library/entries/',
       'dist/',
       '.tradewind/',
       '.cache/',
