@@ -36,7 +36,8 @@ const LOADERS = new Map<string, () => Promise<AddBuiltIn>>([
 ]);
 
 /** Loads the built-in command of this name. For any other name it loads them all, so that a near miss is suggested. */
-export function loadBuiltIns(name?: string): Promise<AddBuiltIn[]> {
-  const named = name === undefined ? undefined : LOADERS.get(name);
+export function loadBuiltIns(name: string): Promise<AddBuiltIn[]> {
+  // `completion` lists the other commands.
+  const named = name === 'completion' ? undefined : LOADERS.get(name);
   return Promise.all((named ? [named] : [...LOADERS.values()]).map((load) => load()));
 }

@@ -82,9 +82,8 @@ export async function createProgram(
   };
   const warn = (error: unknown) => given.err(`tradewind: ${escapeControls(firstLine(error))}`);
   if (given.args.includes('--version')) return assemble();
-  const explains = needsNames(command, given.args);
-  // The list of commands shows none of the system's names.
-  if (explains && !meant.asksForOverview)
+  const explains = isExplanation(command, given.args);
+  if (needsNames(meant, given.args))
     await meant.manifest().then((manifest) => (system.names = namesOf(manifest)), warn);
   const general = assemble();
   const isGeneral = general.commands.some((each) => each.name() === command);
@@ -99,7 +98,12 @@ export async function createProgram(
   }
 }
 
-function needsNames(command: string, args: string[]): boolean {
+/** The list of commands shows none of the system's names, so it does not load the system. */
+function needsNames({ command, asksForOverview }: MeantSystem, args: string[]): boolean {
+  return isExplanation(command, args) && !asksForOverview;
+}
+
+function isExplanation(command: string, args: string[]): boolean {
   return command === 'help' || command === 'completion' || args.some(isHelpOption);
 }
 
