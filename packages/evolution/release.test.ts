@@ -112,6 +112,14 @@ describe('the way back', () => {
     expect(rollback?.changes.map((each) => each.detail).join()).toContain(detail);
   });
 
+  test('is no excuse for a writeOld that does not undo its upcaster', () => {
+    const event = versions(hold).next(longer, toLonger, { writeOld: ({ roomId }) => ({ roomId, guest: roomId }) });
+    expect(check({ event }).findings[0]).toMatchObject({
+      level: 'break',
+      detail: expect.stringContaining('writeOld gives other data'),
+    });
+  });
+
   test('may drop a version that was never written', () => {
     expect([check({}, { event: read }).verdict, check({}, { event: written }).verdict]).toEqual([
       'compatible',

@@ -1,4 +1,5 @@
 import { asRecord } from '@tradewind/messages/as-record.ts';
+import { isUnwritable, toWritten } from '@tradewind/messages/codec.ts';
 import { withoutConversions } from '@tradewind/messages/conversions.ts';
 import type { MessageDefinition } from '@tradewind/messages/define-message.ts';
 import fc from 'fast-check';
@@ -14,8 +15,9 @@ const MAX_SHOWN = 300;
 type Outcome = Omit<Finding, 'message' | 'services'>;
 
 /** Runs each upcaster of a message on samples of the version before it, and parses the results by the version after it. */
-export function tryUpcasters({ versions, upcasters }: MessageDefinition, kind: 'event' | 'command'): Outcome[] {
-  return upcasters.flatMap((upcast, index): Outcome[] => {
+export function tryUpcasters(definition: MessageDefinition, kind: 'event' | 'command'): Outcome[] {
+  const { versions, upcasters } = definition;
+  const outcomes = upcasters.flatMap((upcast, index): Outcome[] => {
     const [from, to, version] = [versions[index], versions[index + 1], index + 2];
     if (!from || !to) return [];
     const samples = samplesOf(from);
@@ -36,6 +38,27 @@ export function tryUpcasters({ versions, upcasters }: MessageDefinition, kind: '
     }
     return [];
   });
+  return outcomes.length > 0 ? outcomes : tryWriteOld(definition);
+}
+
+/** Checks that `writeOld` can write again whatever the old version can say. */
+function tryWriteOld(definition: MessageDefinition): Outcome[] {
+  const { versions, upcasters, version, writeOld } = definition;
+  const [from, upcast] = [versions.at(-2), upcasters.at(-1)];
+  for (const sample of writeOld && from ? samplesOf(from) : []) {
+    try {
+      toWritten(definition, upcast?.(JSON.parse(sample) as never));
+    } catch (error) {
+      const why = isUnwritable(error)
+        ? 'gives other data'
+        : `fails (${String(error).replaceAll(/\s+/g, ' ').slice(0, MAX_SHOWN)})`;
+      const detail = `writeOld ${why} after the upcaster, given ${sample.slice(0, MAX_SHOWN)}.`;
+      return [
+        { level: 'break', code: 'upcaster-fails', version, detail, cure: 'It must undo what the upcaster does.' },
+      ];
+    }
+  }
+  return [];
 }
 
 /** Generates sample messages as a writer would store them, the shortest first. */

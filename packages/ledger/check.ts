@@ -192,8 +192,10 @@ function toResult(
 async function countParked(context: AuditContext): Promise<CheckResult['parkedRecords']> {
   const groups = new Map<string, CheckResult['parkedRecords'][number]>();
   const seen = context.table<true>();
+  const declared = context.system.services.flatMap(({ needs }) => needs.groups.map(({ name }) => name));
   for await (const { group, key, state } of context.setAside()) {
-    if (state !== 'parked') continue;
+    // Nothing reads what a replaced version of a view has parked. The new version folds those events from the log.
+    if (state !== 'parked' || (/\.view\..+\.v\d+$/.test(group) && !declared.includes(group))) continue;
     const { keys, records } = groups.get(group) ?? { keys: 0, records: 0 };
     groups.set(group, { group, keys: keys + (seen.get(`${group} ${key}`) ? 0 : 1), records: records + 1 });
     seen.set(`${group} ${key}`, true);

@@ -150,8 +150,13 @@ export function toWritten(definition: MessageDefinition, data: unknown): WireMes
   throw messageErrors.error(
     'message-invalid',
     `${written} cannot carry this value of ${lost || 'the message'}: remove writeOld to write version ${version}`,
-    { details: { field: lost } },
+    { details: { unwritable: lost } },
   );
+}
+
+/** Whether `toWritten` has thrown an error because the old version would lose a value. */
+export function isUnwritable(error: unknown): boolean {
+  return error instanceof CodedError && error.details?.['unwritable'] !== undefined;
 }
 
 function asJson(data: unknown): unknown {

@@ -4,6 +4,7 @@ import { checkName, declarationErrors, findRepeated, refuseDeclaration } from '.
 import { defineMessage, type MessageDefinition } from './define-message.ts';
 import { commandExchange, kebabCase, type Exchange } from './names.ts';
 import { reviewOptions, type KnownOptions } from './options.ts';
+import { personalFieldsOf } from './personal.ts';
 import type { Questions, QuestionSpec, QuestionType } from './question.ts';
 import type { Versioned } from './versions.ts';
 
@@ -156,7 +157,7 @@ export function contract<
     findRepeated([...all, ...questions].map(({ type }) => type)) ??
     findRepeated(all.map((each) => each.definition.type));
   if (repeated) refuseDeclaration(`${service} has two messages that are called ${repeated}`);
-  const warnings = reviewContract(service, messages);
+  const warnings = [...reviewContract(service, messages), ...all.flatMap(reviewWritten)];
   const declared: Contract = {
     ...byName([...all, ...questions]),
     service,
@@ -177,6 +178,16 @@ function reviewContract(service: string, messages: { commands?: Specs; events?: 
     ),
     ...Object.entries(questions).flatMap(([name, spec]) => reviewOptions(`${service}.${name}`, spec, QUESTION)),
   ];
+}
+
+/** Warns of personal fields that only the version which is not written yet marks. */
+function reviewWritten(message: MessageType<string, unknown, string>): string[] {
+  const { versions, version, writeOld } = message.definition;
+  const [written = 0, newest = 0] = writeOld
+    ? versions.slice(-2).map((each) => personalFieldsOf(nameOf(message), each).length)
+    : [];
+  const doubt = `${nameOf(message)} still writes version ${version - 1}, which marks fewer personal fields than version ${version}: their values are stored in clear, and cannot be erased`;
+  return newest > written ? [doubt] : [];
 }
 
 function byName<Message extends { type: string }>(messages: Message[]): Record<string, Message> {

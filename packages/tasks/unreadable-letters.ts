@@ -17,6 +17,8 @@ interface Options extends Pick<ServiceRuntime, 'clock' | 'logger'> {
   queues: readonly string[];
   /** The commands and events that this process can read. */
   known: readonly MessageDefinition[];
+  /** Whether a command's sender has given it up, so that only an operator may still run it. */
+  isGivenUp(commandId: string): Promise<boolean>;
 }
 
 /** What was found when a queue's dead letters were last listed. */
@@ -32,7 +34,7 @@ interface Listing {
  * Redrives the dead letters of other processes that could not read a message which this process can read: the command, or an
  * event of its aggregate. No code of the user has acted on such a command.
  */
-export function startRedrivingUnreadable({ tasks, queues, known, clock, logger }: Options): Stoppable {
+export function startRedrivingUnreadable({ tasks, queues, known, isGivenUp, clock, logger }: Options): Stoppable {
   const stopping = new AbortController();
   const listings = new Map<string, Listing>();
   let foundAt = clock.elapsed();
@@ -46,7 +48,9 @@ export function startRedrivingUnreadable({ tasks, queues, known, clock, logger }
     const [before, at] = [listings.get(queue), clock.elapsed()];
     if (before?.dead === dead && at - before.at < LIST_AGAIN_MS) return;
     const letters = await tasks.deadLetters(queue, MAX_LISTED);
-    const readable = letters.filter(isReadableHere);
+    const readable: DeadLetter[] = [];
+    for (const letter of letters)
+      if (isReadableHere(letter) && !(await isGivenUp(letter.envelope.id))) readable.push(letter);
     const redrives = new Map(readable.map(({ envelope: { id } }) => [id, (before?.redrives.get(id) ?? 0) + 1]));
     const ids = readable.filter(({ envelope }) => (redrives.get(envelope.id) ?? 0) <= MAX_REDRIVES).map(({ id }) => id);
     // On RabbitMQ, a listing lacks the dead letters that another process is listing at that moment.

@@ -177,7 +177,11 @@ function createView(declared: View, context: PartContext): CreatedPart<ViewReade
     problems: viewProblems,
     changes: changesOf(running, arrivals.commits),
     positions: storedPositions(running),
-    start: () => reconciler.start().then(() => [reconciler]),
+    async start() {
+      await running.parking.join();
+      await reconciler.start();
+      return [reconciler];
+    },
     unreadyReasons: () => storeUnreadyReasons(store),
   };
 }

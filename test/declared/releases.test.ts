@@ -4,11 +4,13 @@ import { worker } from '@tradewind/declaration/parts/worker.ts';
 import { on } from '@tradewind/declaration/reactions/on.ts';
 import { post } from '@tradewind/declaration/routes/post.ts';
 import { get } from '@tradewind/declaration/routes/route.ts';
+import { SagaDirectory } from '@tradewind/declaration/runtime/dead-letters/saga-directory.ts';
 import { service, type DeclaredService } from '@tradewind/declaration/service.ts';
 import { assembleSystem, system } from '@tradewind/declaration/system.ts';
 import { check } from '@tradewind/ledger/check.ts';
 import { memorySources } from '@tradewind/ledger/memory/sources.ts';
-import { contract } from '@tradewind/messages/contract.ts';
+import { contract, type Contract } from '@tradewind/messages/contract.ts';
+import { personal } from '@tradewind/messages/personal.ts';
 import { versions } from '@tradewind/messages/versions.ts';
 import { saga } from '@tradewind/sagas/saga.ts';
 import { view } from '@tradewind/views/view.ts';
@@ -129,7 +131,7 @@ describe('an event', () => {
     const newer = await startWithoutPartitions(fleetOf('first', { cuts: true, failsOn }).declared);
     await bed.clock.sleep(100);
     await send(newer, 1, '/cuts');
-    await bed.clock.sleep(failsOn ? 3_000 : 200);
+    await bed.clock.sleep(failsOn ? 3_000 : 50);
     await newer.stop();
     await send(older, 2);
     await bed.clock.sleep(20_000);
@@ -139,13 +141,61 @@ describe('an event', () => {
   });
 });
 
+describe('a saga that gets a trigger for an event of a topic that it reads', () => {
+  const { fleet, declared: ofFleet } = fleetOf('first', { cuts: true });
+  const desk = contract('desk');
+  const waiting = saga(desk, 'lease', { input: price, id: 'itemId' }).waitFor(fleet.Priced, { key: 'itemId' });
+  const cancelled = waiting.cancelOn(fleet.WasCut, ({ itemId }) => ({ id: itemId, reason: 'cut' }));
+  const deskOf = (lease: typeof waiting) => service(desk, [post('/leases', lease), get('/leases/{itemId}', lease)]);
+  const dropped = () =>
+    [...bed.memory.of('desk').lot.group('desk.lease').records.values()].map((each) => each.dropped?.by ?? 'parked');
+
+  async function overlap() {
+    const [owner, older] = [await bed.start(ofFleet), await bed.start(deskOf(waiting))];
+    await send(older, 1, '/leases');
+    await send(owner, 1, '/cuts', 'another');
+    await bed.clock.sleep(1_100);
+    const newer = await startWithoutPartitions(deskOf(cancelled));
+    const outcome = async () => (await bed.request(older, 'GET /leases/i1')).body.outcome;
+    return { owner, newer, outcome };
+  }
+
+  test('gets it although an older process has the partition', async () => {
+    const { owner, outcome } = await overlap();
+    await send(owner, 1, '/cuts');
+    await bed.clock.sleep(3_000);
+    expect([await outcome(), dropped()]).toEqual(['cancelled', []]);
+    await expectLedgerToHold(ofFleet, deskOf(cancelled));
+  });
+
+  test('has it dropped on record if that release is taken back first, and then goes on', async () => {
+    const { owner, newer, outcome } = await overlap();
+    await send(owner, 1, '/cuts');
+    await bed.clock.sleep(50);
+    await newer.stop();
+    await send(owner, 2);
+    await bed.clock.sleep(40_000);
+    expect([await outcome(), dropped()]).toEqual(['confirmed', ['system']]);
+  });
+
+  test('parks nothing once the release with that trigger has stopped', async () => {
+    const { owner, newer } = await overlap();
+    await newer.stop();
+    await bed.clock.sleep(2_000);
+    await send(owner, 1, '/cuts');
+    await bed.clock.sleep(1_000);
+    expect([dropped(), bed.warnings]).toEqual([[], []]);
+  });
+});
+
 describe('a command', () => {
-  const ordersOf = ({ fleet }: ReturnType<typeof fleetOf>) => {
+  const ordersOf = ({ fleet }: ReturnType<typeof fleetOf>, timeout: '1h' | '1s' = '1h') => {
     const desk = contract('desk');
     const repricing = saga(desk, 'repricing', { input: price, id: 'itemId' }).step(fleet.Price, {
       data: (input) => ({ ...input, unit: 'day' }),
       done: fleet.Priced,
-      timeout: '1h',
+      timeout,
+      attempts: 1,
     });
     return service(desk, [post('/repricings', repricing)]);
   };
@@ -171,6 +221,20 @@ describe('a command', () => {
     await bed.clock.sleep(15_000);
     expect([dead(), bed.happened('fleet')]).toEqual([[], ['priced', 'priced']]);
     await expectLedgerToHold(next.declared, desk);
+  });
+
+  test('whose saga has ended without it stays a dead letter', async () => {
+    const sagaDirectory = new SagaDirectory();
+    const start = (declared: DeclaredService) => bed.start(declared, { ports: () => ({ sagaDirectory }) });
+    const next = fleetOf('second', { command: 'second' });
+    const older = await start(fleetOf('first').declared);
+    const desk = await start(ordersOf(next, '1s'));
+    await send(desk, 2, '/repricings');
+    await bed.clock.sleep(3_000);
+    await older.stop();
+    await start(next.declared);
+    await bed.clock.sleep(15_000);
+    expect([dead().length, bed.happened('fleet')]).toEqual([1, []]);
   });
 
   test('on which a worker has failed stays a dead letter', async () => {
@@ -208,10 +272,10 @@ describe('writeOld', () => {
   });
 
   test('refuses a value that the old version would lose', async () => {
-    expect((await send(await bed.start(fleetOf('reading').declared), 700)).status).toBe(500);
-    expect(bed.logged.join()).toContain(
-      'priced.v1 cannot carry this value of unit: remove writeOld to write version 2',
-    );
+    expect(await send(await bed.start(fleetOf('reading').declared), 700)).toMatchObject({
+      status: 422,
+      body: { detail: expect.stringContaining('cannot carry this value of unit') },
+    });
     expect(types()).toEqual([]);
   });
 
@@ -223,6 +287,14 @@ describe('writeOld', () => {
     for (const cents of [1, 700]) await send(writer, cents);
     await bed.clock.sleep(1_000);
     expect(units).toEqual(['day', 'week']);
+  });
+
+  test('gets a warning if only the unwritten version marks a personal field', () => {
+    const marked = price.extend({ unit: personal(z.string(), { subject: 'itemId' }) });
+    const Priced = versions(withUnit).next(marked, (old) => old, { writeOld: (data) => data });
+    expect((contract('fleet', { events: { Priced } }) as Contract).warnings).toEqual([
+      expect.stringContaining('stored in clear'),
+    ]);
   });
 
   test('lets sagas start beside a process that lacks the new version of their input', async () => {
@@ -288,6 +360,15 @@ describe('a release that lacks a step', () => {
     );
     expect([outcomes, bed.warnings]).toEqual([['confirmed', 'cancelled'], []]);
     await expectLedgerToHold(former);
+  });
+
+  test('has a ledger that holds, though it does not know the answers to that step', async () => {
+    await runThenStop(notified.wait('1m'));
+    const bare = contract('jobs');
+    const without = service(bare, [saga(bare, 'job', { input: job, id: 'jobId' }).wait('1m')]);
+    await bed.start(without);
+    await bed.clock.sleep(60_000);
+    await expectLedgerToHold(without);
   });
 
   test.each<[string, unknown]>([

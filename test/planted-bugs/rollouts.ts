@@ -24,8 +24,8 @@ export const rolloutBugs: Mutant[] = [
   inRollout(
     'new-event-skipped',
     'an older process skips an event of a new type, which the newer one has a handler for',
-    'log/parking/parking.ts',
-    'return type !== undefined && this.isReadByGroup(type);',
+    'log/parking/read-types.ts',
+    'return type !== undefined && this.ofGroup.includes(type);',
     'return false;',
   ),
   inRollout(

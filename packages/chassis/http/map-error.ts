@@ -1,4 +1,4 @@
-import { unreadableTypeIn } from '@tradewind/messages/codec.ts';
+import { isUnwritable, unreadableTypeIn } from '@tradewind/messages/codec.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 import { bearerChallenge } from './bearer-challenge.ts';
@@ -64,9 +64,14 @@ function findProblemCode(error: unknown, kinds: ProblemKinds): string {
   if (!(error instanceof Problem || error instanceof Refusal || error instanceof CodedError)) return 'internal';
   const code = PROBLEM_CODES[error.code] ?? error.code;
   if (Object.hasOwn(kinds, code) || Object.hasOwn(generalProblems, code)) return code;
+  return error instanceof CodedError ? toGeneralCode(error) : 'internal';
+}
+
+function toGeneralCode(error: CodedError): string {
+  // The version of a message that is still written may not be able to carry a value of the request.
+  if (isUnwritable(error)) return 'request-invalid';
   // During a rollout, a newer process can read what this one cannot.
-  const mayPass = error instanceof CodedError && (error.canRetry || unreadableTypeIn(error) !== undefined);
-  return mayPass ? 'service-unavailable' : 'internal';
+  return error.canRetry || unreadableTypeIn(error) !== undefined ? 'service-unavailable' : 'internal';
 }
 
 /** Messages of ports may name hosts and databases, so callers see them only if the request itself is at fault. */

@@ -38,9 +38,7 @@ export function createEventConsumer(context: PartContext, consumer: EventConsume
   const parking = new Parking({ lot, group, key: correlationKey, events, ...runtime });
   const topics = topicsOfEvents(events);
   const cares = (record: LogRecord) => concerns(record.envelope) && (wants?.(record) ?? true);
-  // A redrive may bring an event that was parked for a release which has been taken back since.
-  const plain = ({ envelope }: LogRecord) =>
-    parking.types?.foreignTypeOf(envelope.type) === undefined ? handle(envelope) : Promise.resolve();
+  const plain = ({ envelope }: LogRecord) => handle(envelope);
   const traced = tracer ? traceHandling(plain, { tracer, system: log.features.adapter, group }) : plain;
   return {
     routes: parkingRoutes({ lot, group, operation: pascalCase(name), ...runtime }),
@@ -49,7 +47,7 @@ export function createEventConsumer(context: PartContext, consumer: EventConsume
     mustWait: (envelope: Envelope) =>
       !parking.canHandleAll([{ topic: '', partition: 0, offset: -1, key: envelope.partitionkey, envelope, at: 0 }]),
     async start(): Promise<Stoppable[]> {
-      await parking.declareReads();
+      await parking.join();
       const reading = await log.subscribe({ group, topics, isUrgent }, (batch) =>
         parking.handleBatch(batch, { width, cares }, traced),
       );

@@ -163,13 +163,18 @@ function startWorkers(
 }
 
 /** Creates the part that redrives the dead letters which an older process of the service could not read. */
-function takeUpCommands(declared: DeclaredService, { tasks }: ServicePorts, runtime: ServiceRuntime): CreatedPart {
+function takeUpCommands(
+  declared: DeclaredService,
+  { tasks, sagaDirectory }: ServicePorts,
+  runtime: ServiceRuntime,
+): CreatedPart {
   const queues = taskTopologyOf(declared).queues.map(({ name }) => name);
   if (!tasks || queues.length === 0) return {};
   const known = [...declared.needs.handles, ...Object.values(declared.contract.events), CommandWithdrawn].map(
     (each) => each.definition,
   );
-  return { start: () => [startRedrivingUnreadable({ tasks, queues, known, ...runtime })] };
+  const isGivenUp = async (id: string) => (await sagaDirectory?.find(id))?.saga.hasEnded === true;
+  return { start: () => [startRedrivingUnreadable({ tasks, queues, known, isGivenUp, ...runtime })] };
 }
 
 /** Joins the events that the parts of a service derive from a stored one, in the order of the parts. */

@@ -44,7 +44,10 @@ function judgeKept({ before, after }: Release, then: MessageRecord, now: Message
     return { detail: 'The event is no longer retired. The deployed release reads it, but those before it may not.' };
   const isEdited = JSON.stringify(then.versions) !== JSON.stringify(now.versions);
   return isEdited
-    ? { detail: 'The deployed release reads the edited message, and ignores its new fields.' }
+    ? {
+        detail:
+          'The deployed release reads the edited message, but drops the values of new fields, also during the rollout.',
+      }
     : undefined;
 }
 

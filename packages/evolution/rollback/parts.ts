@@ -25,7 +25,7 @@ function judgePart(deployed: PartRecord[] | undefined, part: PartRecord): Rollba
       subject,
       detail: 'The saga is new, and the deployed release does not start beside an open one.',
       closed: 'while such a saga is open',
-      cure: 'Release the saga without its route and its startOn first.',
+      cure: 'Release the saga without its route first. One with startOn can only be taken back when none is open.',
     };
   if (!then) return { subject, detail: `The ${kind} is new. After a rollback, its data waits for the next rollout.` };
   if (then.kind !== 'view' || part.kind !== 'view' || then.version === part.version) return undefined;

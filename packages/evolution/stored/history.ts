@@ -12,6 +12,8 @@ const historySchema = z.object({
   isClean: z.boolean(),
   /** The digests of the declarations that have started, the newest first. */
   started: z.array(z.string()),
+  /** Whether `last` has come back after another declaration, as in a rollback. */
+  isReturn: z.boolean().optional(),
 });
 
 /** What an event store remembers of the declarations that have started on it. */
@@ -32,7 +34,14 @@ export function isSettled(history: History | undefined, record: ServiceRecord): 
 }
 
 export function withStart(history: History | undefined, last: ServiceRecord, isClean: boolean): History {
-  return { last, isClean, started: [...new Set([digestOf(last), ...(history?.started ?? [])])].slice(0, REMEMBERED) };
+  const [digest, before = []] = [digestOf(last), history?.started];
+  const isReturn = before[0] === digest ? history?.isReturn : before.includes(digest);
+  return {
+    last,
+    isClean,
+    started: [...new Set([digest, ...before])].slice(0, REMEMBERED),
+    ...(isReturn && { isReturn }),
+  };
 }
 
 function digestOf(record: ServiceRecord): string {

@@ -53,7 +53,8 @@ export class Streams {
       const stream = this.get(service, envelope.subject) ?? emptyStream();
       const version = envelope.streamversion ?? 0;
       if (version !== stream.version + 1) (stream.jumps ??= []).push({ from: stream.version, to: version });
-      if (!event && !isOfEngine(envelope)) (stream.unknown ??= this.#describeUnknown(service, envelope)).count += 1;
+      if (!event && !isOfEngine(envelope) && this.#isLoaded(service, envelope))
+        (stream.unknown ??= this.#describeUnknown(service, envelope)).count += 1;
       stream.version = Math.max(stream.version, version);
       stream.hash = (stream.hash + hashOfEvent(envelope)) | 0;
       this.set(service, envelope.subject, stream);
@@ -64,6 +65,22 @@ export class Streams {
     this.#context = context;
     for (const { name, needs } of context.system.services)
       if (needs.store) this.#byService.set(name, context.keep(`streams of ${name}`));
+  }
+
+  /**
+   * Whether the service may load an event's stream. After a rollback, a worker's stream, or that of an aggregate which only the
+   * later release has, may have events that this release does not know.
+   */
+  #isLoaded(service: string, { type, subject, partitionkey }: Envelope): boolean {
+    if (type.startsWith('tradewind.engine.')) return true;
+    const { parts = [] } = this.#context.system.services.find(({ name }) => name === service) ?? {};
+    if (subject.endsWith(`:${partitionkey}`) && /^[a-z0-9-]+$/.test(subject.slice(0, -partitionkey.length - 1)))
+      return false;
+    return parts.some(({ kind, storedAs }) =>
+      kind === 'aggregate' || kind === 'saga'
+        ? subject.startsWith(`${storedAs}-`)
+        : ['custom', 'handler', 'router'].includes(kind),
+    );
   }
 
   #describeUnknown(service: string, { type, streamversion: version = 0 }: Envelope): UnknownEvent {

@@ -18,7 +18,7 @@ import {
   type ParkingStatus,
   type RecordLocation,
 } from './port.ts';
-import { ReadTypes } from './read-types.ts';
+import { ReadTypes, TYPES_FRESH_MS } from './read-types.ts';
 
 export interface ParkingOptions {
   lot: ParkingLot;
@@ -32,7 +32,7 @@ export interface ParkingOptions {
   policy?: RecordRetryPolicy;
   /** Most keys that may be parked. Beyond that, batches are redelivered as if nothing could be parked. Default 10,000. */
   maxKeys?: number;
-  /** The events that this process reads. With them, an event of a type that only another release knows is left to that release. */
+  /** The events that this process reads. With them, an event of a type that only another release reads is left to that release. */
   events?: ConstructorParameters<typeof ReadTypes>[0];
 }
 
@@ -59,9 +59,6 @@ export class Parking {
   readonly #tries = new Map<string, { attempts: number; firstAt: number }>();
   /** The name of the record that this process has last failed on, by its parked key. */
   readonly #failed = new Map<string, string>();
-  /** The foreign types that have been looked up in the lot, and the types that any process of the group reads. */
-  readonly #lookedUp = new Set<string>();
-  #readByGroup: readonly string[] = [];
 
   constructor({
     lot,
@@ -95,7 +92,7 @@ export class Parking {
     handle: Handle,
   ): Promise<void> {
     await this.runBatch(batch, async () => {
-      if (batch.some((record) => this.#needsLookUp(record))) await this.#lookUp(batch);
+      if (batch.some((record) => this.#needsLookUp(record))) await this.refresh();
       await handleByKey(
         batch.filter((record) => isUnreadable(record) || cares(record) || this.#isForOthers(record)),
         { key: this.#key, width },
@@ -133,7 +130,7 @@ export class Parking {
    * @returns true if the record must not be handled: it is dropped, unreadable or parked.
    */
   async skipOrPark(record: LogRecord): Promise<boolean> {
-    if (this.#needsLookUp(record)) await this.#lookUp([record]);
+    if (this.#needsLookUp(record)) await this.refresh();
     const key = this.#key(record);
     switch (dispositionOf(record, key, this.#cache)) {
       case 'skip':
@@ -229,21 +226,33 @@ export class Parking {
   }
 
   async refresh(): Promise<ParkingStatus> {
+    const askedAt = this.#clock.elapsed();
     const standing = await this.#cache.refresh(() => this.lot.standing(this.group));
     this.#metrics.records(this.group, standing.records);
     for (const key of this.#failed.keys()) if (!this.#cache.parked(key)) this.#failed.delete(key);
-    this.#readByGroup = standing.reads ?? [];
+    this.types?.learn(standing.reads ?? [], askedAt);
     return standing;
   }
 
-  /** Tells the other processes of the group which types this one reads, unless the lot has them already. */
+  /** Tells the group which types this process reads. If one of them is new to the others, it waits until they know. */
+  async join(): Promise<void> {
+    if (!this.types) return;
+    const { reads = [] } = await this.refresh();
+    await this.declareReads();
+    if (reads.length > 0 && this.types.own.some((type) => !reads.includes(type)))
+      await this.#clock.sleep(TYPES_FRESH_MS);
+  }
+
+  /** Adds the types of this process to those of its group, where they are missing. */
   async declareReads(): Promise<void> {
-    const add = this.types?.own.filter((type) => !this.isReadByGroup(type)) ?? [];
+    const { own = [], ofGroup = [] } = this.types ?? {};
+    const add = own.filter((type) => !ofGroup.includes(type));
     if (add.length > 0) await this.lot.changeReads?.(this.group, { add });
   }
 
-  isReadByGroup(type: string): boolean {
-    return this.#readByGroup.includes(type);
+  /** Takes the types of this process from those of its group. Other processes that read them add them again. */
+  async leave(): Promise<void> {
+    if (this.types) await this.lot.changeReads?.(this.group, { remove: this.types.own });
   }
 
   noteFailure(record: RecordLocation & { key: string }): void {
@@ -254,18 +263,11 @@ export class Parking {
     return this.#failed.get(record.key) === recordName(record);
   }
 
-  #isForOthers({ envelope }: LogRecord): boolean {
-    const type = this.types?.foreignTypeOf(envelope.type);
-    return type !== undefined && this.isReadByGroup(type);
+  #isForOthers(record: LogRecord): boolean {
+    return this.types?.isForOthers(record) === true;
   }
 
-  /** The first event of a new type may come just after the start of the process that reads it, so the cache is too old. */
-  #needsLookUp({ envelope }: LogRecord): boolean {
-    return this.types?.foreignTypeOf(envelope.type) !== undefined && !this.#lookedUp.has(envelope.type);
-  }
-
-  async #lookUp(records: LogRecord[]): Promise<void> {
-    await this.refresh();
-    for (const record of records) if (this.#needsLookUp(record)) this.#lookedUp.add(record.envelope.type);
+  #needsLookUp(record: LogRecord): boolean {
+    return this.types?.isOutdatedFor(record, this.#clock.elapsed()) === true;
   }
 }

@@ -10,7 +10,8 @@ import type { LogRecord } from '../port.ts';
 import { recordName } from './parking-cache.ts';
 import type { Parking } from './parking.ts';
 import type { ParkedRecord } from './port.ts';
-import { TakeUp } from './take-up.ts';
+import { isOutage } from './redelivery.ts';
+import { TakeUp, type Unread } from './take-up.ts';
 
 interface RedriverOptions {
   parking: Parking;
@@ -19,6 +20,8 @@ interface RedriverOptions {
   logger: Logger;
   /** How often the redriver checks for requests. Default 1 s. */
   everyMs?: number;
+  /** Default `drop`. */
+  unread?: Unread;
   handle(record: LogRecord): Promise<void>;
 }
 
@@ -30,11 +33,19 @@ const CLAIM_MS = 30_000;
  * Handles parked records again, on request and as `TakeUp` decides: those of a key in order, one at a time, while new records of the key queue
  * behind them. The resulting events name the principal who asked for the redrive. Several replicas may run a redriver.
  */
-export function startRedriver({ parking, clock, random, logger, everyMs = 1_000, handle }: RedriverOptions): Stoppable {
+export function startRedriver({
+  parking,
+  clock,
+  random,
+  logger,
+  everyMs = 1_000,
+  unread = 'drop',
+  handle,
+}: RedriverOptions): Stoppable {
   const stopping = new AbortController();
   const holder = random.id();
   const { lot, group } = parking;
-  const takeUp = new TakeUp(parking, logger);
+  const takeUp = new TakeUp(parking, { clock, logger, unread });
 
   async function again(parked: ParkedRecord): Promise<void> {
     const { id, key, code } = parked;
@@ -64,7 +75,7 @@ export function startRedriver({ parking, clock, random, logger, everyMs = 1_000,
   async function loop(): Promise<void> {
     while (!stopping.signal.aborted) {
       await round().catch((error: unknown) =>
-        logger.warn({ err: error, group }, 'parked records cannot be redriven yet'),
+        logger[isOutage(error) ? 'info' : 'warn']({ err: error, group }, 'parked records cannot be redriven yet'),
       );
       await pollingClock(clock).sleep(everyMs, stopping.signal);
     }
@@ -75,6 +86,8 @@ export function startRedriver({ parking, clock, random, logger, everyMs = 1_000,
     async stop() {
       stopping.abort();
       await ended;
+      // If this fails, the others stop waiting for this process by themselves.
+      await parking.leave().catch(() => undefined);
     },
   };
 }

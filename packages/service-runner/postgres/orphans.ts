@@ -33,9 +33,13 @@ export async function checkOrphans(
   const orphans = [...(ofStore?.orphans ?? []), ...judgeViews(declared, await sampleViews(connection, declared.name))];
   const harmful = orphans.find(({ harms }) => harms);
   if (harmful && !servesAnyway) throw startupErrors.error('data-orphaned', `in ${declared.name}, ${harmful.text}`);
-  for (const { text } of orphans) logger.warn({ code: 'declaration-doubtful' }, text);
+  for (const { text } of orphans) logger.warn({ code: 'declaration-doubtful' }, text + excuseOf(ofStore));
   // A declaration that only the setting has let in is not remembered, so it is refused again without the setting.
   if (ofStore && remembers && !harmful) await writeHistory(connection, ofStore.history);
+}
+
+function excuseOf(examined: { history: History } | undefined): string {
+  return examined?.history.isReturn ? ' (After a rollback this is expected: the data waits for the next rollout.)' : '';
 }
 
 /** @returns undefined if the same declaration has started last, and found nothing. */

@@ -23,7 +23,6 @@ export async function startConsumer(running: RunningView): Promise<Stoppable> {
     destination: topic,
     group,
   });
-  await parking.declareReads();
   const reading = await log.subscribe(
     {
       group,
@@ -34,7 +33,7 @@ export async function startConsumer(running: RunningView): Promise<Stoppable> {
     },
     (records) => inBatchSpans(runtime.tracer ?? noTracer, records, describe, () => consumer.handle(records)),
   );
-  const redriver = startRedriver({ parking, ...runtime, handle: (record) => redrive(running, record) });
+  const redriver = startRedriver({ parking, ...runtime, unread: 'skip', handle: (record) => redrive(running, record) });
   return {
     async stop() {
       await redriver.stop();

@@ -31,7 +31,7 @@ export async function checkEvents(running: RunningView, stored: Generations): Pr
   if (differences.length === 0) return;
   runtime.logger.warn(
     { code: 'declaration-doubtful' },
-    `version ${view.version} of the view ${view.name} was built ${differences.join(' and ')}: raise its version, so that it folds the past events as it is declared now`,
+    `version ${view.version} of the view ${view.name} was built ${differences.join(' and ')}: if the log has such events from before, raise its version, so that it folds the past events as it is declared now`,
   );
 }
 

@@ -3,7 +3,7 @@ import { useEffect, useErrorBoundary, useReducer, useRef, useState } from 'preac
 import type { ConsolePage } from './extension.d.ts';
 import type { PlatformStatus } from '../status.ts';
 import { href, parseAddress, type Address } from './address.ts';
-import { ask, messageOf } from './api.ts';
+import { ask, call, messageOf } from './api.ts';
 import { formatCount } from './format.ts';
 import { Operator } from './operator.tsx';
 import { operationPages, systemPages, type ListedPage } from './pages.ts';
@@ -16,6 +16,7 @@ export function App({ ownPages, fault }: { ownPages: ConsolePage[]; fault?: stri
   // The system's outline is polled, since `tradewind start --watch` may change it.
   const { value: system, error: systemError } = usePolled(() => ask<Outline>('system'), 5_000);
   const [stale, countStale] = useReducer((sum: number, change: number) => sum + change, 0);
+  const needy = useSagasInNeed(system);
   const address = useAddress();
   const [path = 'map', ...rest] = address.segments;
   const page = [...systemPages, ...operationPages, ...ownPages].find((each) => each.path === path);
@@ -41,7 +42,8 @@ export function App({ ownPages, fault }: { ownPages: ConsolePage[]; fault?: stri
         </a>
         <nav aria-label="Pages">
           {[systemPages, ownPages, operationPages].map(
-            (pages, at) => pages.length > 0 && <Links key={at} pages={pages} current={path} status={status} />,
+            (pages, at) =>
+              pages.length > 0 && <Links key={at} pages={pages} current={path} status={status} needy={needy} />,
           )}
         </nav>
         <Operator />
@@ -78,11 +80,24 @@ function Content({ page, address: { segments, query } }: { page: ConsolePage | u
   return page ? <page.Page rest={segments.slice(1)} query={query} /> : <Unknown what="page" name={segments[0]} />;
 }
 
-function Links({ pages, current, status }: { pages: ListedPage[]; current: string; status?: PlatformStatus }) {
+/** Polls how many sagas need an operator. A service that does not answer counts none. */
+function useSagasInNeed(system: Outline | undefined): number {
+  const names = system?.sagas.map(({ name }) => name) ?? [];
+  const count = (name: string) =>
+    call<{ needOperator?: number }>('GET', `/sagas/${name}?limit=0`).then(
+      ({ needOperator = 0 }) => needOperator,
+      () => 0,
+    );
+  const { value = [] } = usePolled(() => Promise.all(names.map(count)), 10_000, names.join());
+  return value.reduce((sum, each) => sum + each, 0);
+}
+
+function Links(props: { pages: ListedPage[]; current: string; status?: PlatformStatus; needy: number }) {
+  const { pages, current, status, needy } = props;
   return (
     <ul>
       {pages.map(({ path, title, attention }) => {
-        const waiting = (status && attention?.(status)) ?? 0;
+        const waiting = path === 'sagas' ? needy : ((status && attention?.(status)) ?? 0);
         return (
           <li key={path}>
             <a href={href([path])} aria-current={path === current ? 'page' : undefined}>

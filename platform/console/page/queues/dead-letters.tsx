@@ -52,7 +52,7 @@ function Queues({ query }: Pick<PageProps, 'query'>) {
     <>
       <p class="lead" role="status">
         {told ||
-          'A command that fails on every attempt waits here. Mend the cause and redrive it, or archive it. One that is superseded needs nothing, and is archived once its saga has ended.'}
+          'A command that fails on every attempt waits here. Correct the cause and redrive it. If its saga still waits and the cause will stay, end the step on the page of the saga: archiving does not end it. One that is superseded needs nothing, and is archived once its saga has ended.'}
       </p>
       {queues?.length === 0 ? (
         <Empty>There is no dead letter.</Empty>
@@ -177,7 +177,10 @@ function useReports(queue: string, letters: DeadLetter[]): (letter: Pick<DeadLet
 
 /** Asks for a reason, and archives these dead letters or all. @returns what to tell, unless the operator backs out */
 async function requestArchive(queue: string, ids: string[] | undefined): Promise<string | undefined> {
-  const reason = prompt('An archived dead letter never runs, and this cannot be undone. Why do you archive it?');
+  const which = ids ? countOf(ids.length, 'dead letter') : 'all dead letters';
+  const reason = prompt(
+    `This archives ${which} of ${queue} for good. A saga that still waits sends its command again. Why do you archive?`,
+  );
   if (reason === null) return undefined;
   const body = { queue, reason, ...(ids ? { ids } : { all: true }) };
   const { archived, complete } = await call<{ archived: number; complete: boolean }>(

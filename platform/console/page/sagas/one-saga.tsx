@@ -95,7 +95,7 @@ function Trouble({ story: { needsOperator, byHand = [] }, lastErrors }: { story:
       )}
       {lastErrors.map(({ step, error, at }) => (
         <p key={step} class="failure">
-          Last error of {step}, {formatTime(at)}: {error}
+          Last error of {step} (noted at {formatTime(at)}, and again each minute while it recurs): {error}
         </p>
       ))}
       {byHand.map(({ step, action, by, reason, at }) => (
