@@ -20,7 +20,7 @@ export CLUSTER CONTEXT NAMESPACE
 export DOCKER_BUILDKIT := 1
 export SYSTEM LOAD READS E2E_KEEP E2E_SHORT E2E_LOGS KAFKA_PORT RABBITMQ_PORT RABBITMQ_MANAGEMENT_PORT POSTGRES_PORT
 
-.PHONY: help site demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak e2e-failover e2e-serve e2e-live e2e-shares e2e-waits e2e-page e2e-tickets e2e-releases e2e-restore e2e-move e2e-own-system e2e-rate simulate explore packages test test-scenarios release-check test-brokers test-packages test-insights compat compat-surface compat-planted compat-add compat-behaviour compat-rolling lint docs schemas bench figures clean
+.PHONY: help site demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak e2e-failover e2e-serve e2e-live e2e-shares e2e-waits e2e-page e2e-tickets e2e-releases e2e-restore e2e-move e2e-own-system e2e-rate simulate explore packages test test-scenarios release release-check test-registry test-brokers test-packages test-insights compat compat-surface compat-planted compat-add compat-behaviour compat-rolling lint docs schemas bench figures clean
 
 help: ## print this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-17s %s\n", $$1, $$2 }' Makefile
@@ -124,6 +124,17 @@ test-brokers: ## test the adapters against real servers, in temporary containers
 test-packages: ## pack the project, install it in other folders, and test it there
 	@./scripts/install complete
 	@npm run --silent test:packages
+
+test-registry: scripts/package/tools/node_modules/.installed ## publish a release to a Verdaccio on loopback, and use it with npm, pnpm and Yarn
+	@./scripts/install complete
+	@npm run --silent test:registry
+
+release: scripts/package/tools/node_modules/.installed test-registry ## check and pack tradewind and tradewind-runtime for a registry; it publishes nothing (INTO=folder)
+	@$(NODE) scripts/package/release.ts $(INTO)
+
+scripts/package/tools/node_modules/.installed: scripts/package/tools/package.json
+	@cd scripts/package/tools && npm install --include=optional --bin-links=true --dry-run=false --global=false --no-package-lock --no-audit --no-fund --loglevel=error >/dev/null
+	@touch $@
 
 test-insights: examples/insights/.venv/installed ## lint, type-check and test examples/insights, the listener in Python (needs Python 3.11 or newer)
 	@cd examples/insights && .venv/bin/ruff format --check --quiet . && .venv/bin/ruff check . && .venv/bin/mypy && .venv/bin/pytest --quiet
@@ -247,4 +258,4 @@ figures: ## plot the dashboards' queries while a replica and a gateway fail, int
 	@cd bench && npm ci --no-audit --no-fund --loglevel=error >/dev/null && ../$(NODE) figures/main.ts
 
 clean: ## remove installed packages, build output and the demo's data (run down-compose first: the containers' passwords are in that data)
-	rm -rf node_modules bench/node_modules site/node_modules dist site/dist site/.cache compat/node_modules packages/*/dist .cache .packages .tradewind .sbom examples/insights/.venv
+	rm -rf node_modules bench/node_modules site/node_modules dist site/dist site/.cache compat/node_modules scripts/package/tools/node_modules packages/*/dist .cache .packages .tradewind .sbom examples/insights/.venv

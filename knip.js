@@ -11,7 +11,7 @@ export default {
         'examples/**/*.ts',
         'scripts/{pack-blocks,simulate}.ts',
         'scripts/docs-generator/generate.ts',
-        'scripts/package/build.ts',
+        'scripts/package/{build,release}.ts',
         'compat/behaviour/**/*.compat.ts',
         'compat/behaviour/{main,clients/*.*.*,ferry/*,harness/publish-program}.ts',
         'e2e/rate.ts',
@@ -69,7 +69,7 @@ export default {
       entry: ['images/sbom.ts', 'restart/main.ts', '**/*.test.ts'],
       ignoreBinaries: ['kubectl'],
     },
-    'platform/cli': { entry: ['index.ts', 'commands/test-preload.ts', '**/*.test.ts'] },
+    'platform/cli': { entry: ['index.ts', 'runtime.ts', 'commands/test-preload.ts', '**/*.test.ts'] },
     operator: { entry: ['main.ts', 'explain/main.ts', '**/*.test.ts'] },
     'platform/library': {
       entry: ['index.ts', 'testing.ts', 'client.ts', '{entries,jest}/*.js', '**/*.test.ts'],

@@ -21,6 +21,7 @@ import { growth } from './growth.ts';
 import { hotel } from './hotel/hotel.ts';
 import { ledger } from './ledger/ledger.ts';
 import { observability } from './observability.ts';
+import { installed } from './package/package.ts';
 import { released } from './released.ts';
 import { replicas } from './replicas.ts';
 import { idle } from './scaling/idle.ts';
@@ -61,6 +62,7 @@ export const benchmarks: Record<string, Benchmark> = {
   hotel,
   ledger,
   observability,
+  package: installed,
   released,
   replicas,
   'scaling/cycles': cycles,

@@ -38,6 +38,7 @@ test.each([
   ['charts/platform/Chart.lock', /^ {2}version: (.+)$/gm],
   ['charts/platform/values-production.yaml', /^ +tag: (.+)$/gm],
   ['README.md', /tradewind-([\d.]+)\.tgz/g],
+  ['docs/operate/serve.md', /tradewind-runtime[@-](\d+\.\d+\.\d+)/g],
   ['docs/asyncapi.json', /^ {4}"version": "(.+)"/gm],
 ])('%s has the version of the release', (file, pattern) => {
   expect(new Set([...read(file).matchAll(pattern)].map(([, found]) => found))).toEqual(new Set([version]));

@@ -34,6 +34,7 @@ const TOPICS: Topic[] = [
     title: 'Overload and failing services',
     benchmarks: inBalancing('overload', 'storm', 'hung', 'breaker', 'policies'),
   },
+  { file: 'package', title: 'The package', benchmarks: ['package'] },
   { file: 'scaling', title: 'The operator', benchmarks: ['scaling/reaction', 'scaling/'] },
 ];
 

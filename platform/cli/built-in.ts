@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import type { ExtensionDefinition } from './extension.ts';
-import type { CommandContext } from './terminal.ts';
+import { UserError, type CommandContext } from './terminal.ts';
 
 export type AddBuiltIn = (program: Command, context: CommandContext, extension: ExtensionDefinition) => void;
 
@@ -35,9 +35,16 @@ const LOADERS = new Map<string, () => Promise<AddBuiltIn>>([
   ['completion', async () => (await import('./commands/completion.ts')).completion],
 ]);
 
-/** Loads the built-in command of this name. For any other name it loads them all, so that a near miss is suggested. */
-export function loadBuiltIns(name: string): Promise<AddBuiltIn[]> {
+/**
+ * Loads the built-in command of this name. For any other name it loads them all, so that a near miss is suggested.
+ * @param lacks the commands that this package does not have
+ * @throws UserError if the name is one of those
+ */
+export function loadBuiltIns(name: string, lacks: readonly string[] = []): Promise<AddBuiltIn[]> {
+  if (lacks.includes(name))
+    throw new UserError(`tradewind-runtime has no command ${name}: install the package tradewind for it`);
   // `completion` lists the other commands.
-  const named = name === 'completion' ? undefined : LOADERS.get(name);
-  return Promise.all((named ? [named] : [...LOADERS.values()]).map((load) => load()));
+  const isAlone = LOADERS.has(name) && name !== 'completion';
+  const wanted = [...LOADERS].filter(([each]) => (isAlone ? each === name : !lacks.includes(each)));
+  return Promise.all(wanted.map(([, load]) => load()));
 }

@@ -12,4 +12,6 @@ export interface Edition {
   };
   /** Commands that are available with any system. The help lists them only when the default system is in use. */
   commands: AddCommand[];
+  /** The built-in commands whose files or dependencies the package leaves out. */
+  lacks?: readonly string[];
 }

@@ -71,7 +71,7 @@ export async function createProgram(
   const system = { names: namesOf({ services: [], routes: [] }), manifest: () => meant.manifest() };
   const context: CommandContext = { ...given, edition, system };
   const { command } = meant;
-  const builtIns = await loadBuiltIns(command);
+  const builtIns = await loadBuiltIns(command, edition.lacks);
   const assemble = (extension: ExtensionDefinition = {}) => {
     const { keyName, fieldOptions } = extension;
     return assembleProgram({ ...context, system: { ...system, keyName, fieldOptions } }, extension, {

@@ -10,9 +10,9 @@ const ROOT = path.resolve(import.meta.dirname, '../..');
 const folder = (...names) => pathToFileURL(path.join(ROOT, ...names, path.sep)).href;
 // If two workspaces have the same folder name, as the gateways do, that of the later group wins.
 const workspaces = new Map(
-  ['services', 'packages', 'platform'].flatMap((group) =>
-    readdirSync(path.join(ROOT, group)).map((name) => [`@tradewind/${name}`, folder(group, name)]),
-  ),
+  ['services', 'packages', 'platform']
+    .filter((group) => existsSync(path.join(ROOT, group)))
+    .flatMap((group) => readdirSync(path.join(ROOT, group)).map((name) => [`@tradewind/${name}`, folder(group, name)])),
 );
 const entries = new Map([
   ['tradewind', 'platform/library/index.ts'],

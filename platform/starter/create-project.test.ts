@@ -93,6 +93,20 @@ describe('the project depends on Tradewind as it was installed', () => {
     ['^1.0.0', undefined, '1.2.3', ''],
   ])('from %s', (declared, resolved, ...expected) => expect(createAfterInstall(declared, resolved)).toEqual(expected));
 
+  test.each([
+    ['pnpm', 'owner/node_modules/.pnpm/tradewind@1.2.3/node_modules/tradewind', 'latest'],
+    ['a global installation', 'owner/node_modules/tradewind', undefined],
+  ])('from a registry, by %s', (_, root, declared) => {
+    write('owner/package.json', { dependencies: { tradewind: declared } });
+    write(`${root}/package.json`, { name: 'tradewind', version: '1.2.3' });
+    expect(findDependency(at(root))).toEqual({ type: 'spec', spec: '1.2.3' });
+  });
+
+  test('from the tarball of a clone, by a global installation', () => {
+    write('owner/node_modules/tradewind/package.json', { name: 'tradewind', version: '1.2.3', private: true });
+    expect(findDependency(at('owner/node_modules/tradewind'))).toMatchObject({ type: 'installed' });
+  });
+
   test('from a tarball, of which it gets a copy', () => {
     write('t.tgz', 'bytes');
     expect(createAfterInstall('file:../t.tgz', 'file:../t.tgz')).toEqual(['file:vendor/t.tgz', '']);

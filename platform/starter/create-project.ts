@@ -4,6 +4,7 @@ import path from 'node:path';
 import { checkName } from '@tradewind/messages/declaration-error.ts';
 import { permissionFor, type Dependency } from './dependency.ts';
 import { imageStepsFor } from './image.ts';
+import { findManager, type Manager } from './manager.ts';
 
 const TEMPLATE = path.join(import.meta.dirname, 'template');
 /** The name that the template has for the project and its system. */
@@ -15,6 +16,8 @@ const HARMLESS = ['.git', '.DS_Store'];
  * system named `tradewind-shop` for the example shop.
  */
 const TAKEN = ['tradewind', 'tradewind-shop'];
+/** The image installs with npm, which needs a lock file of its own. */
+const LOCK_FOR_IMAGE = '#   npm install --package-lock-only\n';
 
 export interface Project {
   folder: string;
@@ -29,7 +32,7 @@ export interface Project {
  * @param name of the package and the system. Default: that of the folder.
  * @throws Error in one line. Nothing is left behind then.
  */
-export function createProject(given: string, dependency: Dependency, name?: string): Project {
+export function createProject(given: string, dependency: Dependency, name?: string, manager = findManager()): Project {
   if (given === '') throw new Error('say which folder to write the project into');
   const folder = path.resolve(given);
   const shown = JSON.stringify(given);
@@ -38,7 +41,7 @@ export function createProject(given: string, dependency: Dependency, name?: stri
     checkEmpty(folder, shown);
     const chosen = chooseName(folder, name);
     made = mkdirSync(folder, { recursive: true });
-    return fill(folder, chosen, dependency);
+    return fill(folder, chosen, dependency, manager);
   } catch (cause) {
     if (made) rmSync(made, { recursive: true, force: true });
     const { syscall, message } = cause as NodeJS.ErrnoException;
@@ -66,18 +69,19 @@ function chooseName(folder: string, given: string | undefined): string {
   return name;
 }
 
-function fill(folder: string, name: string, dependency: Dependency): Project {
+function fill(folder: string, name: string, dependency: Dependency, manager: Manager): Project {
   try {
     const tradewind = provide(folder, dependency);
     const { prepare, install } = imageStepsFor(tradewind);
     for (const file of readdirSync(TEMPLATE)) {
       const text = readFileSync(path.join(TEMPLATE, file), 'utf8')
         .replaceAll(PLACEHOLDER, name)
-        .replace('{{prepare}}', prepare)
+        .replace('{{prepare}}', (manager.name === 'npm' ? '' : LOCK_FOR_IMAGE) + prepare)
         .replace('{{install}}', install)
         .replace('"tradewind": "*"', () => `"tradewind": ${JSON.stringify(tradewind)}`);
       writeFileSync(path.join(folder, toProjectName(file)), text);
     }
+    for (const [file, text] of Object.entries(manager.files)) writeFileSync(path.join(folder, file), text);
     const permission = permissionFor(tradewind);
     if (permission) writeFileSync(path.join(folder, '.npmrc'), `${permission}\n`);
     return { folder, name, tradewind, files: contentOf(folder) };

@@ -15,20 +15,24 @@ export type Dependency =
   | { type: 'installed'; folder: string };
 
 const GIT = /^(git[+:@]|github:|gitlab:|bitbucket:)|\.git(#.*)?$/;
-const VERSION_RANGE = /^[\^~]?\d/;
+const PNPM_STORE = '/node_modules/.pnpm/';
 
 /**
  * Works out how the running copy of Tradewind was installed.
  * @param root its real path.
  */
 export function findDependency(root: string): Dependency {
-  const at = root.lastIndexOf('/node_modules/');
+  // pnpm keeps each package in a node_modules of its own, beneath that of the project.
+  const at = root.includes(PNPM_STORE) ? root.indexOf(PNPM_STORE) : root.lastIndexOf('/node_modules/');
   if (at < 0) return { type: 'spec', spec: `file:${root}` };
   const owner = root.slice(0, at);
-  const { declared, resolved, version } = readInstallation(owner, root.slice(at + 1));
+  const { declared, resolved } = readInstallation(owner, root.slice(at + 1));
   if (GIT.test(resolved)) return { type: 'spec', spec: pinToCommit(declared, resolved) };
   if (/^https?:/.test(declared)) return { type: 'spec', spec: declared };
-  if (VERSION_RANGE.test(declared) && version && !resolved.startsWith('file:')) return { type: 'spec', spec: version };
+  const { version, private: isPrivate } = readJson(path.join(root, 'package.json'));
+  // A package that `npm pack` made of a clone is private, so no registry has it.
+  if (!isPrivate && !isTarball(declared) && !resolved.startsWith('file:'))
+    return { type: 'spec', spec: String(version) };
   const file = path.resolve(owner, resolved.replace(/^file:/, ''));
   return isTarball(resolved) && existsSync(file) ? { type: 'tarball', file } : { type: 'installed', folder: root };
 }
@@ -53,13 +57,16 @@ export function permissionFor(spec: string): string | undefined {
   return /^https?:/.test(spec) ? 'allow-remote=root' : undefined;
 }
 
-/** Reads what npm recorded about Tradewind in the project that it installed into, which for `npx` is a cache folder. */
-function readInstallation(owner: string, place: string): { declared: string; resolved: string; version?: string } {
+/**
+ * Reads what is recorded about Tradewind in the project that it is installed in, which for `npx` is a cache folder. Only npm
+ * records where it came from, so with another manager that is taken to be what was declared.
+ */
+function readInstallation(owner: string, place: string): { declared: string; resolved: string } {
   const { dependencies, devDependencies } = readJson(path.join(owner, 'package.json'));
   const { packages } = readJson(path.join(owner, 'node_modules/.package-lock.json'));
   const { tradewind: declared = '' } = { ...asRecord(devDependencies), ...asRecord(dependencies) };
-  const { resolved = '', version } = asRecord(asRecord(packages)[place]);
-  return { declared: String(declared), resolved: String(resolved), ...(typeof version === 'string' && { version }) };
+  const { resolved = declared } = asRecord(asRecord(packages)[place]);
+  return { declared: String(declared), resolved: String(resolved) };
 }
 
 /**

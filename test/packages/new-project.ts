@@ -10,13 +10,19 @@ export async function expectProjectToWork(project: InstallFolder): Promise<void>
   project.run('npx', 'tradewind', 'simulate', '--seeds', '5');
   const stop = await npmStart(project);
   try {
-    for (const [call] of project.read('README.md').matchAll(/npx tradewind call .*/g)) project.run('sh', '-c', call);
-    expect(project.run('npx', 'tradewind', 'ledger', 'check', '--wait', '60s')).toContain('neither makes nor loses');
-    const { state } = JSON.parse(project.run('npx', 'tradewind', 'call', 'GET', '/accounts/bob')) as { state: object };
-    expect(state).toEqual({ isOpen: true, balance: 35 });
+    expectTransferToWork(project, 'node_modules/.bin/tradewind');
   } finally {
     await stop();
   }
+}
+
+/** Asserts that the calls in a new project's README transfer points, while its system runs. */
+export function expectTransferToWork(project: InstallFolder, command: string): void {
+  for (const [call] of project.read('README.md').matchAll(/npx tradewind call .*/g))
+    project.run('sh', '-c', call.replace('npx tradewind', command));
+  expect(project.run(command, 'ledger', 'check', '--wait', '60s')).toContain('neither makes nor loses');
+  const { state } = JSON.parse(project.run(command, 'call', 'GET', '/accounts/bob')) as { state: object };
+  expect(state).toEqual({ isOpen: true, balance: 35 });
 }
 
 /** Rewrites the project's tests as a user of Jest would write them. */

@@ -5,8 +5,8 @@ import type { InstallFolder } from './install-folder.ts';
  * Runs `npm start` on a free port until it serves.
  * @returns a function that stops it, as Ctrl-C in its terminal does
  */
-export async function npmStart(project: InstallFolder): Promise<() => Promise<void>> {
-  const npm = new Launched('npm', ['start'], {
+export async function npmStart(project: InstallFolder, manager = 'npm'): Promise<() => Promise<void>> {
+  const npm = new Launched(manager, ['start'], {
     cwd: project.folder,
     env: { ...project.env, PORT: '0' },
     detached: true,

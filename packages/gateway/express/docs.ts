@@ -22,10 +22,20 @@ const ASSETS = ['swagger-ui.css', 'swagger-ui-bundle.js', 'favicon-32x32.png'];
 
 const OWN_FILES = { '/docs': 'index.html', '/docs/start.js': 'start.js' };
 
+/** Returns the folder of Swagger UI. A lean installation has none, unless its user has added the package. */
+export function findSwagger(): string | undefined {
+  const require = createRequire(import.meta.url);
+  try {
+    return path.dirname(require.resolve('swagger-ui-dist/package.json'));
+  } catch {
+    return undefined;
+  }
+}
+
 /** Serves Swagger UI for `/openapi.json` under `/docs`. */
 export function mountDocs(app: Express, prefix?: PathPrefix): void {
-  const require = createRequire(import.meta.url);
-  const swagger = path.dirname(require.resolve('swagger-ui-dist/package.json'));
+  const swagger = findSwagger();
+  if (swagger === undefined) return;
   for (const [route, name] of Object.entries(OWN_FILES)) {
     const place = fileURLToPath(new URL(`./docs/${name}`, import.meta.url));
     app.get(route, serveWithPrefix(place, prefix), serveFile(place));

@@ -2,7 +2,7 @@ import type { ListenOptions } from '@tradewind/chassis/http/express/listen.ts';
 import type { AdmissionConfig } from '../config.ts';
 import type { Gateway } from '../service.ts';
 import { createCors } from './cors.ts';
-import { mountDocs } from './docs.ts';
+import { findSwagger, mountDocs } from './docs.ts';
 
 /**
  * Returns what a port puts in front of a gateway: the limits of bodies, the path prefix, `/docs` and CORS.
@@ -13,15 +13,17 @@ export function frontOf(
   { CORS_ORIGINS = [], KEEP_ALIVE_TIMEOUT_MS }: AdmissionConfig,
   mountPages?: ListenOptions['mounts'],
 ): Partial<ListenOptions> {
+  const mounts: ListenOptions['mounts'] = (app) => {
+    mountDocs(app, prefix);
+    mountPages?.(app);
+  };
   return {
     bodies,
     lightSignals: true,
     keepAliveTimeoutMs: KEEP_ALIVE_TIMEOUT_MS,
     rewrite: prefix.strip,
     middleware: createCors(CORS_ORIGINS),
-    mounts(app) {
-      mountDocs(app, prefix);
-      mountPages?.(app);
-    },
+    // A port without pages does not load Express.
+    ...((mountPages ?? findSwagger()) && { mounts }),
   };
 }

@@ -2,6 +2,7 @@ import path from 'node:path';
 import type { Command } from 'commander';
 import { createProject } from '@tradewind/starter/create-project.ts';
 import { findDependency, parseDependency } from '@tradewind/starter/dependency.ts';
+import { findManager } from '@tradewind/starter/manager.ts';
 import { addCommand } from '../command-help.ts';
 import { shellQuote } from '../completion/shell-quote.ts';
 import { writeResult, type CommandContext } from '../terminal.ts';
@@ -20,7 +21,7 @@ export function newProject(program: Command, context: CommandContext): void {
     summary: 'write a small working project',
     description:
       'Writes a system of two services, with tests, a workload, an invariant and a README, into a new or empty folder. ' +
-      'The project depends on Tradewind as this command was installed: by a copy of its tarball, its git URL, or a link to its clone.',
+      'The project depends on Tradewind as this command was installed: by its version in a registry, a copy of its tarball, its git URL, or a link to its clone.',
     examples: ['new hotel', 'new . --name hotel', 'new hotel --from ./tradewind.tgz'],
     exits: { 0: 'written' },
   })
@@ -30,17 +31,19 @@ export function newProject(program: Command, context: CommandContext): void {
       'the tarball, git URL or clone of Tradewind to depend on (default: that of this command)',
     )
     .action((folder: string, { name, from, json }: Options) => {
-      const project = createProject(folder, from === undefined ? findDependency(ROOT) : parseDependency(from), name);
+      const dependency = from === undefined ? findDependency(ROOT) : parseDependency(from);
+      const manager = findManager(context.env['npm_config_user_agent']);
+      const project = createProject(folder, dependency, name, manager);
       const place = /^\w[\w./-]*$/.test(folder) ? folder : shellQuote(project.folder);
       writeResult(context, json, project, () =>
         [
           `Wrote the system ${project.name}, which takes Tradewind from ${project.tradewind}. Next:`,
           '',
           ...(project.folder === process.cwd() ? [] : [`  cd ${place}`]),
-          '  npm install',
-          '  npm test',
-          '  npx tradewind simulate --seeds 200',
-          '  npm start',
+          `  ${manager.name} install`,
+          `  ${manager.name} test`,
+          `  ${manager.exec} tradewind simulate --seeds 200`,
+          `  ${manager.name} start`,
           '',
           'README.md explains the files, and leads to the tutorial.',
         ].join('\n'),

@@ -1,0 +1,30 @@
+# Runs the commands of the README. This workflow has been checked with actionlint, and has never run.
+name: test
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+jobs:
+  make:
+    name: make ${{ matrix.target }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        target: [demo ONCE=1, test, lint, test-packages]
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+          cache: npm
+      # With CI set, a test fails if its program, such as Prometheus, is missing. Without it, that test is skipped and counted.
+      - run: env -u CI make ${{ matrix.target }}

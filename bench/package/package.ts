@@ -1,0 +1,102 @@
+import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
+import path from 'node:path';
+import { startPostgres } from '@tradewind/start/postgres/server.ts';
+import { isInHistory } from '../../compat/checkout.ts';
+import { releases } from '../../compat/releases.ts';
+import { measureInstallation } from '../../scripts/package/measure.ts';
+import type { Benchmark } from '../benchmark.ts';
+import { row, type BenchmarkRow } from '../result.ts';
+import { installProjects, type Projects } from './projects.ts';
+import { COMMAND, timeProgram, timeServe, type Timing } from './timing.ts';
+
+type Side = Record<'load' | 'help' | 'serve' | 'call', Timing>;
+type Turn = { ours: Side; released: Side; dbos: Timing };
+
+/** The newest release whose package strips its types as it loads. */
+const RELEASE = '0.4.0';
+
+/** Measures how soon the installed package has loaded, and how large it is. */
+export const installed: Benchmark = async ({ short, say }) => {
+  const release = releases.find(({ version }) => version === RELEASE);
+  if (!release || !isInHistory(release) || process.platform !== 'linux')
+    return void say('The package is left out: it needs Linux and the git history.');
+  const runs = short ? 1 : 7;
+  const top = mkdtempSync('/var/tmp/tradewind-bench-package-');
+  chmodSync(top, 0o755);
+  const postgres = await startPostgres({ folder: path.join(top, 'postgres'), say });
+  try {
+    const projects = await installProjects(top, release);
+    const sizes = sizeRows(projects);
+    const turns: Turn[] = [];
+    for (let turn = 0; turn <= runs; turn += 1) turns.push(await takeTurn(projects, postgres.url('postgres')));
+    return {
+      title: 'The installed package',
+      method:
+        `Each side is installed from its tarball into a project with the system that \`tradewind new\` of ${RELEASE} writes. ` +
+        'The sides take turns, after one turn that migrates the database and fills the caches. Each time includes the start of Node.js. ' +
+        'A size is the space that `node_modules` takes on the disk.',
+      runs,
+      rows: [...timeRows(turns.slice(1)), ...sizes],
+      limits:
+        'Node.js loads each module by itself, and a declaration imports the code that runs it. ' +
+        'Other work on the machine lengthens the wall time more than the CPU time.',
+    };
+  } finally {
+    await postgres.stop();
+    rmSync(top, { recursive: true });
+  }
+};
+
+async function takeTurn(projects: Projects, DATABASE_URL: string): Promise<Turn> {
+  const env = { PATH: process.env['PATH'], DATABASE_URL, HOST: '127.0.0.1', DRAIN_MS: '0', LOG_LEVEL: 'error' };
+  const timeImport = (cwd: string, name: string) =>
+    timeProgram({ cwd, env }, process.execPath, '--eval', `import('${name}')`);
+  const timeSide = async (name: 'ours' | 'released'): Promise<Side> => {
+    const place = { cwd: projects[name], env: { ...env, DATABASE_SCHEMA: name } };
+    const load = timeImport(place.cwd, 'tradewind');
+    return { load, help: timeProgram(place, COMMAND, '--help'), ...(await timeServe(place)) };
+  };
+  const dbos = timeImport(projects.dbos, '@dbos-inc/dbos-sdk');
+  return { dbos, ours: await timeSide('ours'), released: await timeSide('released') };
+}
+
+function timeRows(turns: Turn[]): BenchmarkRow[] {
+  const compare = (what: string, figure: keyof Side, name: string, goal?: number) =>
+    (['wall', 'cpu'] as const).map((kind) =>
+      row({
+        what: `${what}, ${kind === 'cpu' ? 'CPU' : 'wall'} time`,
+        unit: 'ms',
+        better: 'lower',
+        ours: turns.map(({ ours }) => ours[figure][kind]),
+        peer: { name, values: turns.map(({ dbos, released }) => (name === RELEASE ? released[figure] : dbos)[kind]) },
+        ...(goal && { goal: { ratio: goal } }),
+      }),
+    );
+  return [
+    ...compare('the import', 'load', 'DBOS', 0.67),
+    ...compare('the import', 'load', RELEASE),
+    ...compare('`--help`', 'help', RELEASE, 5),
+    ...compare('a command that calls a route', 'call', RELEASE, 3),
+    ...compare('`serve` until ready', 'serve', RELEASE, 2),
+  ];
+}
+
+function sizeRows(projects: Projects): BenchmarkRow[] {
+  const compare = (what: string, ours: string, name: string, peer: string, goals?: [number, number]) => {
+    const [own, other] = [measureInstallation(ours), measureInstallation(peer)];
+    return (['megabytes', 'packages'] as const).map((figure, at) =>
+      row({
+        what: `${what}, ${figure === 'packages' ? 'packages' : 'size'}`,
+        unit: figure === 'packages' ? 'packages' : 'MB',
+        better: 'lower',
+        ours: [own[figure]],
+        peer: { name, values: [other[figure]] },
+        ...(goals && { goal: { atMost: goals[at] ?? 0 } }),
+      }),
+    );
+  };
+  return [
+    ...compare('a lean installation', projects.lean, 'DBOS', projects.dbos, [40, 80]),
+    ...compare('a plain installation', projects.ours, RELEASE, projects.released),
+  ];
+}

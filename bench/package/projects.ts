@@ -1,0 +1,36 @@
+import { execFileSync } from 'node:child_process';
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { exportRelease } from '../../compat/checkout.ts';
+import type { Release } from '../../compat/releases.ts';
+import { packRelease } from '../../scripts/package/pack-release.ts';
+
+/** The folders of the projects that are compared. Those of Tradewind all have the system that the release's `new` writes. */
+export type Projects = Record<'ours' | 'lean' | 'released' | 'dbos', string>;
+
+const { dependencies: peers } = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8')) as {
+  dependencies: Record<string, string>;
+};
+const npm = (cwd: string, ...args: string[]) =>
+  execFileSync('npm', [...args, '--silent'], { cwd, encoding: 'utf8' }).trim();
+
+export async function installProjects(top: string, release: Release): Promise<Projects> {
+  const source = path.join(top, 'source');
+  mkdirSync(source);
+  await exportRelease(release, source);
+  const install = (name: string, dependency: string, spec: string) => {
+    const folder = path.join(top, name);
+    cpSync(path.join(source, 'platform/starter/template'), folder, { recursive: true });
+    const manifest = { type: 'module', dependencies: { [dependency]: spec }, scarfSettings: { enabled: false } };
+    writeFileSync(path.join(folder, 'package.json'), JSON.stringify(manifest));
+    npm(folder, 'install', '--prefer-offline', '--ignore-scripts', '--no-audit');
+    return folder;
+  };
+  const { full, runtime } = packRelease(top);
+  return {
+    ours: install('ours', 'tradewind', `file:${full}`),
+    lean: install('lean', 'tradewind', `file:${runtime}`),
+    released: install('released', 'tradewind', `file:${path.join(source, npm(source, 'pack'))}`),
+    dbos: install('dbos', '@dbos-inc/dbos-sdk', String(peers['@dbos-inc/dbos-sdk'])),
+  };
+}

@@ -1,0 +1,23 @@
+import { registerHooks } from 'node:module';
+import { runCommandLine } from './run.ts';
+
+// The entry point of the command `tradewind` in the package tradewind-runtime, which has no shop and no tools.
+const OWN_CODE = new URL('../../', import.meta.url).href;
+
+registerHooks({
+  resolve(specifier, context, nextResolve) {
+    try {
+      return nextResolve(specifier, context);
+    } catch (cause) {
+      if (!context.parentURL?.startsWith(OWN_CODE) || !/^(@[\w-]+\/)?[\w-]+$/.test(specifier)) throw cause;
+      const advice = 'see "A lean installation" in docs/operate/serve.md of the package tradewind';
+      throw new Error(`this needs ${specifier}, which tradewind-runtime leaves out: ${advice}`, { cause });
+    }
+  },
+});
+
+await runCommandLine({
+  system: { name: '', file: '' },
+  commands: [],
+  lacks: ['new', 'start', 'test', 'simulate', 'rehearse', 'generate', 'deploy', 'move', 'backup', 'restore'],
+});
