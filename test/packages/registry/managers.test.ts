@@ -93,7 +93,8 @@ test('with Yarn 4', async () => {
     YARN_ENABLE_IMMUTABLE_INSTALLS: 'false',
     YARN_ENABLE_TELEMETRY: 'false',
   });
-  expect(project.run('yarn', 'dlx', 'tradewind', 'new', 'points')).toContain('  yarn install\n');
+  const printed = project.run('env', 'YARN_NODE_LINKER=node-modules', 'yarn', 'dlx', 'tradewind', 'new', 'points');
+  expect(printed).toContain('  yarn install\n');
   await expectToWorkWith('yarn', 'run');
 });
 
