@@ -34,7 +34,7 @@ export const installed: Benchmark = async ({ short, say }) => {
       method:
         `Each side is installed from its tarball into a project with the system that \`tradewind new\` of ${RELEASE} writes. ` +
         'The sides take turns, after one turn that migrates the database and fills the caches. Each time includes the start of Node.js. ' +
-        'A size is the space that `node_modules` takes on the disk.',
+        'A size is the space that `node_modules` takes on the disk, as `du -m` counts it.',
       runs,
       rows: [...timeRows(turns.slice(1)), ...sizes],
       limits:

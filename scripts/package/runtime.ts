@@ -3,6 +3,8 @@ import path from 'node:path';
 import { toRuntime, type Manifest } from './manifests.ts';
 
 const CODE = 'dist/{packages,platform}/**/*.js';
+/** The code of the commands that platform/cli/runtime.ts leaves out. */
+const OF_TOOLS = ['dist/platform/{compose,deploy,move,simulator,start,starter}'];
 const OTHER_FILES = [
   'LICENSE',
   '{packages,platform}/**/migrations/*',
@@ -30,7 +32,7 @@ export function writeRuntime(full: string, folder: string): void {
     writeFileSync(path.join(folder, file), text);
   };
   // Source maps are of no use without the sources. The lines of a stack trace are those of the sources anyway.
-  for (const file of globSync(CODE, { cwd: full }))
+  for (const file of globSync(CODE, { cwd: full, exclude: OF_TOOLS }))
     write(file, read(file).replace(/^\/\/# sourceMappingURL=.*\n$/m, ''));
   for (const file of globSync(OTHER_FILES, { cwd: full }))
     if (statSync(path.join(full, file)).isFile()) cpSync(path.join(full, file), path.join(folder, file));
