@@ -71,7 +71,8 @@ test('with npm, and then the lean way', async () => {
   project.run('rm', '-r', 'node_modules', '.tradewind');
   project.run('npm', 'install', '--omit=dev', '--no-save', `tradewind@npm:tradewind-runtime@${version}`);
   const { megabytes, packages } = measureInstallation(project.folder);
-  expect(megabytes).toBeLessThanOrEqual(40);
+  // npm keeps 3 MB of types from the lock file, as optional peers of node-pg-migrate.
+  expect(megabytes).toBeLessThanOrEqual(44);
   expect(packages).toBeLessThanOrEqual(80);
   await expectRuntimeToServe(project);
 });
