@@ -20,7 +20,7 @@ export const installed: Benchmark = async ({ short, say }) => {
   const release = releases.find(({ version }) => version === RELEASE);
   if (!release || !isInHistory(release) || process.platform !== 'linux')
     return void say('The package is left out: it needs Linux and the git history.');
-  const runs = short ? 1 : 5;
+  const runs = short ? 1 : 3;
   const top = mkdtempSync('/var/tmp/tradewind-bench-package-');
   chmodSync(top, 0o755);
   const postgres = await startPostgres({ folder: path.join(top, 'postgres'), say });
