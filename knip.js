@@ -28,6 +28,7 @@ export default {
       ignoreDependencies: ['c8', '@asyncapi/specs', ...Object.keys(dependencies)],
       ignoreBinaries: [
         'node',
+        'du',
         'helm',
         'helm-docs',
         'kubeconform',
