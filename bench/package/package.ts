@@ -14,6 +14,7 @@ type Turn = { ours: Side; released: Side; dbos: Timing };
 
 /** The newest release whose package strips its types as it loads. */
 const RELEASE = '0.4.0';
+const LEAN_GOALS = { megabytes: 40, packages: 80 };
 
 /** Measures how soon the installed package has loaded, and how large it is. */
 export const installed: Benchmark = async ({ short, say }) => {
@@ -82,21 +83,21 @@ function timeRows(turns: Turn[]): BenchmarkRow[] {
 }
 
 function sizeRows(projects: Projects): BenchmarkRow[] {
-  const compare = (what: string, ours: string, name: string, peer: string, goals?: [number, number]) => {
+  const compare = (what: string, ours: string, name: string, peer: string) => {
     const [own, other] = [measureInstallation(ours), measureInstallation(peer)];
-    return (['megabytes', 'packages'] as const).map((figure, at) =>
+    return (['megabytes', 'packages'] as const).map((figure) =>
       row({
         what: `${what}, ${figure === 'packages' ? 'packages' : 'size'}`,
         unit: figure === 'packages' ? 'packages' : 'MB',
         better: 'lower',
         ours: [own[figure]],
         peer: { name, values: [other[figure]] },
-        ...(goals && { goal: { atMost: goals[at] ?? 0 } }),
+        ...(ours === projects.lean && { goal: { atMost: LEAN_GOALS[figure] } }),
       }),
     );
   };
   return [
-    ...compare('a lean installation', projects.lean, 'DBOS', projects.dbos, [40, 80]),
+    ...compare('a lean installation', projects.lean, 'DBOS', projects.dbos),
     ...compare('a plain installation', projects.ours, RELEASE, projects.released),
   ];
 }

@@ -4460,16 +4460,50 @@ declare module 'tradewind/internal/event-store/relay/worker.ts' {
 
 declare module 'tradewind/internal/log/parking/read-types.ts' {
   import { type KnownMessage } from 'tradewind/messages/codec.ts';
-  /** Tells how the code of one process relates to the types of the events that its consumer group meets. */
+  import type { LogRecord } from 'tradewind/log/port.ts';
+  /** How long a process relies on what it has last read of its group's types. Its redriver reads them every second. */
+  export const TYPES_FRESH_MS = 1500;
+  /** The types of events that one process reads, beside those that any process of its consumer group reads. */
   export class ReadTypes {
     #private;
     /** The types that the process reads, without their versions. */
     readonly own: string[];
     constructor(events: readonly Pick<KnownMessage, 'definition'>[]);
+    /** @param at when the types were asked for. */
+    learn(types: readonly string[], at: number): void;
+    get ofGroup(): readonly string[];
     canRead(wireType: string): boolean;
-    /** Returns an event's type if the code of this process has never heard of it. Another release may read it. */
-    foreignTypeOf(wireType: string): string | undefined;
+    /** Returns an event's type if this process has no use for it. Another release may read it. */
+    unreadTypeOf(record: Pick<LogRecord, 'envelope'>): string | undefined;
+    isForOthers(record: LogRecord): boolean;
+    /** Whether the group's types must be read again before `isForOthers` can judge a record, as after a rest. */
+    isOutdatedFor(record: LogRecord, now: number): boolean;
   }
+}
+
+declare module 'tradewind/internal/log/parking/take-up.ts' {
+  import type { ServiceRuntime } from 'tradewind/chassis/service.ts';
+  import type { Parking } from 'tradewind/log/parking/parking.ts';
+  import type { ParkingStatus } from 'tradewind/log/parking/port.ts';
+  /**
+   * What becomes of a parked event once no process reads its type. With `skip` its handler gets it, and must ignore it. With
+   * `drop` it stays on record, so that the ledger names it.
+   */
+  export type Unread = 'skip' | 'drop';
+  interface Options extends Pick<ServiceRuntime, 'clock' | 'logger'> {
+    unread: Unread;
+  }
+  /**
+   * Asks for the redrives that need no person. Each process tries each parked record once, if it can read it and has not failed
+   * on it. So the next release takes up what an older one could not read, and what a bug has parked.
+   */
+  export class TakeUp {
+    #private;
+    constructor(parking: Parking, options: Options);
+    /** @returns whether a redrive was asked for. */
+    round({ failed, reads, departed }: ParkingStatus): Promise<boolean>;
+  }
+  export {};
 }
 
 declare module 'tradewind/internal/messages/options.ts' {
@@ -6813,7 +6847,7 @@ declare module 'tradewind/log/parking/parking.ts' {
     policy?: RecordRetryPolicy;
     /** Most keys that may be parked. Beyond that, batches are redelivered as if nothing could be parked. Default 10,000. */
     maxKeys?: number;
-    /** The events that this process reads. With them, an event of a type that only another release knows is left to that release. */
+    /** The events that this process reads. With them, an event of a type that only another release reads is left to that release. */
     events?: ConstructorParameters<typeof ReadTypes>[0];
   }
   type Handle = (record: LogRecord) => Promise<void> | void;
@@ -6852,9 +6886,12 @@ declare module 'tradewind/log/parking/parking.ts' {
      */
     park(record: LogRecord, failure: HandlingFailure): Promise<void>;
     refresh(): Promise<ParkingStatus>;
-    /** Tells the other processes of the group which types this one reads, unless the lot has them already. */
+    /** Tells the group which types this process reads. If one of them is new to the others, it waits until they know. */
+    join(): Promise<void>;
+    /** Adds the types of this process to those of its group, where they are missing. */
     declareReads(): Promise<void>;
-    isReadByGroup(type: string): boolean;
+    /** Takes the types of this process from those of its group. Other processes that read them add them again. */
+    leave(): Promise<void>;
     noteFailure(record: RecordLocation & {
       key: string;
     }): void;
@@ -7039,6 +7076,7 @@ declare module 'tradewind/log/parking/redriver.ts' {
   import type { Stoppable } from 'tradewind/chassis/service.ts';
   import type { LogRecord } from 'tradewind/log/port.ts';
   import type { Parking } from 'tradewind/log/parking/parking.ts';
+  import { type Unread } from 'tradewind/internal/log/parking/take-up.ts';
   interface RedriverOptions {
     parking: Parking;
     clock: Clock;
@@ -7046,13 +7084,15 @@ declare module 'tradewind/log/parking/redriver.ts' {
     logger: Logger;
     /** How often the redriver checks for requests. Default 1 s. */
     everyMs?: number;
+    /** Default `drop`. */
+    unread?: Unread;
     handle(record: LogRecord): Promise<void>;
   }
   /**
    * Handles parked records again, on request and as `TakeUp` decides: those of a key in order, one at a time, while new records of the key queue
    * behind them. The resulting events name the principal who asked for the redrive. Several replicas may run a redriver.
    */
-  export function startRedriver({ parking, clock, random, logger, everyMs, handle }: RedriverOptions): Stoppable;
+  export function startRedriver({ parking, clock, random, logger, everyMs, unread, handle, }: RedriverOptions): Stoppable;
   export {};
 }
 
@@ -7311,6 +7351,8 @@ declare module 'tradewind/messages/codec.ts' {
    * @throws CodedError `message-invalid` if the version that is still written cannot carry it
    */
   export function toWritten(definition: MessageDefinition, data: unknown): WireMessage;
+  /** Whether `toWritten` has thrown an error because the old version would lose a value. */
+  export function isUnwritable(error: unknown): boolean;
   /**
    * Puts data into an envelope, in the version in which its message is written. The data is not validated.
    * @throws as `toWritten`
