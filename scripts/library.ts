@@ -3,6 +3,7 @@ import path from 'node:path';
 import { buildSync } from 'esbuild';
 import type ts from 'typescript';
 import { createEmitter, emit, OWN_IMPORT, resolveImport, ROOT } from './emitter.ts';
+import { withLightSchemas } from './light-schemas.ts';
 import { findListFaults, readPublicModules, readShopImports, toFile, toModuleName } from './public-modules.ts';
 
 /** Writes platform/library/generated, which its README explains. With `--check`, it only says whether that is stale. */
@@ -58,7 +59,7 @@ if (faults.length > 0) {
 const roots = listed.map(toFile);
 const program = createEmitter(roots);
 const generated = {
-  'types.d.ts': describeTypes(program, roots),
+  'types.d.ts': withLightSchemas(describeTypes(program, roots)),
   'client.js': bundleForBrowsers(toFile('tradewind/client')),
 };
 for (const [name, text] of Object.entries(generated)) {

@@ -35,6 +35,7 @@ import { timerIdOf } from './runtime/timer.ts';
 import type {
   AnswerName,
   AnswerOf,
+  AtLeastOne,
   ChildData,
   ChildOptions,
   ChildSaga,
@@ -184,7 +185,7 @@ export class Saga<
 
   /** Waits for an event, or the first of several, whose field `key` has the id of the saga. */
   waitFor<Event extends EventType, Known extends AnswerName<Answers> = never>(
-    event: OneOrMore<Event>,
+    event: OneOrMore<Event> & AtLeastOne<NoInfer<Event>>,
     options: PlacementOptions & WhenOption<Input, Answers, Known> & WaitForOptions<Input, Given<Answers, Known>, Event>,
   ): Saga<Input, With<Answers, Event>, Emits, Names> {
     return new Saga(

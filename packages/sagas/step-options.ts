@@ -19,8 +19,11 @@ export interface PlacementOptions {
 export type OneOrMore<T> = T | readonly T[];
 export type AnswerOf<Command extends CommandType> = EventType<string, DataOf<EventType>, Command['service']>;
 
+/** Refuses an empty list of events, from which no type is inferred. */
+export type AtLeastOne<Event> = [Event] extends [never] ? 'at least one event' : unknown;
+
 export interface CommandOptions<Done extends EventType, Rejected extends EventType> {
-  done: OneOrMore<Done>;
+  done: OneOrMore<Done> & AtLeastOne<NoInfer<Done>>;
   rejected?: OneOrMore<Rejected>;
   /**
    * The field that holds the saga's id in answers that the command does not cause directly, such as events that follow

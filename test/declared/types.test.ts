@@ -222,6 +222,16 @@ const MISTAKES: Record<string, [source: string, says: string]> = {
     stepWith('.step(shed.Lend, { done: shed.Lend })'),
     `'"command"' is not assignable to type '"event"'`,
   ],
+  'a step without an answer': [stepWith('.step(shed.Lend, { done: [] })'), 'at least one event'],
+  'an undo without an answer': [
+    stepWith('.step(shed.Lend, { done: shed.Lent }).undo(shed.Lend, { done: [] })'),
+    'at least one event',
+  ],
+  'a wait for no event': [stepWith(`.waitFor([], { key: 'bikeId' as never })`), 'at least one event'],
+  'a message that is no schema': [
+    `\ncontract('k', { events: { Done: { parse: () => 1 } } }); // mistake`,
+    `'parse' does not exist`,
+  ],
   'a key that the awaited event lacks': [stepWith(`.waitFor(shed.Joined, { key: 'bikeId' })`), `'"riderId"'`],
   'an answer that the step before may not have given': [
     stepWith(
