@@ -20,7 +20,7 @@ export CLUSTER CONTEXT NAMESPACE
 export DOCKER_BUILDKIT := 1
 export SYSTEM LOAD READS E2E_KEEP E2E_SHORT E2E_LOGS KAFKA_PORT RABBITMQ_PORT RABBITMQ_MANAGEMENT_PORT POSTGRES_PORT
 
-.PHONY: help site demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak e2e-failover e2e-serve e2e-live e2e-shares e2e-waits e2e-page e2e-tickets e2e-releases e2e-restore e2e-move e2e-own-system e2e-rate simulate explore packages test test-scenarios release release-check test-registry test-brokers test-packages test-insights compat compat-surface compat-planted compat-add compat-behaviour compat-rolling lint docs schemas bench figures clean
+.PHONY: help site demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak e2e-failover e2e-serve e2e-live e2e-shares e2e-waits e2e-page e2e-tickets e2e-releases e2e-restore e2e-move e2e-own-system e2e-rate simulate explore packages test test-slow test-frameworks test-scenarios release release-check test-registry test-brokers test-packages test-insights compat compat-surface compat-planted compat-add compat-behaviour compat-rolling lint docs schemas bench figures clean
 
 help: ## print this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-17s %s\n", $$1, $$2 }' Makefile
@@ -110,8 +110,12 @@ packages: ## pack the reusable packages as npm tarballs: messages, events, log, 
 
 test: ## run the quick tests, which need neither a container nor a whole platform (ONLY=path)
 	@./scripts/install complete
-	@npm test --silent -- $(ONLY)
-	@echo 'Not part of this target: whole platforms (make test-scenarios), real brokers (make test-brokers), packed packages (make test-packages), earlier releases (make compat).'
+	@npm test --silent -- $(or $(ONLY),--config test/jest/quick.config.js)
+	@echo 'Not part of this target: long simulations and charts (make test-slow), whole platforms (make test-scenarios), real brokers (make test-brokers), packed packages (make test-packages), earlier releases (make compat).'
+
+test-slow: ## run the tests that make test leaves out for their length: many seeds, many processes, the charts
+	@./scripts/install complete
+	@npm test --silent -- --config test/jest/slow.config.js
 
 test-scenarios: ## run the tests that start a whole platform, without containers (ONLY=path)
 	@./scripts/install complete
@@ -135,6 +139,10 @@ release: scripts/package/tools/node_modules/.installed test-registry ## check an
 scripts/package/tools/node_modules/.installed: scripts/package/tools/package.json
 	@cd scripts/package/tools && npm install --include=optional --bin-links=true --dry-run=false --global=false --no-package-lock --no-audit --no-fund --loglevel=error >/dev/null
 	@touch $@
+
+test-frameworks: ## install and build the manual's applications for Next.js, Hono and NestJS, and book a room in each
+	@./scripts/install complete
+	@npm run --silent test:packages -- --testMatch '**/test/packages/long/frameworks.test.ts'
 
 test-insights: examples/insights/.venv/installed ## lint, type-check and test examples/insights, the listener in Python (needs Python 3.11 or newer)
 	@cd examples/insights && .venv/bin/ruff format --check --quiet . && .venv/bin/ruff check . && .venv/bin/mypy && .venv/bin/pytest --quiet

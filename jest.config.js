@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
 
-/** The quick tests of the whole repository: `make test`. A test file lies beside the code that it tests. test/jest has the other runs. */
+/** The tests of `make test` and `make test-slow`. A test file lies beside the code that it tests. test/jest has each target's run. */
 export default {
   rootDir: import.meta.dirname,
   testEnvironment: '<rootDir>/test/environment.js',
@@ -35,6 +35,8 @@ export default {
   globalTeardown: '<rootDir>/test/global-teardown.js',
   reporters: ['default', '<rootDir>/test/not-tested-reporter.js'],
   testTimeout: 120_000,
+  // A worker with a heap of a gigabyte needs longer than Jest's half second to exit on a busy machine.
+  workerGracefulExitTimeout: 10_000,
   // Many tests wait for a server or a timer, so two workers for each CPU finish sooner than one. Each worker has its
   // own databases on a shared server.
   maxWorkers: Math.min(4, 2 * availableParallelism()),

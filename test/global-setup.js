@@ -3,13 +3,18 @@ import path from 'node:path';
 import { startPostgres } from '../platform/start/postgres/server.ts';
 import { compileCache } from './compile-cache.ts';
 
-/** Starts one real PostgreSQL for all tests of a run; each test makes databases of its own (test/database.ts). */
+/**
+ * Starts one real PostgreSQL for all tests of a run; each test makes databases of its own (test/database.ts).
+ * `POSTGRES_BIN` names the folder with the programs of another version.
+ */
 export default async function setUp() {
   const folder = mkdtempSync('/var/tmp/tradewind-test-');
   chmodSync(folder, 0o755);
+  const bin = process.env.POSTGRES_BIN;
   const server = await startPostgres({
     folder: path.join(folder, 'postgres'),
     say: () => undefined,
+    ...(bin && { programs: { initdb: path.join(bin, 'initdb'), postgres: path.join(bin, 'postgres') } }),
     settings: { max_connections: '200' },
   });
   process.env.TRADEWIND_TEST_POSTGRES = server.url('postgres');

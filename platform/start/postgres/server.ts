@@ -30,6 +30,8 @@ export interface PostgresServer {
 }
 
 export interface PostgresOptions {
+  /** Default: those of the npm package. */
+  programs?: PostgresBinaries;
   /** Data folder; created and initialised when missing. */
   folder: string;
   /** The server's port. The default, 0, picks a free one. */
@@ -69,7 +71,7 @@ const MALLOC_SETTINGS = {
 export async function startPostgres(options: PostgresOptions): Promise<PostgresServer> {
   const folder = path.resolve(options.folder);
   const who = postgresAccount();
-  const programs = await locateBinaries(who, options.say);
+  const programs = options.programs ?? (await locateBinaries(who, options.say));
   await adoptEarlierData(folder, options.say);
   await stopOrphan(folder, options.say);
   await initialise(folder, programs, who);
