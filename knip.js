@@ -78,7 +78,7 @@ export default {
     },
     'platform/starter': { entry: ['**/*.test.ts', 'template/*.ts'], ignoreDependencies: ['tradewind'] },
     'platform/simulator': { entry: ['threads/worker.ts', '**/*.test.ts'] },
-    'platform/node': { entry: ['hooks.js', 'locations.js'], ignoreDependencies: ['node'] },
+    'platform/node': { entry: ['hooks.js', 'unbundled.js', 'locations.js'], ignoreDependencies: ['node'] },
     'platform/bundle': { entry: ['main.ts', 'launch.ts', '**/*.test.ts'] },
   },
   ignore: ['site/**'],

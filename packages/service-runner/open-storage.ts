@@ -18,6 +18,8 @@ export interface StorageOptions {
   /** The URL of a database, by the variable that names it. */
   url(variable: string): string;
   settings: SettingValues;
+  /** The adapters of some ports, which their owner opens and closes. */
+  adapters?: ReadonlyMap<Port, unknown> | undefined;
   /** Set if all services are in this process, so that the store need not wake other processes. */
   embedded?: boolean;
   /** Set for a tool that opens the storage in the place of the service. It does not mark the database as the service's. */
@@ -54,7 +56,7 @@ export function openStorage(
 
 async function openAdapters(
   declared: DeclaredService,
-  { url, settings, embedded = false, near }: StorageOptions,
+  { url, settings, embedded = false, near, adapters: given }: StorageOptions,
   resources: ServiceResources,
 ): Promise<Storage> {
   const { name, needs } = declared;
@@ -75,6 +77,7 @@ async function openAdapters(
       onPlaced: (records) => near?.log.announce(topicOf(name), records),
     });
   const openPort = async (port: Port, use: OpenContext['use']) => {
+    if (given?.has(port)) return given.get(port);
     const open = async (own: string) => {
       const adapter = await port.open({ runtime, url: own, watch, use });
       return { adapter, close: () => closeAdapter(adapter) };

@@ -12,6 +12,7 @@ import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { admissionConfig, toGatewaySettings } from '@tradewind/gateway/config.ts';
 import { gateway } from '@tradewind/gateway/service.ts';
+import type { StorageOptions } from '@tradewind/service-runner/open-storage.ts';
 import type { TracerOptions } from '@tradewind/tracing/open-tracer.ts';
 import type { Registry } from 'prom-client';
 import { z } from 'zod';
@@ -42,6 +43,8 @@ export interface AssemblyOptions extends Pick<TracerOptions, 'collect'> {
   rest?: Rest | undefined;
   /** Opens the way by which services are called. Default: directly. */
   openCalls?: ((closing: Closing) => ServiceCalls) | undefined;
+  /** The adapters that an application brings for some ports. */
+  adapters?: StorageOptions['adapters'];
   /** Set if other processes run the same services on the same database. */
   amongOthers?: AmongOthers;
 }
@@ -52,7 +55,7 @@ export type Assembly = Awaited<ReturnType<typeof assemble>>;
 /** Starts all services of a system, and its gateway, in this process. The caller decides how requests reach the gateway. */
 export function assemble(options: AssemblyOptions) {
   return openStoppable(async (closing) => {
-    const { system, env, databases, tokens, logger, rest, amongOthers, collect } = options;
+    const { system, env, databases, tokens, logger, rest, amongOthers, collect, adapters } = options;
     const limits = {
       ...toGatewaySettings(readConfig(z.object(admissionConfig), env)),
       starts: readStartLimits(system, env),
@@ -66,7 +69,7 @@ export function assemble(options: AssemblyOptions) {
     );
     const brokers = await openBrokers({ ...options, clock, stir }, closing);
     const calls = (options.openCalls ?? createDirectCalls)(closing);
-    const shared = { ...brokers, calls, databases, env, amongOthers, sagaDirectory: new SagaDirectory() };
+    const shared = { ...brokers, calls, databases, env, amongOthers, adapters, sagaDirectory: new SagaDirectory() };
     const compose = async (each: DeclaredService) =>
       composeService(each, await runtimes.open(each.name), shared, closing);
     const services = await composeAll(options, compose);

@@ -11,7 +11,7 @@ import type { SharedCommits } from '@tradewind/declaration/runtime/shared-commit
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { PostgresLog } from '@tradewind/log/postgres/log.ts';
 import { readLogLayout, readPartitions } from '@tradewind/service-runner/config.ts';
-import { openStorage } from '@tradewind/service-runner/open-storage.ts';
+import { openStorage, type StorageOptions } from '@tradewind/service-runner/open-storage.ts';
 import { ServiceResources } from '@tradewind/service-runner/resources.ts';
 import type { StartupRetryWindow } from '@tradewind/service-runner/startup-retry.ts';
 import type { PostgresTasks } from '@tradewind/tasks/postgres/tasks.ts';
@@ -31,6 +31,7 @@ interface SharedPorts {
   calls: ServiceCalls;
   databases: Record<string, string>;
   env: Environment;
+  adapters?: StorageOptions['adapters'];
   /**
    * Set if other processes run the same services on the same storage. The start then waits for a database that does not
    * answer.
@@ -42,7 +43,7 @@ interface SharedPorts {
 export async function composeService(
   declared: DeclaredService,
   runtime: ServiceRuntime,
-  { log, tasks, sharedCommits, sagaDirectory, wakeup, calls, databases, env, amongOthers }: SharedPorts,
+  { log, tasks, sharedCommits, sagaDirectory, wakeup, calls, databases, env, adapters, amongOthers }: SharedPorts,
   closing: Closing,
 ) {
   const access = accessOf(declared);
@@ -56,7 +57,7 @@ export async function composeService(
   // Only a store in the database of the queues can claim a command in its commit.
   const commands = amongOthers ? { queues: tasks.inCommit } : { offer: tasks.offer };
   const near = access.log ? ({ log, layout, ...commands } as const) : undefined;
-  const storage = await openStorage(declared, { url, settings, embedded: !amongOthers, near }, resources);
+  const storage = await openStorage(declared, { url, settings, embedded: !amongOthers, near, adapters }, resources);
   const http = access.calls.length > 0 ? calls.openClient(runtime) : undefined;
   const ports = {
     ...storage,

@@ -1,39 +1,57 @@
-import { fileURLToPath } from 'node:url';
 import { acceptDatabaseTokens } from '@tradewind/access/one-database/issuer.ts';
+import { configErrors } from '@tradewind/chassis/config.ts';
 import { mapErrorToProblem } from '@tradewind/chassis/http/map-error.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { Handler } from '@tradewind/chassis/http/raw.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
-import { loadSystem } from '@tradewind/declaration/system/load.ts';
+import type { SystemDeclaration } from '@tradewind/declaration/system.ts';
 import { processConfig } from '@tradewind/service-runner/config.ts';
-import { runSystem } from '@tradewind/serve/run-system.ts';
+import { runSystem, type RunSystemOptions } from '@tradewind/serve/run-system.ts';
 import { askAs, toCaller, trustingTokens } from './caller.ts';
+import { createFetchHandler } from './fetch-handler.ts';
 import { createRouteFinder } from './find-route.ts';
 import { createHandle } from './handle.ts';
+import { toSystem } from './load.ts';
+import { embedOnce } from './one-in-process.ts';
+import { toAdapters } from './own-adapters.ts';
 import { createRequestHandler } from './request-handler.ts';
 import { createEnqueue } from './transaction.ts';
 import type { Embedded, EmbedOptions } from './types.ts';
 
 /** Implements `embed`. */
-export async function openEmbedded(file: string | URL, options: EmbedOptions): Promise<Embedded> {
-  const given = options.env ?? process.env;
+export async function openEmbedded(
+  declared: SystemDeclaration | string | URL,
+  options: EmbedOptions,
+): Promise<Embedded> {
+  const { again, env: given = process.env } = options;
+  if (again !== undefined && again !== 'replace' && again !== 'reuse')
+    throw configErrors.error('config-invalid', "the option again is 'replace' or 'reuse'");
   // Each handler has a prefix of its own.
   const env = { ...given, DATABASE_URL: options.databaseUrl ?? given['DATABASE_URL'], PATH_PREFIX: undefined };
-  const logger = options.logger ?? openLogger(given['LOG_LEVEL']);
-  const system = await loadSystem(typeof file === 'string' && !file.startsWith('file:') ? file : fileURLToPath(file));
+  const system = await toSystem(declared);
+  const [logger, adapters] = [options.logger ?? openLogger(given['LOG_LEVEL']), toAdapters(system, options.ports)];
+  const open = () => start({ system, env, logger, adapters });
+  return again
+    ? embedOnce(JSON.stringify([system.name, env.DATABASE_URL, given['DATABASE_SCHEMA']]), again, open)
+    : open();
+}
+
+async function start(options: Pick<RunSystemOptions, 'system' | 'env' | 'logger' | 'adapters'>): Promise<Embedded> {
+  const { system, logger } = options;
   const secret = random.id();
-  const running = await runSystem({ system, env, logger, tokens: trustingTokens, deferralSecret: secret });
+  const running = await runSystem({ ...options, tokens: trustingTokens, deferralSecret: secret });
   const gate = createGate(running.handler);
   const ask = askAs(gate.handler);
   const commandLine = acceptDatabaseTokens(running.database, system);
   const findRoute = createRouteFinder(system.services);
   const context = { ask, findRoute, enqueue: createEnqueue(running.database), secret, clock, random };
+  const forHandlers = { ask, commandLine, logger, declared: system, bodies: running.bodies };
   return {
     as: (caller) => createHandle(context, toCaller(caller, system)),
-    handler: (settings) =>
-      createRequestHandler({ ask, commandLine, logger, declared: system, bodies: running.bodies }, settings),
+    handler: (settings) => createRequestHandler(forHandlers, settings),
+    fetchHandler: (settings) => createFetchHandler(forHandlers, settings),
     unreadyReasons: () => running.health.unreadyReasons(),
     metrics: async () => (await running.current()?.readMetrics()) ?? '',
     async stop() {

@@ -1,5 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Logger } from '@tradewind/chassis/logger.ts';
+import type { Port } from '@tradewind/declaration/part.ts';
 import type { CommandType, DataOf, Named } from '@tradewind/messages/contract.ts';
 import type { Saga } from '@tradewind/sagas/saga.ts';
 import type {
@@ -12,13 +13,20 @@ import type {
   ViewTotals,
 } from '@tradewind/views/declared-view.ts';
 
-export interface EmbedOptions {
+export interface EmbedOptions<Adapters extends unknown[] = unknown[]> {
   /** The database of the system. Default: `DATABASE_URL` of `env`. */
   databaseUrl?: string | undefined;
   /** The variables of `tradewind serve` and of the services. Default: `process.env`. */
   env?: Record<string, string | undefined>;
   /** A pino logger. Default: one that writes lines of JSON to standard error, from `LOG_LEVEL` or `warn` up. */
   logger?: Logger;
+  /** Objects of the application, each as the adapter of a port: `[[bank, myBank]]`. They are neither opened nor closed. */
+  ports?: readonly [...{ [At in keyof Adapters]: readonly [Port<Adapters[At]>, NoInfer<Adapters[At]>] }];
+  /**
+   * What to do if a call with this option has started the system in this process already. `replace` stops that one, as a
+   * reload in development needs. `reuse` returns it. Default: another instance starts.
+   */
+  again?: 'replace' | 'reuse' | undefined;
 }
 
 /** A system that runs in this process. */
@@ -29,6 +37,8 @@ export interface Embedded {
   handler<Request extends AppRequest = IncomingMessage>(
     options: HandlerOptions<Request>,
   ): (request: Request, response: AppResponse) => Promise<void>;
+  /** Creates the same handler for Web `Request` and `Response`, as Next.js and Hono have them. */
+  fetchHandler(options: FetchHandlerOptions): (request: Request) => Promise<Response>;
   /** Returns the reasons why the system cannot take requests, for the application's own probe; empty if it can. */
   unreadyReasons(): Promise<string[]>;
   /** Returns the system's metrics in Prometheus' text format. */
@@ -55,6 +65,11 @@ export interface HandlerOptions<Request> {
   caller(request: Request): AppCaller | Promise<AppCaller>;
   /** The path under which the handler is mounted, such as `/hotel`. Express tells it by itself. */
   prefix?: string;
+}
+
+export interface FetchHandlerOptions extends HandlerOptions<Request> {
+  /** Tells the IP address of a request's client. Without it, all callers who are not logged in share one rate limit. */
+  address?(request: Request): string | null | undefined;
 }
 
 /** An open transaction on the system's database, such as a client of `pg` after `begin`. */

@@ -12,7 +12,7 @@ const PEERS_WAKE_WITHIN_MS = 750;
 
 export interface ServicesOptions extends Pick<
   AssemblyOptions,
-  'system' | 'env' | 'tokens' | 'logger' | 'metrics' | 'collect'
+  'system' | 'env' | 'tokens' | 'logger' | 'metrics' | 'collect' | 'adapters'
 > {
   database: OneDatabase;
   watch: Watch;

@@ -7,6 +7,8 @@ import { compileModule } from './compile-module.ts';
 const ROOT = path.resolve(import.meta.dirname, '../..');
 const DIST = path.join(ROOT, 'dist');
 const LOCATIONS = path.join(ROOT, 'platform/node/locations.js');
+const UNBUNDLED = path.join(ROOT, 'platform/node/unbundled.js');
+const ENTRY = path.join(ROOT, 'platform/library/index.ts');
 /** What Node.js never loads from an installed package. An image's build and the console's bundler read the sources. */
 const NOT_RUN = [
   '**/{*.test.ts,*.conformance.ts,*.d.ts,conformance,node_modules,dist}',
@@ -45,7 +47,7 @@ function build(source: string): void {
   const links = { relink, locations: pathTo(LOCATIONS), source: pathTo(source) };
   const { code, map } = compileModule(readFileSync(source, 'utf8'), links);
   mkdirSync(path.dirname(built), { recursive: true });
-  writeFileSync(built, code);
+  writeFileSync(built, source === ENTRY ? `import '${pathTo(UNBUNDLED)}'; ${code}` : code);
   writeFileSync(`${built}.map`, map);
 }
 

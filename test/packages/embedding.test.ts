@@ -55,3 +55,34 @@ test('an Express application of 30 lines books a room; rolled back, its transact
   app?.child.kill('SIGTERM');
   expect(await once(app!.child, 'exit', { signal: AbortSignal.timeout(15_000) })).toEqual([0, null]);
 });
+
+test('a second embed runs an edited file, and a bundle names the line that it needs', async () => {
+  const system = project.read('node_modules/tradewind/examples/express-app/system.ts');
+  project.write('edited.ts', system);
+  project.write(
+    'reload.ts',
+    `import { readFileSync, writeFileSync } from 'node:fs';
+    import { embed } from 'tradewind';
+    import { rooms } from './edited.ts';
+    for (const roomId of ['a', 'b']) {
+      const hotel = await embed('edited.ts', { again: 'replace', databaseUrl: process.argv[2] });
+      console.log(JSON.stringify((await hotel.as({ operator: 'app' }).send(rooms.Add, { roomId })).events[0].data));
+      writeFileSync('edited.ts', readFileSync('edited.ts', 'utf8').replace('Added(added)', "Added({ roomId: 'edited' })"));
+      if (roomId === 'b') await hotel.stop();
+    }`,
+  );
+  server ??= await startPostgres({ folder: path.join(project.folder, 'postgres'), say: () => undefined });
+  expect(project.run(process.execPath, 'reload.ts', server.url('postgres'))).toBe(
+    '{"roomId":"a"}\n{"roomId":"edited"}\n',
+  );
+  const bundling = [
+    'reload.ts',
+    '--bundle',
+    '--platform=node',
+    '--format=esm',
+    '--outfile=bundle.mjs',
+    '--log-level=error',
+  ];
+  project.run('node_modules/.bin/esbuild', ...bundling);
+  expect(project.spawn(process.execPath, ['bundle.mjs']).stderr).toContain("external: ['tradewind']");
+});

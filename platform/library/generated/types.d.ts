@@ -88,7 +88,7 @@ declare module 'tradewind/chassis/config.ts' {
    * @throws CodedError `config-invalid`, with a line for each invalid variable. It never shows values: they may be
    *   secret.
    */
-  export function readConfig<Schema extends z.ZodObject>(schema: Schema, env: Record<string, string | undefined>): z.infer<Schema>;
+  export function readConfig<Schema extends import('tradewind/internal/schema.ts').ObjectSchema>(schema: Schema, env: Record<string, string | undefined>): z.infer<Schema>;
 }
 
 declare module 'tradewind/chassis/connections.ts' {
@@ -475,7 +475,7 @@ declare module 'tradewind/chassis/http/route.ts' {
     headers?: Record<string, string>;
   }
   /** One operation: its request, its responses, and who may call it. OpenAPI is generated from it. */
-  export interface Route<P extends z.ZodType = z.ZodType, Q extends z.ZodType = z.ZodType, B extends z.ZodType = z.ZodType> {
+  export interface Route<P extends import('tradewind/internal/schema.ts').Schema = z.ZodType, Q extends import('tradewind/internal/schema.ts').Schema = z.ZodType, B extends import('tradewind/internal/schema.ts').Schema = z.ZodType> {
     method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
     /** The path in OpenAPI syntax, such as `/orders/{orderId}`. */
     path: string;
@@ -528,7 +528,7 @@ declare module 'tradewind/chassis/http/route.ts' {
     headers?: Record<string, string>;
   }
   /** Defines a route, with `handle` typed by the route's schemas. */
-  export function defineRoute<P extends z.ZodType, Q extends z.ZodType, B extends z.ZodType>(definition: Route<P, Q, B>): Route;
+  export function defineRoute<P extends import('tradewind/internal/schema.ts').Schema, Q extends import('tradewind/internal/schema.ts').Schema, B extends import('tradewind/internal/schema.ts').Schema>(definition: Route<P, Q, B>): Route;
 }
 
 declare module 'tradewind/chassis/http/router.ts' {
@@ -591,7 +591,7 @@ declare module 'tradewind/chassis/http/validation.ts' {
    * Parses a value with its schema.
    * @throws Problem `request-invalid`
    */
-  export function validate<Schema extends z.ZodType>(schema: Schema, value: unknown, part: 'path' | 'query' | 'body'): z.infer<Schema>;
+  export function validate<Schema extends import('tradewind/internal/schema.ts').Schema>(schema: Schema, value: unknown, part: 'path' | 'query' | 'body'): z.infer<Schema>;
 }
 
 declare module 'tradewind/chassis/jose/issuer.ts' {
@@ -4527,9 +4527,9 @@ declare module 'tradewind/internal/messages/question.ts' {
   /** A question as a contract lists it. */
   export interface QuestionSpec {
     /** The schema of what the asker sends. */
-    question: z.ZodType;
+    question: import('tradewind/internal/schema.ts').Schema;
     /** The schema of what it gets back. */
-    answer: z.ZodType;
+    answer: import('tradewind/internal/schema.ts').Schema;
     summary?: string;
   }
   /** A question that other services may ask a service. Answering changes nothing, and neither side stores it. */
@@ -4810,29 +4810,40 @@ declare module 'tradewind/internal/platform/client/typed/transport.ts' {
 }
 
 declare module 'tradewind/internal/platform/embed/embed.ts' {
+  import type { SystemDeclaration } from 'tradewind/declaration/system.ts';
   import type { Embedded, EmbedOptions } from 'tradewind/internal/platform/embed/types.ts';
   /**
    * Starts a system in this process, on one PostgreSQL database, which it migrates. It opens no port, installs no signal
    * handler and ends no process.
-   * @param file the system's file: a URL, or a path from the working directory.
+   * @param system the system, or its file: a URL, or a path from the working directory.
    * @throws CodedError, with one line for a user
    */
-  export function embed(file: string | URL, options?: EmbedOptions): Promise<Embedded>;
+  export function embed<Adapters extends unknown[] = []>(system: SystemDeclaration | string | URL, options?: EmbedOptions<Adapters>): Promise<Embedded>;
 }
 
 declare module 'tradewind/internal/platform/embed/types.ts' {
   import type { IncomingMessage, ServerResponse } from 'node:http';
   import type { Logger } from 'tradewind/chassis/logger.ts';
+  import type { Port } from 'tradewind/declaration/part.ts';
   import type { CommandType, DataOf, Named } from 'tradewind/messages/contract.ts';
   import type { Saga } from 'tradewind/sagas/saga.ts';
   import type { ListOptions, Page, PageOptions, Queries, ReadOptions, View, ViewTotals } from 'tradewind/views/declared-view.ts';
-  export interface EmbedOptions {
+  export interface EmbedOptions<Adapters extends unknown[] = unknown[]> {
     /** The database of the system. Default: `DATABASE_URL` of `env`. */
     databaseUrl?: string | undefined;
     /** The variables of `tradewind serve` and of the services. Default: `process.env`. */
     env?: Record<string, string | undefined>;
     /** A pino logger. Default: one that writes lines of JSON to standard error, from `LOG_LEVEL` or `warn` up. */
     logger?: Logger;
+    /** Objects of the application, each as the adapter of a port: `[[bank, myBank]]`. They are neither opened nor closed. */
+    ports?: readonly [...{
+      [At in keyof Adapters]: readonly [Port<Adapters[At]>, NoInfer<Adapters[At]>];
+    }];
+    /**
+     * What to do if a call with this option has started the system in this process already. `replace` stops that one, as a
+     * reload in development needs. `reuse` returns it. Default: another instance starts.
+     */
+    again?: 'replace' | 'reuse' | undefined;
   }
   /** A system that runs in this process. */
   export interface Embedded {
@@ -4840,6 +4851,8 @@ declare module 'tradewind/internal/platform/embed/types.ts' {
     as(caller: AppCaller): Handle;
     /** Creates the request handler of the system's HTTP API, for Express, Fastify and node:http. */
     handler<Request extends AppRequest = IncomingMessage>(options: HandlerOptions<Request>): (request: Request, response: AppResponse) => Promise<void>;
+    /** Creates the same handler for Web `Request` and `Response`, as Next.js and Hono have them. */
+    fetchHandler(options: FetchHandlerOptions): (request: Request) => Promise<Response>;
     /** Returns the reasons why the system cannot take requests, for the application's own probe; empty if it can. */
     unreadyReasons(): Promise<string[]>;
     /** Returns the system's metrics in Prometheus' text format. */
@@ -4872,6 +4885,10 @@ declare module 'tradewind/internal/platform/embed/types.ts' {
     caller(request: Request): AppCaller | Promise<AppCaller>;
     /** The path under which the handler is mounted, such as `/hotel`. Express tells it by itself. */
     prefix?: string;
+  }
+  export interface FetchHandlerOptions extends HandlerOptions<Request> {
+    /** Tells the IP address of a request's client. Without it, all callers who are not logged in share one rate limit. */
+    address?(request: Request): string | null | undefined;
   }
   /** An open transaction on the system's database, such as a client of `pg` after `begin`. */
   export interface Transaction {
@@ -5884,8 +5901,10 @@ declare module 'tradewind/internal/sagas/step-options.ts' {
   }
   export type OneOrMore<T> = T | readonly T[];
   export type AnswerOf<Command extends CommandType> = EventType<string, DataOf<EventType>, Command['service']>;
+  /** Refuses an empty list of events, from which no type is inferred. */
+  export type AtLeastOne<Event> = [Event] extends [never] ? 'at least one event' : unknown;
   export interface CommandOptions<Done extends EventType, Rejected extends EventType> {
-    done: OneOrMore<Done>;
+    done: OneOrMore<Done> & AtLeastOne<NoInfer<Done>>;
     rejected?: OneOrMore<Rejected>;
     /**
      * The field that holds the saga's id in answers that the command does not cause directly, such as events that follow
@@ -7430,8 +7449,9 @@ declare module 'tradewind/messages/contract.ts' {
   }
   /** Any event of a contract, as the domain sees it. */
   export type EventIn<C extends Contract> = ReturnType<C['events'][keyof C['events']]>;
-  type Specs = Record<string, MessageSpec>;
-  type SchemaOf<Spec> = Spec extends z.ZodType ? Spec : Spec extends DetailedSpec ? Spec['schema'] : never;
+  type LightSpec = Omit<DetailedSpec, 'schema' | 'earlier'> & { schema: import('tradewind/internal/schema.ts').Schema; earlier?: unknown };
+  type Specs = Record<string, import('tradewind/internal/schema.ts').Schema | LightSpec>;
+  type SchemaOf<Spec> = Spec extends import('tradewind/internal/schema.ts').Schema ? Spec : Spec extends LightSpec ? Spec['schema'] : never;
   type Defined<Spec> = {
     readonly definition: {
       schema: SchemaOf<Spec>;
@@ -7516,7 +7536,7 @@ declare module 'tradewind/messages/declaration-error.ts' {
 declare module 'tradewind/messages/define-message.ts' {
   import type { z } from 'zod';
   /** An event or command: its wire type, its current schema, and how older versions become the current one. */
-  export interface MessageDefinition<Schema extends z.ZodType = z.ZodType> {
+  export interface MessageDefinition<Schema extends import('tradewind/internal/schema.ts').Schema = z.ZodType> {
     /** Wire type without its version. */
     type: string;
     /** Current version, counted from 1. */
@@ -7534,7 +7554,7 @@ declare module 'tradewind/messages/define-message.ts' {
     /** For an event, the wire types of all events of its contract, without their versions. */
     siblings?: readonly string[];
   }
-  interface DefinitionInput<Schema extends z.ZodType> {
+  interface DefinitionInput<Schema extends import('tradewind/internal/schema.ts').Schema> {
     type: string;
     schema: Schema;
     summary: string;
@@ -7543,7 +7563,7 @@ declare module 'tradewind/messages/define-message.ts' {
     writeOld?: (data: never) => unknown;
   }
   /** Defines an event or a command; without `versions` it is at version 1. */
-  export function defineMessage<Schema extends z.ZodType>(definition: DefinitionInput<Schema>): MessageDefinition<Schema>;
+  export function defineMessage<Schema extends import('tradewind/internal/schema.ts').Schema>(definition: DefinitionInput<Schema>): MessageDefinition<Schema>;
   export {};
 }
 
@@ -7742,7 +7762,7 @@ declare module 'tradewind/messages/personal.ts' {
    * same values as before, except an object with the field `$sealed`, and has the same type.
    * @throws CodedError `declaration-invalid`
    */
-  export function personal<Schema extends z.ZodType>(schema: Schema, options: PersonalOptions<z.output<Schema>>): Schema;
+  export function personal<Schema extends import('tradewind/internal/schema.ts').Schema>(schema: Schema, options: PersonalOptions<z.output<Schema>>): Schema;
   /**
    * Lists the personal fields of a schema.
    * @param owner what the schema describes, for error messages.
@@ -7790,7 +7810,7 @@ declare module 'tradewind/messages/principal.ts' {
 declare module 'tradewind/messages/versions.ts' {
   import type { z } from 'zod';
   /** The current schema of a message, and the versions before it. */
-  export interface Versioned<Schema extends z.ZodType = z.ZodType> {
+  export interface Versioned<Schema extends import('tradewind/internal/schema.ts').Schema = z.ZodType> {
     schema: Schema;
     /** The earlier versions, oldest first, each with the upcaster that turns its data into the next version. */
     earlier: {
@@ -7803,12 +7823,12 @@ declare module 'tradewind/messages/versions.ts' {
      * @param options.writeOld turns the new data into the old. While it is given, the release reads the new version, but still
      * writes the old one, and so can be taken back.
      */
-    next<Next extends z.ZodType>(schema: Next, upcast: (old: z.output<Schema>) => z.output<Next>, options?: {
+    next<Next extends import('tradewind/internal/schema.ts').Schema>(schema: Next, upcast: (old: z.output<Schema>) => z.output<Next>, options?: {
       writeOld?: (data: z.output<Next>) => z.output<Schema>;
     }): Versioned<Next>;
   }
   /** Begins the versions of a message: `versions(first).next(second, (old) => …)`. */
-  export function versions<Schema extends z.ZodType>(first: Schema): Versioned<Schema>;
+  export function versions<Schema extends import('tradewind/internal/schema.ts').Schema>(first: Schema): Versioned<Schema>;
 }
 
 declare module 'tradewind/platform/cli/api.ts' {
@@ -9641,9 +9661,9 @@ declare module 'tradewind/sagas/saga.ts' {
   import type { SagaFormat, SagaSubject } from 'tradewind/sagas/definition.ts';
   import type { Cancellation } from 'tradewind/sagas/domain/state.ts';
   import type { Sagas } from 'tradewind/sagas/runtime/sagas.ts';
-  import type { AnswerName, AnswerOf, ChildData, ChildOptions, ChildSaga, CommandOptions, Condition, DataOption, Decide, Given, ListOptions, OneOrMore, PlacementOptions, PointInTime, RepeatOptions, SagaNames, StepOptions, Steps, WaitForOptions, WhenOption, With, WithChild } from 'tradewind/internal/sagas/step-options.ts';
+  import type { AnswerName, AnswerOf, AtLeastOne, ChildData, ChildOptions, ChildSaga, CommandOptions, Condition, DataOption, Decide, Given, ListOptions, OneOrMore, PlacementOptions, PointInTime, RepeatOptions, SagaNames, StepOptions, Steps, WaitForOptions, WhenOption, With, WithChild } from 'tradewind/internal/sagas/step-options.ts';
   import { type Draft } from 'tradewind/sagas/steps.ts';
-  export interface SagaOptions<C extends Contract, Schema extends z.ZodType, Started, Confirmed, Cancelled> extends Renamable {
+  export interface SagaOptions<C extends Contract, Schema extends import('tradewind/internal/schema.ts').Schema, Started, Confirmed, Cancelled> extends Renamable {
     /** The schema of the saga's input. Sagas in flight keep their input, so a change needs `versions`. */
     input: Schema | Versioned<Schema>;
     /** The field of the input that holds the saga's id. */
@@ -9704,7 +9724,7 @@ declare module 'tradewind/sagas/saga.ts' {
     child<ChildInput, Child extends SagaNames, ChildEmits>(saga: ChildSaga<ChildInput, ChildEmits, Child> & DataOption<Input, Answers, never, NoInfer<ChildData<ChildInput, Child['id']>>>): Saga<Input, WithChild<Answers, Child['name'], never>, Emits | Extract<ChildEmits, string>, Names>;
     child<ChildInput, Child extends SagaNames, ChildEmits, const Name extends string = Child['name'], Item = never, Known extends AnswerName<Answers> = never>(saga: ChildSaga<ChildInput, ChildEmits, Child>, options: ChildOptions<Name> & WhenOption<Input, Answers, Known> & ListOptions<Input, Given<Answers, Known>, Item> & DataOption<Input, Given<Answers, Known>, NoInfer<Item>, NoInfer<ChildData<ChildInput, Child['id']>>>): Saga<Input, WithChild<Answers, Name, Item>, Emits | Extract<ChildEmits, string>, Names>;
     /** Waits for an event, or the first of several, whose field `key` has the id of the saga. */
-    waitFor<Event extends EventType, Known extends AnswerName<Answers> = never>(event: OneOrMore<Event>, options: PlacementOptions & WhenOption<Input, Answers, Known> & WaitForOptions<Input, Given<Answers, Known>, Event>): Saga<Input, With<Answers, Event>, Emits, Names>;
+    waitFor<Event extends EventType, Known extends AnswerName<Answers> = never>(event: OneOrMore<Event> & AtLeastOne<NoInfer<Event>>, options: PlacementOptions & WhenOption<Input, Answers, Known> & WaitForOptions<Input, Given<Answers, Known>, Event>): Saga<Input, With<Answers, Event>, Emits, Names>;
     /** Waits for some time. A function computes it when the saga gets here. */
     wait<Known extends AnswerName<Answers> = never>(duration: Duration | Decide<Input, Given<Answers, NoInfer<Known>>, Duration>, options?: PlacementOptions & WhenOption<Input, Answers, Known>): Saga<Input, Answers, Emits, Names>;
     /** Waits until a date, which is computed when the saga gets here. A date in the past ends the wait at once. */
@@ -9749,7 +9769,7 @@ declare module 'tradewind/sagas/saga.ts' {
    * Declares a saga of a service. Its steps follow as calls of its methods, such as `step` and `undo`.
    * @throws CodedError `declaration-invalid`
    */
-  export function saga<C extends Contract, Schema extends z.ZodType, Started extends Decided<EventIn<C>> = never, Confirmed extends Decided<EventIn<C>> = never, Cancelled extends Decided<EventIn<C>> = never, Name extends string = string, Id extends TextField<z.output<Schema>> = TextField<z.output<Schema>>>(contract: C, name: Name, options: SagaOptions<C, Schema, Started, Confirmed, Cancelled> & {
+  export function saga<C extends Contract, Schema extends import('tradewind/internal/schema.ts').Schema, Started extends Decided<EventIn<C>> = never, Confirmed extends Decided<EventIn<C>> = never, Cancelled extends Decided<EventIn<C>> = never, Name extends string = string, Id extends TextField<z.output<Schema>> = TextField<z.output<Schema>>>(contract: C, name: Name, options: SagaOptions<C, Schema, Started, Confirmed, Cancelled> & {
     id: Id;
   }): Saga<z.output<Schema>, unknown, NamesIn<Started | Confirmed | Cancelled>, {
     name: Name;
@@ -11729,8 +11749,8 @@ declare module 'tradewind/views/definition.ts' {
    * The type of a view's handler. The conditional type is resolved before the handler's body is checked, which keeps a
    * literal such as 'pending' from widening to string.
    */
-  type HandlerOf<Schema, Data> = [Schema] extends [z.ZodType] ? RowHandler<z.output<Schema>, Data> : never;
-  export interface ViewDefinition<C extends Contract, Schema extends z.ZodObject, Name extends string, By, Sort = never, Search = never, Totals = Record<never, never>> extends Renamable {
+  type HandlerOf<Schema, Data> = [Schema] extends [import('tradewind/internal/schema.ts').Schema] ? RowHandler<z.output<Schema>, Data> : never;
+  export interface ViewDefinition<C extends Contract, Schema extends import('tradewind/internal/schema.ts').ObjectSchema, Name extends string, By, Sort = never, Search = never, Totals = Record<never, never>> extends Renamable {
     /** The contracts whose events the view folds. */
     from: readonly C[];
     /** The schema of a row. Rows are stored as JSON. */
@@ -11951,7 +11971,7 @@ declare module 'tradewind/views/rebuild/routes.ts' {
   import { type RebuildState, type Verdict } from 'tradewind/views/rebuild/state.ts';
   import type { RebuildWorker } from 'tradewind/views/rebuild/worker.ts';
   /** Returns the schema of a rebuild's state in an answer, given that of its comparison. */
-  export function rebuildSchemaWith<Comparison extends z.ZodType>(comparison: Comparison): z.ZodObject<{
+  export function rebuildSchemaWith<Comparison extends import('tradewind/internal/schema.ts').Schema>(comparison: Comparison): z.ZodObject<{
     state: z.ZodEnum<{
       never: "never";
       done: "done";
@@ -12148,11 +12168,23 @@ declare module 'tradewind/views/view.ts' {
    * Declares a view: rows that are folded from events, and that `get` shows by key or as a list.
    * @throws CodedError `declaration-invalid`
    */
-  export function view<C extends Contract, Schema extends z.ZodObject, Name extends EventName<C>, By extends LookupField<z.output<Schema>> = never, Sort extends SortField<z.output<Schema>> = never, Search extends TextField<z.output<Schema>> = never, const Totals extends TotalsOf<z.output<Schema>> = Record<never, never>, Key extends string = never>(name: string, definition: ViewDefinition<C, Schema, Name, By, Sort, Search, Totals> & {
+  export function view<C extends Contract, Schema extends import('tradewind/internal/schema.ts').ObjectSchema, Name extends EventName<C>, By extends LookupField<z.output<Schema>> = never, Sort extends SortField<z.output<Schema>> = never, Search extends TextField<z.output<Schema>> = never, const Totals extends TotalsOf<z.output<Schema>> = Record<never, never>, Key extends string = never>(name: string, definition: ViewDefinition<C, Schema, Name, By, Sort, Search, Totals> & {
     key: Key | object;
   }): View<z.output<Schema>, By, {
     sort: Sort;
     search: Search;
     totals: Totals;
   }> & ViewTypes<z.output<Schema>, By, Key>;
+}
+
+declare module 'tradewind/internal/schema.ts' {
+  /** Any schema of zod. */
+  export interface Schema {
+    _zod: { output: unknown; input: unknown };
+    refine: unknown;
+  }
+  /** Any `z.object`. */
+  export interface ObjectSchema extends Schema {
+    shape: object;
+  }
 }

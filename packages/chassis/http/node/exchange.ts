@@ -33,7 +33,7 @@ export async function exchange(
     const read = given ?? (hasBody(request) ? readBody(request, bodies.limitOf(line), unfinished) : NO_BODY);
     const body = read instanceof Promise ? await read : read;
     if (body === 'gone') return;
-    if (typeof body === 'string') return sendResponse(response, refuse(bodies, line, body), true);
+    if (typeof body === 'string') return sendResponse(response, refuseBody(bodies, line, body), true);
     const raw = toRawRequest(request, body, signalOfLeaving(response, lightSignals));
     await endOfTurn?.();
     const answer = await handler(raw);
@@ -77,7 +77,8 @@ function toRawRequest(
   return raw;
 }
 
-function refuse(bodies: BodyRules, line: RequestLine, why: 'too-large' | 'dropped'): RawResponse {
+/** Answers a request whose body was not read to its end. */
+export function refuseBody(bodies: BodyRules, line: RequestLine, why: 'too-large' | 'dropped'): RawResponse {
   const problem =
     why === 'too-large'
       ? bodyTooLarge(bodies.limitOf(line))
