@@ -6,10 +6,10 @@ import { releases } from '../../compat/releases.ts';
 import { measureInstallation } from '../../scripts/package/measure.ts';
 import type { Benchmark } from '../benchmark.ts';
 import { row, type BenchmarkRow } from '../result.ts';
-import { installProjects, type Projects } from './projects.ts';
+import { installProjects, TSC, type Projects } from './projects.ts';
 import { COMMAND, timeProgram, timeServe, type Timing } from './timing.ts';
 
-type Side = Record<'load' | 'help' | 'serve' | 'call', Timing>;
+type Side = Record<'load' | 'help' | 'serve' | 'call' | 'types', Timing>;
 type Turn = { ours: Side; released: Side; dbos: Timing };
 
 /** The newest release whose package strips its types as it loads. */
@@ -33,13 +33,14 @@ export const installed: Benchmark = async ({ short, say }) => {
     return {
       title: 'The installed package',
       method:
-        `Each side is installed from its tarball into a project with the system that \`tradewind new\` of ${RELEASE} writes. ` +
+        `Each side is installed from its tarball into a project with the system that \`tradewind new\` of ${RELEASE} writes, and the \`tsconfig.json\` that its own \`new\` writes. ` +
         'The sides take turns, after one turn that migrates the database and fills the caches. Each time includes the start of Node.js. ' +
         'A size is the space that `node_modules` takes on the disk, as `du -m` counts it.',
       runs,
       rows: [...timeRows(turns.slice(1)), ...sizes],
       limits:
         'Node.js loads each module by itself, and a declaration imports the code that runs it. ' +
+        '`tsc` spends about half of its time on itself and on the types of Node.js. ' +
         'Other work on the machine lengthens the wall time more than the CPU time.',
     };
   } finally {
@@ -55,7 +56,8 @@ async function takeTurn(projects: Projects, DATABASE_URL: string): Promise<Turn>
   const timeSide = async (name: 'ours' | 'released'): Promise<Side> => {
     const place = { cwd: projects[name], env: { ...env, DATABASE_SCHEMA: name } };
     const load = timeImport(place.cwd, 'tradewind');
-    return { load, help: timeProgram(place, COMMAND, '--help'), ...(await timeServe(place)) };
+    const types = timeProgram(place, process.execPath, ...TSC);
+    return { load, types, help: timeProgram(place, COMMAND, '--help'), ...(await timeServe(place)) };
   };
   const dbos = timeImport(projects.dbos, '@dbos-inc/dbos-sdk');
   return { dbos, ours: await timeSide('ours'), released: await timeSide('released') };
@@ -79,6 +81,7 @@ function timeRows(turns: Turn[]): BenchmarkRow[] {
     ...compare('`--help`', 'help', RELEASE, 5),
     ...compare('a command that calls a route', 'call', RELEASE, 3),
     ...compare('`serve` until ready', 'serve', RELEASE, 2),
+    ...compare('`tsc`', 'types', RELEASE, 2),
   ];
 }
 
