@@ -8,8 +8,11 @@ import type { Logger } from '@tradewind/chassis/logger.ts';
 import { authenticate } from '@tradewind/gateway/http/authenticate.ts';
 import { withServer } from '@tradewind/gateway/http/openapi.ts';
 import { parsePathPrefix, prefixLinks } from '@tradewind/gateway/http/path-prefix.ts';
+import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import { toCaller, type Ask } from './caller.ts';
-import type { AppCaller, HandlerOptions } from './types.ts';
+import type { AppCaller, FetchHandlerOptions, HandlerOptions } from './types.ts';
+
+const OPTIONS: KnownOptions<FetchHandlerOptions> = { caller: 'plain', prefix: 'plain', address: 'plain' };
 
 /** What both kinds of handler need of the running system. */
 export interface HandlerContext {
@@ -39,7 +42,7 @@ export async function answerRequest(
         : found;
     return withPrefix(await ask(caller, raw), raw, mountedAt);
   } catch (error) {
-    logger.error({ err: error }, 'the caller of a request was not found');
+    logger.error({ err: error }, "the application's function caller has thrown, or has returned no valid caller");
     return mapErrorToProblem(error).response;
   }
 }
@@ -48,12 +51,13 @@ export async function answerRequest(
  * Checks the options of a handler, and returns its prefix.
  * @throws CodedError `config-invalid`
  */
-export function readPrefix<Request>(options: HandlerOptions<Request> | undefined): string {
+export function readPrefix<Request>({ logger }: HandlerContext, options: HandlerOptions<Request> | undefined): string {
   if (typeof options?.caller !== 'function')
     throw configErrors.error(
       'config-invalid',
       'a handler needs the option caller: a function that tells who sent a request',
     );
+  for (const doubt of reviewOptions('a handler', options, OPTIONS)) logger.warn({}, doubt);
   const prefix = parsePathPrefix(options.prefix ?? '');
   if (prefix === undefined) throw configErrors.error('config-invalid', 'prefix must be a path such as /hotel');
   return prefix;

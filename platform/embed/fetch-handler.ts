@@ -16,13 +16,18 @@ export function createFetchHandler(
   options: FetchHandlerOptions,
 ): (request: Request) => Promise<Response> {
   const { bodies, logger } = context;
-  const prefix = readPrefix(options);
+  const prefix = readPrefix(context, options);
   const unfinished = new UnfinishedBodies(bodies.unfinishedBytes);
   const answer = async (request: Request): Promise<RawResponse> => {
+    if (typeof request.url !== 'string')
+      throw new Error('the handler takes a Web Request, such as context.req.raw of Hono');
     const { pathname, search } = new URL(request.url);
     const line = { method: request.method, path: withoutPrefix(pathname, prefix) + search };
     const remote = options.address?.(request) ?? undefined;
-    if (request.bodyUsed) throw new Error('the application has read the body: give the handler request.clone()');
+    if (request.bodyUsed)
+      throw new Error(
+        'the application has read the body: clone the request before you read it, and give the handler the clone',
+      );
     const body = await readBody(request, bodies.limitOf(line), (drop) => unfinished.begin(remote ?? '', drop));
     if (body === 'gone') return mapErrorToProblem(new Problem('client-gone', 'The client has left.')).response;
     if (typeof body === 'string') return refuseBody(bodies, line, body);

@@ -9,7 +9,7 @@ import type { Embedded } from './types.ts';
 
 const sale = z.object({ saleId: z.string(), note: z.string() });
 const till = contract('till', { commands: { Ring: sale, Charge: sale }, events: { Rung: sale, Charged: sale } });
-const bank = port<{ charge(id: string): void; close?(): void }>('bank', {
+const bank = port<{ charge(id: string): unknown; close?(): void }>('bank', {
   open: () => Promise.reject(new Error('the port was opened')),
   simulate: () => ({ charge: () => undefined }),
 });
@@ -27,7 +27,7 @@ function tillOf(mark = '') {
   });
   const charge = worker(till.Charge, {
     uses: [bank],
-    run: (data, { use }) => (use(bank).charge(data.saleId), till.Charged(data)),
+    run: async (data, { use }) => (await use(bank).charge(data.saleId), till.Charged(data)),
   });
   const hook = webhook(till, 'shop', {
     path: '/hook',
@@ -128,6 +128,8 @@ test.each<[string, () => Promise<unknown>]>([
   // @ts-expect-error -- The object lacks the port's method.
   ['the port bank is undefined', () => embed(tillOf(), { ...options(), ports: [[bank, undefined]] })],
   ['uses the port mail', () => embed(tillOf(), { ...options(), ports: [[{ ...bank, name: 'mail' }, own]] })],
+  ['did you mean ports?', () => embed(tillOf(), { port: [[bank, own]] } as never)],
+  ['did you mean databaseUrl?', () => embed(tillOf(), { databaseURL: database.url } as never)],
   ["'replace' or 'reuse'", () => embed(tillOf(), { ...options(), again: true as never })],
   ['names the service ./till.ts by its path', () => embed(system('till', { services: ['./till.ts'] }))],
 ])('a call is refused with "%s"', (message, call) => expect(call()).rejects.toThrow(message));
@@ -148,4 +150,35 @@ test('a reload runs the new code, also for an earlier handler, and leaves no con
   await last?.stop();
   const others = 'select from pg_stat_activity where datname = current_database() and pid <> pg_backend_pid()';
   await waitUntil('all connections are closed', async () => (await sql(database.url, others)).length === 0);
+});
+
+test('a step that uses a handle during a reload ends once, and a reload that fails leaves the system running', async () => {
+  const answers: string[] = [];
+  const [called, replaced] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const slow = {
+    async charge(saleId: string) {
+      called.resolve();
+      await replaced.promise;
+      await ada.list(sales);
+      answers.push(saleId);
+    },
+  };
+  const reload = (mark: string, more = {}) =>
+    embed(tillOf(mark), { ...options(), ports: [[bank, slow]], again: 'replace', ...more });
+  const running = await reload(' old');
+  const ada = running.as({ customer: 'ada' });
+  let rung = 0;
+  const isOf = async (mark: string) =>
+    JSON.stringify(await ada.send(till.Ring, { saleId: `d${(rung += 1)}`, note: '' })).includes(mark);
+  await expect(reload(' broken', { env: { DATABASE_CONNECTIONS: 'many' } })).rejects.toThrow('DATABASE_CONNECTIONS');
+  expect(await isOf(' old')).toBe(true);
+  await ada.start(paying, { saleId: 'p2', note: '' });
+  await called.promise;
+  const reloading = reload(' new');
+  await waitUntil('the new code answers', () => isOf(' new'));
+  replaced.resolve();
+  await reloading;
+  expect(answers).toEqual(['p2']);
+  await running.stop();
+  expect(answers).toEqual(['p2']);
 });

@@ -13,8 +13,8 @@ const RELATIVE_PATH = /['"](\.\.?\/[^'"\n]+\.m?[jt]s)['"]/g;
 /** Matches the module that imports a system's file: in a clone, and in an installed package. */
 const LOADER = /\/(declaration\/system\/load\.ts|platform\/node\/locations\.js)$/;
 
-/** What each file has last been loaded as, with the times at which it and its imports had been written by then. */
-const loaded = new Map<string, { written: string; system: System }>();
+/** The last load of each file, with the times at which it and its imports had been written by then. */
+const loads = new Map<string, { written: string; system: Promise<System> }>();
 let reloads = 0;
 
 /**
@@ -35,26 +35,31 @@ export async function toSystem(given: SystemDeclaration | string | URL): Promise
   return assembleSystem(given, services);
 }
 
-/** Loads a system. Node.js keeps each module for good, so after an edit the user's files are imported under new URLs. */
-async function loadLatest(file: string): Promise<System> {
-  const [written, before] = [listWriteTimes(file), loaded.get(file)];
-  if (before?.written === written) return before.system;
-  const query = `?reload=${(reloads += 1)}`;
-  const hooks =
-    before &&
-    module.registerHooks({
-      resolve(specifier, context, nextResolve) {
-        const found = nextResolve(specifier, context);
-        const { parentURL = '' } = context;
-        const isOfSystem = parentURL.endsWith(query) || LOADER.test(parentURL);
-        return isOfSystem && isUsersFile(found.url) && !found.url.includes('?')
-          ? { ...found, url: found.url + query }
-          : found;
-      },
-    });
-  const system = await loadSystem(file).finally(() => hooks?.deregister());
-  loaded.set(file, { written, system });
+/** Loads a system, unless its files are unchanged. The loads of one file end in their order, so that the last edit wins. */
+function loadLatest(file: string): Promise<System> {
+  const [written, before] = [listWriteTimes(file), loads.get(file)];
+  const again = () => loadAgain(file);
+  const system = before
+    ? before.system.then((same) => (before.written === written ? same : again()), again)
+    : loadSystem(file);
+  loads.set(file, { written, system });
   return system;
+}
+
+/** Node.js keeps each module for good, also one that has failed, so the user's files are imported under new URLs. */
+function loadAgain(file: string): Promise<System> {
+  const query = `?reload=${(reloads += 1)}`;
+  const hooks = module.registerHooks({
+    resolve(specifier, context, nextResolve) {
+      const found = nextResolve(specifier, context);
+      const { parentURL = '' } = context;
+      const isOfSystem = parentURL.endsWith(query) || LOADER.test(parentURL);
+      return isOfSystem && isUsersFile(found.url) && !found.url.includes('?')
+        ? { ...found, url: found.url + query }
+        : found;
+    },
+  });
+  return loadSystem(file).finally(() => hooks.deregister());
 }
 
 /** Lists when a file was written, and each file that it reaches by relative paths. */

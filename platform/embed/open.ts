@@ -7,6 +7,7 @@ import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import type { SystemDeclaration } from '@tradewind/declaration/system.ts';
+import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import { processConfig } from '@tradewind/service-runner/config.ts';
 import { runSystem, type RunSystemOptions } from '@tradewind/serve/run-system.ts';
 import { askAs, toCaller, trustingTokens } from './caller.ts';
@@ -20,6 +21,15 @@ import { createRequestHandler } from './request-handler.ts';
 import { createEnqueue } from './transaction.ts';
 import type { Embedded, EmbedOptions } from './types.ts';
 
+/** Without one of the guards, the system would use another database, or call the world through the declared adapters. */
+const OPTIONS: KnownOptions<EmbedOptions> = {
+  databaseUrl: 'guard',
+  ports: 'guard',
+  env: 'plain',
+  logger: 'plain',
+  again: 'plain',
+};
+
 /** Implements `embed`. */
 export async function openEmbedded(
   declared: SystemDeclaration | string | URL,
@@ -28,10 +38,12 @@ export async function openEmbedded(
   const { again, env: given = process.env } = options;
   if (again !== undefined && again !== 'replace' && again !== 'reuse')
     throw configErrors.error('config-invalid', "the option again is 'replace' or 'reuse'");
+  const logger = options.logger ?? openLogger(given['LOG_LEVEL']);
+  for (const doubt of reviewOptions('embed', options, OPTIONS)) logger.warn({}, doubt);
   // Each handler has a prefix of its own.
   const env = { ...given, DATABASE_URL: options.databaseUrl ?? given['DATABASE_URL'], PATH_PREFIX: undefined };
   const system = await toSystem(declared);
-  const [logger, adapters] = [options.logger ?? openLogger(given['LOG_LEVEL']), toAdapters(system, options.ports)];
+  const adapters = toAdapters(system, options.ports);
   const open = () => start({ system, env, logger, adapters });
   return again
     ? embedOnce(JSON.stringify([system.name, env.DATABASE_URL, given['DATABASE_SCHEMA']]), again, open)

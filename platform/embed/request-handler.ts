@@ -17,7 +17,7 @@ export function createRequestHandler<Request extends AppRequest>(
   context: HandlerContext,
   options: HandlerOptions<Request>,
 ): (request: Request, response: AppResponse) => Promise<void> {
-  const [{ bodies }, prefix] = [context, readPrefix(options)];
+  const [{ bodies }, prefix] = [context, readPrefix(context, options)];
   const unfinished = new UnfinishedBodies(bodies.unfinishedBytes);
   const streams = new StreamCloser(systemClock);
   return (request, response) => {

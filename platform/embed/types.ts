@@ -23,7 +23,7 @@ export interface EmbedOptions<Adapters extends unknown[] = unknown[]> {
   /** Objects of the application, each as the adapter of a port: `[[bank, myBank]]`. They are neither opened nor closed. */
   ports?: readonly [...{ [At in keyof Adapters]: readonly [Port<Adapters[At]>, NoInfer<Adapters[At]>] }];
   /**
-   * What to do if a call with this option has started the system in this process already. `replace` stops that one, as a
+   * What to do if a call with this option has started the system in this process already. `replace` takes its place, as a
    * reload in development needs. `reuse` returns it. Default: another instance starts.
    */
   again?: 'replace' | 'reuse' | undefined;

@@ -64,6 +64,10 @@ test('a second embed runs an edited file, and a bundle names the line that it ne
     `import { readFileSync, writeFileSync } from 'node:fs';
     import { embed } from 'tradewind';
     import { rooms } from './edited.ts';
+    writeFileSync('mended.ts', 'throw new Error("not yet")');
+    await embed('mended.ts').catch(({ message }) => console.log(message));
+    writeFileSync('mended.ts', 'export { default } from "./edited.ts"');
+    await (await embed('mended.ts', { databaseUrl: process.argv[2] })).stop();
     for (const roomId of ['a', 'b']) {
       const hotel = await embed('edited.ts', { again: 'replace', databaseUrl: process.argv[2] });
       console.log(JSON.stringify((await hotel.as({ operator: 'app' }).send(rooms.Add, { roomId })).events[0].data));
@@ -73,7 +77,7 @@ test('a second embed runs an edited file, and a bundle names the line that it ne
   );
   server ??= await startPostgres({ folder: path.join(project.folder, 'postgres'), say: () => undefined });
   expect(project.run(process.execPath, 'reload.ts', server.url('postgres'))).toBe(
-    '{"roomId":"a"}\n{"roomId":"edited"}\n',
+    'not yet\n{"roomId":"a"}\n{"roomId":"edited"}\n',
   );
   const bundling = [
     'reload.ts',
