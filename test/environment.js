@@ -15,4 +15,10 @@ export default class Environment extends TestEnvironment {
     super(config, context);
     runInContext(`const { ${BUILT_INS.join(', ')} } = globalThis;`, this.context);
   }
+
+  /** Stops each VirtualClock. One with a repeating timer would otherwise spin until its worker is killed. */
+  async teardown() {
+    this.global.setImmediate = () => undefined;
+    await super.teardown();
+  }
 }

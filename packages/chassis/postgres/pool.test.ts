@@ -170,7 +170,7 @@ test('waiting for a busy connection may take longer than connecting', async () =
   await expect(processOf(busy)).resolves.toEqual(expect.any(Number));
   await slow;
 
-  const silent = createServer(() => undefined).listen(0, '127.0.0.1');
+  const silent = createServer((socket) => socket.on('error', () => undefined).resume()).listen(0, '127.0.0.1');
   await once(silent, 'listening');
   ends.push(async () => void silent.close());
   const began = systemClock.now();

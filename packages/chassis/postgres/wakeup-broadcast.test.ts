@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
 import { once } from 'node:events';
-import { createServer, type AddressInfo } from 'node:net';
+import { createServer, type AddressInfo, type Socket } from 'node:net';
 import pg from 'pg';
 import { testDatabase } from '../../../test/database.ts';
 import { waitUntil } from '../../../test/wait-until.ts';
@@ -117,10 +117,11 @@ test('closing does not wait for a server that does not answer', async () => {
     onWakeup: () => undefined,
   });
   const starting = notices.start();
-  await once(silent, 'connection');
+  const [accepted] = (await once(silent, 'connection')) as [Socket];
   await notices.close();
   silent.close();
   await starting;
+  accepted.destroy();
 });
 
 test('a broken connection is replaced', async () => {

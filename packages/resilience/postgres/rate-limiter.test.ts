@@ -38,7 +38,7 @@ test('all replicas count together, each caller for itself', async () => {
 });
 
 test('without an answer of the database each replica counts by itself, and soon does not ask any more', async () => {
-  const silent = createServer(() => undefined).listen(0, '127.0.0.1');
+  const silent = createServer((socket) => socket.on('error', () => undefined).resume()).listen(0, '127.0.0.1');
   await once(silent, 'listening');
   const { port } = silent.address() as AddressInfo;
   const { shared, limiter } = replica(`postgres://nobody@127.0.0.1:${port}/none`, 50);
