@@ -4840,7 +4840,7 @@ declare module 'tradewind/internal/platform/embed/types.ts' {
       [At in keyof Adapters]: readonly [Port<Adapters[At]>, NoInfer<Adapters[At]>];
     }];
     /**
-     * What to do if a call with this option has started the system in this process already. `replace` stops that one, as a
+     * What to do if a call with this option has started the system in this process already. `replace` takes its place, as a
      * reload in development needs. `reuse` returns it. Default: another instance starts.
      */
     again?: 'replace' | 'reuse' | undefined;
