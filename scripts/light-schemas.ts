@@ -32,8 +32,9 @@ const REPLACEMENTS: [string, string][] = [
  * @throws Error if a declaration that it expects has changed
  */
 export function withLightSchemas(types: string): string {
+  // The parameter `Comparison` is passed on to `z.ZodOptional`, which takes only zod's own type.
   const constrained = types
-    .replaceAll(/(extends \[?)z\.ZodType\b(?!<)/g, `$1${SCHEMA}`)
+    .replaceAll(/(?<!<Comparison )(extends \[?)z\.ZodType\b(?!<)/g, `$1${SCHEMA}`)
     .replaceAll(/extends z\.ZodObject\b(?!<)/g, `extends ${OBJECT}`);
   const replaced = REPLACEMENTS.reduce((text, [heavy, light]) => {
     if (!text.includes(heavy)) throw new Error(`the declarations no longer have ${heavy}: adapt light-schemas.ts`);

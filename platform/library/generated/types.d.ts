@@ -11971,7 +11971,7 @@ declare module 'tradewind/views/rebuild/routes.ts' {
   import { type RebuildState, type Verdict } from 'tradewind/views/rebuild/state.ts';
   import type { RebuildWorker } from 'tradewind/views/rebuild/worker.ts';
   /** Returns the schema of a rebuild's state in an answer, given that of its comparison. */
-  export function rebuildSchemaWith<Comparison extends import('tradewind/internal/schema.ts').Schema>(comparison: Comparison): z.ZodObject<{
+  export function rebuildSchemaWith<Comparison extends z.ZodType>(comparison: Comparison): z.ZodObject<{
     state: z.ZodEnum<{
       never: "never";
       done: "done";
