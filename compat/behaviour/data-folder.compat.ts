@@ -169,7 +169,15 @@ async function resolveDeadLetters(shop: Shop, { deadLetters }: Written): Promise
 
 async function resolveParkedRecords(shop: Shop, { parked }: Written): Promise<void> {
   for (const { group, records } of parked) {
-    expect((await shop.operator.get(`/parked/${group}`)).body).toMatchObject({ records });
+    // A new release tries the first record once more, which changes only what is known of its last attempt.
+    const retried = {
+      attempts: expect.any(Number),
+      lastAt: expect.any(String),
+      reason: expect.stringContaining('placed.v99'),
+    };
+    expect((await shop.operator.get(`/parked/${group}`)).body).toMatchObject({
+      records: [{ ...records[0], ...retried }, ...records.slice(1)],
+    });
     const body = { reason: 'sent by hand' };
     const dropped = await shop.operator.post(`/parked/${group}/${records[0]?.id}/drop`, { body });
     expect(dropped).toMatchObject({ status: 200, body: { state: 'dropped' } });

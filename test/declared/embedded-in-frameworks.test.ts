@@ -1,11 +1,24 @@
 import { createHmac } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { aggregate, contract, get, port, post, saga, service, system, view, webhook, worker, z } from 'tradewind';
-import { testDatabase } from '../../test/database.ts';
-import { sql } from '../../test/system-on-postgres.ts';
-import { waitUntil } from '../../test/wait-until.ts';
-import { embed } from './embed.ts';
-import type { Embedded } from './types.ts';
+import {
+  aggregate,
+  contract,
+  embed,
+  get,
+  port,
+  post,
+  saga,
+  service,
+  system,
+  view,
+  webhook,
+  worker,
+  z,
+  type Embedded,
+} from 'tradewind';
+import { testDatabase } from '../database.ts';
+import { sql } from '../system-on-postgres.ts';
+import { waitUntil } from '../wait-until.ts';
 
 const sale = z.object({ saleId: z.string(), note: z.string() });
 const till = contract('till', { commands: { Ring: sale, Charge: sale }, events: { Rung: sale, Charged: sale } });
