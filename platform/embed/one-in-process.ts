@@ -1,9 +1,10 @@
+import { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
 import type { Embedded, Handle } from './types.ts';
 
 /** The one running instance of a system that the calls of `embed` with `again` share. */
 interface Slot {
-  /** Resolves when all starts and stops that have been asked for are over. */
-  turn: Promise<unknown>;
+  /** Runs the starts and stops one after another. */
+  turns: KeyedQueue;
   /** The last instance that has started. It gets all calls, and refuses them once it is stopped. */
   latest?: Embedded;
   isRunning: boolean;
@@ -25,9 +26,9 @@ export async function embedOnce(
   open: () => Promise<Embedded>,
 ): Promise<Embedded> {
   const slots = ((globalThis as { [SLOTS]?: Map<string, Slot> })[SLOTS] ??= new Map<string, Slot>());
-  const slot = slots.get(key) ?? { turn: Promise.resolve(), isRunning: false };
+  const slot = slots.get(key) ?? { turns: new KeyedQueue(), isRunning: false };
   slots.set(key, slot);
-  const first = await inTurn(slot, async () => {
+  const first = await slot.turns.run([key], async () => {
     const running = slot.isRunning ? slot.latest : undefined;
     if (running && again === 'reuse') return running;
     slot.latest = await open();
@@ -35,16 +36,10 @@ export async function embedOnce(
     await running?.stop();
     return slot.latest;
   });
-  return follow(slot, first);
+  return follow(key, slot, first);
 }
 
-function inTurn<Result>(slot: Slot, work: () => Promise<Result>): Promise<Result> {
-  const result = slot.turn.then(work);
-  slot.turn = result.catch(() => undefined);
-  return result;
-}
-
-function follow(slot: Slot, first: Embedded): Embedded {
+function follow(key: string, slot: Slot, first: Embedded): Embedded {
   const current = () => slot.latest ?? first;
   /** Makes a handler for each instance in turn. The first is made at once, so that wrong options throw here. */
   function following<Args extends unknown[], Result>(create: (instance: Embedded) => (...args: Args) => Result) {
@@ -69,7 +64,7 @@ function follow(slot: Slot, first: Embedded): Embedded {
     unreadyReasons: () => current().unreadyReasons(),
     metrics: () => current().metrics(),
     stop: () =>
-      inTurn(slot, () => {
+      slot.turns.run([key], () => {
         slot.isRunning = false;
         return current().stop();
       }),
