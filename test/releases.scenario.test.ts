@@ -17,6 +17,7 @@ jest.setTimeout(240_000);
 // A team's repository has examples/tickets under the tag v1. Each test edits it, and asks whether that can be released.
 
 const COMMAND = path.resolve(import.meta.dirname, '../platform/cli/tradewind');
+const KEYS = { PERSONAL_KEYS_IN_DATABASE: 'true' };
 let folder: string;
 
 const git = (...args: string[]) =>
@@ -69,7 +70,10 @@ describe('simulate --against', () => {
   test.each([
     ['--against v9', 'v9 is neither a folder nor a ref of a git repository that has system.ts'],
     ['--against page', 'the folder page has no system.ts'],
-    ['--against v1 --order sales,till', 'the order names till, which is none of shows, billing, sales, gateway'],
+    [
+      '--against v1 --order sales,till',
+      'the order names till, which is none of shows, billing, sales, customers, gateway',
+    ],
     ['--against .', '. is the new version itself: name the old one, such as HEAD for the last commit'],
     ['--no-rollback', '--order and --no-rollback go with --against'],
   ])('%s is refused in one line', async (flags, line) => {
@@ -84,7 +88,7 @@ describe('rehearse', () => {
 
   beforeAll(async () => {
     database = await testDatabase();
-    const env = { DATABASE_URL: database.url, HOST: '127.0.0.1', PORT: String((await findFreePorts(1))[0]) };
+    const env = { DATABASE_URL: database.url, ...KEYS, HOST: '127.0.0.1', PORT: String((await findFreePorts(1))[0]) };
     const serving = new Launched(COMMAND, ['serve'], { cwd: folder, env: { PATH: process.env.PATH, ...env } });
     try {
       const origin = `http://127.0.0.1:${env.PORT}`;

@@ -23,7 +23,7 @@ const [BOUGHT, ELSEWHERE, CLICKED = 0] = [SEATS.slice(0, 40), SEATS.slice(40, 45
 
 const [pagePort = 0] = await findFreePorts(1);
 const pageOrigin = `http://127.0.0.1:${pagePort}`;
-const site = await prepareProxiedSite('tickets', { CORS_ORIGINS: pageOrigin });
+const site = await prepareProxiedSite('tickets', { CORS_ORIGINS: pageOrigin, PERSONAL_KEYS_IN_DATABASE: 'true' });
 const { origin, project, processes, provider } = site;
 const projectFolder = path.join(site.folder, 'tickets');
 cpSync(path.join(projectFolder, 'node_modules/tradewind/examples/tickets'), projectFolder, { recursive: true });

@@ -1,5 +1,6 @@
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { pathToFileURL } from 'node:url';
 import { composeDown } from '@tradewind/compose/servers/docker.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
 import { startPostgres } from '@tradewind/start/postgres/server.ts';
@@ -32,6 +33,7 @@ export async function rollOnServe(tickets: string, at: { folder: string; databas
   });
   const env = {
     DATABASE_URL: postgres.url('postgres'),
+    PERSONAL_KEYS_URL: pathToFileURL(path.join(at.folder, 'personal-keys')).href,
     HOST: '127.0.0.1',
     TOPOLOGY: 'database',
     ADMIN_PORT: '0',

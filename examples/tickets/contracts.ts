@@ -1,4 +1,4 @@
-import { contract, id, z } from 'tradewind';
+import { contract, id, personal, z } from 'tradewind';
 
 /** Each venue is a tenant, which has its own shows, customers and money. */
 export const venues = { tenants: true } as const;
@@ -16,6 +16,18 @@ export const reminder = order.extend(show.omit({ price: true }).shape);
 const share = z.object({ showId: id, amount: cents });
 const till = z.object({ tillId: id });
 const member = payer.omit({ card: true });
+const person = z.object({
+  customerId: id,
+  name: personal(z.string().min(1).max(200), { subject: 'customerId' }),
+  email: personal(z.email().max(254), { subject: 'customerId', erased: 'erased@example.invalid' }),
+});
+const naming = person.omit({ email: true });
+const address = person.omit({ name: true });
+
+export const customers = contract('customers', {
+  commands: { SignUp: person, Rename: naming, ChangeEmail: address },
+  events: { SignedUp: person, Renamed: naming, EmailChanged: address },
+});
 
 export const shows = contract('shows', {
   commands: { Announce: announcement, Hold: hold, Release: hold },

@@ -9,6 +9,7 @@ const SHOWS = [
   { showId: 'rehearsal', title: 'Open rehearsal', startsAt: '2026-01-02T18:00:00Z', price: 0 },
 ];
 const CARDS = ['visa', 'visa', 'visa', 'low', 'expired'];
+const NAMES = ['Ada', 'Grace', 'Edsger', 'Barbara'];
 
 const ORGANISER = { customer: 'olga', roles: ['organiser'] };
 
@@ -35,7 +36,13 @@ export default workload({
     async buyer({ id, post, random, sleep }) {
       const pickSeat = () => ({ showId: random.pick(SHOWS).showId, seat: random.int(1, 8) });
       const seats = Array.from({ length: random.int(1, 4) }, pickSeat);
+      // Some buyers want the same address, and take one of their own if they do not get it, or later.
+      const [name, email] = [random.pick(NAMES), `${id}@example.com`];
+      const { status } = await post('/customers', { name, email: `${name}@example.com` }, { customer: id });
+      if (status === 409) await post('/customers', { name, email }, { customer: id });
       await post('/orders', { orderId: id, seats, card: random.pick(CARDS) }, { customer: id });
+      if (random.chance(0.3)) await post(`/customers/${id}/email`, { email }, { customer: id });
+      if (random.chance(0.3)) await post(`/customers/${id}/name`, { name: random.pick(NAMES) }, { customer: id });
       if (random.chance(0.7)) return;
       await sleep(random.int(0, 40));
       await post(`/orders/${id}/cancel`, undefined, { customer: id });

@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { Route } from '@tradewind/chassis/http/route.ts';
 import { inspect } from '@tradewind/declaration/manifest.ts';
 import billing from '../../examples/tickets/billing.ts';
+import customers from '../../examples/tickets/customers.ts';
 import sales from '../../examples/tickets/sales.ts';
 import shows from '../../examples/tickets/shows.ts';
 import tickets from '../../examples/tickets/system.ts';
@@ -21,13 +22,20 @@ const KNOWN: Record<string, unknown> = {
   price: 1,
   card: 'visa',
   seat: 7,
+  name: 'Ada',
+  email: 'ada@example.com',
 };
 /** The id of a thing of the tenant north, by the part of a path before `/{id}`. */
-const IDS: Record<string, string> = { 'shows.show': 'opera', 'sales.member': 'ada', 'billing.till': 'main' };
+const IDS: Record<string, string> = {
+  'shows.show': 'opera',
+  'sales.member': 'ada',
+  'billing.till': 'main',
+  'customers.customer': 'ada',
+};
 
 const bed = new SystemTestBed();
 const replicas = new Map<string, Replica>();
-const routes = [shows, sales, billing].flatMap((declared) =>
+const routes = [shows, sales, billing, customers].flatMap((declared) =>
   inspect(declared).routes.flatMap((route) =>
     route.audience === 'public' ? { service: declared.name, route, name: `${route.method} ${route.path}` } : [],
   ),
@@ -57,9 +65,10 @@ const eventsOfNorth = () =>
   [...replicas.keys()].flatMap((service) => bed.stored(service)).filter(({ tenant }) => tenant === 'north');
 
 beforeAll(async () => {
-  for (const declared of [shows, sales, billing]) replicas.set(declared.name, await bed.start(declared));
+  for (const declared of [shows, sales, billing, customers]) replicas.set(declared.name, await bed.start(declared));
   const post = (service: string, path: string, body: object) =>
     bed.request(replicas.get(service)!, `POST ${path}`, { caller: callerWith('operator', 'north'), key: 'k', body });
+  await post('customers', '/customers', { customerId: 'ada', name: 'Ada of the north', email: 'ada@north.example' });
   await post('shows', '/shows', show);
   await post('sales', '/orders', order);
   await post('sales', '/subscriptions', { customerId: 'ada', card: order.card });
@@ -96,7 +105,9 @@ describe.each(routes)('$name', ({ service, route }) => {
 });
 
 test.each(
-  routes.filter(({ route }) => route.method === 'GET' && route.tenanted && !/^\/sagas\/(?!order)/.test(route.path)),
+  routes.filter(
+    ({ route }) => route.method === 'GET' && route.tenanted && !/^\/(sagas\/(?!order)|personal-data)/.test(route.path),
+  ),
 )('$name has something for north, and nothing for a tenant that never wrote', async ({ service, route }) => {
   const [role = 'customer'] = route.roles;
   const [own, other] = [

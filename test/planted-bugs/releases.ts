@@ -9,7 +9,7 @@ const patch = (file: string, find: string, replace: string): Patch => ({ file, f
 
 /** Gives `Charged` a second version, which has a currency. */
 const chargedWithCurrency = [
-  patch('contracts.ts', 'import { contract, id, z }', 'import { contract, id, versions, z }'),
+  patch('contracts.ts', 'import { contract, id, personal, z }', 'import { contract, id, personal, versions, z }'),
   patch(
     'contracts.ts',
     'Charged: payment,',
@@ -22,7 +22,7 @@ const WRITE_OLD = ', { writeOld: ({ currency: _, ...old }) => old }';
 
 /** Adds a step and a version of `Held` that is not written yet, and changes a view. */
 const prepared = [
-  patch('contracts.ts', 'import { contract, id, z }', 'import { contract, id, versions, z }'),
+  patch('contracts.ts', 'import { contract, id, personal, z }', 'import { contract, id, personal, versions, z }'),
   patch(
     'contracts.ts',
     'Held: hold.extend(show.shape),',
@@ -79,7 +79,7 @@ export const releases = {
     patch('shows.ts', '({ ...state, title, startsAt, price })', '({ ...state, title, startsAt, price: price / 100 })'),
   ],
   wrongUpcaster: [
-    patch('contracts.ts', 'import { contract, id, z }', 'import { contract, id, versions, z }'),
+    patch('contracts.ts', 'import { contract, id, personal, z }', 'import { contract, id, personal, versions, z }'),
     patch(
       'contracts.ts',
       'Credited: share,',

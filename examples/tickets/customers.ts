@@ -1,0 +1,40 @@
+import { aggregate, get, post, Refusal, service } from 'tradewind';
+import { customers, venues } from './contracts.ts';
+
+const nobody: { name: string | null; email: string | null } = { name: null, email: null };
+
+function refuseStranger(): never {
+  throw new Refusal('customer-unknown', 'Sign up first.');
+}
+
+const customer = aggregate(customers, 'customer', {
+  id: 'customerId',
+  initial: nobody,
+  decide: {
+    SignUp(data, { email }) {
+      if (email) throw new Refusal('customer-exists', 'You have signed up already.');
+      return customers.SignedUp(data);
+    },
+    Rename: (data, { email }) => (email ? customers.Renamed(data) : refuseStranger()),
+    ChangeEmail: (data, { email }) => (email ? customers.EmailChanged(data) : refuseStranger()),
+  },
+  evolve: {
+    SignedUp: (_, { name, email }) => ({ name, email }),
+    Renamed: (state, { name }) => ({ ...state, name }),
+    EmailChanged: (state, { email }) => ({ ...state, email }),
+  },
+});
+
+const own = { owner: 'customerId' } as const;
+
+export default service(
+  customers,
+  [
+    customer,
+    post('/customers', customers.SignUp, own),
+    post('/customers/{customerId}/name', customers.Rename, own),
+    post('/customers/{customerId}/email', customers.ChangeEmail, own),
+    get('/customers/{customerId}', customer, own),
+  ],
+  venues,
+);
