@@ -71,6 +71,7 @@ module.exports = {
         pathNot: [
           '^examples/$1/',
           '^crypto$',
+          '^node_modules/drizzle-orm/',
           '^platform/(library|cli)/index\\.ts$',
           '^platform/library/client\\.ts$',
           '^services/shop/(index|commands)\\.ts$',

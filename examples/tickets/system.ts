@@ -35,7 +35,7 @@ const chargedOnce = invariant('a payment is charged once at most', {
 });
 
 export default system('tickets', {
-  services: ['./shows.ts', './sales.ts', './billing.ts', './customers.ts'],
+  services: ['./shows.ts', './sales.ts', './billing.ts', './customers.ts', './office.ts'],
   ...venues,
   roles: ['organiser'],
   platformRole: 'platform',

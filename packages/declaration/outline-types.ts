@@ -134,4 +134,6 @@ export interface ViewOutline {
   by: string[];
   /** The events that the view reads, as `SERVICE.NAME`. */
   reads: string[];
+  /** For a projection: the user's tables that it fills. It has no rows of its own. */
+  tables?: string[];
 }

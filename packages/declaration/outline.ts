@@ -8,7 +8,7 @@ import type { System } from './system.ts';
 import { firstOf } from './tenants/tenants.ts';
 
 /** The kinds of parts that the outline lists by name. */
-const NAMED_KINDS = ['saga', 'aggregate', 'view', 'worker', 'port', 'schedule', 'reaction', 'webhook'];
+const NAMED_KINDS = ['saga', 'aggregate', 'view', 'projection', 'worker', 'port', 'schedule', 'reaction', 'webhook'];
 
 /** Describes a system for people, as JSON: the console draws it without the system's code. */
 export function outlineOf(system: System, { routes }: Pick<Manifest, 'routes'> = manifestOf(system)): Outline {

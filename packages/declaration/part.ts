@@ -118,6 +118,8 @@ export interface Part<Value = unknown, Emits extends string = string> {
   needs?(contract: Contract): Needs;
   /** Returns what is allowed in the part's declaration, but probably a mistake. Each start and simulation says it. */
   warnings?(): string[];
+  /** Names the code of the part that a simulation cannot run, such as `the projection desk`, for its summary. */
+  readonly unplayed?: string | undefined;
   /** Describes a saga, view, schedule or reaction for the console's diagrams. */
   outline?(contract: Contract): PartOutline;
   /** Instantiates the part, once in each process. It must not do I/O: that begins in `start`. */
@@ -205,6 +207,8 @@ export interface Settings<Shape extends z.ZodRawShape = z.ZodRawShape> extends P
 export interface Port<Adapter = unknown> extends Omit<Part<Adapter, never>, 'uses'>, PortDefinition<Adapter> {
   readonly kind: 'port';
   readonly name: string;
+  /** Returns what to call in the place of `migrate`, for a port whose tables depend on the service's tenants. */
+  migrationFor?(tenants: Tenants | undefined): (url: string) => Promise<void>;
   simulate(context: SimulateContext & { deliver?: DeliverWebhook | undefined }): Adapter;
 }
 
@@ -230,6 +234,8 @@ export interface OpenContext {
   runtime: ServiceRuntime;
   /** The URL of the port's database; empty if it has none. */
   url: string;
+  /** The tenants that the service declares, if any. */
+  tenants?: Tenants | undefined;
   /** Reports the connections to the port's database in the metrics. */
   watch: WatchConnections;
   use<Value>(part: Part<Value>): Value;

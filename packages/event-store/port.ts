@@ -1,3 +1,4 @@
+import type { Connection } from '@tradewind/chassis/postgres/connection.ts';
 import type { NewEvent, Envelope } from '@tradewind/messages/envelope.ts';
 import { errorCatalogue } from '@tradewind/messages/errors.ts';
 
@@ -107,6 +108,15 @@ export interface AppendEffects {
   levels?: LevelChange[];
   /** Set by `appendTogether`. A wrapper of `append` must pass it on. */
   joint?: JointCommit;
+  /** The append is made in this transaction, and commits it. After a conflict the transaction is still open. */
+  transaction?: CallerTransaction;
+}
+
+/** An open transaction with writes of the caller, in the store's database. */
+export interface CallerTransaction {
+  /** Absent for a store in memory, whose `commit` must take effect or throw at once. */
+  readonly connection?: Connection;
+  commit(): Promise<void> | void;
 }
 
 /** Where the adapters of several stores in one database meet, to make their appends in one commit. */

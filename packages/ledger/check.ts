@@ -14,6 +14,7 @@ import { ActionsByHand } from './general/by-hand.ts';
 import { deferredStartsAreMade } from './general/deferred-starts.ts';
 import { LogHoldsEvents } from './general/log-holds-events.ts';
 import { personalKeysExist } from './general/personal-keys.ts';
+import { projectionsFollowLog } from './general/projections.ts';
 import { Reactions } from './general/reactions.ts';
 import { Sagas } from './general/sagas/sagas.ts';
 import { schedulesGoOn } from './general/schedules.ts';
@@ -83,6 +84,7 @@ export async function check(system: System, sources: LedgerSources, options: Che
     reactions,
     schedulesGoOn(context),
     viewsEqualFold(context),
+    projectionsFollowLog(context),
     personalKeysExist(context),
     await deferredStartsAreMade(context),
   ];

@@ -61,13 +61,14 @@ export function migrateService(
 
 /** Returns the migrations of a service in their order, each with the variable that names its database. */
 export function migrationsOf(declared: DeclaredService): { variable: string; migrate(url: string): Promise<void> }[] {
-  const { needs, ports } = declared;
+  const { needs, ports, tenants } = declared;
   const variable = 'DATABASE_URL';
   return [
     ...(needs.store ? [{ variable, migrate: needs.storeMigration ?? migrateStore }] : []),
     ...(hasParkingLot(declared) ? [{ variable, migrate: migrateParking }] : []),
-    ...ports.flatMap((port) =>
-      port.database && port.migrate ? [{ variable: databaseVariable(port), migrate: port.migrate }] : [],
-    ),
+    ...ports.flatMap((port) => {
+      const migrate = port.migrationFor?.(tenants) ?? port.migrate;
+      return port.database && migrate ? [{ variable: databaseVariable(port), migrate }] : [];
+    }),
   ];
 }

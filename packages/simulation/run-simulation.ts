@@ -24,6 +24,7 @@ import { faultSource } from './runtime/trace.ts';
 import type { Scenario, SeedOutcome } from './scenario.ts';
 import { shrinkFurther } from './shrink/shrink-further.ts';
 import type { SimulatedSystem } from './simulated-system.ts';
+import { readFinalLog } from './story/final-log.ts';
 
 /** A fault that waits for a port call stays armed for this long after the last step. */
 const AFTER_LAST_STEP_MS = 500;
@@ -55,7 +56,9 @@ export async function runSimulation(
   const simulation = new Simulation(plan, system, traced);
   if (simulation.oneDatabase) simulation.trace.tell(() => ({ kind: 'form', text: ON_ONE_DATABASE }));
   try {
-    return await runPlan(simulation, system.driver);
+    const outcome = await runPlan(simulation, system.driver);
+    const unplayed = new Set(system.services.flatMap(({ parts }) => parts.flatMap((each) => each.unplayed ?? [])));
+    return { ...outcome, unplayed: [...unplayed], ...(traced && { log: await readFinalLog(simulation) }) };
   } catch (error) {
     const detail = errorStack(error);
     simulation.trace.tell(() => ({ kind: 'error', who: 'simulation', error }));

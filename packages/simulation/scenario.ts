@@ -1,3 +1,4 @@
+import type { LogRecord } from '@tradewind/log/port.ts';
 import type { Breach } from './checks/breach.ts';
 import type { Moment } from './story/moment.ts';
 
@@ -14,6 +15,10 @@ export interface SeedOutcome {
   breaches: Breach[];
   /** What is no breach, but probably a mistake of the system's author. */
   warnings?: string[];
+  /** The code that the run has left out, since it needs a database. */
+  unplayed?: string[];
+  /** With the trace: the log at the end of the run. */
+  log?: LogRecord[];
   /** Hash of the trace: equal runs have equal hashes. */
   hash: string;
   /** The run's statistics, keyed by what they count. */

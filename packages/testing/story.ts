@@ -1,6 +1,6 @@
 import { inspect, isDeepStrictEqual } from 'node:util';
 import { asRecord } from '@tradewind/messages/as-record.ts';
-import type { Named } from '@tradewind/messages/contract.ts';
+import type { Contract, EventType, Named } from '@tradewind/messages/contract.ts';
 import { safeParseOnce } from '@tradewind/messages/conversions.ts';
 import type { MessageDefinition } from '@tradewind/messages/define-message.ts';
 
@@ -69,6 +69,15 @@ export class Story {
     if (differences.length === 0) return;
     const compared = this.with('expected', [showValue(expected)]).with('but got', [showValue(actual)]);
     compared.with('differs', differences).fail(fault);
+  }
+
+  /** Finds a test's event among those that a part handles. It fails if that takes `from`, which is not given. */
+  findEvent(handled: readonly EventType[], event: Named, from: Contract | undefined): EventType | undefined {
+    const [known, other] = handled.filter(
+      ({ type, service }) => type === event.type && service === (from?.service ?? service),
+    );
+    if (known && other) this.fail(`reads ${event.type} of two services: write when(…, { from: ${known.service} })`);
+    return known;
   }
 
   /** Parses the data of a message from a test: a command as a request gives it, an event as the user's code does. */

@@ -29,11 +29,8 @@ export class ViewScenario<Row = unknown> {
    */
   when(event: Named, { from }: { from?: Contract } = {}): ViewScenario<Row> {
     const { fold } = this.#view;
-    const [known, other] = fold.events.filter(
-      ({ type, service }) => type === event.type && service === (from?.service ?? service),
-    );
+    const known = this.#story.findEvent(fold.events, event, from);
     if (!known) return new ViewScenario(this.#view, this.#story.with('skipped', [show(event)]), this.#rows);
-    if (other) this.#story.fail(`reads ${event.type} of two services: write when(…, { from: ${known.service} })`);
     const parsed = this.#story.parse(event, known.definition);
     const step = fold.stepOf({
       ...encode(known.definition, parsed.data, { ...ATTRIBUTES, now: BEGINNING }),

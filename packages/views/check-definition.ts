@@ -15,21 +15,29 @@ export function checkDefinition(name: string, definition: AnyDefinition): void {
   checkName('a view', name);
   const refuse = (fault: string) => refuseDeclaration(`the view ${name} ${fault}`);
   const fault =
-    findMissing(definition ?? {}) ??
+    findFaultOfFold(definition ?? {}) ??
+    findFaultOfKey(definition) ??
     findFaultOfRow(definition) ??
     findFaultOfBy(definition) ??
     findFaultOfIndexes(definition, RESERVED_FIELDS);
   if (fault) refuse(fault);
-  const { version = 1 } = definition;
-  if (!Number.isInteger(version) || version < 1 || version > MAX_VERSION)
-    refuse(`needs a whole number from 1 to ${MAX_VERSION} as its version`);
 }
 
-function findMissing({ from, key, on = {} }: Partial<AnyDefinition>): string | undefined {
+/** Finds a fault in the options that views and projections have in common. */
+export function findFaultOfFold({
+  from,
+  on = {},
+  version = 1,
+}: Partial<Pick<AnyDefinition, 'from' | 'version'> & { on: object }>): string | undefined {
+  if (!Number.isInteger(version) || version < 1 || version > MAX_VERSION)
+    return `needs a whole number from 1 to ${MAX_VERSION} as its version`;
   if (!Array.isArray(from) || !from.every((each: { events?: unknown } | undefined) => each?.events))
     return 'needs a list of contracts in "from"';
-  if (typeof key !== 'string' && typeof key !== 'function') return 'needs a key: the name of a field, or a function';
   return Object.keys(on).length === 0 ? 'needs a handler for at least one event in "on"' : undefined;
+}
+
+function findFaultOfKey({ key }: AnyDefinition): string | undefined {
+  return ['string', 'function'].includes(typeof key) ? undefined : 'needs a key: the name of a field, or a function';
 }
 
 function findFaultOfRow({ row, sql }: AnyDefinition): string | undefined {

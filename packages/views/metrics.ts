@@ -5,12 +5,14 @@ import type { Folded } from './fold/changes.ts';
 import type { Generations } from './rebuild/generations.ts';
 import { progressOf } from './rebuild/state.ts';
 
+type Built = Pick<Generations, 'live' | 'rebuild'>;
+
 /** The metrics of all views of a process. Lag and parked records are those of each view's consumer group. */
 export class ViewMetrics {
   readonly #clock: ServiceRuntime['clock'];
   readonly #events: Counter;
   readonly #waits: Counter;
-  readonly #generations = new Map<string, () => Promise<Generations | undefined>>();
+  readonly #generations = new Map<string, () => Promise<Built | undefined>>();
 
   constructor({ metrics, clock }: ServiceRuntime) {
     this.#clock = clock;
@@ -43,13 +45,13 @@ export class ViewMetrics {
     });
   }
 
-  add(view: string, read: () => Promise<Generations>): void {
+  add(view: string, read: () => Promise<Built>): void {
     this.#generations.set(view, shareRead(this.#clock, read));
     for (const outcome of ['applied', 'skipped', 'duplicate']) this.#events.inc({ view, outcome }, 0);
     for (const outcome of ['arrived', 'behind']) this.#waits.inc({ view, outcome }, 0);
   }
 
-  folded(view: string, { count, applied, duplicates }: Folded): void {
+  folded(view: string, { count, applied, duplicates }: Pick<Folded, 'count' | 'applied' | 'duplicates'>): void {
     this.#events.inc({ view, outcome: 'applied' }, applied);
     this.#events.inc({ view, outcome: 'skipped' }, count - applied - duplicates);
     this.#events.inc({ view, outcome: 'duplicate' }, duplicates);
@@ -59,7 +61,7 @@ export class ViewMetrics {
     this.#waits.inc({ view, outcome });
   }
 
-  #gauge(registry: Registry, { of, ...texts }: { name: string; help: string; of: (is: Generations) => number }): void {
+  #gauge(registry: Registry, { of, ...texts }: { name: string; help: string; of: (is: Built) => number }): void {
     const views = this.#generations;
     new Gauge({
       ...texts,

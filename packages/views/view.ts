@@ -3,10 +3,8 @@ import { storeUnreadyReasons } from '@tradewind/chassis/service.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import { namedSchemaOf } from '@tradewind/declaration/guessed-conversions.ts';
 import type { EventName } from '@tradewind/declaration/handled-events.ts';
-import type { CreatedPart, Part, PartContext } from '@tradewind/declaration/part.ts';
-import { count } from '@tradewind/chassis/config.ts';
-import { settings } from '@tradewind/declaration/parts/settings.ts';
-import { orphansConfig, toStoredName } from '@tradewind/declaration/stored-names.ts';
+import type { CreatedPart, PartContext } from '@tradewind/declaration/part.ts';
+import { toStoredName } from '@tradewind/declaration/stored-names.ts';
 import { Parking } from '@tradewind/log/parking/parking.ts';
 import { parkingRoutes } from '@tradewind/log/parking/routes.ts';
 import type { Contract } from '@tradewind/messages/contract.ts';
@@ -31,7 +29,6 @@ import { createFold } from './fold/fold.ts';
 import { findDoubtsOfSort } from './indexes/check-indexes.ts';
 import { indexesOf } from './indexes/indexes.ts';
 import { columnsOf } from './indexes/kinds.ts';
-import { ViewMetrics } from './metrics.ts';
 import { viewOutline } from './outline.ts';
 import { viewProblems } from './problems.ts';
 import { Arrivals } from './reading/arrivals.ts';
@@ -43,18 +40,8 @@ import { RebuildReconciler } from './rebuild/reconciler.ts';
 import { storedPositions } from './rebuild/stored-positions.ts';
 import { viewRoutes } from './rebuild/view-routes.ts';
 import type { RunningView } from './running-view.ts';
+import { viewMetrics, viewSettings } from './shared-parts.ts';
 import { viewStore } from './store/declared-port.ts';
-
-const viewSettings = settings({
-  VIEW_PATIENCE_MS: count.default(2_000).describe('How long a read of a view waits for the write that `after` names'),
-  ...orphansConfig,
-});
-
-const viewMetrics: Part<ViewMetrics, never> = {
-  kind: 'metrics',
-  name: 'views',
-  create: ({ runtime }) => ({ value: new ViewMetrics(runtime) }),
-};
 
 const OPTIONS: KnownOptions<AnyDefinition> = {
   from: 'plain',

@@ -15,20 +15,20 @@ export interface SystemNames {
   /** The consumer groups that park records. */
   groups: string[];
   sagas: string[];
-  /** The views, as `SERVICE.VIEW`. */
+  /** The views and projections, as `SERVICE.VIEW`. */
   views: string[];
   /** The public routes, without those that the runtime adds for sagas, views, consumer groups and topics. */
   routes: RouteName[];
 }
 
 export function namesOf({ services, routes }: Pick<Manifest, 'services' | 'routes'>): SystemNames {
-  const { isGenerated, sagas, views, groups } = partsIn(routes);
+  const { isGenerated, sagas, views, projections, groups } = partsIn(routes);
   return {
     services: services.map(({ name }) => name),
     publishers: services.filter(({ store }) => store).map(({ name }) => name),
     queues: services.flatMap(({ queues }) => queues),
     sagas,
-    views,
+    views: [...views, ...projections],
     groups,
     routes: routes.filter((route) => !isGenerated(route)),
   };
@@ -40,6 +40,9 @@ export function partsIn(routes: readonly RouteName[]) {
     routes.flatMap((route) => (route.method === method && pattern.exec(route.path)?.[1]) || []);
   const sagas = find('POST', /^\/sagas\/([^/{]+)\/\{id\}\/resume$/);
   const views = find('DELETE', /^\/views\/([^/{]+)\/retired$/);
+  const rebuilt = find('POST', /^\/views\/([^/{]+\.[^/{]+)\/rebuild$/);
+  const projections = rebuilt.filter((name) => !views.includes(name));
+  const withTables = find('POST', /^\/personal-data\/([^/{]+)\/remnants$/);
   const groups = find('POST', /^\/parked\/([^/{]+)\/redrive$/);
   const personal = find('POST', /^\/personal-data\/([^/{]+)\/erasures$/);
   const archives = find('POST', /^\/dead-letters\/([^/{]+)\/archive$/);
@@ -49,10 +52,10 @@ export function partsIn(routes: readonly RouteName[]) {
     ...personal.map((name) => `/personal-data/${name}/`),
     ...find('GET', /^(\/log\/[^/{]+)$/).map((path) => `${path}/`),
     ...sagas.map((name) => `/sagas/${name}/`),
-    ...views.map((name) => `/views/${name}/`),
+    ...[...views, ...projections].map((name) => `/views/${name}/`),
     ...archives.map((name) => `/dead-letters/${name}/`),
     ...groups.map((name) => `/parked/${name}/`),
   ];
   const isGenerated = ({ path }: RouteName): boolean => roots.some((root) => `${path}/`.startsWith(root));
-  return { sagas, aggregates, views, groups, personal, archives, isGenerated };
+  return { sagas, aggregates, views, projections, withTables, groups, personal, archives, isGenerated };
 }

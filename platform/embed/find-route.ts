@@ -5,10 +5,12 @@ import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { nameOf, type CommandType } from '@tradewind/messages/contract.ts';
 import type { Saga } from '@tradewind/sagas/saga.ts';
+import type { Query } from '@tradewind/tables/query/definition.ts';
 import type { View, ViewTotals } from '@tradewind/views/declared-view.ts';
 import { embedErrors } from './errors.ts';
 
-type Target = CommandType | Pick<Saga, 'kind' | 'name' | 'definition'> | Pick<View | ViewTotals, 'kind' | 'name'>;
+type Target =
+  CommandType | Pick<Saga, 'kind' | 'name' | 'definition'> | Pick<View | ViewTotals | Query, 'kind' | 'name'>;
 
 /** A call of a handle, before it has a route. */
 export interface Call {
@@ -33,6 +35,7 @@ const DECLARATIONS: Record<RouteAction, string> = {
   send: "post('/PATH', command)",
   get: "get('/PATH/{key}', view)",
   list: "get('/PATH', view)",
+  query: "get('/PATH', query)",
   totals: "get('/PATH', view.totals.NAME)",
 };
 

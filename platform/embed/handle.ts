@@ -6,17 +6,18 @@ import type { Caller } from '@tradewind/chassis/http/route.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
 import { preferDeferral, type Deferral, type PreparedStart } from '@tradewind/sagas/deferred/deferred-starts.ts';
 import type { Saga } from '@tradewind/sagas/saga.ts';
+import { senderOf, type OrmConnection, type SendStatement } from '@tradewind/tables/orm-statements.ts';
 import { toParameters } from '@tradewind/views/reading/query.ts';
 import type { Ask } from './caller.ts';
 import { embedErrors } from './errors.ts';
 import type { Addressed, Call } from './find-route.ts';
-import type { DeferredStart, Handle, Transaction, WriteOptions, Written } from './types.ts';
+import type { DeferredStart, Handle, WriteOptions, Written } from './types.ts';
 
 export interface HandleContext {
   ask: Ask;
   findRoute(caller: Caller, call: Call): Addressed;
   /** Stores a prepared start in the application's transaction. */
-  enqueue(transaction: Transaction, prepared: PreparedStart): Promise<void>;
+  enqueue(send: SendStatement, prepared: PreparedStart): Promise<void>;
   /** The secret that the services' start routes accept deferrals with. */
   secret: string;
   clock: Clock;
@@ -36,7 +37,7 @@ export function createHandle(context: HandleContext, caller: Caller): Handle {
     const { path, rest } = findRoute(caller, call);
     return send<Answer>(toRead(path, { ...rest, ...query }));
   };
-  const start = async (saga: Saga, input: unknown, options: WriteOptions & { transaction?: Transaction } = {}) => {
+  const start = async (saga: Saga, input: unknown, options: WriteOptions & { transaction?: OrmConnection } = {}) => {
     const call: Call = { action: 'start', target: saga, fields: input };
     // A transaction that is undefined by mistake must not start the saga for good.
     if (!('transaction' in options)) return write<Written>(call, options);
@@ -56,6 +57,7 @@ export function createHandle(context: HandleContext, caller: Caller): Handle {
       orUndefined('row-unknown', read({ action: 'get', target, id, fields: where }, { after })),
     list: (target, { where, after, cursor, limit, ...order } = {}) =>
       read({ action: 'list', target, fields: where }, { ...toParameters(order), after, cursor, limit }),
+    query: (target, fields) => orUndefined('row-unknown', read({ action: 'query', target, fields })) as never,
     totals: (target, { where, after, cursor, limit } = {}) =>
       read({ action: 'totals', target, fields: where }, { after, cursor, limit }),
   };
@@ -65,11 +67,15 @@ async function startLater(
   context: HandleContext,
   caller: Caller,
   request: RawRequest,
-  transaction: Transaction | undefined,
+  transaction: OrmConnection | undefined,
 ): Promise<DeferredStart> {
   const { clock, secret } = context;
-  if (typeof transaction?.query !== 'function')
-    throw embedErrors.error('transaction-invalid', 'the transaction must have a method query(text, values)');
+  const send = senderOf(transaction);
+  if (!send)
+    throw embedErrors.error(
+      'transaction-invalid',
+      'the transaction must have a method query(text, values), or be one of Drizzle, Kysely or Prisma',
+    );
   const ask = <Answer>(deferral: Deferral) =>
     sendRequest<Answer>(context, caller, {
       ...request,
@@ -80,7 +86,7 @@ async function startLater(
   // The application's other writes would otherwise commit a second time, without a saga.
   if (!('envelope' in prepared))
     throw embedErrors.error('start-repeated', `this key has started ${id} already: roll the transaction back`);
-  await context.enqueue(transaction, prepared);
+  await context.enqueue(send, prepared);
   return {
     id,
     async started(withinMs = STARTED_WITHIN_MS) {
@@ -114,7 +120,9 @@ function toWrite({ path, rest }: Addressed, key: string, hasBody: boolean): RawR
 
 function toRead(path: string, values: Record<string, unknown>): RawRequest {
   const given = Object.entries(values).filter(([, value]) => value !== undefined);
-  const query = new URLSearchParams(given.map(([name, value]): [string, string] => [name, String(value)]));
+  const query = new URLSearchParams(
+    given.flatMap(([name, value]) => [value].flat().map((each): [string, string] => [name, String(each)])),
+  );
   return {
     method: 'GET',
     path: query.size > 0 ? `${path}?${query.toString()}` : path,

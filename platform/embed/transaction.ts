@@ -4,10 +4,10 @@ import type { OneDatabase } from '@tradewind/access/one-database/open.ts';
 import { encodeWakeup } from '@tradewind/access/one-database/session.ts';
 import { schemaNamed } from '@tradewind/chassis/postgres/schema.ts';
 import type { PreparedStart } from '@tradewind/sagas/deferred/deferred-starts.ts';
+import { rowsIn, type SendStatement } from '@tradewind/tables/orm-statements.ts';
 import { encodeTask } from '@tradewind/tasks/message.ts';
 import { TASKS_CHANNEL } from '@tradewind/tasks/postgres/tasks.ts';
 import { embedErrors, unavailable } from './errors.ts';
-import type { Transaction } from './types.ts';
 
 /** Identifies a database on a running server. It tells a copy from its original, and needs no right. */
 const PLACE = `pg_catalog.current_database() || ' ' || extract(epoch from pg_catalog.pg_postmaster_start_time())`;
@@ -34,9 +34,9 @@ export function createEnqueue({ schema, session, reach }: OneDatabase) {
       select $1::text::int, $2::text::json where pg_catalog.pg_current_xact_id()::text = $3::text returning 1)
     select pg_catalog.pg_notify($4::text, $5::text)::text from stored`;
 
-  return async (transaction: Transaction, { queue, envelope }: PreparedStart): Promise<void> => {
+  return async (send: SendStatement, { queue, envelope }: PreparedStart): Promise<void> => {
     const task = encodeTask({ exchange: '', routingKey: queue, envelope });
-    const [theirs] = await rowsOf<{ place: string; id: string; entered: string }>(transaction, enter, []);
+    const [theirs] = await rowsOf<{ place: string; id: string; entered: string }>(send, enter, []);
     // The mark of a move is read after the lock is held, and outside the transaction, whose snapshot may be old.
     const [ours] = await session
       .query<{ place: string; queue: string; moved: boolean }>(look, [queue])
@@ -46,7 +46,7 @@ export function createEnqueue({ schema, session, reach }: OneDatabase) {
     if (theirs.entered !== 'true' || ours.moved)
       throw unavailable('An operator has stopped the services, or moved the system.');
     const wakeup = encodeWakeup(TASKS_CHANNEL, queue);
-    const stored = await rowsOf(transaction, insert, [ours.queue, task, theirs.id, schema, wakeup]);
+    const stored = await rowsOf(send, insert, [ours.queue, task, theirs.id, schema, wakeup]);
     if (stored.length === 0)
       throw embedErrors.error(
         'transaction-invalid',
@@ -55,10 +55,9 @@ export function createEnqueue({ schema, session, reach }: OneDatabase) {
   };
 }
 
-async function rowsOf<Row>(transaction: Transaction, text: string, values: string[]): Promise<Row[]> {
-  const result = await transaction.query(text, values);
-  const rows = Array.isArray(result) ? result : result?.rows;
-  if (!Array.isArray(rows))
+async function rowsOf<Row>(send: SendStatement, text: string, values: string[]): Promise<Row[]> {
+  const rows = rowsIn(await send(text, values));
+  if (!rows)
     throw embedErrors.error('transaction-invalid', "the transaction's query must resolve to the rows, or to { rows }");
   return rows as Row[];
 }

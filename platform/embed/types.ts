@@ -3,6 +3,8 @@ import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { Port } from '@tradewind/declaration/part.ts';
 import type { CommandType, DataOf, Named } from '@tradewind/messages/contract.ts';
 import type { Saga } from '@tradewind/sagas/saga.ts';
+import type { OrmConnection } from '@tradewind/tables/orm-statements.ts';
+import type { Query, QueryOptions } from '@tradewind/tables/query/definition.ts';
 import type {
   ListOptions,
   Page,
@@ -117,7 +119,7 @@ export interface Handle {
   start<Input>(
     saga: Saga<Input>,
     input: NoInfer<Input>,
-    options: WriteOptions & { transaction: Transaction },
+    options: WriteOptions & { transaction: Transaction | OrmConnection },
   ): Promise<DeferredStart>;
   start<Input>(saga: Saga<Input>, input: NoInfer<Input>, options?: WriteOptions): Promise<Written>;
   cancel(saga: Saga, id: string, options?: WriteOptions): Promise<Written>;
@@ -139,6 +141,11 @@ export interface Handle {
     view: View<Row, By, Q>,
     options?: NoInfer<Omit<ListOptions<By, Row, Q>, 'deadline'>>,
   ): Promise<Page<Row>>;
+  /** Runs a query over your own tables. A single one gives undefined if it finds no row. */
+  query<Input, Row, Single extends boolean>(
+    query: Query<Input, Row, Single>,
+    input: NoInfer<Input & QueryOptions<Single>>,
+  ): Promise<Single extends true ? Row | undefined : Page<Row>>;
   totals<Item, By extends string>(
     totals: ViewTotals<Item, By>,
     options?: Omit<PageOptions<NoInfer<By>>, 'deadline'>,

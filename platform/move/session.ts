@@ -1,11 +1,12 @@
 import type { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
 import { StandardClient } from '@tradewind/chassis/postgres/standard-client.ts';
 import { checkDatabase } from '@tradewind/service-runner/postgres/check-database.ts';
+import { ALL_TENANTS } from '@tradewind/tables/postgres/row-security.ts';
 import type pg from 'pg';
 
 /**
- * The settings of each transaction. Rows travel as text, so both servers must write and read values alike. With
- * `row_security` off, a policy that would hide rows is an error. Timeouts that suit requests would end a long copy.
+ * The settings of each transaction. Rows travel as text, so both servers must write and read values alike. A move
+ * reaches all tenants, and `readCatalog` refuses any other policy. Timeouts that suit requests would end a long copy.
  */
 const SETTINGS = Object.entries({
   datestyle: 'ISO',
@@ -13,7 +14,8 @@ const SETTINGS = Object.entries({
   timezone: 'UTC',
   extra_float_digits: '3',
   bytea_output: 'hex',
-  row_security: 'off',
+  row_security: 'on',
+  [ALL_TENANTS]: 'on',
   synchronous_commit: 'on',
   jit: 'off',
   standard_conforming_strings: 'on',

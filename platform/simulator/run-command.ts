@@ -17,6 +17,8 @@ interface OneSeed {
   about?: string | undefined;
   /** The file that all port calls are written to. */
   trace?: string | undefined;
+  /** The file that the records of the log are written to. */
+  log?: string | undefined;
 }
 
 export interface CommandOptions extends SimulateOptions {
@@ -36,6 +38,8 @@ export interface SimulationReport {
   seen: Record<string, number>;
   /** What is no breach, but probably a mistake, such as a state that cannot be stored. */
   warnings: string[];
+  /** The projections, queries and workers whose SQL was not run; absent if there are none. */
+  unplayed?: string[];
   /** How long an outage each saga outlasts, by its declaration. */
   outages: OutlastedOutage[];
   /** The failure report as the terminal shows it, if a seed has a breach. */
@@ -49,20 +53,26 @@ export interface SimulationReport {
  */
 export async function runCommand(options: CommandOptions): Promise<{ report: SimulationReport; lines: string[] }> {
   const { seeds } = options;
-  const { verdict, seen, warnings, outages, count, before, clean } = await ('seed' in seeds
+  const { verdict, seen, warnings, unplayed, outages, count, before, clean } = await ('seed' in seeds
     ? playOne(seeds, options)
     : playMany(seeds, options));
   const { story, breach } = tell(verdict, options);
   const holds = verdict.type === 'holds';
   const told = !holds && { story: story.map(escapeControls).join('\n') };
-  const lines = [...before, ...warnings.map((each) => `warning: ${each}`), ...(holds ? [clean] : story)].map(
+  const left = unplayed.length > 0 && { unplayed };
+  const ofSql = left ? [`not played, since a simulation runs no SQL: ${unplayed.join(', ')}`] : [];
+  const lines = [...before, ...ofSql, ...warnings.map((each) => `warning: ${each}`), ...(holds ? [clean] : story)].map(
     escapeControls,
   );
-  return { report: { holds, seeds: count, seen, warnings, outages, ...told, ...(breach && { breach }) }, lines };
+  return {
+    report: { holds, seeds: count, seen, warnings, outages, ...left, ...told, ...(breach && { breach }) },
+    lines,
+  };
 }
 
 interface Played extends Pick<SimulationReport, 'seen' | 'warnings' | 'outages'> {
   verdict: Verdict;
+  unplayed: string[];
   count: number;
   /** The lines of output that are printed before the verdict. */
   before: string[];
@@ -72,11 +82,13 @@ interface Played extends Pick<SimulationReport, 'seen' | 'warnings' | 'outages'>
 
 async function playOne(one: OneSeed, options: CommandOptions): Promise<Played> {
   const { verdict, examined } = await simulateSeed(one.seed, options);
-  const { seen = {}, warnings = [] } = examined[0]?.outcome ?? {};
+  const { seen = {}, warnings = [], unplayed = [], log = [] } = examined[0]?.outcome ?? {};
+  if (one.log !== undefined) writeFileSync(one.log, log.map((record) => `${JSON.stringify(record)}\n`).join(''));
   return {
     verdict,
     seen,
     warnings: [...new Set(warnings)],
+    unplayed,
     outages: outagesIn(examined),
     count: 1,
     before: describeSeed(examined, one),
@@ -93,6 +105,7 @@ async function playMany(seeds: { from: number; count: number }, options: Command
     verdict,
     seen: Object.fromEntries(seen),
     warnings: [...summary.warnings],
+    unplayed: [...summary.unplayed],
     outages: summary.outages,
     count,
     before,

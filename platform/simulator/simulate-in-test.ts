@@ -9,6 +9,8 @@ export interface SimulateInTestOptions {
   from?: number;
   /** Plays this seed only, such as one that once had a breach. */
   seed?: number;
+  /** With `seed`: writes the records of its log to this file, as lines of JSON. */
+  log?: string;
   /** In each seed, restores databases from an earlier backup or loses the log, and then runs the recovery. */
   restores?: boolean;
   /** In each seed, upgrades from this version: a git ref, or a folder. */
@@ -36,7 +38,7 @@ const COMMAND = fileURLToPath(new URL('../cli/tradewind', import.meta.url));
  */
 export function simulate(file: string | URL, options: SimulateInTestOptions = {}): Promise<SimulatedInTest> {
   const system = String(file).startsWith('file:') ? fileURLToPath(String(file)) : String(file);
-  const flags = (['seeds', 'from', 'seed', 'against', 'order'] as const).flatMap((name) =>
+  const flags = (['seeds', 'from', 'seed', 'log', 'against', 'order'] as const).flatMap((name) =>
     options[name] === undefined ? [] : [`--${name}=${String(options[name])}`],
   );
   const args = [

@@ -21,6 +21,7 @@ import { embedErrors } from '@tradewind/embed/errors.ts';
 import { startupErrors } from '@tradewind/service-runner/errors.ts';
 import { simulationErrors } from '@tradewind/simulation/runtime/port-operation.ts';
 import { tasksErrors } from '@tradewind/tasks/port.ts';
+import { tableErrors } from '@tradewind/tables/errors.ts';
 import { viewErrors } from '@tradewind/views/errors.ts';
 import { rebuildErrors } from '@tradewind/views/rebuild/errors.ts';
 import { shop } from './shop.ts';
@@ -53,6 +54,7 @@ export const catalogues: ErrorCatalogue<string>[] = [
   configErrors,
   ledgerErrors,
   viewErrors,
+  tableErrors,
   privacyErrors,
   rebuildErrors,
   readModelErrors,

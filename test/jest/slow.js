@@ -36,4 +36,6 @@ export const SLOW = [
   'test/personal-data',
   'test/planted-bugs/',
   'test/recovery',
+  'test/tables/given',
+  'test/tables/planted',
 ];

@@ -1,3 +1,4 @@
+import type { Readable } from 'node:stream';
 import type { Service, ServiceRuntime } from '../service.ts';
 import { createBaseHandler } from './base-handler.ts';
 import { invoke, type Invoked } from './invoke.ts';
@@ -33,6 +34,7 @@ export function createServiceHandler(
     const { entry, params } = match;
     const routed = { operation: entry, correlationId: correlatedBy === undefined ? undefined : params[correlatedBy] };
     const render = (response: Invoked): RawResponse => {
+      if (response.rest) return renderStreamed(raw.method, response, response.rest);
       const rendered = entry.raw ? renderResponse(response) : applyPreconditions(raw, renderResponse(response));
       const { again } = response;
       if (again) rendered.again = { ...routed, respond: (_, now) => again(now + defaultTimeoutMs).then(render) };
@@ -43,6 +45,12 @@ export function createServiceHandler(
       respond: (trace, now) => invoke(raw, { route: entry, params, query, trace, now, defaultTimeoutMs }).then(render),
     };
   });
+}
+
+function renderStreamed(method: string, response: RouteResponse, rest: Readable): RawResponse {
+  if (method !== 'HEAD') return { ...renderResponse(response), rest };
+  rest.destroy();
+  return { ...renderResponse(response), body: '' };
 }
 
 function renderResponse({ status, body, headers = {} }: RouteResponse): RawResponse {

@@ -1,3 +1,4 @@
+import type { Readable } from 'node:stream';
 import type { z } from 'zod';
 import type { VersionCheck } from './preconditions.ts';
 import type { RawRequest } from './raw.ts';
@@ -80,6 +81,8 @@ export interface RouteResponse {
    * text/plain).
    */
   body?: unknown;
+  /** The streamed remainder of a text or a Buffer in `body`. Such a response has no entity tag. */
+  rest?: Readable;
   /** The response headers. Put the state's version in `etag`, such as `"7"`: the handler adds a digest of the body. */
   headers?: Record<string, string>;
 }

@@ -23,6 +23,8 @@ export interface PostgresPoolOptions<Note = unknown> extends PostgresClientOptio
   watch?: WatchConnections | undefined;
   /** Is called on each new connection. What it returns is given to all work on that connection. */
   onConnect?(connection: Connection): Promise<Note>;
+  /** Set if the user's code holds the connections. On a shared pool, all such adapters together leave some to the others. */
+  runsUserCode?: boolean;
   /** On a shared pool, the conditions of each transaction. A pooler may change the server behind a connection. */
   preconditions?: Precondition[] | undefined;
 }

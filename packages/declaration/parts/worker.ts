@@ -14,6 +14,7 @@ import { firstOf } from '../tenants/tenants.ts';
 import { Limiter } from '../runtime/workers/limiter.ts';
 import { checkLimits, type Bounds, type Limits } from '../runtime/workers/limits.ts';
 import { toRetryPolicy, type Retries } from '../runtime/workers/retries.ts';
+import type { Transactional, Uncommitted } from '../runtime/workers/transactional.ts';
 import { commandSettings } from './handler.ts';
 
 export interface WorkContext extends Pick<PartContext, 'use' | 'runtime' | 'http'> {
@@ -29,7 +30,7 @@ export interface WorkContext extends Pick<PartContext, 'use' | 'runtime' | 'http
 
 type Worked = Decided<Named> | void;
 
-interface WorkerDefinition<Command extends CommandType, Result> {
+interface WorkerDefinition<Command extends CommandType, Result, Db = unknown, StandIn = unknown> {
   /** Ports and settings that `run` gets from `use`. */
   uses?: readonly Part[];
   /** How long a call may take. After that its signal aborts, its outcome is unknown, and it is tried again. */
@@ -38,11 +39,18 @@ interface WorkerDefinition<Command extends CommandType, Result> {
   limits?: Limits<DataOf<Command>>;
   /** How often a call that throws is tried, and the waits between. */
   retries?: Retries;
+  /** The service's tables. `run` then gets `db`, whose writes commit together with its answer, or not at all. */
+  transaction?: Transactional<Db, StandIn>;
+  /** With `transaction`: what a simulation calls in the place of `run`. Its `db` is the stand-in of the tenant's tables. */
+  simulate?(
+    command: DataOf<Command>,
+    context: Pick<WorkContext, 'key' | 'tenant' | 'undoes'> & { db: NoInfer<StandIn> },
+  ): Worked;
   /**
    * Performs the command, possibly more than once for a key. Throw a `Refusal` to reject it, or `RetryAfter` to
    * have it tried later. Any other error is retried.
    */
-  run(command: DataOf<Command>, context: WorkContext): Result;
+  run(command: DataOf<Command>, context: WorkContext & { db: NoInfer<Db> }): Result;
 }
 
 const OPTIONS: KnownOptions<WorkerDefinition<CommandType, unknown>> = {
@@ -50,6 +58,8 @@ const OPTIONS: KnownOptions<WorkerDefinition<CommandType, unknown>> = {
   deadline: 'guard',
   limits: 'guard',
   retries: 'plain',
+  transaction: 'guard',
+  simulate: 'plain',
   run: 'plain',
 };
 
@@ -61,9 +71,14 @@ const RETRIES: KnownOptions<Retries> = { attempts: 'plain', wait: 'plain', maxWa
  * Declares a worker: the handler of a command that has external effects through a port. Its events go to the stream
  * `COMMAND:SAGA-ID`.
  */
-export function worker<Command extends CommandType, Result extends Worked | Promise<Worked>>(
+export function worker<
+  Command extends CommandType,
+  Result extends Worked | Promise<Worked>,
+  Db = undefined,
+  StandIn = never,
+>(
   command: Command,
-  definition: WorkerDefinition<Command, Result>,
+  definition: WorkerDefinition<Command, Result, Db, StandIn>,
 ): Part<undefined, NamesIn<Awaited<Result>>> {
   const { uses = [], deadline, limits, retries, run } = definition;
   if (command?.kind !== 'command' || typeof run !== 'function')
@@ -79,7 +94,7 @@ export function worker<Command extends CommandType, Result extends Worked | Prom
     kind: 'worker',
     name,
     storedAs,
-    uses: [guard, commandSettings, ...uses],
+    ...withTables(name, definition, [guard, commandSettings, ...uses]),
     needs: () => ({ handles: [command] }),
     warnings: () => doubts,
     create(context) {
@@ -101,17 +116,22 @@ export function worker<Command extends CommandType, Result extends Worked | Prom
           const noteEnd =
             keyOf &&
             context.watchCall?.({ worker: command.queue, limits, key: keyOf(data, lineage.tenant, hasTenants) });
+          let worked: Uncommitted<Worked> | undefined;
           try {
-            const decided = await calls.run(
-              { worker: command.queue, lineage, deadlineMs, onLateEnd },
-              async (signal): Promise<Worked> =>
-                await inTenant(lineage.tenant, () => run(data, { key, tenant, undoes, signal, use, runtime, http })),
+            worked = await calls.run({ worker: command.queue, lineage, deadlineMs, onLateEnd }, (signal) =>
+              inTenant(lineage.tenant, () =>
+                perform(definition, data, { key, tenant, undoes, signal, use, runtime, http }),
+              ),
             );
             const events = new EventWriter(context, correlationid, lineage).events(
-              checkEvents(contract, decided ?? undefined),
+              checkEvents(contract, worked.result ?? undefined),
             );
-            return { write: { stream: `${storedAs}:${correlationid}`, expected: 'any', events } };
+            return {
+              write: { stream: `${storedAs}:${correlationid}`, expected: 'any', events },
+              transaction: worked.transaction,
+            };
           } catch (refusal) {
+            void worked?.transaction?.end();
             if (refusal instanceof Refusal) return { refusal };
             throw refusal;
           } finally {
@@ -122,6 +142,38 @@ export function worker<Command extends CommandType, Result extends Worked | Prom
       return { start: use(guard).register([command], executor) };
     },
   };
+}
+
+/** Calls the user's code, in a transaction if the worker asks for one. */
+async function perform<Command extends CommandType, Db, StandIn>(
+  { run, simulate, transaction }: WorkerDefinition<Command, Worked | Promise<Worked>, Db, StandIn>,
+  data: DataOf<Command>,
+  context: WorkContext,
+): Promise<Uncommitted<Worked>> {
+  if (!transaction) return { result: await run(data, context as WorkContext & { db: Db }) };
+  const { key, tenant, undoes, signal } = context;
+  return transaction.begin<Worked>(context, {
+    tenant,
+    signal,
+    run: (db) => run(data, { ...context, db }),
+    simulate: (db) => simulate?.(data, { key, tenant, undoes, db }),
+  });
+}
+
+/** Adds the tables of a worker's transaction to the parts that it uses. */
+function withTables(
+  name: string,
+  { transaction, simulate }: { transaction?: Transactional<unknown, unknown>; simulate?: unknown },
+  uses: Part[],
+): Pick<Part, 'uses' | 'unplayed'> {
+  if (transaction === undefined) return { uses };
+  if (typeof transaction?.begin !== 'function')
+    refuseDeclaration(`the transaction of the worker ${name} must be what tables(…) has returned`);
+  if (typeof simulate !== 'function')
+    refuseDeclaration(
+      `the worker ${name} has a transaction, so it needs the function simulate, which stands in for run in a simulation`,
+    );
+  return { uses: [...uses, transaction], unplayed: `run of the worker ${name}` };
 }
 
 function reviewWorker(subject: string, definition: { limits?: { each?: unknown }; retries?: unknown }): string[] {

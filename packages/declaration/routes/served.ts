@@ -1,12 +1,12 @@
 import type { RouteSpec } from './spec.ts';
 
-/** What a declared route does with its saga (`start`, `cancel`, `progress`), command (`send`) or view (`get`, `list`, `totals`). */
-export type RouteAction = 'start' | 'cancel' | 'progress' | 'send' | 'get' | 'list' | 'totals';
+/** What a declared route does with its saga (`start`, `cancel`, `progress`), command (`send`), query or view (`get`, `list`, `totals`). */
+export type RouteAction = 'start' | 'cancel' | 'progress' | 'send' | 'get' | 'list' | 'totals' | 'query';
 
 /** Says what a declared route serves. */
 export interface Served {
   action: RouteAction;
-  /** The saga, command, view or totals. */
+  /** The saga, command, query, view or totals. */
   target: object;
   route: RouteSpec;
   /** For `get`: the path parameter that holds the row's key. */

@@ -10,6 +10,7 @@ import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
 import { tenantField } from '@tradewind/messages/tenant.ts';
 import { z } from 'zod';
+import type { RuleCaller } from './spec.ts';
 import { ID_RULE, isStreamId, toStreamId } from '../commands/stream-id.ts';
 import { isolate } from '../runtime/state/isolation.ts';
 import type { RouteSpec } from './route.ts';
@@ -134,8 +135,11 @@ export function isOwnedBy(caller: Caller, { owner }: Pick<RouteSpec, 'owner'>, f
  */
 export function isAllowed(caller: Caller, route: Pick<RouteSpec, 'allow'>, thing: unknown, state?: unknown): boolean {
   if (!route.allow) return true;
-  const seen = { id: toPrincipal(caller).authid, roles: rolesOf(caller), tenant: caller.tenant };
-  return route.allow(seen, isolate(thing) as never, isolate(state) as never) === true;
+  return route.allow(toRuleCaller(caller), isolate(thing) as never, isolate(state) as never) === true;
+}
+
+export function toRuleCaller(caller: Caller): RuleCaller {
+  return { id: toPrincipal(caller).authid, roles: rolesOf(caller), tenant: caller.tenant };
 }
 
 /** Whether the caller may see a thing, by the route's `owner` and its own rule. */

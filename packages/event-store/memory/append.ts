@@ -42,7 +42,9 @@ interface Append {
  * @throws as `EventStore.append`
  */
 export function append(durable: DurableState, given: Append): Version[] {
-  return checkAppend(durable, given)();
+  const apply = checkAppend(durable, given);
+  void given.effects.transaction?.commit();
+  return apply();
 }
 
 /**

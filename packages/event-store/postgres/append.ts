@@ -4,7 +4,14 @@ import type { CodedError } from '@tradewind/messages/errors.ts';
 import type { Offer } from '@tradewind/tasks/port.ts';
 import type { QueuesInCommit } from '@tradewind/tasks/postgres/claims.ts';
 import type { OutboxLane } from '../outbox.ts';
-import { storeErrors, type AppendEffects, type OutgoingTask, type StreamWrite, type Version } from '../port.ts';
+import {
+  storeErrors,
+  type AppendEffects,
+  type CallerTransaction,
+  type OutgoingTask,
+  type StreamWrite,
+  type Version,
+} from '../port.ts';
 import type { Database } from './database.ts';
 import { toStoreError, isTransientConflict } from './errors.ts';
 import { GroupSender } from './group-sender.ts';
@@ -75,6 +82,7 @@ export class Appender implements JointStore {
   async append(writes: StreamWrite[], effects: AppendEffects): Promise<Version[]> {
     const append = prepareAppend(writes, effects);
     if (effects.joint) return effects.joint.join({ store: this, append }, (parts) => Appender.#commitJointly(parts));
+    if (effects.transaction) return this.#appendWithin(effects.transaction, append);
     const offer = effects.tasks?.length ? this.#options.offer(effects.tasks) : undefined;
     if (!offer) return this.#groups.add(append);
     append.isOffered = true;
@@ -91,6 +99,23 @@ export class Appender implements JointStore {
     const sent = toSent(group, row);
     this.#reportCommitted(group, sent);
     return sent.results.map((result) => (result.status === 'fulfilled' ? result.value : []));
+  }
+
+  /** The append is the last statement of the transaction, since it has the store's lock until the commit. */
+  async #appendWithin(transaction: CallerTransaction, append: PreparedAppend): Promise<Version[]> {
+    if (!transaction.connection) throw new TypeError('a store in PostgreSQL cannot join a simulated transaction');
+    const { send, undo } = this.database.within(transaction.connection);
+    try {
+      // Without the queues, commands go to the outbox, so that none is handed to a consumer before the commit.
+      const sent = await this.#sendGroup([append], new GroupStatement([{ ...this.database, send }], undefined));
+      const [result] = sent.results;
+      if (result?.status !== 'fulfilled') return await undo().then(() => Promise.reject(result?.reason));
+      await transaction.commit();
+      this.#reportCommitted([append], sent);
+      return result.value;
+    } catch (error) {
+      throw toStoreError(error);
+    }
   }
 
   static async #commitJointly(parts: { store: Appender; append: PreparedAppend }[]): Promise<Version[][]> {
@@ -170,8 +195,8 @@ export class Appender implements JointStore {
     }
   }
 
-  async #sendGroup(group: PreparedAppend[]): Promise<Sent> {
-    const outcome = await this.#statement.send([group], this.#options.clock.now());
+  async #sendGroup(group: PreparedAppend[], statement = this.#statement): Promise<Sent> {
+    const outcome = await statement.send([group], this.#options.clock.now());
     const [row] = outcome.refused ? [] : outcome.stores;
     if (!row) throw new Error('append_group has returned no row');
     return toSent(group, row);

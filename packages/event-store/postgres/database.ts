@@ -9,6 +9,7 @@ import type pg from 'pg';
 import type { Continuity } from '../continuity/port.ts';
 import { storeErrors } from '../port.ts';
 import { toStoreError, EXPECTED_SQLSTATES } from './errors.ts';
+import { guestStatements, type GuestStatements } from './guest-statements.ts';
 import { identify, pinEventsTable, pinRun } from './identify.ts';
 
 /** A statement that each connection prepares once. One with an empty name has no parameters, and is sent as a text. */
@@ -34,6 +35,8 @@ export interface Database {
    * @throws CodedError of the port.
    */
   query<Row extends pg.QueryResultRow>(statement: Statement, values?: unknown[]): Promise<Row[]>;
+  /** Returns the same database as another connection reaches it, in a transaction that is open there. */
+  within(connection: Connection): GuestStatements;
   /**
    * Checks the connection.
    * @throws CodedError `store-unavailable` if the server does not answer, or takes no writes.
@@ -91,16 +94,28 @@ export function connect(url: string, connections: number, watch?: WatchConnectio
   // A connection of its own stays with one run of the database. On a shared pool, each transaction checks the run.
   const schema = SharedPool.of(url) && schemaOf(url);
   const pool = new StandardPool(schema ? options : { ...options, onConnect });
+  const withinFor = (run: string | undefined) => (connection: Connection) => {
+    const own = schemaOf(url);
+    const pin = run === undefined ? undefined : pinRun(run, own);
+    return guestStatements(
+      connection,
+      { ...SETTINGS, ...pin?.settings, ...(own && { search_path: own }) },
+      pin ? [pin.precondition] : [],
+    );
+  };
   const bind = (run: string): Database => {
-    if (!schema) return toDatabase(pool, run);
+    if (!schema) return toDatabase(pool, run, withinFor(run));
     const { settings, precondition } = pinRun(run, schema);
     const pinned = { ...options, settings: { ...SETTINGS, ...settings }, preconditions: [precondition] };
     const sql = toPrefaceExpression({ ...settings, search_path: schema }, [precondition]);
-    return { ...toDatabase(new StandardPool(pinned), undefined), entry: { id: `${schema}@${run}`, schema, sql } };
+    return {
+      ...toDatabase(new StandardPool(pinned), undefined, withinFor(run)),
+      entry: { id: `${schema}@${run}`, schema, sql },
+    };
   };
   let last: { run: string; database: Database } | undefined;
   return {
-    ...toDatabase(pool, undefined),
+    ...toDatabase(pool, undefined, withinFor(undefined)),
     ...(schema && {
       entry: { id: schema, schema, sql: toPrefaceExpression({ ...UNPINNED, search_path: schema }, []) },
     }),
@@ -120,7 +135,11 @@ export function connect(url: string, connections: number, watch?: WatchConnectio
   };
 }
 
-function toDatabase(pool: StandardPool<string | undefined>, bound: string | undefined): Database {
+function toDatabase(
+  pool: StandardPool<string | undefined>,
+  bound: string | undefined,
+  within: Database['within'],
+): Database {
   const send = <Row extends pg.QueryResultRow>({ name, text }: Statement, values: unknown[]) =>
     pool.withConnection((connection, run) => {
       if (bound !== undefined && run !== bound) throw storeErrors.error('store-unchecked');
@@ -128,6 +147,7 @@ function toDatabase(pool: StandardPool<string | undefined>, bound: string | unde
     });
   return {
     send,
+    within,
     async query<Row extends pg.QueryResultRow>(statement: Statement, values: unknown[] = []) {
       try {
         return (await send<Row>(statement, values)).rows;

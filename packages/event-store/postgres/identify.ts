@@ -33,10 +33,13 @@ export async function identify(connection: Connection): Promise<DatabaseIdentity
  * server may have been restarted or replaced. A server's system identifier and timeline change only with a restart or
  * the end of its recovery.
  */
-export function pinRun(run: string, schema: string): { settings: Record<string, string>; precondition: Precondition } {
+export function pinRun(
+  run: string,
+  schema: string | undefined,
+): { settings: Record<string, string>; precondition: Precondition } {
   const [, , database, events = '', startedAt] = run.split(/[/@]/);
   const found = `concat_ws('/', (select oid from pg_database where datname = current_database()),
-    coalesce(to_regclass('${schema}.events')::oid::text, ''), extract(epoch from pg_postmaster_start_time()))`;
+    coalesce(to_regclass('${schema === undefined ? '' : `${schema}.`}events')::oid::text, ''), extract(epoch from pg_postmaster_start_time()))`;
   return {
     settings: { 'tradewind.events_table': events || '0' },
     precondition: {

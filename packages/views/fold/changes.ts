@@ -44,14 +44,19 @@ export function streamOf(topic: string, stream: string, tenant: string | undefin
 
 /**
  * Works out what a record means for a view. A skipped event still advances its stream's version, because a read may
- * wait for that version. An event that the relay derived has no version, and counts as a stream of its own, by its id.
+ * wait for that version.
  * @returns undefined if nothing is to be remembered of the record
  */
 export function intentOf(fold: Fold, { topic, envelope }: Pick<LogRecord, 'topic' | 'envelope'>): Intent | undefined {
   const step = stepOrFailure(fold, envelope);
+  return step || envelope.streamversion !== undefined ? { ...streamVersionOf({ topic, envelope }), step } : undefined;
+}
+
+/** Returns an event's place. One that the relay derived has no version, and counts as a stream of its own, by its id. */
+export function streamVersionOf({ topic, envelope }: Pick<LogRecord, 'topic' | 'envelope'>): Omit<Intent, 'step'> {
   const { streamversion: version, subject, id, tenant } = envelope;
-  if (version !== undefined) return { stream: streamOf(topic, subject, tenant), version, step };
-  return step && { stream: storableName(`${topic}#${id}`), version: 1, step };
+  if (version !== undefined) return { stream: streamOf(topic, subject, tenant), version };
+  return { stream: storableName(`${topic}#${id}`), version: 1 };
 }
 
 /**

@@ -1,20 +1,15 @@
-import { requestInvalid } from '@tradewind/chassis/http/validation.ts';
 import { currentTenant } from '@tradewind/chassis/tenant.ts';
-import { decodeWrite, isOfAnotherTenant, MAX_AWAITED_WRITES } from '@tradewind/declaration/routes/write-token.ts';
-import { topicOf } from '@tradewind/messages/names.ts';
 import type { AnyRow, ListOptions, Page, PageOptions, ReadOptions, Total, ViewReader } from '../declared-view.ts';
 import type { FieldValue, TotalsDefinition } from '../definition.ts';
 import { viewErrors } from '../errors.ts';
-import { streamOf } from '../fold/changes.ts';
 import { isKey } from '../fold/fold.ts';
 import { isFieldValue, termOf } from '../fold/terms.ts';
 import { successorOf } from '../indexes/entries.ts';
 import { indexName, indexNamesOf, type Grouping } from '../indexes/indexes.ts';
 import type { RunningView } from '../running-view.ts';
 import type { RowQuery, Scope, StoredRow, StoredTotal, TermRange } from '../store/port.ts';
-import type { Arrivals } from './arrivals.ts';
 import { groupCursor, keyCursor, scanCursor } from './cursors.ts';
-import { planWait, ReadPending } from './pending.ts';
+import { awaitWrites, readWrites, type Waiting } from './own-writes.ts';
 import { conditionsOf, planScan, planTotals, type ScanPlan } from './plan.ts';
 
 export const DEFAULT_PAGE_SIZE = 50;
@@ -29,12 +24,6 @@ interface Source {
   indexes: string[];
   /** For another version than this process's: whether its rows have the terms of `spellingsOf`. */
   spelled?: true | undefined;
-}
-
-export interface Waiting {
-  arrivals: Arrivals;
-  patienceMs: number;
-  onWaited(outcome: 'arrived' | 'behind'): void;
 }
 
 /**
@@ -145,26 +134,19 @@ export class Reader implements ViewReader {
    * Waits until the view has folded the writes of `after`, and returns the view version to read. The wait and the read must
    * use the same version, since each version is at its own position in the log.
    */
-  async #sourceAfter({ after, deadline, wait }: ReadOptions): Promise<Source> {
-    const { view, store, runtime } = this.#running;
-    const writes = after?.split(',').map((token) => decodeWrite(token) ?? refuseToken()) ?? [];
-    if (writes.length > MAX_AWAITED_WRITES) refuseToken();
+  async #sourceAfter(options: ReadOptions): Promise<Source> {
+    const { view, store, runtime, firstTenant } = this.#running;
+    const writes = readWrites(options.after);
     const source = await this.#source();
-    const { arrivals, patienceMs } = this.#waiting;
-    const { until, end } = planWait({ deadline, wait }, patienceMs, runtime.clock.now());
-    const shown = writes.filter((each) => !isOfAnotherTenant(currentTenant() ?? this.#running.firstTenant, each));
-    for (const write of shown.filter(({ service }) => view.fold.topics.includes(topicOf(service)))) {
-      const stream = streamOf(topicOf(write.service), write.stream, currentTenant());
-      const arrived = await arrivals.waitFor(
-        stream,
-        Math.min(patienceMs, until - runtime.clock.now()),
-        async () =>
-          (await store.streamVersion({ view: view.storedAs, version: source.version }, stream)) >= write.version,
-      );
-      if (!arrived && until < end) throw new ReadPending(arrivals.channelOf(stream), end - runtime.clock.now());
-      this.#waiting.onWaited(arrived ? 'arrived' : 'behind');
-      if (!arrived) throw viewErrors.error('view-behind');
-    }
+    if (writes.length === 0) return source;
+    const versionOf = (stream: string) => store.streamVersion({ view: view.storedAs, version: source.version }, stream);
+    await awaitWrites(writes, options, {
+      ...this.#waiting,
+      clock: runtime.clock,
+      topics: view.fold.topics,
+      firstTenant,
+      versionOf,
+    });
     return source;
   }
 
@@ -261,13 +243,4 @@ function matches(row: AnyRow, conditions: [string, FieldValue][]): boolean {
     const value = row[field];
     return isFieldValue(value) && String(value) === String(wanted);
   });
-}
-
-function refuseToken(): never {
-  throw requestInvalid([
-    {
-      pointer: '/query/after',
-      detail: `Send \`after\` as a write returned it, or up to ${MAX_AWAITED_WRITES} with commas between them.`,
-    },
-  ]);
 }

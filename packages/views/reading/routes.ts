@@ -29,7 +29,7 @@ const after = z
   .string()
   .optional()
   .meta({ description: '`after` from the answer to a write. The answer then shows that write, or is a 503.' });
-const paging = {
+export const paging = {
   after,
   cursor: z.string().optional().meta({ description: '`nextCursor` of the previous page.' }),
   limit: z.coerce.number().int().min(1).max(MAX_PAGE_SIZE).default(DEFAULT_PAGE_SIZE),
@@ -104,7 +104,7 @@ function findKeyParam({ name, by, keyField, row }: View, { path, params }: Route
   return keys[0];
 }
 
-function refuseRule({ path, allow }: RouteSpec): void {
+export function refuseRule({ path, allow }: RouteSpec): void {
   if (allow) refuseDeclaration(`GET ${path} reads many rows, so it can have no rule: use owner or roles`);
 }
 
@@ -117,7 +117,7 @@ function checkList({ name, by }: View, spec: RouteSpec): void {
 
 function rowRoute(view: View, spec: RouteSpec, reader: ViewReader, keyParam: string): Route {
   return defineRoute({
-    ...describe(view, spec, `One row of the view ${view.name}.`),
+    ...describeRead(view, spec, `One row of the view ${view.name}.`),
     query: z.strictObject({ after }),
     responses: { 200: { description: 'The row.', schema: shownSchema(spec, view.row.shape) ?? view.row } },
     problems: ['row-unknown', ...READ_PROBLEMS],
@@ -136,7 +136,7 @@ function listRoute(declared: View, spec: RouteSpec, reader: ViewReader): Route {
   const filters = filtersOf(view, view.by, spec);
   const order = view.indexes.sort.length + view.indexes.search.length > 0 ? 'by default in' : 'in';
   return defineRoute({
-    ...describe(view, spec, `Rows of the view ${view.name}, ${order} the order of their keys.`),
+    ...describeRead(view, spec, `Rows of the view ${view.name}, ${order} the order of their keys.`),
     query: z.strictObject({ ...filters, ...orderParameters(view), ...paging }),
     responses: { 200: { description: 'One page.', schema: pageOf(shownSchema(spec, view.row.shape) ?? view.row) } },
     problems: ['cursor-invalid', ...READ_PROBLEMS],
@@ -161,7 +161,7 @@ function withShownIndexes(view: View, spec: RouteSpec): View {
 function totalsRoute(view: View, totals: ViewTotals, spec: RouteSpec, reader: ViewReader): Route {
   const filters = filtersOf(view, totals.by, spec);
   return defineRoute({
-    ...describe(view, spec, `The totals ${totals.name} of the view ${view.name}, one for each group.`),
+    ...describeRead(view, spec, `The totals ${totals.name} of the view ${view.name}, one for each group.`),
     query: z.strictObject({ ...filters, ...paging }),
     responses: { 200: { description: 'One page.', schema: pageOf(totals.item) } },
     problems: ['cursor-invalid', 'sum-too-large', ...READ_PROBLEMS],
@@ -189,7 +189,7 @@ function valuesOf(filters: object, query: Record<string, unknown>): Record<strin
   >;
 }
 
-function pageOf(item: z.ZodType) {
+export function pageOf(item: z.ZodType) {
   return z.strictObject({
     items: z.array(item),
     nextCursor: z.string().optional().meta({ description: 'Absent on the last page.' }),
@@ -202,8 +202,8 @@ function refuseQuery(error: unknown): never {
   throw requestInvalid([{ pointer: jsonPointer(['query', error.parameter]), detail }]);
 }
 
-function describe(
-  { name }: View,
+export function describeRead(
+  { name }: { name: string },
   { path, params, operationId, roles, summary, tenanted = false }: RouteSpec,
   otherwise: string,
 ) {

@@ -25,7 +25,7 @@ export function rebuildSchemaWith<Comparison extends z.ZodType>(comparison: Comp
   });
 }
 
-const rebuildQuery = z.strictObject({
+export const rebuildQuery = z.strictObject({
   from: z.enum(candidateSources).default('candidate').meta({
     description:
       '`candidate`: continue with the existing one, or start; `scratch`: start again; `retired`: go back to the generation that was live before.',

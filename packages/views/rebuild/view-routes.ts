@@ -11,7 +11,7 @@ import type { RebuildWorker } from './worker.ts';
 const generationNames = ['live', 'candidate', 'retired'] as const;
 const count = z.int().min(0);
 
-const rebuildSchema = rebuildSchemaWith(
+export const rebuildSchema = rebuildSchemaWith(
   z.strictObject({
     equal: z.boolean(),
     live: count.meta({ description: 'Rows of the live generation.' }),
@@ -21,7 +21,7 @@ const rebuildSchema = rebuildSchemaWith(
   }),
 ).meta({ id: 'ViewRebuild' });
 
-const statusSchema = rebuildSchema
+export const statusSchema = rebuildSchema
   .extend({
     version: z.int().meta({ description: 'The version of the view that the answering process runs.' }),
     generations: z.array(
@@ -30,7 +30,7 @@ const statusSchema = rebuildSchema
   })
   .meta({ id: 'ViewRebuildAndGenerations' });
 
-const viewSchema = z
+export const viewSchema = z
   .strictObject({
     service: z.string(),
     name: z.string(),

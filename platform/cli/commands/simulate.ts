@@ -16,6 +16,7 @@ interface Options {
   seed?: number;
   about?: string;
   trace?: string;
+  log?: string;
   page?: string;
   threads?: number;
   statistics?: true;
@@ -56,6 +57,7 @@ export function simulate(program: Command, context: CommandContext): void {
     .addOption(number('--seed <n>', 'replay this seed', 0).conflicts(['seeds', 'from']))
     .option('--about <id>', 'with --seed: show each port call that concerns this saga or aggregate')
     .option('--trace <file>', 'with --seed: write all port calls to this file')
+    .option('--log <file>', 'with --seed: write the records of the log to this file, as lines of JSON')
     .option('--page <file>', 'write the diagram of a breach to this file (default: in a temporary file)')
     .addOption(
       number(
@@ -86,7 +88,20 @@ export function simulate(program: Command, context: CommandContext): void {
 }
 
 async function play(given: string | undefined, options: Options, context: CommandContext) {
-  const { seeds: count, from, seed, about, trace, page, statistics, restores, against, order = [], rollback } = options;
+  const {
+    seeds: count,
+    from,
+    seed,
+    about,
+    trace,
+    log,
+    page,
+    statistics,
+    restores,
+    against,
+    order = [],
+    rollback,
+  } = options;
   // These modules are slow to load, so they are imported lazily to keep `--help` fast.
   const { runCommand } = await import('@tradewind/simulator/run-command.ts');
   const { withOldVersion } = await import('@tradewind/simulator/old-version.ts');
@@ -102,7 +117,7 @@ async function play(given: string | undefined, options: Options, context: Comman
       file,
       scenarios: [restores ? 'restores' : 'platform'],
       release: old && { old, order, rollsBack: rollback },
-      seeds: seed === undefined ? { from, count } : { seed, about, trace },
+      seeds: seed === undefined ? { from, count } : { seed, about, trace, log },
       threads: options.threads ?? Math.min(USUAL_MAX_THREADS, availableParallelism()),
       page,
       statistics,
@@ -114,10 +129,11 @@ async function play(given: string | undefined, options: Options, context: Comman
 }
 
 /** @throws UserError */
-function checkOptions({ seed, about, trace, page, against, order, rollback }: Options): void {
+function checkOptions({ seed, about, trace, log, page, against, order, rollback }: Options): void {
   if (against === undefined && (order || !rollback)) throw new UserError('--order and --no-rollback go with --against');
   if (seed === undefined && (about ?? trace) !== undefined) throw new UserError('--about and --trace go with --seed');
-  for (const file of [trace, page]) if (file !== undefined) checkWritable(file);
+  if (seed === undefined && log !== undefined) throw new UserError('--log goes with --seed');
+  [trace, log, page].filter((file) => file !== undefined).forEach(checkWritable);
 }
 
 /**

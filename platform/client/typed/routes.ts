@@ -2,6 +2,7 @@ import type { Aggregate } from '@tradewind/declaration/parts/aggregate.ts';
 import type { Chosen, EndpointName, EndpointOf } from '@tradewind/declaration/routes/endpoint.ts';
 import type { Contract } from '@tradewind/messages/contract.ts';
 import type { Saga } from '@tradewind/sagas/saga.ts';
+import type { Query, QueryOptions } from '@tradewind/tables/query/definition.ts';
 import type { Page, QueryOf, ViewTotals } from '@tradewind/views/declared-view.ts';
 import type { z } from 'zod';
 
@@ -13,7 +14,9 @@ type PathIn<Name, Method extends string> = Name extends `${Method} ${infer Path}
 
 export type GetOf<Services, Path extends string> =
   EndpointOf<Services, `GET ${Path}`> extends { target: infer Target; fields: { shows: infer Shows } }
-    ? Reading<Target, ParamsOf<Path>, Shows>
+    ? Target extends Query<infer Input, infer Row, infer Single>
+      ? Call<Input & QueryOptions<Single>, Single extends true ? Row : Page<Row>>
+      : Reading<Target, ParamsOf<Path>, Shows>
     : never;
 
 export type PostOf<Services, Path extends string> =

@@ -166,6 +166,8 @@ export interface RebuildProps {
   base: string;
   /** For a hand-written read model whose `GET` answers in another shape. */
   load?(): Promise<Rebuild>;
+  /** Set if a rebuild empties the live rows, and so cannot be discarded. */
+  inPlace?: boolean;
 }
 /** The panel that rebuilds a view. */
 export const RebuildPanel: FunctionComponent<RebuildProps>;

@@ -1,3 +1,4 @@
+import { POLICY } from '@tradewind/tables/postgres/row-security.ts';
 import type { Session } from '../session.ts';
 
 /** Where the tables of one logical database are. */
@@ -59,7 +60,8 @@ const TABLES = `
       select quote_ident(attname) from pg_constraint k join pg_attribute on attrelid = k.conrelid and attnum = any(k.conkey)
       where k.conrelid = r.oid and k.contype = 'p' order by attname
     ) as key,
-    exists (select from pg_constraint where contype = 'f' and r.oid in (conrelid, confrelid)) as "isLinked"
+    exists (select from pg_constraint where contype = 'f' and r.oid in (conrelid, confrelid)) as "isLinked",
+    row_security_active(r.oid) and array(select polname::text from pg_policy where polrelid = r.oid) <> '{${POLICY}}' as "mayHideRows"
   from (${RELATIONS}) r where r.relkind = 'r' order by r.name collate "C"`;
 
 const SEQUENCES = `
@@ -68,9 +70,17 @@ const SEQUENCES = `
 /** The columns by which a table of node-pg-migrate is known, whatever its name. */
 const MIGRATION_COLUMNS = 'id,name,run_on';
 
-/** Reads the tables, migrations and sequences of a logical database. */
+/**
+ * Reads the tables, migrations and sequences of a logical database.
+ * @throws Error in one line if a policy could hide rows, which would then be left behind in silence
+ */
 export async function readCatalog(session: Session, { schema, prefix, unprefixed = [] }: Place): Promise<Catalog> {
-  const all = await session.rows<Table>(TABLES, schema, prefix, unprefixed);
+  const all = await session.rows<Table & { mayHideRows: boolean }>(TABLES, schema, prefix, unprefixed);
+  const hiding = all.find(({ mayHideRows }) => mayHideRows);
+  if (hiding)
+    throw new Error(
+      `a row-level security policy may hide rows of ${hiding.sql}: drop it for the move, or use a role with BYPASSRLS`,
+    );
   const migrationTables = all.filter(({ columns }) => columns.join() === MIGRATION_COLUMNS);
   const migrations: string[] = [];
   for (const table of migrationTables)

@@ -6,12 +6,15 @@ const RULES = `
     format('alter table %s enable %s trigger %I', tgrelid::regclass, case when tgenabled = 'A' then 'always' end, tgname) as restore
   from pg_trigger where tgrelid = any($1::oid[]) and not tgisinternal and tgenabled in ('O', 'A')
   union all
+  select format('alter table %s no force row level security', oid::regclass), format('alter table %s force row level security', oid::regclass)
+  from pg_class where oid = any($1::oid[]) and relforcerowsecurity
+  union all
   select format('alter table %s drop constraint %I', conrelid::regclass, conname),
     format('alter table %s add constraint %I %s', conrelid::regclass, conname, pg_get_constraintdef(oid))
   from pg_constraint where contype = 'f' and conparentid = 0 and $2`;
 
 /**
- * Writes to tables in one transaction, without their triggers and foreign keys. The rows already have what those did in
+ * Writes to tables in one transaction, without their triggers, policies and foreign keys. The rows already have what those did in
  * the old database. The foreign keys are checked at the end. Only the tables' owner is needed, not a superuser.
  * @param tables includes either all tables that foreign keys join, or none of them.
  */

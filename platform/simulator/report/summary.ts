@@ -11,6 +11,7 @@ export class SeedSummary {
   /** In how many seeds each thing happened that must happen sometimes. */
   readonly sometimes = new Map<string, number>();
   readonly warnings = new Set<string>();
+  readonly unplayed = new Set<string>();
   outages: OutlastedOutage[] = [];
   readonly #threads: number;
   readonly #begun = performance.now();
@@ -33,6 +34,7 @@ export class SeedSummary {
     for (const { scenario, outcome, cpuMs } of results) {
       const { counts, faults, simulatedMs, drainedMs, hash } = outcome;
       outcome.warnings?.forEach((warning) => this.warnings.add(warning));
+      outcome.unplayed?.forEach((code) => this.unplayed.add(code));
       if (scenario !== 'calls') this.#cpuMs += cpuMs;
       for (const [what, count] of Object.entries({ ...counts, [`${scenario} faults`]: sum(Object.values(faults)) }))
         append(this.#counts, what, count);

@@ -8,6 +8,7 @@ import { renameSchemas, schemaOf } from '../schema.ts';
 import { STATEMENT_SETTINGS, type SessionSettings } from '../standard.ts';
 import { explainPrefaceError, toPrefaceText, type Precondition } from './preface.ts';
 import { PrefacedQuery, type Preface } from './prefaced-query.ts';
+import { Semaphore } from './semaphore.ts';
 
 /** What a connection has found out about its server. */
 export interface Session {
@@ -50,10 +51,10 @@ export class Lane<Note> implements Connections<Note> {
   readonly #prefaces = new WeakMap<Session, Preface>();
   /** The adapter's prepared statements, by the names that it gives them. */
   readonly #statements = new Map<string, Preface>();
-  readonly #waiting: (() => void)[] = [];
-  #running = 0;
+  readonly #limit: Semaphore;
 
-  constructor(host: LaneHost, options: PostgresPoolOptions<Note>) {
+  constructor(host: LaneHost, options: PostgresPoolOptions<Note>, limit = new Semaphore(options.connections)) {
+    this.#limit = limit;
     this.#host = host;
     this.#options = options;
     this.#preconditions = [...host.preconditions, ...(options.preconditions ?? [])];
@@ -61,21 +62,15 @@ export class Lane<Note> implements Connections<Note> {
   }
 
   /** Runs `work`, on no more connections at a time than the adapter would have of its own. */
-  async withConnection<T>(work: (connection: Connection, note: Note | undefined) => Promise<T>): Promise<T> {
-    if (this.#running < this.#options.connections) this.#running += 1;
-    else await new Promise<void>((resolve) => this.#waiting.push(resolve));
-    try {
-      return await this.#host.withConnection(async (plain, session) => {
+  withConnection<T>(work: (connection: Connection, note: Note | undefined) => Promise<T>): Promise<T> {
+    return this.#limit.run(() =>
+      this.#host.withConnection(async (plain, session) => {
         if (!session) throw new Error('a connection of the shared pool has no session');
         const connection: Connection = { query: (statement) => this.#query(plain, session, statement) };
         if (!this.#notes.has(session)) this.#notes.set(session, await this.#options.onConnect?.(connection));
         return work(connection, this.#notes.get(session));
-      });
-    } finally {
-      const next = this.#waiting.shift();
-      if (next) next();
-      else this.#running -= 1;
-    }
+      }),
+    );
   }
 
   ping(): Promise<void> {

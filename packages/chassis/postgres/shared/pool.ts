@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { configErrors } from '../../config.ts';
 import type { WatchConnections } from '../../connections.ts';
 import { sqlstate } from '../errors.ts';
 import { parameterOf, withParameters } from '../hosts.ts';
@@ -8,6 +9,7 @@ import { inSchema } from '../schema.ts';
 import { CONNECTION_SETTINGS, standardTypes, STATEMENT_SETTINGS } from '../standard.ts';
 import { Lane, type LaneHost, type Session } from './lane.ts';
 import type { Precondition } from './preface.ts';
+import { Semaphore } from './semaphore.ts';
 
 export interface SharedPoolOptions {
   /** The URL for transactions. It may lead through a pooler in transaction mode. */
@@ -33,6 +35,8 @@ export interface Broadcast {
 const POOL = 'tradewind_pool';
 const QUERY_TIMEOUT_MS = 30_000;
 const PING_LASTS_MS = 1_000;
+/** The user's transactions leave this many connections to the platform, whose statements they may wait for. */
+const KEPT_FROM_USER_CODE = 2;
 const TOO_MANY_CONNECTIONS = '53300';
 const FULL_SERVER = { retryMs: 100, patienceMs: 10_000 };
 /** The SQLSTATEs that adapters get in normal operation: wrong data, conflicts, and those that our functions raise. */
@@ -51,6 +55,7 @@ export class SharedPool {
   readonly #connections: OwnConnections<Session>;
   readonly #sessions = new Set<Session>();
   readonly #host: LaneHost;
+  #ofUserCode: Semaphore | undefined;
   #prepares = true;
   #pinging: Promise<void> | undefined;
   #pingedAt = -Infinity;
@@ -100,8 +105,16 @@ export class SharedPool {
     return withParameters(inSchema(this.#options.sessionUrl, schema), { [POOL]: this.#id });
   }
 
+  /** @throws CodedError `config-invalid` if the pool has no connection to spare for the user's code */
   lane<Note>(options: PostgresPoolOptions<Note>): Connections<Note> {
-    return new Lane(this.#host, options);
+    if (!options.runsUserCode) return new Lane(this.#host, options);
+    const spare = this.#options.connections - KEPT_FROM_USER_CODE;
+    if (spare < 1)
+      throw configErrors.error(
+        'config-invalid',
+        'DATABASE_CONNECTIONS: must be at least 4 for a system with tables of its own',
+      );
+    return new Lane(this.#host, options, (this.#ofUserCode ??= new Semaphore(spare)));
   }
 
   broadcast(channel: string, onWakeup: (name: string) => void): Broadcast | undefined {

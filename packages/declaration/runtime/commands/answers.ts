@@ -26,7 +26,8 @@ export class Answers {
   }
 
   commitExecuted(guarded: Guarded, stored: StoredReceipt, execution: Execution): Promise<void> {
-    return this.#commit(this.toStep(guarded, stored, execution));
+    const [step, { transaction }] = [this.toStep(guarded, stored, execution), execution];
+    return transaction ? commitAlone({ ...step, effects: { ...step.effects, transaction } }) : this.#commit(step);
   }
 
   /** Returns the step that stores the events of an execution. One without events is answered by an event of the engine. */

@@ -40,6 +40,7 @@ export class Attempts {
       return result === 'already-handled' ? undefined : result;
     } finally {
       guarded.limit?.release();
+      endTransaction(guarded);
       // A record that was made during this attempt must not let a later delivery skip the receipt.
       if (!guarded.compensation) this.#early?.forget(guarded.receiptId);
     }
@@ -75,4 +76,11 @@ export class Attempts {
       : { stored: found, execution: await executor.execute(command, context) };
     await this.#answers.commitExecuted(guarded, stored, execution);
   }
+}
+
+/** Rolls back a worker's writes that no answer has committed. Its result is void with them. */
+function endTransaction(guarded: Guarded): void {
+  if (!guarded.executed?.transaction) return;
+  void guarded.executed.transaction.end();
+  delete guarded.executed;
 }

@@ -1,4 +1,4 @@
-import type { StreamWrite } from '@tradewind/event-store/port.ts';
+import type { CallerTransaction, StreamWrite } from '@tradewind/event-store/port.ts';
 import type { CommandType, Named } from '@tradewind/messages/contract.ts';
 import type { Refusal } from '@tradewind/messages/decider.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
@@ -41,7 +41,14 @@ export interface ExecutionContext {
 export interface Execution {
   write?: StreamWrite;
   refusal?: Refusal;
+  /** A worker's own writes, which commit with its answer. */
+  transaction?: OpenTransaction | undefined;
   committed?(): void;
+}
+
+export interface OpenTransaction extends CallerTransaction {
+  /** Rolls the transaction back, unless it is committed. It never rejects. */
+  end(): Promise<void>;
 }
 
 /** The commands of a service that have an executor, by their wire types. */

@@ -4,6 +4,7 @@ import { textsIn } from '@tradewind/privacy/mentions.ts';
 import type { FoundEvent } from '@tradewind/privacy/routes.ts';
 import { formatCount } from '../../number-format.ts';
 import { formatTable } from '../../table.ts';
+import { formatTables, type TablesReport } from './own-tables.ts';
 import type { Holding } from './search.ts';
 
 /**
@@ -33,6 +34,8 @@ export interface ErasureReport {
   /** The number of events whose sealed values could be read before this run. */
   sealedEvents: number;
   notErased: Remnant[];
+  /** What was found in the services' own tables; absent if none has any. */
+  tables?: TablesReport[];
   outOfReach: string[];
 }
 
@@ -68,7 +71,7 @@ function hasCopy({ event, personal }: FoundEvent, texts: string[]): boolean {
 }
 
 export function formatReport(report: ErasureReport): string {
-  const { notErased, outOfReach } = report;
+  const { notErased, outOfReach, tables = [] } = report;
   const rows = notErased.map(({ service, topic, stream, version, type, fields, copied }) => [
     service,
     topic,
@@ -86,7 +89,9 @@ export function formatReport(report: ErasureReport): string {
   return [
     headline(report),
     ...(rows.length > 0 ? remnants : []),
+    ...tables.flatMap(formatTables),
     'No erasure reaches:',
+    ...(tables.length > 0 ? ['  - your own tables in earlier backups, where they are in clear'] : []),
     ...outOfReach.map((each) => `  - ${each}`),
   ].join('\n');
 }

@@ -7,6 +7,7 @@ import { formatNumber } from '../../number-format.ts';
 import { UserError, writeResult, type CommandContext } from '../../terminal.ts';
 import { assess, formatReport, type ErasureReport } from './erasure-report.ts';
 import { backupKeys, restoreKeys } from './keys.ts';
+import { isUnclean, searchTables } from './own-tables.ts';
 import { PersonSearch, type Holding, type Person } from './search.ts';
 
 /** `tradewind personal-data`: exports and erases a person, and saves and restores the keys. */
@@ -75,9 +76,15 @@ function erasePerson(parent: Command, context: CommandContext): void {
         return withApi(command, context, async (api) => {
           const holdings = await findHoldings(api, person, context);
           const erasure = dryRun ? erasureIn(holdings) : await erase(api, person, holdings);
-          const report: ErasureReport = { ...assess(subject, holdings), dryRun, ...(erasure && { erasure }) };
+          const tables = await searchTables(api, person, holdings, dryRun);
+          const report: ErasureReport = {
+            ...assess(subject, holdings),
+            dryRun,
+            ...(erasure && { erasure }),
+            ...(tables.length > 0 && { tables }),
+          };
           writeResult(context, json, report, () => formatReport(report));
-          if (report.notErased.length > 0) context.exit(1);
+          if (report.notErased.length > 0 || tables.some(isUnclean)) context.exit(1);
         });
       },
     );

@@ -1,8 +1,8 @@
 import type { Command } from 'commander';
 import { withApi } from '../../api.ts';
 import { addCommand } from '../../command-help.ts';
-import { writeResult, type CommandContext } from '../../terminal.ts';
-import type { Projections } from './projection.ts';
+import { UserError, writeResult, type CommandContext } from '../../terminal.ts';
+import type { Projection, Projections } from './projection.ts';
 import type { Rebuild } from './rebuild-state.ts';
 
 export function discard(parent: Command, context: CommandContext, projections: Projections): void {
@@ -15,7 +15,7 @@ export function discard(parent: Command, context: CommandContext, projections: P
     .addArgument(projections.argument())
     .action((name: string, { json }: { json?: true }, command: Command) =>
       withApi(command, context, async (api) => {
-        const { path } = await projections.find(api, name);
+        const { path } = withGenerations(await projections.find(api, name));
         const state = await api.request<Rebuild>({ method: 'DELETE', path: `${path}/rebuild` });
         writeResult(context, json, state, () =>
           state.state === 'discarding' ? 'The new generation is being dropped.' : 'There is no new generation.',
@@ -36,7 +36,7 @@ export function dropOld(parent: Command, context: CommandContext, projections: P
     .addArgument(projections.argument())
     .action((given: string, { json }: { json?: true }, command: Command) =>
       withApi(command, context, async (api) => {
-        const { name, path } = await projections.find(api, given);
+        const { name, path } = withGenerations(await projections.find(api, given));
         await api.request({ method: 'DELETE', path: `${path}/retired` });
         writeResult(
           context,
@@ -46,4 +46,10 @@ export function dropOld(parent: Command, context: CommandContext, projections: P
         );
       }),
     );
+}
+
+function withGenerations(found: Projection): Projection {
+  if (found.isInPlace)
+    throw new UserError(`${found.name} fills your own tables in place, so it has no other generation to drop`);
+  return found;
 }

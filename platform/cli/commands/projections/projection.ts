@@ -10,7 +10,7 @@ import { UserError, type CommandContext } from '../../terminal.ts';
 /**
  * A view, or a hand-written read model. `group` is set only for the latter, since a view reports its consumer group.
  */
-export type Projection = Omit<OwnProjection, 'group'> & { group?: string };
+export type Projection = Omit<OwnProjection, 'group'> & { group?: string; isInPlace?: true };
 
 /** The read models that commands can name. */
 export class Projections {
@@ -33,7 +33,9 @@ export class Projections {
   async fetchAll(api: OperatorApi): Promise<Projection[]> {
     const routes = await fetchRoutes(api);
     const own = this.own.filter((each) => routes.some(({ path }) => path === `${each.path}/rebuild`));
-    return [...own, ...partsIn(routes).views.map(toProjection)];
+    const { views, projections } = partsIn(routes);
+    const inPlace = projections.map((name) => ({ ...toProjection(name), isInPlace: true as const }));
+    return [...own, ...views.map(toProjection), ...inPlace];
   }
 
   /**

@@ -28,7 +28,8 @@ const exits: CommandHelp['exits'] = {
 
 export function rebuild(parent: Command, context: CommandContext, projections: Projections): void {
   const description = `Folds the log into a new generation, while readers go on using the live one. It then compares the two, and switches over if they are equal.
-The previous generation is kept. An interrupted rebuild continues where it stopped.`;
+The previous generation is kept. An interrupted rebuild continues where it stopped.
+A projection into your own tables is emptied and filled in place instead, and its queries answer 503 meanwhile.`;
   addRebuildCommand(parent, projections, 'rebuild', {
     summary: 'fold the log into a new generation, compare it with the one in use, and switch over',
     description,

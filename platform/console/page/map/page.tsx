@@ -108,7 +108,11 @@ function PartLink({ service, kind, name }: { service: string; kind: string; name
   const text = `${kind} ${name}`;
   if (kind === 'saga') return <a href={href(['sagas', name])}>{text}</a>;
   if (kind === 'aggregate') return <a href={href([AGGREGATES_PATH, `${service}.${name}`])}>{text}</a>;
-  return kind === 'view' ? <a href={href(['views', `${service}.${name}`])}>{text}</a> : <span>{text}</span>;
+  return ['view', 'projection'].includes(kind) ? (
+    <a href={href(['views', `${service}.${name}`])}>{text}</a>
+  ) : (
+    <span>{text}</span>
+  );
 }
 
 function LatestEvents({ events }: { events: SeenEvent[] | undefined }) {

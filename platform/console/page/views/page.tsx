@@ -36,14 +36,14 @@ export function ViewsPage({ rest: [id], query }: PageProps) {
       {views.length > 1 && <Tabs label="Views" tabs={tabs} />}
       <div class="columns" key={idOf(view)}>
         <Summary view={view} />
-        <RebuildPanel base={`/views/${idOf(view)}`} />
+        <RebuildPanel base={`/views/${idOf(view)}`} inPlace={view.tables !== undefined} />
       </div>
-      <Rows view={view} query={query} />
+      {!view.tables && <Rows view={view} query={query} />}
     </>
   );
 }
 
-function Summary({ view: { name, service, version, key, reads, group } }: { view: ViewOutline }) {
+function Summary({ view: { name, service, version, key, reads, group, tables } }: { view: ViewOutline }) {
   const { lag, parked = 0 } = usePlatform().status?.groups.find((each) => each.group === group) ?? {};
   const behind = lag ? (
     <Badge tone="busy">{countOf(lag, 'record')} behind</Badge>
@@ -58,6 +58,7 @@ function Summary({ view: { name, service, version, key, reads, group } }: { view
           version,
           key,
           folds: reads.join(', '),
+          fills: tables?.join(', '),
           parked: parked > 0 && <a href={href(['parked', group])}>{countOf(parked, 'record')}</a>,
         }}
       />

@@ -20,6 +20,7 @@ const TONES: Record<Rebuild['state'], Tone> = {
 /** The request that each rebuild button sends, keyed by the button's label. */
 const REQUESTS = {
   'Rebuild from the log': ['POST', 'rebuild'],
+  'Empty the tables, and rebuild': ['POST', 'rebuild'],
   'Go on with the rebuild': ['POST', 'rebuild'],
   'Accept the differences': ['POST', 'rebuild?acceptDifferences=true'],
   'Go back to the retired one': ['POST', 'rebuild?from=retired'],
@@ -27,7 +28,8 @@ const REQUESTS = {
   'Drop the retired one': ['DELETE', 'retired'],
 } as const;
 
-function availableRequests({ state, generations, version }: Rebuild): (keyof typeof REQUESTS)[] {
+function availableRequests({ state, generations, version }: Rebuild, inPlace: boolean): (keyof typeof REQUESTS)[] {
+  if (inPlace) return state === 'running' ? [] : ['Empty the tables, and rebuild'];
   const has = (name: string) => generations.some((each) => each.name === name && each.version === version);
   if (state === 'running') return ['Discard the candidate'];
   if (state === 'discarding') return [];
@@ -40,7 +42,11 @@ function availableRequests({ state, generations, version }: Rebuild): (keyof typ
 /**
  * The panel for a view's generations, from which the user starts a rebuild and chooses between the old and the new one.
  */
-export function RebuildPanel({ base, load = () => call<Rebuild>('GET', `${base}/rebuild`) }: RebuildProps) {
+export function RebuildPanel({
+  base,
+  inPlace = false,
+  load = () => call<Rebuild>('GET', `${base}/rebuild`),
+}: RebuildProps) {
   // Each response counts the rows, so the state is polled less often while no rebuild runs.
   const { value, error, refresh } = usePolled(load, ({ state }) => (TONES[state] === 'busy' ? 500 : 5_000), base);
   const state = value && (
@@ -50,9 +56,10 @@ export function RebuildPanel({ base, load = () => call<Rebuild>('GET', `${base}/
     <Panel title="Rebuild" aside={<span aria-live="polite">{state}</span>}>
       <Failure error={error} />
       {value && <Details rebuild={value} />}
+      {inPlace && <p class="quiet">During a rebuild, the queries of these tables answer 503. Writes go on.</p>}
       <div class="actions">
         {value &&
-          availableRequests(value).map((title) => (
+          availableRequests(value, inPlace).map((title) => (
             <Action key={title} run={() => call(REQUESTS[title][0], `${base}/${REQUESTS[title][1]}`).then(refresh)}>
               {title}
             </Action>

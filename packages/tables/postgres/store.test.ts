@@ -1,0 +1,145 @@
+import { randomUUID } from 'node:crypto';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import pg from 'pg';
+import { testDatabase } from '../../../test/database.ts';
+import type { TablesDefinition } from '../definition.ts';
+import type { TableStore } from '../port.ts';
+import { openTables } from './store.ts';
+
+const NOTES = 'create table notes (tenant text, id int, primary key (tenant, id))';
+
+let [url, admin] = ['', new pg.Client()];
+const closing: (() => unknown)[] = [];
+beforeEach(async () => {
+  const database = await testDatabase();
+  [url, admin] = [database.url, await new pg.Client(database.url).connect()];
+  closing.push(database.drop, () => admin.end());
+});
+afterEach(async () => {
+  for (const close of closing.splice(0).reverse()) await close();
+});
+
+async function open(definition: TablesDefinition<pg.Pool> = { migrations: { NOTES } }) {
+  const store = await openTables(definition, { url, tenants: true });
+  closing.push(store.close);
+  return store;
+}
+
+const run = <Result>(store: TableStore<pg.Pool>, tenant: string | undefined, work: (db: pg.Pool) => Promise<Result>) =>
+  store.transact('write', (transaction) => transaction.runFor(tenant, work));
+const ask = async (store: TableStore<pg.Pool>, tenant: string | undefined, text: string) =>
+  (await run(store, tenant, (db) => db.query(text))).rows;
+
+/** Connects as a new role from now on. */
+async function becomeRole(attribute: string, ownsDatabase: boolean): Promise<void> {
+  const [username, database] = [`role_${randomUUID().slice(0, 8)}`, admin.database];
+  await admin.query(`create role ${username} login ${attribute}; grant create on database ${database} to ${username}`);
+  if (ownsDatabase) await admin.query(`alter database ${database} owner to ${username}`);
+  url = Object.assign(new URL(url), { username }).href;
+}
+
+describe('tenants', () => {
+  test.each([
+    ['superuser', false],
+    ['bypassrls', true],
+    ['nobypassrls', false],
+  ])('stay apart for a role with %s, and a lookup by id uses the key', async (attribute, ownsDatabase) => {
+    await becomeRole(attribute, ownsDatabase);
+    const store = await open({ migrations: { NOTES, view: 'create view seen as select * from notes' } });
+    await ask(store, 'north', 'insert into notes (id) select generate_series(1, 20000)');
+    await ask(store, 'south', 'insert into notes (id) values (1)');
+    expect(await ask(store, 'south', 'select * from seen')).toEqual([{ tenant: 'south', id: 1 }]);
+    expect(await ask(store, undefined, 'select * from notes')).toEqual([]);
+    await expect(ask(store, 'south', `insert into notes values ('north', 0)`)).rejects.toThrow('row-level security');
+    await admin.query('analyze');
+    const plan = await ask(store, 'north', 'explain select * from notes where id = 7');
+    expect(JSON.stringify(plan)).toMatch(/Index Cond: \(\(tenant = [^"]*\(id = 7\)/);
+    await open({ migrations: { later: 'delete from notes where id > 1' } });
+    expect(await store.transact('read', (each) => store.contentsIn(each).count(['notes']))).toBe(2);
+  });
+
+  test('refuse a role that bypasses the policy, and cannot change to another', async () => {
+    await becomeRole('bypassrls', false);
+    await expect(open()).rejects.toThrow('bypasses row-level security');
+  });
+
+  test('refuse each migration that would mix them, which can then be corrected', async () => {
+    for (const [first, fault] of [
+      ['create table notes (id int)', 'needs the column "tenant'],
+      ['create table notes (tenant text, id int primary key)', 'the key notes_pkey'],
+      [`${NOTES}; create policy everybody on notes using (true)`, 'the policy everybody'],
+      [`${NOTES}; create materialized view sums as select count(*) from notes`, 'sums can have no row-level security'],
+      ['create tabel', 'the migration first failed: syntax error'],
+    ] as const)
+      await expect(open({ migrations: { first } })).rejects.toMatchObject({
+        code: 'tables-refused',
+        message: expect.stringContaining(fault),
+      });
+    const shared = `create table lands as select 'fr' as code; comment on table lands is 'shared by all tenants'`;
+    const store = await open({
+      migrations: { first: `create table notes (tenant text, id serial primary key); ${shared}` },
+    });
+    expect(await ask(store, 'north', 'insert into notes default values returning id, (table lands) as code')).toEqual([
+      { id: 1, code: 'fr' },
+    ]);
+  });
+});
+
+test('processes that start at once run the files of a folder once, as other tools have written them', async () => {
+  const folder = mkdtempSync(path.join(tmpdir(), 'tradewind-'));
+  closing.push(() => rmSync(folder, { recursive: true }));
+  mkdirSync(path.join(folder, '10_later'));
+  const files = {
+    '2_notes.sql': `\uFEFF${NOTES};--> statement-breakpoint\r\n-- migrate:down\r\ndrop table notes;`,
+    '2_notes.down.sql': 'drop table notes',
+    '._2_notes.sql': 'no SQL',
+    '10_later/migration.sql': `BEGIN; insert into "public"."notes" values ('north', 1); COMMIT;`,
+  };
+  for (const [name, text] of Object.entries(files)) writeFileSync(path.join(folder, name), text);
+  const definition = { migrations: pathToFileURL(folder) };
+  const [store] = await Promise.all([open(definition), open(definition)]);
+  expect(await ask(store, 'north', 'select id from notes')).toEqual([{ id: 1 }]);
+});
+
+test('an ORM with connections of its own is refused', async () => {
+  const own = new pg.Pool({ connectionString: url });
+  closing.push(() => own.end());
+  await expect(open({ migrations: {}, orm: () => own })).rejects.toThrow('made on the pool that it gets');
+});
+
+test('an inner transaction can be rolled back alone, and commits only with the outer one', async () => {
+  const store = await open();
+  const write = async (db: pg.Pool) => {
+    const client = await db.connect();
+    for (const [id, end] of ['COMMIT', 'rollback;'].entries())
+      for (const text of ['BEGIN', `insert into notes (id) values (${id})`, end]) await client.query(text);
+    client.release();
+  };
+  await expect(run(store, 'north', (db) => write(db).then(() => db.query('select 1 / 0')))).rejects.toThrow('division');
+  await run(store, 'south', write);
+  expect((await admin.query('table tables.notes')).rows).toEqual([{ tenant: 'south', id: 0 }]);
+});
+
+test("a statement that comes late does not run in another tenant's transaction", async () => {
+  const store = await open();
+  const goOn = Promise.withResolvers<void>();
+  const { late } = await run(store, 'north', async (db) => ({
+    late: goOn.promise.then(() => db.query('table notes')),
+  }));
+  await run(store, 'south', () => (goOn.resolve(), expect(late).rejects.toThrow('after its handler had returned')));
+});
+
+test('a projection cannot fill a table whose rows are not its own', async () => {
+  const tags = `create table tags (tenant text, id int, foreign key (tenant, id) references notes); insert into notes values ('north', 1)`;
+  const store = await open({ migrations: { NOTES, tags } });
+  const judge = (tables: string[], claimed: string[] = []) =>
+    store.transact('read', (each) => store.contentsIn(each).findUnfit(tables, claimed));
+  expect(await judge(['note'])).toContain('only these tables: notes, tags');
+  expect(await judge(['notes'], ['notes'])).toContain('tags can have no foreign key');
+  expect(await judge(['notes', 'tags'])).toContain('has rows already');
+  expect(await judge(['notes', 'tags'], ['notes'])).toBeUndefined();
+});

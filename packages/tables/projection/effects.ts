@@ -1,0 +1,96 @@
+import { firstOf, type Tenants } from '@tradewind/declaration/tenants/tenants.ts';
+import { Decoder, parseWireType, wireType } from '@tradewind/messages/codec.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import type { PersonalField } from '@tradewind/messages/personal.ts';
+import { formatPrincipal } from '@tradewind/messages/principal.ts';
+import { tenantOf, unscopedId } from '@tradewind/messages/tenant.ts';
+import { erasureSchema, SubjectErased } from '@tradewind/privacy/erasure-journal.ts';
+import { PersonalMessages, valuesOf } from '@tradewind/privacy/personal-messages.ts';
+import { tableErrors } from '../errors.ts';
+import type { Projection } from './definition.ts';
+
+/** A call of the user's code, with the tenant whose rows it reaches. */
+export interface Call {
+  tenant: string | undefined;
+  run(db: unknown): PromiseLike<unknown> | undefined;
+}
+
+/** What an event means for a projection. People are named as the key store names them. */
+export type Effect =
+  | { type: 'none' }
+  | { type: 'erasure'; subject: string }
+  /** `toCall` gets those of the event's `subjects` who are erased, and hides their values from the handler. */
+  | { type: 'event'; subjects: string[]; toCall(erased: ReadonlySet<string>): Call };
+
+/** The pure core of a projection: it upcasts events, and decides which personal values a handler may see. */
+export class Effects {
+  readonly #projection: Projection;
+  readonly #tenants: Tenants | undefined;
+  readonly #personal: PersonalMessages;
+  readonly #decoder;
+
+  constructor(projection: Projection, tenants: Tenants | undefined) {
+    this.#projection = projection;
+    this.#tenants = tenants;
+    const { handlers } = projection;
+    const messages = handlers.map(({ event }) => event);
+    this.#personal = new PersonalMessages({ messages, inputs: [], rows: [], hasTenants: tenants !== undefined });
+    this.#decoder = new Decoder(
+      handlers.map((each) => ({ ...each, type: each.event.type, definition: each.event.definition })),
+    );
+  }
+
+  /** @throws CodedError `message-from-the-future`, or what an upcaster throws */
+  of(envelope: Envelope): Effect {
+    const mayRead = this.#projection.definition.erase !== undefined;
+    if (mayRead && parseWireType(envelope.type).type === SubjectErased.definition.type)
+      return { type: 'erasure', subject: erasureSchema.parse(envelope.data).subject };
+    const found = this.#decoder.find(envelope);
+    if (!found) return { type: 'none' };
+    const { service, type, definition } = found.event;
+    const { data } = this.#decoder.decode(mayRead ? envelope : this.#personal.blank(envelope));
+    // The marks of the current version also cover a value that an earlier version has stored in clear.
+    const current = { ...envelope, type: wireType(definition), data: structuredClone(data) };
+    const values = valuesOf((replace) => this.#personal.replace(current, replace));
+    const tenant = envelope.tenant ?? firstOf(this.#tenants);
+    const facts = {
+      service,
+      type,
+      stream: envelope.subject,
+      time: envelope.time,
+      by: formatPrincipal(envelope),
+      tenant,
+    };
+    const call = (seen: unknown): Call => ({ tenant, run: (db) => found.handle(db as never, seen as never, facts) });
+    if (mayRead) {
+      const hide = (erased: ReadonlySet<string>) =>
+        this.#personal.replace(current, ({ field, subject, value }) => (erased.has(subject) ? field.erased : value));
+      const subjects = [...new Set(values.map(({ subject }) => subject))];
+      return { type: 'event', subjects, toCall: (erased) => call(hide(erased).data) };
+    }
+    for (const field of new Set(values.map((each) => each.field)))
+      withhold(current.data, field.path, () => this.#refuseField(`${field.name} of ${service}.${type}`));
+    return { type: 'event', subjects: [], toCall: () => call(current.data) };
+  }
+
+  /** Returns the call of `erase` for a person. */
+  erasureOf(subject: string): Call {
+    const [named, id] = this.#tenants ? [tenantOf(subject), unscopedId(subject)] : [undefined, subject];
+    const tenant = named === undefined || named === '.' ? firstOf(this.#tenants) : named;
+    return { tenant, run: (db) => this.#projection.definition.erase?.(db, id) };
+  }
+
+  #refuseField(field: string): never {
+    const fault = `the projection ${this.#projection.name} reads the personal field ${field}: give it the function "erase", or leave the field out`;
+    throw tableErrors.error('projection-invalid', fault);
+  }
+}
+
+/** Replaces each value at a path by a getter, so that a handler cannot store a placeholder by mistake. */
+function withhold(data: unknown, [step, ...rest]: PersonalField['path'], get: () => never): void {
+  if (typeof data !== 'object' || data === null) return;
+  for (const key of Object.keys(data).filter((each) => step === null || step === each)) {
+    if (rest.length === 0) Object.defineProperty(data, key, { get });
+    else withhold(Reflect.get(data, key), rest, get);
+  }
+}

@@ -1,0 +1,77 @@
+import type { LogRecord } from '@tradewind/log/port.ts';
+import { streamVersionOf } from '@tradewind/views/fold/changes.ts';
+import { tableErrors } from '../errors.ts';
+import type { Progress, TableStore, TableTransaction } from '../port.ts';
+import type { Projection } from './definition.ts';
+import type { Call, Effect, Effects } from './effects.ts';
+
+export interface Folding {
+  projection: Projection;
+  effects: Effects;
+  store: TableStore;
+}
+
+export interface Folded {
+  /** The new version of each stream, which must be stored in the same commit. */
+  streams: Map<string, number>;
+  /** How many records were taken, for how many the user's code ran, and how many had been folded before. */
+  count: number;
+  applied: number;
+  duplicates: number;
+}
+
+type Event = Pick<LogRecord, 'topic' | 'envelope'>;
+
+/**
+ * Runs the user's code for each of these events that has not taken effect yet. The transaction must have the projection's lock.
+ * @throws CodedError `projection-invalid` · `tables-unavailable`, or what the user's code throws
+ */
+export async function foldEvents(
+  folding: Folding,
+  transaction: TableTransaction,
+  events: readonly Event[],
+): Promise<Folded> {
+  const { projection, effects, store } = folding;
+  const progress = store.progressOf(projection.name, transaction);
+  const { fresh, streams } = await withoutRepeats(progress, events);
+  const due = fresh.map(({ envelope }) => effects.of(envelope)).filter(({ type }) => type !== 'none');
+  const erased = await progress.erasedAmong(due.flatMap((each) => (each.type === 'event' ? each.subjects : [])));
+  const run = ({ tenant, run: work }: Call) => transaction.runFor(tenant, work);
+  for (const effect of due) {
+    if (effect.type === 'event') await run(effect.toCall(erased));
+    if (effect.type === 'erasure') await progress.addErasure(effect.subject).then(() => erased.add(effect.subject));
+    // An event may follow its person's erasure, and bring back a row that `erase` has deleted.
+    for (const subject of subjectsOf(effect).filter((each) => erased.has(each))) await run(effects.erasureOf(subject));
+  }
+  // `erase` may write any table, and its writes cannot be told from those of the handlers.
+  if (due.length > 0 && erased.size === 0) checkWritten(projection, await store.contentsIn(transaction).written());
+  return { streams, count: events.length, applied: due.length, duplicates: events.length - fresh.length };
+}
+
+async function withoutRepeats(progress: Progress, events: readonly Event[]) {
+  const known = await progress.versionsOf(events.map((event) => streamVersionOf(event).stream));
+  const streams = new Map<string, number>();
+  const fresh: Event[] = [];
+  for (const event of events) {
+    const { stream, version } = streamVersionOf(event);
+    if (version <= (streams.get(stream) ?? known.get(stream) ?? 0)) continue;
+    streams.set(stream, version);
+    fresh.push(event);
+  }
+  return { fresh, streams };
+}
+
+function subjectsOf(effect: Effect): string[] {
+  if (effect.type === 'none') return [];
+  return effect.type === 'event' ? effect.subjects : [effect.subject];
+}
+
+/** A rebuild would repeat a write to a table that it does not empty. */
+function checkWritten({ name, definition }: Projection, written: string[]): void {
+  const stray = written.find((table) => !definition.fills.includes(table));
+  if (stray)
+    throw tableErrors.error(
+      'projection-invalid',
+      `the projection ${name} writes to ${stray}, which is not in its "fills"`,
+    );
+}

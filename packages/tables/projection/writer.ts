@@ -1,0 +1,154 @@
+import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
+import type { Parking } from '@tradewind/log/parking/parking.ts';
+import { isOutage } from '@tradewind/log/parking/redelivery.ts';
+import type { Log, LogRecord } from '@tradewind/log/port.ts';
+import { parkingKey } from '@tradewind/views/consumer/fold-or-park.ts';
+import { viewErrors } from '@tradewind/views/errors.ts';
+import type { Position } from '@tradewind/views/store/port.ts';
+import { tableErrors } from '../errors.ts';
+import type { TableTransaction } from '../port.ts';
+import { foldEvents, type Folded, type Folding } from './fold.ts';
+import { advance, emptied, firstState, positionIn, type ProjectionState, type StoredState } from './state.ts';
+
+/** A projection in one process. */
+export interface RunningProjection extends Folding {
+  log: Log;
+  parking: Parking;
+  runtime: ServiceRuntime;
+  onFolded(folded: Folded): void;
+}
+
+type Change = (
+  state: ProjectionState,
+  transaction: TableTransaction,
+) => Promise<{ state: ProjectionState; folded?: Folded }>;
+
+/** The most parked records that one transaction releases before a rebuild. */
+const RELEASED_AT_ONCE = 100;
+
+/**
+ * Makes the projection's tables its own, and stores its first state.
+ * @throws CodedError `tables-refused`
+ */
+export function claimTables({ projection, store }: Folding, now: number): Promise<void> {
+  const { name, version, definition } = projection;
+  return store.transact('write', async (transaction) => {
+    const progress = store.progressOf(name, transaction);
+    await progress.create(firstState(version, now));
+    const { state } = await progress.lock();
+    const tables = [...new Set([...state.tables, ...definition.fills])];
+    const unfit = await store.contentsIn(transaction).findUnfit(definition.fills, state.tables);
+    if (unfit) throw tableErrors.error('tables-refused', `the projection ${name} fills ${unfit}`);
+    await progress.save({ ...state, tables });
+  });
+}
+
+/**
+ * Changes a projection under its lock, in one commit.
+ * @throws CodedError `view-overtaken` if `expected` is given, and is not the stored revision
+ */
+export async function commitChange(
+  running: RunningProjection,
+  change: Change,
+  expected?: number,
+): Promise<StoredState> {
+  const { store, projection } = running;
+  const { folded, ...stored } = await store.transact('write', async (transaction) => {
+    const progress = store.progressOf(projection.name, transaction);
+    const { revision, state } = await progress.lock();
+    if (revision !== (expected ?? revision)) throw viewErrors.error('view-overtaken');
+    const changed = await change(state, transaction);
+    await progress.save(changed.state, changed.folded?.streams);
+    return { ...changed, revision: revision + 1 };
+  });
+  if (folded) running.onFolded(folded);
+  return stored;
+}
+
+/** Folds a record that was parked, unless it would overtake an earlier one, as it could after a rebuild has begun. */
+export async function redrive(running: RunningProjection, record: LogRecord): Promise<void> {
+  const { lot, group } = running.parking;
+  await commitChange(running, async (state, transaction) => {
+    const [oldest] = await lot.list(group, { key: parkingKey(record), state: 'parked', limit: 1 });
+    const isPassed =
+      state.version === running.projection.version && positionIn(state.positions, record) > record.offset;
+    if (!isPassed || (oldest && oldest.offset < record.offset)) throw viewErrors.error('view-behind');
+    return { state, folded: await foldEvents(running, transaction, [record]) };
+  });
+}
+
+/**
+ * Takes a projection forward from one stored state. Once another writer has changed that state, each method throws
+ * CodedError `view-overtaken` and changes nothing. Records are parked under the same lock, so that holds for them too.
+ */
+export class ProjectionWriter {
+  stored: StoredState;
+  readonly #running: RunningProjection;
+
+  constructor(running: RunningProjection, stored: StoredState) {
+    this.#running = running;
+    this.stored = stored;
+  }
+
+  /** Folds records in one commit. If that fails, it halves them until it has found the record to park. */
+  async take(records: LogRecord[]): Promise<void> {
+    const [first] = records;
+    if (!first) return;
+    if (this.#running.parking.canHandleAll(records)) {
+      try {
+        return await this.#fold(records);
+      } catch (error) {
+        if (isOutage(error)) throw error;
+      }
+    }
+    if (records.length === 1) return this.#foldOrPark(first);
+    const half = Math.ceil(records.length / 2);
+    await this.take(records.slice(0, half));
+    await this.take(records.slice(half));
+  }
+
+  /** Empties the tables. It first releases the parked records, since the rebuild meets them again, in their order. */
+  async empty(ends: Position[]): Promise<void> {
+    const { store, projection, parking, runtime } = this.#running;
+    while (this.stored.state.phase.type === 'emptying')
+      await this.change(async (state, transaction) => {
+        const parked = await parking.lot.list(parking.group, { state: 'parked', limit: RELEASED_AT_ONCE });
+        for (const { id } of parked) await parking.lot.markHandled(parking.group, id);
+        if (parked.length > 0) return { state };
+        await store.contentsIn(transaction).empty(projection.definition.fills);
+        await store.progressOf(projection.name, transaction).reset();
+        return { state: emptied(state, ends, runtime.clock.now()) };
+      });
+    await parking.refresh();
+  }
+
+  async change(change: Change): Promise<void> {
+    this.stored = await commitChange(this.#running, change, this.stored.revision);
+  }
+
+  #fold(records: LogRecord[]): Promise<void> {
+    return this.change(async (state, transaction) => ({
+      folded: await foldEvents(this.#running, transaction, records),
+      state: this.#past(state, records),
+    }));
+  }
+
+  async #foldOrPark(record: LogRecord): Promise<void> {
+    const { parking } = this.#running;
+    await this.change(async (state) => ({
+      state: (await parking.skipOrPark(record)) ? this.#past(state, [record]) : state,
+    }));
+    if (positionIn(this.stored.state.positions, record) > record.offset) return;
+    const failure = await parking.handleWithRetries(record, () => this.#fold([record]));
+    if (!failure) return;
+    await this.change(async (state) => {
+      await parking.park(record, failure);
+      return { state: this.#past(state, [record]) };
+    });
+  }
+
+  #past(state: ProjectionState, records: LogRecord[]): ProjectionState {
+    const reached = records.map(({ topic, partition, offset }) => ({ topic, partition, next: offset + 1 }));
+    return advance(state, reached, this.#running.runtime.clock.now());
+  }
+}

@@ -1,0 +1,103 @@
+import { createCursorCodec } from '@tradewind/chassis/http/cursor.ts';
+import { Problem } from '@tradewind/chassis/http/problem.ts';
+import { defineRoute, type Route, type RouteRequest, type RouteResponse } from '@tradewind/chassis/http/route.ts';
+import type { Part, PartContext } from '@tradewind/declaration/part.ts';
+import {
+  checkOwner,
+  refuseFieldOptions,
+  warnOfSharedData,
+  type RouteSpec,
+} from '@tradewind/declaration/routes/route.ts';
+import { isVisible, toRuleCaller } from '@tradewind/declaration/routes/write-request.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { viewProblems } from '@tradewind/views/problems.ts';
+import { answerPending, readWaitOf } from '@tradewind/views/reading/pending.ts';
+import { describeRead, pageOf, refuseRule } from '@tradewind/views/reading/routes.ts';
+import type { Query } from './definition.ts';
+import { csvExports } from './export.ts';
+import { completeInput, parametersOf, type Listing } from './input.ts';
+import type { Row } from './rows.ts';
+import { snapshotFor, type InSnapshot } from './snapshot.ts';
+
+const offsetCursor = createCursorCodec<number>({
+  write: (offset) => `o1.${offset}`,
+  read: (text) => (/^o1\.\d{1,9}$/.test(text) ? Number(text.slice(3)) : undefined),
+});
+
+/**
+ * Declares the `GET` route of a query.
+ * @throws CodedError `declaration-invalid`
+ */
+export function queryRoute(query: Query, spec: RouteSpec, doubts: string[]): Part<unknown, never> {
+  const subject = `the query ${query.name}`;
+  const stray = spec.params.find((param) => !(param in query.input.shape));
+  if (stray) refuseDeclaration(`GET ${spec.path} has the parameter ${stray}: add it to the "input" of ${subject}`);
+  refuseFieldOptions(spec, ['shows'], `the "row" of ${subject} chooses its fields`);
+  checkOwner(spec, Object.keys(query.row.shape), `the "row" of ${subject}`);
+  if (!query.single) {
+    checkOwner(spec, Object.keys(query.input.shape), `the "input" of ${subject}`);
+    refuseRule(spec);
+  }
+  return {
+    kind: 'route',
+    uses: [query.tables, ...query.projections, csvExports],
+    serves: { action: 'query', target: query, route: spec },
+    warnings: () => [...doubts, ...warnOfSharedData(spec, `every row of ${subject}`)],
+    unplayed: subject,
+    create: (context) => ({ routes: [createRoute(query, spec, context)], problems: viewProblems }),
+  };
+}
+
+function createRoute(query: Query, spec: RouteSpec, context: PartContext): Route {
+  const { name, row, single } = query;
+  const page = {
+    description: 'One page, or all rows as CSV.',
+    schema: pageOf(row),
+    contentTypes: ['application/json', 'text/csv'],
+  };
+  return defineRoute({
+    ...describeRead(query, spec, `${single ? 'One row' : 'Rows'} of the query ${name}.`),
+    ...parametersOf(query, spec),
+    responses: { 200: single ? { description: 'The row.', schema: row } : page },
+    problems: [single ? 'row-unknown' : 'cursor-invalid', 'view-behind', 'view-rebuilding'],
+    handle: (request) => answer(query, spec, context, request).catch(answerPending),
+  });
+}
+
+async function answer(
+  query: Query,
+  spec: RouteSpec,
+  context: PartContext,
+  request: RouteRequest,
+): Promise<RouteResponse> {
+  const { caller, deadline, headers } = request;
+  const { after, cursor, limit, format = formatOf(headers), ...fields } = request.query as Listing;
+  const input = completeInput(query, spec, { ...fields, ...asRecord(request.params) }, caller);
+  const unknown = () => new Problem('row-unknown', `The query ${query.name} finds no such row.`);
+  const check = (row: Row) => {
+    if (isVisible(caller, spec, row)) return row;
+    throw query.single
+      ? unknown()
+      : new Error(`the query ${query.name} has found a row of another owner: filter by ${spec.owner}`);
+  };
+  const reading = { query, input, caller: toRuleCaller(caller) };
+  const inSnapshot = snapshotFor(context, reading, { after, deadline, wait: readWaitOf(headers) }, check);
+  if (!query.single)
+    return format === 'csv' ? context.use(csvExports).answer(query, inSnapshot) : answerPage(inSnapshot, limit, cursor);
+  const [row] = await inSnapshot(({ read }) => read({ limit: 1, offset: 0 }));
+  if (!row) throw unknown();
+  return { status: 200, body: row };
+}
+
+async function answerPage(inSnapshot: InSnapshot, limit: number, cursor: string | undefined): Promise<RouteResponse> {
+  const offset = cursor ? offsetCursor.decode(cursor) : 0;
+  const rows = await inSnapshot(({ read }) => read({ limit: limit + 1, offset }));
+  const next = rows.length > limit && { nextCursor: offsetCursor.encode(offset + limit) };
+  return { status: 200, headers: { vary: 'accept' }, body: { items: rows.slice(0, limit), ...next } };
+}
+
+/** A client gets CSV if it names that type first. */
+function formatOf({ accept = '' }: RouteRequest['headers']): Listing['format'] {
+  return /^\s*text\/csv\b/i.test(accept) ? 'csv' : 'json';
+}

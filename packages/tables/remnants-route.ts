@@ -1,0 +1,90 @@
+import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
+import type { PartContext } from '@tradewind/declaration/part.ts';
+import { pascalCase } from '@tradewind/messages/names.ts';
+import { scopedText } from '@tradewind/messages/tenant.ts';
+import { subjectSchema } from '@tradewind/privacy/subject.ts';
+import { z } from 'zod';
+import { storeOf, type Tables } from './definition.ts';
+import type { Remnant, TableStore } from './port.ts';
+import { isProjection, type Projection } from './projection/definition.ts';
+
+/** How long a request waits for an erasure to reach the projections. */
+const WAIT = { times: 40, pauseMs: 100 };
+
+const requestSchema = z.strictObject({
+  subject: subjectSchema,
+  texts: z.array(z.string()).meta({ description: "The person's values, which only their key can tell." }),
+  dryRun: z.boolean().meta({ description: 'Run `erase` of each projection first, and roll it back afterwards.' }),
+});
+
+const answerSchema = z.strictObject({
+  waiting: z.array(z.string()).meta({ description: 'The projections that the erasure has not reached yet.' }),
+  remnants: z.array(z.strictObject({ table: z.string(), column: z.string(), rows: z.int(), namesPerson: z.boolean() })),
+});
+
+export type TableSearch = z.infer<typeof answerSchema>;
+
+/** Creates the route by which an operator finds what an erasure leaves in a service's tables. */
+export function remnantsRoute(tables: Tables, context: PartContext): Route {
+  const { service } = context.contract;
+  const projections = context.parts.filter(isProjection).filter(({ definition }) => definition.erase);
+  return defineRoute({
+    method: 'POST',
+    path: `/personal-data/${service}/remnants`,
+    operationId: `findRemnantsIn${pascalCase(service)}`,
+    summary: `Search the tables of ${service} for the values of a person who is erased.`,
+    tag: 'Personal data',
+    audience: 'public',
+    roles: ['operator'],
+    tenanted: true,
+    bodyLimit: 4_000_000,
+    body: requestSchema,
+    responses: { 200: { description: 'The columns that still have such a value.', schema: answerSchema } },
+    problems: [],
+    async handle({ body, caller, tenant }) {
+      const store = storeOf(context, tables);
+      if (!store) return { status: 200, body: { waiting: [], remnants: [] } };
+      const subject = scopedText(tenant, body.subject, context.tenants !== undefined);
+      const unreached = body.dryRun ? projections : await awaitErasure(store, projections, subject, context);
+      const remnants = await searchAfter(unreached, store, { ...body, tenant: caller.tenant });
+      if (body.dryRun) return { status: 200, body: { waiting: [], remnants } };
+      for (const each of projections) await noteRemnants(store, each, subject, remnants);
+      return { status: 200, body: { waiting: unreached.map(({ name }) => name), remnants } };
+    },
+  });
+}
+
+/** @returns the projections that the erasure has not reached in time */
+async function awaitErasure(store: TableStore, all: Projection[], subject: string, { runtime }: PartContext) {
+  for (let times = 1; ; times += 1) {
+    const erased = await Promise.all(all.map(({ name }) => store.progressOf(name).erasedAmong([subject])));
+    const unreached = all.filter((_, at) => !erased[at]?.has(subject));
+    if (unreached.length === 0 || times === WAIT.times) return unreached;
+    await runtime.clock.sleep(WAIT.pauseMs);
+  }
+}
+
+/** Searches the tables as they will be once these projections have erased the person. It changes nothing. */
+async function searchAfter(
+  projections: Projection[],
+  store: TableStore,
+  { subject: id, texts, tenant }: { subject: string; texts: string[]; tenant: string | undefined },
+): Promise<Remnant[]> {
+  const transaction = await store.begin('write');
+  try {
+    for (const { definition } of projections) await transaction.runFor(tenant, (db) => definition.erase?.(db, id));
+    return await store.contentsIn(transaction).search(tenant, { id, texts });
+  } finally {
+    await transaction.end();
+  }
+}
+
+/** Leaves what is certainly the person's to the ledger, which reports it until the projection is rebuilt. */
+async function noteRemnants(store: TableStore, { name, definition }: Projection, subject: string, all: Remnant[]) {
+  const own = all.filter(({ table, namesPerson }) => namesPerson && definition.fills.includes(table));
+  if (own.length > 0)
+    await store.progressOf(name).noteRemnants(
+      subject,
+      own.map(({ table, column }) => `${table}.${column}`),
+    );
+}

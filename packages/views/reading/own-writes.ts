@@ -1,0 +1,62 @@
+import type { Clock } from '@tradewind/chassis/clock.ts';
+import { requestInvalid } from '@tradewind/chassis/http/validation.ts';
+import { currentTenant } from '@tradewind/chassis/tenant.ts';
+import {
+  decodeWrite,
+  isOfAnotherTenant,
+  MAX_AWAITED_WRITES,
+  type Write,
+} from '@tradewind/declaration/routes/write-token.ts';
+import { topicOf } from '@tradewind/messages/names.ts';
+import type { ReadOptions } from '../declared-view.ts';
+import { viewErrors } from '../errors.ts';
+import { streamOf } from '../fold/changes.ts';
+import type { Arrivals } from './arrivals.ts';
+import { planWait, ReadPending } from './pending.ts';
+
+export interface Waiting {
+  arrivals: Arrivals;
+  patienceMs: number;
+  onWaited(outcome: 'arrived' | 'behind'): void;
+}
+
+interface ReadModel extends Waiting {
+  clock: Clock;
+  topics: readonly string[];
+  firstTenant: string | undefined;
+  /** Returns the last folded version of a stream. */
+  versionOf(stream: string): Promise<number>;
+}
+
+/** Decodes the tokens of `after`. @throws Problem `request-invalid` */
+export function readWrites(after: string | undefined): Write[] {
+  const writes = after?.split(',').map((token) => decodeWrite(token) ?? refuseToken()) ?? [];
+  return writes.length > MAX_AWAITED_WRITES ? refuseToken() : writes;
+}
+
+/**
+ * Waits until a read model has folded those of the writes that it can show.
+ * @throws CodedError `view-behind`; ReadPending if the gateway is to go on waiting
+ */
+export async function awaitWrites(writes: Write[], { deadline, wait }: ReadOptions, model: ReadModel): Promise<void> {
+  const { arrivals, patienceMs, clock, topics } = model;
+  const { until, end } = planWait({ deadline, wait }, patienceMs, clock.now());
+  const shown = writes.filter((each) => !isOfAnotherTenant(currentTenant() ?? model.firstTenant, each));
+  for (const write of shown.filter(({ service }) => topics.includes(topicOf(service)))) {
+    const stream = streamOf(topicOf(write.service), write.stream, currentTenant());
+    const hasArrived = async () => (await model.versionOf(stream)) >= write.version;
+    const arrived = await arrivals.waitFor(stream, Math.min(patienceMs, until - clock.now()), hasArrived);
+    if (!arrived && until < end) throw new ReadPending(arrivals.channelOf(stream), end - clock.now());
+    model.onWaited(arrived ? 'arrived' : 'behind');
+    if (!arrived) throw viewErrors.error('view-behind');
+  }
+}
+
+function refuseToken(): never {
+  throw requestInvalid([
+    {
+      pointer: '/query/after',
+      detail: `Send \`after\` as a write returned it, or up to ${MAX_AWAITED_WRITES} with commas between them.`,
+    },
+  ]);
+}
