@@ -144,6 +144,10 @@ test-frameworks: ## install and build the manual's applications for Next.js, Hon
 	@./scripts/install complete
 	@npm run --silent test:packages -- --testMatch '**/test/packages/long/frameworks.test.ts'
 
+test-orms: ## install pg, Drizzle, Kysely and Prisma, and run a projection, a query, a step and a start with each
+	@./scripts/install complete
+	@npm run --silent test:packages -- --testMatch '**/test/packages/long/orms.test.ts'
+
 test-insights: examples/insights/.venv/installed ## lint, type-check and test examples/insights, the listener in Python (needs Python 3.11 or newer)
 	@cd examples/insights && .venv/bin/ruff format --check --quiet . && .venv/bin/ruff check . && .venv/bin/mypy && .venv/bin/pytest --quiet
 

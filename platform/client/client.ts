@@ -1,7 +1,7 @@
 import { isNativeError } from 'node:util/types';
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
-import { Agent, request } from 'undici';
+import { Agent, request, type Dispatcher } from 'undici';
 
 /** An HTTP response. `tries` is how often the request was sent in all. */
 export interface ClientReply {
@@ -34,6 +34,8 @@ export interface ClientRequest {
   method: string;
   path: string;
   body?: unknown;
+  /** Whether the body of a successful answer is wanted as a Buffer, whatever its type. */
+  asBytes?: boolean;
   /** The request's `Idempotency-Key`. */
   key?: string;
   /** The `Accept` header. Default: JSON. */
@@ -119,7 +121,7 @@ export class RetryingClient {
     await this.#agent.destroy();
   }
 
-  async #once({ method, path, body, key, accept }: ClientRequest, tries: number): Promise<ClientReply> {
+  async #once({ method, path, body, key, accept, asBytes }: ClientRequest, tries: number): Promise<ClientReply> {
     const response = await request(`${this.#options.origin()}${path}`, {
       dispatcher: this.#agent,
       method,
@@ -131,13 +133,12 @@ export class RetryingClient {
       },
       body: body === undefined ? null : JSON.stringify(body),
     });
-    const text = await response.body.text();
     const headers: Record<string, string> = {};
     for (const [name, value] of Object.entries(response.headers)) headers[name] = String(value);
     return {
       status: response.statusCode,
       headers,
-      body: headers['content-type']?.includes('json') ? JSON.parse(text) : text,
+      body: await readBody(response, asBytes),
       tries,
     };
   }
@@ -159,4 +160,10 @@ export function describeCause(reply: ClientReply | Error): string {
 function retryAfter(reply: ClientReply | Error): number {
   const seconds = isNativeError(reply) ? NaN : Number(reply.headers['retry-after']);
   return seconds >= 0 ? seconds * 1_000 : 0;
+}
+
+async function readBody({ statusCode, headers, body }: Dispatcher.ResponseData, asBytes = false): Promise<unknown> {
+  if (asBytes && statusCode < 400) return Buffer.from(await body.arrayBuffer());
+  const text = await body.text();
+  return String(headers['content-type']).includes('json') ? JSON.parse(text) : text;
 }

@@ -16,6 +16,7 @@ import { requestBugs } from './requests.ts';
 import { restoreBugs } from './restores.ts';
 import { rolloutBugs } from './rollouts.ts';
 import { sagaBugs } from './saga.ts';
+import { stepBugs } from './tables.ts';
 import { tenantBugs } from './tenants.ts';
 import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
 
@@ -37,6 +38,7 @@ export const mutants: Mutant[] = [
   ...limitBugs,
   ...automationBugs,
   ...tenantBugs,
+  ...stepBugs,
   ...oneDatabaseBugs,
   ...byHandBugs,
   ...rolloutBugs,

@@ -83,7 +83,7 @@ test("the tickets' list finds an order by its customer's new name", async () => 
   );
   const row = { orderId: 'o1', name: 'Émilie', title: 'Carmen', seats: 2, cents: 80, status: 'confirmed' };
   await scenario.thenQuery(orderList, { search: 'émil', sort: 'name' }, [
-    { ...row, decidedAt: '2026-01-01T00:00:00Z' },
+    { ...row, decidedAt: '2030-01-01T00:00:00Z' },
   ]);
   await scenario.thenQuery(orderList, { search: '%' }, []);
 });

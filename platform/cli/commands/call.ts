@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
 import { escapeControlsInLines } from '@tradewind/access/escape-controls.ts';
 import { createRouter, splitTarget } from '@tradewind/chassis/http/router.ts';
 import type { ClientReply, ClientRequest } from '@tradewind/client/client.ts';
@@ -15,6 +16,7 @@ interface Options {
   roles?: string[];
   tenant?: string;
   key?: string;
+  output?: string;
   json?: true;
 }
 
@@ -33,13 +35,14 @@ export function call(program: Command, context: CommandContext): void {
     .argument('<path>', 'path of the route, with its parameters filled in')
     .argument('[data...]', 'NAME=TEXT or NAME:=JSON for each field; or the whole body as JSON, or as @FILE')
     .option('--customer <id>', 'call as this customer instead of as an operator')
+    .option('--output <file>', 'for a GET: write the body to this file as it is, such as a CSV export')
     .addOption(rolesOption())
     .addOption(tenantOption('call for this tenant'))
     .addOption(idempotencyKeyOption('each call gets a new key').argParser(parseKey))
     .action(async (method: string, path: string, data: string[], options: Options) => {
       const { tenant, key = randomUUID() } = options;
       const caller = callerOf(options);
-      const request = toRequest(method, path, data);
+      const request = withOutput(toRequest(method, path, data), options);
       const isRead = request.method === 'GET';
       const isKeyed = !isRead && (await withApi(program, context, (api) => takesKey(api, request)));
       const sent = isKeyed || options.key !== undefined ? { ...request, key } : request;
@@ -56,6 +59,12 @@ export function call(program: Command, context: CommandContext): void {
 function callerOf({ customer, roles }: Options) {
   if (roles && customer === undefined) throw new UserError('--roles needs --customer, the id of the user');
   return customer === undefined ? undefined : { customer, roles };
+}
+
+function withOutput(request: ClientRequest, { output, json }: Options): ClientRequest {
+  if (output === undefined) return request;
+  if (request.method !== 'GET' || json) throw new UserError('--output goes with a GET, and without --json');
+  return { ...request, asBytes: true };
 }
 
 function examplesOf({ routes }: SystemNames): string[] {
@@ -80,7 +89,7 @@ async function takesKey(api: OperatorApi, { method, path }: ClientRequest): Prom
  * Prints a response.
  * @throws Refused for a problem, after `--json` has printed it.
  */
-function print({ out }: CommandContext, { json }: Options, reply: ClientReply): void {
+function print({ out }: CommandContext, { json, output }: Options, reply: ClientReply): void {
   const { status, headers, body } = reply;
   if (json) out(toText({ status, headers, body }));
   if (status >= 400) {
@@ -88,7 +97,8 @@ function print({ out }: CommandContext, { json }: Options, reply: ClientReply): 
     const hint = refusal.code === 'route-unknown' ? '; `tradewind routes` lists them' : '';
     throw Object.assign(refusal, { message: `${status} ${refusal.message}${hint}` });
   }
-  if (!json && body !== '') out(toText(body));
+  if (output !== undefined) writeFileSync(output, body as Buffer);
+  else if (!json && body !== '') out(toText(body));
 }
 
 /** Formats a response body with control characters escaped. JSON stays valid JSON. */

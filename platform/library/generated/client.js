@@ -44,7 +44,9 @@ function fillPath(template, fields) {
 }
 function withQuery(path, fields) {
   const given = Object.entries(fields).filter(([, value]) => value !== void 0);
-  const query = new URLSearchParams(given.map(([name, value]) => [name, String(value)])).toString();
+  const query = new URLSearchParams(
+    given.flatMap(([name, value]) => [value].flat().map((each) => [name, String(each)]))
+  ).toString();
   return query === "" ? path : `${path}?${query}`;
 }
 

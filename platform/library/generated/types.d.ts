@@ -20,6 +20,9 @@ declare module 'tradewind' {
   export { answer } from 'tradewind/internal/declaration/questions/answer.ts';
   export type { QueryOf } from 'tradewind/views/declared-view.ts';
   export { view } from 'tradewind/views/view.ts';
+  export { tables } from 'tradewind/internal/tables/tables.ts';
+  export { projection } from 'tradewind/internal/tables/projection/projection.ts';
+  export { query } from 'tradewind/internal/tables/query/query.ts';
   export { post } from 'tradewind/declaration/routes/post.ts';
   export { get } from 'tradewind/declaration/routes/route.ts';
   export { webhook } from 'tradewind/internal/declaration/webhooks/webhook.ts';
@@ -385,6 +388,7 @@ declare module 'tradewind/chassis/http/raw.ts' {
 }
 
 declare module 'tradewind/chassis/http/route.ts' {
+  import type { Readable } from 'node:stream';
   import type { z } from 'zod';
   import type { VersionCheck } from 'tradewind/chassis/http/preconditions.ts';
   import type { RawRequest } from 'tradewind/chassis/http/raw.ts';
@@ -471,6 +475,8 @@ declare module 'tradewind/chassis/http/route.ts' {
      * text/plain).
      */
     body?: unknown;
+    /** The streamed remainder of a text or a Buffer in `body`. Such a response has no entity tag. */
+    rest?: Readable;
     /** The response headers. Put the state's version in `etag`, such as `"7"`: the handler adds a digest of the body. */
     headers?: Record<string, string>;
   }
@@ -1596,6 +1602,8 @@ declare module 'tradewind/declaration/outline-types.ts' {
     by: string[];
     /** The events that the view reads, as `SERVICE.NAME`. */
     reads: string[];
+    /** For a projection: the user's tables that it fills. It has no rows of its own. */
+    tables?: string[];
   }
 }
 
@@ -1714,6 +1722,8 @@ declare module 'tradewind/declaration/part.ts' {
     needs?(contract: Contract): Needs;
     /** Returns what is allowed in the part's declaration, but probably a mistake. Each start and simulation says it. */
     warnings?(): string[];
+    /** Names the code of the part that a simulation cannot run, such as `the projection desk`, for its summary. */
+    readonly unplayed?: string | undefined;
     /** Describes a saga, view, schedule or reaction for the console's diagrams. */
     outline?(contract: Contract): PartOutline;
     /** Instantiates the part, once in each process. It must not do I/O: that begins in `start`. */
@@ -1797,6 +1807,8 @@ declare module 'tradewind/declaration/part.ts' {
   export interface Port<Adapter = unknown> extends Omit<Part<Adapter, never>, 'uses'>, PortDefinition<Adapter> {
     readonly kind: 'port';
     readonly name: string;
+    /** Returns what to call in the place of `migrate`, for a port whose tables depend on the service's tenants. */
+    migrationFor?(tenants: Tenants | undefined): (url: string) => Promise<void>;
     simulate(context: SimulateContext & {
       deliver?: DeliverWebhook | undefined;
     }): Adapter;
@@ -1827,6 +1839,8 @@ declare module 'tradewind/declaration/part.ts' {
     runtime: ServiceRuntime;
     /** The URL of the port's database; empty if it has none. */
     url: string;
+    /** The tenants that the service declares, if any. */
+    tenants?: Tenants | undefined;
     /** Reports the connections to the port's database in the metrics. */
     watch: WatchConnections;
     use<Value>(part: Part<Value>): Value;
@@ -2008,6 +2022,7 @@ declare module 'tradewind/declaration/parts/worker.ts' {
   import type { Part, PartContext } from 'tradewind/declaration/part.ts';
   import { type Limits } from 'tradewind/internal/declaration/runtime/workers/limits.ts';
   import { type Retries } from 'tradewind/internal/declaration/runtime/workers/retries.ts';
+  import type { Transactional } from 'tradewind/internal/declaration/runtime/workers/transactional.ts';
   export interface WorkContext extends Pick<PartContext, 'use' | 'runtime' | 'http'> {
     /** An idempotency key that is the same for every attempt at this command. Pass it to the external system. */
     key: string;
@@ -2019,7 +2034,7 @@ declare module 'tradewind/declaration/parts/worker.ts' {
     signal: AbortSignal;
   }
   type Worked = Decided<Named> | void;
-  interface WorkerDefinition<Command extends CommandType, Result> {
+  interface WorkerDefinition<Command extends CommandType, Result, Db = unknown, StandIn = unknown> {
     /** Ports and settings that `run` gets from `use`. */
     uses?: readonly Part[];
     /** How long a call may take. After that its signal aborts, its outcome is unknown, and it is tried again. */
@@ -2028,17 +2043,25 @@ declare module 'tradewind/declaration/parts/worker.ts' {
     limits?: Limits<DataOf<Command>>;
     /** How often a call that throws is tried, and the waits between. */
     retries?: Retries;
+    /** The service's tables. `run` then gets `db`, whose writes commit together with its answer, or not at all. */
+    transaction?: Transactional<Db, StandIn>;
+    /** With `transaction`: what a simulation calls in the place of `run`. Its `db` is the stand-in of the tenant's tables. */
+    simulate?(command: DataOf<Command>, context: Pick<WorkContext, 'key' | 'tenant' | 'undoes'> & {
+      db: NoInfer<StandIn>;
+    }): Worked;
     /**
      * Performs the command, possibly more than once for a key. Throw a `Refusal` to reject it, or `RetryAfter` to
      * have it tried later. Any other error is retried.
      */
-    run(command: DataOf<Command>, context: WorkContext): Result;
+    run(command: DataOf<Command>, context: WorkContext & {
+      db: NoInfer<Db>;
+    }): Result;
   }
   /**
    * Declares a worker: the handler of a command that has external effects through a port. Its events go to the stream
    * `COMMAND:SAGA-ID`.
    */
-  export function worker<Command extends CommandType, Result extends Worked | Promise<Worked>>(command: Command, definition: WorkerDefinition<Command, Result>): Part<undefined, NamesIn<Awaited<Result>>>;
+  export function worker<Command extends CommandType, Result extends Worked | Promise<Worked>, Db = undefined, StandIn = never>(command: Command, definition: WorkerDefinition<Command, Result, Db, StandIn>): Part<undefined, NamesIn<Awaited<Result>>>;
   export {};
 }
 
@@ -2225,6 +2248,7 @@ declare module 'tradewind/declaration/routes/write-request.ts' {
   import type { Random } from 'tradewind/chassis/random.ts';
   import type { Lineage } from 'tradewind/messages/envelope.ts';
   import { z } from 'zod';
+  import type { RuleCaller } from 'tradewind/internal/declaration/routes/spec.ts';
   import type { RouteSpec } from 'tradewind/declaration/routes/route.ts';
   export const streamId: z.ZodString & z.ZodType<string, string, z.core.$ZodTypeInternals<string, string>>;
   /** The schema of the response to every write request. */
@@ -2258,6 +2282,7 @@ declare module 'tradewind/declaration/routes/write-request.ts' {
    * @param state for a command: the state of its aggregate.
    */
   export function isAllowed(caller: Caller, route: Pick<RouteSpec, 'allow'>, thing: unknown, state?: unknown): boolean;
+  export function toRuleCaller(caller: Caller): RuleCaller;
   /** Whether the caller may see a thing, by the route's `owner` and its own rule. */
   export function isVisible(caller: Caller, route: Pick<RouteSpec, 'owner' | 'allow'>, thing: unknown): boolean;
   /** @throws Problem `forbidden` unless the route's own rule allows a write. */
@@ -2868,6 +2893,7 @@ declare module 'tradewind/event-store/outbox.ts' {
 }
 
 declare module 'tradewind/event-store/port.ts' {
+  import type { Connection } from 'tradewind/chassis/postgres/connection.ts';
   import type { NewEvent, Envelope } from 'tradewind/messages/envelope.ts';
   /** Number of events in a stream, and so the position of its last event; 0 if it has none. */
   export type Version = number;
@@ -2973,6 +2999,14 @@ declare module 'tradewind/event-store/port.ts' {
     levels?: LevelChange[];
     /** Set by `appendTogether`. A wrapper of `append` must pass it on. */
     joint?: JointCommit;
+    /** The append is made in this transaction, and commits it. After a conflict the transaction is still open. */
+    transaction?: CallerTransaction;
+  }
+  /** An open transaction with writes of the caller, in the store's database. */
+  export interface CallerTransaction {
+    /** Absent for a store in memory, whose `commit` must take effect or throw at once. */
+    readonly connection?: Connection;
+    commit(): Promise<void> | void;
   }
   /** Where the adapters of several stores in one database meet, to make their appends in one commit. */
   export interface JointCommit {
@@ -3222,6 +3256,8 @@ declare module 'tradewind/internal/chassis/postgres/own-connections.ts' {
     watch?: WatchConnections | undefined;
     /** Is called on each new connection. What it returns is given to all work on that connection. */
     onConnect?(connection: Connection): Promise<Note>;
+    /** Set if the user's code holds the connections. On a shared pool, all such adapters together leave some to the others. */
+    runsUserCode?: boolean;
     /** On a shared pool, the conditions of each transaction. A pooler may change the server behind a connection. */
     preconditions?: Precondition[] | undefined;
   }
@@ -3433,12 +3469,12 @@ declare module 'tradewind/internal/declaration/routes/pending-read.ts' {
 
 declare module 'tradewind/internal/declaration/routes/served.ts' {
   import type { RouteSpec } from 'tradewind/internal/declaration/routes/spec.ts';
-  /** What a declared route does with its saga (`start`, `cancel`, `progress`), command (`send`) or view (`get`, `list`, `totals`). */
-  export type RouteAction = 'start' | 'cancel' | 'progress' | 'send' | 'get' | 'list' | 'totals';
+  /** What a declared route does with its saga (`start`, `cancel`, `progress`), command (`send`), query or view (`get`, `list`, `totals`). */
+  export type RouteAction = 'start' | 'cancel' | 'progress' | 'send' | 'get' | 'list' | 'totals' | 'query';
   /** Says what a declared route serves. */
   export interface Served {
     action: RouteAction;
-    /** The saga, command, view or totals. */
+    /** The saga, command, query, view or totals. */
     target: object;
     route: RouteSpec;
     /** For `get`: the path parameter that holds the row's key. */
@@ -3555,7 +3591,7 @@ declare module 'tradewind/internal/declaration/runtime/commands/aggregate-execut
 }
 
 declare module 'tradewind/internal/declaration/runtime/commands/executor.ts' {
-  import type { StreamWrite } from 'tradewind/event-store/port.ts';
+  import type { CallerTransaction, StreamWrite } from 'tradewind/event-store/port.ts';
   import type { CommandType, Named } from 'tradewind/messages/contract.ts';
   import type { Refusal } from 'tradewind/messages/decider.ts';
   import type { Lineage } from 'tradewind/messages/envelope.ts';
@@ -3595,7 +3631,13 @@ declare module 'tradewind/internal/declaration/runtime/commands/executor.ts' {
   export interface Execution {
     write?: StreamWrite;
     refusal?: Refusal;
+    /** A worker's own writes, which commit with its answer. */
+    transaction?: OpenTransaction | undefined;
     committed?(): void;
+  }
+  export interface OpenTransaction extends CallerTransaction {
+    /** Rolls the transaction back, unless it is committed. It never rejects. */
+    end(): Promise<void>;
   }
   /** The commands of a service that have an executor, by their wire types. */
   export type Executors = ReadonlyMap<string, {
@@ -4060,6 +4102,29 @@ declare module 'tradewind/internal/declaration/runtime/workers/retries.ts' {
    * so a long backlog comes by only a few times.
    */
   export function postponedForLimit(ageMs: number, random: Random): OutcomeError;
+}
+
+declare module 'tradewind/internal/declaration/runtime/workers/transactional.ts' {
+  import type { Part, PartContext } from 'tradewind/declaration/part.ts';
+  import type { OpenTransaction } from 'tradewind/internal/declaration/runtime/commands/executor.ts';
+  /** A worker's code for one command, in its real and in its simulated form. */
+  export interface StepWork<Db, StandIn, Result> {
+    tenant: string | undefined;
+    /** Rolls the transaction back when it aborts. */
+    signal: AbortSignal;
+    run(db: Db): Result | Promise<Result>;
+    simulate(standIn: StandIn): Result;
+  }
+  /** The result of a worker whose writes wait for the commit of its answer. */
+  export interface Uncommitted<Result> {
+    result: Result;
+    transaction?: OpenTransaction;
+  }
+  /** A part in which a worker can have a transaction. */
+  export interface Transactional<Db, StandIn> extends Part {
+    /** Runs a worker's code, and leaves its transaction open. If the code throws, the transaction is rolled back. */
+    begin<Result>(context: Pick<PartContext, 'use'>, work: StepWork<Db, StandIn, Result>): Promise<Uncommitted<Result>>;
+  }
 }
 
 declare module 'tradewind/internal/declaration/stored-names.ts' {
@@ -4588,6 +4653,7 @@ declare module 'tradewind/internal/platform/client/typed/routes.ts' {
   import type { Chosen, EndpointName, EndpointOf } from 'tradewind/internal/declaration/routes/endpoint.ts';
   import type { Contract } from 'tradewind/messages/contract.ts';
   import type { Saga } from 'tradewind/sagas/saga.ts';
+  import type { Query, QueryOptions } from 'tradewind/internal/tables/query/definition.ts';
   import type { Page, QueryOf, ViewTotals } from 'tradewind/views/declared-view.ts';
   import type { z } from 'zod';
   /** The paths that the services offer for a method. */
@@ -4598,7 +4664,7 @@ declare module 'tradewind/internal/platform/client/typed/routes.ts' {
     fields: {
       shows: infer Shows;
     };
-  } ? Reading<Target, ParamsOf<Path>, Shows> : never;
+  } ? Target extends Query<infer Input, infer Row, infer Single> ? Call<Input & QueryOptions<Single>, Single extends true ? Row : Page<Row>> : Reading<Target, ParamsOf<Path>, Shows> : never;
   export type PostOf<Services, Path extends string> = EndpointOf<Services, `POST ${Path}`> extends {
     target: infer Target;
     owner: infer Owner;
@@ -4743,7 +4809,7 @@ declare module 'tradewind/internal/platform/client/typed/target.ts' {
     path: string;
     rest: Fields;
   };
-  /** Adds the fields that have a value to a path, as its query. */
+  /** Adds the fields that have a value to a path, as its query. A list repeats its parameter. */
   export function withQuery(path: string, fields: Fields): string;
 }
 
@@ -4827,6 +4893,8 @@ declare module 'tradewind/internal/platform/embed/types.ts' {
   import type { Port } from 'tradewind/declaration/part.ts';
   import type { CommandType, DataOf, Named } from 'tradewind/messages/contract.ts';
   import type { Saga } from 'tradewind/sagas/saga.ts';
+  import type { OrmConnection } from 'tradewind/internal/tables/orm-statements.ts';
+  import type { Query, QueryOptions } from 'tradewind/internal/tables/query/definition.ts';
   import type { ListOptions, Page, PageOptions, Queries, ReadOptions, View, ViewTotals } from 'tradewind/views/declared-view.ts';
   export interface EmbedOptions<Adapters extends unknown[] = unknown[]> {
     /** The database of the system. Default: `DATABASE_URL` of `env`. */
@@ -4930,7 +4998,7 @@ declare module 'tradewind/internal/platform/embed/types.ts' {
   export interface Handle {
     /** Starts a saga after the commit of the transaction, and not at all if that is rolled back. */
     start<Input>(saga: Saga<Input>, input: NoInfer<Input>, options: WriteOptions & {
-      transaction: Transaction;
+      transaction: Transaction | OrmConnection;
     }): Promise<DeferredStart>;
     start<Input>(saga: Saga<Input>, input: NoInfer<Input>, options?: WriteOptions): Promise<Written>;
     cancel(saga: Saga, id: string, options?: WriteOptions): Promise<Written>;
@@ -4943,9 +5011,61 @@ declare module 'tradewind/internal/platform/embed/types.ts' {
     /** Reads a row of a view; undefined if the caller has none with this key. `where` fills further parameters of the path. */
     get<Row, By extends string, Q extends Queries = Queries>(view: View<Row, By, Q>, key: string | number, options?: Omit<ReadOptions<NoInfer<By>>, 'deadline'>): Promise<Row | undefined>;
     list<Row, By extends string, Q extends Queries = Queries>(view: View<Row, By, Q>, options?: NoInfer<Omit<ListOptions<By, Row, Q>, 'deadline'>>): Promise<Page<Row>>;
+    /** Runs a query over your own tables. A single one gives undefined if it finds no row. */
+    query<Input, Row, Single extends boolean>(query: Query<Input, Row, Single>, input: NoInfer<Input & QueryOptions<Single>>): Promise<Single extends true ? Row | undefined : Page<Row>>;
     totals<Item, By extends string>(totals: ViewTotals<Item, By>, options?: Omit<PageOptions<NoInfer<By>>, 'deadline'>): Promise<Page<Item>>;
   }
   export {};
+}
+
+declare module 'tradewind/internal/platform/simulator/given.ts' {
+  import type { Named } from 'tradewind/messages/contract.ts';
+  import { type Projection } from 'tradewind/internal/tables/projection/definition.ts';
+  import { given as givenInMemory } from 'tradewind/testing/given.ts';
+  import { ProjectionScenario } from 'tradewind/internal/platform/simulator/projections/scenario.ts';
+  interface GivenProjection {
+    /** Begins a scenario of a projection that has folded these events. Its assertions run on a real PostgreSQL. */
+    (projection: Projection, ...events: Named[]): ProjectionScenario;
+  }
+  /** Begins a given-when-then test of an aggregate, a saga, a view or a projection. */
+  export const given: GivenProjection & typeof givenInMemory;
+  export {};
+}
+
+declare module 'tradewind/internal/platform/simulator/projections/scenario.ts' {
+  import type { Contract, Named } from 'tradewind/messages/contract.ts';
+  import type { Projection } from 'tradewind/internal/tables/projection/definition.ts';
+  import type { Query } from 'tradewind/internal/tables/query/definition.ts';
+  /** A given-when-then test of one projection. Scenarios are immutable. Each assertion makes a database, so await it. */
+  export class ProjectionScenario {
+    #private;
+    private constructor();
+    static of(projection: Projection): ProjectionScenario;
+    /**
+     * Adds an event, which is skipped if it has no handler.
+     * @param from the event's contract, if two have an event of that name.
+     */
+    when(event: Named, { from, tenant }?: {
+      from?: Contract;
+      tenant?: string;
+    }): ProjectionScenario;
+    /** Adds the erasure of a person. */
+    whenErased(id: string, { tenant }?: {
+      tenant?: string;
+    }): ProjectionScenario;
+    /** Adds the log that a seed of the simulation leaves. @param file of the system, as `simulate` takes it. */
+    whenSimulated(file: string | URL, { seed }?: {
+      seed?: number;
+    }): ProjectionScenario;
+    /** Asserts that a table has these rows, in any order. Only the columns that they name are compared. */
+    thenRows(table: string, expected: readonly Record<string, unknown>[]): Promise<void>;
+    /** Asserts that a query finds these rows, in this order. */
+    thenQuery<Input, Row>(query: Query<Input, Row>, input: NoInfer<Input>, expected: readonly NoInfer<Row>[], { tenant }?: {
+      tenant?: string;
+    }): Promise<void>;
+    /** Asserts that the rows depend neither on repeats nor on the order of a log's streams, and that erasures leave nothing. */
+    thenSound(): Promise<void>;
+  }
 }
 
 declare module 'tradewind/internal/privacy/erasure-journal.ts' {
@@ -6117,6 +6237,384 @@ declare module 'tradewind/internal/simulation/story/shared-stories.ts' {
   export {};
 }
 
+declare module 'tradewind/internal/tables/definition.ts' {
+  import type { PartContext, Port } from 'tradewind/declaration/part.ts';
+  import type { Transactional } from 'tradewind/internal/declaration/runtime/workers/transactional.ts';
+  import type pg from 'pg';
+  import type { TableStore } from 'tradewind/internal/tables/port.ts';
+  export interface TablesDefinition<Db = unknown, StandIn = unknown> {
+    /** A folder of `.sql` files, or their texts by name. Each runs once, in the order of the names. */
+    migrations?: URL | Readonly<Record<string, string>>;
+    /**
+     * Makes the object that your code gets as `db`, such as `({ pool }) => drizzle(pool)`. All that goes through `pool` is
+     * part of the transaction that your code was called in. Default: the pool itself.
+     */
+    orm?(context: {
+      pool: pg.Pool;
+      schema: string;
+    }): Db;
+    /** The schema of tables that an application has already, such as `public`. Default: one of the service's own. */
+    schema?: string;
+    /** Makes the plain data that stands in for one tenant's tables in a simulation. Default: `{}`. */
+    simulate?(): StandIn;
+  }
+  /** A service's own tables. In the checks of a workload, `use(it).standIn(tenant)` gives what the steps have committed. */
+  export interface Tables<Db = unknown, StandIn = unknown> extends Port<{
+    standIn(tenant?: string): StandIn;
+  }>, Pick<Transactional<Db, StandIn>, 'begin'> {
+    readonly definition: TablesDefinition<Db, StandIn>;
+  }
+  export function isTables(part: unknown): part is Tables;
+  /** Returns the database of a service's tables; undefined in a simulation, which runs no SQL. */
+  export function storeOf<Db>(context: Pick<PartContext, 'use'>, tables: Tables<Db>): TableStore<Db> | undefined;
+}
+
+declare module 'tradewind/internal/tables/orm-statements.ts' {
+  /** A connection or a transaction of pg, Drizzle, Kysely or Prisma. Each is known by a method, so none is imported. */
+  export type OrmConnection = {
+    query(text: string, values: string[]): PromiseLike<{
+      rows: unknown[];
+    } | unknown[]>;
+  } | {
+    $queryRawUnsafe(text: string, ...values: string[]): PromiseLike<unknown>;
+  } | {
+    executeQuery(compiled: never): PromiseLike<{
+      rows: unknown[];
+    }>;
+  } | {
+    execute(text: string): PromiseLike<unknown>;
+  };
+  /** Sends a statement with the parameters `$1`, `$2` and so on. It resolves to the rows, or to `{ rows }`. */
+  export type SendStatement = (text: string, values: string[]) => PromiseLike<unknown>;
+  /** Returns the function that sends our own statements through a library's object; undefined for an unknown library. */
+  export function senderOf(given: unknown): SendStatement | undefined;
+  /** Returns the rows of a result that is a list, or has one as `rows`. */
+  export function rowsIn(result: unknown): unknown[] | undefined;
+  /** Whether a value is a statement that Kysely has built. Unlike those of the others, it does not run when it is awaited. */
+  export function isUnsent(value: unknown): boolean;
+}
+
+declare module 'tradewind/internal/tables/port.ts' {
+  import type { OpenTransaction } from 'tradewind/internal/declaration/runtime/commands/executor.ts';
+  import type { ProjectionState, StoredState } from 'tradewind/internal/tables/projection/state.ts';
+  /** A service's own tables in PostgreSQL. Each method may throw CodedError `tables-unavailable` (canRetry). */
+  export interface TableStore<Db = unknown> {
+    readonly kind: 'database';
+    /** Begins a transaction, which the caller must `end`. One that reads sees one snapshot. */
+    begin(purpose: 'read' | 'write'): Promise<TableTransaction<Db>>;
+    /** Runs `work` in a transaction, and commits unless it throws. */
+    transact<Result>(purpose: 'read' | 'write', work: (transaction: TableTransaction<Db>) => Promise<Result>): Promise<Result>;
+    /** Returns the progress of a projection, as a transaction sees it, or else as it is committed. */
+    progressOf(projection: string, transaction?: TableTransaction<Db>): Progress;
+    /** Returns the tables as a whole, as a transaction sees them. */
+    contentsIn(transaction: TableTransaction<Db>): Contents;
+    ping(): Promise<void>;
+    close(): Promise<void>;
+  }
+  export interface TableTransaction<Db = unknown> extends Required<OpenTransaction> {
+    /** Runs the user's code, which reaches the rows of this tenant only. */
+    runFor<Result>(tenant: string | undefined, work: (db: Db) => Result | PromiseLike<Result>): Promise<Result>;
+    /** Checks the deferred constraints, and takes back the settings of the user's code, so that an append can follow. */
+    handOver(): Promise<void>;
+  }
+  /** What is stored about one projection. */
+  export interface Progress {
+    /** Stores the first state, unless there is one. */
+    create(state: ProjectionState): Promise<void>;
+    read(): Promise<StoredState | undefined>;
+    /** Reads the state, and keeps all other writers of the projection waiting until the transaction ends. */
+    lock(): Promise<StoredState>;
+    /** Stores the state under the next revision, with the new versions of streams. */
+    save(state: ProjectionState, streams?: ReadonlyMap<string, number>): Promise<void>;
+    /** Returns the last folded version of each of these streams that has one. */
+    versionsOf(streams: string[]): Promise<Map<string, number>>;
+    /** Returns those of these people whose erasure has reached the projection. */
+    erasedAmong(subjects: string[]): Promise<Set<string>>;
+    addErasure(subject: string): Promise<void>;
+    /** Records the columns in which an erased person's data has stayed, as `TABLE.COLUMN`. */
+    noteRemnants(subject: string, columns: string[]): Promise<void>;
+    /** Deletes the versions of streams and the remnants. The erasures stay. */
+    reset(): Promise<void>;
+  }
+  /** A column in which some of a person's values were found. */
+  export interface Remnant {
+    table: string;
+    column: string;
+    rows: number;
+    /** Whether those rows also have the person's id. Otherwise they may be a namesake's. */
+    namesPerson: boolean;
+  }
+  export interface Contents {
+    /** Says why a projection cannot fill these tables. @param claimed those of them that it has filled before. */
+    findUnfit(tables: readonly string[], claimed: readonly string[]): Promise<string | undefined>;
+    /** Deletes the rows of all tenants. */
+    empty(tables: readonly string[]): Promise<void>;
+    /** Counts the rows of all tenants. The count of a large table is the server's estimate. */
+    count(tables: readonly string[]): Promise<number>;
+    /** Lists the tables that the user's code has written to in this transaction. */
+    written(): Promise<string[]>;
+    /** Searches all rows of a tenant for texts. */
+    search(tenant: string | undefined, person: {
+      id: string;
+      texts: string[];
+    }): Promise<Remnant[]>;
+  }
+}
+
+declare module 'tradewind/internal/tables/projection/definition.ts' {
+  import type { DataNamed } from 'tradewind/declaration/handled-events.ts';
+  import type { Part } from 'tradewind/declaration/part.ts';
+  import type { Contract, EventType } from 'tradewind/messages/contract.ts';
+  import type { ReadOptions } from 'tradewind/views/declared-view.ts';
+  import type { ViewedEvent } from 'tradewind/views/definition.ts';
+  import type { Tables } from 'tradewind/internal/tables/definition.ts';
+  /** The metadata of an event that a projection's handler gets besides its data. */
+  export interface ProjectedEvent extends ViewedEvent {
+    tenant: string | undefined;
+  }
+  export type Handler<Db, Data> = (db: Db, data: Data, event: ProjectedEvent) => PromiseLike<unknown> | undefined;
+  /** A projection's definition without its events. */
+  interface Filling<Db> {
+    /** The service's tables. */
+    into: Tables<Db>;
+    /** The names of the tables that the handlers write. They belong to the projection: a rebuild empties them. */
+    fills: readonly string[];
+    /** Raise it when a handler changes: the tables are then emptied, and filled again from the log. Default 1. */
+    version?: number;
+    /**
+     * Removes a person's data from the tables, possibly more than once. Only with this function may the handlers read
+     * personal fields, which are then in clear in the tables and in their backups.
+     */
+    erase?(db: NoInfer<Db>, id: string): PromiseLike<unknown>;
+  }
+  export interface ProjectionDefinition<Db, C extends Contract, Name extends string> extends Filling<Db> {
+    /** The contracts whose events the projection reads. */
+    from: readonly C[];
+    /** A function for each event that changes the tables. Other events are skipped. */
+    on: {
+      [N in Name]: Handler<NoInfer<Db>, DataNamed<C, N>>;
+    };
+  }
+  export interface AnyDefinition<Db = unknown> extends Filling<Db> {
+    from: readonly Contract[];
+    on: Record<string, Handler<never, never>>;
+  }
+  /** What a query needs of a running projection. */
+  export interface Freshness {
+    /** Waits until the tables show the writes of `after`. @throws CodedError `view-behind` */
+    awaitWrites(options: ReadOptions): Promise<void>;
+    /** Returns a number that changes whenever the tables are emptied. @throws CodedError `view-rebuilding` unless they are whole */
+    currentBuild(): Promise<number>;
+  }
+  /** A declared projection. It is a part of a service, and a source for `query`. */
+  export interface Projection<Db = unknown> extends Part<Freshness, never> {
+    readonly kind: 'projection';
+    readonly name: string;
+    readonly version: number;
+    readonly definition: AnyDefinition<Db>;
+    readonly handlers: readonly {
+      event: EventType;
+      handle: Handler<never, never>;
+    }[];
+    readonly topics: readonly string[];
+  }
+  export function isProjection(part: {
+    kind: string;
+  }): part is Projection;
+  export {};
+}
+
+declare module 'tradewind/internal/tables/projection/projection.ts' {
+  import { type EventName } from 'tradewind/declaration/handled-events.ts';
+  import { type Contract } from 'tradewind/messages/contract.ts';
+  import type { Projection, ProjectionDefinition } from 'tradewind/internal/tables/projection/definition.ts';
+  /**
+   * Declares a projection: handlers that write events into the service's own tables, each event once.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function projection<Db, C extends Contract, Name extends EventName<C>>(name: string, definition: ProjectionDefinition<Db, C, Name>): Projection<Db>;
+}
+
+declare module 'tradewind/internal/tables/projection/state.ts' {
+  import type { Position } from 'tradewind/internal/views/store/port.ts';
+  /** How far the tables of a projection are filled. Times are in epoch milliseconds. */
+  export type Phase = 
+  /** The tables are about to be emptied. */
+  {
+    type: 'emptying';
+    startedAt: number;
+  }
+  /** The tables are incomplete until the positions reach `ends`, where the log ended when they were emptied. */
+   | {
+    type: 'filling';
+    startedAt: number;
+    ends: Position[];
+  } | {
+    type: 'whole';
+    startedAt: number;
+    endedAt: number;
+    records: number;
+  };
+  export interface ProjectionState {
+    /** The version of the projection whose processes may write. */
+    version: number;
+    /** How often the tables were emptied. */
+    build: number;
+    /** The tables that any release of the projection has filled. */
+    tables: readonly string[];
+    positions: Position[];
+    phase: Phase;
+  }
+  export interface StoredState {
+    /** Each change of the state raises it by one. */
+    revision: number;
+    state: ProjectionState;
+  }
+  export function firstState(version: number, now: number): ProjectionState;
+  /** Returns the next offset to fold in a partition. */
+  export function positionIn(positions: Position[], place: Omit<Position, 'next'>): number;
+  /** Counts the records from some positions up to others. */
+  export function countBehind(positions: Position[], ends: Position[]): number;
+  /** Begins a rebuild by a version of the projection. */
+  export function askRebuild(state: ProjectionState, version: number, now: number): ProjectionState;
+  /** Returns the state of tables that have just been emptied, while the log has these ends. */
+  export function emptied(state: ProjectionState, ends: Position[], now: number): ProjectionState;
+  /** Moves the positions forward, and ends a rebuild that has reached its ends. */
+  export function advance(state: ProjectionState, reached: Position[], now: number): ProjectionState;
+}
+
+declare module 'tradewind/internal/tables/query/definition.ts' {
+  import type { Readable } from 'tradewind/declaration/routes/route.ts';
+  import type { RuleCaller } from 'tradewind/internal/declaration/routes/spec.ts';
+  import type { z } from 'zod';
+  import type { Tables } from 'tradewind/internal/tables/definition.ts';
+  import type { Projection } from 'tradewind/internal/tables/projection/definition.ts';
+  export interface QueryContext {
+    caller: RuleCaller;
+    /** For a list: pass both to your statement. If `run` reads neither, it returns all rows, and the page is cut from them. */
+    limit: number;
+    offset: number;
+  }
+  /** A value as a driver may give it for a schema: a time as a `Date`, a number as a bigint or a text, and nothing as null. */
+  type FromSql<Value> = Value extends undefined ? null | undefined : Value extends number ? Value | bigint | string : Value extends string ? string | Date | bigint : Value extends object ? {
+    [Field in keyof Value]: FromSql<Value[Field]>;
+  } : Value;
+  type Found<Schema> = FromSql<z.input<Schema>>;
+  type Rows<Schema> = readonly Found<Schema>[] | {
+    rows: readonly Found<Schema>[];
+  };
+  export interface QueryDefinition<Db, Input, Row, Single> {
+    /** The projections whose tables the query reads. If it reads none, the service's tables. */
+    from: Projection<Db> | readonly Projection<Db>[] | Tables<Db>;
+    /** The parameters of the path and of the query string. */
+    input?: Input;
+    /** The schema of a row. The answer leaves out the fields that it lacks. */
+    row: Row;
+    /** With `true`, the answer is one row, or 404. Default: it is a page of rows. */
+    single?: Single;
+    /** Reads the rows, in a read-only transaction of the request's tenant. A list needs an order in which no rows tie. */
+    run(db: NoInfer<Db>, input: NoInfer<z.output<Input>>, context: QueryContext): NoInfer<PromiseLike<Single extends true ? Rows<Row> | Found<Row> | null | undefined : Rows<Row>>>;
+  }
+  /** A declared query. It is a target for `get`. */
+  export interface Query<Input = unknown, Row = unknown, Single extends boolean = boolean> extends Readable<Row> {
+    readonly kind: 'query';
+    readonly name: string;
+    readonly tables: Tables;
+    readonly projections: readonly Projection[];
+    readonly input: z.ZodObject;
+    readonly row: z.ZodObject;
+    readonly single: Single;
+    run(db: unknown, input: unknown, context: QueryContext): PromiseLike<unknown>;
+    /** A phantom field that is never set. The typed client reads the types from it. */
+    readonly types?: {
+      input: Input;
+      row: Row;
+    };
+  }
+  /** The parameters that the route of a query has besides its input. */
+  export type QueryOptions<Single> = {
+    after?: string | undefined;
+  } & (Single extends true ? unknown : {
+    cursor?: string | undefined;
+    limit?: number | undefined;
+  });
+  export {};
+}
+
+declare module 'tradewind/internal/tables/query/query.ts' {
+  import { z } from 'zod';
+  import type { Query, QueryDefinition } from 'tradewind/internal/tables/query/definition.ts';
+  type InputOf<Input extends import('tradewind/internal/schema.ts').ObjectSchema> = keyof Input['shape'] extends never ? unknown : z.input<Input>;
+  /**
+   * Declares a query over a service's own tables, which `get` serves as JSON or CSV.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function query<Db, Row extends import('tradewind/internal/schema.ts').ObjectSchema, Input extends import('tradewind/internal/schema.ts').ObjectSchema = z.ZodObject<Record<never, never>>, Single extends boolean = false>(name: string, definition: QueryDefinition<Db, Input, Row, Single>): Query<InputOf<Input>, z.output<Row>, NoInfer<Single>>;
+  export {};
+}
+
+declare module 'tradewind/internal/tables/tables.ts' {
+  import type pg from 'pg';
+  import { type Tables, type TablesDefinition } from 'tradewind/internal/tables/definition.ts';
+  /**
+   * Declares a service's own tables, which projections and workers write, and which queries read.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function tables<Db = Pick<pg.Pool, 'query'>, StandIn = Record<string, unknown>>(definition: TablesDefinition<Db, StandIn>): Tables<Db, StandIn>;
+}
+
+declare module 'tradewind/internal/views/fold/changes.ts' {
+  import type { LogRecord } from 'tradewind/log/port.ts';
+  import type { Fold, Step } from 'tradewind/views/fold/fold.ts';
+  /** The change that a log record implies for a view, worked out before any row is loaded. */
+  export interface Intent {
+    /** The event's stream, as `streamOf` names it, and its version there. */
+    stream: string;
+    version: number;
+    /** The event's effect on its row; undefined if the view skips the event. */
+    step: Step | undefined;
+  }
+  /** The loaded rows by scoped key, and the last folded version of each stream. Anything missing here does not exist. */
+  export interface Known {
+    rows: Map<string, string>;
+    streams: Map<string, number>;
+  }
+  /** A value before and after a batch. A store applies the change only if the stored value still equals `before`. */
+  export interface Change<Value> {
+    key: string;
+    before: Value;
+    after: Value;
+  }
+  export interface Folded {
+    rows: Change<string | undefined>[];
+    streams: Change<number>[];
+    /** How many of the intents are done. If that is not all of them, the next one failed with `error`. */
+    count: number;
+    error?: unknown;
+    /** The number of events that a handler ran for, and of duplicates that had been folded before. */
+    applied: number;
+    duplicates: number;
+  }
+  /** Returns a stream's name qualified by its topic and tenant, so that it is unique among all services and scopes. */
+  export function streamOf(topic: string, stream: string, tenant: string | undefined): string;
+  /**
+   * Works out what a record means for a view. A skipped event still advances its stream's version, because a read may
+   * wait for that version.
+   * @returns undefined if nothing is to be remembered of the record
+   */
+  export function intentOf(fold: Fold, { topic, envelope }: Pick<LogRecord, 'topic' | 'envelope'>): Intent | undefined;
+  /** Returns an event's place. One that the relay derived has no version, and counts as a stream of its own, by its id. */
+  export function streamVersionOf({ topic, envelope }: Pick<LogRecord, 'topic' | 'envelope'>): Omit<Intent, 'step'>;
+  /** Folds events in order, each once, up to the first that fails. `known` has their rows and streams, and stays as it is. */
+  export function foldIntents(intents: readonly (Intent | undefined)[], known: Known): Folded;
+  /**
+   * Folds records into rows that are kept in memory, as a view does into its store: for tests and audits.
+   * @returns `known`, which it has changed
+   * @throws what the first event that cannot be folded throws; `known` then has the events before it
+   */
+  export function foldRecords(fold: Fold, records: readonly Pick<LogRecord, 'topic' | 'envelope'>[], known?: Known): Known;
+}
+
 declare module 'tradewind/internal/views/indexes/indexes.ts' {
   import type { AnyDefinition } from 'tradewind/views/definition.ts';
   import { type Column } from 'tradewind/internal/views/indexes/kinds.ts';
@@ -6172,6 +6670,193 @@ declare module 'tradewind/internal/views/rebuild/read-by-time.ts' {
    * sees a cause before its effect in another partition, as a consumer that keeps up usually does.
    */
   export function readByTime(log: Pick<Log, 'read'>, ranges: OffsetRange[], batchSize: number): AsyncIterable<LogRecord[]>;
+}
+
+declare module 'tradewind/internal/views/store/port.ts' {
+  import type { Change, Known } from 'tradewind/internal/views/fold/changes.ts';
+  import type { Column } from 'tradewind/internal/views/indexes/kinds.ts';
+  /**
+   * Keeps the views of one service. Each version of a view has a catalogue, which names its generations; a generation
+   * has rows, an index, the versions of streams, and positions in the log. A method that takes a `Scope` is for that one:
+   * the others take and give the scoped keys of all.
+   * Every method may throw CodedError `view-unavailable` (canRetry).
+   */
+  export interface ViewStore {
+    /** The catalogues of all versions of a view, the highest version first. */
+    catalogues(view: string): Promise<StoredCatalogue[]>;
+    /**
+     * Stores a catalogue if it is still at `revision`, which is 0 for a new one. Once this resolves, no commit changes a
+     * generation that the catalogue does not list as writable.
+     * @returns whether it was stored
+     */
+    saveCatalogue(of: ViewVersion, catalogue: Catalogue, revision: number): Promise<boolean>;
+    /** Loads the wanted rows and stream versions from one consistent snapshot. Missing ones are left out. */
+    load(generation: string, wanted: {
+      keys: string[];
+      streams: string[];
+    }): Promise<Known>;
+    /** Applies all changes or none. */
+    commit(to: ViewVersion & Target, changes: Changes): Promise<CommitResult>;
+    /**
+     * Returns a generation's log positions, sorted by topic and partition. A partition that is not listed stands at 0.
+     */
+    positions(generation: string): Promise<Position[]>;
+    countRows(generation: string): Promise<number>;
+    /**
+     * Looks at a generation's next `limit` rows of all scopes, in an order of the store's, and finds those without a term.
+     * @param after `last` of the call before.
+     * @returns `last` is undefined once the generation has no further rows
+     */
+    findWithout(generation: string, page: {
+      term: string;
+      after: string | undefined;
+      limit: number;
+    }): Promise<{
+      rows: StoredRow[];
+      last: string | undefined;
+    }>;
+    /** Deletes some or all of a generation that is no longer writable. @returns whether to call it again */
+    purge(generation: string): Promise<boolean>;
+    /**
+     * Reads rows of one scope of the live generation, in the order of their keys.
+     * @returns undefined if the version has no live generation
+     */
+    read(of: Scope, query: RowQuery): Promise<StoredRow[] | undefined>;
+    /**
+     * Reads rows of one scope of the live generation, in the order of their terms and then of their keys.
+     * @returns undefined if the version has no live generation
+     */
+    scan(of: Scope, scan: Scan): Promise<(StoredRow & Entry)[] | undefined>;
+    /** Counts the index entries in each range, and stops at `most`. */
+    countEntries(of: Scope, ranges: TermRange[], most: number): Promise<number[]>;
+    /**
+     * Reads the totals of groups, in the order of their terms.
+     * @returns undefined if the version has no live generation
+     */
+    totals(of: Scope, range: TermRange, limit: number): Promise<StoredTotal[] | undefined>;
+    /** The last version of a stream that the live generation has folded; 0 if there is none. */
+    streamVersion(of: ViewVersion, stream: string): Promise<number>;
+    /** Opens a snapshot of a generation, which later commits do not change. */
+    snapshot(generation: string): Promise<Snapshot>;
+    /**
+     * Makes a version's live rows readable by SQL under the view's name, or with `undefined` ends that. A store without SQL
+     * does nothing.
+     * @param first the tenant that owns the rows without a tenant.
+     */
+    publish(of: ViewVersion, columns: Column[] | undefined, first?: string): Promise<void>;
+    ping(): Promise<void>;
+    close(): Promise<void>;
+  }
+  export interface ViewVersion {
+    view: string;
+    version: number;
+  }
+  /** The data of one tenant in a view, or the data without a tenant. */
+  export interface Scope extends ViewVersion {
+    tenant?: string | undefined;
+  }
+  /**
+   * The generation that a commit is for, with the role that its writer assumes. A retired generation can come back in
+   * another role.
+   */
+  export interface Target {
+    generation: string;
+    isLive: boolean;
+  }
+  export interface Catalogue {
+    /** The generation that serves reads. */
+    live: string | undefined;
+    /** The generations that take commits. */
+    writable: string[];
+    /** Opaque JSON that the store keeps with the catalogue. */
+    notes: unknown;
+  }
+  export interface StoredCatalogue extends Catalogue {
+    version: number;
+    revision: number;
+  }
+  /** The next offset to fold in one partition. */
+  export interface Position {
+    topic: string;
+    partition: number;
+    next: number;
+  }
+  export interface Changes {
+    positions: (Position & {
+      from: number;
+    })[];
+    streams: Change<number>[];
+    /** The changed rows. `terms` are a row's index terms after the change. */
+    rows: (Change<string | undefined> & {
+      terms: string[];
+    })[];
+    totals?: TotalChange[];
+  }
+  /** The totals of one group. A group without rows is not stored. */
+  export interface StoredTotal {
+    term: string;
+    /** The values that form the group, as JSON text. */
+    fields: string;
+    count: number;
+    /** Whole numbers of any size, as text. */
+    sums: string[];
+  }
+  /** What a commit adds to the totals of a group. `key` is the group's term as a scoped key. */
+  export type TotalChange = Omit<StoredTotal, 'term'> & {
+    key: string;
+  };
+  /**
+   * The result of a commit. `closed`: the generation is not writable, or has another role. `overtaken`: a position is not
+   * at its `from`. `conflict`: a row or a stream is not as it was `before`.
+   */
+  export type CommitResult = 'committed' | 'closed' | 'overtaken' | 'conflict';
+  /** One row by its key, or the rows after a key that have all of the terms. The index of the first term is used. */
+  export type RowQuery = {
+    key: string;
+  } | {
+    terms: string[];
+    afterKey: string;
+    limit: number;
+  };
+  /** The terms from `from` on, and before `to`, in the order of `compareKeys`. */
+  export interface TermRange {
+    from: string;
+    to: string;
+  }
+  /** An entry of the index. */
+  export interface Entry {
+    term: string;
+    key: string;
+  }
+  /** A walk through a range of the index. A row with several terms in the range counts once, under the first. */
+  export interface Scan {
+    range: TermRange;
+    /** A row must also have a term in each of these ranges. */
+    having: TermRange[];
+    /** A term of `by` that the ranges imply, if there is one. It tells which changes can concern the result. */
+    filter: string | undefined;
+    descending: boolean;
+    /** The entry of the range after which the walk begins. */
+    after: Entry | undefined;
+    limit: number;
+  }
+  export interface StoredRow {
+    key: string;
+    /** The row as JSON text. */
+    row: string;
+  }
+  export interface Snapshot {
+    readonly generation: string;
+    /** The rows are the fold of the log up to here, without the records that are parked or dropped. */
+    readonly positions: Position[];
+    /** All rows, or those with the given keys, in the order of `compareKeys`. They are fetched a page at a time. */
+    rows(keys?: string[]): AsyncIterable<StoredRow>;
+    close(): Promise<void>;
+  }
+  /** Compares row keys by their bytes in UTF-8. */
+  export function compareKeys(a: string, b: string): number;
+  export function isInRange(term: string, { from, to }: TermRange): boolean;
+  export function partitionName({ topic, partition }: Pick<Position, 'topic' | 'partition'>): string;
 }
 
 declare module 'tradewind/ledger/audit.ts' {
@@ -8030,7 +8715,7 @@ declare module 'tradewind/platform/cli/system-names.ts' {
     /** The consumer groups that park records. */
     groups: string[];
     sagas: string[];
-    /** The views, as `SERVICE.VIEW`. */
+    /** The views and projections, as `SERVICE.VIEW`. */
     views: string[];
     /** The public routes, without those that the runtime adds for sagas, views, consumer groups and topics. */
     routes: RouteName[];
@@ -8041,6 +8726,8 @@ declare module 'tradewind/platform/cli/system-names.ts' {
     sagas: string[];
     aggregates: string[];
     views: string[];
+    projections: string[];
+    withTables: string[];
     groups: string[];
     personal: string[];
     archives: string[];
@@ -8169,6 +8856,8 @@ declare module 'tradewind/platform/client/client.ts' {
     method: string;
     path: string;
     body?: unknown;
+    /** Whether the body of a successful answer is wanted as a Buffer, whatever its type. */
+    asBytes?: boolean;
     /** The request's `Idempotency-Key`. */
     key?: string;
     /** The `Accept` header. Default: JSON. */
@@ -8234,6 +8923,8 @@ declare module 'tradewind/platform/simulator/simulate-in-test.ts' {
     from?: number;
     /** Plays this seed only, such as one that once had a breach. */
     seed?: number;
+    /** With `seed`: writes the records of its log to this file, as lines of JSON. */
+    log?: string;
     /** In each seed, restores databases from an earlier backup or loses the log, and then runs the recovery. */
     restores?: boolean;
     /** In each seed, upgrades from this version: a git ref, or a folder. */
@@ -11449,7 +12140,7 @@ declare module 'tradewind/tasks/topology.ts' {
 }
 
 declare module 'tradewind/testing' {
-  export { given } from 'tradewind/testing/given.ts';
+  export { given } from 'tradewind/internal/platform/simulator/given.ts';
   export { simulate } from 'tradewind/platform/simulator/simulate-in-test.ts';
 }
 
@@ -11990,6 +12681,17 @@ declare module 'tradewind/views/rebuild/routes.ts' {
       detail: z.ZodString;
     }, z.core.$strict>>;
     comparison: z.ZodOptional<Comparison>;
+  }, z.core.$strict>;
+  export const rebuildQuery: z.ZodObject<{
+    from: z.ZodDefault<z.ZodEnum<{
+      candidate: "candidate";
+      scratch: "scratch";
+      retired: "retired";
+    }>>;
+    acceptDifferences: z.ZodDefault<z.ZodEnum<{
+      true: "true";
+      false: "false";
+    }>>;
   }, z.core.$strict>;
   interface RebuildRoutes<C extends Verdict> {
     worker: RebuildWorker<C>;

@@ -2,6 +2,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/g
 import { setTimeout as sleep } from 'node:timers/promises';
 import { inSchema } from '@tradewind/chassis/postgres/schema.ts';
 import { migrate } from '@tradewind/event-store/postgres/migrate.ts';
+import { prepareTables } from '@tradewind/tables/postgres/store.ts';
 import { testDatabase } from '../../../test/database.ts';
 import { Session } from '../session.ts';
 import { handOver, readClaim, revokeHandOver, writeClaim } from './claim.ts';
@@ -194,4 +195,39 @@ describe('an event store', () => {
     await round();
     await expectEqual('events', 'answers', 'levels');
   });
+});
+
+test("an owner copies all tenants of the user's tables, and is refused where another policy hides rows", async () => {
+  const [from, to] = await Promise.all([testDatabase(), testDatabase()]);
+  const username = `mover_${process.pid}`;
+  await writer.run(`create role ${username} login`);
+  for (const { url } of [from, to])
+    await writer.run(`alter database ${new URL(url).pathname.slice(1)} owner to ${username}`);
+  const [old = '', next = ''] = [from, to].map(({ url }) => Object.assign(new URL(url), { username }).href);
+  const migrate = (url: string, more: Record<string, string>) =>
+    prepareTables(
+      { migrations: { a: 'create table notes (tenant text primary key)', ...more } },
+      { url, tenants: true },
+    );
+  await migrate(inSchema(old, PLACE.schema), { b: `insert into notes values ('north'), ('south')` });
+  await migrate(next, { b: '' });
+  const route = {
+    source: await Session.open(old, 'read'),
+    target: await Session.open(next, 'write'),
+    onRows: () => undefined,
+  };
+  try {
+    await writeClaim(route.target, { source: 'inn', move: 'first' });
+    await copyDatabase(route, 'inn', PLACE);
+    const read = () => route.target.rows('select tenant from tables.notes order by 1');
+    expect([await read(), await route.target.transaction(read)]).toEqual([
+      [],
+      [{ tenant: 'north' }, { tenant: 'south' }],
+    ]);
+    await migrate(inSchema(old, PLACE.schema), { c: 'create policy few on notes as restrictive using (false)' });
+    await expect(copyDatabase(route, 'inn', PLACE)).rejects.toThrow('may hide rows');
+  } finally {
+    await Promise.all([route.source.close(), route.target.close()]);
+    await Promise.all([from.drop(), to.drop()]);
+  }
 });
