@@ -23,7 +23,10 @@ export interface Rolling {
 }
 
 /** Runs two processes of `serve`. A rollout starts a process before it stops one, as Kubernetes does. */
-export async function rollOnServe(tickets: string, at: { folder: string; databasePort: number }): Promise<Rolling> {
+export async function rollOnServe(
+  tickets: string,
+  at: { folder: string; databasePort: number },
+): Promise<Rolling & { serving: readonly ServingProcess[] }> {
   const settings = { listen_addresses: '127.0.0.1' };
   const postgres = await startPostgres({
     folder: path.join(at.folder, 'postgres'),
@@ -54,6 +57,7 @@ export async function rollOnServe(tickets: string, at: { folder: string; databas
       return new UsersProject(tickets, { ...env, GATEWAY_URL: origin() });
     },
     origin,
+    serving,
     logged: () => all.map(({ logged }) => logged).join('\n'),
     async roll() {
       for (let left = serving.length; left > 0; left -= 1) {

@@ -10,6 +10,7 @@ function refuseStranger(): never {
 const customer = aggregate(customers, 'customer', {
   id: 'customerId',
   initial: nobody,
+  unique: { email: (state) => state.email?.toLowerCase() },
   decide: {
     SignUp(data, { email }) {
       if (email) throw new Refusal('customer-exists', 'You have signed up already.');

@@ -1,10 +1,23 @@
-import { storeErrors, type AppendEffects, type EventStore, type JointCommit, type StreamWrite } from './port.ts';
+import {
+  storeErrors,
+  type AppendEffects,
+  type EventStore,
+  type JointCommit,
+  type LevelChange,
+  type StreamWrite,
+} from './port.ts';
 
 /** An append that has not been made yet. */
 export interface PlannedAppend {
   store: Pick<EventStore, 'append'>;
   writes: StreamWrite[];
   effects: AppendEffects;
+}
+
+/** Returns an append that changes these levels too. */
+export function withLevels(append: PlannedAppend, levels: LevelChange[] | undefined): PlannedAppend {
+  if (!levels) return append;
+  return { ...append, effects: { ...append.effects, levels: [...(append.effects.levels ?? []), ...levels] } };
 }
 
 /**

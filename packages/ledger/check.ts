@@ -19,6 +19,7 @@ import { Reactions } from './general/reactions.ts';
 import { Sagas } from './general/sagas/sagas.ts';
 import { schedulesGoOn } from './general/schedules.ts';
 import { Streams } from './general/streams.ts';
+import { valuesAreUnique } from './general/unique-values.ts';
 import { viewsEqualFold } from './general/views/views.ts';
 import type { LedgerSources } from './sources.ts';
 import { States } from './states.ts';
@@ -85,6 +86,7 @@ export async function check(system: System, sources: LedgerSources, options: Che
     schedulesGoOn(context),
     viewsEqualFold(context),
     projectionsFollowLog(context),
+    valuesAreUnique(context),
     personalKeysExist(context),
     await deferredStartsAreMade(context),
   ];
@@ -113,9 +115,9 @@ export async function check(system: System, sources: LedgerSources, options: Che
   return { ...result, ...(reading && { reading }) };
 }
 
-function listenersOf(general: Pick<AuditRun, 'on'>[], declared: (Audit & { run: AuditRun })[]): Listener[] {
+function listenersOf(general: Partial<Listener>[], declared: (Audit & { run: AuditRun })[]): Listener[] {
   return [
-    ...general.map(({ on = {} }) => ({ on })),
+    ...general.map(({ on = {}, levels = [] }) => ({ on, levels })),
     ...declared.map(({ run: { on = {} }, from, levels = [] }) => ({
       on,
       levels,

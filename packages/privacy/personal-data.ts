@@ -21,6 +21,7 @@ import { SealedBrokers } from './ports/brokers.ts';
 import { sealedStore } from './ports/store.ts';
 import { personalDataRoutes } from './routes.ts';
 import { Sealer } from './sealer.ts';
+import { systemKeysOf, type SystemKeys } from './system-keys.ts';
 
 /** The ports that may store personal data, and the key store. */
 interface Ports {
@@ -61,6 +62,8 @@ export interface Personal {
   openNote(note: unknown): Promise<unknown>;
   /** Seals or opens rows of the current tenant that are JSON texts with these personal fields. */
   rows(verb: 'seal' | 'open', fields: readonly PersonalField[], rows: string[]): Promise<string[]>;
+  /** For the runtime. It is absent if the service seals nothing, and has no key store. */
+  readonly systemKeys?: SystemKeys;
 }
 
 /** Returns the environment variables of a service with these personal fields. */
@@ -112,7 +115,7 @@ export function createPersonalData({ contract, messages, ports, runtime, setting
     },
     /** Takes personal values out of error texts. */
     known: sealer.known,
-    personal: createPersonal(messages, sealer, store),
+    personal: createPersonal(messages, sealer, store, keys !== undefined),
     part: {
       routes: personalDataRoutes({ contract, store, messages, sealer, hasKeys: keys !== undefined, runtime }),
       problems: privacyProblems,
@@ -129,8 +132,14 @@ export function createPersonalData({ contract, messages, ports, runtime, setting
   };
 }
 
-function createPersonal(messages: PersonalMessages, sealer: Sealer, raw: EventStore | undefined): Personal {
+function createPersonal(
+  messages: PersonalMessages,
+  sealer: Sealer,
+  raw: EventStore | undefined,
+  hasKeys: boolean,
+): Personal {
   return {
+    ...((hasKeys || messages.fields.some(sealer.seals)) && { systemKeys: systemKeysOf(sealer.keyring) }),
     seal({ definition }, data) {
       const message = { type: wireType(definition), data, ...tenantField(currentTenant()) };
       return sealer.seal((replace) => messages.replace(message, replace).data);

@@ -18,6 +18,7 @@ import { rolloutBugs } from './rollouts.ts';
 import { sagaBugs } from './saga.ts';
 import { stepBugs } from './tables.ts';
 import { tenantBugs } from './tenants.ts';
+import { uniqueBugs } from './unique.ts';
 import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
 
 /** Every planted bug. */
@@ -39,6 +40,7 @@ export const mutants: Mutant[] = [
   ...automationBugs,
   ...tenantBugs,
   ...stepBugs,
+  ...uniqueBugs,
   ...oneDatabaseBugs,
   ...byHandBugs,
   ...rolloutBugs,

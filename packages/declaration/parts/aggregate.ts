@@ -2,7 +2,7 @@ import { asRecord } from '@tradewind/messages/as-record.ts';
 import { nameOf, type CommandType, type Contract, type DataOf, type EventIn } from '@tradewind/messages/contract.ts';
 import { checkName, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
-import { AggregateExecutor, type AggregateRules } from '../runtime/commands/aggregate-executor.ts';
+import { AggregateExecutor, foldOf, type AggregateRules } from '../runtime/commands/aggregate-executor.ts';
 import { guard } from '../runtime/commands/guard.ts';
 import type { Decided, NamesIn } from '../commands/own-events.ts';
 import type { TextField } from '../commands/stream-id.ts';
@@ -12,6 +12,8 @@ import { pastStateRoute } from '../routes/past-state.ts';
 import type { Readable } from '../routes/route.ts';
 import { warningsOf } from '../runtime/state/warnings.ts';
 import { toStoredName, type Renamable } from '../stored-names.ts';
+import { checkUnique, type Unique } from '../unique/rule.ts';
+import { UniqueValues } from '../unique/unique-values.ts';
 
 type Decisions<C extends Contract, State> = {
   [Name in keyof C['commands']]?: (
@@ -63,6 +65,11 @@ export interface AggregateDefinition<C extends Contract, State, D, Id extends st
    * of the state changes.
    */
   snapshots?: string;
+  /**
+   * Values that only one aggregate of a tenant may have, each computed from the state. A command that would give one to a
+   * second aggregate is refused with `value-taken`. `undefined`, `null`, `false` and `''` are no values.
+   */
+  unique?: Unique<NoInfer<State>>;
 }
 
 export interface Aggregate<
@@ -87,6 +94,7 @@ const OPTIONS: KnownOptions<AggregateDefinition<Contract, unknown, unknown>> = {
   decide: 'plain',
   evolve: 'plain',
   snapshots: 'plain',
+  unique: 'guard',
   formerly: 'plain',
 };
 
@@ -108,6 +116,7 @@ export function aggregate<
   const doubts = reviewOptions(`the aggregate ${name}`, definition, OPTIONS);
   const storedAs = toStoredName('aggregate', name, definition);
   const rules = { ...definition, name, storedAs } as AggregateRules;
+  checkUnique(rules);
   const commands = Object.keys(rules.decide).map(
     (type) =>
       contract.commands[type] ?? refuseDeclaration(`${name} decides ${type}, no command of ${contract.service}`),
@@ -129,9 +138,12 @@ export function aggregate<
     needs: () => ({ handles: commands, streams: storedAs }),
     warnings: () => [...doubts, ...warningsOf(contract, rules)],
     create(context) {
-      const value = new AggregateExecutor(rules, context);
+      const unique = rules.unique && new UniqueValues(rules, foldOf(rules), context);
+      const value = new AggregateExecutor(rules, context, unique);
       const start = context.use(guard).register(commands, value);
-      return { value, start, routes: [pastStateRoute(rules, context)], problems: aggregateProblems };
+      const created = { value, start, routes: [pastStateRoute(rules, context)], problems: aggregateProblems };
+      if (!unique) return created;
+      return { ...created, start: () => unique.start(start), recovery: { review: (review) => unique.review(review) } };
     },
     get: (route) => readAggregateRoute(declared, route),
   };

@@ -143,7 +143,10 @@ async function decideAndAppend(
     checkAllowed(request.caller, route, command.data, state);
   };
   const attempt = async (): Promise<RouteResponse> => {
-    const { before, write, events, refusal, committed } = await executor.execute(command, { lineage, fresh: true });
+    const { before, write, levels, events, refusal, committed } = await executor.execute(command, {
+      lineage,
+      fresh: true,
+    });
     if (before) checkRights(before);
     if (refusal || !write || !before) throw refusal ?? new Error('a command that is not refused has a write');
     const after = encodeWrite({
@@ -152,7 +155,7 @@ async function decideAndAppend(
       version: before.version + events.length,
     });
     const response = { status: 200, body: { id: unscopedId(id), after, events: toShownEvents(route, events) } };
-    await context.store.append([write], { response: keep(response) });
+    await context.store.append([write], { response: keep(response), ...(levels && { levels }) });
     committed?.();
     return response;
   };

@@ -12,6 +12,7 @@ import { tenantField } from '@tradewind/messages/tenant.ts';
 import { z } from 'zod';
 import type { RuleCaller } from './spec.ts';
 import { ID_RULE, isStreamId, toStreamId } from '../commands/stream-id.ts';
+import { ValueTaken } from '../unique/rule.ts';
 import { isolate } from '../runtime/state/isolation.ts';
 import type { RouteSpec } from './route.ts';
 
@@ -179,6 +180,9 @@ export async function answerRefusals(request: RouteRequest, work: Promise<RouteR
     return await work;
   } catch (error) {
     if (!(error instanceof Refusal)) throw error;
-    return mapErrorToProblem(error, { [error.code]: REFUSED }, request.requestId).response;
+    const errors =
+      error instanceof ValueTaken ? [{ pointer: `/body/${error.field}`, detail: error.message }] : undefined;
+    const problem = new Problem(error.code, error.message, { errors });
+    return mapErrorToProblem(problem, { [error.code]: REFUSED }, request.requestId).response;
   }
 }

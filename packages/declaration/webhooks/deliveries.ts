@@ -2,6 +2,7 @@ import { hash } from 'node:crypto';
 import type { RouteRequest } from '@tradewind/chassis/http/route.ts';
 import { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
 import { mapInBatches } from '@tradewind/chassis/map-in-batches.ts';
+import { withLevels } from '@tradewind/event-store/joint-append.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
@@ -115,12 +116,13 @@ export class Deliveries {
     const lineage: Lineage = { ...toLineage(id, request), causationid };
     const attempt = async () => {
       if (await isTaken()) return false;
-      const { write, refusal, committed } = await executor.execute(message, { lineage, fresh: true });
+      const { write, levels, refusal, committed } = await executor.execute(message, { lineage, fresh: true });
       // Another process may have just committed this delivery, and so have caused the refusal.
       if (refusal && (await isTaken())) return false;
       if (refusal || !write) throw refusal ?? new Error('a message that is not refused has a write');
       const answer = write.events.length > 0 ? this.#receipts.toRecorded(write) : ({ outcome: 'done' } as const);
-      await this.#receipts.save(causationid, NO_RECEIPT, { answer }, [write]);
+      const { store, effects } = withLevels(this.#receipts.toAppend(causationid, NO_RECEIPT, { answer }), levels);
+      await store.append([write], effects);
       committed?.();
       return true;
     };

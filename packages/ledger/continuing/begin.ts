@@ -1,5 +1,7 @@
 import { createHash } from 'node:crypto';
+import { isAggregate } from '@tradewind/declaration/parts/aggregate.ts';
 import type { System } from '@tradewind/declaration/system.ts';
+import { ruleIdOf } from '@tradewind/declaration/unique/rule.ts';
 import { partitionName } from '@tradewind/views/store/port.ts';
 import type { Audit } from '../audit.ts';
 import type { Reading } from '../check-result.ts';
@@ -59,7 +61,11 @@ function digestOf({ name, services }: System, audits: Audit[], code: string | un
   const declared = services.map(({ name: service, contract, parts }) => [
     service,
     Object.values(contract.events).map(({ definition }) => [definition.type, definition.version]),
-    parts.map((part) => [part.kind, part.name]),
+    parts.map((part) => [
+      part.kind,
+      part.name,
+      ...(isAggregate(part) && part.rules.unique ? [ruleIdOf(part.rules)] : []),
+    ]),
   ]);
   const written = audits.map((each) => [each.from.map(({ service }) => service), each.text ?? String(each.begin)]);
   return createHash('sha256')

@@ -1,4 +1,5 @@
 import { receiptName } from '@tradewind/declaration/runtime/commands/receipt-store.ts';
+import { UNIQUE, UNIQUE_NOTES } from '@tradewind/declaration/unique/levels.ts';
 import { takeBack } from '@tradewind/event-store/memory/take-back.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import type { Simulation } from '../runtime/simulation.ts';
@@ -41,7 +42,9 @@ export class Fetching {
     const fresh = (kind: string, names: string[]) =>
       names.filter((name) => this.#asked.size < this.#asked.add(`${service} ${kind} ${name}`).size);
     const ofStreams = fresh('stream', streams);
-    const ofLevels = fresh('level', levels).filter((name) => !this.isStarting || name.startsWith(receiptName('')));
+    // A rehearsal lacks the secret of the real claims, so it claims the unique values of the copied streams anew.
+    const copied = levels.filter((name) => !name.startsWith(UNIQUE) && !name.startsWith(UNIQUE_NOTES));
+    const ofLevels = fresh('level', copied).filter((name) => !this.isStarting || name.startsWith(receiptName('')));
     const real = this.#data.get(service);
     if (!real || ofStreams.length + ofLevels.length === 0) return this.#last;
     this.#last = this.#last.then(async () => {

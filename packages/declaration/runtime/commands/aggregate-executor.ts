@@ -14,6 +14,8 @@ import { freeze, isolate } from '../state/isolation.ts';
 import { decodeState, encodeState } from '../state/snapshot.ts';
 import { describeUnstorable } from '../state/warnings.ts';
 import { storedNameOf } from '../../stored-names.ts';
+import { ValueTaken, type Unique } from '../../unique/rule.ts';
+import type { UniqueValues } from '../../unique/unique-values.ts';
 import type { Execution, ExecutionContext, Executor } from './executor.ts';
 import { asStored, checkEvents, EventWriter, type Decided } from '../../commands/own-events.ts';
 import { readStreamId } from '../../commands/stream-id.ts';
@@ -28,6 +30,7 @@ export interface AggregateRules {
   decide: Record<string, (command: unknown, state: unknown, world: { now: number }) => Decided<Named>>;
   evolve: Record<string, (state: unknown, event: unknown) => unknown>;
   snapshots?: string;
+  unique?: Unique<unknown>;
 }
 
 /** A decision of an aggregate, with the state that it was made on. */
@@ -44,9 +47,11 @@ export class AggregateExecutor implements Executor {
   readonly #context: PartContext;
   readonly #states: Aggregates<unknown, Named>;
   readonly #queue = new KeyedQueue();
+  readonly #unique: UniqueValues | undefined;
   #hasWarned = false;
 
-  constructor(rules: AggregateRules, context: PartContext) {
+  constructor(rules: AggregateRules, context: PartContext, unique?: UniqueValues) {
+    this.#unique = unique;
     this.#rules = rules;
     this.#context = context;
     const decoder = new Decoder(Object.values(context.contract.events));
@@ -85,6 +90,8 @@ export class AggregateExecutor implements Executor {
       lineage,
       async (stream) => turn.latest ?? this.#states.loadOne(stream),
     );
+    // An earlier step of the draft may free the value, so the command is decided again after that commit.
+    if (execution.refusal instanceof ValueTaken) return undefined;
     turn.latest = execution.after ?? turn.latest;
     return execution;
   }
@@ -111,7 +118,8 @@ export class AggregateExecutor implements Executor {
       const after = checkFoldable(() => this.#states.evolve(loaded, copies));
       const encoded = new EventWriter(this.#context, id, lineage).events(events);
       const write = { stream: loaded.stream, expected: loaded.version, events: encoded };
-      return { before, after, events, write, committed: () => this.#states.cacheCommitted(loaded, after) };
+      const levels = this.#unique && (await this.#unique.claim(loaded, after));
+      return { before, after, events, write, levels, committed: () => this.#states.cacheCommitted(loaded, after) };
     } catch (refusal) {
       if (!(refusal instanceof Refusal)) throw refusal;
       const write = before && { stream: before.stream, expected: before.version, events: [] };

@@ -1,3 +1,4 @@
+import { withLevels } from '@tradewind/event-store/joint-append.ts';
 import type { StreamWrite } from '@tradewind/event-store/port.ts';
 import { CommandAnswered, toDetail } from '../../commands/engine-events.ts';
 import { EventWriter } from '../../commands/own-events.ts';
@@ -32,9 +33,12 @@ export class Answers {
 
   /** Returns the step that stores the events of an execution. One without events is answered by an event of the engine. */
   toStep(answered: Answered, stored: StoredReceipt, execution: Execution): Step {
-    const { write, committed } = execution;
+    const { write, levels, committed } = execution;
     if (write?.events.length)
-      return { ...this.#toStep(answered, stored, this.#parts.receipts.toRecorded(write), [write]), committed };
+      return {
+        ...withLevels(this.#toStep(answered, stored, this.#parts.receipts.toRecorded(write), [write]), levels),
+        committed,
+      };
     const answer = toEventlessAnswer(execution, answered.executor);
     const writes = [...(write ? [write] : []), this.#answerWrite(answered, answer)];
     return { ...this.#toStep(answered, stored, answer, writes), committed };

@@ -1,4 +1,4 @@
-import type { CallerTransaction, StreamWrite } from '@tradewind/event-store/port.ts';
+import type { CallerTransaction, LevelChange, StreamWrite } from '@tradewind/event-store/port.ts';
 import type { CommandType, Named } from '@tradewind/messages/contract.ts';
 import type { Refusal } from '@tradewind/messages/decider.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
@@ -40,6 +40,8 @@ export interface ExecutionContext {
  */
 export interface Execution {
   write?: StreamWrite;
+  /** The claims of unique values, which must be committed with the write. */
+  levels?: LevelChange[] | undefined;
   refusal?: Refusal;
   /** A worker's own writes, which commit with its answer. */
   transaction?: OpenTransaction | undefined;

@@ -55,6 +55,7 @@ export class Draft {
    */
   add(step: Step, handled?: OutgoingTask | NewEvent): boolean {
     if (this.#isClosed || !step.writes.every((write) => this.#follows(step.store, write))) return false;
+    if (this.#repeatsLevel(step)) return false;
     this.steps.push(step);
     if (handled) this.#handled.add(handled);
     return true;
@@ -91,6 +92,12 @@ export class Draft {
 
   #marked(event: NewEvent): NewEvent & TakenAttribute {
     return this.#handled.has(event) ? { ...event, taken: true } : event;
+  }
+
+  /** Whether a step changes a level that the draft changes already, as when two steps claim one unique value. */
+  #repeatsLevel({ store, effects: { levels = [] } }: Step): boolean {
+    const isChanged = ({ name }: { name: string }) => levels.some((level) => level.name === name);
+    return this.steps.some((step) => step.store === store && step.effects.levels?.some(isChanged));
   }
 
   /** Whether a write was decided on the version that the draft leaves its stream in. */

@@ -1,0 +1,116 @@
+import { isAggregate } from '@tradewind/declaration/parts/aggregate.ts';
+import { foldOf } from '@tradewind/declaration/runtime/commands/aggregate-executor.ts';
+import { decodeState, encodeState } from '@tradewind/declaration/runtime/state/snapshot.ts';
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import { storedNameOf } from '@tradewind/declaration/stored-names.ts';
+import { claimName, holdingName, UNIQUE, type Claim, type Holding } from '@tradewind/declaration/unique/levels.ts';
+import { computableValuesOf, ruleIdOf, type ByField } from '@tradewind/declaration/unique/rule.ts';
+import type { Named } from '@tradewind/messages/contract.ts';
+import { tenantOf } from '@tradewind/messages/tenant.ts';
+import { valuesOf } from '@tradewind/privacy/personal-messages.ts';
+import type { AuditContext, AuditRun, Finding } from '../audit.ts';
+import type { StateTable } from '../tables.ts';
+
+export const VALUES_ARE_UNIQUE = 'values-are-unique';
+
+/** An aggregate with unique values. */
+interface Seen {
+  version: number;
+  /** The encoded state. It is absent if the ledger cannot know the state, as after an event with a personal value. */
+  folded?: { json: unknown } | undefined;
+}
+
+type Kind = ReturnType<typeof kindsOf>[number];
+
+/**
+ * Checks that no two aggregates of a tenant have the same unique value, and that each value is claimed. The ledger
+ * computes the values from the events. It has no keys, so for a stream with personal data it compares the stored digests.
+ */
+export function valuesAreUnique(context: AuditContext): AuditRun & { levels?: string[] } {
+  const kinds = context.system.services.flatMap((service) => kindsOf(service, context));
+  if (kinds.length === 0) return { findings: () => [] };
+  const levels = context.table<unknown>();
+  return {
+    levels: [UNIQUE],
+    on: {
+      level: ({ service, level }) => levels.set(`${service} ${level.name}`, level.data),
+      event({ service, envelope, event }) {
+        const { subject: stream, streamversion: version = 0 } = envelope;
+        const kind = kinds.find((each) => each.service === service && stream.startsWith(each.prefix));
+        if (!kind) return;
+        const isPersonal = valuesOf((replace) => kind.personal?.replace(envelope, replace)).length > 0;
+        const folded = event && !isPersonal ? evolve(kind, kind.seen.get(stream), event) : undefined;
+        kind.seen.set(stream, { version, folded });
+      },
+    },
+    findings() {
+      const finding: Finding = {
+        name: VALUES_ARE_UNIQUE,
+        says: 'each unique value belongs to one aggregate, which has claimed it',
+        kind: 'always',
+        judged: 0,
+        of: 'aggregates',
+        inFlight: 0,
+        breaches: context.breaches(),
+      };
+      for (const kind of kinds) judge(kind, { levels, owners: context.table() }, finding);
+      return [finding];
+    },
+  };
+}
+
+function kindsOf({ name: service, parts, personal }: DeclaredService, context: AuditContext) {
+  return parts
+    .filter(isAggregate)
+    .filter(({ rules }) => rules.unique)
+    .map(({ rules }) => ({
+      service,
+      personal,
+      rules,
+      rule: ruleIdOf(rules),
+      fold: foldOf(rules),
+      prefix: `${storedNameOf(rules)}-`,
+      seen: context.keep<Seen>(`unique values of ${service}.${rules.name}`),
+    }));
+}
+
+function evolve({ fold }: Kind, before: Seen | undefined, event: Named): Seen['folded'] {
+  if (before && !before.folded) return undefined;
+  try {
+    const encoded = encodeState(fold.evolve(before?.folded ? decodeState(before.folded.json) : fold.initial, event));
+    return encoded.type === 'encoded' ? { json: encoded.json } : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function judge(
+  kind: Kind,
+  { levels, owners }: { levels: StateTable<unknown>; owners: StateTable<string> },
+  finding: Finding,
+): void {
+  const find = <Data>(name: string) => levels.get(`${kind.service} ${name}`) as Data | undefined;
+  const isClaimed = (stream: string, digest = '') => find<Claim>(claimName(digest))?.streams.includes(stream);
+  for (const [stream, { version, folded }] of kind.seen.entries()) {
+    const digests = digestsOf(kind, find<Holding>(holdingName(stream)), version);
+    const values = folded ? computableValuesOf(kind.rules, decodeState(folded.json)) : {};
+    const tenant = tenantOf(stream.slice(kind.prefix.length));
+    const findFault = (field: string) => {
+      const keys = [values[field], digests?.[field]].flatMap((text) =>
+        text ? JSON.stringify([tenant, field, text]) : [],
+      );
+      const owner = keys.map((key) => owners.get(key)).find((each) => each !== undefined);
+      for (const key of keys) owners.set(key, owner ?? stream);
+      if (owner) return `has the same ${field} as ${owner}`;
+      return keys.length > 0 && digests && !isClaimed(stream, digests[field]) ? `has not claimed its ${field}` : [];
+    };
+    for (const fault of Object.keys(kind.rules.unique ?? {}).flatMap(findFault)) finding.breaches.add(stream, fault);
+    finding[digests ? 'judged' : 'inFlight'] += 1;
+  }
+}
+
+/** A service that runs from a bundle has another source text, and so another rule id. The newest digests count then. */
+function digestsOf(kind: Kind, holding: Holding | undefined, version: number): ByField | undefined {
+  if (holding?.version !== version) return undefined;
+  return (holding.rules.findLast(({ rule }) => rule.startsWith(kind.rule)) ?? holding.rules.at(-1))?.digests;
+}

@@ -1,0 +1,4 @@
+import { system } from 'tradewind';
+import { pagesWith } from './pages.ts';
+
+export default system('forum', { services: ['./users.ts', pagesWith()], workload: './workload.ts' });

@@ -1,0 +1,30 @@
+import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
+
+const system = 'test/declared/forum/system.ts';
+
+/** Planted bugs that give a unique value to two aggregates. */
+export const uniqueBugs: Mutant[] = [
+  {
+    name: 'unique-claim-unfenced',
+    description: 'a commit claims a unique value, though another has claimed it since it was read',
+    system,
+    patches: [
+      { file: 'packages/declaration/unique/levels.ts', find: 'expected: revision,', replace: "expected: 'any'," },
+    ],
+  },
+  {
+    name: 'unique-claim-after-commit',
+    description: "a saga's step commits its events without the claims of their unique values",
+    system,
+    patches: [
+      { file: 'packages/declaration/runtime/commands/answers.ts', find: '[write]), levels)', replace: '[write]), [])' },
+    ],
+  },
+  {
+    name: 'unique-stored-values-unclaimed',
+    description: 'the values that a release without the rule has stored are never claimed',
+    system,
+    release: { old: 'test/declared/forum/without-rule.ts', rollsBack: false },
+    patches: [{ file: 'packages/declaration/unique/follower.ts', find: '...behind, ', replace: '' }],
+  },
+];
