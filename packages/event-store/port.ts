@@ -66,8 +66,15 @@ export interface EventStore {
   /** Moves timers that are due after `latest` to `dueAt`: a clock that was ahead set them too late. */
   rescheduleTimersAfter(latest: number, dueAt: number): Promise<void>;
 
-  /** Reads a page of all events after a position, keeping each stream's order. Audits and rebuilds use it. */
-  readAll(after: number, limit: number): Promise<{ position: number; event: Envelope }[]>;
+  /**
+   * Reads a page of all events after a position, keeping each stream's order. Audits and rebuilds use it.
+   * @param options with `inBackground`, the read may take longer, but holds up no append.
+   */
+  readAll(
+    after: number,
+    limit: number,
+    options?: { inBackground?: boolean },
+  ): Promise<{ position: number; event: Envelope }[]>;
 
   /** Streams whose names start with `prefix` and follow `after`, in the order of names. */
   listStreams(prefix: string, after: string, limit: number): Promise<{ stream: string; version: Version }[]>;

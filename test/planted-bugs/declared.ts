@@ -91,7 +91,7 @@ export const declaredBugs: Mutant[] = [
   inRoutes(
     'route-keeps-no-answer',
     "a declared route does not store a command's response under its key",
-    '{ response: keep(response) }',
+    '{ response: keep(response), ...(levels && { levels }) }',
     '{}',
   ),
   inRoutes(

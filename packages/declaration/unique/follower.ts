@@ -56,7 +56,7 @@ export class Follower {
     for (let isDue = reviews; ; isDue = false) {
       const began = { at: clock.elapsed(), epoch: this.#store.epoch?.() };
       const { data: progress } = await this.#readProgress();
-      const page = await this.#store.readAll(progress.position, PAGE);
+      const page = await this.#store.readAll(progress.position, PAGE, { inBackground: true });
       const events = page.map(({ event }) => event);
       const { position } = page.at(-1) ?? progress;
       const outcome = await claimStored(await this.#select(events, progress, isDue), this.#claims, this.#context);

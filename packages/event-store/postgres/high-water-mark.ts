@@ -1,8 +1,15 @@
+import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { OutboxLane } from '../outbox.ts';
+import { storeErrors } from '../port.ts';
 import type { Database, Statement } from './database.ts';
 
 /** For each lane, the table in which an insert draws the next position from the sequence. */
 const TABLE: Record<OutboxLane, string> = { log: 'events', tasks: 'outbox_tasks' };
+
+const writersOf = (lane: OutboxLane) => `array(
+  select virtualtransaction from pg_locks
+  where relation = '${TABLE[lane]}'::regclass and database = (select oid from pg_database where datname = current_database())
+    and mode = 'RowExclusiveLock' and granted)`;
 
 /**
  * Builds the query for a lane's last position and its `writers`, the open transactions that may have written to its
@@ -11,11 +18,7 @@ const TABLE: Record<OutboxLane, string> = { log: 'events', tasks: 'outbox_tasks'
 const createQuery = (lane: OutboxLane): Statement => ({
   name: `horizon-${lane}`,
   text: `
-    select case when p.is_called then p.last_value else 0 end::float8 as given, array(
-      select virtualtransaction from pg_locks
-      where relation = '${TABLE[lane]}'::regclass and database = (select oid from pg_database where datname = current_database())
-        and mode = 'RowExclusiveLock' and granted
-    ) as writers
+    select case when p.is_called then p.last_value else 0 end::float8 as given, ${writersOf(lane)} as writers
     from positions p`,
 });
 const QUERIES = { log: createQuery('log'), tasks: createQuery('tasks') };
@@ -55,4 +58,27 @@ export class HighWaterMark {
     this.#given = row.given;
     return this.#position;
   }
+}
+
+const END_OF_EVENTS = {
+  name: 'end-of-events',
+  text: `select max(position)::float8 as end, ${writersOf('log')} as writers from events having max(position) > $1`,
+};
+const WAITS_MS = 5_000;
+
+/**
+ * Returns the position of the newest event, once no event can appear below it. It waits for writers as `HighWaterMark` does.
+ * @returns undefined if no event follows `after`
+ * @throws CodedError `store-unavailable`
+ */
+export async function findSettledEnd(database: Database, clock: Clock, after: number): Promise<number | undefined> {
+  const read = async () => (await database.query<{ end: number; writers: string[] }>(END_OF_EVENTS, [after]))[0];
+  const [first, began] = [await read(), clock.elapsed()];
+  for (let last = first; last?.writers.some((writer) => first?.writers.includes(writer)); last = await read()) {
+    const waitedMs = clock.elapsed() - began;
+    if (waitedMs > WAITS_MS)
+      throw storeErrors.error('store-unavailable', 'a transaction that writes events stays open');
+    await clock.sleep(5 + waitedMs / 4);
+  }
+  return first?.end;
 }

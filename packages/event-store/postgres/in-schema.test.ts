@@ -5,7 +5,7 @@ import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import pg from 'pg';
 import { testDatabase } from '../../../test/database.ts';
 import { eventStoreConformance } from '../conformance/event-store.conformance.ts';
-import { TOPIC } from '../conformance/harness.ts';
+import { newEvent, TOPIC } from '../conformance/harness.ts';
 import { migrate } from './migrate.ts';
 import { openPostgresEventStore } from './store.ts';
 
@@ -51,6 +51,20 @@ test('on a shared pool, a store that is bound to a run refuses reads and writes 
   await expect(write(bound)).rejects.toMatchObject({ code: 'store-unchecked' });
   await expect(bound.findLevels(['l'])).rejects.toMatchObject({ code: 'store-unchecked' });
   expect(await continuity.bind((await continuity.identify()).run).findLevels(['l'])).toEqual([]);
+});
+
+test('a read in the background skips no event that commits late, and holds up no append meanwhile', async () => {
+  const store = await open('followed');
+  const append = (stream: string) => store.append([{ stream, expected: 0, events: [newEvent(1)] }]);
+  await admin.query(`
+    begin; set local search_path = followed; select begin_append('{}');
+    insert into events (stream, version, envelope) values ('late', 1, '{}')`);
+  await append('quick');
+  const page = store.readAll(0, 2, { inBackground: true });
+  await systemClock.sleep(100);
+  await append('meanwhile');
+  await admin.query('commit');
+  expect((await page).map(({ event }) => event.subject)).toEqual(['late', 'quick']);
 });
 
 describe('with a search_path in its URL', () => {

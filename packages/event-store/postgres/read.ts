@@ -66,6 +66,13 @@ const READ_ALL = {
   text: 'select position::float8 as position, stream, version, envelope from read_all($1, $2)',
 };
 
+const READ_UP_TO = {
+  name: 'read-up-to',
+  text: `
+    select e.position::float8 as position, stream, version, envelope from events e
+    where e.position > $1 and e.position <= $3 order by e.position limit $2`,
+};
+
 interface LoadRow {
   k: number;
   head: number;
@@ -137,14 +144,16 @@ export function listLevels(database: Database, prefix: string, after: string, li
   return database.query(LIST_LEVELS, [prefix, after, limit]);
 }
 
+/** @param end a position below which no event can appear any more. Without it, appends wait while the page is read. */
 export async function readAll(
   database: Database,
   after: number,
   limit: number,
+  end?: number,
 ): Promise<{ position: number; event: Envelope }[]> {
   const rows = await database.query<{ position: number; stream: string; version: number; envelope: Envelope }>(
-    READ_ALL,
-    [after, limit],
+    end === undefined ? READ_ALL : READ_UP_TO,
+    end === undefined ? [after, limit] : [after, limit, end],
   );
   return rows.map(({ position, stream, version, envelope }) => ({
     position,

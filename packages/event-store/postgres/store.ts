@@ -16,6 +16,7 @@ import { Appender } from './append.ts';
 import { connect, type Database } from './database.ts';
 import { pruneTable } from './prune.ts';
 import { toStoreError } from './errors.ts';
+import { findSettledEnd } from './high-water-mark.ts';
 import { postgresLogHolder, type LogHolder } from './hold-log.ts';
 import { trackLeadership } from './leadership.ts';
 import { migrate as migrateStore } from './migrate.ts';
@@ -154,7 +155,7 @@ function createStore(
     saveSnapshot: (stream, snapshot) => saveSnapshot(database, stream, snapshot),
     listStreams: (prefix, after, limit) => listStreams(database, prefix, after, limit),
     listLevels: (prefix, after, limit) => listLevels(database, prefix, after, limit),
-    readAll: (after, limit) => readAll(database, after, limit),
+    readAll: readerOf(database, clock),
     dueTimers: (now, limit) => database.query<Timer>(DUE_TIMERS, [now, limit]),
     listTimers: (after, limit) => database.query<Timer>(LIST_TIMERS, [after, limit]),
     countTimers: ({ text, since }) => database.query<TimerCount>(COUNT_TIMERS, [text, since]),
@@ -167,6 +168,14 @@ function createStore(
     async close() {
       await Promise.all([notices?.close(), database.close()]);
     },
+  };
+}
+
+function readerOf(database: Database, clock: Clock): EventStore['readAll'] {
+  return async (after, limit, { inBackground = false } = {}) => {
+    if (!inBackground) return readAll(database, after, limit);
+    const end = await findSettledEnd(database, clock, after);
+    return end === undefined ? [] : readAll(database, after, limit, end);
   };
 }
 

@@ -51,8 +51,8 @@ export function sealedStore(store: EventStore, messages: PersonalMessages, seale
     findLevels: async (names) => openLevels(await store.findLevels(names)),
     listLevels: async (...page) => openLevels(await store.listLevels(...page)),
     findResponse: async (scope, key) => openResponse(await store.findResponse(scope, key), sealer),
-    async readAll(after, limit) {
-      const page = await store.readAll(after, limit);
+    async readAll(...wanted) {
+      const page = await store.readAll(...wanted);
       return sealer.open((replace) => page.map((each) => ({ ...each, event: messages.replace(each.event, replace) })));
     },
   };
