@@ -107,3 +107,10 @@ test("an erasure reaches one tenant's rows, and the ledger names what has stayed
   await shop.expectLedgerToHold();
   expect(await names()).toMatchObject([{ name: null, shout: '[ERASED]' }, { name: ada.name }]);
 });
+
+test('a start warns of a handler that the tables were built without', async () => {
+  shop = await ShopBed.open({});
+  await shop.sql(`update tradewind_books__projections.states set state = state::jsonb #- '{handled,0}'`);
+  await shop.serve();
+  expect(shop.bed.logged).toContainEqual(expect.stringContaining('built without a handler for readers.Named:'));
+});

@@ -54,6 +54,7 @@ test('a read with `after` shows that write', async () => {
 test.each([
   ['least=-1', 'Too small'],
   ['least=many', 'expected number'],
+  ['least=9999999999', 'out of range'],
   ['lest=1', 'lest'],
   ['cursor=5', 'cursor-invalid'],
 ])('?%s is refused with its cause', async (parameter, cause) => {

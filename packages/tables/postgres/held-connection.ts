@@ -7,16 +7,22 @@ import { CodedError } from '@tradewind/messages/errors.ts';
 import type pg from 'pg';
 import { tableErrors } from '../errors.ts';
 
-/** The SQLSTATEs that say nothing about a statement: a lost connection, a conflict, a lock, a full or read-only server. */
-const OUTAGE = /^(08|40|53|57P|58|55P03|25006|25P03)/;
+/** The SQLSTATEs that say nothing about a statement: a lost connection, a conflict, a lock, a full server. */
+const OUTAGE = /^(08|40|53|57P|58|55P03|25P03)/;
 
 /** Returns `tables-unavailable` for an error that a retry may cure, and any other error as it is. */
 export function toTablesError(error: unknown): unknown {
-  const code = sqlstate(error);
-  // The driver throws these for a parameter that it cannot encode.
-  const isOfValue = ['TypeError', 'RangeError'].includes((error as Error | undefined)?.name ?? '');
-  if (error instanceof CodedError || isOfValue || (code !== undefined && !OUTAGE.test(code))) return error;
+  if (error instanceof CodedError || !isOutage(error)) return error;
   return tableErrors.error('tables-unavailable', errorMessage(error), { cause: error });
+}
+
+function isOutage(error: unknown): boolean {
+  const { name = '', routine } = (error ?? {}) as Partial<pg.DatabaseError>;
+  const code = sqlstate(error);
+  // The driver throws these two for a parameter that it cannot encode.
+  if (code === undefined) return !['TypeError', 'RangeError'].includes(name);
+  // The server counts a wrong number of parameters among the errors of a connection.
+  return OUTAGE.test(code) && !(code === '08P01' && routine === 'exec_bind_message');
 }
 
 /** A connection that is taken from its pool for one transaction. It sends one statement at a time. */

@@ -143,3 +143,14 @@ test('a projection cannot fill a table whose rows are not its own', async () => 
   expect(await judge(['notes', 'tags'])).toContain('has rows already');
   expect(await judge(['notes', 'tags'], ['notes'])).toBeUndefined();
 });
+
+test('a wrong statement is no outage, and a read-only server is one', async () => {
+  const store = await open();
+  await expect(run(store, 'north', (db) => db.query('select $1::int, $2::int', [1]))).rejects.toMatchObject({
+    code: '08P01',
+  });
+  const writing = store.transact('read', (each) => each.runFor('north', (db) => db.query('delete from notes')));
+  await expect(writing).rejects.toMatchObject({ code: '25006' });
+  await ask(store, 'north', 'set default_transaction_read_only = on');
+  await expect(ask(store, 'north', 'delete from notes')).rejects.toMatchObject({ code: 'tables-unavailable' });
+});

@@ -19,7 +19,11 @@ import { PostgresTransaction, rethrow, type Site } from './transaction.ts';
 
 type Place = Pick<OpenContext, 'url' | 'tenants'> & Partial<Pick<OpenContext, 'watch'>>;
 
-const BEGIN = { write: 'begin', read: 'begin isolation level repeatable read read only' };
+/** A write does not begin on a read-only server, so a later refusal of one is the fault of its statement, and no outage. */
+const BEGIN = {
+  write: `begin; select where (case current_setting('transaction_read_only') when 'on' then 'the server is read-only' end)::int = 0`,
+  read: 'begin isolation level repeatable read read only',
+};
 const SETTINGS = { synchronous_commit: 'on', row_security: 'on' };
 
 /** The driver would read a `date` as midnight in the zone of the process, which is another day in UTC. */

@@ -5,6 +5,7 @@ import { noTracer } from '@tradewind/chassis/tracer.ts';
 import { isOutage } from '@tradewind/log/parking/redelivery.ts';
 import { startRedriver } from '@tradewind/log/parking/redriver.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
+import { nameOf } from '@tradewind/messages/contract.ts';
 import { viewErrors } from '@tradewind/views/errors.ts';
 import { readByTime } from '@tradewind/views/rebuild/read-by-time.ts';
 import { readEnds } from './log-ends.ts';
@@ -40,6 +41,7 @@ export class Follower {
   async start(): Promise<Stoppable> {
     const { projection, log, parking, runtime } = this.#running;
     await claimTables(this.#running, runtime.clock.now());
+    await this.#warnOfNewHandlers();
     await parking.join();
     const subscription = await log.subscribe(
       {
@@ -87,6 +89,18 @@ export class Follower {
       if (stored?.state.phase.type === 'whole') return;
       await runtime.clock.sleep(YIELD_MS.most, signal);
     }
+  }
+
+  async #warnOfNewHandlers(): Promise<void> {
+    const { projection, runtime } = this.#running;
+    const { version, handled } = (await this.#load()).state;
+    const added = projection.handlers.filter(({ event }) => handled?.includes(event.definition.type) === false);
+    if (version !== projection.version || added.length === 0) return;
+    const names = added.map(({ event }) => nameOf(event)).join(', ');
+    runtime.logger.warn(
+      { code: 'declaration-doubtful' },
+      `the projection ${projection.name} was built without a handler for ${names}: to fold earlier such events, raise its version`,
+    );
   }
 
   async #lookRepeatedly(): Promise<void> {

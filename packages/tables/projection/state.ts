@@ -16,6 +16,8 @@ export interface ProjectionState {
   build: number;
   /** The tables that any release of the projection has filled. */
   tables: readonly string[];
+  /** The events that had a handler when the tables were last emptied, by their wire types. */
+  handled?: readonly string[];
   positions: Position[];
   phase: Phase;
 }

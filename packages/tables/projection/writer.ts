@@ -117,7 +117,7 @@ export class ProjectionWriter {
         if (parked.length > 0) return { state };
         await store.contentsIn(transaction).empty(projection.definition.fills);
         await store.progressOf(projection.name, transaction).reset();
-        return { state: emptied(state, ends, runtime.clock.now()) };
+        return { state: emptied({ ...state, handled: parking.types?.own ?? [] }, ends, runtime.clock.now()) };
       });
     await parking.refresh();
   }

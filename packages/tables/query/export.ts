@@ -14,6 +14,7 @@ const PAGE = { first: 1_000, most: 16_000 };
 const BUFFER_BYTES = 16 * 2 ** 20;
 const MAX_STREAMS = 2;
 const MAX_DURATION_MS = 600_000;
+const UNREAD_MS = 10_000;
 const PAUSE_MS = 100;
 
 /** Sends lists as CSV files. All queries of a service share it, since it limits how many connections their exports hold. */
@@ -68,11 +69,14 @@ export class Exports {
         `${MAX_STREAMS} long exports are running. Try again when one has ended.`,
       );
     const stream = new PassThrough().on('error', () => undefined);
-    const cancel = this.#runtime.clock.after(MAX_DURATION_MS, () =>
-      stream.destroy(new Error('the export took too long')),
-    );
+    const { clock } = this.#runtime;
+    const timers = [
+      clock.after(MAX_DURATION_MS, () => stream.destroy(new Error('the export took too long'))),
+      // Nobody reads or closes the answer to a request that was given up during its first page.
+      clock.after(UNREAD_MS, () => void (stream.readableFlowing === null && stream.destroy())),
+    ];
     this.#streams.add(stream);
-    return stream.once('close', () => (cancel(), this.#streams.delete(stream)));
+    return stream.once('close', () => (timers.forEach((cancel) => cancel()), this.#streams.delete(stream)));
   }
 
   async #stream(snapshot: Snapshot, to: PassThrough, toLines: (rows: Row[]) => string): Promise<void> {

@@ -1,3 +1,4 @@
+import { requestInvalid } from '@tradewind/chassis/http/validation.ts';
 import type { RuleCaller } from '@tradewind/declaration/routes/spec.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { z } from 'zod';
@@ -29,13 +30,20 @@ export async function readRows(
       return (used.add('offset'), offset);
     },
   };
-  const result = await transaction.runFor(caller.tenant, (db) => query.run(db, input, context));
+  const result = await transaction.runFor(caller.tenant, (db) => query.run(db, input, context)).catch(blameInput);
   if (query.single) return toSingle(query, result).map((row) => parseRow(query, row));
   const rows = rowsIn(result);
   if (!rows) throw new TypeError(`the query ${query.name} must return a list of rows, or say "single: true"`);
   if (used.size === 1 || (used.size === 2 && rows.length > limit))
     throw new TypeError(`the query ${query.name} must pass both limit and offset to its statement, or read neither`);
   return (used.size === 0 ? rows.slice(offset, offset + limit) : rows).map((row) => parseRow(query, row));
+}
+
+/** A value may fit the input's schema, and not the type of its column: a number beyond `int`, or a text that is no UUID. */
+function blameInput(error: unknown): never {
+  const { code, where, message } = asRecord(error);
+  const isOfParameter = /^22/.test(String(code)) && /\$\d+/.test(String(where));
+  throw isOfParameter ? requestInvalid([{ pointer: '/query', detail: String(message) }]) : error;
 }
 
 function toSingle({ name, row }: Query, result: unknown): unknown[] {

@@ -1,3 +1,4 @@
+import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
 import type { ReadOptions } from '@tradewind/views/declared-view.ts';
 import { viewErrors } from '@tradewind/views/errors.ts';
@@ -34,12 +35,15 @@ export function snapshotFor(
   return async (work) => {
     const builds = await readBuilds();
     for (const each of sources) await each.awaitWrites(options);
-    const result = await store.transact('read', (transaction) =>
-      work({
+    const result = await store.transact('read', (transaction) => {
+      // Under overload, a request may have waited for its connection longer than its caller has.
+      if (context.runtime.clock.now() >= (options.deadline ?? Infinity))
+        throw new Problem('deadline-exceeded', 'No connection to the tables was free in time.');
+      return work({
         read: async (page) => (await readRows(transaction, reading, page)).map(check),
         keepAlive: () => transaction.connection.query('select'),
-      }),
-    );
+      });
+    });
     // An emptied table looks empty even to an older snapshot, so the snapshot itself cannot tell.
     if (builds !== (await readBuilds())) throw viewErrors.error('view-rebuilding');
     return result;
