@@ -20,7 +20,7 @@ export CLUSTER CONTEXT NAMESPACE
 export DOCKER_BUILDKIT := 1
 export SYSTEM LOAD READS E2E_KEEP E2E_SHORT E2E_LOGS KAFKA_PORT RABBITMQ_PORT RABBITMQ_MANAGEMENT_PORT POSTGRES_PORT
 
-.PHONY: help site demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak e2e-failover e2e-serve e2e-live e2e-shares e2e-waits e2e-page e2e-tickets e2e-unique e2e-releases e2e-restore e2e-move e2e-own-system e2e-rate simulate explore packages test test-slow test-frameworks test-scenarios release release-check test-registry test-brokers test-packages test-insights compat compat-surface compat-planted compat-add compat-behaviour compat-rolling lint docs schemas bench figures clean
+.PHONY: help site demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak e2e-failover e2e-serve e2e-live e2e-shares e2e-waits e2e-page e2e-tickets e2e-unique e2e-office test-orms e2e-releases e2e-restore e2e-move e2e-own-system e2e-rate simulate explore packages test test-slow test-frameworks test-scenarios release release-check test-registry test-brokers test-packages test-insights compat compat-surface compat-planted compat-add compat-behaviour compat-rolling lint docs schemas bench figures clean
 
 help: ## print this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-17s %s\n", $$1, $$2 }' Makefile
@@ -221,6 +221,10 @@ e2e-tickets: ## run examples/tickets from the tarball, kill it six times under l
 e2e-unique: ## race 200 sign-ups for 20 addresses over two processes of serve, kill one, roll the rule back and out, and check the ledger
 	@./scripts/install complete
 	@$(NODE) e2e/tickets/unique.ts
+
+e2e-office: ## rebuild and kill the tickets' back office under load, compare its rows with the log, and erase a customer (needs pg_dump 17; TOPOLOGY=serve|compose LOAD=n)
+	@./scripts/install complete
+	@$(NODE) e2e/tickets/office.ts
 
 e2e-releases: ## roll seven releases of examples/tickets out and back under load, with no operator, and check rows and ledger (TOPOLOGY=serve|compose LOAD=n)
 	@./scripts/install complete

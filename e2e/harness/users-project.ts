@@ -1,12 +1,13 @@
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { Launched } from '@tradewind/host/launch.ts';
 
 const ROOT = path.resolve(import.meta.dirname, '../..');
 const COMMAND = 'node_modules/.bin/tradewind';
+const INSTALL = ['install', '--prefer-offline', '--no-audit', '--no-fund', '--loglevel=error'];
 
 /** Packs the working copy into a folder. @returns the tarball's path */
 export async function packTradewind(folder: string): Promise<string> {
@@ -39,12 +40,18 @@ export class UsersProject {
 
   async install(tarball: string): Promise<void> {
     this.write('package.json', '{}');
-    await this.run('npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', '--loglevel=error', tarball);
+    await this.run('npm', ...INSTALL, tarball);
   }
 
+  /** Copies an example's files, and installs what its README asks for. */
   copyExample(name: string): void {
-    for (const file of globSync(path.join(ROOT, 'examples', name, '*.ts')))
-      this.write(path.basename(file), readFileSync(file, 'utf8'));
+    const cwd = path.join(ROOT, 'examples', name);
+    for (const file of globSync(['*.ts', 'migrations/*'], { cwd }))
+      this.write(file, readFileSync(path.join(cwd, file), 'utf8'));
+    const [, packages] =
+      /^ +npm install (drizzle-orm.*)$/m.exec(readFileSync(path.join(cwd, 'README.md'), 'utf8')) ?? [];
+    if (packages && !existsSync(path.join(this.#folder, 'node_modules/drizzle-orm')))
+      execFileSync('npm', [...INSTALL, ...packages.split(' ')], { cwd: this.#folder, env: this.#env });
   }
 
   /** Starts a command of `tradewind` that goes on running. */

@@ -27,6 +27,7 @@ const site = await prepareProxiedSite('tickets', { CORS_ORIGINS: pageOrigin, PER
 const { origin, project, processes, provider } = site;
 const projectFolder = path.join(site.folder, 'tickets');
 cpSync(path.join(projectFolder, 'node_modules/tradewind/examples/tickets'), projectFolder, { recursive: true });
+project.copyExample('tickets');
 
 const clientOf = (tenant: string, customer: string, roles?: string[]) =>
   createClient<typeof sales | typeof shows>({ url: origin, token: () => provider.issue({ tenant, customer, roles }) });

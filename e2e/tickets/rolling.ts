@@ -4,6 +4,7 @@ import { pathToFileURL } from 'node:url';
 import { composeDown } from '@tradewind/compose/servers/docker.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
 import { startPostgres } from '@tradewind/start/postgres/server.ts';
+import { sql } from '../../test/system-on-postgres.ts';
 import { UsersProject } from '../harness/users-project.ts';
 import { Deployment } from '../hotel/deployment.ts';
 import { ServingProcess } from '../serve/process.ts';
@@ -19,6 +20,10 @@ export interface Rolling {
   /** Returns what all processes have logged, if that is not in the data folder. */
   logged?(): string;
   roll(): Promise<void>;
+  /** Kills one of the two processes that run a service, and waits until it is back. */
+  kill(service: string, replica: number): Promise<void>;
+  /** Returns a dump of all data, as text. */
+  dump(): Promise<string>;
   stop(): Promise<void>;
 }
 
@@ -34,8 +39,11 @@ export async function rollOnServe(
     settings,
     say: console.log,
   });
+  // As on a managed server, the role owns its database, and is no superuser.
+  for (const statement of ['create role tickets login', 'create database tickets owner tickets'])
+    await sql(postgres.url('postgres'), statement);
   const env = {
-    DATABASE_URL: postgres.url('postgres'),
+    DATABASE_URL: `postgres://tickets@127.0.0.1:${postgres.port}/tickets`,
     PERSONAL_KEYS_URL: pathToFileURL(path.join(at.folder, 'personal-keys')).href,
     HOST: '127.0.0.1',
     TOPOLOGY: 'database',
@@ -66,6 +74,16 @@ export async function rollOnServe(
         await serving.shift()?.stop();
       }
     },
+    async kill(_, replica) {
+      await serving[replica]?.stop('SIGKILL');
+      await serving[replica]?.start();
+    },
+    dump: () =>
+      new UsersProject(tickets, { PGOPTIONS: '-c tradewind.all_tenants=on' }).run(
+        'pg_dump',
+        '--enable-row-security',
+        env.DATABASE_URL,
+      ),
     stop: () => Promise.all(all.map((each) => each.stop())).then(() => postgres.stop()),
   };
 }
@@ -93,6 +111,12 @@ export async function rollOnCompose(
         await sleep(OVERLAP_MS);
       }
     },
+    async kill(service, replica) {
+      process.kill(deployment.findChildren(service)[replica]!, 'SIGKILL');
+      await sleep(500);
+      for (const each of processes) await each.waitUntilReady(120_000);
+    },
+    dump: () => project.run('docker', 'exec', '--user', 'postgres', `${servers.name}-postgres-1`, 'pg_dumpall'),
     stop,
   };
 }
