@@ -1,4 +1,6 @@
 import { UserError } from '@tradewind/cli/index.ts';
+import type { Encoding } from '@tradewind/cli/tables/file/encoding.ts';
+import { openTable, type Table } from '@tradewind/cli/tables/file/table.ts';
 import {
   countColumns,
   findColumns,
@@ -12,8 +14,6 @@ import {
 import type { Column, Fields, RawRow } from './columns/fields.ts';
 import { isExplanation, nameFields } from './columns/name-fields.ts';
 import { shops, type Shop, type ShopName } from './columns/shops.ts';
-import type { Encoding } from './file/encoding.ts';
-import { openTable, type Table } from './file/table.ts';
 import { createRowFilter, type RowChoice } from './rows/choose-rows.ts';
 import { identifyRows, idsFromColumn, idsFromContent, type OrderRow } from './rows/identify-rows.ts';
 import { OrderTable } from './rows/order-table.ts';

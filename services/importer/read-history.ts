@@ -1,4 +1,7 @@
 import { UserError } from '@tradewind/cli/index.ts';
+import { currenciesOfHeading } from '@tradewind/cli/tables/values/currencies.ts';
+import { resolve } from '@tradewind/cli/tables/values/readings.ts';
+import { readTime } from '@tradewind/cli/tables/values/times.ts';
 import { DEFAULT_CURRENCY } from '@tradewind/contracts/shown-money.ts';
 import { assembleOrders, type JudgedRow, type OrderBatch, type OrderLimits } from './assemble-orders.ts';
 import type { HistoryFile } from './history-file.ts';
@@ -10,9 +13,6 @@ import { parseRow, type Forms, type RowOptions } from './rows/parse-row.ts';
 import { PriceGrowth } from './rows/price-growth.ts';
 import { surveyRows } from './rows/survey-rows.ts';
 import { UnreadColumn, type FileFacts, type Remark } from './rows/unread-column.ts';
-import { currenciesOfHeading } from './values/currencies.ts';
-import { resolve } from './values/readings.ts';
-import { readTime } from './values/times.ts';
 
 export interface ReadingOptions {
   forms: Forms;

@@ -1,4 +1,5 @@
 import { formatCount, formatFields, formatNumber, formatTable, progressBlocks } from '@tradewind/cli/index.ts';
+import { listNames, quote } from '@tradewind/cli/tables/quote.ts';
 import { RELEASED_MAX_AMOUNT } from '@tradewind/contracts/amounts.ts';
 import { formatGroupedMoney } from '@tradewind/contracts/shown-money.ts';
 import type { RowError } from './assemble-orders.ts';
@@ -6,7 +7,6 @@ import type { Column } from './columns/fields.ts';
 import { ANY_SHOP, type ShopName } from './columns/shops.ts';
 import { AS_IN_FILE, type Cancellation } from './outcomes.ts';
 import type { Preview } from './preview.ts';
-import { listNames, quote } from './problem.ts';
 import type { Note } from './read-history.ts';
 import type { ReplayProgress } from './replay.ts';
 

@@ -1,6 +1,6 @@
+import { areDaysApart } from '@tradewind/cli/tables/values/times.ts';
 import { problem, type Problem } from './problem.ts';
 import type { OrderRow } from './rows/identify-rows.ts';
-import { areDaysApart } from './values/times.ts';
 
 /** Detects rows with one order id that are probably duplicates, or belong to different orders. */
 export class SuspectRows {

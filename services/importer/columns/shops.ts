@@ -1,3 +1,4 @@
+import type { DateOrder } from '@tradewind/cli/tables/values/times.ts';
 import { COMMON_NAMES } from './common-names.ts';
 import type { Column, Fields } from './fields.ts';
 
@@ -18,8 +19,6 @@ export interface Shop {
   /** Matches remark lines, which are not data rows. */
   remarks?: RegExp;
 }
-
-export type DateOrder = 'dmy' | 'mdy';
 
 /** The format that is used if the column names match no known shop. */
 export const ANY_SHOP = 'any';

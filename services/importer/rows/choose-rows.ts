@@ -1,7 +1,7 @@
 import { UserError } from '@tradewind/cli/index.ts';
+import { listNames, quote } from '@tradewind/cli/tables/quote.ts';
 import { placesOf } from '../columns/columns.ts';
 import type { RawRow } from '../columns/fields.ts';
-import { listNames, quote } from '../problem.ts';
 
 /** Cell values, keyed by the file's name for their column. */
 export type ValuesByName = ReadonlyMap<string, string[]>;

@@ -1,7 +1,8 @@
+import { flag } from '@tradewind/cli/tables/quote.ts';
+import { readDecimal } from '@tradewind/cli/tables/values/numbers.ts';
+import { resolve } from '@tradewind/cli/tables/values/readings.ts';
 import type { Fields } from '../columns/fields.ts';
-import { flag, problem, type Problem } from '../problem.ts';
-import { readDecimal } from '../values/numbers.ts';
-import { resolve } from '../values/readings.ts';
+import { problem, type Problem } from '../problem.ts';
 import { readStatus, saysYes, type StatusMeaning } from '../values/statuses.ts';
 import type { Forms } from './parse-row.ts';
 

@@ -1,9 +1,8 @@
+import type { DecimalMark } from '@tradewind/cli/tables/values/numbers.ts';
+import { resolve } from '@tradewind/cli/tables/values/readings.ts';
+import { readTime, type DateOrder } from '@tradewind/cli/tables/values/times.ts';
 import type { Fields } from '../columns/fields.ts';
-import type { DateOrder } from '../columns/shops.ts';
 import { problem, type Problem } from '../problem.ts';
-import type { DecimalMark } from '../values/numbers.ts';
-import { resolve } from '../values/readings.ts';
-import { readTime } from '../values/times.ts';
 import { priceRow, type Priced, type PriceOptions } from './price-row.ts';
 
 /** One line of an order, as the file has it. */

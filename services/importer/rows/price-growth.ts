@@ -1,5 +1,5 @@
+import { flag, quote } from '@tradewind/cli/tables/quote.ts';
 import type { HistoryFile } from '../history-file.ts';
-import { flag, quote } from '../problem.ts';
 import type { OrderRow } from './identify-rows.ts';
 import { readRoughly, type Remark } from './unread-column.ts';
 

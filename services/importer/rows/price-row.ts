@@ -1,3 +1,6 @@
+import { readCurrency, splitCurrency } from '@tradewind/cli/tables/values/currencies.ts';
+import { readDecimal, readNumber, type DecimalMark } from '@tradewind/cli/tables/values/numbers.ts';
+import { resolve, type Readings } from '@tradewind/cli/tables/values/readings.ts';
 import { quantity as units } from '@tradewind/contracts/ids.ts';
 import { formatMoney } from '@tradewind/messages/format-money.ts';
 import { minorUnitDigits } from '@tradewind/messages/minor-units.ts';
@@ -5,9 +8,6 @@ import type { Money } from '@tradewind/messages/money.ts';
 import { formatGroupedMoney } from '@tradewind/contracts/shown-money.ts';
 import { DISCOUNTS, type Column, type Fields, type RawRow } from '../columns/fields.ts';
 import { problem, type Problem } from '../problem.ts';
-import { readCurrency, splitCurrency } from '../values/currencies.ts';
-import { readDecimal, readNumber, type DecimalMark } from '../values/numbers.ts';
-import { resolve, type Readings } from '../values/readings.ts';
 
 /** The quantity, unit price and total of a row. */
 export interface Priced {

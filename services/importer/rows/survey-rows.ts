@@ -1,9 +1,8 @@
 import { UserError } from '@tradewind/cli/index.ts';
-import type { DateOrder } from '../columns/shops.ts';
+import { quote } from '@tradewind/cli/tables/quote.ts';
+import { ColumnReading } from '@tradewind/cli/tables/values/readings.ts';
+import { readTime, type DateOrder } from '@tradewind/cli/tables/values/times.ts';
 import { BloomFilter } from '../bloom-filter.ts';
-import { quote } from '../problem.ts';
-import { ColumnReading } from '../values/readings.ts';
-import { readTime } from '../values/times.ts';
 import { FileCurrency } from './file-currency.ts';
 import type { OrderRow } from './identify-rows.ts';
 import { FLOAT_ID, type Forms } from './parse-row.ts';

@@ -1,5 +1,5 @@
+import { readNumber } from '@tradewind/cli/tables/values/numbers.ts';
 import type { RawRow } from '../columns/fields.ts';
-import { readNumber } from '../values/numbers.ts';
 
 /** The words for a total, in the languages of common spreadsheets. */
 const WORDS = `(?:${[

@@ -1,10 +1,10 @@
+import { flag, listNames, quote } from '@tradewind/cli/tables/quote.ts';
+import { readCurrency, splitCurrency } from '@tradewind/cli/tables/values/currencies.ts';
+import { readDecimal } from '@tradewind/cli/tables/values/numbers.ts';
 import { DISCOUNTS, type Column } from '../columns/fields.ts';
 import { likelyRole, normalizeName, type Role } from '../columns/likely-column.ts';
 import { ANY_SHOP } from '../columns/shops.ts';
 import type { HistoryFile } from '../history-file.ts';
-import { flag, listNames, quote } from '../problem.ts';
-import { readCurrency, splitCurrency } from '../values/currencies.ts';
-import { readDecimal } from '../values/numbers.ts';
 import { readStatus, saysYes } from '../values/statuses.ts';
 import type { OrderRow } from './identify-rows.ts';
 

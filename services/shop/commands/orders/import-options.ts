@@ -1,4 +1,6 @@
 import { InvalidArgumentError, Option, parseDuration, wholeNumberParser, type Command } from '@tradewind/cli/index.ts';
+import type { DecimalMark } from '@tradewind/cli/tables/values/numbers.ts';
+import type { DateOrder } from '@tradewind/cli/tables/values/times.ts';
 import type { Money } from '@tradewind/messages/money.ts';
 import { parseMoney } from '@tradewind/messages/parse-money.ts';
 import { MAX_LINES } from '@tradewind/orders/domain/order.ts';
@@ -6,11 +8,10 @@ import { DEFAULT_CURRENCY } from '@tradewind/contracts/shown-money.ts';
 import { parseAmount, parseCurrency } from '../amount.ts';
 import type { ManyProducts } from '@tradewind/importer/assemble-orders.ts';
 import { COLUMNS, type Column, type Fields } from '@tradewind/importer/columns/fields.ts';
-import { shops, type DateOrder } from '@tradewind/importer/columns/shops.ts';
+import { shops } from '@tradewind/importer/columns/shops.ts';
 import type { HistoryFileOptions } from '@tradewind/importer/history-file.ts';
 import type { ValuesByName } from '@tradewind/importer/rows/choose-rows.ts';
 import type { Choices } from '@tradewind/importer/rows/judge-row.ts';
-import type { DecimalMark } from '@tradewind/importer/values/numbers.ts';
 import { normalizeStatus, type StatusMeaning } from '@tradewind/importer/values/statuses.ts';
 
 /** The parsed options of `tradewind orders import`. */

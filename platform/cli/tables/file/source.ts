@@ -3,7 +3,7 @@ import { mkdtemp, open, rm, type FileHandle } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { UserError } from '@tradewind/cli/index.ts';
+import { UserError } from '../../terminal.ts';
 import { describeBinary, encodingOfHead, isArchive, looksForeign, Utf8Check, type Encoding } from './encoding.ts';
 
 /** A text in UTF-8 that can be read from its beginning as often as needed. */
@@ -107,7 +107,7 @@ async function* refuseForeign(text: AsyncIterable<string>): AsyncGenerator<strin
 async function copy(content: AsyncIterable<Buffer | string>): Promise<Source> {
   const folder = await mkdtemp(path.join(tmpdir(), 'tradewind-import-'));
   try {
-    const copied = path.join(folder, 'history.csv');
+    const copied = path.join(folder, 'copy');
     await pipeline(content, createWriteStream(copied, { mode: 0o600 }));
     const handle = await open(copied);
     return { handle, bytes: (await handle.stat()).size };

@@ -1,6 +1,6 @@
 import { unzipSync, zipSync } from 'fflate';
 import readXlsxFile, { type Sheet } from 'read-excel-file/node';
-import { listNames, quote } from '../problem.ts';
+import { listNames, quote } from '../quote.ts';
 
 /**
  * The largest unpacked size of a workbook. The library reads it in memory, and its parser overflows the stack at about

@@ -1,4 +1,4 @@
-import { UserError } from '@tradewind/cli/index.ts';
+import { UserError } from '../../terminal.ts';
 import { parse, type CsvError, type InfoRecord } from 'csv-parse/sync';
 
 /** A record of a CSV file: a line, or several where a quoted field has line ends in it. */

@@ -1,4 +1,4 @@
-import { UserError } from '@tradewind/cli/index.ts';
+import { UserError } from '../../terminal.ts';
 import { readRecords, type CsvRecord } from './csv-records.ts';
 import { findLayout, type Layout } from './layout.ts';
 import { openSource, readChunks, readHead, type FileForm } from './source.ts';

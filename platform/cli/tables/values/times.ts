@@ -1,5 +1,7 @@
-import type { DateOrder } from '../columns/shops.ts';
 import type { Readings } from './readings.ts';
+
+/** Whether a date such as 01/02/2026 has the day or the month first. */
+export type DateOrder = 'dmy' | 'mdy';
 
 /** The languages whose names of months are read. */
 const LANGUAGES = ['en', 'de', 'fr', 'es', 'it', 'pt', 'nl', 'id'];
