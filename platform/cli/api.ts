@@ -82,7 +82,11 @@ export async function withApi<T>(
   const outcome = new ChangeOutcome(key);
   const send = async (what: ClientRequest) => {
     await token(); // The token is fetched first: if that fails, nothing was sent, so no outcome is uncertain.
-    const sent = client.send({ ...what, onUncertain: () => outcome.markUncertain(what) }).catch((error: unknown) => {
+    const onUncertain = () => {
+      outcome.markUncertain(what);
+      what.onUncertain?.();
+    };
+    const sent = client.send({ ...what, onUncertain }).catch((error: unknown) => {
       throw new UserError(
         `the platform does not answer at ${gateway.origin}: ${error instanceof Error ? error.message || error.name : String(error)}${hint}`,
       );
@@ -115,6 +119,17 @@ export async function withApi<T>(
     await client.close();
     await gateway.close();
   }
+}
+
+/** Returns the caller that `--customer` and `--roles` name; undefined for the operator. */
+export function callerOf({ customer, roles }: { customer?: string; roles?: string[] }): TokenSubject | undefined {
+  if (roles && customer === undefined) throw new UserError('--roles needs --customer, the id of the user');
+  return customer === undefined ? undefined : { customer, roles };
+}
+
+/** Names the field at a JSON pointer into a request: `/body/name` is `name`. */
+export function fieldAt(pointer: string): string {
+  return pointer.replace(/^\/((body|query|path)\/(?=.))?/, '');
 }
 
 const NAME_THE_TENANT =

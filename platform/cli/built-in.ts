@@ -18,6 +18,7 @@ const LOADERS = new Map<string, () => Promise<AddBuiltIn>>([
   ['status', async () => (await import('./commands/status.ts')).status],
   ['routes', async () => (await import('./commands/routes.ts')).routes],
   ['call', async () => (await import('./commands/call.ts')).call],
+  ['import', async () => (await import('./commands/import/import.ts')).importFile],
   ['sagas', async () => (await import('./commands/sagas/sagas.ts')).sagas],
   ['projections', async () => (await import('./commands/projections/projections.ts')).projections],
   ['dead-letters', async () => (await import('./commands/dead-letters.ts')).deadLetters],

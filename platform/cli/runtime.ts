@@ -9,9 +9,10 @@ registerHooks({
     try {
       return nextResolve(specifier, context);
     } catch (cause) {
-      if (!context.parentURL?.startsWith(OWN_CODE) || !/^(@[\w-]+\/)?[\w-]+$/.test(specifier)) throw cause;
+      const [, name] = /^((?:@[\w-]+\/)?[\w-]+)(?:\/[\w-]+)?$/.exec(specifier) ?? [];
+      if (!context.parentURL?.startsWith(OWN_CODE) || name === undefined) throw cause;
       const advice = 'see "A lean installation" in docs/operate/serve.md of the package tradewind';
-      throw new Error(`this needs ${specifier}, which tradewind-runtime leaves out: ${advice}`, { cause });
+      throw new Error(`this needs ${name}, which tradewind-runtime leaves out: ${advice}`, { cause });
     }
   },
 });

@@ -16,7 +16,11 @@ export interface ServedRoute {
 
 /** Fetches all routes of the platform, including those of services that are down. */
 export async function fetchRoutes(api: Pick<OperatorApi, 'request'>): Promise<ServedRoute[]> {
-  const document = await api.request<OpenApiDocument>({ method: 'GET', path: '/openapi.json' });
+  return listRoutes(await api.request<OpenApiDocument>({ method: 'GET', path: '/openapi.json' }));
+}
+
+/** Lists the routes of the gateway's OpenAPI document. */
+export function listRoutes(document: OpenApiDocument): ServedRoute[] {
   const described = Object.entries(document.paths).flatMap(([path, operations]) =>
     Object.entries(operations).map(([method, operation]) => ({
       method: method.toUpperCase(),

@@ -56,6 +56,7 @@ function describeOperation(route: Route, { problems, keysKept }: DescribedServic
     summary,
     tags: [tag],
     'x-audience': audience,
+    ...(route.idField !== undefined && { 'x-id-field': route.idField }),
     security: [
       ...(roles.length === 0 || roles.includes('anonymous') ? [{}] : []),
       ...(roles.length ? [{ bearer: [] }] : []),

@@ -126,6 +126,8 @@ export interface Route<
   headers?: readonly string[];
   /** The largest body that the route takes, in bytes. Default 100 KB. */
   bodyLimit?: number;
+  /** The field of the body or the path that names the thing which the route changes. */
+  idField?: string;
   /** The name of the webhook that the route belongs to. The gateway counts and logs its refused requests. */
   webhook?: string;
   /** For a `GET` that the gateway can serve as an event stream: the name of its source of changes. */

@@ -108,6 +108,7 @@ export function commandRoute(command: CommandType, route: RouteSpec): Part<undef
       const post = defineRoute({
         ...describeRoute(context, route, command.definition.summary || command.type),
         ...reader.schemas,
+        idField: aggregate.rules.id,
         method: 'POST',
         idempotent: true,
         responses: {

@@ -18,6 +18,7 @@ const OPTIONS: KnownOptions<Route> = {
   rawBody: 'plain',
   headers: 'plain',
   bodyLimit: 'plain',
+  idField: 'plain',
   webhook: 'plain',
   live: 'plain',
   params: 'plain',

@@ -59,6 +59,7 @@ export function startRoute(saga: SagaPart, route: RouteSpec): Part<undefined, ne
     return defineRoute({
       ...describeRoute(context, route, `Start a ${name}.`),
       ...reader.schemas,
+      idField,
       method: 'POST',
       idempotent: true,
       priority: 1,

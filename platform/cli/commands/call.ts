@@ -4,7 +4,7 @@ import { escapeControlsInLines } from '@tradewind/access/escape-controls.ts';
 import { createRouter, splitTarget } from '@tradewind/chassis/http/router.ts';
 import type { ClientReply, ClientRequest } from '@tradewind/client/client.ts';
 import { InvalidArgumentError, type Command } from 'commander';
-import { refusalFrom, withApi, type OperatorApi } from '../api.ts';
+import { callerOf, fieldAt, refusalFrom, withApi, type OperatorApi } from '../api.ts';
 import { addCommand, idempotencyKeyOption, rolesOption, tenantOption } from '../command-help.ts';
 import { toRequest } from '../request-words.ts';
 import { fetchRoutes } from '../served-routes.ts';
@@ -56,11 +56,6 @@ export function call(program: Command, context: CommandContext): void {
     });
 }
 
-function callerOf({ customer, roles }: Options) {
-  if (roles && customer === undefined) throw new UserError('--roles needs --customer, the id of the user');
-  return customer === undefined ? undefined : { customer, roles };
-}
-
 function withOutput(request: ClientRequest, { output, json }: Options): ClientRequest {
   if (output === undefined) return request;
   if (request.method !== 'GET' || json) throw new UserError('--output goes with a GET, and without --json');
@@ -93,7 +88,7 @@ function print({ out }: CommandContext, { json, output }: Options, reply: Client
   const { status, headers, body } = reply;
   if (json) out(toText({ status, headers, body }));
   if (status >= 400) {
-    const refusal = refusalFrom(reply, (pointer) => pointer.replace(/^\/((body|query|path)\/(?=.))?/, ''));
+    const refusal = refusalFrom(reply, fieldAt);
     const hint = refusal.code === 'route-unknown' ? '; `tradewind routes` lists them' : '';
     throw Object.assign(refusal, { message: `${status} ${refusal.message}${hint}` });
   }

@@ -13,7 +13,8 @@ export function flag(name: string, key: string, value: string): string {
   return `${name} ${shellWord(key)}=${shellWord(value)}`;
 }
 
-function shellWord(text: string): string {
+/** Quotes a text as one word for a shell. */
+export function shellWord(text: string): string {
   if (/^[\p{L}\p{N}_.-]*$/u.test(text)) return text;
   const visible = text.replaceAll(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, ' ');
   return /["$`\\!]/.test(visible) ? `'${visible.replaceAll("'", String.raw`'\''`)}'` : `"${visible}"`;

@@ -21,6 +21,8 @@ export interface Operation {
   tags: string[];
   /** Who the operation is for. The gateway offers only public operations. */
   'x-audience': 'public' | 'internal';
+  /** The field that names the aggregate or saga. The order of requests matters only if they agree in this field. */
+  'x-id-field'?: string;
   security: Record<string, string[]>[];
   parameters: Parameter[];
   requestBody?: { description?: string; required: boolean; content: Record<string, MediaTypeObject> };

@@ -19,6 +19,8 @@ export interface FileForm {
   sheet: string | undefined;
   /** The flag that names the sheet. */
   sheetFlag: string;
+  /** Whether to read a copy, so that saving the file meanwhile changes nothing. */
+  snapshot?: true;
 }
 
 const HEAD_BYTES = 65_536;
@@ -35,7 +37,8 @@ export async function openSource(file: string, form: FileForm): Promise<Source> 
   try {
     const stats = await handle.stat();
     if (stats.isDirectory()) throw new UserError(`${file} is a directory`);
-    const source = stats.isFile() ? { handle, bytes: stats.size } : await copy(handle.createReadStream());
+    const source =
+      stats.isFile() && !form.snapshot ? { handle, bytes: stats.size } : await copy(handle.createReadStream());
     return await (isArchive(await readHead(source)) ? fromWorkbook(source, form) : asUtf8(source, form.encoding));
   } catch (error) {
     await handle.close().catch(() => undefined);

@@ -1,7 +1,7 @@
 import { UserError } from '../../terminal.ts';
 import { readRecords, type CsvRecord } from './csv-records.ts';
 import { findLayout, type Layout } from './layout.ts';
-import { openSource, readChunks, readHead, type FileForm } from './source.ts';
+import { openSource, readChunks, readHead, type FileForm, type Source } from './source.ts';
 
 /** A table in a file. */
 export interface Table extends Layout {
@@ -14,7 +14,11 @@ export interface Table extends Layout {
 
 /** Opens a file and finds its heading. @param score how well a line names columns @throws UserError */
 export async function openTable(file: string, score: (names: string[]) => number, form: FileForm): Promise<Table> {
-  const source = await openSource(file, form);
+  return readTable(file, await openSource(file, form), score);
+}
+
+/** Finds the heading of an open file. Closing the table closes the file. @throws UserError */
+export async function readTable(file: string, source: Source, score: (names: string[]) => number): Promise<Table> {
   const close = () => source.handle.close();
   try {
     const layout = findLayout(await readHead(source), score);

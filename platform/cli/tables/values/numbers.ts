@@ -26,13 +26,26 @@ export function readNumber(text: string, decimals: number): Readings<DecimalMark
     const value = Number(text) * 10 ** decimals;
     return { point: value, comma: value };
   }
+  return readDigits(text, (whole, fraction) => scale(whole, fraction, decimals));
+}
+
+/** Parses a number without rounding it. */
+export function readExact(text: string): Readings<DecimalMark, number> {
+  if (WHOLE.test(text) || /^-?\d(?:\.\d+)?e-\d+$/i.test(text)) return { point: Number(text), comma: Number(text) };
+  return readDigits(text, (whole, fraction = '') => Number(`${whole.replaceAll(/\D/g, '')}.${fraction}`));
+}
+
+function readDigits(
+  text: string,
+  toValue: (whole: string, fraction: string | undefined) => number | undefined,
+): Readings<DecimalMark, number> {
   const plain = text.normalize('NFKC').trim().replace(NO_CENTS, '');
   const [, before, behind, within] = NEGATIVE.exec(plain) ?? [];
   const size = before ?? behind ?? within ?? plain;
   const digits = EXPONENT.test(size) ? String(Number(size)) : size.replaceAll(SPACED_THOUSANDS, '');
   const read = (mark: DecimalMark) => {
     const [all, whole = '', fraction] = FORMS[mark].exec(digits) ?? [];
-    const value = all === undefined || !/\d/.test(all) ? undefined : scale(whole, fraction, decimals);
+    const value = all === undefined || !/\d/.test(all) ? undefined : toValue(whole, fraction);
     return value && size !== plain ? -value : value;
   };
   return { point: read('point'), comma: read('comma') };

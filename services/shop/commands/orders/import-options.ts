@@ -1,4 +1,5 @@
 import { InvalidArgumentError, Option, parseDuration, wholeNumberParser, type Command } from '@tradewind/cli/index.ts';
+import { datesOption, decimalOption, encodingOption, sheetOption } from '@tradewind/cli/tables/options.ts';
 import type { DecimalMark } from '@tradewind/cli/tables/values/numbers.ts';
 import type { DateOrder } from '@tradewind/cli/tables/values/times.ts';
 import type { Money } from '@tradewind/messages/money.ts';
@@ -63,30 +64,15 @@ export function addReadingOptions(command: Command): Command {
         'orders',
       ),
     )
-    .option('--sheet <name>', 'which sheet of an .xlsx workbook is read, if it has several')
+    .addOption(sheetOption())
     .option(
       '--orders <file>',
       'a second file with the date, customer, currency and status of each order, if the first has only order lines',
     )
     .option('--orders-sheet <name>', 'which sheet of the --orders file is read')
-    .addOption(
-      new Option(
-        '--encoding <name>',
-        'character encoding of the file, such as shift_jis (default: UTF-8, UTF-16 or Windows-1252, detected from the content)',
-      ).argParser(encoding),
-    )
-    .addOption(
-      new Option(
-        '--dates <order>',
-        'whether a date such as 01/02/2026 has the day or the month first (default: by all dates of the file)',
-      ).choices(['dmy', 'mdy']),
-    )
-    .addOption(
-      new Option('--decimal <mark>', 'the decimal separator (default: by all amounts of the file)').choices([
-        'point',
-        'comma',
-      ]),
-    )
+    .addOption(encodingOption())
+    .addOption(datesOption('all dates of the file'))
+    .addOption(decimalOption('all amounts of the file'))
     .addOption(
       new Option(
         '--currency <code>',
@@ -214,14 +200,6 @@ function statusWord(text: string, before: Choices['status'] = new Map()): Choice
   const [, word, meaning] = /^(.+)=(sold|cancelled)$/.exec(text) ?? [];
   if (word === undefined) throw new InvalidArgumentError('Write it as WORD=sold or WORD=cancelled.');
   return new Map(before).set(normalizeStatus(word), meaning as StatusMeaning);
-}
-
-function encoding(text: string): string {
-  try {
-    return new TextDecoder(text).encoding;
-  } catch {
-    throw new InvalidArgumentError('Write it as shift_jis, gbk, windows-1250 or the like.');
-  }
 }
 
 function speed(text: string): number {

@@ -1,0 +1,54 @@
+import { quote } from '../../../tables/quote.ts';
+import { ColumnReading, resolve } from '../../../tables/values/readings.ts';
+import { UserError } from '../../../terminal.ts';
+import type { ReadingOptions } from '../options.ts';
+import type { Field } from '../route/fields.ts';
+import { needsZone, readingsOf } from './cells.ts';
+
+const WAYS = { decimal: ['point', 'comma'], dates: ['dmy', 'mdy'] } as const;
+const OPTIONS: Partial<Record<Field['kind'], keyof typeof WAYS>> = {
+  integer: 'decimal',
+  number: 'decimal',
+  money: 'decimal',
+  date: 'dates',
+  'date-time': 'dates',
+};
+
+/** Learns from all cells of a column how its numbers or dates are written. Line 0 stands for the value of `--set`. */
+export class Notation {
+  readonly #field: Field;
+  readonly #options: ReadingOptions;
+  readonly #option: keyof typeof WAYS | undefined;
+  readonly #reading: ColumnReading<string> | undefined;
+
+  constructor(field: Field, options: ReadingOptions) {
+    this.#field = field;
+    this.#options = options;
+    this.#option = OPTIONS[field.kind];
+    this.#reading = this.#option && new ColumnReading<string>(WAYS[this.#option]);
+  }
+
+  /** @throws UserError for a time that needs `--zone` */
+  add(text: string, line: number): void {
+    if (!this.#reading) return;
+    const cell = { field: this.#field, text: text.trim() };
+    const readings = readingsOf(cell);
+    this.#reading.add(readings, text, line);
+    if (!this.#options.zone && needsZone(cell) && resolve(readings, undefined) !== undefined)
+      throw this.#error(line, text, 'has no offset from UTC; give --zone UTC, or a zone such as --zone Europe/Berlin');
+  }
+
+  /** @throws UserError if a cell has two readings, and neither the other cells nor an option say which is meant */
+  decide(): string | undefined {
+    const option = this.#option;
+    if (!option) return undefined;
+    const way = this.#options[option] ?? this.#reading?.decide();
+    if (typeof way !== 'object') return way;
+    const flags = WAYS[option].map((each) => `--${option} ${each}`);
+    throw this.#error(way.line, way.text, `can be read in two ways; give ${flags.join(' or ')}`);
+  }
+
+  #error(line: number, text: string, why: string): UserError {
+    return new UserError(`${line === 0 ? '--set' : `line ${line}:`} ${this.#field.name}: ${quote(text)} ${why}`);
+  }
+}

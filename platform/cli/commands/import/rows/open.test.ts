@@ -1,0 +1,141 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { afterAll, expect, test } from '@jest/globals';
+import { generateOpenApi } from '@tradewind/chassis/http/openapi.ts';
+import { defineRoute } from '@tradewind/chassis/http/route.ts';
+import { money } from '@tradewind/messages/money.ts';
+import { z } from 'zod';
+import { openZone } from '../../../tables/values/zones.ts';
+import type { ReadingOptions } from '../options.ts';
+import { createRowCheck } from '../route/check.ts';
+import { findRoute } from '../route/route.ts';
+import { withRows } from './open.ts';
+
+const body = z.strictObject({
+  name: z.string().regex(/^\p{L}+$/u),
+  note: z.string(),
+  beds: z.int(),
+  area: z.number().nullable(),
+  open: z.boolean(),
+  kind: z.enum(['single', 'suite']),
+  built: z.iso.date(),
+  seen: z.iso.datetime(),
+  price: money,
+  tags: z.array(z.string()),
+  address: z.object({ zip: z.string(), floor: z.int().nullable() }),
+});
+const declared = defineRoute({
+  method: 'POST',
+  path: '/rooms/{roomId}',
+  operationId: 'describeRoom',
+  summary: '',
+  tag: 'Rooms',
+  audience: 'public',
+  roles: [],
+  idempotent: true,
+  body: body.partial(),
+  responses: {},
+  problems: [],
+  handle: async () => ({ status: 200 }),
+});
+const describe = (route = declared) => generateOpenApi({ routes: [route], problems: {} }, { title: '', version: '' });
+const folder = mkdtempSync(path.join(tmpdir(), 'tradewind-rows-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+/** Reads a file as a dry run does. @returns the body of each row, or why it is refused */
+function read(text: string, options: ReadingOptions = {}, target = '/rooms/101'): Promise<unknown[]> {
+  const [file, route] = [path.join(folder, 'rooms'), findRoute(describe(), 'POST', target)];
+  const check = createRowCheck(route);
+  writeFileSync(file, text);
+  return withRows(file, route, options, async (rows) => {
+    const found = [];
+    for await (const row of rows())
+      found.push('reason' in row ? `${row.line}: ${row.reason}` : (check(row.values) ?? row.body));
+    return found;
+  });
+}
+
+const zone = openZone('Europe/Berlin');
+const price = (amount: number, currency: string) => ({ price: { amount, currency } });
+
+test.each<[string, unknown[], ReadingOptions?]>([
+  ['Rooms of 2026\n\nNAME;Open;Kind\nZoë;WAHR;Suite', [{ name: 'Zoë', open: true, kind: 'suite' }]],
+  ['ZIP,Address floor,beds\n01067,,\n,,2', [{ address: { zip: '01067', floor: null } }, { beds: 2 }]],
+  [
+    'area;beds\n1.250;2\n0,123456789;3',
+    [
+      { area: 1250, beds: 2 },
+      { area: 0.123456789, beds: 3 },
+    ],
+  ],
+  ['area\n1.250', [{ area: 1.25 }], { decimal: 'point' }],
+  ['built\n01/02/1985\n13/02/1985', [{ built: '1985-02-01' }, { built: '1985-02-13' }]],
+  [
+    'seen\n2026-07-01 12:00\n2026-07-01T12:00:00-01:00',
+    [{ seen: '2026-07-01T10:00:00Z' }, { seen: '2026-07-01T13:00:00Z' }],
+    { zone },
+  ],
+  ['price\n€19.99\n500 JPY\nKWD 1.250', [price(1999, 'EUR'), price(500, 'JPY'), price(1250, 'KWD')]],
+  ['price,currency\n$12,cad\n,EUR', [price(1200, 'CAD'), {}]],
+  ['price.amount,price.currency\n12,EUR', [price(12, 'EUR')]],
+  [',tags,note\n0,"[""a""]","x\r\ny"', [{ tags: ['a'], note: 'x\ny' }]],
+  [
+    'Betten,Old\n2,x\n,y',
+    [{ beds: 2 }, { beds: 1 }],
+    { column: [['beds', 'Betten']], ignore: ['old'], set: [['beds', '1']] },
+  ],
+  [
+    '\ufeff{"note":"a\u2028b"}\r\n\r\n[]\r\n{"beds":2}',
+    [{ note: 'a\u2028b', beds: 1 }, '3: the line is not a JSON object', { beds: 2 }],
+    { set: [['beds', '1']] },
+  ],
+])('%j is read by the schema', async (...[text, rows, options]) => {
+  expect(await read(text, options)).toEqual(rows);
+});
+
+test.each([
+  ['beds\n2.5', 'is not a whole number'],
+  ['kind\nattic', 'kind: Invalid option'],
+  ['price\n0.125 EUR', 'has more decimals than EUR'],
+  ['price\n$5', 'does not say which currency'],
+  ['price,currency\n€5,USD', 'is not in USD'],
+  ['price.amount,currency\n12.00,EUR', 'is not in minor units'],
+  ['built\n13/02/85', 'a year of four digits'],
+  ['built\n45000', 'a year of four digits'],
+  ['built\n2026-01-01 09:00', 'has a time of day'],
+  ['seen\n2026-10-25 02:30', 'a change of the clocks'],
+  ['seen\n2026-03-29 02:30', 'a change of the clocks'],
+  ['seen\n2026-01-01 09:00 CST', 'abbreviates its time zone'],
+  ['note\n4.00638E+12', 'has lost digits'],
+  ['note\n#REF!', 'the error of a formula'],
+  ['name,note\nSmith, John,x', 'a column without a name'],
+  ['name,note\nSmith', 'only 1 of 2 cells'],
+])('the row of %j is refused', async (text, reason) => {
+  expect(await read(text, { zone })).toEqual([expect.stringContaining(reason)]);
+});
+
+test.each([
+  ['beds\n2\n1.000', 'line 3: beds: "1.000" can be read in two ways; give --decimal point or --decimal comma'],
+  ['built\n01/02/2026', '--dates dmy or --dates mdy'],
+  ['seen\n2026-01-31', 'give --zone'],
+  ['Price amount,currency\n12,EUR', 'no field of the route fits the column "Price amount"'],
+  ['name,Name\na,b', 'columns 1 and 2 both fill name'],
+  ['[{"beds":2}]', 'one JSON object on each line'],
+])('the file %j is refused as a whole', async (text, message) => {
+  await expect(read(text)).rejects.toThrow(message);
+});
+
+test('a parameter of the path needs a column, and no cell leads to another path', async () => {
+  await expect(read('beds\n2', {}, '/rooms/{roomId}')).rejects.toThrow('no column for roomId');
+  expect(await read('roomId\n..\na/b', {}, '/rooms/{roomId}')).toEqual([
+    '2: roomId: ".." cannot be a part of a path',
+    '3: roomId: "a/b" cannot be a part of a path',
+  ]);
+});
+
+test('a route without idempotency keys takes no file', () => {
+  expect(() => findRoute(describe({ ...declared, idempotent: false }), 'POST', '/rooms/1')).toThrow(
+    'could take effect twice',
+  );
+});

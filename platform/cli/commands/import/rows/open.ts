@@ -1,0 +1,30 @@
+import { openSource, readHead } from '../../../tables/file/source.ts';
+import { UserError } from '../../../terminal.ts';
+import type { ReadingOptions } from '../options.ts';
+import type { ImportRoute } from '../route/route.ts';
+import { readJsonRows } from './ndjson.ts';
+import type { ReadRows } from './row.ts';
+
+/** Runs `work` with the rows of a file. The content says whether it is NDJSON or a table. @throws UserError */
+export async function withRows<Result>(
+  file: string,
+  route: ImportRoute,
+  options: ReadingOptions,
+  work: (rows: ReadRows) => Promise<Result>,
+): Promise<Result> {
+  const { encoding, sheet } = options;
+  const source = await openSource(file, { encoding, sheet, sheetFlag: '--sheet', snapshot: true });
+  try {
+    const head = (await readHead(source)).toString().trimStart();
+    if (/^\[\s*[{\]]|^\{ *[\r\n]/.test(head))
+      throw new UserError(
+        `${file} must have one JSON object on each line; \`jq -c '${head.startsWith('[') ? '.[]' : '.'}'\` writes that`,
+      );
+    if (head.startsWith('{')) return await work(readJsonRows(source, route, options));
+    // The module is imported lazily, since tradewind-runtime has no CSV parser.
+    const { readTableRows } = await import('./table.ts');
+    return await work(await readTableRows(file, source, route, options));
+  } finally {
+    await source.handle.close();
+  }
+}
