@@ -1,11 +1,12 @@
 import { expect, test } from '@jest/globals';
 import { verifyLedger } from '@tradewind/shop/demo/crash/verify-ledger.ts';
 import { waitUntil } from '../../test/wait-until.ts';
-import { releases, type Release } from '../releases.ts';
+import type { Release } from '../releases.ts';
 import { header, Shop, type Order } from './clients/shop.ts';
 import { GROUPS, listDeadLetters, POISONED_QUEUE, publishPoison, waitForParked } from './harness/poison.ts';
 import { say } from './harness/progress.ts';
 import { RunningVersion } from './harness/running-version.ts';
+import { startedReleases } from './harness/scope.ts';
 import { holdAppends, sql } from './harness/sql.ts';
 import { today, versionOf, type Version } from './harness/version.ts';
 
@@ -29,8 +30,8 @@ const outcomeOf = ({ status, reason }: Order) => reason ?? status;
  */
 const runs = new Map<Release, Promise<void>>();
 
-test.each(releases)("a data folder of $version opens on today's and settles", async (release) => {
-  if (runs.size === 0) for (const each of releases) runs.set(each, upgradeDataFolder(each));
+test.each(startedReleases)("a data folder of $version opens on today's and settles", async (release) => {
+  if (runs.size === 0) for (const each of startedReleases) runs.set(each, upgradeDataFolder(each));
   await Promise.allSettled(runs.values());
   await runs.get(release);
 });

@@ -8,6 +8,7 @@ import { expectProblem } from './clients/shop.ts';
 import { say } from './harness/progress.ts';
 import { runProgram } from './harness/run-program.ts';
 import { RunningVersion } from './harness/running-version.ts';
+import { startedReleases } from './harness/scope.ts';
 import { createDataFolder } from './harness/scratch.ts';
 import { holdAppends } from './harness/sql.ts';
 import { commandOf, today, versionOf, type Version } from './harness/version.ts';
@@ -18,7 +19,9 @@ const PLACES = 210;
 
 type Written = Awaited<ReturnType<typeof writeDataFolder>>;
 
-describe.each(releases.slice(releases.findIndex(({ version }) => version === '0.3.0')))('$version', (release) => {
+const withDeclarations = releases.slice(releases.findIndex(({ version }) => version === '0.3.0'));
+
+describe.each(withDeclarations.filter((each) => startedReleases.includes(each)))('$version', (release) => {
   test("the release's hotel passes today's simulation, and today's check of the release's recorded contracts", async () => {
     const version = await versionOf(release);
     const hotel = createDataFolder('hotel');

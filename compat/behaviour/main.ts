@@ -2,8 +2,8 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { installRelease, isInHistory } from '../checkout.ts';
-import { releases } from '../releases.ts';
 import { say } from './harness/progress.ts';
+import { startedReleases } from './harness/scope.ts';
 import { createScratch, readLogEnds, removeScratch, SCRATCH_VARIABLE } from './harness/scratch.ts';
 import { today } from './harness/version.ts';
 
@@ -20,12 +20,12 @@ try {
 }
 
 async function installReleases(): Promise<void> {
-  const missing = releases.find((release) => !isInHistory(release));
+  const missing = startedReleases.find((release) => !isInHistory(release));
   if (missing)
     throw new Error(
       `the git history lacks release ${missing.version} (${missing.commit}); run \`git fetch --unshallow\` in a clone`,
     );
-  for (const release of releases) {
+  for (const release of startedReleases) {
     say(`Installing ${release.version}, unless an earlier run did`);
     await installRelease(release);
   }
