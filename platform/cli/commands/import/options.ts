@@ -46,8 +46,8 @@ export function addImportOptions(command: Command): Command {
       ...names,
       name,
     ])
-    .addOption(decimalOption('all numbers of the column'))
-    .addOption(datesOption('all dates of the column'))
+    .addOption(decimalOption('all numbers of the file'))
+    .addOption(datesOption('all dates of the file'))
     .option('--zone <name>', 'the time zone of times without an offset, such as UTC or Europe/Berlin', parseZone)
     .addOption(encodingOption())
     .addOption(sheetOption())

@@ -26,7 +26,6 @@ const mayHaveEffect = (past: Past | undefined) => past !== undefined && past.sta
 
 /**
  * Compares a file with what was sent before.
- * @returns the number of rows
  * @throws UserError if only the user can say whether some rows are new
  */
 export async function surveyRows(
@@ -34,28 +33,27 @@ export async function surveyRows(
   history: History,
   batch: string,
   options: Pick<ImportOptions, 'batch' | 'acceptChanges'>,
-): Promise<number> {
+): Promise<void> {
+  if (history.size === 0) return;
   const own = history.get(batch) ?? new Map<string, Past>();
-  const { count, known, firstNew } = await countRows(rows, own, options.batch === undefined ? history : new Map());
+  const { known, firstNew } = await countRows(rows, own, options.batch === undefined ? history : new Map());
   const gone = [...own.values()].filter(mayHaveEffect).length - known;
   if (gone > 0 && firstNew !== undefined && !options.acceptChanges)
     throw new UserError(
       `the file lacks ${formatCount(gone, 'row')} that the batch ${quote(batch)} has sent, and line ${firstNew} is new. An edited row would take effect a second time: undo the edit, or give --accept-changes to send the new rows, or a new --batch to send all rows`,
     );
-  return count;
 }
 
 async function countRows(rows: IdentifiedRows, own: Map<string, Past>, others: History) {
-  let [count, known] = [0, 0];
+  let known = 0;
   let firstNew: number | undefined;
   for await (const row of rows) {
-    count += 1;
     if ('reason' in row) continue;
     if (mayHaveEffect(own.get(row.id))) known += 1;
     else checkUnsent(row, others);
     if (!own.has(row.id)) firstNew ??= row.line;
   }
-  return { count, known, firstNew };
+  return { known, firstNew };
 }
 
 function checkUnsent({ id, line }: { id: string; line: number }, history: History): void {

@@ -27,6 +27,8 @@ import { findRoute, type ImportRoute } from './route/route.ts';
 import { withRows } from './rows/open.ts';
 import { Sender } from './send.ts';
 
+const PROGRESS_EVERY_MS = 50;
+
 interface Job {
   context: CommandContext;
   options: ImportOptions;
@@ -47,13 +49,14 @@ export async function runImport(
     api.request<OpenApiDocument>({ method: 'GET', path: '/openapi.json' }),
   );
   const route = findRoute(document, options.method, options.path);
-  await withRows(file, route, options, async (read) => {
+  if (context.screen.isTTY) context.err(`Reading ${file}`);
+  await withRows(file, route, options, async ({ count: rows, read }) => {
     const place = await findJournal(resolveTarget(program, context), context, route, options);
     const journal = await (dryRun ? Journal.read(place) : Journal.open(place)).catch((error: unknown) => {
       throw new UserError(`the journal cannot be opened: ${firstLine(error)}; --journal names another folder`);
     });
     try {
-      const rows = await surveyRows(identifyRows(read(), journal), journal.history, batch, options);
+      await surveyRows(identifyRows(read(), journal), journal.history, batch, options);
       const report = { dryRun, batch, journal: place, rows, imported: 0, importedBefore: 0, refused: [], unknown: [] };
       const job = { context, options, route, journal, report, rows: identifyRows(read(), journal) };
       await (dryRun ? preview(job) : send(program, job));
@@ -102,6 +105,11 @@ async function handleRows(
   stopping?: AbortSignal,
 ): Promise<void> {
   const progress = createProgress(context.screen);
+  let shownAt = 0;
+  const show = () => {
+    shownAt = Date.now();
+    progress.show(`${progressBar(countHandled(report), report.rows)}, ${formatNumber(report.refused.length)} refused`);
+  };
   const pasts = journal.history.get(report.batch);
   const decide = (row: IdentifiedRow) => {
     const past = pasts?.get(row.id);
@@ -114,12 +122,11 @@ async function handleRows(
       const outcome = 'reason' in row ? { type: 'refused' as const, reason: row.reason } : await decide(row);
       if (!outcome) continue;
       addOutcome(report, row.line, outcome);
-      progress.show(
-        `${progressBar(countHandled(report), report.rows)}, ${formatNumber(report.refused.length)} refused`,
-      );
+      if (Date.now() - shownAt >= PROGRESS_EVERY_MS) show();
     }
   };
   await Promise.all(Array.from({ length: options.concurrency }, work));
+  if (shownAt > 0) show();
   progress.end();
 }
 

@@ -25,6 +25,11 @@ export class ColumnReading<Way extends string> {
     else this.#ambiguity ??= { line, text };
   }
 
+  /** Whether a cell fits only this way. */
+  hasSeen(way: Way): boolean {
+    return this.#seen.has(way);
+  }
+
   /**
    * Returns the column's format if its cells point to exactly one. Otherwise it returns the first ambiguous cell, or
    * undefined if no cell is ambiguous.

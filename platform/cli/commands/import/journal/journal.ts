@@ -1,4 +1,4 @@
-import { createHmac, randomBytes } from 'node:crypto';
+import { hash, randomBytes } from 'node:crypto';
 import { appendFileSync, closeSync, createReadStream, existsSync, fsyncSync, mkdirSync, openSync } from 'node:fs';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
@@ -39,11 +39,9 @@ export class Journal {
     return journal;
   }
 
+  /** Hashes a text with the secret. Only a prefix is used, which rules out length-extension attacks. */
   digest(text: string): string {
-    return createHmac('sha256', this.#secret ?? '')
-      .update(text)
-      .digest()
-      .toString('base64url', 0, 15);
+    return hash('sha256', `${this.#secret}\n${text}`, 'base64url').slice(0, 20);
   }
 
   /** Appends an entry. The entry survives a kill of this process as soon as the call returns. */

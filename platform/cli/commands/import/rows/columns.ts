@@ -1,4 +1,4 @@
-import { flag, listNames, quote } from '../../../tables/quote.ts';
+import { flag, listNames, quote, shellWord } from '../../../tables/quote.ts';
 import { UserError } from '../../../terminal.ts';
 import type { ReadingOptions } from '../options.ts';
 import type { Field } from '../route/fields.ts';
@@ -52,7 +52,7 @@ export function matchColumns(names: string[], fields: Field[], options: ReadingO
   const unknown = read.filter(({ fills }) => fills.length === 0).map(({ name }) => name);
   if (unknown[0] !== undefined)
     throw new UserError(
-      `no field of the route fits the column ${listNames(unknown)}; give ${flag('--column', 'FIELD', unknown[0])} or --ignore NAME. The route takes ${namesOf(fields)}`,
+      `no field of the route fits the column ${listNames(unknown)}; give ${flag('--column', 'FIELD', unknown[0])} or ${unknown.map((name) => `--ignore ${shellWord(name)}`).join(' ')}. The route takes ${namesOf(fields)}`,
     );
   const columns = read.flatMap(({ place, fills }) => fills.map((field) => ({ place, field })));
   const given = columns.map(({ field }) => field.name);

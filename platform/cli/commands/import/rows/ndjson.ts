@@ -3,10 +3,10 @@ import { UserError } from '../../../terminal.ts';
 import type { ReadingOptions } from '../options.ts';
 import type { ImportRoute } from '../route/route.ts';
 import { readConstants } from './constants.ts';
-import { fillIn, toRow, UnreadableRow, type ReadRows, type Values } from './row.ts';
+import { fillIn, toRow, UnreadableRow, type RowFile, type Values } from './row.ts';
 
 /** Reads a file that has one JSON object on each line. Its values keep their types. @throws UserError */
-export function readJsonRows(source: Source, route: ImportRoute, options: ReadingOptions): ReadRows {
+export async function readJsonRows(source: Source, route: ImportRoute, options: ReadingOptions): Promise<RowFile> {
   if (options.column)
     throw new UserError('--column is for tables; in NDJSON, the fields must have the names of the route');
   const constants = readConstants(route.fields, options);
@@ -16,12 +16,17 @@ export function readJsonRows(source: Source, route: ImportRoute, options: Readin
     for (const [{ path }, value] of constants) fillIn(values, path, structuredClone(value));
     return values;
   };
-  return async function* () {
-    let line = 0;
-    for await (const text of readLines(source)) {
-      line += 1;
-      if (text.trim() !== '') yield toRow(route, line, () => read(text.trim()));
-    }
+  let count = 0;
+  for await (const text of readLines(source)) if (text.trim() !== '') count += 1;
+  return {
+    count,
+    async *read() {
+      let line = 0;
+      for await (const text of readLines(source)) {
+        line += 1;
+        if (text.trim() !== '') yield toRow(route, line, () => read(text.trim()));
+      }
+    },
   };
 }
 

@@ -38,12 +38,17 @@ export class Notation {
       throw this.#error(line, text, 'has no offset from UTC; give --zone UTC, or a zone such as --zone Europe/Berlin');
   }
 
-  /** @throws UserError if a cell has two readings, and neither the other cells nor an option say which is meant */
-  decide(): string | undefined {
+  /**
+   * @param columns those of the file. They decide for a column whose own cells do not, if they all agree.
+   * @throws UserError if a cell has two readings, and neither other cells nor an option say which is meant
+   */
+  decide(columns: Notation[] = []): string | undefined {
     const option = this.#option;
     if (!option) return undefined;
     const way = this.#options[option] ?? this.#reading?.decide();
     if (typeof way !== 'object') return way;
+    const seen = WAYS[option].filter((each) => columns.some((column) => column.#reading?.hasSeen(each)));
+    if (seen.length === 1) return seen[0];
     const flags = WAYS[option].map((each) => `--${option} ${each}`);
     throw this.#error(way.line, way.text, `can be read in two ways; give ${flags.join(' or ')}`);
   }

@@ -50,7 +50,7 @@ function read(text: string, options: ReadingOptions = {}, target = '/rooms/101')
   writeFileSync(file, text);
   return withRows(file, route, options, async (rows) => {
     const found = [];
-    for await (const row of rows())
+    for await (const row of rows.read())
       found.push('reason' in row ? `${row.line}: ${row.reason}` : (check(row.values) ?? row.body));
     return found;
   });
@@ -69,6 +69,7 @@ test.each<[string, unknown[], ReadingOptions?]>([
       { area: 0.123456789, beds: 3 },
     ],
   ],
+  ['beds;area\n1.406;2,5', [{ beds: 1406, area: 2.5 }]],
   ['area\n1.250', [{ area: 1.25 }], { decimal: 'point' }],
   ['built\n01/02/1985\n13/02/1985', [{ built: '1985-02-01' }, { built: '1985-02-13' }]],
   [
@@ -117,6 +118,7 @@ test.each([
 
 test.each([
   ['beds\n2\n1.000', 'line 3: beds: "1.000" can be read in two ways; give --decimal point or --decimal comma'],
+  ['beds;area;price\n1.406;2,5;€2.50', 'can be read in two ways'],
   ['built\n01/02/2026', '--dates dmy or --dates mdy'],
   ['seen\n2026-01-31', 'give --zone'],
   ['Price amount,currency\n12,EUR', 'no field of the route fits the column "Price amount"'],

@@ -3,14 +3,14 @@ import { UserError } from '../../../terminal.ts';
 import type { ReadingOptions } from '../options.ts';
 import type { ImportRoute } from '../route/route.ts';
 import { readJsonRows } from './ndjson.ts';
-import type { ReadRows } from './row.ts';
+import type { RowFile } from './row.ts';
 
-/** Runs `work` with the rows of a file. The content says whether it is NDJSON or a table. @throws UserError */
+/** Runs `work` with the rows of an NDJSON file or a table. @throws UserError */
 export async function withRows<Result>(
   file: string,
   route: ImportRoute,
   options: ReadingOptions,
-  work: (rows: ReadRows) => Promise<Result>,
+  work: (rows: RowFile) => Promise<Result>,
 ): Promise<Result> {
   const { encoding, sheet } = options;
   const source = await openSource(file, { encoding, sheet, sheetFlag: '--sheet', snapshot: true });
@@ -20,7 +20,8 @@ export async function withRows<Result>(
       throw new UserError(
         `${file} must have one JSON object on each line; \`jq -c '${head.startsWith('[') ? '.[]' : '.'}'\` writes that`,
       );
-    if (head.startsWith('{')) return await work(readJsonRows(source, route, options));
+    if (head.startsWith('{') || /\.(ndjson|jsonl)$/i.test(file))
+      return await work(await readJsonRows(source, route, options));
     // The module is imported lazily, since tradewind-runtime has no CSV parser.
     const { readTableRows } = await import('./table.ts');
     return await work(await readTableRows(file, source, route, options));

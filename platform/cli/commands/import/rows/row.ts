@@ -19,8 +19,11 @@ export interface RowProblem {
 
 export type Row = RequestRow | RowProblem;
 
-/** Reads the rows of a file, from the first each time. */
-export type ReadRows = () => AsyncIterable<Row>;
+export interface RowFile {
+  count: number;
+  /** Reads the rows, from the first each time. */
+  read(): AsyncIterable<Row>;
+}
 
 /** A row cannot become a request. The other rows of the file are not affected. */
 export class UnreadableRow extends Error {}

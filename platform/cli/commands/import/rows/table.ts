@@ -10,7 +10,7 @@ import { readCell, type Cell } from './cells.ts';
 import { fieldsOfColumn, matchColumns, type Column } from './columns.ts';
 import { readConstants } from './constants.ts';
 import { Notation } from './notation.ts';
-import { fillIn, toRow, UnreadableRow, type ReadRows, type Values } from './row.ts';
+import { fillIn, toRow, UnreadableRow, type RowFile, type Values } from './row.ts';
 
 type ReadableColumn = Column & Pick<Cell, 'way' | 'zone'>;
 
@@ -20,28 +20,39 @@ export async function readTableRows(
   source: Source,
   route: ImportRoute,
   options: ReadingOptions,
-): Promise<ReadRows> {
+): Promise<RowFile> {
   const constants = readConstants(route.fields, options);
   const score = (names: string[]) => names.flatMap((name) => fieldsOfColumn(name, route.fields, options)).length;
   const table = await readTable(file, source, score);
-  const columns = await learnNotations(table, matchColumns(table.names, route.fields, options), options);
+  const { columns, count } = await learnNotations(table, matchColumns(table.names, route.fields, options), options);
   const read = (record: CsvRecord) => {
     const fault = findFault(record, table.names);
     if (fault !== undefined) throw new UnreadableRow(fault);
     return readValues(record.fields, columns, constants, route);
   };
-  return async function* () {
-    for await (const record of table.rows()) yield toRow(route, record.line, () => read(record));
+  return {
+    count,
+    async *read() {
+      for await (const record of table.rows()) yield toRow(route, record.line, () => read(record));
+    },
   };
 }
 
-async function learnNotations(table: Table, columns: Column[], options: ReadingOptions): Promise<ReadableColumn[]> {
+async function learnNotations(table: Table, columns: Column[], options: ReadingOptions) {
   const learning = columns.map((column) => ({ ...column, notation: new Notation(column.field, options) }));
+  let count = 0;
   for await (const record of table.rows()) {
+    count += 1;
     if (findFault(record, table.names) !== undefined) continue;
     for (const { place, notation } of learning) notation.add(record.fields[place] ?? '', record.line);
   }
-  return learning.map(({ notation, ...column }) => ({ ...column, way: notation.decide(), zone: options.zone }));
+  const all = learning.map(({ notation }) => notation);
+  const readable = learning.map(({ notation, ...column }) => ({
+    ...column,
+    way: notation.decide(all),
+    zone: options.zone,
+  }));
+  return { columns: readable, count };
 }
 
 /** Says why the cells of a record may be in the wrong columns. A first column without a name only numbers the rows. */
@@ -59,7 +70,7 @@ function readValues(
   constants: Map<Field, unknown>,
   route: ImportRoute,
 ): Values {
-  const cells = columns.map((column) => ({ ...column, text: texts[column.place] ?? '' }));
+  const cells = columns.map(({ place, field, way, zone }) => ({ field, way, zone, text: texts[place] ?? '' }));
   const { filled = [], empty = [] } = Object.groupBy(cells, ({ text }) => (text.trim() === '' ? 'empty' : 'filled'));
   const { amounts = [], others = [] } = Object.groupBy(filled, ({ field }) =>
     field.kind === 'money' ? 'amounts' : 'others',
