@@ -19,6 +19,7 @@ import { embedded } from './embedded.ts';
 import { eventStore } from './event-store.ts';
 import { growth } from './growth.ts';
 import { hotel } from './hotel/hotel.ts';
+import { importing } from './import/import.ts';
 import { ledger } from './ledger/ledger.ts';
 import { observability } from './observability.ts';
 import { installed } from './package/package.ts';
@@ -60,6 +61,7 @@ export const benchmarks: Record<string, Benchmark> = {
   'event-store': eventStore,
   growth,
   hotel,
+  import: importing,
   ledger,
   observability,
   package: installed,
