@@ -61,7 +61,7 @@ module.exports = {
     forbid(
       'commands-have-no-private-door',
       { path: '^services/(shop/commands[./]|importer/)', pathNot: TESTS },
-      { path: '^platform/', pathNot: '^platform/cli/(index\\.ts$|tables/)' },
+      { path: '^platform/', pathNot: '^platform/cli/(index\\.ts$|spreadsheets/)' },
     ),
     forbid('facades-are-only-packed', { pathNot: '^services/shop/released/' }, { path: '^services/shop/released/' }),
     forbid(

@@ -1,6 +1,6 @@
 import { UserError } from '@tradewind/cli/index.ts';
-import type { Encoding } from '@tradewind/cli/tables/file/encoding.ts';
-import { openTable, type Table } from '@tradewind/cli/tables/file/table.ts';
+import type { Encoding } from '@tradewind/cli/spreadsheets/file/encoding.ts';
+import { openTable, type Table } from '@tradewind/cli/spreadsheets/file/table.ts';
 import {
   countColumns,
   findColumns,

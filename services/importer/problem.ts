@@ -1,4 +1,4 @@
-import { quote } from '@tradewind/cli/tables/quote.ts';
+import { quote } from '@tradewind/cli/spreadsheets/quote.ts';
 
 /** The reason why a row or an order of the file cannot be placed. */
 export interface Problem {

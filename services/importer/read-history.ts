@@ -1,7 +1,7 @@
 import { UserError } from '@tradewind/cli/index.ts';
-import { currenciesOfHeading } from '@tradewind/cli/tables/values/currencies.ts';
-import { resolve } from '@tradewind/cli/tables/values/readings.ts';
-import { readTime } from '@tradewind/cli/tables/values/times.ts';
+import { currenciesOfHeading } from '@tradewind/cli/spreadsheets/values/currencies.ts';
+import { resolve } from '@tradewind/cli/spreadsheets/values/readings.ts';
+import { readTime } from '@tradewind/cli/spreadsheets/values/times.ts';
 import { DEFAULT_CURRENCY } from '@tradewind/contracts/shown-money.ts';
 import { assembleOrders, type JudgedRow, type OrderBatch, type OrderLimits } from './assemble-orders.ts';
 import type { HistoryFile } from './history-file.ts';

@@ -1,5 +1,5 @@
 import { formatCount, formatFields, formatNumber, formatTable, progressBlocks } from '@tradewind/cli/index.ts';
-import { listNames, quote } from '@tradewind/cli/tables/quote.ts';
+import { listNames, quote } from '@tradewind/cli/spreadsheets/quote.ts';
 import { RELEASED_MAX_AMOUNT } from '@tradewind/contracts/amounts.ts';
 import { formatGroupedMoney } from '@tradewind/contracts/shown-money.ts';
 import type { RowError } from './assemble-orders.ts';

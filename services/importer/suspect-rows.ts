@@ -1,4 +1,4 @@
-import { areDaysApart } from '@tradewind/cli/tables/values/times.ts';
+import { areDaysApart } from '@tradewind/cli/spreadsheets/values/times.ts';
 import { problem, type Problem } from './problem.ts';
 import type { OrderRow } from './rows/identify-rows.ts';
 

@@ -1,4 +1,4 @@
-import { listNames, quote } from '@tradewind/cli/tables/quote.ts';
+import { listNames, quote } from '@tradewind/cli/spreadsheets/quote.ts';
 import { COLUMNS, type Column } from './fields.ts';
 import { normalizeName } from './likely-column.ts';
 import { describeMissing } from './missing-columns.ts';

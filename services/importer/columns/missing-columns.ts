@@ -1,4 +1,4 @@
-import { flag } from '@tradewind/cli/tables/quote.ts';
+import { flag } from '@tradewind/cli/spreadsheets/quote.ts';
 import type { Column } from './fields.ts';
 import { likelyRole } from './likely-column.ts';
 

@@ -1,4 +1,4 @@
-import type { CsvRecord } from '@tradewind/cli/tables/file/csv-records.ts';
+import type { CsvRecord } from '@tradewind/cli/spreadsheets/file/csv-records.ts';
 import type { Columns } from './columns.ts';
 import { COLUMNS, NO_FIELDS, type Fields, type RawRow } from './fields.ts';
 import { problem, type Problem } from '../problem.ts';

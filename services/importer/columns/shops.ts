@@ -1,4 +1,4 @@
-import type { DateOrder } from '@tradewind/cli/tables/values/times.ts';
+import type { DateOrder } from '@tradewind/cli/spreadsheets/values/times.ts';
 import { COMMON_NAMES } from './common-names.ts';
 import type { Column, Fields } from './fields.ts';
 

@@ -1,5 +1,5 @@
 import { UserError } from '@tradewind/cli/index.ts';
-import { listNames, quote } from '@tradewind/cli/tables/quote.ts';
+import { listNames, quote } from '@tradewind/cli/spreadsheets/quote.ts';
 import { placesOf } from '../columns/columns.ts';
 import type { RawRow } from '../columns/fields.ts';
 

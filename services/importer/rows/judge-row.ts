@@ -1,6 +1,6 @@
-import { flag } from '@tradewind/cli/tables/quote.ts';
-import { readDecimal } from '@tradewind/cli/tables/values/numbers.ts';
-import { resolve } from '@tradewind/cli/tables/values/readings.ts';
+import { flag } from '@tradewind/cli/spreadsheets/quote.ts';
+import { readDecimal } from '@tradewind/cli/spreadsheets/values/numbers.ts';
+import { resolve } from '@tradewind/cli/spreadsheets/values/readings.ts';
 import type { Fields } from '../columns/fields.ts';
 import { problem, type Problem } from '../problem.ts';
 import { readStatus, saysYes, type StatusMeaning } from '../values/statuses.ts';

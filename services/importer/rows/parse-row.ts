@@ -1,6 +1,6 @@
-import type { DecimalMark } from '@tradewind/cli/tables/values/numbers.ts';
-import { resolve } from '@tradewind/cli/tables/values/readings.ts';
-import { readTime, type DateOrder } from '@tradewind/cli/tables/values/times.ts';
+import type { DecimalMark } from '@tradewind/cli/spreadsheets/values/numbers.ts';
+import { resolve } from '@tradewind/cli/spreadsheets/values/readings.ts';
+import { readTime, type DateOrder } from '@tradewind/cli/spreadsheets/values/times.ts';
 import type { Fields } from '../columns/fields.ts';
 import { problem, type Problem } from '../problem.ts';
 import { priceRow, type Priced, type PriceOptions } from './price-row.ts';

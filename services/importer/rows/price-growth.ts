@@ -1,4 +1,4 @@
-import { flag, quote } from '@tradewind/cli/tables/quote.ts';
+import { flag, quote } from '@tradewind/cli/spreadsheets/quote.ts';
 import type { HistoryFile } from '../history-file.ts';
 import type { OrderRow } from './identify-rows.ts';
 import { readRoughly, type Remark } from './unread-column.ts';

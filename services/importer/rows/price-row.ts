@@ -1,6 +1,6 @@
-import { readCurrency, splitCurrency } from '@tradewind/cli/tables/values/currencies.ts';
-import { readDecimal, readNumber, type DecimalMark } from '@tradewind/cli/tables/values/numbers.ts';
-import { resolve, type Readings } from '@tradewind/cli/tables/values/readings.ts';
+import { readCurrency, splitCurrency } from '@tradewind/cli/spreadsheets/values/currencies.ts';
+import { readDecimal, readNumber, type DecimalMark } from '@tradewind/cli/spreadsheets/values/numbers.ts';
+import { resolve, type Readings } from '@tradewind/cli/spreadsheets/values/readings.ts';
 import { quantity as units } from '@tradewind/contracts/ids.ts';
 import { formatMoney } from '@tradewind/messages/format-money.ts';
 import { minorUnitDigits } from '@tradewind/messages/minor-units.ts';

@@ -1,7 +1,7 @@
 import { UserError } from '@tradewind/cli/index.ts';
-import { quote } from '@tradewind/cli/tables/quote.ts';
-import { ColumnReading } from '@tradewind/cli/tables/values/readings.ts';
-import { readTime, type DateOrder } from '@tradewind/cli/tables/values/times.ts';
+import { quote } from '@tradewind/cli/spreadsheets/quote.ts';
+import { ColumnReading } from '@tradewind/cli/spreadsheets/values/readings.ts';
+import { readTime, type DateOrder } from '@tradewind/cli/spreadsheets/values/times.ts';
 import { BloomFilter } from '../bloom-filter.ts';
 import { FileCurrency } from './file-currency.ts';
 import type { OrderRow } from './identify-rows.ts';

@@ -1,4 +1,4 @@
-import { readNumber } from '@tradewind/cli/tables/values/numbers.ts';
+import { readNumber } from '@tradewind/cli/spreadsheets/values/numbers.ts';
 import type { RawRow } from '../columns/fields.ts';
 
 /** The words for a total, in the languages of common spreadsheets. */

@@ -1,6 +1,6 @@
-import { flag, listNames, quote } from '@tradewind/cli/tables/quote.ts';
-import { readCurrency, splitCurrency } from '@tradewind/cli/tables/values/currencies.ts';
-import { readDecimal } from '@tradewind/cli/tables/values/numbers.ts';
+import { flag, listNames, quote } from '@tradewind/cli/spreadsheets/quote.ts';
+import { readCurrency, splitCurrency } from '@tradewind/cli/spreadsheets/values/currencies.ts';
+import { readDecimal } from '@tradewind/cli/spreadsheets/values/numbers.ts';
 import { DISCOUNTS, type Column } from '../columns/fields.ts';
 import { likelyRole, normalizeName, type Role } from '../columns/likely-column.ts';
 import { ANY_SHOP } from '../columns/shops.ts';

@@ -1,10 +1,10 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { rolesOption, tenantOption } from '../../command-help.ts';
 import { parseDuration } from '../../duration.ts';
-import { datesOption, decimalOption, encodingOption, sheetOption } from '../../tables/options.ts';
-import type { DecimalMark } from '../../tables/values/numbers.ts';
-import type { DateOrder } from '../../tables/values/times.ts';
-import { openZone, type Zone } from '../../tables/values/zones.ts';
+import { datesOption, decimalOption, encodingOption, sheetOption } from '../../spreadsheets/options.ts';
+import type { DecimalMark } from '../../spreadsheets/values/numbers.ts';
+import type { DateOrder } from '../../spreadsheets/values/times.ts';
+import { openZone, type Zone } from '../../spreadsheets/values/zones.ts';
 import { wholeNumberParser } from '../../whole-number.ts';
 
 type Pair = [field: string, text: string];

@@ -1,5 +1,5 @@
 import { formatCount } from '../../number-format.ts';
-import { quote, shellWord } from '../../tables/quote.ts';
+import { quote, shellWord } from '../../spreadsheets/quote.ts';
 import { UserError } from '../../terminal.ts';
 import type { History, Past } from './journal/history.ts';
 import type { IdentifiedRows } from './journal/identify-rows.ts';

@@ -1,7 +1,7 @@
 import { InvalidArgumentError, Option, parseDuration, wholeNumberParser, type Command } from '@tradewind/cli/index.ts';
-import { datesOption, decimalOption, encodingOption, sheetOption } from '@tradewind/cli/tables/options.ts';
-import type { DecimalMark } from '@tradewind/cli/tables/values/numbers.ts';
-import type { DateOrder } from '@tradewind/cli/tables/values/times.ts';
+import { datesOption, decimalOption, encodingOption, sheetOption } from '@tradewind/cli/spreadsheets/options.ts';
+import type { DecimalMark } from '@tradewind/cli/spreadsheets/values/numbers.ts';
+import type { DateOrder } from '@tradewind/cli/spreadsheets/values/times.ts';
 import type { Money } from '@tradewind/messages/money.ts';
 import { parseMoney } from '@tradewind/messages/parse-money.ts';
 import { MAX_LINES } from '@tradewind/orders/domain/order.ts';

@@ -1,11 +1,11 @@
 import { minorUnitDigits } from '@tradewind/messages/minor-units.ts';
 import type { Money } from '@tradewind/messages/money.ts';
-import { quote } from '../../../tables/quote.ts';
-import { splitCurrency } from '../../../tables/values/currencies.ts';
-import { readExact } from '../../../tables/values/numbers.ts';
-import { resolve, type Readings } from '../../../tables/values/readings.ts';
-import { readTime } from '../../../tables/values/times.ts';
-import type { Zone } from '../../../tables/values/zones.ts';
+import { quote } from '../../../spreadsheets/quote.ts';
+import { splitCurrency } from '../../../spreadsheets/values/currencies.ts';
+import { readExact } from '../../../spreadsheets/values/numbers.ts';
+import { resolve, type Readings } from '../../../spreadsheets/values/readings.ts';
+import { readTime } from '../../../spreadsheets/values/times.ts';
+import type { Zone } from '../../../spreadsheets/values/zones.ts';
 import type { Field } from '../route/fields.ts';
 import { UnreadableRow } from './row.ts';
 

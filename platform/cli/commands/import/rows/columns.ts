@@ -1,4 +1,4 @@
-import { flag, listNames, quote, shellWord } from '../../../tables/quote.ts';
+import { flag, listNames, quote, shellWord } from '../../../spreadsheets/quote.ts';
 import { UserError } from '../../../terminal.ts';
 import type { ReadingOptions } from '../options.ts';
 import type { Field } from '../route/fields.ts';

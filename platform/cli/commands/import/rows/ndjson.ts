@@ -1,4 +1,4 @@
-import { readChunks, type Source } from '../../../tables/file/source.ts';
+import { readChunks, type Source } from '../../../spreadsheets/file/source.ts';
 import { UserError } from '../../../terminal.ts';
 import type { ReadingOptions } from '../options.ts';
 import type { ImportRoute } from '../route/route.ts';

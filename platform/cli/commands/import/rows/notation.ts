@@ -1,5 +1,5 @@
-import { quote } from '../../../tables/quote.ts';
-import { ColumnReading, resolve } from '../../../tables/values/readings.ts';
+import { quote } from '../../../spreadsheets/quote.ts';
+import { ColumnReading, resolve } from '../../../spreadsheets/values/readings.ts';
 import { UserError } from '../../../terminal.ts';
 import type { ReadingOptions } from '../options.ts';
 import type { Field } from '../route/fields.ts';

@@ -6,7 +6,7 @@ import { generateOpenApi } from '@tradewind/chassis/http/openapi.ts';
 import { defineRoute } from '@tradewind/chassis/http/route.ts';
 import { money } from '@tradewind/messages/money.ts';
 import { z } from 'zod';
-import { openZone } from '../../../tables/values/zones.ts';
+import { openZone } from '../../../spreadsheets/values/zones.ts';
 import type { ReadingOptions } from '../options.ts';
 import { createRowCheck } from '../route/check.ts';
 import { findRoute } from '../route/route.ts';

@@ -1,4 +1,4 @@
-import { openSource, readHead } from '../../../tables/file/source.ts';
+import { openSource, readHead } from '../../../spreadsheets/file/source.ts';
 import { UserError } from '../../../terminal.ts';
 import type { ReadingOptions } from '../options.ts';
 import type { ImportRoute } from '../route/route.ts';

@@ -1,4 +1,4 @@
-import { quote } from '../../../tables/quote.ts';
+import { quote } from '../../../spreadsheets/quote.ts';
 import type { ImportRoute } from '../route/route.ts';
 
 export type Values = Record<string, unknown>;

@@ -1,8 +1,8 @@
 import { asRecord } from '@tradewind/messages/as-record.ts';
-import type { CsvRecord } from '../../../tables/file/csv-records.ts';
-import type { Source } from '../../../tables/file/source.ts';
-import { readTable, type Table } from '../../../tables/file/table.ts';
-import { quote } from '../../../tables/quote.ts';
+import type { CsvRecord } from '../../../spreadsheets/file/csv-records.ts';
+import type { Source } from '../../../spreadsheets/file/source.ts';
+import { readTable, type Table } from '../../../spreadsheets/file/table.ts';
+import { quote } from '../../../spreadsheets/quote.ts';
 import type { ReadingOptions } from '../options.ts';
 import type { Field } from '../route/fields.ts';
 import type { ImportRoute } from '../route/route.ts';
