@@ -29,7 +29,7 @@ export default system('club', { tenants: true, services: [service(club, [
 const COMMAND = path.join(import.meta.dirname, '../../tradewind');
 const cwd = mkdtempSync(path.join(tmpdir(), 'tradewind-import-'));
 const database = await testDatabase();
-const sql = new PostgresClient({ url: database.url });
+const sql = new PostgresClient({ url: database.url, queryTimeoutMs: 30_000 });
 const [port] = await findFreePorts(1);
 const env = {
   PATH: process.env['PATH'],
