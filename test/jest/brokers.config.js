@@ -1,6 +1,6 @@
 import base from '../../jest.config.js';
 
-/** `BROKERS_SHORT=1` runs only these: the adapters' conformance suites, the rights, a listener, and the demo on compose. */
+/** `BROKERS_SHORT=1` runs only these: the adapters' conformance suites, the rights, and a listener. */
 const SHORT = [
   'kafka/log',
   'kafka/refusals',
@@ -8,7 +8,6 @@ const SHORT = [
   'shop/rabbitmq',
   'servers/apply-acls',
   'test/listeners',
-  'demo/compose',
 ];
 const files = process.env.BROKERS_SHORT === '1' ? SHORT : ['*'];
 
