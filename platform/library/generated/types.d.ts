@@ -515,6 +515,8 @@ declare module 'tradewind/chassis/http/route.ts' {
     headers?: readonly string[];
     /** The largest body that the route takes, in bytes. Default 100 KB. */
     bodyLimit?: number;
+    /** The field of the body or the path that names the thing which the route changes. */
+    idField?: string;
     /** The name of the webhook that the route belongs to. The gateway counts and logs its refused requests. */
     webhook?: string;
     /** For a `GET` that the gateway can serve as an event stream: the name of its source of changes. */
@@ -1868,6 +1870,7 @@ declare module 'tradewind/declaration/parts/aggregate.ts' {
   import type { Part } from 'tradewind/declaration/part.ts';
   import type { Readable } from 'tradewind/declaration/routes/route.ts';
   import { type Renamable } from 'tradewind/internal/declaration/stored-names.ts';
+  import { type Unique } from 'tradewind/internal/declaration/unique/rule.ts';
   type Decisions<C extends Contract, State> = {
     [Name in keyof C['commands']]?: (command: DataOf<C['commands'][Name]>, state: State, world: {
       now: number;
@@ -1912,6 +1915,11 @@ declare module 'tradewind/declaration/parts/aggregate.ts' {
      * of the state changes.
      */
     snapshots?: string;
+    /**
+     * Values that only one aggregate of a tenant may have, each computed from the state. A command that would give one to a
+     * second aggregate is refused with `value-taken`. `undefined`, `null`, `false` and `''` are no values.
+     */
+    unique?: Unique<NoInfer<State>>;
   }
   export interface Aggregate<Emits extends string = string, C extends Contract = Contract, State = unknown, Decides = string> extends Part<AggregateExecutor, Emits>, Readable<State> {
     readonly kind: 'aggregate';
@@ -2948,8 +2956,13 @@ declare module 'tradewind/event-store/port.ts' {
     countTimers(places: TimerPlaces): Promise<TimerCount[]>;
     /** Moves timers that are due after `latest` to `dueAt`: a clock that was ahead set them too late. */
     rescheduleTimersAfter(latest: number, dueAt: number): Promise<void>;
-    /** Reads a page of all events after a position, keeping each stream's order. Audits and rebuilds use it. */
-    readAll(after: number, limit: number): Promise<{
+    /**
+     * Reads a page of all events after a position, keeping each stream's order. Audits and rebuilds use it.
+     * @param options with `inBackground`, the read may take longer, but holds up no append.
+     */
+    readAll(after: number, limit: number, options?: {
+      inBackground?: boolean;
+    }): Promise<{
       position: number;
       event: Envelope;
     }[]>;
@@ -3549,6 +3562,8 @@ declare module 'tradewind/internal/declaration/runtime/commands/aggregate-execut
   import type { Lineage } from 'tradewind/messages/envelope.ts';
   import type { PartContext } from 'tradewind/declaration/part.ts';
   import type { Draft } from 'tradewind/internal/declaration/runtime/shared-commits/draft.ts';
+  import { type Unique } from 'tradewind/internal/declaration/unique/rule.ts';
+  import type { UniqueValues } from 'tradewind/internal/declaration/unique/unique-values.ts';
   import type { Execution, ExecutionContext, Executor } from 'tradewind/internal/declaration/runtime/commands/executor.ts';
   import { type Decided } from 'tradewind/declaration/commands/own-events.ts';
   /** The definition of an aggregate, without the types of its messages and its state. */
@@ -3563,6 +3578,7 @@ declare module 'tradewind/internal/declaration/runtime/commands/aggregate-execut
     }) => Decided<Named>>;
     evolve: Record<string, (state: unknown, event: unknown) => unknown>;
     snapshots?: string;
+    unique?: Unique<unknown>;
   }
   /** A decision of an aggregate, with the state that it was made on. */
   export interface AggregateExecution extends Execution {
@@ -3574,7 +3590,7 @@ declare module 'tradewind/internal/declaration/runtime/commands/aggregate-execut
   export class AggregateExecutor implements Executor {
     #private;
     readonly actsOutside = false;
-    constructor(rules: AggregateRules, context: PartContext);
+    constructor(rules: AggregateRules, context: PartContext, unique?: UniqueValues);
     /** Reads the state of an aggregate as the store holds it now, for the current tenant; version 0 if it has no events. */
     load(id: string): Promise<VersionedState<unknown>>;
     inTurn<T>(command: Named, lineage: Lineage, work: () => Promise<T>): Promise<T>;
@@ -3591,7 +3607,7 @@ declare module 'tradewind/internal/declaration/runtime/commands/aggregate-execut
 }
 
 declare module 'tradewind/internal/declaration/runtime/commands/executor.ts' {
-  import type { CallerTransaction, StreamWrite } from 'tradewind/event-store/port.ts';
+  import type { CallerTransaction, LevelChange, StreamWrite } from 'tradewind/event-store/port.ts';
   import type { CommandType, Named } from 'tradewind/messages/contract.ts';
   import type { Refusal } from 'tradewind/messages/decider.ts';
   import type { Lineage } from 'tradewind/messages/envelope.ts';
@@ -3630,6 +3646,8 @@ declare module 'tradewind/internal/declaration/runtime/commands/executor.ts' {
    */
   export interface Execution {
     write?: StreamWrite;
+    /** The claims of unique values, which must be committed with the write. */
+    levels?: LevelChange[] | undefined;
     refusal?: Refusal;
     /** A worker's own writes, which commit with its answer. */
     transaction?: OpenTransaction | undefined;
@@ -4188,6 +4206,91 @@ declare module 'tradewind/internal/declaration/tenants/tenants.ts' {
   export {};
 }
 
+declare module 'tradewind/internal/declaration/unique/rule.ts' {
+  import { Refusal } from 'tradewind/messages/decider.ts';
+  type Scalar = string | number | bigint | boolean | Date | null | undefined;
+  /** The option `unique`. A list is one value that consists of several, such as a row and a seat. */
+  export type Unique<State> = Record<string, (state: State) => Scalar | readonly Scalar[]>;
+  /** What the unique values of an aggregate depend on. */
+  export interface UniqueRules {
+    name: string;
+    storedAs?: string;
+    evolve: Record<string, unknown>;
+    snapshots?: string;
+    unique?: Unique<unknown>;
+  }
+  /** A text for each field of `unique` that has a value. */
+  export type ByField = Record<string, string>;
+  /** Refuses a command that would give its aggregate the value of another one. It names neither the value nor its owner. */
+  export class ValueTaken extends Refusal {
+    readonly field: string;
+    constructor(aggregate: string, field: string);
+  }
+  /** @throws CodedError `declaration-invalid` */
+  export function checkUnique(rules: UniqueRules): void;
+  /** Returns a name for the code that computes the values. A release with another name computes them all again. */
+  export function ruleIdOf({ unique, evolve, snapshots }: UniqueRules): string;
+  /** Computes the unique values of a state, each as a text. @throws Error if a function throws, or returns an object */
+  export function valuesOf({ name, unique }: UniqueRules, state: unknown): ByField;
+  /** Works like `valuesOf`, but leaves out the fields whose functions fail. */
+  export function computableValuesOf(rules: UniqueRules, state: unknown): ByField;
+  export {};
+}
+
+declare module 'tradewind/internal/declaration/unique/stored-values.ts' {
+  import type { Contract, Named } from 'tradewind/messages/contract.ts';
+  import type { Envelope } from 'tradewind/messages/envelope.ts';
+  import { type ByField, type UniqueRules } from 'tradewind/internal/declaration/unique/rule.ts';
+  export interface Fold {
+    initial: unknown;
+    evolve(state: unknown, event: Named): unknown;
+  }
+  /**
+   * Computes the unique values of an aggregate from its opened events. All erased people have the same placeholder, so a
+   * value that is made from one is left out. The user's code may have changed the placeholder beyond recognition. Such a
+   * value is therefore found by a second fold with other placeholders, in which it comes out differently.
+   */
+  export class StoredValues {
+    #private;
+    /** Whether an event of the contract has a personal field. */
+    readonly mayBePersonal: boolean;
+    constructor(rules: UniqueRules, fold: Fold, contract: Contract);
+    /** @returns the values, and the fields that an erasure has emptied */
+    of(events: Envelope[]): {
+      values: ByField;
+      erased: string[];
+    };
+  }
+  export function withoutFields(all: ByField, fields: readonly string[]): ByField;
+}
+
+declare module 'tradewind/internal/declaration/unique/unique-values.ts' {
+  import type { Stoppable } from 'tradewind/chassis/service.ts';
+  import type { VersionedState } from 'tradewind/event-store/aggregates.ts';
+  import type { LevelChange } from 'tradewind/event-store/port.ts';
+  import type { PartContext } from 'tradewind/declaration/part.ts';
+  import type { Review } from 'tradewind/declaration/recovery.ts';
+  import { type UniqueRules } from 'tradewind/internal/declaration/unique/rule.ts';
+  import { type Fold } from 'tradewind/internal/declaration/unique/stored-values.ts';
+  type State = VersionedState<unknown>;
+  /** Keeps the unique values of one kind of aggregate in one process. */
+  export class UniqueValues {
+    #private;
+    constructor(rules: UniqueRules, fold: Fold, context: PartContext);
+    /**
+     * Returns the changes to commit with the events that lead from one state to the next. Only a new value can be refused,
+     * so duplicates from before the rule go on working.
+     * @throws ValueTaken
+     */
+    claim(before: State, { stream, version, state }: State): Promise<LevelChange[]>;
+    /** Claims the values of the stored aggregates, and only then lets commands in. */
+    start(consume: () => Promise<Stoppable[]>): Promise<Stoppable[]>;
+    /** Claims the values of recovered aggregates. The log may have lost the event that freed a value, and kept its next claim. */
+    review({ dryRun, disagrees }: Review): Promise<void>;
+  }
+  export {};
+}
+
 declare module 'tradewind/internal/declaration/webhooks/verifier.ts' {
   import type { RouteRequest, RouteResponse } from 'tradewind/chassis/http/route.ts';
   import type { PartContext } from 'tradewind/declaration/part.ts';
@@ -4281,13 +4384,15 @@ declare module 'tradewind/internal/declaration/webhooks/webhook.ts' {
 }
 
 declare module 'tradewind/internal/event-store/joint-append.ts' {
-  import { type AppendEffects, type EventStore, type StreamWrite } from 'tradewind/event-store/port.ts';
+  import { type AppendEffects, type EventStore, type LevelChange, type StreamWrite } from 'tradewind/event-store/port.ts';
   /** An append that has not been made yet. */
   export interface PlannedAppend {
     store: Pick<EventStore, 'append'>;
     writes: StreamWrite[];
     effects: AppendEffects;
   }
+  /** Returns an append that changes these levels too. */
+  export function withLevels(append: PlannedAppend, levels: LevelChange[] | undefined): PlannedAppend;
   /**
    * Makes appends to different stores of one database in one commit: all or none. Each passes its own store's wrappers,
    * which seal, attribute and check it, and the adapters meet behind those.
@@ -5172,6 +5277,27 @@ declare module 'tradewind/internal/privacy/known-values.ts' {
     /** Decorates a logger, so that the fields `err`, `reason` and `detail` of its lines are redacted. */
     hideInLog(logger: Logger): Logger;
   }
+}
+
+declare module 'tradewind/internal/privacy/system-keys.ts' {
+  import type { Keyring } from 'tradewind/internal/privacy/keyring.ts';
+  /** The key store keeps the secret of unique values under this id, so that backups and moves of the keys include it. */
+  export const SYSTEM_SUBJECT = "tradewind:unique";
+  /** What the runtime needs of the key store to keep personal values unique. */
+  export interface SystemKeys {
+    /**
+     * Returns a secret that belongs to no person, with its public id.
+     * @param key the id of the secret. Without it, any is returned, and one is made if there is none.
+     * @throws CodedError `personal-key-unavailable` · `keys-unavailable`
+     */
+    secret(key?: string): Promise<{
+      key: string;
+      secret: string;
+    }>;
+    /** Learns of all erasures so far, without waiting for the next poll. */
+    learnErasures(): Promise<void>;
+  }
+  export function systemKeysOf(keyring: Keyring): SystemKeys;
 }
 
 declare module 'tradewind/internal/sagas/domain/choose-step.ts' {
@@ -6462,6 +6588,8 @@ declare module 'tradewind/internal/tables/projection/state.ts' {
     build: number;
     /** The tables that any release of the projection has filled. */
     tables: readonly string[];
+    /** The events that had a handler when the tables were last emptied, by their wire types. */
+    handled?: readonly string[];
     positions: Position[];
     phase: Phase;
   }
@@ -8568,6 +8696,13 @@ declare module 'tradewind/platform/cli/api.ts' {
    * @throws UncertainOutcome if a change may have been made, or was made in part.
    */
   export function withApi<T>(command: Command, terminal: CommandContext, work: (api: OperatorApi) => Promise<T>, { retryWindowMs, key, resumable, caller, tenant }?: ApiOptions): Promise<T>;
+  /** Returns the caller that `--customer` and `--roles` name; undefined for the operator. */
+  export function callerOf({ customer, roles }: {
+    customer?: string;
+    roles?: string[];
+  }): TokenSubject | undefined;
+  /** Names the field at a JSON pointer into a request: `/body/name` is `name`. */
+  export function fieldAt(pointer: string): string;
   /**
    * Turns a problem response into an error with a one-line reason.
    * @param name gives the name of a field by its JSON pointer.
@@ -9038,6 +9173,7 @@ declare module 'tradewind/privacy/personal-data.ts' {
   import { z } from 'zod';
   import { type KeyStore } from 'tradewind/privacy/keys/port.ts';
   import type { PersonalMessages } from 'tradewind/privacy/personal-messages.ts';
+  import { type SystemKeys } from 'tradewind/internal/privacy/system-keys.ts';
   /** The ports that may store personal data, and the key store. */
   interface Ports {
     store?: EventStore | undefined;
@@ -9075,6 +9211,8 @@ declare module 'tradewind/privacy/personal-data.ts' {
     openNote(note: unknown): Promise<unknown>;
     /** Seals or opens rows of the current tenant that are JSON texts with these personal fields. */
     rows(verb: 'seal' | 'open', fields: readonly PersonalField[], rows: string[]): Promise<string[]>;
+    /** For the runtime. It is absent if the service seals nothing, and has no key store. */
+    readonly systemKeys?: SystemKeys;
   }
   /** Returns the environment variables of a service with these personal fields. */
   export function personalSettings({ fields }: PersonalMessages): z.ZodRawShape;
