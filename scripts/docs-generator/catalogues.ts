@@ -24,11 +24,14 @@ import { tasksErrors } from '@tradewind/tasks/port.ts';
 import { tableErrors } from '@tradewind/tables/errors.ts';
 import { viewErrors } from '@tradewind/views/errors.ts';
 import { rebuildErrors } from '@tradewind/views/rebuild/errors.ts';
+import customers from '../../examples/tickets/customers.ts';
+import office from '../../examples/tickets/office.ts';
 import { shop } from './shop.ts';
 
 /** The HTTP problems of each service, besides the general ones. */
 export const problems: Record<string, ProblemKinds> = {
   'Any route': generalProblems,
+  'Declared aggregates, views and queries': { ...inspect(customers).problems, ...inspect(office).problems },
   ...Object.fromEntries(
     shop.services
       .map(inspect)

@@ -112,7 +112,7 @@ export const declaredBugs: Mutant[] = [
     '{ [owner]: asked, ...others }',
     'others',
   ),
-  inFile('views/reading/reader.ts')(
+  inFile('views/reading/own-writes.ts')(
     'view-ignores-after',
     'a read of a view does not wait for the write that `after` names',
     '>= write.version',

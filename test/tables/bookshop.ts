@@ -168,7 +168,7 @@ export function bookshop({ version = 1, onBought, erases = 'name = null, shout =
     platformRole: 'platform',
     ...chain,
   });
-  return { declared, accounts, list, one, invoices, selling, office };
+  return { declared: { ...declared, services: [front, office] }, accounts, office };
 }
 
 const visits = workload({

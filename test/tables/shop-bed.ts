@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { text } from 'node:stream/consumers';
 import { expect } from '@jest/globals';
 import { openDatabaseIssuer } from '@tradewind/access/one-database/issuer.ts';
-import type { TokenIdentity } from '@tradewind/access/token-identity.ts';
+import type { TokenSubject } from '@tradewind/chassis/jose/issuer.ts';
 import type { RunningSystem } from '@tradewind/serve/run-system.ts';
 import { OneDatabaseBed } from '../one-database.ts';
 import { sql } from '../system-on-postgres.ts';
@@ -38,14 +38,14 @@ export class ShopBed {
   }
 
   /** Sends a request such as `GET /accounts`. The body of its answer is a text unless it is JSON. */
-  async send(line: string, body?: object, as: TokenIdentity = { operator: 'olga', tenant: 'north' }) {
+  async send(line: string, body?: object, as: TokenSubject = { operator: 'olga', tenant: 'north' }) {
     const answer = await this.begin(line, body, as);
     const whole = String(answer.body) + (answer.rest ? await text(answer.rest) : '');
     return { ...answer, body: answer.headers['content-type']?.includes('json') ? JSON.parse(whole) : whole };
   }
 
   /** Works like `send`, but leaves a streamed answer unread. */
-  async begin(line: string, body?: object, as: TokenIdentity = { operator: 'olga', tenant: 'north' }) {
+  async begin(line: string, body?: object, as: TokenSubject = { operator: 'olga', tenant: 'north' }) {
     const [method = '', path = ''] = line.split(' ');
     const { handler, database } = this.processes[(this.#turn += 1) % this.processes.length]!;
     const token = await (await (this.#issuer ??= openDatabaseIssuer(database.url))).issue(as);
