@@ -1,4 +1,4 @@
-import { asc, desc, eq, sql } from 'drizzle-orm';
+import { desc, eq, sql } from 'drizzle-orm';
 import { contract, get, id, projection, query, service, z } from 'tradewind';
 import { customers, sales, shows, venues } from './contracts.ts';
 import { lines, officeTables, orders, people, titles } from './office-tables.ts';
@@ -28,14 +28,15 @@ export const desk = projection('desk', {
   erase: (db, customerId) => db.delete(people).where(eq(people.id, customerId)),
 });
 
+/** With this collation, sorting and `lower` know all letters, whatever the locale of the database. */
+const UNICODE = sql`collate "und-x-icu"`;
 const SORTS = {
   newest: desc(orders.decidedAt),
-  name: asc(people.name),
-  title: asc(titles.title),
+  name: sql`${people.name} ${UNICODE}`,
+  title: sql`${titles.title} ${UNICODE}`,
   amount: desc(lines.cents),
 };
-/** The collation makes `lower` know all letters, whatever the locale of the database. */
-const searched = sql`lower(concat_ws(' ', ${people.name}, ${people.email}, ${titles.title}) collate "und-x-icu")`;
+const searched = sql`lower(concat_ws(' ', ${people.name}, ${people.email}, ${titles.title}) ${UNICODE})`;
 
 export const orderList = query('orders', {
   from: desk,

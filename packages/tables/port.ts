@@ -15,6 +15,8 @@ export interface TableStore<Db = unknown> {
   progressOf(projection: string, transaction?: TableTransaction<Db>): Progress;
   /** Returns the tables as a whole, as a transaction sees them. */
   contentsIn(transaction: TableTransaction<Db>): Contents;
+  /** Identifies the open transactions of all processes that may write the tables. */
+  writers(): Promise<string[]>;
   ping(): Promise<void>;
   close(): Promise<void>;
 }
@@ -28,6 +30,8 @@ export interface TableTransaction<Db = unknown> extends Required<OpenTransaction
 
 /** What is stored about one projection. */
 export interface Progress {
+  /** Reads the states of the service's other projections, and keeps the writers of all waiting until the transaction ends. */
+  lockOthers(): Promise<{ name: string; state: ProjectionState }[]>;
   /** Stores the first state, unless there is one. */
   create(state: ProjectionState): Promise<void>;
   read(): Promise<StoredState | undefined>;

@@ -1,3 +1,4 @@
+import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
 import { pascalCase } from '@tradewind/messages/names.ts';
@@ -19,9 +20,11 @@ const requestSchema = z.strictObject({
 
 const answerSchema = z.strictObject({
   waiting: z.array(z.string()).meta({ description: 'The projections that the erasure has not reached yet.' }),
+  error: z.string().optional().meta({ description: 'Why the answer is incomplete.' }),
   remnants: z.array(z.strictObject({ table: z.string(), column: z.string(), rows: z.int(), namesPerson: z.boolean() })),
 });
 
+type Person = Omit<z.infer<typeof requestSchema>, 'dryRun'> & { tenant: string | undefined };
 export type TableSearch = z.infer<typeof answerSchema>;
 
 /** Creates the route by which an operator finds what an erasure leaves in a service's tables. */
@@ -32,7 +35,7 @@ export function remnantsRoute(tables: Tables, context: PartContext): Route {
     method: 'POST',
     path: `/personal-data/${service}/remnants`,
     operationId: `findRemnantsIn${pascalCase(service)}`,
-    summary: `Search the tables of ${service} for the values of a person who is erased.`,
+    summary: `Repeat a person's erasure in the tables of ${service}, and search them for what has stayed.`,
     tag: 'Personal data',
     audience: 'public',
     roles: ['operator'],
@@ -45,30 +48,60 @@ export function remnantsRoute(tables: Tables, context: PartContext): Route {
       const store = storeOf(context, tables);
       if (!store) return { status: 200, body: { waiting: [], remnants: [] } };
       const subject = scopedText(tenant, body.subject, context.tenants !== undefined);
-      const unreached = body.dryRun ? projections : await awaitErasure(store, projections, subject, context);
-      const remnants = await searchAfter(unreached, store, { ...body, tenant: caller.tenant });
-      if (body.dryRun) return { status: 200, body: { waiting: [], remnants } };
-      for (const each of projections) await noteRemnants(store, each, subject, remnants);
-      return { status: 200, body: { waiting: unreached.map(({ name }) => name), remnants } };
+      const person = { ...body, tenant: caller.tenant };
+      const search = body.dryRun
+        ? searchAfter(projections, store, person).then((remnants) => ({ waiting: [], remnants }))
+        : finishErasure(store, projections, subject, person, context);
+      return {
+        status: 200,
+        body: await search.catch((error: unknown) => ({ waiting: [], remnants: [], error: errorMessage(error) })),
+      };
     },
   });
 }
 
-/** @returns the projections that the erasure has not reached in time */
+/** @param subject the person's name in the key store */
+async function finishErasure(
+  store: TableStore,
+  projections: Projection[],
+  subject: string,
+  person: Person,
+  context: PartContext,
+): Promise<TableSearch> {
+  const { unreached, isQuiet } = await awaitErasure(store, projections, subject, context);
+  for (const each of projections.filter((one) => !unreached.includes(one)))
+    await eraseAgain(store, each, person.tenant, person.subject);
+  const remnants = await searchAfter(unreached, store, person);
+  for (const each of projections) await noteRemnants(store, each, subject, remnants);
+  const error = "a step still runs that may write this person's data: repeat the erasure when it has ended";
+  return { waiting: unreached.map(({ name }) => name), remnants, ...(!isQuiet && { error }) };
+}
+
+/** Waits a while for the erasure to reach the projections, and for the open transactions, whose rows nobody can see yet. */
 async function awaitErasure(store: TableStore, all: Projection[], subject: string, { runtime }: PartContext) {
+  const earlier = await store.writers();
   for (let times = 1; ; times += 1) {
     const erased = await Promise.all(all.map(({ name }) => store.progressOf(name).erasedAmong([subject])));
     const unreached = all.filter((_, at) => !erased[at]?.has(subject));
-    if (unreached.length === 0 || times === WAIT.times) return unreached;
+    const isQuiet = !(await store.writers()).some((each) => earlier.includes(each));
+    if ((unreached.length === 0 && isQuiet) || times === WAIT.times) return { unreached, isQuiet };
     await runtime.clock.sleep(WAIT.pauseMs);
   }
+}
+
+/** Covers what steps have written since `erase` first ran, and what only today's `erase` removes. */
+function eraseAgain(store: TableStore, { name, definition }: Projection, tenant: string | undefined, id: string) {
+  return store.transact('write', async (transaction) => {
+    await store.progressOf(name, transaction).lock();
+    await transaction.runFor(tenant, (db) => definition.erase?.(db, id));
+  });
 }
 
 /** Searches the tables as they will be once these projections have erased the person. It changes nothing. */
 async function searchAfter(
   projections: Projection[],
   store: TableStore,
-  { subject: id, texts, tenant }: { subject: string; texts: string[]; tenant: string | undefined },
+  { subject: id, texts, tenant }: Person,
 ): Promise<Remnant[]> {
   const transaction = await store.begin('write');
   try {

@@ -39,7 +39,11 @@ export function prepareForJest(project: InstallFolder): void {
 }
 
 /** Runs this repository's Jest in the project, on the first Node.js of the project's PATH. */
-export function expectJestToPass(project: InstallFolder, ...ofNode: string[]): void {
+export function runJest(project: InstallFolder, ...ofNode: string[]): object {
   const jest = [path.join(ROOT, 'node_modules/jest/bin/jest.js'), '--cacheDirectory=.cache', '--runInBand', '--json'];
-  expect(JSON.parse(project.run('node', ...ofNode, ...jest))).toMatchObject({ numPassedTests: 5 });
+  return JSON.parse(project.run('node', ...ofNode, ...jest));
+}
+
+export function expectJestToPass(project: InstallFolder, ...ofNode: string[]): void {
+  expect(runJest(project, ...ofNode)).toMatchObject({ numPassedTests: 5 });
 }

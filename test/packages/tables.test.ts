@@ -1,6 +1,7 @@
 import { afterAll, expect, test } from '@jest/globals';
 import { InstallFolder } from './install-folder.ts';
 import { InstalledSystem } from './installed-system.ts';
+import { runJest } from './new-project.ts';
 import { writeFilesOf } from './page.ts';
 
 const project = new InstallFolder().useSharedInstall();
@@ -12,6 +13,9 @@ test("the manual's tables have the right types, and pass their tests", () => {
   const options = '--strict --skipLibCheck --module nodenext --allowImportingTsExtensions'.split(' ');
   expect(project.typeErrors(...options, ...files)).toEqual([]);
   expect(project.run('node_modules/.bin/tradewind', 'test')).toMatch(/pass 2\b/);
+  project.write('board.test.ts', project.read('board.test.ts').replace("'node:test'", "'@jest/globals'"));
+  project.run('npm', 'pkg', 'set', 'jest.preset=tradewind');
+  expect(runJest(project)).toMatchObject({ numPassedTests: 2 });
 });
 
 test("the manual's list is searched, exported, rebuilt and erased", async () => {

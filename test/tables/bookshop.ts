@@ -64,6 +64,8 @@ const NAME =
 type Db = Parameters<Parameters<typeof shelves.begin>[1]['run']>[0];
 
 export interface Variant {
+  /** The name of the projection. */
+  called?: string;
   version?: number;
   /** Replaces the handler of `Bought`. */
   onBought?(db: Db, bought: z.output<typeof purchase>): Promise<unknown>;
@@ -73,8 +75,14 @@ export interface Variant {
   afterInvoice?(db: Db, saleId: string): Promise<unknown>;
 }
 
-export function bookshop({ version = 1, onBought, erases = 'name = null, shout = null', afterInvoice }: Variant = {}) {
-  const accounts = projection('accounts', {
+export function bookshop({
+  called = 'accounts',
+  version = 1,
+  onBought,
+  erases = 'name = null, shout = null',
+  afterInvoice,
+}: Variant = {}) {
+  const accounts = projection(called, {
     from: [readers],
     into: shelves,
     fills: ['accounts'],

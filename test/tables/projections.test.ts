@@ -54,6 +54,7 @@ test('a failing event is parked without its writes, holds up only its stream, an
     { code: 'waits-behind' },
   ]);
   expect(await sums()).toEqual([1, 5]);
+  expect((await shop.administer('GET /views/books.accounts/rebuild')).body.error.code).toBe('events-parked');
   isBroken = false;
   await shop.administer('POST /parked/books.view.accounts.v1/redrive', {});
   await untilParked(0);
@@ -100,6 +101,7 @@ test("an erasure reaches one tenant's rows, and the ledger names what has stayed
 
   await shop.send('POST /personal-data/readers/erasures', { subject: 'a' });
   await waitUntil('the name is erased', async () => (await names())[0]?.['name'] === null);
+  await shop.sql(`update TABLES.accounts set name = '${ada.name}'`); // A repeated erasure runs `erase` again.
   expect(await search(false)).toEqual(found);
   expect(JSON.stringify(await shop.checkLedger())).toContain('still in accounts.shout');
   await shop.administer(REBUILD);
@@ -113,4 +115,80 @@ test('a start warns of a handler that the tables were built without', async () =
   await shop.sql(`update tradewind_books__projections.states set state = state::jsonb #- '{handled,0}'`);
   await shop.serve();
   expect(shop.bed.logged).toContainEqual(expect.stringContaining('built without a handler for readers.Named:'));
+});
+
+test('a renamed projection takes the tables from the one before it, and gives them back after a rollback', async () => {
+  shop = await ShopBed.open({});
+  await buy('a', 1);
+  await shop.expectLedgerToHold();
+  for (const [called, sum] of [
+    ['totals', 11],
+    ['accounts', 21],
+  ] as const) {
+    await shop.serve({ called });
+    await buy('a', 10);
+    await shop.expectLedgerToHold();
+    expect(await sums()).toEqual([sum]);
+  }
+});
+
+test('an erasure that fails names its error, and holds up no other', async () => {
+  shop = await ShopBed.open({ erases: 'name = null, shout = null, cents = 1 / cents' });
+  for (const readerId of ['a', 'b']) await shop.send('POST /readers', { readerId, name: 'Ada' });
+  await buy('b', 1);
+  await shop.expectLedgerToHold();
+  for (const subject of ['a', 'b']) await shop.send('POST /personal-data/readers/erasures', { subject });
+  const named = () => shop.sql('select id from TABLES.accounts where name is not null');
+  await untilParked(1);
+  await waitUntil('the other person is erased', async () => (await named()).length === 1);
+  const { body } = await shop.send('POST /personal-data/books/remnants', { subject: 'a', texts: [], dryRun: true });
+  expect(body.error).toContain('division by zero');
+  await buy('a', 1);
+  await waitUntil('the purchase is folded', async () => (await sums())[0] === 1);
+  await shop.administer('POST /parked/books.view.accounts.v1/redrive', {});
+  await untilParked(0);
+  await shop.expectLedgerToHold();
+  expect(await named()).toEqual([]);
+});
+
+test('an erasure waits for a step that has not committed its copy yet', async () => {
+  const written = Promise.withResolvers<void>();
+  shop = await ShopBed.open({
+    async afterInvoice(db) {
+      await db.query(`insert into accounts (id, name) values ('a', 'Ada')`);
+      written.resolve();
+      await db.query('select pg_sleep(2)');
+    },
+  });
+  await shop.send('POST /personal-data/readers/erasures', { subject: 'a' });
+  const sale = shop.send('POST /sales', { saleId: 's', readerId: 'b', cents: 1 });
+  await written.promise;
+  await shop.send('POST /personal-data/books/remnants', { subject: 'a', texts: ['Ada'], dryRun: false });
+  await sale;
+  await shop.expectLedgerToHold();
+  expect(await shop.sql(`select name from TABLES.accounts where id = 'a'`)).toEqual([{ name: null }]);
+});
+
+test('a client that does not read its export holds up no rebuild', async () => {
+  shop = await ShopBed.open({});
+  await shop.sql(`insert into TABLES.accounts select 'north', n, repeat('x', 10000) from generate_series(1, 5000) n`);
+  const { rest } = await shop.begin('GET /accounts?format=csv');
+  rest?.pause();
+  await shop.administer(REBUILD);
+  await shop.untilBuilt();
+  expect(rest?.errored).toMatchObject({ code: 'view-rebuilding' });
+});
+
+test('a higher version does not rebuild from a log that has deleted records, until the differences are accepted', async () => {
+  shop = await ShopBed.open({});
+  await buy('a', 1);
+  await shop.expectLedgerToHold();
+  await shop.processes.pop()!.stop();
+  await shop.sql('update tradewind_brokers__log.partitions set first_offset = next_offset');
+  await shop.serve({ version: 2 });
+  await waitUntil('it warns', () => shop.bed.logged.some((line) => line.includes('waits for `projections rebuild`')));
+  expect([(await shop.administer(REBUILD)).body.code, await sums()]).toEqual(['log-incomplete', [1]]);
+  await shop.administer(`${REBUILD}?acceptDifferences=true`);
+  await shop.untilBuilt();
+  expect(await sums()).toEqual([]);
 });

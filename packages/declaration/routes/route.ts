@@ -33,11 +33,22 @@ export function get<
   Path extends string = string,
   Target = unknown,
   Shows extends string = string,
+  Owner extends string = string,
 >(
   path: Path,
   target: Target & Readable<Thing> & Emitting<Emits>,
-  options?: RuledOptions<NoInfer<Thing>, undefined> & Pick<FieldOptions<never, never, Shows>, 'shows'>,
-): RouteTo<Emits> & Offering<'GET', Path, Target, never, Chosen<string, never, Shows>>;
+  options?: RuledOptions<NoInfer<Thing>, undefined> & { owner?: Owner } & Pick<
+      FieldOptions<never, never, Shows>,
+      'shows'
+    >,
+): RouteTo<Emits> &
+  Offering<
+    'GET',
+    Path,
+    Target,
+    Target extends { kind: 'query' } ? (string extends Owner ? never : Owner) : never,
+    Chosen<string, never, Shows>
+  >;
 export function get(path: string, target: Readable, options: RouteOptions = {}): Part {
   if (typeof target?.get !== 'function') refuseDeclaration(`GET ${path} needs a view, an aggregate or a saga to show`);
   return declareRoute('get', path, options, (route) => target.get(route));

@@ -25,24 +25,39 @@ function isOutage(error: unknown): boolean {
   return OUTAGE.test(code) && !(code === '08P01' && routine === 'exec_bind_message');
 }
 
+/** These two tell a transaction from a later one on the same connection of the server. */
+const IDENTIFY = 'select pg_backend_pid() as pid, now()::text as began';
+const CANCEL = 'select pg_cancel_backend(pid) from pg_stat_activity where pid = $1 and xact_start = $2';
+
+interface Hold {
+  connection: Connection;
+  release(lastStatement: Promise<unknown>): void;
+  /** Asks the server to break off the statement that runs. It never rejects. */
+  cancel(): Promise<unknown>;
+}
+
 /** A connection that is taken from its pool for one transaction. It sends one statement at a time. */
 export class HeldConnection implements Connection {
-  readonly #connection: Connection;
-  readonly #release: (lastStatement: Promise<unknown>) => void;
+  readonly #hold: Hold;
   readonly #turns = new KeyedQueue();
+  #isBusy = false;
   #ended: Promise<pg.QueryResult> | undefined;
 
-  private constructor(connection: Connection, release: (lastStatement: Promise<unknown>) => void) {
-    this.#connection = connection;
-    this.#release = release;
+  private constructor(hold: Hold) {
+    this.#hold = hold;
   }
 
-  /** @throws CodedError `tables-unavailable` */
-  static begin(pool: PostgresPool, begin: string): Promise<HeldConnection> {
+  /**
+   * @param beside has other connections than `pool`, for cancelling a statement.
+   * @throws CodedError `tables-unavailable`
+   */
+  static begin(pool: PostgresPool, beside: PostgresPool, begin: string): Promise<HeldConnection> {
     return new Promise((resolve, reject) => {
       const hold = async (connection: Connection) => {
-        await connection.query(begin);
-        await new Promise((release) => resolve(new HeldConnection(connection, release)));
+        const identity = [await connection.query(`${begin}; ${IDENTIFY}`)].flat().at(-1)?.rows[0];
+        const cancel = () =>
+          beside.query({ text: CANCEL, values: Object.values({ ...identity }) }).catch(() => undefined);
+        await new Promise((release) => resolve(new HeldConnection({ connection, release, cancel })));
       };
       pool
         .withConnection(hold)
@@ -51,13 +66,23 @@ export class HeldConnection implements Connection {
   }
 
   query<Row extends pg.QueryResultRow>(statement: string | pg.QueryConfig): Promise<pg.QueryResult<Row>> {
-    if (this.#ended) return Promise.reject(new Error('the transaction has ended'));
-    return this.#turns.run([''], () => this.#connection.query<Row>(statement));
+    return this.#turns.run([''], async () => {
+      if (this.#ended) throw new Error('the transaction has ended');
+      this.#isBusy = true;
+      return this.#hold.connection.query<Row>(statement).finally(() => (this.#isBusy = false));
+    });
   }
 
-  /** Ends the transaction, unless it has ended, and gives the connection back. @returns whether it is committed */
+  /**
+   * Ends the transaction, unless it has ended, and gives the connection back. A statement that still runs is cancelled.
+   * @returns whether the transaction is committed
+   */
   async end(how: 'commit' | 'rollback'): Promise<boolean> {
-    this.#release((this.#ended ??= this.query(how)));
+    const { connection, release, cancel } = this.#hold;
+    this.#ended ??= Promise.resolve(this.#isBusy && cancel()).then(() =>
+      this.#turns.run([''], () => connection.query(how)),
+    );
+    release(this.#ended);
     return (await this.#ended).command === 'COMMIT';
   }
 }

@@ -32,6 +32,10 @@ export function postgresProgress(ask: Ask, schema: string, projection: string): 
     )[0];
   const run = async (text: string, ...values: unknown[]) => void (await ask(text, projection, ...values));
   return {
+    async lockOthers() {
+      await ask(`lock table ${schema}.states in exclusive mode`);
+      return ask(`select projection as name, state from ${schema}.states where projection <> $1`, projection);
+    },
     create: (state) => run(`insert into ${schema}.states values ($1, 0, $2) on conflict do nothing`, state),
     read: () => read(),
     async lock() {

@@ -6,9 +6,10 @@ import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import pg from 'pg';
 import { testDatabase } from '../../../test/database.ts';
+import { waitUntil } from '../../../test/wait-until.ts';
 import type { TablesDefinition } from '../definition.ts';
 import type { TableStore } from '../port.ts';
-import { openTables } from './store.ts';
+import { openTables, prepareTables } from './store.ts';
 
 const NOTES = 'create table notes (tenant text, id int, primary key (tenant, id))';
 
@@ -73,7 +74,7 @@ describe('tenants', () => {
       ['create table notes (tenant text, id int primary key)', 'the key notes_pkey'],
       [`${NOTES}; create policy everybody on notes using (true)`, 'the policy everybody'],
       [`${NOTES}; create materialized view sums as select count(*) from notes`, 'sums can have no row-level security'],
-      ['create tabel', 'the migration first failed: syntax error'],
+      ['create tabel', 'the migration first was rolled back, and can be edited: syntax error'],
     ] as const)
       await expect(open({ migrations: { first } })).rejects.toMatchObject({
         code: 'tables-refused',
@@ -153,4 +154,36 @@ test('a wrong statement is no outage, and a read-only server is one', async () =
   await expect(writing).rejects.toMatchObject({ code: '25006' });
   await ask(store, 'north', 'set default_transaction_read_only = on');
   await expect(ask(store, 'north', 'delete from notes')).rejects.toMatchObject({ code: 'tables-unavailable' });
+});
+
+test('a migration without a statement has not run, and one that is edited after it ran is named', async () => {
+  const edited = async (first: string) => (await prepareTables({ migrations: { first } }, { url })).edited;
+  for (const text of ['-- Put your SQL below.', NOTES, `-- Notes\r\n${NOTES}\r\n`])
+    expect(await edited(text)).toEqual([]);
+  expect(await edited('drop table notes')).toEqual(['first']);
+  expect((await admin.query('table tables.notes')).rows).toEqual([]);
+});
+
+test("no statement of the user's ends the transaction, or gets less isolation than it asks for", async () => {
+  const store = await open();
+  for (const [text, fault] of [
+    ['begin; select 1; commit', 'each alone'],
+    ['select 1; commit', 'multiple commands'],
+    ['commit and chain', 'each alone'],
+    ['/* from a tracer */ COMMIT -- done', 'does not exist'],
+    ['start transaction isolation level serializable', 'for update'],
+  ] as const) {
+    const work = (db: pg.Pool) => db.query('insert into notes (id) values (1)').then(() => db.query(text));
+    await expect(run(store, 'north', work)).rejects.toThrow(fault);
+  }
+  expect((await admin.query('table tables.notes')).rows).toEqual([]);
+});
+
+test('the end of a transaction cancels its statement', async () => {
+  const transaction = await (await open()).begin('write');
+  const failure = transaction.runFor('north', (db) => db.query('select pg_sleep(20)')).catch(String);
+  const sleeping = `select from pg_stat_activity where datname = current_database() and wait_event = 'PgSleep'`;
+  await waitUntil('the statement runs', async () => (await admin.query(sleeping)).rowCount === 1);
+  await transaction.end();
+  expect(await failure).toContain('due to user request');
 });

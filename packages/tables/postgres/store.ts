@@ -17,12 +17,19 @@ import { postgresProgress, progressMigrations, progressSchemaOf, type Ask } from
 import { ALL_TENANTS, protectRows, TENANT } from './row-security.ts';
 import { PostgresTransaction, rethrow, type Site } from './transaction.ts';
 
-type Place = Pick<OpenContext, 'url' | 'tenants'> & Partial<Pick<OpenContext, 'watch'>>;
+type Place = Pick<OpenContext, 'url' | 'tenants'> & Partial<Pick<OpenContext, 'watch' | 'runtime'>>;
+
+/** Each transaction that writes holds a shared advisory lock of this class. It blocks nobody, and only shows who writes. */
+const WRITER_LOCK = 0x7477_7462;
+const WRITERS = `
+  select virtualtransaction as id from pg_locks join pg_database d on d.oid = database
+  where datname = current_database() and locktype = 'advisory' and classid = ${WRITER_LOCK} and objid = hashtext($1)::oid`;
 
 /** A write does not begin on a read-only server, so a later refusal of one is the fault of its statement, and no outage. */
 const BEGIN = {
-  write: `begin; select where (case current_setting('transaction_read_only') when 'on' then 'the server is read-only' end)::int = 0`,
-  read: 'begin isolation level repeatable read read only',
+  write: (own: string) =>
+    `begin; select pg_advisory_xact_lock_shared(${WRITER_LOCK}, hashtext('${own}')) where (case current_setting('transaction_read_only') when 'on' then 'the server is read-only' end)::int is null`,
+  read: () => 'begin isolation level repeatable read read only',
 };
 const SETTINGS = { synchronous_commit: 'on', row_security: 'on' };
 
@@ -35,7 +42,10 @@ const types: pg.CustomTypesConfig = {
  * Migrates a service's tables, and keeps their tenants apart. Processes that start at the same time wait for each other.
  * @throws CodedError `tables-refused` · `tables-unavailable`
  */
-export async function prepareTables(definition: TablesDefinition, { url, tenants }: Place): Promise<Site> {
+export async function prepareTables(
+  definition: TablesDefinition,
+  { url, tenants }: Place,
+): Promise<Site & { edited: string[] }> {
   const [own, schema] = [progressSchemaOf(url), definition.schema ?? schemaNamed(url, 'tables')];
   const migrations = [...progressMigrations(own), ...readMigrations(definition, schema)];
   const client = new StandardClient({ url, queryTimeoutMs: 0 });
@@ -51,7 +61,8 @@ export async function prepareTables(definition: TablesDefinition, { url, tenants
     await client.query('select pg_advisory_lock(hashtextextended($1, 0))', [`tradewind tables ${schema}`]);
     await client.query(`create schema if not exists ${own}; create schema if not exists "${schema}"`);
     const protect = async () => (tenants ? protectRows(client, schema) : undefined);
-    return { schema, role: await runMigrations(client, `${own}.migrations`, migrations, protect) };
+    const { checked: role, edited } = await runMigrations(client, `${own}.migrations`, migrations, protect);
+    return { schema, role, edited };
   } catch (error) {
     return rethrow(error);
   } finally {
@@ -63,6 +74,11 @@ export async function prepareTables(definition: TablesDefinition, { url, tenants
 export async function openTables<Db>(definition: TablesDefinition<Db>, place: Place): Promise<TableStore<Db>> {
   const { url, watch } = place;
   const [site, own] = [await prepareTables(definition, place), progressSchemaOf(url)];
+  for (const name of site.edited)
+    place.runtime?.logger.warn(
+      { code: 'declaration-doubtful' },
+      `the migration ${name} was edited after it ran, and does not run again: put the change into a new one`,
+    );
   const orms = new Orms(definition, site.schema);
   const shared = { url, watch, queryTimeoutMs: 30_000, idleTimeoutMs: 60_000 };
   const settings = { ...SETTINGS, statement_timeout: '25s', transaction_timeout: '0' };
@@ -72,7 +88,11 @@ export async function openTables<Db>(definition: TablesDefinition<Db>, place: Pl
   const store: TableStore<Db> = {
     kind: 'database',
     async begin(purpose) {
-      const held = await HeldConnection.begin(transactions, `${BEGIN[purpose]}; set local ${ALL_TENANTS} = 'on'`);
+      const held = await HeldConnection.begin(
+        transactions,
+        reads,
+        `${BEGIN[purpose](own)}; set local ${ALL_TENANTS} = 'on'`,
+      );
       return new PostgresTransaction(held, site, orms);
     },
     async transact(purpose, work) {
@@ -87,6 +107,7 @@ export async function openTables<Db>(definition: TablesDefinition<Db>, place: Pl
     },
     progressOf: (projection, transaction) => postgresProgress(askOn(transaction?.connection ?? reads), own, projection),
     contentsIn: ({ connection }) => postgresContents(askOn(connection), site.schema, own),
+    writers: async () => (await askOn(reads)<{ id: string }>(WRITERS, own)).map(({ id }) => id),
     ping: () => reads.ping().catch(rethrow),
     close: async () => void (await Promise.all([transactions.close(), reads.close()])),
   };

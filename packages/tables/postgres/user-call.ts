@@ -22,6 +22,8 @@ export class UserCall implements Loan {
   /** The error that has aborted the transaction, until a rollback to a savepoint. */
   #failure: unknown;
   #outage: unknown;
+  /** Why a statement was not sent. The rollback that a library sends next must not hide it. */
+  #refusal: unknown;
 
   constructor(connection: Connection) {
     this.#connection = connection;
@@ -29,12 +31,12 @@ export class UserCall implements Loan {
 
   async send(statement: pg.QueryConfig, client: object): Promise<pg.QueryResult> {
     if (this.#isOver) throw new Error(NO_LOAN);
+    const text = this.#translate(statement.text, client);
+    // In the extended protocol, the server takes one statement only, so none can hide a `commit` behind it.
+    const checked = text === statement.text ? { ...statement, queryMode: 'extended' } : text;
     this.#inFlight += 1;
     try {
-      const result = await this.#connection.query({
-        ...statement,
-        text: this.#savepoints.translate(statement.text, client),
-      });
+      const result = await this.#connection.query(checked);
       this.#failure = undefined;
       return result;
     } catch (error) {
@@ -58,15 +60,23 @@ export class UserCall implements Loan {
       if (fault) throw new Error(fault);
       return result;
     } catch (error) {
-      throw this.#outage ? toTablesError(this.#outage) : this.#withServerReason(error);
+      throw this.#outage ? toTablesError(this.#outage) : (this.#refusal ?? this.#withServerReason(error));
     } finally {
       this.#isOver = true;
       clearTimeout(this.#timer);
     }
   }
 
+  #translate(text: string, client: object): string {
+    try {
+      return this.#savepoints.translate(text, client);
+    } catch (error) {
+      throw (this.#refusal ??= error);
+    }
+  }
+
   #findFault(result: unknown): string | undefined {
-    const failure = this.#outage ?? this.#failure;
+    const failure = this.#outage ?? this.#refusal ?? this.#failure;
     if (failure)
       return `the code went on after a failed statement, which has ended its transaction (use "on conflict", or an inner transaction): ${errorMessage(failure)}`;
     if (this.#inFlight > 0) return NO_LOAN;

@@ -5,7 +5,6 @@ import { Parking } from '@tradewind/log/parking/parking.ts';
 import { parkingRoutes } from '@tradewind/log/parking/routes.ts';
 import { findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { pascalCase } from '@tradewind/messages/names.ts';
-import { parkingKey } from '@tradewind/views/consumer/fold-or-park.ts';
 import { groupOf, isView } from '@tradewind/views/declared-view.ts';
 import { viewErrors } from '@tradewind/views/errors.ts';
 import { viewProblems } from '@tradewind/views/problems.ts';
@@ -15,6 +14,7 @@ import { viewMetrics, viewSettings } from '@tradewind/views/shared-parts.ts';
 import { storeOf } from '../definition.ts';
 import { isProjection, type Freshness, type Projection } from './definition.ts';
 import { Effects } from './effects.ts';
+import { orderKey } from './fold.ts';
 import { Follower } from './follower.ts';
 import { projectionProblems, projectionRoutes, toRebuildState } from './routes.ts';
 import { askRebuild } from './state.ts';
@@ -35,7 +35,7 @@ export function createProjection(projection: Projection, context: PartContext): 
     store,
     log,
     runtime,
-    parking: new Parking({ lot, group, key: parkingKey, events, ...runtime }),
+    parking: new Parking({ lot, group, key: orderKey, events, ...runtime }),
     onFolded(folded) {
       metrics.folded(name, folded);
       arrivals.notify([...folded.streams.keys()]);

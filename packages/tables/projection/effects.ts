@@ -1,5 +1,5 @@
 import { firstOf, type Tenants } from '@tradewind/declaration/tenants/tenants.ts';
-import { Decoder, parseWireType, wireType } from '@tradewind/messages/codec.ts';
+import { Decoder, wireType } from '@tradewind/messages/codec.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { PersonalField } from '@tradewind/messages/personal.ts';
 import { formatPrincipal } from '@tradewind/messages/principal.ts';
@@ -22,6 +22,10 @@ export type Effect =
   /** `toCall` gets those of the event's `subjects` who are erased, and hides their values from the handler. */
   | { type: 'event'; subjects: string[]; toCall(erased: ReadonlySet<string>): Call };
 
+export function isErasure({ type }: Envelope): boolean {
+  return type.startsWith(`${SubjectErased.definition.type}.`);
+}
+
 /** The pure core of a projection: it upcasts events, and decides which personal values a handler may see. */
 export class Effects {
   readonly #projection: Projection;
@@ -43,8 +47,7 @@ export class Effects {
   /** @throws CodedError `message-from-the-future`, or what an upcaster throws */
   of(envelope: Envelope): Effect {
     const mayRead = this.#projection.definition.erase !== undefined;
-    if (mayRead && parseWireType(envelope.type).type === SubjectErased.definition.type)
-      return { type: 'erasure', subject: erasureSchema.parse(envelope.data).subject };
+    if (mayRead && isErasure(envelope)) return { type: 'erasure', subject: erasureSchema.parse(envelope.data).subject };
     const found = this.#decoder.find(envelope);
     if (!found) return { type: 'none' };
     const { service, type, definition } = found.event;

@@ -1,9 +1,10 @@
 import type { LogRecord } from '@tradewind/log/port.ts';
+import { parkingKey } from '@tradewind/views/consumer/fold-or-park.ts';
 import { streamVersionOf } from '@tradewind/views/fold/changes.ts';
 import { tableErrors } from '../errors.ts';
 import type { Progress, TableStore, TableTransaction } from '../port.ts';
 import type { Projection } from './definition.ts';
-import type { Call, Effect, Effects } from './effects.ts';
+import { isErasure, type Call, type Effect, type Effects } from './effects.ts';
 
 export interface Folding {
   projection: Projection;
@@ -37,28 +38,45 @@ export async function foldEvents(
   const due = fresh.map(({ envelope }) => effects.of(envelope)).filter(({ type }) => type !== 'none');
   const erased = await progress.erasedAmong(due.flatMap((each) => (each.type === 'event' ? each.subjects : [])));
   const run = ({ tenant, run: work }: Call) => transaction.runFor(tenant, work);
+  const { written } = store.contentsIn(transaction);
+  let excused: string[] = [];
   for (const effect of due) {
     if (effect.type === 'event') await run(effect.toCall(erased));
     if (effect.type === 'erasure') await progress.addErasure(effect.subject).then(() => erased.add(effect.subject));
     // An event may follow its person's erasure, and bring back a row that `erase` has deleted.
-    for (const subject of subjectsOf(effect).filter((each) => erased.has(each))) await run(effects.erasureOf(subject));
+    for (const subject of subjectsOf(effect).filter((each) => erased.has(each))) {
+      checkWritten(projection, await written(), excused);
+      await run(effects.erasureOf(subject));
+      // `erase` may write any table.
+      excused = await written();
+    }
   }
-  // `erase` may write any table, and its writes cannot be told from those of the handlers.
-  if (due.length > 0 && erased.size === 0) checkWritten(projection, await store.contentsIn(transaction).written());
+  if (due.length > 0) checkWritten(projection, await written(), excused);
   return { streams, count: events.length, applied: due.length, duplicates: events.length - fresh.length };
 }
 
 async function withoutRepeats(progress: Progress, events: readonly Event[]) {
-  const known = await progress.versionsOf(events.map((event) => streamVersionOf(event).stream));
+  const known = await progress.versionsOf(events.map((event) => placeOf(event).stream));
   const streams = new Map<string, number>();
   const fresh: Event[] = [];
   for (const event of events) {
-    const { stream, version } = streamVersionOf(event);
+    const { stream, version } = placeOf(event);
     if (version <= (streams.get(stream) ?? known.get(stream) ?? 0)) continue;
     streams.set(stream, version);
     fresh.push(event);
   }
   return { fresh, streams };
+}
+
+/** All erasures of a service are in one stream. They need no order, so each counts as a stream of its own. */
+function placeOf(event: Event) {
+  const { stream, version } = streamVersionOf(event);
+  return isErasure(event.envelope) ? { stream: `${stream}#${event.envelope.id}`, version: 1 } : { stream, version };
+}
+
+/** Returns the key by which records wait behind a parked one. An erasure that fails holds up no other. */
+export function orderKey(record: LogRecord): string {
+  return parkingKey(record) + (isErasure(record.envelope) ? `#${record.envelope.id}` : '');
 }
 
 function subjectsOf(effect: Effect): string[] {
@@ -67,8 +85,8 @@ function subjectsOf(effect: Effect): string[] {
 }
 
 /** A rebuild would repeat a write to a table that it does not empty. */
-function checkWritten({ name, definition }: Projection, written: string[]): void {
-  const stray = written.find((table) => !definition.fills.includes(table));
+function checkWritten({ name, definition }: Projection, written: string[], excused: string[]): void {
+  const stray = written.find((table) => ![...definition.fills, ...excused].includes(table));
   if (stray)
     throw tableErrors.error(
       'projection-invalid',

@@ -8,9 +8,10 @@ import type { LogRecord } from '@tradewind/log/port.ts';
 import { nameOf } from '@tradewind/messages/contract.ts';
 import { viewErrors } from '@tradewind/views/errors.ts';
 import { readByTime } from '@tradewind/views/rebuild/read-by-time.ts';
-import { readEnds } from './log-ends.ts';
+import { claimTables } from './claim.ts';
+import { findCut, readEnds } from './log-ends.ts';
 import { advance, askRebuild, countBehind, positionIn, type StoredState } from './state.ts';
-import { claimTables, ProjectionWriter, redrive, type RunningProjection } from './writer.ts';
+import { ProjectionWriter, redrive, type RunningProjection } from './writer.ts';
 
 /** The most records in one commit. */
 const BATCH_SIZE = 200;
@@ -18,7 +19,7 @@ const GATHER_MS = 50;
 const LOOK_EVERY_MS = 2_000;
 /** A process that has lost a commit to another waits, so that it does not read the same records again and again. */
 const YIELD_MS = { first: 10, most: 500 };
-/** A lower version takes the tables back once a higher one has left records unread for this long, as after a rollback. */
+/** A process takes its tables back from another release once its work has waited for this long, as after a rollback. */
 const TAKE_BACK_AFTER_MS = 30_000;
 
 /**
@@ -33,6 +34,8 @@ export class Follower {
   /** The revision up to which this process knows the parked records. */
   #known = -1;
   #stalled: { revision: number; since: number } | undefined;
+  /** The reason against a rebuild that was logged last. */
+  #cut: string | undefined;
 
   constructor(running: RunningProjection) {
     this.#running = running;
@@ -40,8 +43,7 @@ export class Follower {
 
   async start(): Promise<Stoppable> {
     const { projection, log, parking, runtime } = this.#running;
-    await claimTables(this.#running, runtime.clock.now());
-    await this.#warnOfNewHandlers();
+    await this.#warnOfGaps(await this.#claim());
     await parking.join();
     const subscription = await log.subscribe(
       {
@@ -91,15 +93,27 @@ export class Follower {
     }
   }
 
-  async #warnOfNewHandlers(): Promise<void> {
+  #claim(): Promise<string[]> {
+    const { projection, log, runtime } = this.#running;
+    return claimTables(
+      this.#running,
+      runtime.clock.now(),
+      async () => !findCut(await readEnds(log, projection.topics)),
+    );
+  }
+
+  async #warnOfGaps(newTables: string[]): Promise<void> {
     const { projection, runtime } = this.#running;
     const { version, handled } = (await this.#load()).state;
     const added = projection.handlers.filter(({ event }) => handled?.includes(event.definition.type) === false);
-    if (version !== projection.version || added.length === 0) return;
-    const names = added.map(({ event }) => nameOf(event)).join(', ');
+    const gaps = [
+      ...added.map(({ event }) => `a handler for ${nameOf(event)}`),
+      ...newTables.map((each) => `the table ${each}`),
+    ];
+    if (version !== projection.version || gaps.length === 0) return;
     runtime.logger.warn(
       { code: 'declaration-doubtful' },
-      `the projection ${projection.name} was built without a handler for ${names}: to fold earlier such events, raise its version`,
+      `the projection ${projection.name} was built without ${gaps.join(', ')}: to fold the earlier events, raise its version`,
     );
   }
 
@@ -138,10 +152,7 @@ export class Follower {
     const writer = new ProjectionWriter(this.#running, await this.#load());
     const ends = await readEnds(log, projection.topics);
     const isBehind = () => countBehind(writer.stored.state.positions, ends) > 0;
-    if (writer.stored.state.version !== projection.version) {
-      if (!this.#mayTakeOver(writer.stored, isBehind())) return writer.stored;
-      await writer.change(async (state) => ({ state: askRebuild(state, projection.version, runtime.clock.now()) }));
-    }
+    if (!(await this.#takeTurn(writer, isBehind(), findCut(ends)))) return writer.stored;
     if (writer.stored.state.phase.type === 'emptying') await writer.empty(ends);
     if (!isBehind()) return writer.stored;
     if (writer.stored.revision !== this.#known) await parking.refresh();
@@ -159,9 +170,29 @@ export class Follower {
     return writer.stored;
   }
 
-  #mayTakeOver({ revision, state }: StoredState, isBehind: boolean): boolean {
+  /** Says whether this process may write. It takes the tables from another version or projection when that is due. */
+  async #takeTurn(writer: ProjectionWriter, isBehind: boolean, cut: string | undefined): Promise<boolean> {
     const { projection, runtime } = this.#running;
-    if (state.version < projection.version) return true;
+    const { version, tables } = writer.stored.state;
+    const isOwner = projection.definition.fills.every((each) => tables.includes(each));
+    if (isOwner && version === projection.version) return true;
+    if (version >= projection.version && !this.#hasStalled(writer.stored, isBehind)) return false;
+    if (cut) {
+      if (cut !== this.#cut)
+        runtime.logger.warn(
+          { code: 'log-incomplete' },
+          `the projection ${projection.name} waits for \`projections rebuild\`: ${cut}`,
+        );
+      this.#cut = cut;
+      return false;
+    }
+    if (!isOwner) return this.#claim().then(() => false);
+    await writer.change(async (state) => ({ state: askRebuild(state, projection.version, runtime.clock.now()) }));
+    return true;
+  }
+
+  #hasStalled({ revision, state }: StoredState, isBehind: boolean): boolean {
+    const { runtime } = this.#running;
     const hasWork = isBehind || state.phase.type !== 'whole';
     if (this.#stalled?.revision !== revision)
       this.#stalled = hasWork ? { revision, since: runtime.clock.elapsed() } : undefined;
@@ -170,9 +201,9 @@ export class Follower {
 
   /** Reads the stored state. A database that was restored from before the projection's first start has none. */
   async #load(): Promise<StoredState> {
-    const { store, projection, runtime } = this.#running;
+    const { store, projection } = this.#running;
     const stored = await store.progressOf(projection.name).read();
-    return stored ?? claimTables(this.#running, runtime.clock.now()).then(() => this.#load());
+    return stored ?? this.#claim().then(() => this.#load());
   }
 
   #inSpans(records: LogRecord[], work: () => Promise<void>): Promise<void> {

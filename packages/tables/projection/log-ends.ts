@@ -9,3 +9,12 @@ export async function readEnds(
   const ofTopic = async (topic: string) => (await log.ends(topic)).map((each) => ({ topic, ...each }));
   return (await Promise.all(topics.map(ofTopic))).flat();
 }
+
+/** Says why a rebuild could lose rows, if the log has deleted records. */
+export function findCut(ends: { topic: string; first: number }[]): string | undefined {
+  const cut = ends.find(({ first }) => first > 0);
+  return (
+    cut &&
+    `${cut.topic} has deleted its oldest records, so a rebuild could lose rows. Accept the differences to rebuild anyway.`
+  );
+}

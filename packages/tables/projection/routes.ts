@@ -7,7 +7,7 @@ import { neverRebuilt, type RebuildState } from '@tradewind/views/rebuild/state.
 import { rebuildSchema, statusSchema, viewSchema } from '@tradewind/views/rebuild/view-routes.ts';
 import type { z } from 'zod';
 import type { Projection } from './definition.ts';
-import { readEnds } from './log-ends.ts';
+import { findCut, readEnds } from './log-ends.ts';
 import { askRebuild, countBehind, type ProjectionState } from './state.ts';
 import { commitChange, type RunningProjection } from './writer.ts';
 
@@ -98,12 +98,8 @@ async function requestRebuild(running: RunningProjection, { from, acceptDifferen
   const { projection, log, runtime } = running;
   if (from === 'retired')
     throw rebuildErrors.error('nothing-retired', 'a projection is rebuilt in place, and keeps no earlier rows');
-  const cut = (await readEnds(log, projection.topics)).find(({ first }) => first > 0);
-  if (cut && acceptDifferences !== 'true')
-    throw new Problem(
-      'log-incomplete',
-      `${cut.topic} has deleted its oldest records, so a rebuild could lose rows. Accept the differences to rebuild anyway.`,
-    );
+  const cut = findCut(await readEnds(log, projection.topics));
+  if (cut && acceptDifferences !== 'true') throw new Problem('log-incomplete', cut);
   const stored = await commitChange(running, async (state) => {
     const goesOn = state.phase.type !== 'whole' && state.version === projection.version && from === 'candidate';
     return { state: goesOn ? state : askRebuild(state, projection.version, runtime.clock.now()) };
@@ -115,10 +111,16 @@ async function describe(running: RunningProjection | undefined) {
   const state = (await running?.store.progressOf(running.projection.name).read())?.state;
   const rebuild = toRebuildBody(toRebuildState(state));
   if (!running || !state) return { behind: 0, rebuild, generations: [] };
-  const { store, log, projection } = running;
+  const { store, log, projection, parking } = running;
+  const { records: parked } = await parking.lot.standing(parking.group);
+  if (parked > 0)
+    rebuild.error = { code: 'events-parked', detail: `The tables lack parked events: ${parked}. See \`parked list\`.` };
+  const ends = await readEnds(log, projection.topics);
+  const cut = state.version !== projection.version && findCut(ends);
+  if (cut) rebuild.error = { code: 'log-incomplete', detail: cut };
   const rows = await store.transact('read', (transaction) =>
     store.contentsIn(transaction).count(projection.definition.fills),
   );
   const live = { version: state.version, name: 'live', rows, records: countBehind([], state.positions) };
-  return { behind: countBehind(state.positions, await readEnds(log, projection.topics)), rebuild, generations: [live] };
+  return { behind: countBehind(state.positions, ends), rebuild, generations: [live] };
 }

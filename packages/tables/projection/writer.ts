@@ -2,13 +2,11 @@ import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import type { Parking } from '@tradewind/log/parking/parking.ts';
 import { isOutage } from '@tradewind/log/parking/redelivery.ts';
 import type { Log, LogRecord } from '@tradewind/log/port.ts';
-import { parkingKey } from '@tradewind/views/consumer/fold-or-park.ts';
 import { viewErrors } from '@tradewind/views/errors.ts';
 import type { Position } from '@tradewind/views/store/port.ts';
-import { tableErrors } from '../errors.ts';
 import type { TableTransaction } from '../port.ts';
-import { foldEvents, type Folded, type Folding } from './fold.ts';
-import { advance, emptied, firstState, positionIn, type ProjectionState, type StoredState } from './state.ts';
+import { foldEvents, orderKey, type Folded, type Folding } from './fold.ts';
+import { advance, emptied, positionIn, type ProjectionState, type StoredState } from './state.ts';
 
 /** A projection in one process. */
 export interface RunningProjection extends Folding {
@@ -25,23 +23,6 @@ type Change = (
 
 /** The most parked records that one transaction releases before a rebuild. */
 const RELEASED_AT_ONCE = 100;
-
-/**
- * Makes the projection's tables its own, and stores its first state.
- * @throws CodedError `tables-refused`
- */
-export function claimTables({ projection, store }: Folding, now: number): Promise<void> {
-  const { name, version, definition } = projection;
-  return store.transact('write', async (transaction) => {
-    const progress = store.progressOf(name, transaction);
-    await progress.create(firstState(version, now));
-    const { state } = await progress.lock();
-    const tables = [...new Set([...state.tables, ...definition.fills])];
-    const unfit = await store.contentsIn(transaction).findUnfit(definition.fills, state.tables);
-    if (unfit) throw tableErrors.error('tables-refused', `the projection ${name} fills ${unfit}`);
-    await progress.save({ ...state, tables });
-  });
-}
 
 /**
  * Changes a projection under its lock, in one commit.
@@ -69,7 +50,7 @@ export async function commitChange(
 export async function redrive(running: RunningProjection, record: LogRecord): Promise<void> {
   const { lot, group } = running.parking;
   await commitChange(running, async (state, transaction) => {
-    const [oldest] = await lot.list(group, { key: parkingKey(record), state: 'parked', limit: 1 });
+    const [oldest] = await lot.list(group, { key: orderKey(record), state: 'parked', limit: 1 });
     const isPassed =
       state.version === running.projection.version && positionIn(state.positions, record) > record.offset;
     if (!isPassed || (oldest && oldest.offset < record.offset)) throw viewErrors.error('view-behind');

@@ -1,3 +1,4 @@
+import type { Clock } from '@tradewind/chassis/clock.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
 import type { ReadOptions } from '@tradewind/views/declared-view.ts';
@@ -35,17 +36,34 @@ export function snapshotFor(
   return async (work) => {
     const builds = await readBuilds();
     for (const each of sources) await each.awaitWrites(options);
-    const result = await store.transact('read', (transaction) => {
-      // Under overload, a request may have waited for its connection longer than its caller has.
-      if (context.runtime.clock.now() >= (options.deadline ?? Infinity))
-        throw new Problem('deadline-exceeded', 'No connection to the tables was free in time.');
+    // An emptied table looks empty even to an older snapshot, so the snapshot itself cannot tell.
+    const checkBuilds = async () => {
+      if (builds !== (await readBuilds())) throw viewErrors.error('view-rebuilding');
+    };
+    return store.transact('read', (transaction) => {
+      let { deadline } = options;
       return work({
-        read: async (page) => (await readRows(transaction, reading, page)).map(check),
-        keepAlive: () => transaction.connection.query('select'),
+        async read(page) {
+          const rows = await until(deadline, context.runtime.clock, () => readRows(transaction, reading, page));
+          // The later pages of an export are read after its answer has begun.
+          deadline = undefined;
+          await checkBuilds();
+          return rows.map(check);
+        },
+        // A rebuild cannot empty the tables before this snapshot has ended.
+        keepAlive: () => transaction.connection.query('select').then(checkBuilds),
       });
     });
-    // An emptied table looks empty even to an older snapshot, so the snapshot itself cannot tell.
-    if (builds !== (await readBuilds())) throw viewErrors.error('view-rebuilding');
-    return result;
   };
+}
+
+/** Gives up on a read at the request's deadline. That ends its transaction, which cancels its statement. */
+function until(deadline: number | undefined, clock: Clock, read: () => Promise<Row[]>): Promise<Row[]> {
+  if (deadline === undefined) return read();
+  return new Promise((resolve, reject) => {
+    const giveUp = (why: string) => reject(new Problem('deadline-exceeded', why));
+    if (clock.now() >= deadline) return giveUp('No connection to the tables was free in time.');
+    const cancel = clock.after(deadline - clock.now(), () => giveUp('The query did not end in time.'));
+    read().finally(cancel).then(resolve, reject);
+  });
 }

@@ -13,9 +13,16 @@ export type PathOf<Services, Method extends 'GET' | 'POST'> = PathIn<EndpointNam
 type PathIn<Name, Method extends string> = Name extends `${Method} ${infer Path}` ? Path : never;
 
 export type GetOf<Services, Path extends string> =
-  EndpointOf<Services, `GET ${Path}`> extends { target: infer Target; fields: { shows: infer Shows } }
+  EndpointOf<Services, `GET ${Path}`> extends {
+    target: infer Target;
+    owner: infer Owner;
+    fields: { shows: infer Shows };
+  }
     ? Target extends Query<infer Input, infer Row, infer Single>
-      ? Call<Input & QueryOptions<Single>, Single extends true ? Row : Page<Row>>
+      ? Call<
+          Optional<Input, Exclude<Owner, ParamsOf<Path>>> & QueryOptions<Single>,
+          Single extends true ? Row : Page<Row>
+        >
       : Reading<Target, ParamsOf<Path>, Shows>
     : never;
 

@@ -210,7 +210,7 @@ test("an owner copies all tenants of the user's tables, and is refused where ano
       { url, tenants: true },
     );
   await migrate(inSchema(old, PLACE.schema), { b: `insert into notes values ('north'), ('south')` });
-  await migrate(next, { b: '' });
+  await migrate(next, { b: 'select' });
   const route = {
     source: await Session.open(old, 'read'),
     target: await Session.open(next, 'write'),

@@ -83,7 +83,11 @@ export class ProjectionScenario {
     const toLines = (rows: typeof expected) => rows.map((row) => inspect(pick(row), WHOLE_AND_SORTED)).sort();
     return this.#onTables(async (tables, log) => {
       await tables.refill(log);
-      const [wanted, actual] = [toLines(expected), toLines(await tables.rowsOf(table))];
+      const rows = await tables.rowsOf(table);
+      const unknown = columns.find((each) => rows.some((row) => !(each in row)));
+      if (unknown)
+        this.#story.fail(`has no column ${unknown} in ${table}, but ${Object.keys({ ...rows[0] }).join(', ')}`);
+      const [wanted, actual] = [toLines(expected), toLines(rows)];
       if (wanted.join() !== actual.join()) this.#story.mismatch(`has other rows in ${table}`, wanted, actual);
     });
   }

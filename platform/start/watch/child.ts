@@ -5,9 +5,11 @@ import { onUncaught } from '@tradewind/access/faults/uncaught.ts';
 import { loadSystemFile } from '@tradewind/access/load-system.ts';
 import { readLocalConfig } from '@tradewind/access/local-config.ts';
 import type { RunningServices } from '@tradewind/access/platform.ts';
-import { acceptUserModules, importedFiles } from '@tradewind/access/user-modules.ts';
+import { acceptUserModules, importedFiles, noteImport } from '@tradewind/access/user-modules.ts';
 import { manifestOf } from '@tradewind/declaration/manifest.ts';
 import { abandonedDatabasesOf } from '@tradewind/access/left-databases.ts';
+import { isTables } from '@tradewind/tables/definition.ts';
+import { pathsOfMigrations } from '@tradewind/tables/postgres/migrations.ts';
 import { startServices, toAnnouncement } from '../services.ts';
 import type { ChildMessage, StartMessage } from './messages.ts';
 
@@ -35,6 +37,8 @@ if (!process.connected) end();
 acceptUserModules();
 try {
   const system = await loadSystemFile(file);
+  const tables = system.services.flatMap(({ ports }) => ports.filter(isTables));
+  tables.flatMap(({ definition }) => pathsOfMigrations(definition)).forEach(noteImport);
   const config = readLocalConfig(system, process.env);
   const { port, data, replicas } = config;
   const databases = embeddedDatabasesOf(system);

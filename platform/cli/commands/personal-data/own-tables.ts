@@ -1,4 +1,6 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
+import { FORGOTTEN_WITHIN_MS } from '@tradewind/privacy/keyring.ts';
 import { textsIn } from '@tradewind/privacy/mentions.ts';
 import type { TableSearch } from '@tradewind/tables/remnants-route.ts';
 import type { OperatorApi } from '../../api.ts';
@@ -10,8 +12,8 @@ import type { Holding, Person } from './search.ts';
 /** A shorter value identifies nobody. */
 const MIN_LENGTH = 3;
 
-/** What an erasure leaves in the tables of one service. `error` says why they could not be searched. */
-export type TablesReport = TableSearch & { service: string; error?: string };
+/** What an erasure leaves in the tables of one service. */
+export type TablesReport = TableSearch & { service: string; isKeyGone?: true };
 
 /** Searches the services' own tables for the values that a person's key has opened. */
 export async function searchTables(
@@ -24,6 +26,7 @@ export async function searchTables(
   const texts = [...new Set(textsIn(values))].filter(
     (text) => text.length >= MIN_LENGTH && text !== id && !text.includes('\0'),
   );
+  const isKeyGone = holdings.some(({ key }) => key === 'erased');
   const query = tenant === undefined ? '' : `?tenant=${encodeURIComponent(tenant)}`;
   const search = (service: string) =>
     api
@@ -33,10 +36,13 @@ export async function searchTables(
         body: { subject: id, texts, dryRun },
       })
       .then(
-        (found) => ({ service, ...found }),
+        (found) => ({ service, ...found, ...(isKeyGone && { isKeyGone }) }),
         (error: unknown) => ({ service, waiting: [], remnants: [], error: errorMessage(error) }),
       );
-  return Promise.all(partsIn(await fetchRoutes(api)).withTables.map(search));
+  const { withTables } = partsIn(await fetchRoutes(api));
+  // Until every process has forgotten the key, a step can begin with the person's data.
+  if (withTables.length > 0 && !dryRun) await sleep(FORGOTTEN_WITHIN_MS);
+  return Promise.all(withTables.map(search));
 }
 
 /** Whether the person's data is in the tables for certain, or nobody can say that it is not. */
@@ -44,9 +50,12 @@ export function isUnclean({ error, waiting, remnants }: TablesReport): boolean {
   return error !== undefined || waiting.length > 0 || remnants.some(({ namesPerson }) => namesPerson);
 }
 
-export function formatTables({ service, error, waiting, remnants }: TablesReport): string[] {
-  if (error !== undefined) return [`The tables of ${service} were NOT searched: ${error}`];
+export function formatTables({ service, error, isKeyGone, waiting, remnants }: TablesReport): string[] {
   return [
+    ...(error === undefined ? [] : [`The tables of ${service} may NOT be erased: ${error}`]),
+    ...(isKeyGone
+      ? [`The tables of ${service} were not searched again: without the key, the person's values are unknown.`]
+      : []),
     ...waiting.map(
       (name) =>
         `The erasure has NOT reached the projection ${service}.${name} yet: see \`projections list\` and \`parked list\`.`,
@@ -55,7 +64,7 @@ export function formatTables({ service, error, waiting, remnants }: TablesReport
       const place = `${table}.${column} of ${service} has a personal text in ${formatCount(rows, 'row')}`;
       return namesPerson
         ? `NOT erased: ${place}. Cover it in the \`erase\` of a projection, and rebuild that.`
-        : `Check by hand: ${place} without this person's id. It is a namesake's, or a copy that \`erase\` leaves.`;
+        : `Check by hand: ${place} without this person's id. It is a namesake's, or a copy: cover that in the \`erase\` of a projection, and repeat this command.`;
     }),
   ];
 }

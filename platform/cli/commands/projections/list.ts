@@ -65,5 +65,8 @@ function formatListed(listed: Listed[], all: Projection[]): string {
   return [
     formatTable(['PROJECTION', 'BEHIND', 'REBUILD', 'RECORDS', 'ENDED'], states),
     formatTable(['GENERATION', rowsHead, 'RECORDS'], generations),
+    ...listed.flatMap(({ name, rebuild: { error } }) =>
+      error && ['events-parked', 'log-incomplete'].includes(error.code) ? `${name}: ${error.detail}` : [],
+    ),
   ].join('\n\n');
 }

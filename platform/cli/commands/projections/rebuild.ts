@@ -22,7 +22,7 @@ interface Options {
 
 const exits: CommandHelp['exits'] = {
   0: 'switched; with --no-wait: begun',
-  1: 'the new generation differs from the live one, or the rebuild failed; the live one stays, and the new one is kept',
+  1: 'the new generation differs from the live one, or the rebuild failed; the live one stays, and the new one is kept. For your own tables: events are parked',
   [INTERRUPTED]: 'interrupted; the rebuild goes on',
 };
 
@@ -105,8 +105,12 @@ async function runRebuild(
   });
   const ended = wait ? await untilEnded(api, context, projection) : begun;
   if (wait && isInProgress(ended)) context.exit(INTERRUPTED);
-  if (ended.state === 'failed' || ended.state === 'differs' || (wait && ended.state === 'discarded')) context.exit(1);
+  if (hasFailed(ended) || (wait && ended.state === 'discarded')) context.exit(1);
   writeResult(context, json, ended, () => colourStates(context, formatRebuild(ended, projection)));
+}
+
+function hasFailed({ state, error }: Rebuild): boolean {
+  return state === 'failed' || state === 'differs' || (state === 'done' && error?.code === 'events-parked');
 }
 
 async function untilEnded(
