@@ -184,7 +184,11 @@ test('a higher version does not rebuild from a log that has deleted records, unt
   await buy('a', 1);
   await shop.expectLedgerToHold();
   await shop.processes.pop()!.stop();
-  await shop.sql('update tradewind_brokers__log.partitions set first_offset = next_offset');
+  await shop.sql(`
+    update tradewind_brokers__log.partitions p set first_offset = at.next
+    from tradewind_brokers__log.topics t, tradewind_books__projections.states,
+      json_to_recordset(state -> 'positions') at (topic text, partition int, next int)
+    where (p.topic_id, t.name, p.partition) = (t.topic_id, at.topic, at.partition)`);
   await shop.serve({ version: 2 });
   await waitUntil('it warns', () => shop.bed.logged.some((line) => line.includes('waits for `projections rebuild`')));
   expect([(await shop.administer(REBUILD)).body.code, await sums()]).toEqual(['log-incomplete', [1]]);
