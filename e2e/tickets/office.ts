@@ -16,9 +16,10 @@ import { rollOnCompose, rollOnServe } from './rolling.ts';
 // Rebuilds and kills the back office of examples/tickets under load, and erases a customer: e2e/README.md.
 
 const topology = process.env.TOPOLOGY || 'serve';
-const perSecond = Number(process.env.LOAD) || 10;
-/** With two shows in an order, each venue's export is then long enough to be streamed. */
-const ORDERS = 1_100;
+/** Compose has twelve processes and two brokers, which leave little of a small machine for the load. */
+const perSecond = Number(process.env.LOAD) || (topology === 'compose' ? 2 : 10);
+/** At ten orders a second, each venue's export is then long enough to be streamed. */
+const ORDERS = 110 * perSecond;
 const [VENUES, CUSTOMERS] = [['north', 'south'], 100];
 const REBUILD = '/views/office.desk/rebuild';
 

@@ -88,6 +88,8 @@ export async function rollOnServe(
   };
 }
 
+const DUMP_ALL = 'PGUSER=postgres PGPASSWORD="$(cat "$POSTGRES_PASSWORD_FILE")" pg_dumpall';
+
 /** Runs two processes of each service on compose. A rollout restarts one of each service, and then the other. */
 export async function rollOnCompose(
   project: UsersProject,
@@ -116,7 +118,7 @@ export async function rollOnCompose(
       await sleep(500);
       for (const each of processes) await each.waitUntilReady(120_000);
     },
-    dump: () => project.run('docker', 'exec', '--user', 'postgres', `${servers.name}-postgres-1`, 'pg_dumpall'),
+    dump: () => project.run('docker', 'exec', `${servers.name}-postgres-1`, 'sh', '-c', DUMP_ALL),
     stop,
   };
 }

@@ -8,6 +8,7 @@ import type { LogRecord } from '@tradewind/log/port.ts';
 import { nameOf } from '@tradewind/messages/contract.ts';
 import { viewErrors } from '@tradewind/views/errors.ts';
 import { readByTime } from '@tradewind/views/rebuild/read-by-time.ts';
+import type { Position } from '@tradewind/views/store/port.ts';
 import { claimTables } from './claim.ts';
 import { findCut, readEnds } from './log-ends.ts';
 import { advance, askRebuild, countBehind, positionIn, type StoredState } from './state.ts';
@@ -19,6 +20,8 @@ const GATHER_MS = 50;
 const LOOK_EVERY_MS = 2_000;
 /** A process that has lost a commit to another waits, so that it does not read the same records again and again. */
 const YIELD_MS = { first: 10, most: 500 };
+/** It leaves a long backlog to the other process altogether, until that has made no commit for this long. */
+const RIVAL_QUIET_MS = 2_000;
 /** A process takes its tables back from another release once its work has waited for this long, as after a rollback. */
 const TAKE_BACK_AFTER_MS = 30_000;
 
@@ -34,6 +37,8 @@ export class Follower {
   /** The revision up to which this process knows the parked records. */
   #known = -1;
   #stalled: { revision: number; since: number } | undefined;
+  /** The last commit that this process has seen of one that has overtaken it. */
+  #rival: { revision: number; since: number } | undefined;
   /** The reason against a rebuild that was logged last. */
   #cut: string | undefined;
 
@@ -142,7 +147,9 @@ export class Follower {
     return (this.#pass ??= this.#foldToEnds()
       .catch((error: unknown) => {
         this.#known = -1;
-        return viewErrors.is(error, 'view-overtaken') ? undefined : Promise.reject(error);
+        if (!viewErrors.is(error, 'view-overtaken')) throw error;
+        this.#rival = { revision: -1, since: 0 };
+        return undefined;
       })
       .finally(() => (this.#pass = undefined)));
   }
@@ -154,7 +161,7 @@ export class Follower {
     const isBehind = () => countBehind(writer.stored.state.positions, ends) > 0;
     if (!(await this.#takeTurn(writer, isBehind(), findCut(ends)))) return writer.stored;
     if (writer.stored.state.phase.type === 'emptying') await writer.empty(ends);
-    if (!isBehind()) return writer.stored;
+    if (this.#leavesToRival(writer.stored, ends) || !isBehind()) return writer.stored;
     if (writer.stored.revision !== this.#known) await parking.refresh();
     const { positions } = writer.stored.state;
     const ranges = ends.map((end) => ({ ...end, from: Math.max(end.first, positionIn(positions, end)), to: end.next }));
@@ -189,6 +196,15 @@ export class Follower {
     if (!isOwner) return this.#claim().then(() => false);
     await writer.change(async (state) => ({ state: askRebuild(state, projection.version, runtime.clock.now()) }));
     return true;
+  }
+
+  #leavesToRival({ revision, state }: StoredState, ends: Position[]): boolean {
+    if (!this.#rival) return false;
+    const now = this.#running.runtime.clock.elapsed();
+    const since = this.#rival.revision === revision ? this.#rival.since : now;
+    const leaves = countBehind(state.positions, ends) > BATCH_SIZE && now - since < RIVAL_QUIET_MS;
+    this.#rival = leaves ? { revision, since } : undefined;
+    return leaves;
   }
 
   #hasStalled({ revision, state }: StoredState, isBehind: boolean): boolean {

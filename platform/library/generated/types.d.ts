@@ -2228,7 +2228,11 @@ declare module 'tradewind/declaration/routes/route.ts' {
   /** A route brings its target into the service, so the events that the target is known to emit count as published. */
   export type RouteTo<Emits extends string> = Part<unknown, string extends Emits ? never : Emits>;
   /** Declares a `GET` of a view, an aggregate or a saga. */
-  export function get<Emits extends string = never, Thing = unknown, Path extends string = string, Target = unknown, Shows extends string = string>(path: Path, target: Target & Readable<Thing> & Emitting<Emits>, options?: RuledOptions<NoInfer<Thing>, undefined> & Pick<FieldOptions<never, never, Shows>, 'shows'>): RouteTo<Emits> & Offering<'GET', Path, Target, never, Chosen<string, never, Shows>>;
+  export function get<Emits extends string = never, Thing = unknown, Path extends string = string, Target = unknown, Shows extends string = string, Owner extends string = string>(path: Path, target: Target & Readable<Thing> & Emitting<Emits>, options?: RuledOptions<NoInfer<Thing>, undefined> & {
+    owner?: Owner;
+  } & Pick<FieldOptions<never, never, Shows>, 'shows'>): RouteTo<Emits> & Offering<'GET', Path, Target, Target extends {
+    kind: 'query';
+  } ? (string extends Owner ? never : Owner) : never, Chosen<string, never, Shows>>;
   /**
    * Checks the options of a `get` or a `post`, and lets its target make the part.
    * @throws CodedError `declaration-invalid`
@@ -4766,10 +4770,11 @@ declare module 'tradewind/internal/platform/client/typed/routes.ts' {
   type PathIn<Name, Method extends string> = Name extends `${Method} ${infer Path}` ? Path : never;
   export type GetOf<Services, Path extends string> = EndpointOf<Services, `GET ${Path}`> extends {
     target: infer Target;
+    owner: infer Owner;
     fields: {
       shows: infer Shows;
     };
-  } ? Target extends Query<infer Input, infer Row, infer Single> ? Call<Input & QueryOptions<Single>, Single extends true ? Row : Page<Row>> : Reading<Target, ParamsOf<Path>, Shows> : never;
+  } ? Target extends Query<infer Input, infer Row, infer Single> ? Call<Optional<Input, Exclude<Owner, ParamsOf<Path>>> & QueryOptions<Single>, Single extends true ? Row : Page<Row>> : Reading<Target, ParamsOf<Path>, Shows> : never;
   export type PostOf<Services, Path extends string> = EndpointOf<Services, `POST ${Path}`> extends {
     target: infer Target;
     owner: infer Owner;
@@ -6434,6 +6439,8 @@ declare module 'tradewind/internal/tables/port.ts' {
     progressOf(projection: string, transaction?: TableTransaction<Db>): Progress;
     /** Returns the tables as a whole, as a transaction sees them. */
     contentsIn(transaction: TableTransaction<Db>): Contents;
+    /** Identifies the open transactions of all processes that may write the tables. */
+    writers(): Promise<string[]>;
     ping(): Promise<void>;
     close(): Promise<void>;
   }
@@ -6445,6 +6452,11 @@ declare module 'tradewind/internal/tables/port.ts' {
   }
   /** What is stored about one projection. */
   export interface Progress {
+    /** Reads the states of the service's other projections, and keeps the writers of all waiting until the transaction ends. */
+    lockOthers(): Promise<{
+      name: string;
+      state: ProjectionState;
+    }[]>;
     /** Stores the first state, unless there is one. */
     create(state: ProjectionState): Promise<void>;
     read(): Promise<StoredState | undefined>;
@@ -6586,7 +6598,7 @@ declare module 'tradewind/internal/tables/projection/state.ts' {
     version: number;
     /** How often the tables were emptied. */
     build: number;
-    /** The tables that any release of the projection has filled. */
+    /** The tables that any release of the projection has filled, and that no other projection has claimed since. */
     tables: readonly string[];
     /** The events that had a handler when the tables were last emptied, by their wire types. */
     handled?: readonly string[];
