@@ -72,7 +72,7 @@ describe('simulate --against', () => {
     ['--against page', 'the folder page has no system.ts'],
     [
       '--against v1 --order sales,till',
-      'the order names till, which is none of shows, billing, sales, customers, gateway',
+      'the order names till, which is none of shows, billing, sales, customers, office, gateway',
     ],
     ['--against .', '. is the new version itself: name the old one, such as HEAD for the last commit'],
     ['--no-rollback', '--order and --no-rollback go with --against'],

@@ -47,11 +47,11 @@ export function remnantsRoute(tables: Tables, context: PartContext): Route {
     async handle({ body, caller, tenant }) {
       const store = storeOf(context, tables);
       if (!store) return { status: 200, body: { waiting: [], remnants: [] } };
-      const subject = scopedText(tenant, body.subject, context.tenants !== undefined);
+      const scoped = scopedText(tenant, body.subject, context.tenants !== undefined);
       const person = { ...body, tenant: caller.tenant };
       const search = body.dryRun
         ? searchAfter(projections, store, person).then((remnants) => ({ waiting: [], remnants }))
-        : finishErasure(store, projections, subject, person, context);
+        : finishErasure(store, projections, { ...person, scoped }, context);
       return {
         status: 200,
         body: await search.catch((error: unknown) => ({ waiting: [], remnants: [], error: errorMessage(error) })),
@@ -60,12 +60,11 @@ export function remnantsRoute(tables: Tables, context: PartContext): Route {
   });
 }
 
-/** @param subject the person's name in the key store */
+/** `scoped` is the person's name in the key store. */
 async function finishErasure(
   store: TableStore,
   projections: Projection[],
-  subject: string,
-  person: Person,
+  { scoped: subject, ...person }: Person & { scoped: string },
   context: PartContext,
 ): Promise<TableSearch> {
   const { unreached, isQuiet } = await awaitErasure(store, projections, subject, context);

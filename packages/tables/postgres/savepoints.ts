@@ -16,19 +16,9 @@ export class Savepoints {
    */
   translate(text: string, client: object): string {
     for (const each of this.#open) each.isAlone &&= each.client === client;
-    const words = text
-      .replaceAll(/(--.*|\/\*[^]*?\*\/|\s)+/g, ' ')
-      .replace(/^[ ;]+/, '')
-      .toLowerCase();
-    const control = CONTROL.exec(words)?.groups;
-    if (!control && ENDING.test(words))
-      throw new RangeError(
-        'db is in a transaction already: send "begin", "commit" and "rollback" each alone, or leave them out',
-      );
+    const control = readControl(text);
     if (!control) return text;
     if (control['begin']) {
-      if (/serializable|repeatable/.test(words))
-        throw new RangeError('an inner transaction cannot choose its isolation level: lock its rows with "for update"');
       this.#open.push({ client, isAlone: this.#open.length === 0 });
       return SAVEPOINT;
     }
@@ -37,4 +27,19 @@ export class Savepoints {
     this.hasLostWrites ||= !ended?.isAlone;
     return `rollback to ${SAVEPOINT}; release ${SAVEPOINT}`;
   }
+}
+
+function readControl(text: string): Record<string, string> | undefined {
+  const words = text
+    .replaceAll(/(--.*|\/\*[^]*?\*\/|\s)+/g, ' ')
+    .replace(/^[ ;]+/, '')
+    .toLowerCase();
+  const control = CONTROL.exec(words)?.groups;
+  if (!control && ENDING.test(words))
+    throw new RangeError(
+      'db is in a transaction already: send "begin", "commit" and "rollback" each alone, or leave them out',
+    );
+  if (control && /serializable|repeatable/.test(words))
+    throw new RangeError('an inner transaction cannot choose its isolation level: lock its rows with "for update"');
+  return control;
 }
