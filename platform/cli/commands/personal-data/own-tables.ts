@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
-import { FORGOTTEN_WITHIN_MS } from '@tradewind/privacy/keyring.ts';
 import { textsIn } from '@tradewind/privacy/mentions.ts';
 import type { TableSearch } from '@tradewind/tables/remnants-route.ts';
 import type { OperatorApi } from '../../api.ts';
@@ -40,6 +39,7 @@ export async function searchTables(
         (error: unknown) => ({ service, waiting: [], remnants: [], error: errorMessage(error) }),
       );
   const { withTables } = partsIn(await fetchRoutes(api));
+  const { FORGOTTEN_WITHIN_MS } = await import('@tradewind/privacy/keyring.ts');
   // Until every process has forgotten the key, a step can begin with the person's data.
   if (withTables.length > 0 && !dryRun) await sleep(FORGOTTEN_WITHIN_MS);
   return Promise.all(withTables.map(search));
