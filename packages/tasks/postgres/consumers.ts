@@ -36,7 +36,8 @@ export class PostgresConsumers {
   async declare(topology: Topology): Promise<void> {
     const { sessionKeeper, topologies } = this.#options;
     const temporary = splitTemporaryQueues(topology);
-    await topologies.declare(topology, temporary.size > 0 ? (await sessionKeeper.current()).id : 0);
+    if (temporary.size === 0) return topologies.declare(topology, 0);
+    await sessionKeeper.within(({ id }) => topologies.declare(topology, id));
     for (const [queue, part] of temporary) this.#temporary.set(queue, part);
   }
 
@@ -51,6 +52,9 @@ export class PostgresConsumers {
     handle: (delivery: Delivery) => Promise<DeliveryOutcome>,
   ): Promise<Consumer> {
     const { sessionKeeper, fetchLoop, direct, topologies, wakeup, random } = this.#options;
+    // A temporary queue is gone if its session has ended since it was declared.
+    const temporary = this.#temporary.get(name);
+    if (temporary) await this.declare(temporary);
     const session = await sessionKeeper.current();
     assertOwnQueue(name, requireQueue(await topologies.refresh(), name), session.id);
     const worker: DeliveryWorker<ClaimedDelivery> = new DeliveryWorker({

@@ -195,6 +195,24 @@ test('a process that publishes to itself stores a task once, though its session 
   expect(await tasks.depths()).toContainEqual(expect.objectContaining({ queue: 'copy', ready: 1 }));
 });
 
+test('a process that was taken for dead, and has not noticed, declares and consumes temporary queues', async () => {
+  const { tasks, other, sql, exchange } = await broker({ pollMs: 50, sessionMs: NEVER_MS });
+  const fanout = await exchange('fanout');
+  const names = ['first', 'second'];
+  for (const name of names) {
+    await tasks.declare({
+      exchanges: [],
+      queues: [{ name, temporary: true }],
+      bindings: [{ exchange: fanout, queue: name, pattern: '' }],
+    });
+    await sql.query('select tasks.finish(id) from tasks.sessions');
+  }
+  const both = scripted();
+  for (const name of names) await tasks.consume(name, { prefetch: 1 }, both.handle);
+  await other.publish([task(fanout, '', 'news')]);
+  await until('each queue got it', () => both.seen.length === 2);
+});
+
 test('a task is delivered though the answer to the insert that took it was lost', async () => {
   const { url, queue } = await broker();
   const { name, exchange } = await queue();

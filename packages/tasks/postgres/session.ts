@@ -1,6 +1,7 @@
 import { pollingClock, type Clock } from '@tradewind/chassis/clock.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { TasksDatabase } from './database.ts';
+import { isSessionOver } from './failure.ts';
 
 const BEGIN = { name: 'tasks-begin', text: 'insert into tasks.sessions default values returning id' };
 /** The longest delay of a retry, unless its queue's policy has a higher `maxDelayMs`. */
@@ -66,14 +67,23 @@ export class SessionKeeper {
     return beginning;
   }
 
-  /** Whether a session is still the current one. */
-  async isCurrent(session: ConsumerSession): Promise<boolean> {
-    return this.#current !== undefined && (await this.#current) === session;
+  /** Runs `work` for the session, and once more for a new one if the server says that the session has ended. */
+  async within(work: (session: ConsumerSession) => Promise<void>): Promise<void> {
+    const session = await this.current();
+    try {
+      await work(session);
+    } catch (error) {
+      if (!isSessionOver(error) || this.#ended) throw error;
+      await this.discard(session);
+      await work(await this.current());
+    }
   }
 
   /** Forgets a session that a caller has found to have ended. */
   async discard(session: ConsumerSession): Promise<void> {
-    if (!(await this.isCurrent(session))) return;
+    const current = this.#current;
+    // Another caller may have found the same, and begun a new session meanwhile.
+    if ((await current) !== session || this.#current !== current) return;
     this.#current = undefined;
     this.#options.logger?.warn({ session: session.id }, 'this process was taken for dead: its deliveries come again');
   }

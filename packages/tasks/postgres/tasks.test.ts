@@ -14,7 +14,7 @@ tasksConformance(
   'the broker on PostgreSQL',
   async (sessionTimeout) => {
     const { url, drop } = await testDatabase();
-    const settings = { url, sessionMs: sessionTimeout === 'short' ? 1_500 : 60_000, pollMs: 50 };
+    const settings = { url, sessionMs: sessionTimeout === 'short' ? 4_000 : 60_000, pollMs: 50 };
     const clients: Tasks[] = [];
     return {
       clock: systemClock,
