@@ -46,6 +46,17 @@ test.each<[string, Variant, RegExp]>([
   ],
 ])('%s is found', (_, variant, fault) => expect(scenarioOf(variant).thenSound()).rejects.toThrow(fault));
 
+test('a call of `erase` in the same commit does not excuse a write to another table', async () => {
+  const stray = projection('stray', {
+    from: [readers],
+    into: shelves,
+    fills: ['accounts'],
+    on: { Named: (db) => db.query('insert into counters (last) values (1)') },
+    erase: (db) => db.query('delete from counters'),
+  });
+  await expect(given(stray).whenErased('a').when(named).thenRows('accounts', [])).rejects.toThrow('writes to counters');
+});
+
 test("a seed's log shows a fold that depends on the order of streams", async () => {
   const { accounts } = bookshop({
     onBought: (db, { cents }) => db.query('update accounts set cents = cents + $1', [cents]),

@@ -145,6 +145,16 @@ test('a projection cannot fill a table whose rows are not its own', async () => 
   expect(await judge(['notes', 'tags'], ['notes'])).toBeUndefined();
 });
 
+test('a write is noticed in any schema, and a read in none', async () => {
+  await admin.query('create table public.audit (id int); grant all on public.audit to public');
+  const store = await open();
+  const written = await store.transact('write', async (each) => {
+    await each.runFor('north', (db) => db.query('insert into audit select id from notes'));
+    return store.contentsIn(each).written();
+  });
+  expect(written).toEqual(['public.audit']);
+});
+
 test('a wrong statement is no outage, and a read-only server is one', async () => {
   const store = await open();
   await expect(run(store, 'north', (db) => db.query('select $1::int, $2::int', [1]))).rejects.toMatchObject({
