@@ -97,6 +97,8 @@ async function placesAnOrder(): Promise<void> {
     await page.keyboard.type('2');
     await tabTo(page, 'button', 'Add a line');
     await page.keyboard.press('Enter');
+    // The browser does not submit the form until the new line has a product.
+    await page.getByRole('group', { name: 'Line 2' }).getByText(/^Id /).waitFor();
     await tabTo(page, 'button', 'Place the order');
     await page.keyboard.press('Enter');
     const trail = page.getByRole('region', { name: /^Order / });
