@@ -1,7 +1,8 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
+import pg from 'pg';
 import { waitUntil } from '../wait-until.ts';
 import { ADD, type Variant } from './bookshop.ts';
-import { ShopBed } from './shop-bed.ts';
+import { SCHEMA, ShopBed } from './shop-bed.ts';
 
 jest.setTimeout(60_000);
 
@@ -167,6 +168,31 @@ test('an erasure waits for a step that has not committed its copy yet', async ()
   await sale;
   await shop.expectLedgerToHold();
   expect(await shop.sql(`select name from TABLES.accounts where id = 'a'`)).toEqual([{ name: null }]);
+});
+
+test('a query that a whole rebuild overtakes is refused, and holds no transaction while it waits to learn that', async () => {
+  shop = await ShopBed.open({});
+  const [rows, states] = [new pg.Client(shop.bed.url), new pg.Client(shop.bed.url)];
+  const locks = () =>
+    shop.sql(`select pid from pg_locks where relation = 'TABLES.accounts'::regclass and mode = 'AccessShareLock'`);
+  try {
+    await Promise.all([rows.connect(), states.connect()]);
+    await rows.query(`begin; truncate ${SCHEMA}.accounts`);
+    const answer = shop.send('GET /accounts');
+    await waitUntil('the query waits for the table', async () => (await locks()).length > 0);
+    const [waiter] = await locks();
+    await states.query(`begin; set local search_path = tradewind_books__projections; lock states;
+      update states set state = jsonb_set(state::jsonb, '{build}', '9')`);
+    await rows.query('commit');
+    await waitUntil('its transaction has ended', async () => (await locks()).length === 0);
+    await states.query('commit');
+    expect((await answer).body.code).toBe('view-rebuilding');
+    // The server would have ended the session of a transaction that was left idle.
+    expect(await shop.sql('select pid from pg_stat_activity')).toContainEqual(waiter);
+  } finally {
+    await Promise.all([rows.end(), states.end()]);
+  }
+  await shop.expectLedgerToHold();
 });
 
 test('a client that does not read its export holds up no rebuild', async () => {

@@ -40,20 +40,38 @@ export function snapshotFor(
     const checkBuilds = async () => {
       if (builds !== (await readBuilds())) throw viewErrors.error('view-rebuilding');
     };
-    return store.transact('read', (transaction) => {
-      let { deadline } = options;
+    // A rebuild cannot empty the tables before this snapshot has ended, so a long export gives way to it.
+    const giveWay = inBackground(checkBuilds);
+    const result = await store.transact('read', (transaction) => {
+      let isFirst = true;
       return work({
         async read(page) {
-          const rows = await until(deadline, context.runtime.clock, () => readRows(transaction, reading, page));
           // The later pages of an export are read after its answer has begun.
-          deadline = undefined;
-          await checkBuilds();
-          return rows.map(check);
+          const deadline = isFirst ? options.deadline : undefined;
+          if (!isFirst) giveWay();
+          isFirst = false;
+          return (await until(deadline, context.runtime.clock, () => readRows(transaction, reading, page))).map(check);
         },
-        // A rebuild cannot empty the tables before this snapshot has ended.
-        keepAlive: () => transaction.connection.query('select').then(checkBuilds),
+        keepAlive: () => transaction.connection.query('select').then(giveWay),
       });
     });
+    // The check needs another connection. Transactions that waited for one could hold all those of a pooler.
+    await checkBuilds();
+    return result;
+  };
+}
+
+/** Returns a function that begins `check` unless it is running, and throws what an earlier one has thrown. */
+function inBackground(check: () => Promise<void>): () => void {
+  let state: { type: 'idle' | 'running' } | { type: 'failed'; error: unknown } = { type: 'idle' };
+  return () => {
+    if (state.type === 'failed') throw state.error;
+    if (state.type === 'running') return;
+    state = { type: 'running' };
+    check().then(
+      () => (state = { type: 'idle' }),
+      (error: unknown) => (state = { type: 'failed', error }),
+    );
   };
 }
 
