@@ -21,6 +21,8 @@ export interface FileForm {
   sheetFlag: string;
   /** Whether to read a copy, so that saving the file meanwhile changes nothing. */
   snapshot?: true;
+  /** Whether a workbook's numbers keep the zeros that their format shows, and a formula needs a stored result. */
+  asShown?: true;
 }
 
 const HEAD_BYTES = 65_536;

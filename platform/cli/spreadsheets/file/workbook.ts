@@ -1,6 +1,7 @@
-import { unzipSync, zipSync } from 'fflate';
+import { unzipSync } from 'fflate';
 import readXlsxFile, { type Sheet } from 'read-excel-file/node';
 import { listNames, quote } from '../quote.ts';
+import { rewriteCells } from './rewrite-cells.ts';
 
 /**
  * The largest unpacked size of a workbook. The library reads it in memory, and its parser overflows the stack at about
@@ -14,11 +15,12 @@ const ROWS_A_CHUNK = 1_000;
 interface SheetChoice {
   sheet: string | undefined;
   sheetFlag: string;
+  asShown?: true;
 }
 
 /** Reads one sheet of an .xlsx workbook as CSV, with a line for each row. @throws Error that names the cause and the cure */
 export async function* readWorkbook(chunks: AsyncIterable<Buffer>, choice: SheetChoice): AsyncGenerator<string> {
-  const archive = keepFailedFormulas(await readArchive(chunks));
+  const archive = rewriteCells(await readArchive(chunks), choice.asShown ?? false);
   const sheets = await readXlsxFile(archive, { parseNumber: formatNumberCell }).catch((error: Error) => {
     throw new Error(`this workbook cannot be read (${quote(error.message)}); save it as CSV`);
   });
@@ -66,20 +68,6 @@ function listEntries(archive: Buffer): Map<string, number> {
     entries.clear();
   }
   return entries;
-}
-
-/**
- * Rewrites cells of failed formulas as text, so that they are refused. The library would read them as blank, which
- * could turn a customer into a guest.
- */
-function keepFailedFormulas(archive: Buffer): Buffer {
-  const files = unzipSync(archive);
-  const failed = Object.entries(files)
-    .map(([name, bytes]) => [name, Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)] as const)
-    .filter(([name, xml]) => name.startsWith('xl/worksheets/') && xml.includes(' t="e"'));
-  for (const [name, xml] of failed)
-    files[name] = Buffer.from(xml.toString('latin1').replaceAll(/(<(?:\w+:)?c\b[^<>]* t=")e"/g, '$1str"'), 'latin1');
-  return failed.length === 0 ? archive : Buffer.from(zipSync(files, { level: 0 }));
 }
 
 function chooseSheet(sheets: Sheet<string>[], { sheet: wanted, sheetFlag }: SheetChoice): Pick<Sheet<string>, 'data'> {

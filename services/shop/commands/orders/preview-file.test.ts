@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { strToU8, zipSync } from 'fflate';
+import { workbook, type Cell } from '../../../../test/workbook.ts';
 import { runTradewind } from '../../../../test/run-tradewind.ts';
 
 let folder: string;
@@ -312,34 +312,6 @@ test.each<Kind>([
     expect([flags, ran.code]).toEqual([flags, code]);
   }
 });
-
-/** A cell is a text, or the attributes and the stored value of another type. Style 1 is a date. */
-type Cell = string | [attributes: string, value: string];
-
-function workbook(sheets: Record<string, Cell[][]>): Uint8Array {
-  const cell = (each: Cell, at: string) =>
-    typeof each === 'string'
-      ? `<c r="${at}" t="inlineStr"><is><t>${each}</t></is></c>`
-      : `<c r="${at}" ${each[0]}><v>${each[1]}</v></c>`;
-  const row = (cells: Cell[], n: number) =>
-    `<row r="${n + 1}">${cells.map((each, column) => cell(each, `${'ABCDEF'[column]}${n + 1}`)).join('')}</row>`;
-  const list = (entry: (name: string) => string) => Object.keys(sheets).map(entry).join('');
-  const type = 'http://schemas.openxmlformats.org/officeDocument/2006/relationships';
-  const files = {
-    'xl/workbook.xml': `<workbook xmlns:r="${type}"><sheets>${list((name) => `<sheet name="${name}" r:id="${name}"/>`)}</sheets></workbook>`,
-    'xl/_rels/workbook.xml.rels': `<Relationships><Relationship Id="s" Type="${type}/styles" Target="styles.xml"/>${list(
-      (name) => `<Relationship Id="${name}" Type="${type}/worksheet" Target="worksheets/${name}.xml"/>`,
-    )}</Relationships>`,
-    'xl/styles.xml': '<styleSheet><cellXfs><xf numFmtId="0"/><xf numFmtId="22"/></cellXfs></styleSheet>',
-    ...Object.fromEntries(
-      Object.entries(sheets).map(([name, rows]) => [
-        `xl/worksheets/${name}.xml`,
-        `<worksheet><sheetData>${rows.map(row).join('')}</sheetData></worksheet>`,
-      ]),
-    ),
-  };
-  return zipSync(Object.fromEntries(Object.entries(files).map(([name, xml]) => [name, strToU8(xml)])), { level: 0 });
-}
 
 const number = (value: string): Cell => ['t="n"', value];
 const sale = (order: Cell, customer: Cell = 'ada'): Cell[] => [

@@ -55,6 +55,7 @@ const READERS: Record<Field['kind'], (cell: Cell) => unknown> = {
 export function readCell(cell: Cell): unknown {
   const { field, text } = cell;
   if (FAILED_FORMULA.test(text)) refuse(cell, 'is the error of a formula');
+  if (text === '#UNCALCULATED!') refuse(cell, 'is a formula without a result; open the workbook, and save it again');
   if (field.kind !== 'number' && SHORTENED.test(text))
     refuse(cell, 'has lost digits in a spreadsheet; format the column as text');
   return READERS[field.kind](field.kind === 'text' ? cell : { ...cell, text: text.trim() });

@@ -6,6 +6,7 @@ import { generateOpenApi } from '@tradewind/chassis/http/openapi.ts';
 import { defineRoute } from '@tradewind/chassis/http/route.ts';
 import { money } from '@tradewind/messages/money.ts';
 import { z } from 'zod';
+import { workbook, type Cell } from '../../../../../test/workbook.ts';
 import { openZone } from '../../../spreadsheets/values/zones.ts';
 import type { ReadingOptions } from '../options.ts';
 import { createRowCheck } from '../route/check.ts';
@@ -44,7 +45,7 @@ const folder = mkdtempSync(path.join(tmpdir(), 'tradewind-rows-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 /** Reads a file as a dry run does. @returns the body of each row, or why it is refused */
-function read(text: string, options: ReadingOptions = {}, target = '/rooms/101'): Promise<unknown[]> {
+function read(text: string | Uint8Array, options: ReadingOptions = {}, target = '/rooms/101'): Promise<unknown[]> {
   const [file, route] = [path.join(folder, 'rooms'), findRoute(describe(), 'POST', target)];
   const check = createRowCheck(route);
   writeFileSync(file, text);
@@ -140,4 +141,23 @@ test('a route without idempotency keys takes no file', () => {
   expect(() => findRoute(describe({ ...declared, idempotent: false }), 'POST', '/rooms/1')).toThrow(
     'could take effect twice',
   );
+});
+
+test.each<[string, Cell, unknown]>([
+  ['note', ['s="2"', '1067'], { note: '01067' }],
+  ['note', ['s="2" t="n"', '7', '3+4'], { note: '00007' }],
+  ['note', ['s="0"', '1067'], { note: '1067' }],
+  ['beds', ['s="2"', '12'], { beds: 12 }],
+  ['note', ['t="str"', '', '""'], {}],
+  ['beds', ['', '', '1+2'], expect.stringContaining('a formula without a result')],
+])("a workbook's cell for %s, %j, is read as it is shown", async (column, cell, expected) => {
+  const [row] = await read(
+    workbook({
+      Rooms: [
+        ['name', column],
+        ['Blue', cell],
+      ],
+    }),
+  );
+  expect(row).toEqual(typeof row === 'string' ? expected : { name: 'Blue', ...Object(expected) });
 });

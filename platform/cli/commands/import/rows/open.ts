@@ -13,7 +13,7 @@ export async function withRows<Result>(
   work: (rows: RowFile) => Promise<Result>,
 ): Promise<Result> {
   const { encoding, sheet } = options;
-  const source = await openSource(file, { encoding, sheet, sheetFlag: '--sheet', snapshot: true });
+  const source = await openSource(file, { encoding, sheet, sheetFlag: '--sheet', snapshot: true, asShown: true });
   try {
     const head = (await readHead(source)).toString().trimStart();
     if (/^\[\s*[{\]]|^\{ *[\r\n]/.test(head))
