@@ -21,6 +21,7 @@ import type { RecoveryReport } from '@tradewind/recovery/report.ts';
 import { formatReport, needsPerson } from '@tradewind/recovery/system/format.ts';
 import { recoverSystem } from '@tradewind/recovery/system/recover.ts';
 import { saga, type Saga } from '@tradewind/sagas/saga.ts';
+import { tables } from '@tradewind/tables/tables.ts';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import { z } from 'zod';
@@ -674,6 +675,36 @@ describe('a declared system', () => {
     await bed.clock.sleep(1_000);
 
     expect(losses(await bed.recover())).toEqual(['not-undone booking-early']);
+  });
+
+  test('the lost rows of steps are named once, also after a crash', async () => {
+    const transaction = tables({ migrations: {} });
+    const charged = (given: z.output<typeof hold>) => bookings.Charged(given);
+    const silent = (): ReturnType<typeof bookings.Refunded> | undefined => undefined;
+    const workers = [
+      worker(bookings.Charge, { transaction, run: charged, simulate: charged }),
+      worker(bookings.Refund, { transaction, run: silent, simulate: silent }),
+    ] as const;
+    const announcing = { confirmed: bookings.Confirmed, cancelled: bookings.Cancelled };
+    const paying = saga(bookings, 'booking', { input: stay, id: 'bookingId', ...announcing })
+      .step(bookings.Charge, { done: bookings.Charged })
+      .step(bookings.Refund, { done: bookings.Refunded });
+    const services = [service(bookings, [...workers, post('/bookings', paying)])];
+    bed = await new RestoreTestBed(assembleSystem(system('hotel', { services }), services)).open();
+    await book('kept');
+    await bed.clock.sleep(1_000);
+    const putBack = bed.save('bookings');
+    await book('lost');
+    await bed.clock.sleep(1_000);
+    await putBack();
+    expect(await bed.crashAfter(2)).toBe(true);
+
+    const report = await bed.recover();
+    expect(losses(report)).toEqual(['outside the worker charge', 'outside the worker refund']);
+    for (const { detail } of report.losses) expect(detail).toContain('is lost (for lost).');
+    expect(await bed.settle()).toEqual({});
+    await bed.stop();
+    expect(losses(await bed.recover())).toEqual([]);
   });
 
   test('an announcement that the log lacks of a commit is written again', async () => {

@@ -25,6 +25,8 @@ export interface PartRecovery {
 export interface EventCause {
   /** The id of the message that caused the event; absent if the event has the idempotency key of an HTTP request. */
   commandId?: string;
+  /** The wire type of that message without the version, if it is the command of a saga's step. */
+  commandType?: string;
   /** For a compensation, the command that it undoes: its id, and its wire type without the version. */
   undoes?: { id: string; type: string };
 }
@@ -32,6 +34,8 @@ export interface EventCause {
 /** The writes that commit with a recovered event. Tasks are sent again, so their receivers must deduplicate them. */
 export interface Implied extends Partial<Pick<RecoveredBatch, 'inbox' | 'timers' | 'tasks'>> {
   levels?: ImpliedLevel[];
+  /** Names those who wrote rows in that commit which cannot be brought back. The recovery reports them as losses. */
+  lostWrites?: string[];
 }
 
 /** One change of a level: the amounts to add or take, and its new data. It raises the level's revision by one. */

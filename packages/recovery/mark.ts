@@ -1,5 +1,6 @@
 import type { EventStore, RecoveredBatch } from '@tradewind/event-store/port.ts';
 import type { Debts } from './events/levels.ts';
+import type { LostWrites } from './events/lost-writes.ts';
 
 const LEVEL = 'recovery:mark';
 
@@ -11,7 +12,7 @@ export interface Mark {
    * Set from the first write of a recovery until its end. `since` is `DatabaseReport.since`; both are epoch
    * milliseconds.
    */
-  underway?: { begunAt: number; since?: number | undefined } | undefined;
+  underway?: { begunAt: number; since?: number | undefined; lostWrites?: LostWrites } | undefined;
   /** A person has accepted the loss of events from before this time, in epoch milliseconds (`acceptLoss`). */
   acceptedUntil?: number | undefined;
   debts?: Debts | undefined;

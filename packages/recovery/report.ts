@@ -64,7 +64,7 @@ export interface Loss {
    * - `saga`: a saga is lost with its input. Whoever started it may have had an answer.
    * - `not-undone`: a step of a lost saga was done, and cannot be compensated.
    * - `effect`: a saga has an answer whose event the participant no longer has.
-   * - `outside`: a system outside disagrees with the events, or could not be asked.
+   * - `outside`: a system outside, or a table of the user, disagrees with the events, or could not be asked.
    */
   kind: 'log-begins-later' | 'gap' | 'diverged' | 'overdrawn' | 'saga' | 'not-undone' | 'effect' | 'outside';
   service: string;

@@ -14,7 +14,7 @@ import { firstOf } from '../tenants/tenants.ts';
 import { Limiter } from '../runtime/workers/limiter.ts';
 import { checkLimits, type Bounds, type Limits } from '../runtime/workers/limits.ts';
 import { toRetryPolicy, type Retries } from '../runtime/workers/retries.ts';
-import type { Transactional, Uncommitted } from '../runtime/workers/transactional.ts';
+import { lostWritesOf, type Transactional, type Uncommitted } from '../runtime/workers/transactional.ts';
 import { commandSettings } from './handler.ts';
 
 export interface WorkContext extends Pick<PartContext, 'use' | 'runtime' | 'http'> {
@@ -139,7 +139,8 @@ export function worker<
           }
         },
       };
-      return { start: use(guard).register([command], executor) };
+      const recovery = definition.transaction && lostWritesOf(name, storedAs, command.definition.type);
+      return { start: use(guard).register([command], executor), ...(recovery && { recovery }) };
     },
   };
 }

@@ -9,6 +9,7 @@ import type { DatabaseReport, Loss } from '../report.ts';
 import type { Run, StoringService } from '../run.ts';
 import { askParts, mergeImplied } from './implied.ts';
 import { describeDebt, Levels } from './levels.ts';
+import { addLostWrites, describeLostWrites } from './lost-writes.ts';
 import { findNewestTime } from './newest-event.ts';
 import { planBatch, type Candidate, type Lane, type LeftOut, type PlanState } from './plan-batch.ts';
 import { openTopic, type PartitionReader } from './topic.ts';
@@ -156,7 +157,7 @@ export class DatabaseRecovery {
     // to the oldest missing event.
     if (this.#since !== undefined)
       for (const { time } of events) this.#since = Math.min(this.#since, Date.parse(time) || this.#since);
-    await this.#write({ ...this.#underway(), debts }, { events, levels, inbox, responses, timers, tasks });
+    await this.#write({ ...this.#underway(taken), debts }, { events, levels, inbox, responses, timers, tasks });
     this.recovered.events += events.length;
     this.recovered.levels += levels.length;
     this.recovered.inbox += inbox.length;
@@ -164,9 +165,10 @@ export class DatabaseRecovery {
     this.recovered.tasks += tasks.length;
   }
 
-  #underway(): Mark {
+  #underway(taken: Candidate[] = []): Mark {
     const begunAt = this.begunAt ?? this.#run.options.runtime.clock.now();
-    return { ...this.#stored.mark, underway: { begunAt, since: this.#since } };
+    const lostWrites = addLostWrites(this.#stored.mark.underway?.lostWrites, taken);
+    return { ...this.#stored.mark, underway: { begunAt, since: this.#since, lostWrites } };
   }
 
   async #write(mark: Mark, batch: Partial<RecoveredBatch> = {}): Promise<void> {
@@ -184,7 +186,9 @@ export class DatabaseRecovery {
   }
 
   #nameLosses(): void {
-    const { debts = {} } = this.#stored.mark;
+    const { debts = {}, underway } = this.#stored.mark;
+    for (const [writer, lost] of Object.entries(underway?.lostWrites ?? {}))
+      this.#lose('outside', writer, describeLostWrites(lost));
     for (const [stream, damage] of this.#damaged) this.#lose(damage.why, stream, describeDamage(damage));
     if (this.complete)
       for (const [name, debt] of Object.entries(debts))

@@ -19,7 +19,9 @@ export function askParts(run: Run, { hooks, name }: OpenService): (event: Envelo
     if (keydigest !== undefined) return {};
     const named = parseCommandId(commandId);
     const undoes = named && findUndone(named, stepsOf.get(named.saga));
-    return { commandId, ...(undoes && { undoes }) };
+    const step = named && stepsOf.get(named.saga)?.get(baseOf(named.step));
+    const typed = step?.kind === 'command' && { commandType: step.send.definition.type };
+    return { commandId, ...typed, ...(undoes && { undoes }) };
   }
 
   return (event) => {
@@ -49,5 +51,6 @@ export function mergeImplied(all: Implied[]): Required<Implied> {
     inbox: all.flatMap(({ inbox = [] }) => inbox),
     timers: [...new Map(all.flatMap(({ timers = [] }) => timers).map((timer) => [timer.id, timer])).values()],
     tasks: all.flatMap(({ tasks = [] }) => tasks),
+    lostWrites: all.flatMap(({ lostWrites = [] }) => lostWrites),
   };
 }

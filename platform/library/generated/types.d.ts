@@ -2030,7 +2030,7 @@ declare module 'tradewind/declaration/parts/worker.ts' {
   import type { Part, PartContext } from 'tradewind/declaration/part.ts';
   import { type Limits } from 'tradewind/internal/declaration/runtime/workers/limits.ts';
   import { type Retries } from 'tradewind/internal/declaration/runtime/workers/retries.ts';
-  import type { Transactional } from 'tradewind/internal/declaration/runtime/workers/transactional.ts';
+  import { type Transactional } from 'tradewind/internal/declaration/runtime/workers/transactional.ts';
   export interface WorkContext extends Pick<PartContext, 'use' | 'runtime' | 'http'> {
     /** An idempotency key that is the same for every attempt at this command. Pass it to the external system. */
     key: string;
@@ -2133,6 +2133,8 @@ declare module 'tradewind/declaration/recovery.ts' {
   export interface EventCause {
     /** The id of the message that caused the event; absent if the event has the idempotency key of an HTTP request. */
     commandId?: string;
+    /** The wire type of that message without the version, if it is the command of a saga's step. */
+    commandType?: string;
     /** For a compensation, the command that it undoes: its id, and its wire type without the version. */
     undoes?: {
       id: string;
@@ -2142,6 +2144,8 @@ declare module 'tradewind/declaration/recovery.ts' {
   /** The writes that commit with a recovered event. Tasks are sent again, so their receivers must deduplicate them. */
   export interface Implied extends Partial<Pick<RecoveredBatch, 'inbox' | 'timers' | 'tasks'>> {
     levels?: ImpliedLevel[];
+    /** Names those who wrote rows in that commit which cannot be brought back. The recovery reports them as losses. */
+    lostWrites?: string[];
   }
   /** One change of a level: the amounts to add or take, and its new data. It raises the level's revision by one. */
   export interface ImpliedLevel extends Partial<LevelAmounts> {
@@ -4128,6 +4132,7 @@ declare module 'tradewind/internal/declaration/runtime/workers/retries.ts' {
 
 declare module 'tradewind/internal/declaration/runtime/workers/transactional.ts' {
   import type { Part, PartContext } from 'tradewind/declaration/part.ts';
+  import type { PartRecovery } from 'tradewind/declaration/recovery.ts';
   import type { OpenTransaction } from 'tradewind/internal/declaration/runtime/commands/executor.ts';
   /** A worker's code for one command, in its real and in its simulated form. */
   export interface StepWork<Db, StandIn, Result> {
@@ -4147,6 +4152,8 @@ declare module 'tradewind/internal/declaration/runtime/workers/transactional.ts'
     /** Runs a worker's code, and leaves its transaction open. If the code throws, the transaction is rolled back. */
     begin<Result>(context: Pick<PartContext, 'use'>, work: StepWork<Db, StandIn, Result>): Promise<Uncommitted<Result>>;
   }
+  /** Tells a recovery which events are the answers of a worker with a transaction, whose rows the log does not have. */
+  export function lostWritesOf(name: string, storedAs: string, handles: string): PartRecovery;
 }
 
 declare module 'tradewind/internal/declaration/stored-names.ts' {
@@ -9384,7 +9391,7 @@ declare module 'tradewind/recovery/report.ts' {
      * - `saga`: a saga is lost with its input. Whoever started it may have had an answer.
      * - `not-undone`: a step of a lost saga was done, and cannot be compensated.
      * - `effect`: a saga has an answer whose event the participant no longer has.
-     * - `outside`: a system outside disagrees with the events, or could not be asked.
+     * - `outside`: a system outside, or a table of the user, disagrees with the events, or could not be asked.
      */
     kind: 'log-begins-later' | 'gap' | 'diverged' | 'overdrawn' | 'saga' | 'not-undone' | 'effect' | 'outside';
     service: string;

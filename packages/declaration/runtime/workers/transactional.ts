@@ -1,4 +1,6 @@
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { Part, PartContext } from '../../part.ts';
+import type { PartRecovery } from '../../recovery.ts';
 import type { OpenTransaction } from '../commands/executor.ts';
 
 /** A worker's code for one command, in its real and in its simulated form. */
@@ -20,4 +22,14 @@ export interface Uncommitted<Result> {
 export interface Transactional<Db, StandIn> extends Part {
   /** Runs a worker's code, and leaves its transaction open. If the code throws, the transaction is rolled back. */
   begin<Result>(context: Pick<PartContext, 'use'>, work: StepWork<Db, StandIn, Result>): Promise<Uncommitted<Result>>;
+}
+
+/** Tells a recovery which events are the answers of a worker with a transaction, whose rows the log does not have. */
+export function lostWritesOf(name: string, storedAs: string, handles: string): PartRecovery {
+  return {
+    implied({ subject, data }, { commandType }) {
+      const isEventless = commandType === handles && asRecord(data)['outcome'] === 'accepted';
+      return isEventless || subject.startsWith(`${storedAs}:`) ? { lostWrites: [`the worker ${name}`] } : {};
+    },
+  };
 }
