@@ -30,12 +30,12 @@ import { toLedgerReport } from '@tradewind/access/ledger-check.ts';
 import { recordVerdicts } from '@tradewind/access/ledger-metrics.ts';
 import { Registry } from 'prom-client';
 import { ServiceProcess } from './service-process.ts';
+import { startAll, stopAll } from './start-and-stop.ts';
 import { readSpans } from './span-channel.ts';
 import { readReplicas } from './replicas.ts';
 import { serviceEnvironment, type ServerConnections } from './environment.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
 
-const READY_WITHIN_MS = 90_000;
 const ANSWER_MS = 50;
 /** The name of the manifest file, which the gateway reads from the data folder. */
 const MANIFEST = 'manifest.json';
@@ -239,16 +239,6 @@ function localOrigin(port: number): string {
   return `http://127.0.0.1:${port}`;
 }
 
-/**
- * Starts all processes at once, since each waits for its dependencies. The gateway becomes ready as soon as any service
- * is ready.
- */
-async function startAll(services: ServiceProcess[], meanwhile?: () => Promise<void>): Promise<void> {
-  for (const each of services) each.start();
-  await meanwhile?.();
-  await Promise.all(services.map((each) => each.waitUntilReady(READY_WITHIN_MS)));
-}
-
 /** Makes the services pausable. The gateway keeps running during a pause, and answers 503. */
 function toPausable(processes: ServiceProcess[], { beforeResume }: FleetOptions): Pausable {
   const services = processes.filter(({ service }) => service !== 'gateway');
@@ -262,11 +252,4 @@ function toPausable(processes: ServiceProcess[], { beforeResume }: FleetOptions)
       }
     },
   };
-}
-
-/** Stops the gateway before the services that it calls. */
-async function stopAll(services: ServiceProcess[]): Promise<void> {
-  const gateways = services.filter(({ service }) => service === 'gateway');
-  await Promise.all(gateways.map((each) => each.stop()));
-  await Promise.all(services.map((each) => each.stop()));
 }

@@ -96,13 +96,17 @@ export class ServiceProcess {
     return serves && standsBy;
   }
 
+  async needsRecovery(): Promise<boolean> {
+    return (await fetchHealth(this.url))?.text.includes('tradewind recover') === true;
+  }
+
   /**
    * Waits until the process is ready. If it reports that it needs `tradewind recover`, this prints that and returns.
    * @throws Error in one line when it cannot start, or not in time.
    */
   async waitUntilReady(withinMs: number): Promise<void> {
     for (const end = Date.now() + withinMs; !(await this.isReady()); await sleep(READY_EVERY_MS)) {
-      if ((await fetchHealth(this.url))?.text.includes('tradewind recover')) {
+      if (await this.needsRecovery()) {
         this.#options.say(
           `${this.name} takes no write, since its database and the log disagree: run \`tradewind recover\``,
         );
