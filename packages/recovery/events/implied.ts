@@ -18,10 +18,7 @@ export function askParts(run: Run, { hooks, name }: OpenService): (event: Envelo
   function causeOf({ causationid: commandId, keydigest }: Envelope): EventCause {
     if (keydigest !== undefined) return {};
     const named = parseCommandId(commandId);
-    const undoes = named && findUndone(named, stepsOf.get(named.saga));
-    const step = named && stepsOf.get(named.saga)?.get(baseOf(named.step));
-    const typed = step?.kind === 'command' && { commandType: step.send.definition.type };
-    return { commandId, ...typed, ...(undoes && { undoes }) };
+    return { commandId, ...(named && describeCommand(named, stepsOf.get(named.saga))) };
   }
 
   return (event) => {
@@ -35,14 +32,14 @@ export function askParts(run: Run, { hooks, name }: OpenService): (event: Envelo
   };
 }
 
-function findUndone({ saga, step, id }: CommandName, steps: SagaDefinition['steps'] = new Map()): EventCause['undoes'] {
-  const compensation = steps.get(baseOf(step));
-  const undone = compensation?.kind === 'command' ? steps.get(compensation.undoes ?? '') : undefined;
-  if (undone?.kind !== 'command') return undefined;
-  return {
-    id: toCommandId({ saga, step: undone.name + suffixOf(step), resumed: 0, id }),
-    type: undone.send.definition.type,
-  };
+function describeCommand({ saga, step, id }: CommandName, steps: SagaDefinition['steps'] = new Map()): EventCause {
+  const sent = steps.get(baseOf(step));
+  if (sent?.kind !== 'command') return {};
+  const commandType = sent.send.definition.type;
+  const undone = steps.get(sent.undoes ?? '');
+  if (undone?.kind !== 'command') return { commandType };
+  const undoneId = toCommandId({ saga, step: undone.name + suffixOf(step), resumed: 0, id });
+  return { commandType, undoes: { id: undoneId, type: undone.send.definition.type } };
 }
 
 export function mergeImplied(all: Implied[]): Required<Implied> {
