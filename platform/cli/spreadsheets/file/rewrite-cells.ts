@@ -9,11 +9,12 @@ const CELL = /<((?:\w+:)?)c\b([^<>]*)(?<!\/)>(.*?)<\/\1c>/gs;
  */
 export function rewriteCells(archive: Buffer, asShown: boolean): Buffer {
   const files = unzipSync(archive);
-  const read = (name: string) => Buffer.from(files[name] ?? []).toString('latin1');
-  const widths = asShown ? readWidths(read('xl/styles.xml')) : undefined;
+  const widths = asShown ? readWidths(asBuffer(files['xl/styles.xml']).toString('latin1')) : undefined;
   let isChanged = false;
   for (const name of Object.keys(files).filter((each) => each.startsWith('xl/worksheets/'))) {
-    const stored = read(name);
+    const xml = asBuffer(files[name]);
+    if (!asShown && !xml.includes(' t="e"')) continue;
+    const stored = xml.toString('latin1');
     const failed = stored.replaceAll(/(<(?:\w+:)?c\b[^<>]* t=")e"/g, '$1str"');
     const rewritten = widths ? showCells(failed, widths) : failed;
     if (rewritten === stored) continue;
@@ -21,6 +22,11 @@ export function rewriteCells(archive: Buffer, asShown: boolean): Buffer {
     isChanged = true;
   }
   return isChanged ? Buffer.from(zipSync(files, { level: 0 })) : archive;
+}
+
+/** Wraps the bytes of a file without copying them. */
+function asBuffer(bytes: Uint8Array = new Uint8Array()): Buffer {
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 }
 
 function showCells(sheet: string, widths: number[]): string {

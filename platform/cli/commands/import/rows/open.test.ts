@@ -144,11 +144,11 @@ test('a route without idempotency keys takes no file', () => {
 });
 
 test.each<[string, Cell, unknown]>([
-  ['note', ['s="2"', '1067'], { note: '01067' }],
-  ['note', ['s="2" t="n"', '7', '3+4'], { note: '00007' }],
-  ['note', ['s="0"', '1067'], { note: '1067' }],
-  ['beds', ['s="2"', '12'], { beds: 12 }],
-  ['note', ['t="str"', '', '""'], {}],
+  ['note', ['s="2"', '1067'], { name: 'Blue', note: '01067' }],
+  ['note', ['s="2" t="n"', '7', '3+4'], { name: 'Blue', note: '00007' }],
+  ['note', ['s="0"', '1067'], { name: 'Blue', note: '1067' }],
+  ['beds', ['s="2"', '12'], { name: 'Blue', beds: 12 }],
+  ['note', ['t="str"', '', '""'], { name: 'Blue' }],
   ['beds', ['', '', '1+2'], expect.stringContaining('a formula without a result')],
 ])("a workbook's cell for %s, %j, is read as it is shown", async (column, cell, expected) => {
   const [row] = await read(
@@ -159,5 +159,5 @@ test.each<[string, Cell, unknown]>([
       ],
     }),
   );
-  expect(row).toEqual(typeof row === 'string' ? expected : { name: 'Blue', ...Object(expected) });
+  expect(row).toEqual(expected);
 });
