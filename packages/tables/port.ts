@@ -1,3 +1,4 @@
+import type { Connection } from '@tradewind/chassis/postgres/connection.ts';
 import type { OpenTransaction } from '@tradewind/declaration/runtime/commands/executor.ts';
 import type { ProjectionState, StoredState } from './projection/state.ts';
 
@@ -22,8 +23,15 @@ export interface TableStore<Db = unknown> {
 }
 
 export interface TableTransaction<Db = unknown> extends Required<OpenTransaction> {
-  /** Runs the user's code, which reaches the rows of this tenant only. */
-  runFor<Result>(tenant: string | undefined, work: (db: Db) => Result | PromiseLike<Result>): Promise<Result>;
+  /**
+   * Runs the user's code, which reaches the rows of this tenant only.
+   * @param through wraps the connection on which the code's statements are sent.
+   */
+  runFor<Result>(
+    tenant: string | undefined,
+    work: (db: Db) => Result | PromiseLike<Result>,
+    through?: (connection: Connection) => Connection,
+  ): Promise<Result>;
   /** Checks the deferred constraints, and takes back the settings of the user's code, so that an append can follow. */
   handOver(): Promise<void>;
 }

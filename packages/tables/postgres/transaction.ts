@@ -40,9 +40,13 @@ export class PostgresTransaction<Db> implements TableTransaction<Db> {
     };
   }
 
-  async runFor<Result>(tenant: string | undefined, work: (db: Db) => Result | PromiseLike<Result>): Promise<Result> {
+  async runFor<Result>(
+    tenant: string | undefined,
+    work: (db: Db) => Result | PromiseLike<Result>,
+    through = (connection: Connection) => connection,
+  ): Promise<Result> {
     await this.#enter(tenant ?? '').catch(rethrow);
-    const call = new UserCall(this.#held);
+    const call = new UserCall(through(this.#held));
     return call.finish(this.#orms.lend(call, work));
   }
 
