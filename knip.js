@@ -13,7 +13,7 @@ export default {
         'scripts/docs-generator/generate.ts',
         'scripts/package/{build,release}.ts',
         'compat/behaviour/**/*.compat.ts',
-        'compat/behaviour/{main,clients/*.*.*,ferry/*,harness/publish-program}.ts',
+        'compat/behaviour/{main,clients/**/*.*.*,ferry/*,marina/*,harness/publish-program}.ts',
         'e2e/rate.ts',
         'e2e/{postgres-failover,restore,live,move,serve,shares,tickets,waits}/main.ts',
         'e2e/shares/{greedy,system}.ts',

@@ -1,5 +1,6 @@
+import { isDeepStrictEqual } from 'node:util';
 import { afterAll, beforeAll, describe, test } from '@jest/globals';
-import { releases } from '../releases.ts';
+import { releases, type Release } from '../releases.ts';
 import type { Client } from './clients/client.ts';
 import { findClient } from './clients/find-client.ts';
 import { Shop } from './clients/shop.ts';
@@ -8,13 +9,20 @@ import { RunningVersion } from './harness/running-version.ts';
 import { isShort } from './harness/scope.ts';
 import { today, versionOf } from './harness/version.ts';
 
-const seen = new Set<Client>();
-for (const release of releases) {
-  const client = await findClient(release);
+/** Whether a client makes all checks of another one, with the same settings. */
+function includes({ settings, checks }: Client, other: Client): boolean {
+  const own = Object.values(checks);
+  return isDeepStrictEqual(settings, other.settings) && Object.values(other.checks).every((each) => own.includes(each));
+}
+
+const clients: { release: Release; client: Client }[] = [];
+for (const release of releases) clients.push({ release, client: await findClient(release) });
+
+for (const [at, { release, client }] of clients.entries()) {
   const { settings, checks } = client;
-  // Several releases may share a client, which runs on today's code once.
-  const versions = [...(isShort ? [] : [await versionOf(release)]), ...(seen.has(client) ? [] : [today])];
-  seen.add(client);
+  // A client that a later one includes needs no run of its own on today's code.
+  const isIncluded = clients.slice(at + 1).some((later) => includes(later.client, client));
+  const versions = [...(isShort ? [] : [await versionOf(release)]), ...(isIncluded ? [] : [today])];
   for (const version of versions)
     describe(`a client of ${release.version} on ${version.name}`, () => {
       let running: RunningVersion | undefined;

@@ -4,6 +4,7 @@ import { releases } from '../releases.ts';
 import { applyExceptions, EXCEPTION_PAGES, parseExceptions, type Verdict } from './compare/exceptions.ts';
 import { runOasdiff } from './compare/oasdiff.ts';
 import { findBreaks } from './compare/surfaces.ts';
+import { withoutRepeats } from './compare/without-repeats.ts';
 import { readSurface, type Reading } from './read/surface.ts';
 import { readRecorded } from './recorded.ts';
 import { kinds } from './surface.ts';
@@ -23,9 +24,8 @@ export async function checkSurface(tree: Tree, say: (line: string) => void): Pro
   const recorded = versions.map((version) => ({ version, surface: readRecorded(version) }));
 
   const { surface: today, ...rest } = await readSurface(tree, (kind) => say(`  read ${kind}`));
-  const found = await Promise.all(
-    recorded.map(({ version, surface }) => findBreaks(version, surface, today, runOasdiff)),
-  );
+  const differ = withoutRepeats(runOasdiff);
+  const found = await Promise.all(recorded.map(({ version, surface }) => findBreaks(version, surface, today, differ)));
   const checked = kinds.filter((kind) => kind in today);
   return { ...applyExceptions(found.flat(), exceptions, checked), ...rest };
 }

@@ -1,0 +1,3 @@
+import { system } from 'tradewind';
+
+export default system('marina', { services: ['./berths.ts'], roles: ['warden'], tenants: true });
