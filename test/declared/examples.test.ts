@@ -46,18 +46,22 @@ test('steps that a simulated operator skips or answers have their effects once, 
   expect(lines.join('\n')).toMatch(/\/answer +200[^]*\/skip +200/);
 }, 120_000);
 
-test('values stay unique in some seeds, also through restores', async () => {
-  const { lines } = await runCommand({
-    file: path.join(ROOT, 'test/declared/forum/system.ts'),
-    scenarios: ['platform', 'restores'],
-    seeds: { from: 1, count: 4 },
-    threads: 1,
-    progress: createProgress({ write: () => undefined }),
-    replayCommand: (seed) => `replay ${seed}`,
-  });
-  expect(lines.at(-1)).toMatch(/no breach$/);
-  expect(lines.join('\n')).toMatch(/\/pages +200 × \d+, 409/);
-}, 120_000);
+test.each(['system.ts', 'across-tenants.ts'])(
+  'values of %s stay unique in some seeds, also through restores',
+  async (file) => {
+    const { lines } = await runCommand({
+      file: path.join(ROOT, 'test/declared/forum', file),
+      scenarios: ['platform', 'restores'],
+      seeds: { from: 1, count: 4 },
+      threads: 1,
+      progress: createProgress({ write: () => undefined }),
+      replayCommand: (seed) => `replay ${seed}`,
+    });
+    expect(lines.at(-1)).toMatch(/no breach$/);
+    expect(lines.join('\n')).toMatch(/\/pages +200 × \d+, 409/);
+  },
+  120_000,
+);
 
 test.each([
   ['examples/hotel', ['booking']],

@@ -3,9 +3,13 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { SharedCommits } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { assembleSystem } from '@tradewind/declaration/system.ts';
+import { ruleIdOf } from '@tradewind/declaration/unique/rule.ts';
 import { DurableState } from '@tradewind/event-store/memory/durable.ts';
+import type { Outbox } from '@tradewind/event-store/outbox.ts';
+import type { EventStore } from '@tradewind/event-store/port.ts';
 import { check } from '@tradewind/ledger/check.ts';
 import { memorySources } from '@tradewind/ledger/memory/sources.ts';
+import { privacyErrors } from '@tradewind/privacy/errors.ts';
 import { memoryKeyStore } from '@tradewind/privacy/keys/memory/store.ts';
 import { recoverDatabases } from '@tradewind/recovery/databases.ts';
 import { pino } from 'pino';
@@ -43,6 +47,15 @@ async function askLedger(declared: DeclaredService): Promise<string[]> {
     ...breaches.first.map(({ subject, detail }) => `${subject} ${detail}`),
     ...(inFlight > 0 ? [`${inFlight} ${of} in flight`] : []),
   ]);
+}
+
+/** Empties a service's store, and recovers it. @returns the subjects of the reported losses */
+async function recoverFromLog(declared: DeclaredService) {
+  Object.assign(bed.memory.of(declared.name).store, new DurableState());
+  const runtime = { clock: bed.clock, random: bed.random, logger: pino({ enabled: false }), metrics: new Registry() };
+  const portsOf = () => bed.memory.portsOf(declared, runtime, {});
+  const { losses } = await recoverDatabases({ system: { services: [declared] }, runtime, portsOf });
+  return losses.map(({ subject }) => subject);
 }
 
 describe('a unique value', () => {
@@ -304,13 +317,149 @@ describe('a rule over stored data', () => {
       twice,
     ]);
     await own.stop();
-    Object.assign(bed.memory.of('users').store, new DurableState());
-    const runtime = { clock: bed.clock, random: bed.random, logger: pino({ enabled: false }), metrics: new Registry() };
-    const portsOf = () => bed.memory.portsOf(users, runtime, {});
-    const { losses } = await recoverDatabases({ system: { services: [users] }, runtime, portsOf });
-    expect(losses.map(({ subject }) => subject)).toEqual(['user-ada user-cy']);
+    expect(await recoverFromLog(users)).toEqual(['user-ada user-cy']);
     expect(holdersIn('users')).toEqual(['user-ada', 'user-bob', 'user-cy']);
     expect(await askLedger(users)).toEqual([expect.stringContaining('has the same email')]);
+  });
+});
+
+describe('a version', () => {
+  const using = (helper: (slug: string) => string, version: number) =>
+    pagesWith({ slug: { value: (page) => helper(page.slug ?? ''), version } });
+
+  test('makes a changed helper count for stored values, also through a rollback', async () => {
+    const [exact, caseless] = [using(String, 1), using((slug) => slug.toLowerCase(), 2)];
+    const old = await bed.start(exact);
+    await place(old, 'p1', 'Ab');
+    const changed = await bed.start(caseless);
+    expect(await place(changed, 'new', 'AB')).toBe(409);
+    expect([await place(old, 'p2', 'c'), await place(changed, 'new', 'c')]).toEqual([200, 409]);
+    await old.stop();
+    await place(changed, 'p3', 'De');
+    expect(await askLedger(caseless)).toEqual([]);
+    await changed.stop();
+    const back = await bed.start(exact);
+    expect([await place(back, 'new', 'De'), await place(back, 'new', 'de')]).toEqual([409, 200]);
+    expect(await askLedger(exact)).toEqual([]);
+  });
+
+  test.each([String, { value: String }, { value: String, version: 1, acrossTenants: false }])(
+    'leaves a rule with default options the id that release 0.5.0 has stored (%#)',
+    (slug) => expect(ruleIdOf({ name: 'page', unique: { slug }, evolve: { Placed: Object } })).toBe('sygpDOLE'),
+  );
+});
+
+describe('a value across tenants', () => {
+  const data = z.object({ userId: id, nick: z.string(), name: personal(z.string(), { subject: 'userId' }) });
+  const members = contract('members', { commands: { Join: data }, events: { Joined: data } });
+  const release = (acrossTenants: boolean) => {
+    const member = aggregate(members, 'member', {
+      id: 'userId',
+      initial: { name: '', nick: '' },
+      unique: { name: { value: (state) => state.name, acrossTenants }, nick: (state) => state.nick },
+      decide: { Join: members.Joined },
+      evolve: { Joined: (_, { name, nick }) => ({ name, nick }) },
+    });
+    return service(members, [member, post('/members', members.Join)], { tenants: { first: 'west' } });
+  };
+  const [narrow, wide] = [release(false), release(true)];
+  const as = (tenant = '') => ({ caller: `operator:olga;tenant=${tenant}` });
+  const ask = (to: Replica, who: string, name: string, nick = '') => {
+    const [tenant, userId] = who.split('/');
+    return bed.request(to, 'POST /members', { ...as(tenant), body: { userId, name, nick } });
+  };
+  const join = async (...args: Parameters<typeof ask>) => (await ask(...args)).status;
+  const eraseIn = (to: Replica, tenant: string, subject: string) =>
+    bed.request(to, 'POST /personal-data/members/erasures', { ...as(tenant), body: { subject } });
+
+  test("is refused in each tenant with the same answer, while the other entries stay each tenant's", async () => {
+    const own = await bed.start(wide);
+    await join(own, 'north/ada', 'Ada', 'a');
+    const refused = await ask(own, 'north/bob', 'Ada');
+    expect(refused.body).toMatchObject({ code: 'value-taken', errors: [{ pointer: '/body/name' }] });
+    for (const who of ['south/ada', 'west/bob'])
+      expect((await ask(own, who, 'Ada')).body).toEqual({ ...refused.body, instance: expect.any(String) });
+    expect(JSON.stringify([refused, bed.logged])).not.toMatch(/north|\bada\b/);
+    expect(await join(own, 'south/ada', 'Other', 'a')).toBe(200);
+    expect([await join(own, 'north/ada', 'Ada', 'b'), await join(own, 'west/bob', 'Ada')]).toEqual([200, 409]);
+    expect([await join(own, 'north/ada', 'Lady'), await join(own, 'west/bob', 'Ada')]).toEqual([200, 200]);
+    expect(await askLedger(wide)).toEqual([]);
+  });
+
+  test('goes to exactly one of the tenants that race for it over two processes', async () => {
+    const both = [await bed.start(wide), await bed.start(wide)];
+    const race = Array.from({ length: 12 }, (_, n) => join(both[n % 2]!, `t${n}/ada`, `name ${n % 3}`));
+    expect((await Promise.all(race)).filter((status) => status !== 409)).toEqual([200, 200, 200]);
+  });
+
+  test('does not name a holder that cannot be read', async () => {
+    await join(await bed.start(wide), 'north/ada', 'Ada');
+    const cut = (store: EventStore & Outbox): typeof store => ({
+      ...store,
+      load: async (wanted) => {
+        if (wanted.some(({ stream }) => stream.includes('north')))
+          throw privacyErrors.error('personal-key-unavailable', 'the key of north/ada is missing');
+        return store.load(wanted);
+      },
+    });
+    const own = await bed.start(wide, { ports: ({ store }) => ({ store: store && cut(store) }) });
+    const { status, body } = await ask(own, 'south/bob', 'Ada');
+    expect([status, JSON.stringify(body)]).toEqual([503, expect.not.stringContaining('north')]);
+    expect((await bed.request(own, 'GET /dead-letters/members/command?id=any', as('south'))).status).toBe(403);
+  });
+
+  test('can be switched on over duplicates and off again, and holds in each tenant all the time', async () => {
+    const old = await bed.start(narrow);
+    for (const who of ['north/ada', 'south/ada']) await join(old, who, 'Ada');
+    expect(await askLedger(wide)).toEqual(['2 aggregates in flight']);
+    const own = await bed.start(wide);
+    expect(await askLedger(wide)).toEqual(['member-south/ada has the same name as member-north/ada']);
+    expect([await join(own, 'south/ada', 'Ada', 'still'), await join(own, 'west/cy', 'Ada')]).toEqual([200, 409]);
+    expect([await join(old, 'north/b', 'Bob'), await join(own, 'north/c', 'Bob')]).toEqual([200, 409]);
+    expect([await join(own, 'north/d', 'Di'), await join(old, 'north/e', 'Di')]).toEqual([200, 409]);
+    await join(own, 'south/ada', 'Other');
+    expect(await askLedger(wide)).toEqual([]);
+    await own.stop();
+    expect([await join(old, 'south/d', 'Di'), await join(old, 'north/d', 'Dee')]).toEqual([200, 200]);
+    expect(await askLedger(narrow)).toEqual([]);
+    const again = await bed.start(wide);
+    expect([await join(again, 'west/d', 'Di'), await join(again, 'west/d', 'Dee')]).toEqual([409, 409]);
+    expect(await askLedger(wide)).toEqual([]);
+  });
+
+  test('has duplicates that the ledger finds before the rollout, if no data is personal', async () => {
+    const declare = (acrossTenants: boolean) =>
+      pagesWith({ slug: { value: (page) => page.slug, acrossTenants } }, { tenants: true });
+    const old = await bed.start(declare(false));
+    for (const tenant of ['north', 'south'])
+      await bed.request(old, 'POST /pages', { ...as(tenant), body: { pageId: 'p', slug: 'a' } });
+    expect(await askLedger(declare(true))).toEqual([
+      'page-south/p has the same slug as page-north/p',
+      '2 aggregates in flight',
+    ]);
+  });
+
+  test.each([wide, narrow])(
+    'loses all its claims with an erasure, also once it is switched off (%#)',
+    async (later) => {
+      const first = await bed.start(wide);
+      await join(first, 'north/ada', 'Ada');
+      await join(first, 'south/bob', 'Bob');
+      await first.stop();
+      const own = await bed.start(later);
+      await Promise.all([eraseIn(own, 'north', 'ada'), eraseIn(own, 'south', 'bob')]);
+      expect([await askLedger(later), holdersIn('members')]).toEqual([[], []]);
+      expect(await join(own, 'south/cy', 'Ada')).toBe(200);
+    },
+  );
+
+  test('gets its claims back in a recovery, which reports a value that two tenants have', async () => {
+    const old = await bed.start(narrow);
+    for (const who of ['north/ada', 'south/ada']) await join(old, who, 'Ada');
+    await bed.clock.sleep(2_000);
+    await old.stop();
+    expect(await recoverFromLog(wide)).toEqual(['member-north/ada member-south/ada']);
+    expect(await askLedger(wide)).toEqual([expect.stringContaining('has the same name')]);
   });
 });
 
@@ -322,6 +471,11 @@ describe('a mistake in the option', () => {
     [{ uniqueFields: { slug: String } }, 'did you mean unique?'],
     ...[['slug'], 'slug', String, { slug: true }, {}, null].map((unique) => [{ unique }, 'needs a function for each']),
     [{ unique: { 'a/b': String } }, '"a/b" cannot name a unique value'],
+    [{ unique: { slug: { version: 2 } } }, 'needs a function for each'],
+    [{ unique: { slug: null } }, 'needs a function for each'],
+    [{ unique: { slug: { value: String, global: true } } }, 'has the option global'],
+    [{ unique: { slug: { value: String, acrossTenants: 'yes' } } }, 'must be true or false'],
+    ...[0, 1.5, '2', null].map((version) => [{ unique: { slug: { value: String, version } } }, 'a whole number']),
   ] as [object, string][])('stops the start (%#)', (option, text) => {
     const definition = { id: 'pageId' as never, initial: {}, decide: {}, evolve: {}, ...option };
     expect(() => aggregate(pages.contract, 'page', definition)).toThrow(text);

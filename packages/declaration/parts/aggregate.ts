@@ -68,6 +68,7 @@ export interface AggregateDefinition<C extends Contract, State, D, Id extends st
   /**
    * Values that only one aggregate of a tenant may have, each computed from the state. A command that would give one to a
    * second aggregate is refused with `value-taken`. `undefined`, `null`, `false` and `''` are no values.
+   * An entry is a function, or `{ value, version, acrossTenants }`.
    */
   unique?: Unique<NoInfer<State>>;
 }

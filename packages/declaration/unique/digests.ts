@@ -1,8 +1,8 @@
 import { createHmac } from 'node:crypto';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
-import { tenantOf } from '@tradewind/messages/tenant.ts';
 import type { SystemKeys } from '@tradewind/privacy/system-keys.ts';
 import type { PartContext } from '../part.ts';
+import { tenantOfClaim } from './keys.ts';
 import { UNIQUE_NOTES } from './levels.ts';
 import type { ByField } from './rule.ts';
 
@@ -28,8 +28,10 @@ export class Digests {
   async of(stream: string, values: ByField): Promise<ByField> {
     const entries = Object.entries(values);
     const secret = this.#keys && entries.length > 0 ? await this.#secret(this.#keys) : '';
-    const scope = [this.#context.contract.service, this.#prefix, tenantOf(stream.slice(this.#prefix.length))];
-    const digest = (entry: string[]) => createHmac('sha256', secret).update(JSON.stringify([scope, entry]));
+    const id = stream.slice(this.#prefix.length);
+    const scopeOf = (key: string) => [this.#context.contract.service, this.#prefix, tenantOfClaim(key, id)];
+    const digest = (entry: [string, string]) =>
+      createHmac('sha256', secret).update(JSON.stringify([scopeOf(entry[0]), entry]));
     return Object.fromEntries(
       entries.map((entry) => [entry[0], digest(entry).digest('base64url').slice(0, DIGEST_LENGTH)]),
     );

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { LevelChange } from '@tradewind/event-store/port.ts';
+import { fieldOf, keyAcrossTenants } from './keys.ts';
 import type { ByField } from './rule.ts';
 import { withoutFields } from './stored-values.ts';
 
@@ -95,7 +96,10 @@ export interface Duplicate {
 export function duplicatesIn(readings: Reading[]): Duplicate[] {
   const byDigest = new Map<string, Duplicate>();
   for (const { stream, digests } of readings)
-    for (const [field, digest] of Object.entries(digests))
-      byDigest.set(digest, { field, streams: [...(byDigest.get(digest)?.streams ?? []), stream].sort() });
+    for (const [key, digest] of Object.entries(digests)) {
+      // The duplicate across tenants includes the one in a tenant.
+      if (keyAcrossTenants(key) in digests) continue;
+      byDigest.set(digest, { field: fieldOf(key), streams: [...(byDigest.get(digest)?.streams ?? []), stream].sort() });
+    }
   return [...byDigest.values()].filter(({ streams }) => streams.length > 1);
 }

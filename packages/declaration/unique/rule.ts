@@ -4,11 +4,24 @@ import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { isolate } from '../runtime/state/isolation.ts';
+import { keyAcrossTenants } from './keys.ts';
 
 type Scalar = string | number | bigint | boolean | Date | null | undefined;
 
-/** The option `unique`. A list is one value that consists of several, such as a row and a seat. */
-export type Unique<State> = Record<string, (state: State) => Scalar | readonly Scalar[]>;
+/** Computes a unique value. A list is one value that consists of several, such as a row and a seat. */
+type Compute<State> = (state: State) => Scalar | readonly Scalar[];
+
+/** An entry of `unique` with options. */
+interface UniqueEntry<State> {
+  value: Compute<State>;
+  /** Raise it when a helper or an upcaster changes the values: the next start computes them all again. Default 1. */
+  version?: number;
+  /** Whether only one aggregate of all tenants may have the value. A refusal does not say whose it is. */
+  acrossTenants?: boolean;
+}
+
+/** The option `unique`. */
+export type Unique<State> = Record<string, Compute<State> | UniqueEntry<State>>;
 
 /** What the unique values of an aggregate depend on. */
 export interface UniqueRules {
@@ -19,7 +32,7 @@ export interface UniqueRules {
   unique?: Unique<unknown>;
 }
 
-/** A text for each field of `unique` that has a value. */
+/** A text for each key of each field of `unique` that has a value: see keys.ts. */
 export type ByField = Record<string, string>;
 
 /** Refuses a command that would give its aggregate the value of another one. It names neither the value nor its owner. */
@@ -40,40 +53,78 @@ export function checkUnique(rules: UniqueRules): void {
     refuseDeclaration(`the aggregate ${name} has the option ${alike}, which guards nothing: did you mean unique?`);
   if (unique === undefined) return;
   const entries = Object.entries(unique ?? {});
-  if (Array.isArray(unique) || entries.length === 0 || entries.some(([, each]) => typeof each !== 'function'))
+  if (
+    Array.isArray(unique) ||
+    entries.length === 0 ||
+    entries.some(([, each]) => typeof toEntry(each)?.value !== 'function')
+  )
     refuseDeclaration(
       `the aggregate ${name} needs a function for each unique value, as in unique: { email: (state) => state.email }`,
     );
   const odd = entries.find(([field]) => !/^[a-z][\w-]*$/i.test(field) || field in Object.prototype);
   if (odd) refuseDeclaration(`"${odd[0]}" cannot name a unique value of ${name}: use a name such as email`);
+  for (const [field, each] of entries) checkEntry(`unique.${field} of the aggregate ${name}`, toEntry(each));
+}
+
+function checkEntry(subject: string, entry: UniqueEntry<unknown>): void {
+  const { version = 1, acrossTenants = false } = entry;
+  const unknown = Object.keys(entry).find((option) => !['value', 'version', 'acrossTenants'].includes(option));
+  if (unknown) refuseDeclaration(`${subject} has the option ${unknown}: there are value, version and acrossTenants`);
+  if (!Number.isSafeInteger(version) || version < 1)
+    refuseDeclaration(`the version of ${subject} must be a whole number from 1 on`);
+  if (typeof acrossTenants !== 'boolean') refuseDeclaration(`acrossTenants of ${subject} must be true or false`);
+}
+
+function toEntry(declared: Unique<unknown>[string]): UniqueEntry<unknown> {
+  return typeof declared === 'function' ? { value: declared } : declared;
+}
+
+/** Lists the entries of `unique`, each with the keys under which its value is claimed. */
+export function entriesOf({ unique = {} }: UniqueRules): (UniqueEntry<unknown> & { field: string; keys: string[] })[] {
+  return Object.entries(unique).map(([field, declared]) => {
+    const entry = toEntry(declared);
+    return { ...entry, field, keys: entry.acrossTenants ? [field, keyAcrossTenants(field)] : [field] };
+  });
+}
+
+/** Describes the option `unique` as data. Default options are left out, since stored rule ids are hashes of this. */
+export function describeUnique(rules: UniqueRules): unknown[] {
+  return entriesOf(rules).map(({ field, value, version = 1, acrossTenants = false }) => [
+    field,
+    sourceOf(value),
+    ...(version > 1 || acrossTenants ? [version, acrossTenants] : []),
+  ]);
+}
+
+function sourceOf(code: unknown): string {
+  return String(code).replaceAll(/\s+/g, ' ');
 }
 
 /** Returns a name for the code that computes the values. A release with another name computes them all again. */
-export function ruleIdOf({ unique = {}, evolve, snapshots }: UniqueRules): string {
-  const sources = [unique, evolve].map((functions) =>
-    Object.entries(functions).map(([name, each]) => [name, String(each).replaceAll(/\s+/g, ' ')]),
-  );
+export function ruleIdOf(rules: UniqueRules): string {
+  const { evolve, snapshots } = rules;
+  const sources = [describeUnique(rules), Object.entries(evolve).map(([name, each]) => [name, sourceOf(each)])];
   return hash('sha256', JSON.stringify([sources, snapshots]), 'base64url').slice(0, 8);
 }
 
 /** Computes the unique values of a state, each as a text. @throws Error if a function throws, or returns an object */
-export function valuesOf({ name, unique = {} }: UniqueRules, state: unknown): ByField {
+export function valuesOf(rules: UniqueRules, state: unknown): ByField {
   const values: ByField = {};
-  for (const [field, compute] of Object.entries(unique))
+  for (const { field, keys, value: compute } of entriesOf(rules))
     try {
       const text = toText(compute(isolate(state)));
-      if (text !== undefined) values[field] = text;
+      if (text !== undefined) Object.assign(values, Object.fromEntries(keys.map((key) => [key, text])));
     } catch (cause) {
-      throw new Error(`unique.${field} of the aggregate ${name} has failed: ${errorMessage(cause)}`, { cause });
+      throw new Error(`unique.${field} of the aggregate ${rules.name} has failed: ${errorMessage(cause)}`, { cause });
     }
   return values;
 }
 
 /** Works like `valuesOf`, but leaves out the fields whose functions fail. */
 export function computableValuesOf(rules: UniqueRules, state: unknown): ByField {
-  const entries = Object.entries(rules.unique ?? {}).flatMap(([field, compute]) => {
+  const entries = Object.entries(rules.unique ?? {}).flatMap(([field, entry]) => {
     try {
-      return Object.entries(valuesOf({ ...rules, unique: { [field]: compute } }, state));
+      return Object.entries(valuesOf({ ...rules, unique: { [field]: entry } }, state));
     } catch {
       return [];
     }

@@ -4,6 +4,7 @@ import type { Contract, Named } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { mapEntries, type Replace } from '@tradewind/messages/personal.ts';
 import { PersonalMessages } from '@tradewind/privacy/personal-messages.ts';
+import { fieldOf } from './keys.ts';
 import { computableValuesOf, valuesOf, type ByField, type UniqueRules } from './rule.ts';
 
 export interface Fold {
@@ -56,7 +57,7 @@ export class StoredValues {
 }
 
 export function withoutFields(all: ByField, fields: readonly string[]): ByField {
-  return Object.fromEntries(Object.entries(all).filter(([field]) => !fields.includes(field)));
+  return Object.fromEntries(Object.entries(all).filter(([key]) => !fields.includes(fieldOf(key))));
 }
 
 const alterPlaceholder: Replace = ({ field, value }) => (isDeepStrictEqual(value, field.erased) ? alter(value) : value);

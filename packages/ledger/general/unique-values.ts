@@ -3,10 +3,10 @@ import { foldOf } from '@tradewind/declaration/runtime/commands/aggregate-execut
 import { decodeState, encodeState } from '@tradewind/declaration/runtime/state/snapshot.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { storedNameOf } from '@tradewind/declaration/stored-names.ts';
+import { tenantOfClaim } from '@tradewind/declaration/unique/keys.ts';
 import { claimName, holdingName, UNIQUE, type Claim, type Holding } from '@tradewind/declaration/unique/levels.ts';
-import { computableValuesOf, ruleIdOf, type ByField } from '@tradewind/declaration/unique/rule.ts';
+import { computableValuesOf, entriesOf, ruleIdOf, type ByField } from '@tradewind/declaration/unique/rule.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
-import { tenantOf } from '@tradewind/messages/tenant.ts';
 import { valuesOf } from '@tradewind/privacy/personal-messages.ts';
 import type { AuditContext, AuditRun, Finding } from '../audit.ts';
 import type { StateTable } from '../tables.ts';
@@ -23,8 +23,9 @@ interface Seen {
 type Kind = ReturnType<typeof kindsOf>[number];
 
 /**
- * Checks that no two aggregates of a tenant have the same unique value, and that each value is claimed. The ledger
- * computes the values from the events. It has no keys, so for a stream with personal data it compares the stored digests.
+ * Checks that no two aggregates have the same unique value, in a tenant or across tenants as its rule says, and that each
+ * value is claimed. The ledger computes the values from the events.
+ * It has no keys, so for a stream with personal data it compares the stored digests.
  */
 export function valuesAreUnique(context: AuditContext): AuditRun & { levels?: string[] } {
   const kinds = context.system.services.flatMap((service) => kindsOf(service, context));
@@ -68,6 +69,7 @@ function kindsOf({ name: service, parts, personal }: DeclaredService, context: A
       personal,
       rules,
       rule: ruleIdOf(rules),
+      entries: entriesOf(rules),
       fold: foldOf(rules),
       prefix: `${storedNameOf(rules)}-`,
       seen: context.keep<Seen>(`unique values of ${service}.${rules.name}`),
@@ -94,23 +96,28 @@ function judge(
   for (const [stream, { version, folded }] of kind.seen.entries()) {
     const digests = digestsOf(kind, find<Holding>(holdingName(stream)), version);
     const values = folded ? computableValuesOf(kind.rules, decodeState(folded.json)) : {};
-    const tenant = tenantOf(stream.slice(kind.prefix.length));
-    const findFault = (field: string) => {
-      const keys = [values[field], digests?.[field]].flatMap((text) =>
-        text ? JSON.stringify([tenant, field, text]) : [],
-      );
-      const owner = keys.map((key) => owners.get(key)).find((each) => each !== undefined);
-      for (const key of keys) owners.set(key, owner ?? stream);
+    const findFault = (field: string, key: string) => {
+      const tenant = tenantOfClaim(key, stream.slice(kind.prefix.length));
+      const names = [values[key], digests?.[key]].flatMap((text) => (text ? JSON.stringify([tenant, key, text]) : []));
+      const owner = names.map((name) => owners.get(name)).find((each) => each !== undefined);
+      for (const name of names) owners.set(name, owner ?? stream);
       if (owner) return `has the same ${field} as ${owner}`;
-      return keys.length > 0 && digests && !isClaimed(stream, digests[field]) ? `has not claimed its ${field}` : [];
+      return names.length > 0 && digests && !isClaimed(stream, digests[key]) ? `has not claimed its ${field}` : [];
     };
-    for (const fault of Object.keys(kind.rules.unique ?? {}).flatMap(findFault)) finding.breaches.add(stream, fault);
+    const faults = kind.entries.flatMap(({ field, keys }) => keys.flatMap((key) => findFault(field, key)).slice(0, 1));
+    for (const fault of faults) finding.breaches.add(stream, fault);
     finding[digests ? 'judged' : 'inFlight'] += 1;
   }
 }
 
-/** A service that runs from a bundle has another source text, and so another rule id. The newest digests count then. */
+/**
+ * A service that runs from a bundle has another source text, and so another rule id. The newest digests count then,
+ * unless they are from a release in which a value did not hold across tenants yet.
+ */
 function digestsOf(kind: Kind, holding: Holding | undefined, version: number): ByField | undefined {
   if (holding?.version !== version) return undefined;
-  return (holding.rules.findLast(({ rule }) => rule.startsWith(kind.rule)) ?? holding.rules.at(-1))?.digests;
+  const hasAllKeys = ({ digests }: { digests: ByField }) =>
+    kind.entries.every(({ field, keys }) => !digests[field] || keys.every((key) => digests[key]));
+  return (holding.rules.findLast(({ rule }) => rule.startsWith(kind.rule)) ?? holding.rules.findLast(hasAllKeys))
+    ?.digests;
 }

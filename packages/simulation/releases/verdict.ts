@@ -1,6 +1,7 @@
 import { isAggregate } from '@tradewind/declaration/parts/aggregate.ts';
 import { storedNameOf } from '@tradewind/declaration/stored-names.ts';
 import type { System } from '@tradewind/declaration/system.ts';
+import { describeUnique } from '@tradewind/declaration/unique/rule.ts';
 import { VALUES_ARE_UNIQUE } from '@tradewind/ledger/general/unique-values.ts';
 import { isSaga } from '@tradewind/sagas/saga.ts';
 import type { Breach } from '../checks/breach.ts';
@@ -24,6 +25,6 @@ function isDuplicateOfOtherRule(versions: System[], { invariant, subject, detail
   const rules = versions
     .flatMap(({ services }) => services.flatMap(({ parts }) => parts.filter(isAggregate)))
     .filter((part) => subject.startsWith(`${storedNameOf(part)}-`))
-    .map((part) => String(Object.entries(part.rules.unique ?? {})));
+    .map((part) => JSON.stringify(describeUnique(part.rules)));
   return new Set(rules).size > 1;
 }

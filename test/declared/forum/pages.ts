@@ -1,3 +1,4 @@
+import type { Tenants } from '@tradewind/declaration/tenants/tenants.ts';
 import type { Unique } from '@tradewind/declaration/unique/rule.ts';
 import { aggregate, contract, get, id, post, saga, service, webhook, z } from 'tradewind';
 
@@ -19,7 +20,7 @@ const imported = webhook(pages, 'imported', {
 });
 
 /** Declares a release of the service that has this rule. */
-export function pagesWith(unique?: Unique<typeof nowhere>) {
+export function pagesWith(unique?: Unique<typeof nowhere>, options: { tenants?: Tenants } = {}) {
   const page = aggregate(pages, 'page', {
     id: 'pageId',
     initial: nowhere,
@@ -28,7 +29,7 @@ export function pagesWith(unique?: Unique<typeof nowhere>) {
     evolve: { Placed: (_, { folder, slug }) => ({ folder, slug }) },
   });
   const routes = [post('/pages', pages.Place), post('/placings', placing), get('/placings/{id}', placing)];
-  return service(pages, [page, imported, ...routes]);
+  return service(pages, [page, ...(options.tenants ? [] : [imported]), ...routes], options);
 }
 
 export default pagesWith({ slug: ({ folder, slug }) => [folder, slug] });
