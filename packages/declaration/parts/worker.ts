@@ -11,6 +11,7 @@ import { guard } from '../runtime/commands/guard.ts';
 import { checkEvents, EventWriter, type Decided, type NamesIn } from '../commands/own-events.ts';
 import type { Part, PartContext } from '../part.ts';
 import { firstOf } from '../tenants/tenants.ts';
+import { Confinement } from '../runtime/workers/confinement.ts';
 import { Limiter } from '../runtime/workers/limiter.ts';
 import { checkLimits, type Bounds, type Limits } from '../runtime/workers/limits.ts';
 import { toRetryPolicy, type Retries } from '../runtime/workers/retries.ts';
@@ -106,23 +107,25 @@ export function worker<
         limiter: new Limiter(context, { worker: command.queue, limits, prefetch: use(commandSettings).PREFETCH }),
         keyOf: ({ data }: Named, { tenant }: Lineage) => keyOf(data, tenant, hasTenants),
       };
+      const confinement = new Confinement(name, definition, context);
       const executor: Executor = {
         actsOutside: true,
+        isConfined: () => confinement.holds,
         limited,
         retry,
         inTurn: (_command, _lineage, work) => work(),
-        async execute({ data }, { lineage, undoes, onLateEnd }) {
+        async execute({ data }, { lineage, undoes, confined, onLateEnd }) {
           const { correlationid, causationid: key, tenant = firstOf(context.tenants) } = lineage;
           const noteEnd =
             keyOf &&
             context.watchCall?.({ worker: command.queue, limits, key: keyOf(data, lineage.tenant, hasTenants) });
           let worked: Uncommitted<Worked> | undefined;
           try {
-            worked = await calls.run({ worker: command.queue, lineage, deadlineMs, onLateEnd }, (signal) =>
-              inTenant(lineage.tenant, () =>
-                perform(definition, data, { key, tenant, undoes, signal, use, runtime, http }),
-              ),
-            );
+            worked = await calls.run({ worker: command.queue, lineage, deadlineMs, onLateEnd }, (signal) => {
+              const call = (reach = { use, http }) =>
+                perform(definition, data, { key, tenant, undoes, signal, runtime, ...reach });
+              return inTenant(lineage.tenant, () => (confined ? confinement.run(call) : call()));
+            });
             const events = new EventWriter(context, correlationid, lineage).events(
               checkEvents(contract, worked.result ?? undefined),
             );

@@ -50,10 +50,12 @@ export class Attempts {
     const { compensation, receiptId } = guarded;
     const { calls } = this.#parts;
     const decision = compensation ? decideCompensation(stored.receipt, compensation) : decideCommand(stored.receipt);
-    if (compensation && (await calls.mayBeRunning(receiptId, stored.receipt.runners))) return { type: 'running' };
+    // No compensation waits for a confined call, which cannot commit once the receipt has changed.
+    if (!stored.receipt.confined && compensation && (await calls.mayBeRunning(receiptId, stored.receipt.runners)))
+      return { type: 'running' };
     if (decision.type === 'finish') return decision;
-    // A call that was running when its command was withdrawn has had its effect, so its result is recorded.
-    if (decision.type === 'answer' && !(decision.answer.withdrawn && guarded.executed))
+    // A call that was running when its command was withdrawn may have had its effect. Its result is recorded then.
+    if (decision.type === 'answer' && !(decision.answer.withdrawn && hasActedOutside(guarded)))
       return void (await this.#answers.commitDecided(guarded, stored, decision.answer));
     return this.#executeWhenAllowed(guarded, stored, fresh);
   }
@@ -76,6 +78,10 @@ export class Attempts {
       : { stored: found, execution: await executor.execute(command, context) };
     await this.#answers.commitExecuted(guarded, stored, execution);
   }
+}
+
+function hasActedOutside({ executed, confined }: Guarded): boolean {
+  return executed !== undefined && !confined;
 }
 
 /** Rolls back a worker's writes that no answer has committed. Its result is void with them. */

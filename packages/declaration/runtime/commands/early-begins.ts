@@ -32,11 +32,11 @@ export class EarlyBegins {
   }
 
   /** @param delayMs see `Tasks.delayOf` */
-  prepare(command: Envelope, delayMs: number): Step | undefined {
+  prepare(command: Envelope, delayMs: number, isConfined?: boolean): Step | undefined {
     const { context, receipts, calls } = this.#parts;
     const [{ clock }, { id }] = [context.runtime, command];
     if (delayMs > MAX_DELAY_MS || this.#begins.has(id)) return undefined;
-    const receipt = recordBegun({}, toWire(command), { process: calls.process, at: clock.now() });
+    const receipt = recordBegun({}, toWire(command), { process: calls.process, at: clock.now(), isConfined });
     const { promise: stored, resolve } = Promise.withResolvers<StoredReceipt | undefined>();
     const begin: EarlyBegin = { stored, until: clock.elapsed() + VALID_MS };
     this.#begins.set(id, begin);

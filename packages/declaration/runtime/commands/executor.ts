@@ -10,6 +10,8 @@ import type { Limited } from '../workers/limiter.ts';
 export interface Executor {
   /** Whether `execute` has side effects that a rolled-back transaction does not undo. */
   readonly actsOutside: boolean;
+  /** For a worker: whether its calls can be confined, so that they take effect only in the commit of their answers. */
+  isConfined?(): boolean;
   /** For a worker with limits: its limiter, and the function that finds a command's key. */
   readonly limited?: Limited | undefined;
   /** For a worker: the retries that replace those of its queue. */
@@ -30,6 +32,8 @@ export interface ExecutionContext {
   undoes?: string | undefined;
   /** Whether to load the state from the store instead of using the cached one. */
   fresh: boolean;
+  /** Whether the receipt promises that this call has no effect outside of its transaction. */
+  confined?: boolean;
   /** For an executor that acts outside: called if the user's code ends after `execute` has stopped waiting for it. */
   onLateEnd?(): void;
 }

@@ -19,6 +19,8 @@ export interface Guarded {
   compensation?: Compensation;
   /** The result of a worker, which is kept so that a conflict at its commit does not run the worker again. */
   executed?: Execution;
+  /** Whether the call for `executed` was confined, so that its result can still be rolled back whole. */
+  confined?: boolean;
   /** The receipt in which the sender's commit has recorded that this process begins the call. */
   begun?: StoredReceipt | undefined;
   /** When the delivered message was sent. */

@@ -29,22 +29,24 @@ export class OutsideCalls {
    * @throws CodedError `worker-unavailable`
    */
   async #checkRefusalIsFinal({ receiptId }: Guarded, { receipt }: StoredReceipt): Promise<void> {
-    if (!(await this.#parts.calls.mayBeRunning(receiptId, receipt.runners))) return;
+    if (receipt.confined || !(await this.#parts.calls.mayBeRunning(receiptId, receipt.runners))) return;
     await recordEnd(this.#parts, receiptId);
     throw workerErrors.error('worker-unavailable', `${receiptId} was refused while an earlier call for it still runs`);
   }
 
   /** Records that this process is about to act outside, before it does. */
-  #begin({ receiptId, wire }: Guarded, stored: StoredReceipt): Promise<StoredReceipt> {
-    const runner = { process: this.#parts.calls.process, at: this.#parts.context.runtime.clock.now() };
+  #begin({ receiptId, wire, executor }: Guarded, stored: StoredReceipt): Promise<StoredReceipt> {
+    const { calls, context } = this.#parts;
+    const runner = { process: calls.process, at: context.runtime.clock.now(), isConfined: executor.isConfined?.() };
     return this.#parts.receipts.save(receiptId, stored, recordBegun(stored.receipt, wire, runner));
   }
 
-  async #run(guarded: Guarded, { backoff }: Receipt, context: ExecutionContext): Promise<Execution> {
+  async #run(guarded: Guarded, { backoff, confined }: Receipt, context: ExecutionContext): Promise<Execution> {
     const { command, executor, compensation, receiptId, limit } = guarded;
     const onEnd = async () => void (compensation ?? (await recordEnd(this.#parts, receiptId)));
+    guarded.confined = confined;
     try {
-      const call = () => executor.execute(command, { ...context, onLateEnd: () => void onEnd() });
+      const call = () => executor.execute(command, { ...context, confined, onLateEnd: () => void onEnd() });
       return (guarded.executed = await (limit ? limit.run(call) : call()));
     } catch (error) {
       const { clock, random } = this.#parts.context.runtime;

@@ -25,12 +25,14 @@ export class ReceiptRecovery {
   /**
    * Notes that a worker may have run a command whose receipt a restore has lost, so that the worker also gets the
    * command's compensation. If the command's data is known, the command is run again before the compensation.
-   * @returns whether a worker handles the command, and the command had no receipt.
+   * The writes of a confined worker are lost with its receipt, so they need no compensation.
+   * @returns whether a worker may have acted outside for the command, and no receipt said so.
    */
   async doubt({ id, type, message }: DoubtfulCommand): Promise<boolean> {
-    if (!this.#parts.executors.get(type)?.executor.actsOutside) return false;
+    const executor = this.#parts.executors.get(type)?.executor;
+    if (!executor?.actsOutside || executor.isConfined?.()) return false;
     const stored = await this.#parts.receipts.find(id);
-    if (stored.revision > 0) return false;
+    if (stored.revision > 0 && !stored.receipt.confined) return false;
     const receipt: Receipt = message ? { begun: toWire(message) } : { answer: { outcome: 'accepted' } };
     await this.#parts.receipts.save(id, stored, receipt);
     return true;

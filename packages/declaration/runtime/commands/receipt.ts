@@ -18,6 +18,11 @@ export type RecordedAnswer = Answer & {
 export interface Receipt {
   /** The command, if a worker has begun it and may have had an external effect, but has not answered yet. */
   begun?: WireMessage;
+  /**
+   * Set if every call for `begun` was confined to the transaction of its answer, and so has had no effect. A process of
+   * release 0.5.0 drops the mark when it begins a call.
+   */
+  confined?: true;
   /** When each process began a call for the command that has not ended, in epoch milliseconds by the process's id. */
   runners?: Record<string, number>;
   /** The wait after a failed call: for the command while it has no answer, and then for its compensation. */
@@ -52,9 +57,13 @@ export function decideCommand({ answer, undone }: Receipt): ReceiptDecision {
   return undone ? { type: 'answer', answer: OVERTAKEN } : { type: 'execute' };
 }
 
-export function decideCompensation({ begun, answer, undone }: Receipt, { id, unless }: Compensation): ReceiptDecision {
+export function decideCompensation(
+  { begun, confined, answer, undone }: Receipt,
+  { id, unless }: Compensation,
+): ReceiptDecision {
   const earlier = undone?.[id];
   if (earlier) return { type: 'answer', answer: earlier };
+  if (confined) return { type: 'answer', answer: { outcome: 'done' } };
   if (begun) return { type: 'finish', command: begun };
   return answer && hadEffect(answer, unless) ? { type: 'execute' } : { type: 'answer', answer: { outcome: 'done' } };
 }
@@ -66,11 +75,16 @@ function hadEffect(answer: Answer, unless: string[]): boolean {
 
 /** Returns the receipt of a command for which a process begins a call. */
 export function recordBegun(
-  { begun, runners, backoff }: Receipt,
+  { begun, confined, runners, backoff }: Receipt,
   command: WireMessage,
-  runner: { process: string; at: number },
+  runner: { process: string; at: number; isConfined?: boolean | undefined },
 ): Receipt {
-  return { begun: begun ?? command, runners: { ...runners, [runner.process]: runner.at }, ...(backoff && { backoff }) };
+  return {
+    begun: begun ?? command,
+    runners: { ...runners, [runner.process]: runner.at },
+    ...(backoff && { backoff }),
+    ...(runner.isConfined && (!begun || confined) && { confined: true }),
+  };
 }
 
 /** Returns the receipt without a process whose calls have ended; the same receipt if it does not name the process. */
@@ -91,14 +105,16 @@ export function recordAnswer(receipt: Receipt, answer: RecordedAnswer, compensat
 /**
  * Returns the receipt of a command that is withdrawn, or whose compensation is; the same receipt if that has its answer.
  * The withdrawn message gets an answer, so every later copy counts as a repeat. A worker's command is still undone if an
- * operator has done it by hand, if a call of unknown outcome has begun, or if one still runs. An aggregate has nothing to undo.
+ * operator has done it by hand, if a call of unknown outcome has begun, or if one still runs. An aggregate has nothing to undo,
+ * and neither has a confined call.
  */
 export function recordWithdrawal(
   receipt: Receipt,
   withdrawn: Pick<Withdrawal, 'effect'> & { actsOutside: boolean; compensationId?: string },
 ): Receipt {
   const { effect, actsOutside, compensationId: id } = withdrawn;
-  const { answer, begun, runners, undone } = receipt;
+  const { answer, undone } = receipt;
+  const { begun, runners }: Receipt = receipt.confined ? {} : receipt;
   const mayBeDone = actsOutside && { done: true, none: runners !== undefined, unknown: begun !== undefined }[effect];
   const standIn: RecordedAnswer = { ...(mayBeDone ? { outcome: 'accepted' } : WITHDRAWN), withdrawn: true };
   const answered = answer ? receipt : recordAnswer(receipt, standIn);

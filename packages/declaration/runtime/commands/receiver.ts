@@ -44,7 +44,7 @@ export function createReceiver(parts: GuardParts, early: EarlyBegins, type: Comm
       // A compensation depends on its command's receipt, and so do a worker's limits and its own waits between calls.
       if (envelope.undoes !== undefined || executor.limited || executor.retry) return undefined;
       const delayMs = tasks.delayOf?.(type.queue) ?? Infinity;
-      if (executor.actsOutside) return early.prepare(envelope, delayMs);
+      if (executor.actsOutside) return early.prepare(envelope, delayMs, executor.isConfined?.());
       if (delayMs > 0) return undefined;
       return actAs(principalOf(envelope), () => inTenant(envelope.tenant, () => answer(envelope, draft)));
     },
