@@ -1,5 +1,6 @@
 import { UserError } from '../../terminal.ts';
 import { parse, type CsvError, type InfoRecord } from 'csv-parse/sync';
+import { readExported } from './export-form.ts';
 
 /** A record of a CSV file: a line, or several where a quoted field has line ends in it. */
 export interface CsvRecord {
@@ -8,6 +9,8 @@ export interface CsvRecord {
   /** The number of bytes in the file up to the end of this record. */
   bytes: number;
   fields: string[];
+  /** Whether each field is in quotes. Only a record in the form of an export has this. */
+  quoted?: boolean[];
   /** Why the record is not valid CSV. `fields` are then the raw parts between its separators. */
   error?: string;
 }
@@ -17,6 +20,8 @@ export interface Dialect {
   separator: string;
   /** The number of fields that a record spanning several lines must have; any number if it is not known. */
   width?: number;
+  /** Whether the file begins as the export of a query does. Its quotes are then trusted, and tell texts from other values. */
+  isExport?: boolean;
 }
 
 /** A quoted field that is longer than this is taken for a quote that was left open. */
@@ -53,14 +58,19 @@ class RecordReader {
     this.#append(chunk);
     while (this.#rest.length > 0) {
       const { records, stop } = parseBlock(this.#rest, this.#dialect, isLast);
-      for (const { line, bytes, fields } of records)
-        yield { line: this.#line + line, bytes: this.#bytes + bytes, fields };
+      yield* records.map((record, place) => this.#toRecord(record, records[place - 1]?.bytes));
       const last = records.at(-1);
       if (last) this.#take(last.bytes, last.next);
-      const mayClose = stop === 'open' && !isLast && this.#rest.length <= MOST_BYTES;
+      const mayClose = stop === 'open' && !isLast && (this.#dialect.isExport || this.#rest.length <= MOST_BYTES);
       if (stop === undefined || mayClose) break;
       yield this.#spoiltLine();
     }
+  }
+
+  /** @param start where the record begins in the text that is left */
+  #toRecord({ line, bytes, fields }: Parsed, start = 0): CsvRecord {
+    const exact = this.#dialect.isExport && readExported(this.#rest.toString('utf8', start, bytes));
+    return { line: this.#line + line, bytes: this.#bytes + bytes, fields, ...exact };
   }
 
   #append(chunk: Buffer): void {

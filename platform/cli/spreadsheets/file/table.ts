@@ -1,5 +1,6 @@
 import { UserError } from '../../terminal.ts';
 import { readRecords, type CsvRecord } from './csv-records.ts';
+import { beginsAsExport } from './export-form.ts';
 import { findLayout, type Layout } from './layout.ts';
 import { openSource, readChunks, readHead, type FileForm, type Source } from './source.ts';
 
@@ -18,13 +19,20 @@ export async function openTable(file: string, score: (names: string[]) => number
 }
 
 /** Finds the heading of an open file. Closing the table closes the file. @throws UserError */
-export async function readTable(file: string, source: Source, score: (names: string[]) => number): Promise<Table> {
+export async function readTable(
+  file: string,
+  source: Source,
+  score: (names: string[]) => number,
+  { mayBeExport = false } = {},
+): Promise<Table> {
   const close = () => source.handle.close();
   try {
-    const layout = findLayout(await readHead(source), score);
+    const head = await readHead(source);
+    const layout = findLayout(head, score);
     if (!layout) throw new UserError(`${file} is empty`);
     const { separator, names } = layout;
-    const records = () => readRecords(readChunks(source), { separator, width: names.length });
+    const isExport = mayBeExport && layout.line === 1 && beginsAsExport(head);
+    const records = () => readRecords(readChunks(source), { separator, width: names.length, isExport });
     return { ...layout, file, bytes: source.bytes, rows: () => below(layout, records()), close };
   } catch (error) {
     await close();

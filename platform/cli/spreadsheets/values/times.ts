@@ -80,7 +80,8 @@ function readDate(text: string): (Readings<DateOrder, number> & { length: number
 /** Returns the start of a day in epoch milliseconds; undefined if there is no such day. */
 function dayOf(year = '', month = '', day = ''): number | undefined {
   const [y, m, d] = [Number(year) + (year.length === 2 ? 2_000 : 0), Number(month), Number(day)];
-  const at = new Date(Date.UTC(y, m - 1, d));
+  // `Date.UTC` would take the year 0001 for 1901.
+  const at = new Date(new Date(0).setUTCFullYear(y, m - 1, d));
   return at.getUTCMonth() === m - 1 && at.getUTCDate() === d ? at.getTime() : undefined;
 }
 

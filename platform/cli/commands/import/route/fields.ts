@@ -11,6 +11,7 @@ export interface Schema {
   format?: string;
   description?: string;
   pattern?: string;
+  minLength?: number;
   enum?: unknown[];
 }
 
@@ -25,6 +26,8 @@ export interface Field {
   /** Whether the object around the field must have it. */
   required: boolean;
   nullable: boolean;
+  /** The members of the field's union besides null, or else its one schema. */
+  alternatives: Schema[];
   schema: Schema;
 }
 
@@ -45,6 +48,7 @@ export function listFields(object: Schema, named: Named, around: Field[] = []): 
       kind: parent?.kind === 'money' && key === 'amount' ? 'minor-units' : commonKind(kinds),
       required: Boolean(object.required?.includes(key)),
       nullable: filled.length < all.length,
+      alternatives: filled,
       schema,
     };
     const isEntered = around.some((each) => each.schema === schema);

@@ -7,12 +7,11 @@ import { resolve, type Readings } from '../../../spreadsheets/values/readings.ts
 import { readTime } from '../../../spreadsheets/values/times.ts';
 import type { Zone } from '../../../spreadsheets/values/zones.ts';
 import type { Field } from '../route/fields.ts';
+import { readExportedCell, type WrittenCell } from './exported.ts';
 import { UnreadableRow } from './row.ts';
 
 /** A cell that is not empty, with all that is needed to read it. */
-export interface Cell {
-  field: Field;
-  text: string;
+export interface Cell extends WrittenCell {
   /** The decimal mark of the column, or its order of day and month. */
   way?: string | undefined;
   zone?: Zone | undefined;
@@ -53,6 +52,8 @@ const READERS: Record<Field['kind'], (cell: Cell) => unknown> = {
 
 /** Reads a cell as the type of its field. @throws UnreadableRow */
 export function readCell(cell: Cell): unknown {
+  const exported = readExportedCell(cell);
+  if (exported !== undefined) return exported;
   const { field, text } = cell;
   if (FAILED_FORMULA.test(text)) refuse(cell, 'is the error of a formula');
   if (text === '#UNCALCULATED!') refuse(cell, 'is a formula without a result; open the workbook, and save it again');

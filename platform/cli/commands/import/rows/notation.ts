@@ -20,6 +20,7 @@ export class Notation {
   readonly #options: ReadingOptions;
   readonly #option: keyof typeof WAYS | undefined;
   readonly #reading: ColumnReading<string> | undefined;
+  #hasExported = false;
 
   constructor(field: Field, options: ReadingOptions) {
     this.#field = field;
@@ -38,6 +39,11 @@ export class Notation {
       throw this.#error(line, text, 'has no offset from UTC; give --zone UTC, or a zone such as --zone Europe/Berlin');
   }
 
+  /** Notes a number that an export has written without quotes, and so with a decimal point. */
+  addExported(): void {
+    if (this.#option === 'decimal') this.#hasExported = true;
+  }
+
   /**
    * @param columns those of the file. They decide for a column whose own cells do not, if they all agree.
    * @throws UserError if a cell has two readings, and neither other cells nor an option say which is meant
@@ -49,8 +55,13 @@ export class Notation {
     if (typeof way !== 'object') return way;
     const seen = WAYS[option].filter((each) => columns.some((column) => column.#reading?.hasSeen(each)));
     if (seen.length === 1) return seen[0];
+    if (seen.length === 0 && this.#isExportedDecimal(way.text, columns)) return 'point';
     const flags = WAYS[option].map((each) => `--${option} ${each}`);
     throw this.#error(way.line, way.text, `can be read in two ways; give ${flags.join(' or ')}`);
+  }
+
+  #isExportedDecimal(text: string, columns: Notation[]): boolean {
+    return /^-?\d+\.\d+$/.test(text) && columns.some((column) => column.#hasExported);
   }
 
   #error(line: number, text: string, why: string): UserError {

@@ -5,6 +5,8 @@ import { afterAll, expect, test } from '@jest/globals';
 import { generateOpenApi } from '@tradewind/chassis/http/openapi.ts';
 import { defineRoute } from '@tradewind/chassis/http/route.ts';
 import { money } from '@tradewind/messages/money.ts';
+import { BYTE_ORDER_MARK, toCsvLine } from '@tradewind/tables/query/csv.ts';
+import fc from 'fast-check';
 import { z } from 'zod';
 import { workbook, type Cell } from '../../../../../test/workbook.ts';
 import { openZone } from '../../../spreadsheets/values/zones.ts';
@@ -23,6 +25,8 @@ const body = z.strictObject({
   built: z.iso.date(),
   seen: z.iso.datetime(),
   price: money,
+  remark: z.string().nullable(),
+  extra: z.json(),
   tags: z.array(z.string()),
   address: z.object({ zip: z.string(), floor: z.int().nullable() }),
 });
@@ -70,6 +74,12 @@ test.each<[string, unknown[], ReadingOptions?]>([
       { area: 0.123456789, beds: 3 },
     ],
   ],
+  [
+    "note;area\n'+49 30;'-12.50\n'-' is none;\n'tis;",
+    [{ note: '+49 30', area: -12.5 }, { note: "'-' is none" }, { note: "'tis" }],
+  ],
+  ['\ufeff"name","kind","area"\r\n"","","1,5"', [{ area: 1.5 }]],
+  ['\ufeff"beds","area"\r\n2,"-1.250"', [{ beds: 2, area: -1.25 }]],
   ['beds;area\n1.406;2,5', [{ beds: 1406, area: 2.5 }]],
   ['area\n1.250', [{ area: 1.25 }], { decimal: 'point' }],
   ['built\n01/02/1985\n13/02/1985', [{ built: '1985-02-01' }, { built: '1985-02-13' }]],
@@ -120,6 +130,7 @@ test.each([
 test.each([
   ['beds\n2\n1.000', 'line 3: beds: "1.000" can be read in two ways; give --decimal point or --decimal comma'],
   ['beds;area;price\n1.406;2,5;€2.50', 'can be read in two ways'],
+  ['\ufeff"beds"\r\n"1.250"', 'can be read in two ways'],
   ['built\n01/02/2026', '--dates dmy or --dates mdy'],
   ['seen\n2026-01-31', 'give --zone'],
   ['Price amount,currency\n12,EUR', 'no field of the route fits the column "Price amount"'],
@@ -160,4 +171,41 @@ test.each<[string, Cell, unknown]>([
     }),
   );
   expect(row).toEqual(expected);
+});
+
+const toExport = (rows: object[]) =>
+  BYTE_ORDER_MARK + [Object.keys(rows[0] ?? {}), ...rows.map(Object.values)].map(toCsvLine).join('');
+
+test('an export is read as the rows that it was made of', async () => {
+  const parts = [...`''""=+-@＝;,|( \t\r\n\u00a0\ufeff\\aë😀`, '\r\n', '12.50', '007', '#N/A', '4.00638E+12', 'null'];
+  const text = fc.string({ unit: fc.constantFrom(...parts), maxLength: 5 });
+  const thousandths = fc.integer({ min: -9_999, max: 9_999 }).map((each) => each / 1_000);
+  const number = fc.oneof(
+    thousandths,
+    fc.double({ noNaN: true, noDefaultInfinity: true }).map((each) => each + 0),
+  );
+  const time = fc
+    .date({ min: new Date('0001-01-01'), max: new Date('9999-12-31'), noInvalidDate: true })
+    .map((each) => each.toISOString());
+  const row = fc.record({
+    note: text,
+    beds: fc.maxSafeInteger(),
+    area: fc.option(number),
+    open: fc.boolean(),
+    built: time.map((each) => each.slice(0, 10)),
+    seen: time,
+    price: fc.record({ amount: fc.nat(), currency: fc.constantFrom('EUR', 'KWD') }),
+    tags: fc.array(text, { maxLength: 2 }),
+    extra: fc.option(fc.oneof(text, number, fc.boolean(), fc.dictionary(text, text, { maxKeys: 2 }))),
+    remark: fc.option(text),
+  });
+  const property = fc.asyncProperty(fc.array(row, { minLength: 1 }), async (rows) => {
+    expect(await read(toExport(rows))).toEqual(rows);
+  });
+  await fc.assert(property, { seed: 1, numRuns: 100 });
+}, 60_000);
+
+test("the lines of an export's long text do not become rows", async () => {
+  const rows = [{ note: 'a line of a letter,1\n'.repeat(8_000), beds: 2 }];
+  expect(await read(toExport(rows))).toEqual(rows);
 });

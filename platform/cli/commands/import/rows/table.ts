@@ -9,6 +9,7 @@ import type { ImportRoute } from '../route/route.ts';
 import { readCell, type Cell } from './cells.ts';
 import { fieldsOfColumn, matchColumns, type Column } from './columns.ts';
 import { readConstants } from './constants.ts';
+import { readExportedEmpty, textAt } from './exported.ts';
 import { Notation } from './notation.ts';
 import { fillIn, toRow, UnreadableRow, type RowFile, type Values } from './row.ts';
 
@@ -23,12 +24,12 @@ export async function readTableRows(
 ): Promise<RowFile> {
   const constants = readConstants(route.fields, options);
   const score = (names: string[]) => names.flatMap((name) => fieldsOfColumn(name, route.fields, options)).length;
-  const table = await readTable(file, source, score);
+  const table = await readTable(file, source, score, { mayBeExport: true });
   const { columns, count } = await learnNotations(table, matchColumns(table.names, route.fields, options), options);
   const read = (record: CsvRecord) => {
     const fault = findFault(record, table.names);
     if (fault !== undefined) throw new UnreadableRow(fault);
-    return readValues(record.fields, columns, constants, route);
+    return readValues(record, columns, constants, route);
   };
   return {
     count,
@@ -44,7 +45,11 @@ async function learnNotations(table: Table, columns: Column[], options: ReadingO
   for await (const record of table.rows()) {
     count += 1;
     if (findFault(record, table.names) !== undefined) continue;
-    for (const { place, notation } of learning) notation.add(record.fields[place] ?? '', record.line);
+    for (const { place, notation } of learning) {
+      const text = textAt(record, place);
+      notation.add(text, record.line);
+      if (text !== '' && record.quoted?.[place] === false) notation.addExported();
+    }
   }
   const all = learning.map(({ notation }) => notation);
   const readable = learning.map(({ notation, ...column }) => ({
@@ -65,12 +70,18 @@ function findFault({ error, fields }: CsvRecord, names: string[]): string | unde
 }
 
 function readValues(
-  texts: string[],
+  record: CsvRecord,
   columns: ReadableColumn[],
   constants: Map<Field, unknown>,
   route: ImportRoute,
 ): Values {
-  const cells = columns.map(({ place, field, way, zone }) => ({ field, way, zone, text: texts[place] ?? '' }));
+  const cells = columns.map(({ place, field, way, zone }) => ({
+    field,
+    way,
+    zone,
+    text: textAt(record, place),
+    isQuoted: record.quoted?.[place],
+  }));
   const { filled = [], empty = [] } = Object.groupBy(cells, ({ text }) => (text.trim() === '' ? 'empty' : 'filled'));
   const { amounts = [], others = [] } = Object.groupBy(filled, ({ field }) =>
     field.kind === 'money' ? 'amounts' : 'others',
@@ -84,18 +95,25 @@ function readValues(
     const money = asRecord(valueAt(values, cell.field.path));
     Object.assign(money, readCell({ ...cell, currency: money['currency']?.toString().toUpperCase() }));
   }
-  for (const { field } of empty) settleEmpty(values, field, route);
+  for (const cell of empty) settleEmpty(values, cell, route);
   return values;
 }
 
-/** Leaves the field of an empty cell out, unless the schema requires the field and has an empty value for it. */
-function settleEmpty(values: Values, { name, path, kind, required, nullable }: Field, { idField }: ImportRoute): void {
+/** Leaves the field of an empty cell out, unless the cell stands for null or for an empty text. */
+function settleEmpty(values: Values, cell: Cell, { idField }: ImportRoute): void {
+  const { name, path, kind } = cell.field;
   const [around, key] = [asRecord(valueAt(values, path.slice(0, -1))), String(path.at(-1))];
   // A currency alone is no amount of money.
   if (kind === 'money' && valueAt(around, [key, 'amount']) === undefined) Reflect.deleteProperty(around, key);
   if (Object.hasOwn(around, key)) return;
   if (name === idField) throw new UnreadableRow(`${name}: the id is empty`);
-  if (required && (nullable || kind === 'text')) around[key] = nullable ? null : '';
+  const value = [readExportedEmpty(cell), emptyValueOf(cell.field)].find((each) => each !== undefined);
+  if (value !== undefined) around[key] = value;
+}
+
+function emptyValueOf({ required, nullable, kind }: Field): null | string | undefined {
+  if (required && nullable) return null;
+  return required && kind === 'text' ? '' : undefined;
 }
 
 function valueAt(values: Values, path: string[]): unknown {
