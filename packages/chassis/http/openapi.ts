@@ -56,7 +56,10 @@ function describeOperation(route: Route, { problems, keysKept }: DescribedServic
     summary,
     tags: [tag],
     'x-audience': audience,
-    ...(route.idField !== undefined && { 'x-id-field': route.idField }),
+    ...(route.idField !== undefined && {
+      'x-id-field': route.idField,
+      ...(route.impliesId && { 'x-implies-id': true }),
+    }),
     security: [
       ...(roles.length === 0 || roles.includes('anonymous') ? [{}] : []),
       ...(roles.length ? [{ bearer: [] }] : []),

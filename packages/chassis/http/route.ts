@@ -128,6 +128,8 @@ export interface Route<
   bodyLimit?: number;
   /** The field of the body or the path that names the thing which the route changes. */
   idField?: string;
+  /** Whether a caller's requests without that field all change the same thing. Otherwise each makes a new one. */
+  impliesId?: boolean;
   /** The name of the webhook that the route belongs to. The gateway counts and logs its refused requests. */
   webhook?: string;
   /** For a `GET` that the gateway can serve as an event stream: the name of its source of changes. */

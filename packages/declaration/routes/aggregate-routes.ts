@@ -109,6 +109,7 @@ export function commandRoute(command: CommandType, route: RouteSpec): Part<undef
         ...describeRoute(context, route, command.definition.summary || command.type),
         ...reader.schemas,
         idField: aggregate.rules.id,
+        impliesId: route.owner === aggregate.rules.id || route.fixed?.[aggregate.rules.id] !== undefined,
         method: 'POST',
         idempotent: true,
         responses: {

@@ -19,6 +19,7 @@ const OPTIONS: KnownOptions<Route> = {
   headers: 'plain',
   bodyLimit: 'plain',
   idField: 'plain',
+  impliesId: 'plain',
   webhook: 'plain',
   live: 'plain',
   params: 'plain',

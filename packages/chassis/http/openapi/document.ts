@@ -23,6 +23,8 @@ export interface Operation {
   'x-audience': 'public' | 'internal';
   /** The field that names the aggregate or saga. The order of requests matters only if they agree in this field. */
   'x-id-field'?: string;
+  /** Set if a request without that field gets a fixed id or that of its caller, and no generated one. */
+  'x-implies-id'?: boolean;
   security: Record<string, string[]>[];
   parameters: Parameter[];
   requestBody?: { description?: string; required: boolean; content: Record<string, MediaTypeObject> };

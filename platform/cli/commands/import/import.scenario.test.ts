@@ -152,6 +152,11 @@ test('each customer and tenant has their own rows, and a caller without the role
   for (const caller of ['north --customer ada', 'north --customer bob', 'south --customer ada'])
     expect(await importFile(`own.csv /payments --tenant ${caller}`)).toMatchObject({ code: 0, imported: 1 });
   expect(await eventsOf('north')).toMatchObject([{ accountId: 'ada' }, { accountId: 'bob' }]);
+  save('own.csv', 'sum', '4 EUR', '5 EUR');
+  expect(await importFile('own.csv /payments --tenant north --customer ada')).toMatchObject({
+    code: 1,
+    refused: [{ line: 2, code: 'out-of-order' }],
+  });
   expect(await run('import own.csv /accounts/ada/payments --tenant north --customer ada')).toEqual({
     code: 2,
     out: '',

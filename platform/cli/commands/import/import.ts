@@ -20,7 +20,7 @@ export function importFile(program: Command, context: CommandContext): void {
     changes: true,
     exits: {
       0: 'every row is imported; with --dry-run, every row fits the schema',
-      1: 'some rows were refused, and the others are imported unless it is a dry run',
+      1: 'some rows were refused, or were moved or removed after they were sent, and the others are imported unless it is a dry run',
       130: 'interrupted; the same command goes on',
     },
   })

@@ -9,33 +9,30 @@ import {
   firstLine,
   flushOutput,
   INTERRUPTED,
-  UNCERTAIN,
   UncertainOutcome,
   UserError,
   writeResult,
   type CommandContext,
 } from '../../terminal.ts';
-import type { Past } from './journal/history.ts';
-import { identifyRows, type IdentifiedRow, type IdentifiedRows } from './journal/identify-rows.ts';
+import { handleRows, type HandleRow, type Handling } from './handle-rows.ts';
+import { identifyRows } from './journal/identify-rows.ts';
 import { Journal } from './journal/journal.ts';
 import { findJournal } from './journal/place.ts';
 import type { ImportOptions } from './options.ts';
-import { surveyRows, withhold } from './plan.ts';
+import { surveyRows } from './plan.ts';
 import { createPreview } from './preview.ts';
-import { addOutcome, countHandled, formatReport, type Outcome, type Report } from './report.ts';
+import { beginReport, countHandled, exitCodeOf, formatReport } from './report.ts';
 import { findRoute, type ImportRoute } from './route/route.ts';
 import { withRows } from './rows/open.ts';
 import { Sender } from './send.ts';
 
 const PROGRESS_EVERY_MS = 50;
 
-interface Job {
+interface Job extends Handling {
   context: CommandContext;
   options: ImportOptions;
   route: ImportRoute;
   journal: Journal;
-  rows: IdentifiedRows;
-  report: Report;
 }
 
 /** Reads the whole file and compares it with the journal, and only then sends its rows. @throws UserError */
@@ -56,9 +53,10 @@ export async function runImport(
       throw new UserError(`the journal cannot be opened: ${firstLine(error)}; --journal names another folder`);
     });
     try {
-      await surveyRows(identifyRows(read(), journal), journal.history, batch, options);
-      const report = { dryRun, batch, journal: place, rows, imported: 0, importedBefore: 0, refused: [], unknown: [] };
-      const job = { context, options, route, journal, report, rows: identifyRows(read(), journal) };
+      const identify = () => identifyRows(read(), journal, route, options.customer);
+      const plan = await surveyRows(identify(), journal.history, batch, options);
+      const report = beginReport({ dryRun, batch, journal: place, rows }, plan);
+      const job = { context, options, route, journal, plan, report, rows: identify() };
       await (dryRun ? preview(job) : send(program, job));
     } finally {
       journal.close();
@@ -67,7 +65,7 @@ export async function runImport(
 }
 
 async function preview(job: Job): Promise<void> {
-  await handleRows(job, createPreview(job.route, job.report));
+  await handleWithProgress(job, createPreview(job.route, job.report));
   await printReport(job);
 }
 
@@ -84,8 +82,8 @@ async function send(program: Command, job: Job): Promise<void> {
     context,
     async (api) => {
       stopping.addEventListener('abort', () => api.stopRetrying());
-      const sender = new Sender({ api, route, journal, batch: report.batch, stopping, stop });
-      await handleRows(job, (row, past) => sender.send(row, past), stopping);
+      const sender = new Sender({ api, route, journal, batch: report.batch, stop });
+      await handleWithProgress({ ...job, stopping }, (row, past) => sender.send(row, past));
     },
     { ...settings, resumable: true },
   ).catch(stop);
@@ -98,43 +96,24 @@ async function send(program: Command, job: Job): Promise<void> {
   throw hasChanged ? new UncertainOutcome(`${reason}; ${advice}`) : new UserError(reason);
 }
 
-/** Gives `handle` each row that is to be sent, and counts the outcomes of all rows. */
-async function handleRows(
-  { context, options, route, journal, rows, report }: Job,
-  handle: (row: IdentifiedRow, past: Past | undefined) => Outcome | Promise<Outcome | undefined>,
-  stopping?: AbortSignal,
-): Promise<void> {
+async function handleWithProgress(job: Job, handle: HandleRow): Promise<void> {
+  const { context, report } = job;
   const progress = createProgress(context.screen);
   let shownAt = 0;
   const show = () => {
     shownAt = Date.now();
     progress.show(`${progressBar(countHandled(report), report.rows)}, ${formatNumber(report.refused.length)} refused`);
   };
-  const pasts = journal.history.get(report.batch);
-  const decide = (row: IdentifiedRow) => {
-    const past = pasts?.get(row.id);
-    return withhold(past, Date.now(), route.keysKeptMs, options) ?? handle(row, past);
-  };
-  const work = async () => {
-    // All workers share one generator, which hands out its rows in order, and ends for all when one leaves the loop.
-    for await (const row of rows) {
-      if (stopping?.aborted) return;
-      const outcome = 'reason' in row ? { type: 'refused' as const, reason: row.reason } : await decide(row);
-      if (!outcome) continue;
-      addOutcome(report, row.line, outcome);
-      if (Date.now() - shownAt >= PROGRESS_EVERY_MS) show();
-    }
-  };
-  await Promise.all(Array.from({ length: options.concurrency }, work));
+  await handleRows(job, handle, () => Date.now() - shownAt >= PROGRESS_EVERY_MS && show());
   if (shownAt > 0) show();
   progress.end();
 }
 
 async function printReport({ context, options, report }: Job): Promise<void> {
-  const { refused, unknown } = report;
-  for (const problems of [refused, unknown]) problems.sort((one, other) => one.line - other.line);
-  if (refused.length > 0) context.exit(1);
-  if (unknown.length > 0) context.exit(UNCERTAIN);
+  const { refused, unknown, outOfOrder } = report;
+  for (const problems of [refused, unknown, outOfOrder]) problems.sort((one, other) => one.line - other.line);
+  const code = exitCodeOf(report, options);
+  if (code !== 0) context.exit(code);
   writeResult(context, options.json, report, () => formatReport(report));
   await flushOutput(context);
 }

@@ -1,4 +1,3 @@
-import { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
 import type { OperatorApi } from '../../api.ts';
 import { firstLine } from '../../terminal.ts';
 import type { Past } from './journal/history.ts';
@@ -9,19 +8,16 @@ import type { ImportRoute } from './route/route.ts';
 import { conclude, judgeReply, type Verdict } from './verdict.ts';
 
 interface Sending {
-  api: OperatorApi;
-  route: ImportRoute;
+  api: Pick<OperatorApi, 'send'>;
+  route: Pick<ImportRoute, 'method'>;
   journal: Journal;
   batch: string;
-  /** Once this signal aborts, no further row is sent. The rows in flight still get their answers. */
-  stopping: AbortSignal;
   stop(error: unknown): void;
 }
 
-/** Sends rows, those of one aggregate in the order of the file, and records each in the journal before and after. */
+/** Sends rows, and records each in the journal before and after. */
 export class Sender {
   readonly #sending: Sending;
-  readonly #turns = new KeyedQueue();
 
   constructor(sending: Sending) {
     this.#sending = sending;
@@ -29,20 +25,16 @@ export class Sender {
 
   /** @returns undefined if the import has stopped before the row could take effect */
   send(row: IdentifiedRow, past: Past | undefined): Promise<Outcome | undefined> {
-    const { route, stopping, stop } = this.#sending;
-    return this.#turns.run(subjectsOf(row, route), async () => {
-      if (stopping.aborted) return undefined;
-      return this.#attempt(row, past).catch((error: unknown): Outcome => {
-        const reason = `the journal cannot be written: ${firstLine(error)}`;
-        stop(new Error(reason));
-        return { type: 'unknown', reason };
-      });
+    return this.#attempt(row, past).catch((error: unknown): Outcome => {
+      const reason = `the journal cannot be written: ${firstLine(error)}`;
+      this.#sending.stop(new Error(reason));
+      return { type: 'unknown', reason };
     });
   }
 
   async #attempt(row: IdentifiedRow, past: Past | undefined): Promise<Outcome | undefined> {
     const { api, route, journal, batch, stop } = this.#sending;
-    const record = (next: Past) => journal.record([batch, row.id, next]);
+    const record = (next: Past) => journal.record([batch, row.id, { ...next, line: row.line, subject: row.subject }]);
     const attempt = past && 'attempt' in past ? past.attempt : 0;
     let isInDoubt = past?.state === 'sent';
     if (!isInDoubt) record({ state: 'sent', attempt, at: Date.now() });
@@ -56,11 +48,4 @@ export class Sender {
     if (next) record(next);
     return outcome;
   }
-}
-
-/** Names the thing that a row changes: by the route's id field, or else by the parameters of its path. */
-function subjectsOf({ values, path }: IdentifiedRow, { idField, template }: ImportRoute): string[] {
-  const id = idField === undefined ? undefined : values[idField];
-  if (id !== undefined) return [JSON.stringify(id)];
-  return template.includes(idField === undefined ? '{' : `{${idField}}`) ? [path] : [];
 }

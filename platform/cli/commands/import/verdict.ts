@@ -47,7 +47,7 @@ export function conclude(
     case 'importedBefore':
       return { outcome: verdict, next: { state: 'done' } };
     case 'refused':
-      return { outcome: verdict, next: refused };
+      return { outcome: verdict, next: { ...refused, code: verdict.code } };
     case 'unknown':
       return { outcome: verdict };
     case 'stop':

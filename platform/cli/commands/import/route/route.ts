@@ -21,6 +21,8 @@ export interface ImportRoute {
   named: Record<string, Schema>;
   fields: Field[];
   idField: string | undefined;
+  /** Whether all rows without an id go to one aggregate, such as the customer's own. */
+  impliesId: boolean;
   hasBody: boolean;
   keysKeptMs: number;
 }
@@ -49,6 +51,7 @@ export function findRoute(document: OpenApiDocument, method: string, path: strin
     named,
     fields: listFields(schema, named),
     idField: operation['x-id-field'],
+    impliesId: operation['x-implies-id'] === true,
     hasBody: given !== undefined,
     keysKeptMs: keysKeptBy(operation),
   };
