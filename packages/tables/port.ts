@@ -76,6 +76,8 @@ export interface Contents {
   count(tables: readonly string[]): Promise<number>;
   /** Lists the tables that the user's code has written to in this transaction. */
   written(): Promise<string[]>;
+  /** Lists the tables that this transaction has read. One that was truncated or rewritten since its snapshot `isReplaced`. */
+  read(): Promise<{ name: string; isReplaced: boolean }[]>;
   /** Searches all rows of a tenant for texts. */
   search(tenant: string | undefined, person: { id: string; texts: string[] }): Promise<Remnant[]>;
 }

@@ -73,6 +73,8 @@ export interface Variant {
   erases?: string;
   /** Runs after the step's writes. */
   afterInvoice?(db: Db, saleId: string): Promise<unknown>;
+  /** The `run` of a query that names no projection. */
+  report?(db: Db, page: { limit: number; offset: number }): Promise<{ n: number }[] | { rows: { n: number }[] }>;
 }
 
 export function bookshop({
@@ -81,6 +83,7 @@ export function bookshop({
   onBought,
   erases = 'name = null, shout = null',
   afterInvoice,
+  report,
 }: Variant = {}) {
   const accounts = projection(called, {
     from: [readers],
@@ -162,6 +165,14 @@ export function bookshop({
       get('/my-accounts', list, { owner: 'readerId' }),
       get('/accounts/{readerId}', one, { owner: 'readerId' }),
       get('/invoices', invoices),
+      ...(report
+        ? [
+            get(
+              '/report',
+              query('report', { from: shelves, row: z.object({ n: z.int() }), run: (db, _, page) => report(db, page) }),
+            ),
+          ]
+        : []),
     ],
     chain,
   );

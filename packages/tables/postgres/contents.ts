@@ -30,6 +30,12 @@ const WRITTEN = `
   where l.pid = pg_backend_pid() and l.mode in ('RowExclusiveLock', 'AccessExclusiveLock') and t.relkind in ('r', 'p')
     and not t.relispartition and t.relpersistence <> 't' and t.relnamespace not in ($2::regnamespace, 'pg_catalog'::regnamespace)`;
 
+/** The row of `pg_class` is that of the snapshot, while the function gives the file that the table has now. */
+const READ = `
+  select ${NAME} as name, coalesce(nullif(t.relfilenode, 0) <> pg_relation_filenode(t.oid), false) as "isReplaced"
+  from pg_locks l join pg_class t on t.oid = l.relation
+  where l.pid = pg_backend_pid() and l.mode = 'AccessShareLock' and t.relkind in ('r', 'p', 'm')`;
+
 /** @param own the schema of our own tables */
 export function postgresContents(ask: Ask, schema: string, own: string): Contents {
   const sqlOf = (table: string) => `"${schema}".${pg.escapeIdentifier(table)}`;
@@ -62,6 +68,7 @@ export function postgresContents(ask: Ask, schema: string, own: string): Content
       return (await ask<{ rows: number }>(`select (${[0, ...counts].join(' + ')})::float8 as rows`))[0]?.rows ?? 0;
     },
     written: async () => (await ask<{ name: string }>(WRITTEN, schema, own)).map(({ name }) => name),
+    read: () => ask(READ, schema),
     async search(tenant, { id, texts }) {
       const forms = [...new Set(texts.flatMap((text) => [text, text.toLowerCase(), text.toUpperCase()]))];
       const needles = forms.map((text) =>

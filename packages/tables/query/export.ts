@@ -8,8 +8,8 @@ import type { Query } from './definition.ts';
 import type { Row } from './rows.ts';
 import type { InSnapshot, Snapshot } from './snapshot.ts';
 
-/** A list of fewer rows than `first` is sent whole. The pages of a longer one grow, since each skips all rows before it. */
-const PAGE = { first: 1_000, most: 16_000 };
+/** A list of fewer rows is sent whole. */
+const STREAMED_FROM_ROWS = 1_000;
 /** An export reads this far ahead of its client, so that a slow client seldom keeps a transaction open. */
 const BUFFER_BYTES = 16 * 2 ** 20;
 const MAX_STREAMS = 2;
@@ -41,9 +41,9 @@ export class Exports {
     const streaming = Promise.withResolvers<RouteResponse>();
     let rest: PassThrough | undefined;
     const whole = inSnapshot(async (snapshot) => {
-      const first = await snapshot.read({ limit: PAGE.first, offset: 0 });
+      const first = await snapshot.readMore(STREAMED_FROM_ROWS);
       const response = { status: 200, headers, body: BYTE_ORDER_MARK + toCsvLine(fields) + toLines(first) };
-      if (first.length < PAGE.first) return response;
+      if (first.length < STREAMED_FROM_ROWS) return response;
       streaming.resolve({ ...response, rest: (rest = this.#open()) });
       await this.#stream(snapshot, rest, toLines);
       return response;
@@ -80,16 +80,20 @@ export class Exports {
   }
 
   async #stream(snapshot: Snapshot, to: PassThrough, toLines: (rows: Row[]) => string): Promise<void> {
-    for (let offset = PAGE.first; !to.destroyed;) {
+    const { clock } = this.#runtime;
+    for (let aliveAt = clock.now(); !to.destroyed;) {
+      // Rows that `run` has returned all at once need no statement, so the server and other requests get a turn here.
+      if (clock.now() - aliveAt >= PAUSE_MS) {
+        await snapshot.keepAlive();
+        aliveAt = clock.now();
+      }
       if (to.writableLength > BUFFER_BYTES) {
-        await Promise.all([snapshot.keepAlive(), this.#runtime.clock.sleep(PAUSE_MS)]);
+        await clock.sleep(PAUSE_MS);
         continue;
       }
-      const limit = Math.min(offset, PAGE.most);
-      const rows = await snapshot.read({ limit, offset });
+      const rows = await snapshot.readMore(1);
+      if (rows.length === 0) return;
       to.write(toLines(rows));
-      if (rows.length < limit) return;
-      offset += limit;
     }
   }
 }

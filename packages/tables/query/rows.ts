@@ -1,10 +1,12 @@
 import { requestInvalid } from '@tradewind/chassis/http/validation.ts';
+import type { Connection } from '@tradewind/chassis/postgres/connection.ts';
 import type { RuleCaller } from '@tradewind/declaration/routes/spec.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { z } from 'zod';
 import { rowsIn } from '../orm-statements.ts';
 import type { TableTransaction } from '../port.ts';
 import type { Query } from './definition.ts';
+import type { Page } from './paged-statement.ts';
 
 export type Row = Record<string, unknown>;
 
@@ -15,11 +17,20 @@ export interface Reading {
 }
 
 /** Runs a query for some of its rows, and checks them against its schema. */
-export async function readRows(
+export async function readRows(transaction: TableTransaction, reading: Reading, page: Page): Promise<Row[]> {
+  const { rows, isPaged } = await runQuery(transaction, reading, page);
+  return (isPaged ? rows : rows.slice(page.offset, page.offset + page.limit)).map((row) =>
+    parseRow(reading.query, row),
+  );
+}
+
+/** Calls a query's `run` once. Its rows are those of the page if `isPaged`, and otherwise all. */
+export async function runQuery(
   transaction: TableTransaction,
   { query, input, caller }: Reading,
-  { limit, offset }: { limit: number; offset: number },
-): Promise<Row[]> {
+  { limit, offset }: Page,
+  through?: (connection: Connection) => Connection,
+): Promise<{ rows: unknown[]; isPaged: boolean }> {
   const used = new Set<string>();
   const context = {
     caller,
@@ -30,13 +41,15 @@ export async function readRows(
       return (used.add('offset'), offset);
     },
   };
-  const result = await transaction.runFor(caller.tenant, (db) => query.run(db, input, context)).catch(blameInput);
-  if (query.single) return toSingle(query, result).map((row) => parseRow(query, row));
+  const result = await transaction
+    .runFor(caller.tenant, (db) => query.run(db, input, context), through)
+    .catch(blameInput);
+  if (query.single) return { rows: toSingle(query, result), isPaged: false };
   const rows = rowsIn(result);
   if (!rows) throw new TypeError(`the query ${query.name} must return a list of rows, or say "single: true"`);
   if (used.size === 1 || (used.size === 2 && rows.length > limit))
     throw new TypeError(`the query ${query.name} must pass both limit and offset to its statement, or read neither`);
-  return (used.size === 0 ? rows.slice(offset, offset + limit) : rows).map((row) => parseRow(query, row));
+  return { rows, isPaged: used.size > 0 };
 }
 
 /** A value may fit the input's schema, and not the type of its column: a number beyond `int`, or a text that is no UUID. */
@@ -54,7 +67,7 @@ function toSingle({ name, row }: Query, result: unknown): unknown[] {
 }
 
 /** Converts the values of a driver to JSON, and then those that the schema wants in another form. */
-function parseRow({ name, row: schema }: Query, found: unknown): Row {
+export function parseRow({ name, row: schema }: Query, found: unknown): Row {
   const row = toJson(found);
   const first = schema.safeParse(row);
   if (first.success) return first.data;

@@ -4,19 +4,25 @@ import type { PartContext } from '@tradewind/declaration/part.ts';
 import type { ReadOptions } from '@tradewind/views/declared-view.ts';
 import { viewErrors } from '@tradewind/views/errors.ts';
 import { storeOf } from '../definition.ts';
+import type { TableStore, TableTransaction } from '../port.ts';
+import { isProjection } from '../projection/definition.ts';
+import { readAllRows } from './all-rows.ts';
+import type { Page } from './paged-statement.ts';
 import { readRows, type Reading, type Row } from './rows.ts';
 
 /** The rows of a query as of one instant. */
 export interface Snapshot {
-  read(page: { limit: number; offset: number }): Promise<Row[]>;
-  /** Keeps the server from ending the snapshot while nothing is read. */
+  read(page: Page): Promise<Row[]>;
+  /** Reads on in the whole list. It returns at least this many rows, unless the list has ended. */
+  readMore(least: number): Promise<Row[]>;
+  /** Keeps the server from ending the snapshot while nothing is read. It throws once a rebuild waits for the tables. */
   keepAlive(): Promise<unknown>;
 }
 
 export type InSnapshot = <Result>(work: (snapshot: Snapshot) => Promise<Result>) => Promise<Result>;
 
 /** A simulation runs no SQL, so its queries find nothing. */
-const NO_ROWS: Snapshot = { read: async () => [], keepAlive: async () => undefined };
+const NO_ROWS: Snapshot = { read: async () => [], readMore: async () => [], keepAlive: async () => undefined };
 
 /**
  * Creates the function that reads for one request, once the tables show the writes of `after`. That function throws
@@ -43,14 +49,17 @@ export function snapshotFor(
     // A rebuild cannot empty the tables before this snapshot has ended, so a long export gives way to it.
     const giveWay = inBackground(checkBuilds);
     const result = await store.transact('read', (transaction) => {
-      let isFirst = true;
+      const inTime = (read: () => Promise<Row[]>) => until(options.deadline, context.runtime.clock, read);
+      let batches: AsyncGenerator<Row[], void> | undefined;
       return work({
-        async read(page) {
-          // The later pages of an export are read after its answer has begun.
-          const deadline = isFirst ? options.deadline : undefined;
-          if (!isFirst) giveWay();
-          isFirst = false;
-          return (await until(deadline, context.runtime.clock, () => readRows(transaction, reading, page))).map(check);
+        read: async (page) => (await inTime(() => readRows(transaction, reading, page))).map(check),
+        async readMore(least) {
+          const isFirst = !batches;
+          const source = (batches ??= readAllRows(transaction, reading));
+          // The later rows of an export are read after its answer has begun.
+          const rows = await (isFirst ? inTime(() => take(source, least)) : take(source, least));
+          if (isFirst || rows.length < least) await checkTablesRead(context, store, transaction);
+          return rows.map(check);
         },
         keepAlive: () => transaction.connection.query('select').then(giveWay),
       });
@@ -59,6 +68,34 @@ export function snapshotFor(
     await checkBuilds();
     return result;
   };
+}
+
+async function take(batches: AsyncGenerator<Row[], void>, least: number): Promise<Row[]> {
+  const rows: Row[] = [];
+  while (rows.length < least) {
+    const next = await batches.next();
+    if (next.done) break;
+    rows.push(...next.value);
+  }
+  return rows;
+}
+
+/**
+ * Checks that each table which a transaction has read was whole in its snapshot, whether or not `from` names its projection.
+ * @throws CodedError `view-rebuilding`
+ */
+async function checkTablesRead(
+  { parts }: PartContext,
+  store: TableStore,
+  transaction: TableTransaction,
+): Promise<void> {
+  const tables = await store.contentsIn(transaction).read();
+  if (tables.some(({ isReplaced }) => isReplaced)) throw viewErrors.error('view-rebuilding');
+  for (const { name, definition } of parts.filter(isProjection)) {
+    if (!tables.some((table) => definition.fills.includes(table.name))) continue;
+    const stored = await store.progressOf(name, transaction).read();
+    if (stored?.state.phase.type !== 'whole') throw viewErrors.error('view-rebuilding');
+  }
 }
 
 /** Returns a function that begins `check` unless it is running, and throws what an earlier one has thrown. */

@@ -24,6 +24,8 @@ const LIBRARIES = {
     export const add = (db: Db, table: Table, id: string, n: number) =>
       db.query(\`insert into \${table} as t (id, n) values ($1, $2) on conflict (tenant, id) do update set n = t.n + $2\`, [id, n]);
     export const list = (db: Db, table: Table) => db.query(\`select * from \${table}\`);
+    export const page = (db: Db, limit: number, offset: number) =>
+      db.query('select * from notes order by n limit $1 offset $2', [limit, offset]);
     export async function inOwnTransaction(work: (transaction: pg.PoolClient) => Promise<void>) {
       const client = await pool.connect();
       await client.query('begin');
@@ -38,6 +40,8 @@ const LIBRARIES = {
     export const add = (db: Db, table: Table, id: string, n: number, t = of(table)) =>
       db.transaction((inner) => inner.insert(t).values({ id, n }).onConflictDoUpdate({ target: [t.tenant, t.id], set: { n: sql\`\${t.n} + \${n}\` } }));
     export const list = (db: Db, table: Table) => db.select().from(of(table));
+    export const page = (db: Db, limit: number, offset: number) =>
+      db.select().from(of('notes')).orderBy(of('notes').n).limit(limit).offset(offset);
     export const inOwnTransaction: Db['transaction'] = (work) => drizzle(pool).transaction(work);`,
   kysely: `
     import { Kysely, PostgresDialect, sql, type Generated, type Transaction } from 'kysely';
@@ -47,6 +51,8 @@ const LIBRARIES = {
       db.transaction().execute((inner) => inner.insertInto(table).values({ id, n })
         .onConflict((on) => on.columns(['tenant', 'id']).doUpdateSet({ n: sql\`\${sql.table(table)}.n + \${n}\` })).execute());
     export const list = (db: Db, table: Table) => db.selectFrom(table).selectAll().execute();
+    export const page = (db: Db, limit: number, offset: number) =>
+      db.selectFrom('notes').selectAll().orderBy('n').limit(limit).offset(offset).execute();
     export const inOwnTransaction = (work: (transaction: Transaction<Database>) => Promise<void>) =>
       orm({ pool, schema: 'public' }).transaction().execute(work);`,
   prisma: `
@@ -59,6 +65,8 @@ const LIBRARIES = {
         await inner[table as 'sums'].updateMany({ where: { id }, data: { n: { increment: n } } });
       });
     export const list = (db: Db, table: Table) => db[table as 'sums'].findMany();
+    export const page = (db: Db, limit: number, offset: number) =>
+      db.$transaction([db.notes.count(), db.notes.findMany({ orderBy: { n: 'asc' }, take: limit, skip: offset })]).then(([, rows]) => rows);
     const own = orm({ pool, schema: 'public' });
     export const inOwnTransaction = (work: (transaction: Prisma.TransactionClient) => Promise<void>) => own.$transaction(work);`,
 };
@@ -90,7 +98,7 @@ afterAll(async () => {
 });
 
 test.each(Object.entries(LIBRARIES))(
-  '%s runs a projection, a query, a step and a start, with their types',
+  '%s runs a projection, a query, an export, a step and a start, with their types',
   (name, code) => {
     project.write('orm.ts', COMMON + code);
     project.env['DATABASE_URL'] = postgres.url(name);
