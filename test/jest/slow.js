@@ -38,4 +38,5 @@ export const SLOW = [
   'test/recovery',
   'test/tables/given',
   'test/tables/planted',
+  'test/tables/rolled-back',
 ];
