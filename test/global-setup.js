@@ -8,6 +8,8 @@ import { compileCache } from './compile-cache.ts';
  * `POSTGRES_BIN` names the folder with the programs of another version.
  */
 export default async function setUp() {
+  // A zone with summer time and half an hour shows code that takes the zone of its process for UTC.
+  process.env.TZ = 'America/St_Johns';
   const folder = mkdtempSync('/var/tmp/tradewind-test-');
   chmodSync(folder, 0o755);
   const bin = process.env.POSTGRES_BIN;

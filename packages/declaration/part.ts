@@ -208,7 +208,12 @@ export interface Port<Adapter = unknown> extends Omit<Part<Adapter, never>, 'use
   readonly kind: 'port';
   readonly name: string;
   /** Returns what to call in the place of `migrate`, for a port whose tables depend on the service's tenants. */
-  migrationFor?(tenants: Tenants | undefined): (url: string) => Promise<void>;
+  migrationFor?(
+    tenants: Tenants | undefined,
+    waiting?: Pick<ServiceRuntime, 'logger'> & Pick<OpenContext, 'signal'>,
+  ): (url: string) => Promise<void>;
+  /** Set for a service's own tables without the option `strict`. */
+  readonly isLenient?: boolean;
   simulate(context: SimulateContext & { deliver?: DeliverWebhook | undefined }): Adapter;
 }
 
@@ -236,6 +241,8 @@ export interface OpenContext {
   url: string;
   /** The tenants that the service declares, if any. */
   tenants?: Tenants | undefined;
+  /** Is aborted if the process is to stop while it starts. */
+  signal?: AbortSignal | undefined;
   /** Reports the connections to the port's database in the metrics. */
   watch: WatchConnections;
   use<Value>(part: Part<Value>): Value;

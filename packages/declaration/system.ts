@@ -33,6 +33,8 @@ export interface SystemDefinition {
    * option, a token reaches all tenants by naming none.
    */
   platformRole?: string;
+  /** Requires the option `strict` of each `tables(…)`. A pod loads its own service only, so the tables must say it too. */
+  strictTables?: boolean;
   /**
    * The users' behaviour in the simulation, or the path of a file that default-exports it. Default: requests generated
    * from the routes' schemas.
@@ -86,6 +88,7 @@ const OPTIONS: KnownOptions<SystemDefinition> = {
   roles: 'plain',
   tenants: 'guard',
   platformRole: 'guard',
+  strictTables: 'guard',
   workload: 'plain',
   title: 'plain',
   version: 'plain',
@@ -148,11 +151,18 @@ export function assembleSystem(declaration: SystemDeclaration, services: readonl
     refuseDeclaration(`${declaration.name} lists ${unknown} as replicated, which is not one of its services`);
   checkAbandoned(declaration.name, declaration.abandoned, names);
   checkSameTenants(declaration, services);
+  checkStrictTables(declaration, services);
   const byName = new Map(services.map((each) => [each.name, each]));
   const external = externalContracts(declaration, names);
   for (const each of services) checkPartners(each, byName, external);
   checkInvariants(declaration, byName);
   return { ...declaration, services: inStartOrder(byName) };
+}
+
+function checkStrictTables({ name, strictTables }: SystemDeclaration, services: readonly DeclaredService[]): void {
+  const lenient = services.find(({ ports }) => ports.some(({ isLenient }) => isLenient));
+  if (strictTables && lenient)
+    refuseDeclaration(`${name} has the option strictTables: give tables(…) of ${lenient.name} the option strict: true`);
 }
 
 function externalContracts({ name, external = [] }: SystemDeclaration, own: string[]): Map<string, Contract> {

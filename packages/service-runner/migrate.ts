@@ -52,7 +52,7 @@ export function migrateService(
 ): Promise<void> {
   const retry = (work: () => Promise<void>) => retryUntilOpen('PostgreSQL', work, retryWindow);
   return admit({ declared, opener: 'migration', url, logger: retryWindow.logger, retry }, async () => {
-    for (const { variable, migrate } of migrationsOf(declared)) {
+    for (const { variable, migrate } of migrationsOf(declared, retryWindow)) {
       await retry(() => checkDatabase(url(variable)));
       await migrate(url(variable));
     }
@@ -60,14 +60,17 @@ export function migrateService(
 }
 
 /** Returns the migrations of a service in their order, each with the variable that names its database. */
-export function migrationsOf(declared: DeclaredService): { variable: string; migrate(url: string): Promise<void> }[] {
+export function migrationsOf(
+  declared: DeclaredService,
+  retryWindow?: StartupRetryWindow,
+): { variable: string; migrate(url: string): Promise<void> }[] {
   const { needs, ports, tenants } = declared;
   const variable = 'DATABASE_URL';
   return [
     ...(needs.store ? [{ variable, migrate: needs.storeMigration ?? migrateStore }] : []),
     ...(hasParkingLot(declared) ? [{ variable, migrate: migrateParking }] : []),
     ...ports.flatMap((port) => {
-      const migrate = port.migrationFor?.(tenants) ?? port.migrate;
+      const migrate = port.migrationFor?.(tenants, retryWindow) ?? port.migrate;
       return port.database && migrate ? [{ variable: databaseVariable(port), migrate }] : [];
     }),
   ];

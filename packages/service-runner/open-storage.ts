@@ -79,7 +79,14 @@ async function openAdapters(
   const openPort = async (port: Port, use: OpenContext['use']) => {
     if (given?.has(port)) return given.get(port);
     const open = async (own: string) => {
-      const adapter = await port.open({ runtime, url: own, tenants: declared.tenants, watch, use });
+      const adapter = await port.open({
+        runtime,
+        url: own,
+        tenants: declared.tenants,
+        signal: resources.signal,
+        watch,
+        use,
+      });
       return { adapter, close: () => closeAdapter(adapter) };
     };
     const opening = port.database

@@ -19,6 +19,8 @@ export class ServiceResources {
   readonly runtime: ServiceRuntime;
   readonly wakeup: Wakeup;
   readonly watch: WatchConnections;
+  /** Is aborted if the process is to stop while it starts. */
+  readonly signal: AbortSignal;
   readonly #retryWindow: StartupRetryWindow;
   readonly #opened: Closable[] = [];
   /** The URLs of the databases whose last connection has succeeded. */
@@ -30,6 +32,7 @@ export class ServiceResources {
     this.name = name;
     this.runtime = world;
     this.watch = watchConnections(world.metrics);
+    this.signal = retryWindow.signal;
     this.#retryWindow = retryWindow;
   }
 

@@ -13,6 +13,10 @@ export interface TablesDefinition<Db = unknown, StandIn = unknown> {
   orm?(context: { pool: pg.Pool; schema: string }): Db;
   /** The schema of tables that an application has already, such as `public`. Default: one of the service's own. */
   schema?: string;
+  /**
+   * Refuses an object that could mix tenants, and a migration that could run twice. Without this, each gets a warning.
+   */
+  strict?: boolean;
   /** Makes the plain data that stands in for one tenant's tables in a simulation. Default: `{}`. */
   simulate?(): StandIn;
 }

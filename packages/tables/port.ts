@@ -2,16 +2,16 @@ import type { Connection } from '@tradewind/chassis/postgres/connection.ts';
 import type { OpenTransaction } from '@tradewind/declaration/runtime/commands/executor.ts';
 import type { ProjectionState, StoredState } from './projection/state.ts';
 
+/** A `step` writes too, and its code may answer a conflict with another transaction itself. */
+export type Purpose = 'read' | 'write' | 'step';
+
 /** A service's own tables in PostgreSQL. Each method may throw CodedError `tables-unavailable` (canRetry). */
 export interface TableStore<Db = unknown> {
   readonly kind: 'database';
   /** Begins a transaction, which the caller must `end`. One that reads sees one snapshot. */
-  begin(purpose: 'read' | 'write'): Promise<TableTransaction<Db>>;
+  begin(purpose: Purpose): Promise<TableTransaction<Db>>;
   /** Runs `work` in a transaction, and commits unless it throws. */
-  transact<Result>(
-    purpose: 'read' | 'write',
-    work: (transaction: TableTransaction<Db>) => Promise<Result>,
-  ): Promise<Result>;
+  transact<Result>(purpose: Purpose, work: (transaction: TableTransaction<Db>) => Promise<Result>): Promise<Result>;
   /** Returns the progress of a projection, as a transaction sees it, or else as it is committed. */
   progressOf(projection: string, transaction?: TableTransaction<Db>): Progress;
   /** Returns the tables as a whole, as a transaction sees them. */
@@ -24,7 +24,7 @@ export interface TableStore<Db = unknown> {
 
 export interface TableTransaction<Db = unknown> extends Required<OpenTransaction> {
   /**
-   * Runs the user's code, which reaches the rows of this tenant only.
+   * Runs the user's code, which reaches the rows of this tenant only. Its deferred constraints are checked when it returns.
    * @param through wraps the connection on which the code's statements are sent.
    */
   runFor<Result>(
@@ -32,8 +32,6 @@ export interface TableTransaction<Db = unknown> extends Required<OpenTransaction
     work: (db: Db) => Result | PromiseLike<Result>,
     through?: (connection: Connection) => Connection,
   ): Promise<Result>;
-  /** Checks the deferred constraints, and takes back the settings of the user's code, so that an append can follow. */
-  handOver(): Promise<void>;
 }
 
 /** What is stored about one projection. */

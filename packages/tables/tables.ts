@@ -16,6 +16,7 @@ const OPTIONS: KnownOptions<TablesDefinition> = {
   orm: 'plain',
   schema: 'guard',
   simulate: 'plain',
+  strict: 'guard',
 };
 
 /** A program that only declares or simulates its tables needs no driver. */
@@ -36,7 +37,7 @@ export function tables(definition: TablesDefinition): Tables {
     ...port<{ standIn(tenant?: string): unknown }>('tables', {
       database: 'service',
       open: async (context) => ({
-        ...(await (await loadPostgres()).openTables(definition, context)),
+        ...(await (await loadPostgres()).openTables(definition, { ...context, logger: context.runtime.logger })),
         standIn: refuseStandIn,
       }),
       simulate: ({ durable }) =>
@@ -50,8 +51,11 @@ export function tables(definition: TablesDefinition): Tables {
       },
     }),
     definition,
-    migrationFor: (tenants) => async (url) =>
-      void (await (await loadPostgres()).prepareTables(definition, { url, tenants })),
+    isLenient: !definition.strict,
+    migrationFor: (tenants, waiting) => async (url) =>
+      void (await (
+        await import('./postgres/migrating/prepare.ts')
+      ).prepareTables(definition, { ...waiting, url, tenants })),
     warnings: () => doubts,
     create: (context) => ({
       routes: context.personal ? [remnantsRoute(declared, context)] : [],
@@ -82,12 +86,11 @@ async function beginStep<Result>(
   store: TableStore,
   { tenant, signal, run }: StepWork<unknown, unknown, Result>,
 ): Promise<Uncommitted<Result>> {
-  const transaction = await store.begin('write');
+  const transaction = await store.begin('step');
   signal.addEventListener('abort', () => void transaction.end());
   try {
     signal.throwIfAborted();
     const result = await transaction.runFor(tenant, run);
-    await transaction.handOver();
     return { result, transaction };
   } catch (error) {
     await transaction.end();

@@ -1,7 +1,7 @@
 import type { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
 import { StandardClient } from '@tradewind/chassis/postgres/standard-client.ts';
 import { checkDatabase } from '@tradewind/service-runner/postgres/check-database.ts';
-import { ALL_TENANTS } from '@tradewind/tables/postgres/row-security.ts';
+import { ALL_TENANTS } from '@tradewind/tables/postgres/tenants/row-security.ts';
 import type pg from 'pg';
 
 /**

@@ -31,3 +31,39 @@ export const projectionBugs: (Mutant & { foundAs: string })[] = [
     patches: [{ file: 'packages/tables/projection/effects.ts', find: '[tenantOf(subject), ', replace: '[undefined, ' }],
   },
 ];
+
+/** Planted leaks between tenants, which test/explore/tenants.test.ts looks for. `quickSeed` shows each in an early run. */
+export const leaks: (Mutant & { quickSeed: number })[] = [
+  {
+    name: 'failed-release-opens-table',
+    description: 'tables are protected only after the last migration of a release',
+    quickSeed: 1,
+    patches: [
+      {
+        file: 'packages/tables/postgres/migrating/commits.ts',
+        find: '=== 0) await this.#commit(found)',
+        replace: `=== 0) await this.#commit({ statements: found.statements.filter((each) => each.startsWith('grant')) })`,
+      },
+    ],
+  },
+  {
+    name: 'table-in-public',
+    description: 'a table outside of the schema is not protected',
+    quickSeed: 1,
+    patches: [{ file: 'packages/tables/postgres/tenants/catalog.ts', find: 'where m."isOwn" or ', replace: 'where ' }],
+  },
+  {
+    name: 'foreign-key-crosses',
+    description: "a foreign key reaches another tenant's row",
+    quickSeed: 1,
+    patches: [
+      { file: 'packages/tables/postgres/tenants/triggers.ts', find: 'if is_broken then', replace: 'if false then' },
+    ],
+  },
+  {
+    name: 'deferred-trigger-all-tenants',
+    description: 'a deferred trigger runs at the commit, for all tenants',
+    quickSeed: 1,
+    patches: [{ file: 'packages/tables/postgres/transaction.ts', find: '      RUN_DEFERRED,\n', replace: '' }],
+  },
+];

@@ -6,8 +6,9 @@ import { sqlstate } from './errors.ts';
 import { Failover, type Follower } from './failover.ts';
 import { parameterOf } from './hosts.ts';
 import { readPrimary } from './primary.ts';
+import { toSettingsStatement } from './session-settings.ts';
 import type { Precondition } from './shared/preface.ts';
-import { applyStandardSettings, standardTypes } from './standard.ts';
+import { applyStandardSettings, standardTypes, withStandardSettings } from './standard.ts';
 
 export interface PostgresPoolOptions<Note = unknown> extends PostgresClientOptions {
   /** Maximum number of connections. */
@@ -31,6 +32,7 @@ export interface PostgresPoolOptions<Note = unknown> extends PostgresClientOptio
 
 /** The connections behind a `PostgresPool`, which describes these methods. */
 export interface Connections<Note> {
+  readonly settingsStatement: string;
   withConnection<T>(work: (connection: Connection, note: Note | undefined) => Promise<T>): Promise<T>;
   ping(): Promise<void>;
   renew(): void;
@@ -51,6 +53,7 @@ const PING = { text: `select current_setting('transaction_read_only')::bool as "
  * it: after a failover, it may still lead to the old primary. `Failover` finds a former primary that reports no error.
  */
 export class OwnConnections<Note> implements Connections<Note> {
+  readonly settingsStatement: string;
   readonly #pool: pg.Pool;
   readonly #expected: ReadonlySet<string>;
   readonly #queryTimeoutMs: number;
@@ -74,6 +77,7 @@ export class OwnConnections<Note> implements Connections<Note> {
   }: OwnConnectionsOptions<Note>) {
     // As in the driver, a `query_timeout` in the URL takes precedence.
     const queryTimeoutMs = Number(parameterOf(options.url, 'query_timeout')) || options.queryTimeoutMs;
+    this.settingsStatement = toSettingsStatement(isStandard ? withStandardSettings(settings) : settings, 'session');
     this.#expected = new Set(expectedErrors);
     this.#queryTimeoutMs = queryTimeoutMs;
     this.#follower = { url: options.url, onChange: () => this.renew() };

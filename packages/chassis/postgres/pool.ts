@@ -18,6 +18,11 @@ export class PostgresPool<Note = unknown> {
     this.#connections = SharedPool.of(options.url)?.lane(options) ?? new OwnConnections(options);
   }
 
+  /** The SQL that applies the pool's settings again, within a transaction that has run `reset all`. */
+  get settingsStatement(): string {
+    return this.#connections.settingsStatement;
+  }
+
   /**
    * Runs one statement on a pooled connection.
    * @throws the driver's error

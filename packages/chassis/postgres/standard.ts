@@ -2,6 +2,7 @@ import type pg from 'pg';
 // @ts-expect-error: the package has no types for this file.
 import textParsers from 'pg-types/lib/textParsers.js';
 import type { Connection } from './connection.ts';
+import { toSettingsStatement } from './session-settings.ts';
 
 /** PostgreSQL settings by name. */
 export type SessionSettings = Record<string, string>;
@@ -42,13 +43,12 @@ export const CONNECTION_SETTINGS: SessionSettings = {
 
 /** Applies the platform's settings, and then these, to the rest of a session. A setting that the server lacks is left out. */
 export async function applyStandardSettings(connection: Connection, own: SessionSettings = {}): Promise<void> {
-  const standard = { default_transaction_isolation: 'read committed', ...STATEMENT_SETTINGS, ...CONNECTION_SETTINGS };
-  await connection.query({
-    text: `
-      select set_config(name, value, false) from json_each_text($1) as setting (name, value)
-      where strpos(name, '.') > 0 or current_setting(name, true) is not null`,
-    values: [JSON.stringify({ ...standard, ...own })],
-  });
+  await connection.query(toSettingsStatement(withStandardSettings(own), 'session'));
+}
+
+/** Returns all settings of a session of the platform's, with these above the standard ones. */
+export function withStandardSettings(own: SessionSettings): SessionSettings {
+  return { default_transaction_isolation: 'read committed', ...STATEMENT_SETTINGS, ...CONNECTION_SETTINGS, ...own };
 }
 
 type Parser = (text: string) => unknown;

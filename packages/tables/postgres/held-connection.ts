@@ -4,7 +4,7 @@ import type { Connection } from '@tradewind/chassis/postgres/connection.ts';
 import { sqlstate } from '@tradewind/chassis/postgres/errors.ts';
 import type { PostgresPool } from '@tradewind/chassis/postgres/pool.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
-import type pg from 'pg';
+import pg from 'pg';
 import { tableErrors } from '../errors.ts';
 
 /** The SQLSTATEs that say nothing about a statement: a lost connection, a conflict, a lock, a full server. */
@@ -25,9 +25,21 @@ function isOutage(error: unknown): boolean {
   return OUTAGE.test(code) && !(code === '08P01' && routine === 'exec_bind_message');
 }
 
-/** These two tell a transaction from a later one on the same connection of the server. */
-const IDENTIFY = 'select pg_backend_pid() as pid, now()::text as began';
+/** The column that counts what the session has written to the catalogue. It grows within a transaction that makes an object. */
+export const CATALOG_WRITES = `${['pg_class', 'pg_proc', 'pg_policy', 'pg_trigger', 'pg_depend']
+  .flatMap((each) => ['inserted', 'updated'].map((how) => `pg_stat_get_xact_tuples_${how}('${each}'::regclass)`))
+  .join(' + ')} as "catalogWrites"`;
+
+/** What a transaction has found at its beginning. `pid` and `began` tell it from a later one on the same connection. */
+type Beginning = Record<'pid' | 'began' | 'application' | 'catalogWrites', string>;
+
+const IDENTIFY = `select pg_backend_pid() as pid, now()::text as began, current_setting('application_name') as application, ${CATALOG_WRITES}`;
 const CANCEL = 'select pg_cancel_backend(pid) from pg_stat_activity where pid = $1 and xact_start = $2';
+
+/** Returns the row of the last statement in a text. */
+export function lastRowOf<Row extends pg.QueryResultRow>(results: pg.QueryResult<Row>): Row {
+  return [results].flat().at(-1)?.rows[0] as Row;
+}
 
 interface Hold {
   connection: Connection;
@@ -38,12 +50,19 @@ interface Hold {
 
 /** A connection that is taken from its pool for one transaction. It sends one statement at a time. */
 export class HeldConnection implements Connection {
+  readonly beginning: Beginning;
+  /** The statements that bring the connection's settings back after `reset all`. */
+  readonly settings: string;
   readonly #hold: Hold;
   readonly #turns = new KeyedQueue();
   #isBusy = false;
   #ended: Promise<pg.QueryResult> | undefined;
 
-  private constructor(hold: Hold) {
+  private constructor(hold: Hold, beginning: Beginning, pool: PostgresPool) {
+    this.beginning = beginning;
+    // A pooler gives these two to the server by `set`.
+    const ofClient = `set client_encoding to 'UTF8'; set application_name to ${pg.escapeLiteral(beginning.application)}`;
+    this.settings = `${pool.settingsStatement}; ${ofClient}`;
     this.#hold = hold;
   }
 
@@ -54,10 +73,10 @@ export class HeldConnection implements Connection {
   static begin(pool: PostgresPool, beside: PostgresPool, begin: string): Promise<HeldConnection> {
     return new Promise((resolve, reject) => {
       const hold = async (connection: Connection) => {
-        const identity = [await connection.query(`${begin}; ${IDENTIFY}`)].flat().at(-1)?.rows[0];
+        const beginning = lastRowOf(await connection.query<Beginning>(`${begin}; ${IDENTIFY}`));
         const cancel = () =>
-          beside.query({ text: CANCEL, values: Object.values({ ...identity }) }).catch(() => undefined);
-        await new Promise((release) => resolve(new HeldConnection({ connection, release, cancel })));
+          beside.query({ text: CANCEL, values: [beginning.pid, beginning.began] }).catch(() => undefined);
+        await new Promise((release) => resolve(new HeldConnection({ connection, release, cancel }, beginning, pool)));
       };
       pool
         .withConnection(hold)
@@ -77,7 +96,7 @@ export class HeldConnection implements Connection {
    * Ends the transaction, unless it has ended, and gives the connection back. A statement that still runs is cancelled.
    * @returns whether the transaction is committed
    */
-  async end(how: 'commit' | 'rollback'): Promise<boolean> {
+  async end(how: 'commit' | `rollback${string}`): Promise<boolean> {
     const { connection, release, cancel } = this.#hold;
     this.#ended ??= Promise.resolve(this.#isBusy && cancel()).then(() =>
       this.#turns.run([''], () => connection.query(how)),

@@ -3,7 +3,7 @@ import type pg from 'pg';
 import { tableErrors } from '../errors.ts';
 import type { Progress } from '../port.ts';
 import type { StoredState } from '../projection/state.ts';
-import type { Migration } from './migrations.ts';
+import type { Migration } from './migrating/files.ts';
 
 /** Runs one of our own statements, and returns its rows. */
 export type Ask = <Row extends pg.QueryResultRow>(text: string, ...values: unknown[]) => Promise<Row[]>;

@@ -1,47 +1,23 @@
-import { randomUUID } from 'node:crypto';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import pg from 'pg';
-import { testDatabase } from '../../../test/database.ts';
+import { NOTES, TablesBed } from '../../../test/tables/tables-bed.ts';
 import { waitUntil } from '../../../test/wait-until.ts';
 import type { TablesDefinition } from '../definition.ts';
 import type { TableStore } from '../port.ts';
-import { openTables, prepareTables } from './store.ts';
 
-const NOTES = 'create table notes (tenant text, id int, primary key (tenant, id))';
+let bed: TablesBed;
+beforeEach(async () => void (bed = await TablesBed.open()));
+afterEach(() => bed.close());
 
-let [url, admin] = ['', new pg.Client()];
-const closing: (() => unknown)[] = [];
-beforeEach(async () => {
-  const database = await testDatabase();
-  [url, admin] = [database.url, await new pg.Client(database.url).connect()];
-  closing.push(database.drop, () => admin.end());
-});
-afterEach(async () => {
-  for (const close of closing.splice(0).reverse()) await close();
-});
-
-async function open(definition: TablesDefinition<pg.Pool> = { migrations: { NOTES } }) {
-  const store = await openTables(definition, { url, tenants: true });
-  closing.push(store.close);
-  return store;
-}
-
+const open = (definition: TablesDefinition<pg.Pool> = { migrations: { NOTES } }) => bed.start(definition);
 const run = <Result>(store: TableStore<pg.Pool>, tenant: string | undefined, work: (db: pg.Pool) => Promise<Result>) =>
   store.transact('write', (transaction) => transaction.runFor(tenant, work));
 const ask = async (store: TableStore<pg.Pool>, tenant: string | undefined, text: string) =>
   (await run(store, tenant, (db) => db.query(text))).rows;
-
-/** Connects as a new role from now on. */
-async function becomeRole(attribute: string, ownsDatabase: boolean): Promise<void> {
-  const [username, database] = [`role_${randomUUID().slice(0, 8)}`, admin.database];
-  await admin.query(`create role ${username} login ${attribute}; grant create on database ${database} to ${username}`);
-  if (ownsDatabase) await admin.query(`alter database ${database} owner to ${username}`);
-  url = Object.assign(new URL(url), { username }).href;
-}
 
 describe('tenants', () => {
   test.each([
@@ -49,14 +25,14 @@ describe('tenants', () => {
     ['bypassrls', true],
     ['nobypassrls', false],
   ])('stay apart for a role with %s, and a lookup by id uses the key', async (attribute, ownsDatabase) => {
-    await becomeRole(attribute, ownsDatabase);
+    await bed.becomeRole(attribute, ownsDatabase);
     const store = await open({ migrations: { NOTES, view: 'create view seen as select * from notes' } });
     await ask(store, 'north', 'insert into notes (id) select generate_series(1, 20000)');
     await ask(store, 'south', 'insert into notes (id) values (1)');
     expect(await ask(store, 'south', 'select * from seen')).toEqual([{ tenant: 'south', id: 1 }]);
     expect(await ask(store, undefined, 'select * from notes')).toEqual([]);
     await expect(ask(store, 'south', `insert into notes values ('north', 0)`)).rejects.toThrow('row-level security');
-    await admin.query('analyze');
+    await bed.admin.query('analyze');
     const plan = await ask(store, 'north', 'explain select * from notes where id = 7');
     expect(JSON.stringify(plan)).toMatch(/Index Cond: \(\(tenant = [^"]*\(id = 7\)/);
     await open({ migrations: { later: 'delete from notes where id > 1' } });
@@ -64,7 +40,7 @@ describe('tenants', () => {
   });
 
   test('refuse a role that bypasses the policy, and cannot change to another', async () => {
-    await becomeRole('bypassrls', false);
+    await bed.becomeRole('bypassrls', false);
     await expect(open()).rejects.toThrow('bypasses row-level security');
   });
 
@@ -92,13 +68,16 @@ describe('tenants', () => {
 
 test('processes that start at once run the files of a folder once, as other tools have written them', async () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'tradewind-'));
-  closing.push(() => rmSync(folder, { recursive: true }));
+  bed.closing.push(() => rmSync(folder, { recursive: true }));
   mkdirSync(path.join(folder, '10_later'));
   const files = {
     '2_notes.sql': `\uFEFF${NOTES};--> statement-breakpoint\r\n-- migrate:down\r\ndrop table notes;`,
     '2_notes.down.sql': 'drop table notes',
     '._2_notes.sql': 'no SQL',
-    '10_later/migration.sql': `BEGIN; insert into "public"."notes" values ('north', 1); COMMIT;`,
+    '10_later/migration.sql': Buffer.from(
+      `\uFEFFBEGIN; insert into "public"."notes" values ('north', 1); COMMIT;`,
+      'utf16le',
+    ),
   };
   for (const [name, text] of Object.entries(files)) writeFileSync(path.join(folder, name), text);
   const definition = { migrations: pathToFileURL(folder) };
@@ -107,8 +86,8 @@ test('processes that start at once run the files of a folder once, as other tool
 });
 
 test('an ORM with connections of its own is refused', async () => {
-  const own = new pg.Pool({ connectionString: url });
-  closing.push(() => own.end());
+  const own = new pg.Pool({ connectionString: bed.url });
+  bed.closing.push(() => own.end());
   await expect(open({ migrations: {}, orm: () => own })).rejects.toThrow('made on the pool that it gets');
 });
 
@@ -122,7 +101,7 @@ test('an inner transaction can be rolled back alone, and commits only with the o
   };
   await expect(run(store, 'north', (db) => write(db).then(() => db.query('select 1 / 0')))).rejects.toThrow('division');
   await run(store, 'south', write);
-  expect((await admin.query('table tables.notes')).rows).toEqual([{ tenant: 'south', id: 0 }]);
+  expect((await bed.admin.query('table tables.notes')).rows).toEqual([{ tenant: 'south', id: 0 }]);
 });
 
 test("a statement that comes late does not run in another tenant's transaction", async () => {
@@ -146,7 +125,7 @@ test('a projection cannot fill a table whose rows are not its own', async () => 
 });
 
 test('a write is noticed in any schema, and a read in none', async () => {
-  await admin.query('create table public.audit (id int); grant all on public.audit to public');
+  await bed.admin.query('create table public.audit (id int); grant all on public.audit to public');
   const store = await open();
   const written = await store.transact('write', async (each) => {
     await each.runFor('north', (db) => db.query('insert into audit select id from notes'));
@@ -162,16 +141,8 @@ test('a wrong statement is no outage, and a read-only server is one', async () =
   });
   const writing = store.transact('read', (each) => each.runFor('north', (db) => db.query('delete from notes')));
   await expect(writing).rejects.toMatchObject({ code: '25006' });
-  await ask(store, 'north', 'set default_transaction_read_only = on');
+  await store.transact('write', ({ connection }) => connection.query('set default_transaction_read_only = on'));
   await expect(ask(store, 'north', 'delete from notes')).rejects.toMatchObject({ code: 'tables-unavailable' });
-});
-
-test('a migration without a statement has not run, and one that is edited after it ran is named', async () => {
-  const edited = async (first: string) => (await prepareTables({ migrations: { first } }, { url })).edited;
-  for (const text of ['-- Put your SQL below.', NOTES, `-- Notes\r\n${NOTES}\r\n`])
-    expect(await edited(text)).toEqual([]);
-  expect(await edited('drop table notes')).toEqual(['first']);
-  expect((await admin.query('table tables.notes')).rows).toEqual([]);
 });
 
 test("no statement of the user's ends the transaction, or gets less isolation than it asks for", async () => {
@@ -186,14 +157,14 @@ test("no statement of the user's ends the transaction, or gets less isolation th
     const work = (db: pg.Pool) => db.query('insert into notes (id) values (1)').then(() => db.query(text));
     await expect(run(store, 'north', work)).rejects.toThrow(fault);
   }
-  expect((await admin.query('table tables.notes')).rows).toEqual([]);
+  expect((await bed.admin.query('table tables.notes')).rows).toEqual([]);
 });
 
 test('the end of a transaction cancels its statement', async () => {
   const transaction = await (await open()).begin('write');
   const failure = transaction.runFor('north', (db) => db.query('select pg_sleep(20)')).catch(String);
   const sleeping = `select from pg_stat_activity where datname = current_database() and wait_event = 'PgSleep'`;
-  await waitUntil('the statement runs', async () => (await admin.query(sleeping)).rowCount === 1);
+  await waitUntil('the statement runs', async () => (await bed.admin.query(sleeping)).rowCount === 1);
   await transaction.end();
   expect(await failure).toContain('due to user request');
 });

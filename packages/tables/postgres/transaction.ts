@@ -1,40 +1,54 @@
 import type { Connection } from '@tradewind/chassis/postgres/connection.ts';
-import type pg from 'pg';
+import pg from 'pg';
 import { tableErrors } from '../errors.ts';
-import type { TableTransaction } from '../port.ts';
-import { toTablesError, type HeldConnection } from './held-connection.ts';
-import type { Orms } from './orms.ts';
-import { ALL_TENANTS, TENANT } from './row-security.ts';
-import { UserCall } from './user-call.ts';
+import type { Purpose, TableTransaction } from '../port.ts';
+import type { Orms } from './call/orms.ts';
+import { StatementRollback } from './call/statement-rollback.ts';
+import { UserCall } from './call/user-call.ts';
+import { CATALOG_WRITES, lastRowOf, toTablesError, type HeldConnection } from './held-connection.ts';
+import { CLEAR_TRANSACTIONAL, clearLasting, readDeferral, RUN_DEFERRED } from './session-state.ts';
+import { ALL_TENANTS, TENANT } from './tenants/row-security.ts';
 
 /** Where a service's tables are, and how the user's code reaches them. */
-export interface Site {
+export interface Site<Db> {
   schema: string;
   /** The role to change to, if the connection's own would pass row-level security. */
   role: string | undefined;
+  orms: Orms<Db>;
+  /** With tenants, protects the objects that a call has made, such as a partition. */
+  protect: ((connection: Connection) => Promise<void>) | undefined;
 }
 
-/** A null resets its setting. */
-const ENTER = `select set_config('role', $1, true), set_config('search_path', $2, true),
-  set_config('${TENANT}', $3, true), set_config('${ALL_TENANTS}', $4, true)`;
+/**
+ * Only this many calls of a transaction that writes may go on after a failed statement, since many savepoints in one
+ * transaction slow the whole server down. A projection halves a batch that fails, so each of its events gets that chance.
+ */
+const CALLS_WITH_ROLLBACK = 8;
 
-/** A transaction in which the user's statements and ours take turns, each with their own role and settings. */
+/** A transaction in which the user's statements and ours take turns. Neither finds a trace of the call before it. */
 export class PostgresTransaction<Db> implements TableTransaction<Db> {
   /** The connection for our own statements. They reach all tenants, and must name their schemas. */
   readonly connection: Connection;
   readonly #held: HeldConnection;
-  readonly #site: Site;
-  readonly #orms: Orms<Db>;
+  readonly #site: Site<Db>;
+  readonly #purpose: Purpose;
+  readonly #rollback: StatementRollback;
   /** The tenant that the settings are for; undefined while they are ours. Data without a tenant has the empty text. */
   #entered: string | undefined;
+  #calls = 0;
+  #catalogWrites: unknown;
+  /** The statement that defers constraints again. It is read once a second call needs it. */
+  #deferral: string | undefined;
 
-  constructor(held: HeldConnection, site: Site, orms: Orms<Db>) {
+  constructor(held: HeldConnection, site: Site<Db>, purpose: Purpose) {
     this.#held = held;
     this.#site = site;
-    this.#orms = orms;
+    this.#purpose = purpose;
+    this.#rollback = new StatementRollback(held);
+    this.#catalogWrites = held.beginning.catalogWrites;
     this.connection = {
       query: async <Row extends pg.QueryResultRow>(statement: string | pg.QueryConfig) => {
-        await this.#enter(undefined);
+        if (this.#entered !== undefined) await held.query(this.#toEntry(undefined));
         return held.query<Row>(statement);
       },
     };
@@ -45,32 +59,86 @@ export class PostgresTransaction<Db> implements TableTransaction<Db> {
     work: (db: Db) => Result | PromiseLike<Result>,
     through = (connection: Connection) => connection,
   ): Promise<Result> {
-    await this.#enter(tenant ?? '').catch(rethrow);
-    const call = new UserCall(through(this.#held));
-    return call.finish(this.#orms.lend(call, work));
-  }
-
-  async handOver(): Promise<void> {
-    await this.#held.query('set constraints all immediate').catch(rethrow);
-    await this.#enter(undefined).catch(rethrow);
+    this.#calls += 1;
+    const rollback = this.#purpose === 'read' || this.#calls <= CALLS_WITH_ROLLBACK ? this.#rollback : undefined;
+    await this.#enter(tenant ?? '', rollback).catch(rethrow);
+    const call = new UserCall(through(this.#held), {
+      rollback,
+      decidesConflicts: this.#purpose === 'step',
+      afterSetting: () => this.#keepRole(),
+    });
+    const result = await call.finish(this.#site.orms.lend(call, work));
+    // A transaction that reads serves one request, and its rollback clears the session.
+    if (this.#purpose !== 'read') await this.#leave().catch(rethrow);
+    return result;
   }
 
   async commit(): Promise<void> {
-    if (!(await this.#held.end('commit').catch(rethrow)))
+    if (this.#purpose === 'read') await this.#rollBack().catch(rethrow);
+    else if (!(await this.#held.end('commit').catch(rethrow)))
       throw tableErrors.error('tables-unavailable', 'the transaction was rolled back');
   }
 
   async end(): Promise<void> {
     // If the rollback fails, the pool closes the connection, which has the same effect.
-    await this.#held.end('rollback').catch(() => undefined);
+    await this.#rollBack().catch(() => undefined);
   }
 
-  async #enter(tenant: string | undefined): Promise<void> {
-    if (tenant === this.#entered) return;
-    const { role, schema } = this.#site;
-    const values = tenant === undefined ? [null, null, '', 'on'] : [role, `"${schema}", public`, tenant, 'off'];
-    await this.#held.query({ text: ENTER, values });
+  /** A pooler keeps the statements of one message on one connection of the server, also those after the rollback. */
+  #rollBack(): Promise<unknown> {
+    return this.#held.end(this.#calls > 0 ? `rollback; ${clearLasting()}` : 'rollback');
+  }
+
+  async #enter(tenant: string, rollback: StatementRollback | undefined): Promise<void> {
+    if (this.#calls === 2 && this.#purpose !== 'read') {
+      this.#deferral = await readDeferral(this.connection);
+      if (this.#deferral) await this.#held.query(this.#deferral);
+    }
+    if (rollback || tenant !== this.#entered)
+      await this.#held.query(`${this.#toEntry(tenant)}; ${rollback?.toRenewal() ?? ''}`);
+  }
+
+  /** Ends a call. In a long batch, it enters the same tenant again, which saves the next call a round trip. */
+  async #leave(): Promise<void> {
+    const statements = [
+      this.#rollback.toRelease(),
+      RUN_DEFERRED,
+      CLEAR_TRANSACTIONAL,
+      clearLasting(),
+      this.#held.settings,
+      this.#deferral,
+      this.#toEntry(this.#calls < CALLS_WITH_ROLLBACK ? undefined : this.#entered),
+      `select ${CATALOG_WRITES}`,
+    ];
+    const { catalogWrites } = lastRowOf(await this.#held.query(statements.join('; ')));
+    if (catalogWrites === this.#catalogWrites) return;
+    this.#catalogWrites = catalogWrites;
+    await this.#site.protect?.(this.connection);
+  }
+
+  /** Returns the statements that give the transaction to a tenant, or back to us. The caller must send them. */
+  #toEntry(tenant: string | undefined): string {
     this.#entered = tenant;
+    const { role, schema } = this.#site;
+    const settings =
+      tenant === undefined
+        ? ['role to default', 'search_path to default', `${TENANT} to ''`, `${ALL_TENANTS} to 'on'`]
+        : [
+            `role to ${role ?? 'default'}`,
+            `search_path to "${schema}", public`,
+            `${TENANT} to ${pg.escapeLiteral(tenant)}`,
+            `${ALL_TENANTS} to 'off'`,
+          ];
+    return settings.map((each) => `set local ${each}`).join('; ');
+  }
+
+  /** After `reset role`, the user's code would have the role that passes row-level security. */
+  async #keepRole(): Promise<void> {
+    const { role } = this.#site;
+    if (!role) return;
+    await this.#held.query(
+      `select set_config('role', '${role}', true) from pg_roles where rolname = current_user and (rolsuper or rolbypassrls)`,
+    );
   }
 }
 

@@ -1,4 +1,4 @@
-import { POLICY } from '@tradewind/tables/postgres/row-security.ts';
+import { POLICY } from '@tradewind/tables/postgres/tenants/row-security.ts';
 import type { Session } from '../session.ts';
 
 /** Where the tables of one logical database are. */
@@ -37,6 +37,8 @@ export interface Catalog {
   migrationTables: Table[];
   /** The migrations that have run, as `TABLE/NAME`. */
   migrations: string[];
+  /** The names of each migration that was renamed after it had run. */
+  synonyms: string[][];
   sequences: (Relation & { value: string | null })[];
 }
 
@@ -82,15 +84,18 @@ export async function readCatalog(session: Session, { schema, prefix, unprefixed
       `a row-level security policy may hide rows of ${hiding.sql}: drop it for the move, or use a role with BYPASSRLS`,
     );
   const migrationTables = all.filter(({ columns }) => columns.join() === MIGRATION_COLUMNS);
-  const migrations: string[] = [];
-  for (const table of migrationTables)
-    for (const { name } of await session.rows<{ name: string }>(`select name from ${table.sql}`))
-      migrations.push(`${table.name.replace(/^public\./, '')}/${name}`);
+  const migrations: string[][] = [];
+  for (const table of migrationTables) {
+    const text = `select array_agg($1 || name) as names from ${table.sql} group by id, run_on order by run_on, id`;
+    const rows = await session.rows<{ names: string[] }>(text, `${table.name.replace(/^public\./, '')}/`);
+    migrations.push(...rows.map(({ names }) => names));
+  }
   const sequences = await session.rows<Catalog['sequences'][number]>(SEQUENCES, schema, prefix, unprefixed);
   return {
     tables: all.filter((table) => !migrationTables.includes(table)),
     migrationTables,
-    migrations,
+    migrations: migrations.flat(),
+    synonyms: migrations.filter((names) => names.length > 1),
     sequences: sequences.filter(({ name }) => !migrationTables.some((table) => name === `${table.name}_id_seq`)),
   };
 }

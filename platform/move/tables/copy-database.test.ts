@@ -2,7 +2,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/g
 import { setTimeout as sleep } from 'node:timers/promises';
 import { inSchema } from '@tradewind/chassis/postgres/schema.ts';
 import { migrate } from '@tradewind/event-store/postgres/migrate.ts';
-import { prepareTables } from '@tradewind/tables/postgres/store.ts';
+import { prepareTables } from '@tradewind/tables/postgres/migrating/prepare.ts';
 import { testDatabase } from '../../../test/database.ts';
 import { Session } from '../session.ts';
 import { handOver, readClaim, revokeHandOver, writeClaim } from './claim.ts';

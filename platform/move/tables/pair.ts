@@ -20,8 +20,10 @@ const LEASES = 'public.relay_leases';
 /** Says how two databases differ in their migrations, tables or columns; undefined if the rows of one fit the other. */
 export function findMisfit(from: Catalog, to: Catalog): string | undefined {
   const onlyIn = (these: string[], those: string[]) => these.find((each) => !those.includes(each));
+  // The new database knows a renamed migration only by the name that it has today.
+  const synonyms = from.synonyms.filter((names) => names.some((name) => to.migrations.includes(name))).flat();
   const aspects: [what: string, list: (catalog: Catalog) => string[]][] = [
-    ['migration', ({ migrations }) => migrations],
+    ['migration', ({ migrations }) => [...migrations, ...synonyms]],
     ['table', ({ tables }) => tables.map(({ name }) => name)],
     ['column', ({ tables }) => tables.flatMap(({ name, columns }) => columns.map((column) => `${name}.${column}`))],
     ['primary key', ({ tables }) => tables.map(({ name, key }) => `${name} (${key.join(', ')})`)],

@@ -9,7 +9,7 @@ import { acceptUserModules, importedFiles, noteImport } from '@tradewind/access/
 import { manifestOf } from '@tradewind/declaration/manifest.ts';
 import { abandonedDatabasesOf } from '@tradewind/access/left-databases.ts';
 import { isTables } from '@tradewind/tables/definition.ts';
-import { pathsOfMigrations } from '@tradewind/tables/postgres/migrations.ts';
+import { pathsOfMigrations } from '@tradewind/tables/postgres/migrating/files.ts';
 import { startServices, toAnnouncement } from '../services.ts';
 import type { ChildMessage, StartMessage } from './messages.ts';
 

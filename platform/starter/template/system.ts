@@ -20,5 +20,7 @@ export default system('my-system', {
   invariants: [pointsAreKept],
   // Once this system has tenants, only an operator with this role as well reaches all of them.
   platformRole: 'platform',
+  // Once a service has tables of its own, they must refuse a migration that could mix tenants, or run twice.
+  strictTables: true,
   workload: './workload.ts',
 });

@@ -5,6 +5,7 @@ import type { Connection } from '../connection.ts';
 import { sqlstate } from '../errors.ts';
 import type { Connections, PostgresPoolOptions } from '../own-connections.ts';
 import { renameSchemas, schemaOf } from '../schema.ts';
+import { toSettingsStatement } from '../session-settings.ts';
 import { STATEMENT_SETTINGS, type SessionSettings } from '../standard.ts';
 import { explainPrefaceError, toPrefaceText, type Precondition } from './preface.ts';
 import { PrefacedQuery, type Preface } from './prefaced-query.ts';
@@ -43,6 +44,7 @@ const ISOLATION = named(`set transaction_isolation = 'read committed'`);
  * and applies its settings, so that it does not matter who has used the server connection before.
  */
 export class Lane<Note> implements Connections<Note> {
+  readonly settingsStatement: string;
   readonly #host: LaneHost;
   readonly #options: PostgresPoolOptions<Note>;
   readonly #preconditions: Precondition[];
@@ -59,6 +61,9 @@ export class Lane<Note> implements Connections<Note> {
     this.#options = options;
     this.#preconditions = [...host.preconditions, ...(options.preconditions ?? [])];
     this.#rename = renameSchemas(options.url, options.schemas);
+    const { isStandard, settings, url } = options;
+    const all = { ...(isStandard && STATEMENT_SETTINGS), ...settings, search_path: schemaOf(url) ?? 'public' };
+    this.settingsStatement = `${host.settingsStatement}; ${toSettingsStatement(all, 'transaction')}`;
   }
 
   /** Runs `work`, on no more connections at a time than the adapter would have of its own. */

@@ -83,6 +83,7 @@ export class SharedPool {
     });
     this.#host = {
       preconditions,
+      settingsStatement: this.#connections.settingsStatement,
       withConnection: (work) => this.#withConnection(work),
       ping: () => this.#ping(),
       renew: () => this.renew(),

@@ -1,11 +1,12 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { EventEmitter } from 'node:events';
 import pg from 'pg';
+import { withUtcDates } from './dates.ts';
 
 /** The right of one call of the user's code to send statements in a transaction. */
 export interface Loan {
-  /** @param client stands for the connection that the sender believes to have. */
-  send(statement: pg.QueryConfig, client: object): Promise<pg.QueryResult>;
+  /** @param client stands for the connection that the sender believes to have; undefined after `pool.query`. */
+  send(statement: pg.QueryConfig, client: object | undefined): Promise<pg.QueryResult>;
 }
 
 type Callback = (error: unknown, result?: pg.QueryResult) => void;
@@ -29,6 +30,14 @@ export class LentPool {
     const options = { Client: Client as never, max: Infinity, maxUses: 1 };
     // Prisma takes a pool for a pool's options if it has another copy of the driver, so the pool must pass for both.
     this.pool = Object.assign(new pg.Pool(options).setMaxListeners(0), options);
+    // The pool takes a new client for each `query`, while code that sends "begin" that way means one connection.
+    const query = this.pool.query.bind(this.pool) as (...given: unknown[]) => never;
+    this.pool.query = (...given: unknown[]) => {
+      const loan = loans.getStore();
+      return loan
+        ? loans.run({ send: (statement) => loan.send(statement, undefined) }, query, ...given)
+        : query(...given);
+    };
   }
 
   lend<Result>(loan: Loan, work: () => Promise<Result>): Promise<Result> {
@@ -52,7 +61,7 @@ abstract class LentClient extends EventEmitter {
     if ('submit' in statement) throw new TypeError('db cannot stream rows, or copy them: read them in pages');
     // A tagged template may have its text and values as getters. A prepared statement would outlive the transaction.
     const { text, values: own = [] } = statement as pg.QueryConfig;
-    const plain = { ...statement, text, values: Array.isArray(values) ? values : own };
+    const plain = { ...statement, text, values: withUtcDates(Array.isArray(values) ? values : own) as unknown[] };
     delete plain.name;
     const sent = this.loan?.send(plain, this) ?? Promise.reject(new Error(NO_LOAN));
     const done = typeof values === 'function' ? values : callback;

@@ -1,4 +1,4 @@
-import type { TablesDefinition } from '../definition.ts';
+import type { TablesDefinition } from '../../definition.ts';
 import { LentPool, type Loan } from './lent-pool.ts';
 
 /**

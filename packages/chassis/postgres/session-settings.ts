@@ -1,0 +1,10 @@
+import pg from 'pg';
+import type { SessionSettings } from './standard.ts';
+
+/** Builds the statement that applies settings. One that the server lacks is left out. */
+export function toSettingsStatement(settings: SessionSettings, scope: 'session' | 'transaction'): string {
+  return `
+    select count(set_config(name, value, ${scope === 'transaction'}))
+    from json_each_text(${pg.escapeLiteral(JSON.stringify(settings))}) as setting (name, value)
+    where strpos(name, '.') > 0 or current_setting(name, true) is not null`;
+}
