@@ -44,7 +44,7 @@ export function unquote(name: string): string {
 export function splitStatements(sql: string): Statement[] {
   const statements: Statement[] = [];
   let [at, line, counted] = [0, 1, 0];
-  for (let first = nextToken(sql, 0); first; first = nextToken(sql, at)) {
+  for (let first = nextToken(sql, at); first; first = nextToken(sql, at)) {
     at = first.end;
     if (first.text === ';') continue;
     if (!first.text.startsWith('\\')) at = endOfStatement(sql, first);

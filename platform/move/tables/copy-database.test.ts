@@ -210,7 +210,8 @@ test("an owner copies all tenants of the user's tables, and is refused where ano
       { url, tenants: true },
     );
   await migrate(inSchema(old, PLACE.schema), { b: `insert into notes values ('north'), ('south')` });
-  await migrate(next, { b: 'select' });
+  await migrate(inSchema(old, PLACE.schema), { renamed: `insert into notes values ('north'), ('south')` });
+  await migrate(next, { renamed: 'select' });
   const route = {
     source: await Session.open(old, 'read'),
     target: await Session.open(next, 'write'),

@@ -50,6 +50,13 @@ test('a commit that a new value of an enum needs is made, and what is before it 
   expect(await amounts()).toEqual([1200]);
 });
 
+test("a migration is told of rows that a policy of the user's hides from it", async () => {
+  const policy = { 2: 'create policy dear on prices as restrictive using (amount > 100)' };
+  await expect(start({ ...policy, 3: CENTS })).rejects.toThrow('may hide rows of prices');
+  await start({ ...policy, 3: `alter table prices no force row level security; ${CENTS}` });
+  expect([await amounts(), await bed.ask('south', 'table prices')]).toEqual([[1200], []]);
+});
+
 test('a new database takes a history in which tenants came late', async () => {
   const migrations = {
     1: `create type size as enum ('s'); create table shirts (size size)`,

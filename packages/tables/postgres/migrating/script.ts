@@ -4,7 +4,8 @@ import { sqlstate } from '@tradewind/chassis/postgres/errors.ts';
 import type pg from 'pg';
 import copyStreams from 'pg-copy-streams';
 import { readDeferral, RUN_DEFERRED } from '../session-state.ts';
-import type { Statement } from '../sql-text.ts';
+import { namesIn, type Statement } from '../sql-text.ts';
+import { warnOrRefuse } from '../tenants/review.ts';
 import { TRIGGER_PREFIX } from '../tenants/triggers.ts';
 import { createExtension, createsExtension, pointAtExtensions } from './extensions.ts';
 import { controlOf } from './parts.ts';
@@ -25,6 +26,10 @@ export class StatementFailed extends Error {
 const LEFT_OUT =
   /^(\\(un)?restrict |set ((lock|transaction|idle_in_transaction_session)_timeout = 0$|row_security = off$|client_encoding ))/;
 const SAVEPOINT = 'savepoint tradewind_block';
+/** Finds those of the named tables of which a policy of the user's may hide rows from this session. */
+const RESTRICTED = `
+  select distinct c.oid::regclass::text as name from pg_policy join pg_class c on c.oid = polrelid
+  where relname = any($1) and not polpermissive and polqual is not null and pg_table_is_visible(c.oid) and row_security_active(c.oid)`;
 
 /** Sends the statements of a migration, so that none of them ends the transaction around them. */
 export class Script {
@@ -87,6 +92,7 @@ export class Script {
       return this.#hint && keeping.warn(this.#hint);
     }
     await this.#noteLocal(words);
+    await this.#checkPolicies(statement);
     const text = await pointAtExtensions(this.#client, statement.text, keeping.schema);
     // In the extended protocol, the server takes one statement only, so none can hide a `commit` behind it.
     const alone = { text, queryMode: 'extended' };
@@ -98,6 +104,16 @@ export class Script {
     if (name === undefined || this.#locals.has(name)) return;
     const { rows } = await this.#client.query('select current_setting($1, true) as value', [name]);
     this.#locals.set(name, rows[0].value);
+  }
+
+  async #checkPolicies({ text, words }: Statement): Promise<void> {
+    const copies = /^(insert|create( \w+)? table) /.test(words) && /\bselect\b/i.test(text);
+    if (!this.#session.hasTenants || !(copies || /^(update|delete|merge|with) /.test(words))) return;
+    for (const { name } of (await this.#client.query(RESTRICTED, [[...namesIn(text)]])).rows)
+      warnOrRefuse(
+        this.#session.keeping,
+        `a policy of yours may hide rows of ${name} from a migration: begin it with "alter table ${name} no force row level security", which is undone before its commit`,
+      );
   }
 
   /** PostgreSQL refuses to copy into a table whose policies apply. */
