@@ -517,6 +517,8 @@ declare module 'tradewind/chassis/http/route.ts' {
     bodyLimit?: number;
     /** The field of the body or the path that names the thing which the route changes. */
     idField?: string;
+    /** Whether a caller's requests without that field all change the same thing. Otherwise each makes a new one. */
+    impliesId?: boolean;
     /** The name of the webhook that the route belongs to. The gateway counts and logs its refused requests. */
     webhook?: string;
     /** For a `GET` that the gateway can serve as an event stream: the name of its source of changes. */
@@ -820,6 +822,8 @@ declare module 'tradewind/chassis/postgres/pool.ts' {
   export class PostgresPool<Note = unknown> {
     #private;
     constructor(options: PostgresPoolOptions<Note>);
+    /** The SQL that applies the pool's settings again, within a transaction that has run `reset all`. */
+    get settingsStatement(): string;
     /**
      * Runs one statement on a pooled connection.
      * @throws the driver's error
@@ -919,6 +923,8 @@ declare module 'tradewind/chassis/postgres/standard.ts' {
   export const CONNECTION_SETTINGS: SessionSettings;
   /** Applies the platform's settings, and then these, to the rest of a session. A setting that the server lacks is left out. */
   export function applyStandardSettings(connection: Connection, own?: SessionSettings): Promise<void>;
+  /** Returns all settings of a session of the platform's, with these above the standard ones. */
+  export function withStandardSettings(own: SessionSettings): SessionSettings;
   /** The driver's own parsers. Those of `pg.types` are global, so an application in this process may have changed them. */
   export const standardTypes: pg.CustomTypesConfig;
 }
@@ -1810,7 +1816,9 @@ declare module 'tradewind/declaration/part.ts' {
     readonly kind: 'port';
     readonly name: string;
     /** Returns what to call in the place of `migrate`, for a port whose tables depend on the service's tenants. */
-    migrationFor?(tenants: Tenants | undefined): (url: string) => Promise<void>;
+    migrationFor?(tenants: Tenants | undefined, waiting?: Pick<ServiceRuntime, 'logger'> & Pick<OpenContext, 'signal'>): (url: string) => Promise<void>;
+    /** Set for a service's own tables without the option `strict`. */
+    readonly isLenient?: boolean;
     simulate(context: SimulateContext & {
       deliver?: DeliverWebhook | undefined;
     }): Adapter;
@@ -1843,6 +1851,8 @@ declare module 'tradewind/declaration/part.ts' {
     url: string;
     /** The tenants that the service declares, if any. */
     tenants?: Tenants | undefined;
+    /** Is aborted if the process is to stop while it starts. */
+    signal?: AbortSignal | undefined;
     /** Reports the connections to the port's database in the metrics. */
     watch: WatchConnections;
     use<Value>(part: Part<Value>): Value;
@@ -1918,6 +1928,7 @@ declare module 'tradewind/declaration/parts/aggregate.ts' {
     /**
      * Values that only one aggregate of a tenant may have, each computed from the state. A command that would give one to a
      * second aggregate is refused with `value-taken`. `undefined`, `null`, `false` and `''` are no values.
+     * An entry is a function, or `{ value, version, acrossTenants }`.
      */
     unique?: Unique<NoInfer<State>>;
   }
@@ -2465,6 +2476,8 @@ declare module 'tradewind/declaration/system.ts' {
      * option, a token reaches all tenants by naming none.
      */
     platformRole?: string;
+    /** Requires the option `strict` of each `tables(…)`. A pod loads its own service only, so the tables must say it too. */
+    strictTables?: boolean;
     /**
      * The users' behaviour in the simulation, or the path of a file that default-exports it. Default: requests generated
      * from the routes' schemas.
@@ -3284,6 +3297,7 @@ declare module 'tradewind/internal/chassis/postgres/own-connections.ts' {
   }
   /** The connections behind a `PostgresPool`, which describes these methods. */
   export interface Connections<Note> {
+    readonly settingsStatement: string;
     withConnection<T>(work: (connection: Connection, note: Note | undefined) => Promise<T>): Promise<T>;
     ping(): Promise<void>;
     renew(): void;
@@ -3300,6 +3314,7 @@ declare module 'tradewind/internal/chassis/postgres/own-connections.ts' {
    */
   export class OwnConnections<Note> implements Connections<Note> {
     #private;
+    readonly settingsStatement: string;
     constructor({ connections, settings, isStandard, idleTimeoutMs, expectedErrors, watch, onConnect, ...options }: OwnConnectionsOptions<Note>);
     withConnection<T>(work: (connection: Connection, note: Note | undefined) => Promise<T>): Promise<T>;
     ping(): Promise<void>;
@@ -3626,6 +3641,8 @@ declare module 'tradewind/internal/declaration/runtime/commands/executor.ts' {
   export interface Executor {
     /** Whether `execute` has side effects that a rolled-back transaction does not undo. */
     readonly actsOutside: boolean;
+    /** For a worker: whether its calls can be confined, so that they take effect only in the commit of their answers. */
+    isConfined?(): boolean;
     /** For a worker with limits: its limiter, and the function that finds a command's key. */
     readonly limited?: Limited | undefined;
     /** For a worker: the retries that replace those of its queue. */
@@ -3645,6 +3662,8 @@ declare module 'tradewind/internal/declaration/runtime/commands/executor.ts' {
     undoes?: string | undefined;
     /** Whether to load the state from the store instead of using the cached one. */
     fresh: boolean;
+    /** Whether the receipt promises that this call has no effect outside of its transaction. */
+    confined?: boolean;
     /** For an executor that acts outside: called if the user's code ends after `execute` has stopped waiting for it. */
     onLateEnd?(): void;
   }
@@ -4220,8 +4239,18 @@ declare module 'tradewind/internal/declaration/tenants/tenants.ts' {
 declare module 'tradewind/internal/declaration/unique/rule.ts' {
   import { Refusal } from 'tradewind/messages/decider.ts';
   type Scalar = string | number | bigint | boolean | Date | null | undefined;
-  /** The option `unique`. A list is one value that consists of several, such as a row and a seat. */
-  export type Unique<State> = Record<string, (state: State) => Scalar | readonly Scalar[]>;
+  /** Computes a unique value. A list is one value that consists of several, such as a row and a seat. */
+  type Compute<State> = (state: State) => Scalar | readonly Scalar[];
+  /** An entry of `unique` with options. */
+  interface UniqueEntry<State> {
+    value: Compute<State>;
+    /** Raise it when a helper or an upcaster changes the values: the next start computes them all again. Default 1. */
+    version?: number;
+    /** Whether only one aggregate of all tenants may have the value. A refusal does not say whose it is. */
+    acrossTenants?: boolean;
+  }
+  /** The option `unique`. */
+  export type Unique<State> = Record<string, Compute<State> | UniqueEntry<State>>;
   /** What the unique values of an aggregate depend on. */
   export interface UniqueRules {
     name: string;
@@ -4230,7 +4259,7 @@ declare module 'tradewind/internal/declaration/unique/rule.ts' {
     snapshots?: string;
     unique?: Unique<unknown>;
   }
-  /** A text for each field of `unique` that has a value. */
+  /** A text for each key of each field of `unique` that has a value: see keys.ts. */
   export type ByField = Record<string, string>;
   /** Refuses a command that would give its aggregate the value of another one. It names neither the value nor its owner. */
   export class ValueTaken extends Refusal {
@@ -4239,10 +4268,17 @@ declare module 'tradewind/internal/declaration/unique/rule.ts' {
   }
   /** @throws CodedError `declaration-invalid` */
   export function checkUnique(rules: UniqueRules): void;
+  /** Lists the entries of `unique`, each with the keys under which its value is claimed. */
+  export function entriesOf({ unique }: UniqueRules): (UniqueEntry<unknown> & {
+    field: string;
+    keys: string[];
+  })[];
+  /** Describes the option `unique` as data. Default options are left out, since stored rule ids are hashes of this. */
+  export function describeUnique(rules: UniqueRules): unknown[];
   /** Returns a name for the code that computes the values. A release with another name computes them all again. */
-  export function ruleIdOf({ unique, evolve, snapshots }: UniqueRules): string;
+  export function ruleIdOf(rules: UniqueRules): string;
   /** Computes the unique values of a state, each as a text. @throws Error if a function throws, or returns an object */
-  export function valuesOf({ name, unique }: UniqueRules, state: unknown): ByField;
+  export function valuesOf(rules: UniqueRules, state: unknown): ByField;
   /** Works like `valuesOf`, but leaves out the fields whose functions fail. */
   export function computableValuesOf(rules: UniqueRules, state: unknown): ByField;
   export {};
@@ -6393,6 +6429,10 @@ declare module 'tradewind/internal/tables/definition.ts' {
     }): Db;
     /** The schema of tables that an application has already, such as `public`. Default: one of the service's own. */
     schema?: string;
+    /**
+     * Refuses an object that could mix tenants, and a migration that could run twice. Without this, each gets a warning.
+     */
+    strict?: boolean;
     /** Makes the plain data that stands in for one tenant's tables in a simulation. Default: `{}`. */
     simulate?(): StandIn;
   }
@@ -6433,15 +6473,18 @@ declare module 'tradewind/internal/tables/orm-statements.ts' {
 }
 
 declare module 'tradewind/internal/tables/port.ts' {
+  import type { Connection } from 'tradewind/chassis/postgres/connection.ts';
   import type { OpenTransaction } from 'tradewind/internal/declaration/runtime/commands/executor.ts';
   import type { ProjectionState, StoredState } from 'tradewind/internal/tables/projection/state.ts';
+  /** A `step` writes too, and its code may answer a conflict with another transaction itself. */
+  export type Purpose = 'read' | 'write' | 'step';
   /** A service's own tables in PostgreSQL. Each method may throw CodedError `tables-unavailable` (canRetry). */
   export interface TableStore<Db = unknown> {
     readonly kind: 'database';
     /** Begins a transaction, which the caller must `end`. One that reads sees one snapshot. */
-    begin(purpose: 'read' | 'write'): Promise<TableTransaction<Db>>;
+    begin(purpose: Purpose): Promise<TableTransaction<Db>>;
     /** Runs `work` in a transaction, and commits unless it throws. */
-    transact<Result>(purpose: 'read' | 'write', work: (transaction: TableTransaction<Db>) => Promise<Result>): Promise<Result>;
+    transact<Result>(purpose: Purpose, work: (transaction: TableTransaction<Db>) => Promise<Result>): Promise<Result>;
     /** Returns the progress of a projection, as a transaction sees it, or else as it is committed. */
     progressOf(projection: string, transaction?: TableTransaction<Db>): Progress;
     /** Returns the tables as a whole, as a transaction sees them. */
@@ -6452,10 +6495,11 @@ declare module 'tradewind/internal/tables/port.ts' {
     close(): Promise<void>;
   }
   export interface TableTransaction<Db = unknown> extends Required<OpenTransaction> {
-    /** Runs the user's code, which reaches the rows of this tenant only. */
-    runFor<Result>(tenant: string | undefined, work: (db: Db) => Result | PromiseLike<Result>): Promise<Result>;
-    /** Checks the deferred constraints, and takes back the settings of the user's code, so that an append can follow. */
-    handOver(): Promise<void>;
+    /**
+     * Runs the user's code, which reaches the rows of this tenant only. Its deferred constraints are checked when it returns.
+     * @param through wraps the connection on which the code's statements are sent.
+     */
+    runFor<Result>(tenant: string | undefined, work: (db: Db) => Result | PromiseLike<Result>, through?: (connection: Connection) => Connection): Promise<Result>;
   }
   /** What is stored about one projection. */
   export interface Progress {
@@ -6498,6 +6542,11 @@ declare module 'tradewind/internal/tables/port.ts' {
     count(tables: readonly string[]): Promise<number>;
     /** Lists the tables that the user's code has written to in this transaction. */
     written(): Promise<string[]>;
+    /** Lists the tables that this transaction has read. One that was truncated or rewritten since its snapshot `isReplaced`. */
+    read(): Promise<{
+      name: string;
+      isReplaced: boolean;
+    }[]>;
     /** Searches all rows of a tenant for texts. */
     search(tenant: string | undefined, person: {
       id: string;
