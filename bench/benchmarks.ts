@@ -17,6 +17,7 @@ import { brokers } from './brokers.ts';
 import { compose } from './compose.ts';
 import { embedded } from './embedded.ts';
 import { eventStore } from './event-store.ts';
+import { exporting } from './export/export.ts';
 import { growth } from './growth.ts';
 import { hotel } from './hotel/hotel.ts';
 import { importing } from './import/import.ts';
@@ -59,6 +60,7 @@ export const benchmarks: Record<string, Benchmark> = {
   compose,
   embedded,
   'event-store': eventStore,
+  export: exporting,
   growth,
   hotel,
   import: importing,

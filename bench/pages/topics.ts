@@ -22,7 +22,7 @@ const TOPICS: Topic[] = [
   {
     file: 'storage',
     title: 'The event store and the brokers',
-    benchmarks: ['event-store', 'brokers', 'ledger', 'views', 'import'],
+    benchmarks: ['event-store', 'brokers', 'ledger', 'views', 'import', 'export'],
   },
   {
     file: 'gateway',
