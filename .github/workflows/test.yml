@@ -11,13 +11,17 @@ permissions:
 
 jobs:
   make:
-    name: make ${{ matrix.target }}
-    runs-on: ubuntu-24.04
+    name: make ${{ matrix.target }} on ${{ matrix.os }}
+    runs-on: ${{ matrix.os }}
     timeout-minutes: 45
     strategy:
       fail-fast: false
       matrix:
         target: [demo ONCE=1, test, lint, test-packages]
+        os: [ubuntu-24.04]
+        include:
+          - { os: macos-15, target: demo ONCE=1 }
+          - { os: macos-15, target: test }
     steps:
       - uses: actions/checkout@v5
         with:

@@ -66,7 +66,7 @@ export const startMonolith: StartTopology = async (folder, defer) => {
     token: (subject) => issuer.issue(subject),
     checkLedger: (acknowledged) => ledger.check(acknowledged),
     processes: [monolith],
-    servers: { postgres: findOrphan(path.join(folder, 'postgres')) ?? NaN },
+    servers: { postgres: (await findOrphan(path.join(folder, 'postgres'))) ?? NaN },
   };
 };
 

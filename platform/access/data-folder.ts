@@ -2,6 +2,7 @@ import { existsSync, linkSync, mkdirSync, readFileSync, renameSync, rmSync, stat
 import path from 'node:path';
 import { writeFileAtomically } from '@tradewind/host/atomic-write.ts';
 import { errorReason } from '@tradewind/host/error-text.ts';
+import { findStartTime } from '@tradewind/chassis/system/start-time.ts';
 import { isProcessAlive } from '@tradewind/host/process-alive.ts';
 import type { Announcement } from './connection-info.ts';
 
@@ -166,7 +167,7 @@ function identify(folder: string): string {
 
 /** Identifies a lock's holder by pid and start time, since the operating system reuses pids. */
 function encodeHolder(pid: number): string {
-  return `${pid} ${processStartTime(pid)}`;
+  return `${pid} ${findStartTime(pid)}`;
 }
 
 function readLock(lock: string): { pid: number; line: string } | undefined {
@@ -179,17 +180,10 @@ function readLock(lock: string): { pid: number; line: string } | undefined {
 }
 
 function isHolderAlive({ pid, line }: { pid: number; line: string }): boolean {
-  return pid > 0 && isProcessAlive(pid) && encodeHolder(pid) === line;
-}
-
-/** Returns a process's start time in clock ticks since boot. It is empty without /proc, where the pid alone must do. */
-function processStartTime(pid: number): string {
-  try {
-    const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-    return stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19] ?? '';
-  } catch {
-    return '';
-  }
+  if (!(pid > 0 && isProcessAlive(pid))) return false;
+  // Where the holder or this process cannot learn the start time, the pid alone must do.
+  const now = encodeHolder(pid);
+  return now === line || [now, line].includes(`${pid} `);
 }
 
 /** The name of the file with the ledger's acknowledged breaches, in a data folder and in the ConfigMap of a cluster. */

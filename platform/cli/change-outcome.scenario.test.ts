@@ -1,12 +1,13 @@
 import { afterAll, afterEach, beforeAll, beforeEach, expect, jest, test } from '@jest/globals';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import { closeSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, request, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { RunningPlatform } from '../../test/running-platform.ts';
 import { runTradewind as onFolder } from '../../test/run-tradewind.ts';
+import { openUnwritable, WRITE_ERROR } from '../../test/unwritable.ts';
 
 jest.setTimeout(120_000);
 
@@ -89,11 +90,21 @@ test('what refuses connections was asked for nothing: exit 2', async () => {
 });
 
 test.each<[string, () => string[], number, RegExp]>([
-  ['a list', () => ['orders', 'list', '--json'], 2, /^tradewind: the output cannot be written: .*ENOSPC/],
-  ['a new order', place, 4, /ENOSPC.*; what was asked for before that is done: run the same command with --key \S+/],
+  [
+    'a list',
+    () => ['orders', 'list', '--json'],
+    2,
+    new RegExp(`^tradewind: the output cannot be written: .*${WRITE_ERROR}`),
+  ],
+  [
+    'a new order',
+    place,
+    4,
+    new RegExp(`${WRITE_ERROR}.*; what was asked for before that is done: run the same command with --key \\S+`),
+  ],
 ])('%s that cannot be written, as on a full disk, is no success', async (_, args, code, says) => {
   writeFileSync(announcement(), announced);
-  const full = openSync('/dev/full', 'w');
+  const full = openUnwritable();
   const child = spawn(process.execPath, [path.join(import.meta.dirname, '../../services/shop/cli.ts'), ...args()], {
     env: { ...process.env, NODE_OPTIONS: '', DATA: running.platform.folder },
     stdio: ['ignore', full, 'pipe'],

@@ -17,10 +17,14 @@ function run(level: string): Promise<{ stdout: string; stderr: string }> {
   return execute(logging(level));
 }
 
+/** Runs a program whose files cannot grow. */
 function execute(code: string): Promise<{ stdout: string; stderr: string }> {
   return new Promise((resolve) => {
-    execFile(process.execPath, ['--input-type=module', '-e', code], { cwd: import.meta.dirname }, (_, stdout, stderr) =>
-      resolve({ stdout, stderr }),
+    execFile(
+      'sh',
+      ['-c', 'ulimit -f 0 && exec "$@"', 'sh', process.execPath, '--input-type=module', '-e', code],
+      { cwd: import.meta.dirname },
+      (_, stdout, stderr) => resolve({ stdout, stderr }),
     );
   });
 }
@@ -32,14 +36,16 @@ test('lines are JSON on standard error, and none is lost after kill -9', async (
 });
 
 test('a process continues if its log cannot be written, as on a full disk', async () => {
+  const file = path.join(mkdtempSync(path.join(tmpdir(), 'logger-')), 'log');
   const code = `
     import { systemLogger } from '@tradewind/chassis/system/logger.ts';
-    const logger = systemLogger({ file: '/dev/full' });
+    const logger = systemLogger({ file: ${JSON.stringify(file)} });
     for (let n = 0; n < 3; n += 1) logger.error('lost');
     setTimeout(() => process.stdout.write('went on'), 50);
   `;
   const { stdout, stderr } = await execute(code);
-  expect({ stdout, stderr }).toEqual({ stdout: 'went on', stderr: '' });
+  expect({ stdout, stderr, logged: readFileSync(file, 'utf8') }).toEqual({ stdout: 'went on', stderr: '', logged: '' });
+  rmSync(path.dirname(file), { recursive: true });
 });
 
 test('lines below the level are left out', async () => {

@@ -1,5 +1,5 @@
-import { execFileSync } from 'node:child_process';
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { findStartTime } from '@tradewind/chassis/system/start-time.ts';
 
 /** The process that holds a shared port, as it describes itself in a file. */
 export interface Holder {
@@ -55,26 +55,6 @@ export function readStarvedMs(pid: number): number {
     return Number(readFileSync(`/proc/${pid}/schedstat`, 'utf8').split(' ')[1]) / 1e6 || 0;
   } catch {
     return 0;
-  }
-}
-
-/** Returns a process's start time as the operating system writes it; empty for a process that does not exist. */
-function findStartTime(pid: number): string {
-  try {
-    const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-    return stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19] ?? '';
-  } catch {
-    return process.platform === 'linux' ? '' : askForStartTime(pid);
-  }
-}
-
-/** Finds a process's start time on systems without /proc. */
-function askForStartTime(pid: number): string {
-  try {
-    const env = { PATH: '/bin:/usr/bin', LC_ALL: 'C', TZ: 'UTC' };
-    return execFileSync('ps', ['-o', 'lstart=', '-p', String(pid)], { encoding: 'utf8', env }).trim();
-  } catch {
-    return '';
   }
 }
 

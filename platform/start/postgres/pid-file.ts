@@ -2,14 +2,22 @@ import { readFileSync, readlinkSync, realpathSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isProcessAlive } from '@tradewind/host/process-alive.ts';
+import { isServed } from './is-served.ts';
 
 const STOP_WITHIN_MS = 20_000;
 
-/** Returns the pid in `postmaster.pid`, if the file exists and that process is a server of this folder. */
-export function findOrphan(folder: string): number | undefined {
-  const [pid, dataFolder] = readLines(path.join(folder, 'postmaster.pid'));
-  const isOrphan = Number(pid) > 0 && isProcessAlive(Number(pid)) && isServerOf(Number(pid), folder, dataFolder);
-  return isOrphan ? Number(pid) : undefined;
+/**
+ * Returns the pid in `postmaster.pid`, if that process is a server of this folder. A pid file outlives its server, so the
+ * pid may be another program's by now.
+ * @throws Error in one line, if that cannot be told.
+ */
+export async function findOrphan(folder: string): Promise<number | undefined> {
+  const [first, , , port, socketFolder] = readLines(path.join(folder, 'postmaster.pid'));
+  const pid = Number(first);
+  if (!(pid > 0 && isProcessAlive(pid))) return undefined;
+  const isOrphan =
+    isServerOf(pid, folder) ?? (await isServed(folder, { port: Number(port), hasSocket: !!socketFolder }));
+  return isOrphan ? pid : undefined;
 }
 
 /** Reads a file's lines; none if it does not exist, since a server that stops may remove it at any moment. */
@@ -21,17 +29,13 @@ function readLines(file: string): string[] {
   }
 }
 
-/**
- * Whether a pid belongs to the server of this folder, judged by its working directory. A pid file outlives its server,
- * so the pid may be another's by now.
- * @param recorded the data folder as the file has it, for systems without /proc.
- */
-function isServerOf(pid: number, folder: string, recorded: string | undefined): boolean {
+/** Whether a process is a PostgreSQL that works in this folder. Undefined where /proc does not tell, as on macOS. */
+function isServerOf(pid: number, folder: string): boolean | undefined {
   try {
     const [program = ''] = readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0');
     return program.includes('postgres') && readlinkSync(`/proc/${pid}/cwd`) === realpathSync(folder);
   } catch {
-    return recorded === folder;
+    return undefined;
   }
 }
 
@@ -41,7 +45,7 @@ function isServerOf(pid: number, folder: string, recorded: string | undefined): 
  * @throws Error when an orphan does not stop.
  */
 export async function stopOrphan(folder: string, say: (line: string) => void): Promise<void> {
-  const pid = findOrphan(folder);
+  const pid = await findOrphan(folder);
   if (pid !== undefined) {
     say(`stopping the PostgreSQL (pid ${pid}) that an earlier run left on ${folder}`);
     process.kill(pid, 'SIGINT');

@@ -7,13 +7,13 @@ import { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
 import { adoptEarlierData } from './adopt-earlier-data.ts';
 import { postgresAccount, locateBinaries, type SystemAccount, type PostgresBinaries } from './binaries.ts';
+import { USER } from './is-served.ts';
 import { stopOrphan } from './pid-file.ts';
 import { stopOnParentExit } from './stop-on-parent-exit.ts';
 
 const READY_WITHIN_MS = 60_000;
 const LAUNCH_AGAIN_WITHIN_MS = 10_000;
 const ANSWER_WITHIN_MS = 30_000;
-const USER = 'tradewind';
 /** The longest path of a Unix socket, in bytes, on the most restrictive systems. */
 const LONGEST_SOCKET_PATH = 103;
 

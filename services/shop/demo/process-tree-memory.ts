@@ -10,6 +10,7 @@ export function processTreeMemory(): { megabytes: number; processes: number } | 
     );
     const family = [...parents.keys()].filter((pid) => descends(pid, parents));
     const kilobytes = family.reduce((sum, pid) => sum + pss(pid), 0);
+    if (kilobytes === 0) return undefined;
     return { megabytes: Math.round(kilobytes / 1024), processes: family.length };
   } catch {
     return undefined;

@@ -1,13 +1,14 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, closeSync, existsSync, globSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
+import { chmodSync, closeSync, existsSync, globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { isProcessAlive } from '@tradewind/host/process-alive.ts';
 import { findOrphan } from '@tradewind/start/postgres/pid-file.ts';
 import { startPostgres } from '@tradewind/start/postgres/server.ts';
+import { openUnwritable } from '../../../test/unwritable.ts';
 
 const MAIN = fileURLToPath(new URL('../start.ts', import.meta.url));
 
@@ -62,7 +63,7 @@ test('told to stop while it starts, it leaves neither PostgreSQL nor a lock behi
   const pid = serverPid();
   platform.kill('SIGTERM');
   await once(platform, 'exit');
-  expect({ code: platform.exitCode, postgres: isProcessAlive(pid), orphan: findOrphan(postgres()) }).toEqual({
+  expect({ code: platform.exitCode, postgres: isProcessAlive(pid), orphan: await findOrphan(postgres()) }).toEqual({
     code: 0,
     postgres: false,
     orphan: undefined,
@@ -94,7 +95,7 @@ test.each<[string, () => void]>([
     await once(platform, 'exit');
     expect({
       code: platform.exitCode,
-      orphan: findOrphan(postgres()),
+      orphan: await findOrphan(postgres()),
       lock: existsSync(path.join(folder, 'platform.lock')),
     }).toEqual({ code: 0, orphan: undefined, lock: false });
   },
@@ -118,13 +119,16 @@ test('started by npx, it ends when npx is told to', async () => {
   const { pid } = JSON.parse(readFileSync(path.join(folder, 'platform.json'), 'utf8')) as { pid: number };
   platform.kill('SIGTERM');
   for (let waited = 0; isProcessAlive(pid) && waited < 20_000; waited += 50) await sleep(50);
-  expect({ alive: isProcessAlive(pid), orphan: findOrphan(postgres()) }).toEqual({ alive: false, orphan: undefined });
+  expect({ alive: isProcessAlive(pid), orphan: await findOrphan(postgres()) }).toEqual({
+    alive: false,
+    orphan: undefined,
+  });
 }, 90_000);
 
 test('on a full disk it serves without what it cannot say, from a folder of any name', async () => {
   const outer = folder;
   folder = path.join(outer, 'a, "b"');
-  const full = openSync('/dev/full', 'w');
+  const full = openUnwritable();
   start(full);
   closeSync(full);
   await until(served);
