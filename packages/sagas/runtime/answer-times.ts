@@ -37,9 +37,10 @@ export class AnswerTimes {
     }
   }
 
-  answered({ step, commandId }: AwaitedStep, now: number): void {
+  /** Learns from an answer. @returns how long it took, if that is known */
+  answered({ step, commandId }: AwaitedStep, now: number): { step: string; tookMs: number } | undefined {
     const at = this.#sent.get(commandId);
-    if (at === undefined) return; // The send time is unknown if another replica sent the command.
+    if (at === undefined) return undefined; // The send time is unknown if another replica sent the command.
     this.#sent.delete(commandId);
     const took = Math.max(0, now - at);
     const usual = this.#usual.get(step) ?? { mean: took, deviation: took / 2 };
@@ -47,6 +48,7 @@ export class AnswerTimes {
       deviation: usual.deviation + (Math.abs(took - usual.mean) - usual.deviation) * OF_DEVIATION,
       mean: usual.mean + (took - usual.mean) * OF_MEAN,
     });
+    return { step, tookMs: took };
   }
 
   /** Returns the timeout for the answers to these commands, in milliseconds. */

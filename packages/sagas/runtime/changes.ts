@@ -15,6 +15,7 @@ import { transition, type SagaInput, type Transition } from '../domain/transitio
 import type { Journal, JournalEntry } from '../journal.ts';
 import { announcedBy } from './announcements.ts';
 import type { SagaCommands } from './commands.ts';
+import type { Move } from './course.ts';
 import { nudgesOf, toTimer } from './nudges.ts';
 import type { SagaTimers } from './saga-timers.ts';
 import type { TimerData } from './timer.ts';
@@ -47,8 +48,8 @@ export interface ChangeParts {
   commands: SagaCommands;
   timers: SagaTimers;
   subject: SagaSubject | undefined;
-  /** Counts events in the metrics, after their commit. */
-  count(events: EngineEvent[]): void;
+  /** Reports a transition and its events in metrics and traces, after their commit. */
+  count(events: EngineEvent[], move: Move): void;
 }
 
 interface Occasion {
@@ -90,8 +91,8 @@ export class SagaChanges {
       committed: () => {
         states.cacheCommitted(before, after);
         concluded?.committed();
-        timers.learn(id, input, before.state, result);
-        count(result.events);
+        const answered = timers.learn(id, input, before.state, result);
+        count(result.events, { before: before.state, after: result.after, answered, traceparent: cause.traceparent });
         if (result.conclusion) context.wakeup?.wake(outcomeChannel(context.contract.service, before.stream));
         this.#reportFailure(result, occasion);
       },

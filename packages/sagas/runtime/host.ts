@@ -5,6 +5,7 @@ import type { SagaDefinition, SagaSubject } from '../definition.ts';
 import { sagaErrors } from '../errors.ts';
 import { LONGEST_TIMER_MS, toScheduleTimer } from '../schedules/names.ts';
 import { MOST_TIMES } from './answer-times.ts';
+import { reportCourse } from './course.ts';
 import { createSagaMetrics, registerOverdueSagas, registerSagaProgress } from './metrics.ts';
 import { Presence } from './presence.ts';
 import { Sagas } from './sagas.ts';
@@ -43,6 +44,7 @@ export const sagaHost: Part<SagaHost, never> = {
       kinOf(saga)?.load(id),
     );
     const countEvents = createSagaMetrics(runtime.metrics, steps);
+    const reporterOf = reportCourse(runtime);
     registerSagaProgress(runtime, steps, () => countWaitingSagas(store));
     registerOverdueSagas(runtime, steps, () => countOverdueSagas(store));
     const schedules = new Map<string, HandleSchedule>();
@@ -50,12 +52,16 @@ export const sagaHost: Part<SagaHost, never> = {
       value: {
         add(definition, subject) {
           const choosePlan = (isChild?: boolean) => presence.planOf(definition.name, isChild);
+          const report = reporterOf(definition);
           const sagas = new Sagas(definition, {
             context,
             subject,
             choosePlan,
             kinOf,
-            count: countEvents,
+            count(events, move) {
+              countEvents(events);
+              report(move);
+            },
             stepTimeoutMs,
             reminderMs,
             needsOperatorMs,

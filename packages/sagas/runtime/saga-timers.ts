@@ -13,6 +13,7 @@ import {
 import type { SagaInput, Transition } from '../domain/transition.ts';
 import { AnswerTimes } from './answer-times.ts';
 import type { SagaCommands } from './commands.ts';
+import type { Move } from './course.ts';
 import {
   describeNeeds,
   firstAsked,
@@ -81,16 +82,19 @@ export class SagaTimers {
     return { set: [{ id: timerId, dueAt: set.dueAt, data }] };
   }
 
-  /** Learns from a committed transition how long answers take. */
-  learn(id: string, input: SagaInput, before: SagaState, { after, asked }: Transition): void {
+  /** Learns from a committed transition how long answers take. @returns the time of this answer */
+  learn(id: string, input: SagaInput, before: SagaState, { after, asked }: Transition): Move['answered'] {
     const now = this.#clock.now();
     const answered = 'step' in input && pendingSteps(before).find(({ step }) => step === input.step);
-    if (answered) this.#answerTimes.answered(this.#describe(id, before as Underway, answered), now);
+    const time = answered
+      ? this.#answerTimes.answered(this.#describe(id, before as Underway, answered), now)
+      : undefined;
     if ('pending' in after)
       this.#answerTimes.sent(
         asked.map((each) => this.#describe(id, after, each)),
         now,
       );
+    return time;
   }
 
   /** Builds the timer for a saga's pending steps. A step whose command was not sent again keeps its due time. */
