@@ -14,7 +14,7 @@ beforeAll(() => {
   project = realpathSync(mkdtempSync(path.join(tmpdir(), 'install-')));
   const source = path.join(project, 'source');
   mkdirSync(source);
-  const writesProgram = `require('fs').mkdirSync('bin'); require('fs').writeFileSync('bin/node', '#!/bin/sh\\necho it runs\\n', { mode: 0o755 })`;
+  const writesProgram = `if (require('fs').existsSync('../../no-build')) process.exit(1); require('fs').mkdirSync('bin'); require('fs').writeFileSync('bin/node', '#!/bin/sh\\necho it runs\\n', { mode: 0o755 })`;
   writeFileSync(path.join(source, 'install.js'), writesProgram);
   writeJson('source/package.json', {
     name: 'node',
@@ -25,11 +25,12 @@ beforeAll(() => {
   run('npm', 'pack', './source', '--silent');
   writeJson('package.json', {
     name: 'project',
-    dependencies: { node: 'file:node-1.0.0.tgz' },
+    optionalDependencies: { node: 'file:node-1.0.0.tgz' },
     allowScripts: { [`file:${project}/node-1.0.0.tgz`]: true },
   });
   run('npm', 'install', '--package-lock-only', '--offline');
-  cpSync(path.join(import.meta.dirname, '../scripts/install'), path.join(project, 'scripts/install'));
+  for (const file of ['scripts/install', 'platform/node/choose'])
+    cpSync(path.join(import.meta.dirname, '..', file), path.join(project, file));
   writeFileSync(
     path.join(project, '.npmrc-of-user'),
     'ignore-scripts=true\nbin-links=false\npackage-lock=false\nomit[]=optional\noffline=true\n',
@@ -54,4 +55,12 @@ test('make installs what runs, whatever the settings of npm are, and again where
   rmSync(path.join(project, 'node_modules/node/bin'), { recursive: true });
   expect(run('scripts/install', 'complete')).toMatch(/^Installing packages for developing/);
   expect(run('node_modules/.bin/node')).toBe('it runs\n');
+});
+
+test("where the pinned Node.js cannot be downloaded, the user's own serves", () => {
+  rmSync(path.join(project, 'node_modules'), { recursive: true, force: true });
+  writeFileSync(path.join(project, 'no-build'), '');
+  expect(run('scripts/install', 'production')).toContain('npm could not install the pinned Node.js');
+  expect(run('node_modules/.bin/node', '--version')).toBe(run('node', '--version'));
+  expect(run('scripts/install', 'production')).toBe('');
 });

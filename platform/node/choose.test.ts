@@ -52,7 +52,7 @@ test('where none can be fetched, the last line says why, and nothing is left', (
   expect({ status, last: err.at(-1) }).toEqual({
     status: 2,
     last: expect.stringMatching(
-      /^tradewind: Node\.js 24[\d.]+ is needed and cannot be fetched: npm says code ENOTFOUND$/,
+      /^tradewind: Node\.js 24[\d.]+ is needed and cannot be fetched: npm says code ENOTFOUND; install Node\.js 24 yourself/,
     ),
   });
   expect(readdirSync(path.join(folder, 'cache/tradewind'))).toEqual([]);
