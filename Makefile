@@ -20,7 +20,7 @@ export CLUSTER CONTEXT NAMESPACE
 export DOCKER_BUILDKIT := 1
 export SYSTEM LOAD READS E2E_KEEP E2E_SHORT E2E_LOGS KAFKA_PORT RABBITMQ_PORT RABBITMQ_MANAGEMENT_PORT POSTGRES_PORT
 
-.PHONY: help site demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak e2e-failover e2e-serve e2e-live e2e-shares e2e-waits e2e-page e2e-tickets e2e-unique e2e-office test-orms e2e-releases e2e-restore e2e-move e2e-own-system e2e-rate simulate explore packages test test-slow test-frameworks test-scenarios release release-check test-registry test-brokers test-packages test-insights compat compat-surface compat-planted compat-add compat-behaviour compat-rolling lint docs schemas bench figures clean
+.PHONY: help site demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak e2e-failover e2e-serve e2e-live e2e-shares e2e-waits e2e-page e2e-tickets e2e-unique e2e-office test-orms e2e-releases e2e-restore e2e-move e2e-own-system e2e-from-git e2e-rate simulate explore packages test test-slow test-frameworks test-scenarios release release-check test-registry test-brokers test-packages test-insights compat compat-surface compat-planted compat-add compat-behaviour compat-rolling lint docs schemas bench figures clean
 
 help: ## print this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-17s %s\n", $$1, $$2 }' Makefile
@@ -237,6 +237,10 @@ e2e-restore: ## under load, restore each database and then all from backups, los
 e2e-move: ## make 20,000 bookings in the hotel from the tarball under `serve`, and move it to compose under load: docs/operate/move.md (needs Docker; BOOKINGS=n LOAD=n)
 	@./scripts/install complete
 	@$(NODE) e2e/move/main.ts
+
+e2e-from-git: ## install examples/tickets from its committed files as Argo CD would, hang a pod, and ask Prometheus for each panel (needs a kind cluster with addons; CLUSTER=name OTHER_HELM=path E2E_KEEP=1)
+	@./scripts/install complete
+	@$(NODE) e2e/kind/from-git/main.ts
 
 e2e-own-system: ## deploy the hotel example from the tarball to a kind cluster with Strimzi, then test faults and changes under load: docs/operate/kubernetes.md (CLUSTER=name ONLY=pod-killed E2E_KEEP=1)
 	@./scripts/install complete

@@ -21,6 +21,7 @@ export default {
         'test/tables/play-planted.ts',
         'e2e/kind/rate.ts',
         'e2e/kind/own-system/main.ts',
+        'e2e/kind/from-git/main.ts',
         'e2e/harness/containers.js',
         '.ci/{skaffold,cloudnative-pg}.js',
         'compat/surface/{main,add,planted/main,probes/commander,probes/prom-client}.ts',

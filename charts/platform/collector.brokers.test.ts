@@ -24,10 +24,11 @@ interface Span {
   parent?: string;
   failed?: boolean;
   ms?: number;
+  sagaState?: string;
 }
 
 /** Encodes a span in OTLP, as services send it. */
-const toOtlp = (traceId: string, { service, name, status, parent, failed, ms = 5 }: Span) => ({
+const toOtlp = (traceId: string, { service, name, status, parent, failed, ms = 5, sagaState }: Span) => ({
   resource: { attributes: [{ key: 'service.name', value: { stringValue: service } }] },
   scopeSpans: [
     {
@@ -40,7 +41,10 @@ const toOtlp = (traceId: string, { service, name, status, parent, failed, ms = 5
           kind: 2,
           startTimeUnixNano: '1000000000',
           endTimeUnixNano: String(1_000_000_000 + ms * 1_000_000),
-          attributes: status === undefined ? [] : [{ key: 'http.response.status_code', value: { intValue: status } }],
+          attributes: [
+            ...(status === undefined ? [] : [{ key: 'http.response.status_code', value: { intValue: status } }]),
+            ...(sagaState ? [{ key: 'tradewind.saga.state', value: { stringValue: sagaState } }] : []),
+          ],
           status: { code: failed ? 2 : 0 },
         },
       ],
@@ -50,6 +54,7 @@ const toOtlp = (traceId: string, { service, name, status, parent, failed, ms = 5
 
 const accepted: Span = { service: 'gateway', name: 'POST /orders', status: 202 };
 const notified: Span = { service: 'notifications', name: 'process notifications.orders' };
+const saga = (...states: string[]) => states.map((sagaState) => ({ service: 'rooms', name: 'saga', sagaState }));
 const traces: Record<string, Span[]> = {
   settled: [accepted, notified],
   refused: [{ ...accepted, status: 422 }],
@@ -57,6 +62,9 @@ const traces: Record<string, Span[]> = {
   slow: [accepted, { ...notified, ms: 2_500 }],
   'not settled': [accepted],
   'asked for': [{ ...accepted, parent: 'b7ad6b7169203331' }, notified],
+  'open saga': saga('started'),
+  'confirmed saga': saga('started', 'confirmed'),
+  'cancelled saga': saga('started', 'cancelled'),
 };
 
 describeWith('helm', () =>
@@ -93,7 +101,7 @@ describeWith('helm', () =>
         return [...ids].filter(([, id]) => said.includes(id)).map(([name]) => name);
       };
       await waitUntil('it judges them', async () => (await kept()).length > 0, { withinMs: 20_000 });
-      expect(await kept()).toEqual(['with an error', 'slow', 'not settled', 'asked for']);
+      expect(await kept()).toEqual(['with an error', 'slow', 'not settled', 'asked for', 'open saga']);
     });
   }),
 );

@@ -11,15 +11,18 @@ const render = (...set: string[]) =>
 
 describeWith('helm', () => {
   test("Grafana's sidecar finds each dashboard by its label, with the legends untouched", () => {
-    const found = render();
+    const found = render('--namespace', 'other', '--set', 'dashboards.perNamespace=false');
     expect(found.map(({ metadata }) => metadata.name)).toEqual([
       'dashboard-brokers',
       'dashboard-failover',
       'dashboard-load-balancing',
       'dashboard-orders',
       'dashboard-read-models',
+      'dashboard-requests',
+      'dashboard-sagas',
       'dashboard-scaling',
       'dashboard-service-levels',
+      'dashboard-views',
     ]);
     for (const { metadata, data = {} } of found) {
       expect(metadata.labels).toMatchObject({ grafana_dashboard: '1' });
@@ -28,6 +31,17 @@ describeWith('helm', () => {
         JSON.parse(JSON.stringify(dashboards[name as keyof typeof dashboards])),
       );
     }
+  });
+
+  test('two releases share no file, id or title, and each opens with its own namespace', () => {
+    const long = 'n'.repeat(63);
+    const files = [...render(), ...render('--namespace', long)].flatMap(({ data = {} }) => Object.entries(data));
+    const boards = files.map(([file, text]) => ({ file, ...(JSON.parse(text) as DashboardModel & { uid: string }) }));
+    const names = boards.flatMap(({ file, uid, title }) => [file, uid, title]);
+    expect([...new Set(names)]).toEqual(names);
+    expect(names).toEqual(expect.arrayContaining(['tradewind-orders', 'tradewind-orders.json']));
+    expect(boards.filter(({ uid }) => uid.length > 40)).toEqual([]);
+    expect(boards.at(-1)?.templating.list.find(({ name }) => name === 'namespace')?.current?.value).toBe(long);
   });
 
   test.each([

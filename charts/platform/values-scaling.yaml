@@ -1,14 +1,17 @@
-# An operator sets the number of pods of these services, by the records and commands that wait for them (docs/operate/operator.md).
+# An operator replaces pods of these services that hang, and sets their number by the records and commands that wait (docs/operate/operator.md).
 resilience:
   enabled: true
   services:
     orders:
+      health: { port: 9090, path: /health/live }
       maxReplicas: 4
       signals: [{ kafkaLag: { group: orders.saga, targetDelay: 5s } }]
     inventory:
+      health: { port: 9090, path: /health/live }
       maxReplicas: 3
       signals: [{ queueDepth: { queue: inventory.reserve-stock, perReplica: 10 } }]
     order-history:
+      health: { port: 9090, path: /health/live }
       maxReplicas: 4
       signals: [{ kafkaLag: { group: order-history, targetDelay: 5s } }]
 

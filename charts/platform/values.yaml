@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (9a43f7f5). Put your changes into a file of values.
+# Written by `tradewind generate` (a0dd9932). Put your changes into a file of values.
 
 # -- The only entry for clients. It also serves the console, which hands an operator's token to whoever may forward a port: set `settings.CONSOLE_URL` to "" in production. This and the following services take the values of charts/service.
 # @default -- its dependencies
@@ -175,6 +175,10 @@ recover:
     NOTIFICATIONS_DATABASE_URL: notifications
     ORDER_HISTORY_DATABASE_URL: order_history
     ORDERS_DATABASE_URL: orders
+  network:
+    egress:
+      - to: [{ podSelector: { matchLabels: { app.kubernetes.io/name: rabbitmq } } }]
+        ports: [{ port: 15671, protocol: TCP }]
   kafka: true
   rabbitmq: true
   secrets:
@@ -194,7 +198,7 @@ recover:
   resources: { limits: { memory: 1Gi } }
 
 runAs:
-  # -- Whether each service has pods of its own, with the gateway, the console, the servers, alerts and dashboards.
+  # -- Whether each service has pods of its own, with the gateway, the console and the servers.
   services: true
   # -- Whether one Deployment runs the whole system on a database of yours. values-one-database.yaml has the values for it.
   oneDatabase: false
@@ -410,6 +414,8 @@ alerts:
 dashboards:
   # -- Whether there is a ConfigMap with each Grafana dashboard, provided that `global.monitoring.enabled` is set.
   enabled: true
+  # -- Whether the dashboards open with this namespace, and outside the namespace `tradewind` have it in their files, ids and titles. Without that, two releases overwrite each other's.
+  perNamespace: true
   # -- Labels by which Grafana's sidecar finds the ConfigMaps; the sidecar must also watch this namespace.
   labels: { grafana_dashboard: "1" }
   # -- Annotations of the ConfigMaps, such as the one that tells the sidecar their folder.

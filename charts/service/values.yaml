@@ -167,6 +167,8 @@ files: {}
 env: []
 # -- ConfigMaps and Secrets whose keys all become environment variables, in Kubernetes' format.
 envFrom: []
+# -- Variables without which the service cannot start. The chart refuses values that lack one, unless they have `envFrom`.
+requires: []
 
 # -- Whether the service can write to /tmp, which is an `emptyDir`. The ledger spills data there that does not fit into its memory.
 scratch: false

@@ -2,7 +2,16 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 
 /** The dashboards about the services. */
-export const dashboards = ['orders', 'load-balancing', 'failover', 'brokers', 'read-models', 'service-levels'] as const;
+export const dashboards = [
+  'requests',
+  'sagas',
+  'orders',
+  'load-balancing',
+  'failover',
+  'brokers',
+  'read-models',
+  'service-levels',
+] as const;
 
 export interface PanelQuery {
   panel: string;

@@ -107,7 +107,7 @@ export const signals = z
       }),
   )
   .min(1)
-  .max(8);
+  .max(64);
 
 const partitionTail = z.object({
   topic: z.string(),

@@ -14,6 +14,7 @@ const LOADERS = new Map<string, () => Promise<AddBuiltIn>>([
   ['rehearse', async () => (await import('./commands/rehearse.ts')).rehearse],
   ['generate', async () => (await import('./commands/generate.ts')).generate],
   ['deploy', async () => (await import('./commands/deploy.ts')).deploy],
+  ['images', async () => (await import('./commands/images.ts')).images],
   ['move', async () => (await import('./commands/move/move.ts')).move],
   ['status', async () => (await import('./commands/status.ts')).status],
   ['routes', async () => (await import('./commands/routes.ts')).routes],

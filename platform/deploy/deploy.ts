@@ -2,6 +2,7 @@ import path from 'node:path';
 import { kubectl, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import { packToolkit } from './generate.ts';
 import type { Project } from './project.ts';
+import { buildImages, tagOfNow } from './rollout/build.ts';
 import {
   checkNamespace,
   ensureKindCluster,
@@ -16,14 +17,14 @@ import {
   type TargetCluster,
 } from './rollout/cluster.ts';
 import { readOwnValues, type ValueReader } from './rollout/own-values.ts';
-import { planRollout, type Pins, type RolloutPlan } from './rollout/plan.ts';
+import { planRollout, type Pins } from './rollout/plan.ts';
+import { findPlatform } from './rollout/platform.ts';
 import { ProgramFailed, runProgram } from './rollout/programs.ts';
 import { digestSources } from './rollout/sources.ts';
 import { TOOLKIT } from './toolkit.ts';
-import { oneDatabaseWorkloadsOf, workloadsOf, type Image, type Workload } from './workloads.ts';
+import { oneDatabaseWorkloadsOf, workloadsOf, type Workload } from './workloads.ts';
 
 const PROGRESS_EVERY_MS = 15_000;
-const BUILD_LINES_SHOWN = 30;
 
 export interface DeploySettings {
   cluster: Cluster;
@@ -31,6 +32,8 @@ export interface DeploySettings {
   values: string[];
   /** Whether to build every image, and replace every pod that runs one. */
   all: boolean;
+  /** The platforms to build for. Default: that of the cluster's nodes. */
+  platform?: string | undefined;
   timeoutMs: number;
   say: Say;
 }
@@ -66,19 +69,20 @@ export async function deploy(project: Project, settings: DeploySettings): Promis
   const values = files.flatMap((file) => ['--values', file]);
   await Promise.all([checkValues(project, chart, values), packToolkit(project)]);
   const defaults = await prepareCluster(project, { cluster, valueAt, say });
-  const tag = new Date().toISOString().replaceAll(/[-:]|\..*/g, '');
+  const [tag, platform] = [tagOfNow(), settings.platform ?? (await findPlatform(cluster, valueAt, say))];
   const plan = planRollout({
     workloads: installedWorkloads(project, valueAt),
     digests: await digestSources(project),
     released: settings.all ? {} : await readReleasedValues(project, cluster),
     registry,
+    platform,
     tag,
   });
-  const images = await provideImages(project, plan, {
-    cluster,
-    nameOf: (image) => `${registry}${image.repository}:${tag}`,
-    say,
-  });
+  const images = await buildImages(project, plan, { registry, tag, platform, push: cluster.kind === undefined, say });
+  if (cluster.kind !== undefined && images.length > 0) {
+    say(`Loading into the nodes of ${cluster.kind}`);
+    await loadImages(cluster.kind, images);
+  }
   say(`Deploying the release ${project.release}; new images for: ${plan.rolled.join(', ') || 'nothing'}`);
   // The user's values come last, so that an image tag of theirs wins.
   const upgrade = ['upgrade', '--install', project.release, chart, '--values', '-', ...values];
@@ -157,42 +161,6 @@ async function readReleasedValues({ release }: Project, cluster: TargetCluster):
     if (error instanceof ProgramFailed && error.output.includes('release: not found')) return {};
     throw error;
   }
-}
-
-/**
- * Builds the planned images, and pushes or loads them for the cluster.
- * @returns their names.
- */
-async function provideImages(
-  { root }: Project,
-  { builds, pins }: RolloutPlan,
-  { cluster, nameOf, say }: { cluster: TargetCluster; nameOf(image: Image): string; say: Say },
-): Promise<string[]> {
-  const buildArgs = 'tradewind-operator' in pins ? [] : ['--build-arg', 'OPERATOR_PACKAGES='];
-  for (const image of builds) {
-    say(`Building ${nameOf(image)}`);
-    const args = [
-      'build',
-      '--progress',
-      'plain',
-      '--tag',
-      nameOf(image),
-      '--file',
-      image.dockerfile,
-      ...buildArgs,
-      '.',
-    ];
-    await runProgram('docker', args, { cwd: root, env: { DOCKER_BUILDKIT: '1' } }).catch((error: ProgramFailed) => {
-      if (error.output) say(error.output.trimEnd().split('\n').slice(-BUILD_LINES_SHOWN).join('\n'));
-      throw error;
-    });
-  }
-  const images = builds.map(nameOf);
-  if (images.length === 0) return images;
-  say(cluster.kind === undefined ? 'Pushing' : `Loading into the nodes of ${cluster.kind}`);
-  if (cluster.kind !== undefined) await loadImages(cluster.kind, images);
-  else for (const image of images) await runProgram('docker', ['push', image]);
-  return images;
 }
 
 async function rollOut(

@@ -1,10 +1,16 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import type { System } from '@tradewind/declaration/system.ts';
+import { settings } from '@tradewind/declaration/parts/settings.ts';
+import { service } from '@tradewind/declaration/service.ts';
+import { assembleSystem, system as declareSystem, type System } from '@tradewind/declaration/system.ts';
 import { contract } from '@tradewind/messages/contract.ts';
+import { z } from 'zod';
+import { inPhase } from '../../charts/test/argo.ts';
+import { findBlocked } from '../../charts/test/find-blocked.ts';
 import { KUBERNETES, parseManifests } from '../../charts/test/helm.ts';
 import { findManifest, podOf, type Manifest } from '../../charts/test/manifest.ts';
+import { readRecipes } from '../../charts/test/recipes.ts';
 import { describeWith } from '../../test/describe-with.ts';
 import { sampleSystem } from '../../test/sample-system.ts';
 import { checkNames } from './chart/names.ts';
@@ -39,6 +45,35 @@ test('an edit of the chart that is in the way of a change stops everything', () 
   expect(folder.read('deploy/chart/Chart.yaml')).not.toContain('alias: user');
 });
 
+test("what another version of Tradewind left in the chart goes, and the user's own charts stay", () => {
+  const left = [
+    'Chart.lock',
+    'charts/service-0.5.0.tgz',
+    'charts/service/templates/old.yaml',
+    'charts/service-mesh-1.0.0.tgz',
+  ];
+  for (const file of left) folder.write(`deploy/chart/${file}`, '');
+  generate(folder.projectOf(one));
+  expect(left.filter((file) => existsSync(folder.at(`deploy/chart/${file}`)))).toEqual([
+    'charts/service-mesh-1.0.0.tgz',
+  ]);
+});
+
+test.each<[Record<string, string>, RegExp]>([
+  [{ 'pnpm-lock.yaml': 'a', 'patches/a.patch': '' }, /COPY package.json pnpm-lock.yaml.*COPY patches.* pnpm@12/s],
+  [{ 'yarn.lock': '# yarn lockfile v1' }, / yarn@1\./],
+  [{ 'yarn.lock': '__metadata:' }, /cli-dist@4/],
+  [{ 'yarn.lock': 'a', 'package-lock.json': '{}' }, /COPY package.json package-lock/],
+  [
+    { 'pnpm-lock.yaml': 'a', 'package-lock.json': '{}', 'package.json': '{"packageManager":"pnpm@10.1.2+sha512.a"}' },
+    / pnpm@10.1.2 /,
+  ],
+])('with %j, the image installs by %s', (files, step) => {
+  for (const [file, text] of Object.entries(files)) folder.write(file, text);
+  generate(folder.projectOf(one));
+  expect(folder.read('deploy/Dockerfile')).toMatch(step);
+});
+
 test('a service cannot have a name that the chart needs', () => {
   expect(() => checkNames(sampleSystem('alerts'))).toThrow('the chart needs the name alerts');
 });
@@ -56,8 +91,8 @@ describeWith('helm', () => {
   function render(system: System, ...profiles: string[]): Manifest[] {
     generate(folder.projectOf(system));
     const chart = folder.at('deploy/chart');
-    const helm = (...args: string[]) => execFileSync('helm', args, { encoding: 'utf8', stdio: 'pipe' });
-    helm('dependency', 'update', '--skip-refresh', chart);
+    const helm = (...args: string[]) =>
+      execFileSync('helm', args, { encoding: 'utf8', stdio: 'pipe', maxBuffer: 64_000_000 });
     const values = ['deploy/values.yaml', ...profiles.map((name) => `deploy/chart/values-${name}.yaml`)];
     return parseManifests(
       helm('template', 'sample', chart, ...KUBERNETES, ...values.flatMap((file) => ['--values', folder.at(file)])),
@@ -83,19 +118,60 @@ describeWith('helm', () => {
     );
   });
 
+  test('Argo CD prunes no data, and waits for no claim that lacks a pod', () => {
+    const listener = '{ topics: [tradewind.rooms], image: audit, storage: { size: 1Gi } }';
+    folder.write(
+      'deploy/values.yaml',
+      `ledger: { schedule: "1 1 * * *", storage: { size: 1Gi } }\nlisteners: { audit: ${listener} }`,
+    );
+    const manifests = render(one);
+    const data = manifests.filter(({ kind }) => /^(Kafka|KafkaNodePool|KafkaTopic|PersistentVolumeClaim)$/.test(kind));
+    expect(data.map(({ metadata }) => metadata.annotations?.['argocd.argoproj.io/sync-options'])).toEqual(
+      Array(5).fill('Prune=false,Delete=false'),
+    );
+    expect(inPhase(manifests, 'Sync')).toEqual(manifests);
+    const pods = JSON.stringify(manifests.filter(({ kind }) => kind !== 'CronJob').map(podOf));
+    expect(pods.match(/(?<="claimName":")[^"]+/g)?.sort()).toEqual(namesOf(manifests, 'PersistentVolumeClaim'));
+  });
+
+  test('any version gives valid labels', () => {
+    generate(folder.projectOf(one));
+    const chart = 'deploy/chart/Chart.yaml';
+    folder.write(chart, folder.read(chart).replaceAll(/^(version|appVersion): .*/gm, `$1: 1.0.0+${'a.'.repeat(40)}b`));
+    const values = render(one, 'scaling').flatMap(({ metadata }) => Object.values(metadata.labels ?? {}));
+    expect(values).toContainEqual(expect.stringMatching(/^platform-1.0.0_a/));
+    expect(values.filter((value) => !/^[a-z\d]([\w.-]{0,61}[a-z\d])?$/i.test(value))).toEqual([]);
+  });
+
+  test("a setting without a default must be given, as in the manual's recipe", () => {
+    const services = [service(contract('bookings'), [settings({ BANK_URL: z.url(), BANK_KEY: z.string() })])];
+    const hotel = assembleSystem(declareSystem('sample', { services }), services);
+    expect(() => render(hotel)).toThrow('bookings cannot start without BANK_URL, BANK_KEY: set bookings.settings');
+    folder.write('deploy/values.yaml', readRecipes('operate/kubernetes.md')[0]?.values ?? '');
+    expect(findBlocked(render(hotel))).toEqual([]);
+  });
+
   test('on one database the chart has one Deployment and a CronJob, and no server', () => {
     const manifests = render(two, 'one-database');
     expect(manifests.map(({ kind, metadata }) => `${kind} ${metadata.name}`).sort()).toEqual([
+      ...['brokers', 'failover', 'requests', 'sagas', 'service-levels', 'views'].map(
+        (name) => `ConfigMap dashboard-${name}`,
+      ),
       'CronJob serve-ledger',
       'Deployment serve',
       'NetworkPolicy serve',
       'NetworkPolicy serve-ledger',
       'PodDisruptionBudget serve',
+      'PrometheusRule tradewind',
       'Service serve',
       'ServiceAccount serve',
       'ServiceAccount serve-ledger',
       'ServiceMonitor serve',
     ]);
+    const selectors = JSON.stringify(manifests)
+      .replaceAll('\\', '')
+      .match(/\w*service=~?"[^"]*"/g);
+    expect(new Set(selectors)).toEqual(new Set(['exported_service="gateway"', 'service="serve"', 'service=~"serve"']));
     expect(podOf(findManifest(manifests, 'Deployment', 'serve'))?.spec.containers).toMatchObject([
       {
         image: 'sample:dev',

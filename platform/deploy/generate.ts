@@ -12,6 +12,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { topicOf } from '@tradewind/messages/names.ts';
 import { chartFiles } from './chart/chart.ts';
+import { scalingWarnings } from './chart/scaling.ts';
+import { findLeftovers } from './chart/subcharts.ts';
 import { decideFile, type GeneratedFile } from './files/decide.ts';
 import { imageFiles, TOOLKIT_ARCHIVE } from './files/images.ts';
 import { skaffoldFile } from './files/skaffold.ts';
@@ -30,10 +32,12 @@ export interface GenerateOptions {
 
 /** The result of generating, as paths relative to the project's root. */
 export interface Generated {
-  /** The files that were written or, with `check`, would be. */
+  /** The files that were written or removed or, with `check`, would be. */
   written: string[];
   /** Files that were left alone since the user has edited them, and that would now be generated differently. */
   outdated: string[];
+  /** What the written files leave out, a line each. */
+  warnings: string[];
 }
 
 /**
@@ -59,7 +63,16 @@ export function generate(project: Project, { check = false, force = false }: Gen
     mkdirSync(path.dirname(target), { recursive: true });
     writeFileSync(target, content);
   }
-  return { written: written.map((file) => file.path), outdated: outdated.map((file) => file.path) };
+  const leftovers = findLeftovers(project, decided);
+  const hasWritten = (name: string) => written.some((file) => file.path === `${project.chart}/${name}`);
+  // `helm dependency build` refuses a lock that was made for another Chart.yaml.
+  const lock = hasWritten('Chart.yaml') && project.root !== TOOLKIT ? [`${project.chart}/Chart.lock`] : [];
+  for (const file of check ? [] : [...leftovers, ...lock]) rmSync(path.join(project.root, file), { force: true });
+  return {
+    written: [...written.map((file) => file.path), ...leftovers],
+    outdated: outdated.map((file) => file.path),
+    warnings: hasWritten('values-scaling.yaml') ? scalingWarnings(project.declared.services) : [],
+  };
 }
 
 function filesOf(project: Project): GeneratedFile[] {

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { createProject } from './create-project.ts';
 import { findDependency, parseDependency, type Dependency } from './dependency.ts';
+import { findManager } from './manager.ts';
 
 let place: string;
 beforeEach(() => {
@@ -44,6 +45,17 @@ test.each([
   expect(createProject(at('points'), { type: 'spec', spec }).files).toContain('.dockerignore');
   expect(read('points/Dockerfile')).toContain(step);
   expect(read('points/Dockerfile')).not.toMatch(/\{\{|my-system/);
+});
+
+test.each([
+  ['npm/11.6.4 node/v24', 'package-lock.json', 'npm ci'],
+  ['pnpm/12.1.0 npm/?', 'pnpm-lock.yaml', 'pnpm@12.1.0 install'],
+  ['yarn/1.22.22 npm/?', 'yarn.lock', 'yarn@1.22.22 install'],
+  ['yarn/4.19.0 npm/?', 'yarn.lock', 'cli-dist@4.19.0 yarn'],
+])('under %s, the image and the workflow install from %s', (agent, lock, command) => {
+  createProject(at('points'), { type: 'spec', spec: '1.2.3' }, undefined, findManager(agent));
+  expect(read('points/Dockerfile')).toContain(`COPY package.json ${lock}`);
+  for (const file of ['Dockerfile', '.github/workflows/images.yml']) expect(read(`points/${file}`)).toContain(command);
 });
 
 test('a folder of any name will do if the system gets another', () => {

@@ -16,8 +16,6 @@ const HARMLESS = ['.git', '.DS_Store'];
  * system named `tradewind-shop` for the example shop.
  */
 const TAKEN = ['tradewind', 'tradewind-shop'];
-/** The image installs with npm, which needs a lock file of its own. */
-const LOCK_FOR_IMAGE = '#   npm install --package-lock-only\n';
 
 export interface Project {
   folder: string;
@@ -72,14 +70,17 @@ function chooseName(folder: string, given: string | undefined): string {
 function fill(folder: string, name: string, dependency: Dependency, manager: Manager): Project {
   try {
     const tradewind = provide(folder, dependency);
-    const { prepare, install } = imageStepsFor(tradewind);
+    const { prepare, install } = imageStepsFor(tradewind, manager);
     for (const file of readdirSync(TEMPLATE)) {
       const text = readFileSync(path.join(TEMPLATE, file), 'utf8')
         .replaceAll(PLACEHOLDER, name)
-        .replace('{{prepare}}', (manager.name === 'npm' ? '' : LOCK_FOR_IMAGE) + prepare)
+        .replace('{{prepare}}', prepare)
+        .replace('{{ci}}', manager.ci)
         .replace('{{install}}', install)
         .replace('"tradewind": "*"', () => `"tradewind": ${JSON.stringify(tradewind)}`);
-      writeFileSync(path.join(folder, toProjectName(file)), text);
+      const target = path.join(folder, toProjectName(file));
+      mkdirSync(path.dirname(target), { recursive: true });
+      writeFileSync(target, text);
     }
     for (const [file, text] of Object.entries(manager.files)) writeFileSync(path.join(folder, file), text);
     const permission = permissionFor(tradewind);
@@ -92,7 +93,10 @@ function fill(folder: string, name: string, dependency: Dependency, manager: Man
 }
 
 function toProjectName(file: string): string {
-  return file.replace(/\.template$/, '').replace(/^(git|docker)ignore$/, '.$&');
+  return file
+    .replace(/\.template$/, '')
+    .replace(/^(git|docker)ignore$/, '.$&')
+    .replace(/^workflow-/, '.github/workflows/');
 }
 
 /**

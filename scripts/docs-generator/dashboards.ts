@@ -4,12 +4,18 @@ import { loadBalancing } from '../../charts/platform/dashboards/load-balancing.t
 import { orders } from '../../charts/platform/dashboards/orders.ts';
 import { forImport } from '../../charts/platform/dashboards/panels.ts';
 import { readModels } from '../../charts/platform/dashboards/read-models.ts';
+import { requests } from '../../charts/platform/dashboards/requests.ts';
+import { sagas } from '../../charts/platform/dashboards/sagas.ts';
 import { scaling } from '../../charts/platform/dashboards/scaling.ts';
 import { generalServiceLevels, serviceLevels } from '../../charts/platform/dashboards/service-levels.ts';
+import { views } from '../../charts/platform/dashboards/views.ts';
 import { compactJson } from './json.ts';
 
 /** The dashboards of any system, by the name of each file. */
 export const generalDashboards = {
+  requests,
+  sagas,
+  views,
   'load-balancing': loadBalancing,
   failover: generalFailover,
   brokers,

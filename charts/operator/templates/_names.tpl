@@ -8,8 +8,8 @@ app.kubernetes.io/component: operator
 {{ include "operator.selector" . }}
 app.kubernetes.io/part-of: tradewind
 app.kubernetes.io/managed-by: {{ .Release.Service }}
-app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
-helm.sh/chart: {{ printf "operator-%s" .Chart.Version }}
+app.kubernetes.io/version: {{ include "operator.labelValue" .Chart.AppVersion }}
+helm.sh/chart: {{ printf "operator-%s" .Chart.Version | include "operator.labelValue" }}
 {{- end }}
 
 {{- define "operator.account" -}}
@@ -64,4 +64,9 @@ helm.sh/chart: {{ printf "operator-%s" .Chart.Version }}
 {{- define "operator.prometheus" -}}
 {{- $monitoring := .Values.global.monitoring -}}
 {{ .Values.prometheus.url | default ($monitoring.enabled | ternary (printf "http://prometheus-operated.%s:9090" $monitoring.namespace) "") }}
+{{- end }}
+
+{{/* Turns a version into a valid label value. Flux, for one, appends `+` and a digest to a chart's version. */}}
+{{- define "operator.labelValue" -}}
+{{ regexReplaceAll "[^A-Za-z0-9_.-]" . "_" | trunc 63 | trimAll "_.-" | quote }}
 {{- end }}

@@ -1,5 +1,19 @@
-import { outbox } from './orders.ts';
 import { dashboard, rate, select, shared, type Graph } from './panels.ts';
+
+export const outbox: Graph[] = [
+  {
+    title: 'Outbox',
+    about: 'Events (log) and commands (tasks) that are committed and not yet with their broker.',
+    unit: 'short',
+    queries: { '{{service}} {{lane}}': shared(['service', 'lane'], 'outbox_rows') },
+  },
+  {
+    title: 'Oldest in the outbox',
+    about: 'A steadily rising line means that the broker takes no messages, or no relay runs.',
+    unit: 's',
+    queries: { '{{service}} {{lane}}': `max by (service, lane) (${select('outbox_oldest_seconds')})` },
+  },
+];
 
 function queues(title: string, state: string, about: string): Graph {
   return {

@@ -1,5 +1,5 @@
 import { processes } from './load-balancing.ts';
-import { outbox } from './orders.ts';
+import { outbox } from './brokers.ts';
 import { byProcess, called, dashboard, increase, select, type Graph } from './panels.ts';
 
 /** A pattern for the saga steps that wait for each service. */

@@ -1,4 +1,4 @@
-import { parkedRecords } from './orders.ts';
+import { parkedRecords } from './views.ts';
 import { dashboard, quantile, rate, select, shared } from './panels.ts';
 
 /** Builds a query for a histogram's quantile that gives 0 where nothing was observed. */

@@ -12,7 +12,7 @@
   annotations: { summary: "Less than half of the orders that are placed are settled" }
 {{- end }}
 
-{{/* Keeps the trace of an order that has not settled when the collector decides: that order is slow, however short its spans are so far. */}}
+{{/* Keeps the trace of an order whose customer has not been notified when the collector decides, even if its saga has settled. */}}
 {{- define "platform.own.tracePolicies" }}
 - name: unsettled
   type: and

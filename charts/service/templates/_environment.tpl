@@ -97,7 +97,13 @@ dns+http://{{ index . 1 }}-headless.{{ $scope.Release.Namespace }}.svc.{{ $scope
 
 {{/* All variables of the service. */}}
 {{- define "service.environment" -}}
-{{- include "service.variables" (list . (include "service.hidden" . | fromJson) (include "service.plain" . | fromJson)) }}
+{{- $variables := include "service.variables" (list . (include "service.hidden" . | fromJson) (include "service.plain" . | fromJson)) -}}
+{{- if and .Values.requires (not (include "service.envFrom" .)) -}}
+{{- $missing := .Values.requires -}}
+{{- range fromYamlArray $variables }}{{ $missing = without $missing .name }}{{ end -}}
+{{- with $missing }}{{ fail (printf "%[1]s cannot start without %[2]s: set %[1]s.settings or %[1]s.secrets, or %[1]s.requires to [] if the pod gets that elsewhere" $.Chart.Name (join ", " .)) }}{{ end -}}
+{{- end -}}
+{{ $variables }}
 {{- end }}
 
 {{/*

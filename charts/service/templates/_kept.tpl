@@ -73,3 +73,10 @@ The value of a key in a Secret: the value that the charts generate, or else the 
 {{ dig "data" (index . 2) "" $there }}
 {{- end -}}
 {{- end }}
+
+{{/* Annotations of a resource that holds data, or the key to data. Helm, Argo CD and Flux each prune unless they find their own. */}}
+{{- define "service.keep" -}}
+helm.sh/resource-policy: keep
+argocd.argoproj.io/sync-options: Prune=false,Delete=false
+kustomize.toolkit.fluxcd.io/prune: disabled
+{{- end }}

@@ -31,8 +31,8 @@ app.kubernetes.io/part-of: tradewind
 {{ include "service.selector" . }}
 app.kubernetes.io/part-of: tradewind
 app.kubernetes.io/managed-by: {{ .Release.Service }}
-app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
-helm.sh/chart: {{ printf "service-%s" .Chart.Version }}
+app.kubernetes.io/version: {{ include "service.labelValue" .Chart.AppVersion }}
+helm.sh/chart: {{ printf "service-%s" .Chart.Version | include "service.labelValue" }}
 {{- end }}
 
 {{- define "service.account" -}}
@@ -75,4 +75,9 @@ the CAs that Node.js trusts.
 {{/* A NetworkPolicy peer that selects the pods of the given name. */}}
 {{- define "service.peer" -}}
 podSelector: { matchLabels: { app.kubernetes.io/name: {{ . }} } }
+{{- end }}
+
+{{/* Turns a version into a valid label value. Flux, for one, appends `+` and a digest to a chart's version. */}}
+{{- define "service.labelValue" -}}
+{{ regexReplaceAll "[^A-Za-z0-9_.-]" . "_" | trunc 63 | trimAll "_.-" | quote }}
 {{- end }}

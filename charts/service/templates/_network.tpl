@@ -9,7 +9,12 @@
 {{/* The egress rule for Kafka's brokers. */}}
 {{- define "service.toKafka" -}}
 - to: {{- .Values.global.kafka.peers | default (list (dict "podSelector" (dict "matchLabels" (dict "strimzi.io/cluster" .Values.global.kafka.cluster "strimzi.io/name" (printf "%s-kafka" .Values.global.kafka.cluster))))) | toYaml | nindent 4 }}
-  ports: [{ port: {{ include "service.kafkaBrokers" . | splitList "," | first | splitList ":" | last }}, protocol: TCP }]
+  {{- $ports := list }}
+  {{- range include "service.kafkaBrokers" . | splitList "," | compact }}{{ $ports = append $ports (splitList ":" . | last | trim) }}{{ end }}
+  ports:
+    {{- range uniq $ports }}
+    - { port: {{ . }}, protocol: TCP }
+    {{- end }}
 {{- end }}
 
 {{/* Whether the service is exposed to clients outside the cluster. */}}

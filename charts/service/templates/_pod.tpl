@@ -50,6 +50,26 @@ securityContext:
 {{- if and (eq .Values.workload "CronJob") .Values.schedule .Values.storage.size }}yes{{ end -}}
 {{- end }}
 
+{{/* A pod that only has the CronJob's claim bound. It does not mount the volume, which a running Job may have on another node. */}}
+{{- define "service.bindingPod" -}}
+metadata:
+  labels: {{- include "service.podLabels" . | replace "component: service" "component: binding" | nindent 4 }}
+  {{- with .Values.podAnnotations }}
+  annotations: {{- toYaml . | nindent 4 }}
+  {{- end }}
+spec:
+  {{- include "service.podSecurity" . | nindent 2 }}
+  restartPolicy: Never
+  containers:
+    - name: bind
+      image: {{ include "service.image" . }}
+      imagePullPolicy: {{ .Values.global.image.pullPolicy }}
+      command: [node, --version]
+      resources: {{- include "service.resources" . | nindent 8 }}
+      {{- include "service.containerSecurity" . | nindent 6 }}
+  volumes: [{ name: state, persistentVolumeClaim: { claimName: {{ include "service.name" . }}-state } }]
+{{- end }}
+
 {{/*
 The volumes that `scratch`, `findsRoutes`, `checksLedger` and `storage` need, each with its mount, as JSON. A volume that the
 values mount at /tmp replaces the scratch volume.

@@ -7,7 +7,7 @@ metadata:
   labels: {{- include "service.labels" . | nindent 4 }}
   annotations:
     # The Secret is kept, because the servers' volumes outlive the release and still expect these passwords.
-    helm.sh/resource-policy: keep
+    {{- include "service.keep" . | nindent 4 }}
 type: Opaque
 stringData: {{- toYaml $credentials | nindent 2 }}
 {{- end }}
@@ -21,7 +21,7 @@ metadata:
   labels: {{- include "service.labels" . | nindent 4 }}
     cnpg.io/reload: "true"
   annotations:
-    helm.sh/resource-policy: keep
+    {{- include "service.keep" . | nindent 4 }}
 type: kubernetes.io/basic-auth
 stringData:
   username: {{ include "service.name" . | replace "-" "_" | quote }}

@@ -18,6 +18,9 @@ spec:
   template:
     metadata:
       labels: {{- include "service.podLabels" . | replace "component: service" "component: migration" | nindent 8 }}
+      {{- with .Values.podAnnotations }}
+      annotations: {{- toYaml . | nindent 8 }}
+      {{- end }}
     spec:
       {{- include "service.podSecurity" . | nindent 6 }}
       restartPolicy: Never

@@ -1,6 +1,7 @@
 {{/* All alerts. Each has its section in docs/reference/alerts.md. */}}
 {{- define "platform.alerts" -}}
 {{- $here := printf "namespace=%q" .Release.Namespace }}
+{{- $checker := .Subcharts.ledger | default .Subcharts.oneDatabaseLedger | include "service.name" }}
 {{- with include "platform.scraped" . }}
 - alert: TradewindServiceDown
   expr: up{ {{- $here }}, service=~"{{ . }}"} == 0
@@ -119,12 +120,12 @@
   annotations: { summary: "{{ "{{ $labels.service }}" }} cannot fetch the keys of {{ "{{ $labels.issuer }}" }}" }
 # Exit code 1, a breach, is the only failure of the Job for which kube-state-metrics reports an empty `reason`.
 - alert: TradewindLedgerBreached
-  expr: max by (job_name) (kube_job_status_failed{ {{- $here }}, job_name=~"{{ include "service.name" .Subcharts.ledger }}-.+", reason=""}) > 0
+  expr: max by (job_name) (kube_job_status_failed{ {{- $here }}, job_name=~"{{ $checker }}-.+", reason=""}) > 0
   for: 1m
   keep_firing_for: 1h
   labels: { severity: critical }
   annotations: { summary: "The books do not agree: kubectl logs job/{{ "{{ $labels.job_name }}" }}" }
-{{- $ledger := printf "%s, cronjob=%q" $here (include "service.name" .Subcharts.ledger) }}
+{{- $ledger := printf "%s, cronjob=%q" $here $checker }}
 # A ledger check that is killed or cannot read reports no breach, so missing successes need their own alert. It does not fire for a
 # CronJob that was never scheduled.
 - alert: TradewindLedgerUnchecked

@@ -1,10 +1,16 @@
 {{- define "platform.render.alerts" }}
 {{- if and .Values.alerts.enabled .Values.global.monitoring.enabled }}
 {{- $alerts := include "platform.alerts" . | fromYamlArray }}
-{{- range $alerts }}
+{{- range $alert := $alerts }}
 {{- $_ := set .annotations "runbook_url" (printf "%s#%s" $.Values.alerts.runbooks (lower .alert)) }}
 {{- $_ := set .labels "namespace" $.Release.Namespace }}
+{{- if not (regexMatch `\b(up{|exported_service)` .expr) }}
+{{- $_ := set . "expr" (include "platform.byService" (list $ .expr)) }}
+{{- range $key, $text := pick .annotations "summary" }}{{ $_ := set $alert.annotations $key (replace "$labels.service" (include "platform.byService" (list $ "$labels.service")) $text) }}{{ end }}
 {{- end }}
+{{- end }}
+{{- $levels := tpl (.Files.Get "files/service-levels.json") . | fromJsonArray }}
+{{- range $levels }}{{ $_ := set . "expr" (include "platform.byService" (list $ .expr)) }}{{ end }}
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
@@ -17,7 +23,7 @@ spec:
   groups:
     # `tradewind generate` writes these rules, and `tpl` fills in the chart's values.
     - name: tradewind-service-levels
-      rules: {{- tpl (.Files.Get "files/service-levels.json") . | fromJsonArray | toYaml | nindent 8 }}
+      rules: {{- toYaml $levels | nindent 8 }}
     - name: tradewind
       rules: {{- toYaml $alerts | nindent 8 }}
 {{- end }}

@@ -51,7 +51,7 @@ metadata:
   annotations:
     {{- toYaml $made.annotations | nindent 4 }}
     tradewind/ends: {{ include "platform.certificateEnd" . | quote }}
-    helm.sh/resource-policy: keep
+    {{- include "service.keep" . | nindent 4 }}
 type: kubernetes.io/tls
 stringData: {{- toYaml $made.data | nindent 2 }}
 {{- end }}
@@ -77,7 +77,7 @@ earlier the alert fires.
 {{- $found := list -}}
 {{- $signs := false -}}
 {{- range $server := list "postgres" "rabbitmq" -}}
-{{- if and (get $.Values $server).enabled (include "service.generates" (list $ (printf "%s-tls" $server))) -}}
+{{- if and (include "platform.runsServices" $) (get $.Values $server).enabled (include "service.generates" (list $ (printf "%s-tls" $server))) -}}
 {{- $signs = true -}}
 {{- $found = append $found (dict "secret" (printf "%s-tls" $server) "ends" (include "platform.certificateEnd" (list $ $server)) "days" $.Values.certificates.serverDays) -}}
 {{- end -}}

@@ -20,6 +20,15 @@ processors:
     policies:
       - { name: failed, type: status_code, status_code: { status_codes: [ERROR] } }
       - { name: slow, type: latency, latency: { threshold_ms: {{ .Values.collector.slowMs }} } }
+      # A saga without an outcome by now is slow, however short its spans are so far.
+      - name: unsettled-saga
+        type: and
+        and:
+          and_sub_policy:
+            - { name: started, type: string_attribute, string_attribute: { key: tradewind.saga.state, values: [started] } }
+            - name: no-outcome
+              type: not
+              not: { not_sub_policy: { name: outcome, type: string_attribute, string_attribute: { key: tradewind.saga.state, values: [confirmed, cancelled] } } }
       {{- with include "platform.own.tracePolicies" . | trim }}
       {{- . | nindent 6 }}
       {{- end }}

@@ -14,11 +14,28 @@
 {{- range list .Subcharts.system.Files .Files }}
 {{- range $path, $bytes := .Glob "dashboards/*.json" }}{{ $_ := set $dashboards $path (toString $bytes) }}{{ end }}
 {{- end }}
+{{- if not (include "platform.runsServices" .) }}{{ $dashboards = omit $dashboards "dashboards/load-balancing.json" "dashboards/scaling.json" }}{{ end }}
+{{- /* Grafana's sidecar writes the files of all namespaces into one folder, and Grafana needs distinct ids and titles there. */}}
+{{- $namespace := .Release.Namespace }}
+{{- $own := dig "perNamespace" true .Values.dashboards }}
+{{- $prefix := "" }}
+{{- if and $own (ne $namespace "tradewind") }}{{ $prefix = printf "%s." $namespace }}{{ end }}
 {{- range $path, $text := $dashboards }}
 {{- $name := $path | base | trimSuffix ".json" }}
 {{- $dashboard := fromJson $text }}
 {{- range dig "templating" "list" list $dashboard }}
 {{- if and (eq .name "scrape_interval") $longest.text }}{{ $_ := set . "query" $longest.text }}{{ end }}
+{{- if and (eq .name "namespace") $own }}{{ $_ := set . "current" (dict "selected" true "text" $namespace "value" $namespace) }}{{ end }}
+{{- end }}
+{{- if $prefix }}
+{{- $uid := $dashboard.uid | default $name }}
+{{- $_ := set $dashboard "uid" (printf "%s-%s" (trunc 31 $uid) (print $prefix $uid | sha256sum | trunc 8)) }}
+{{- $_ := set $dashboard "title" (printf "%s (%s)" $dashboard.title $namespace) }}
+{{- end }}
+{{- range $dashboard.panels }}
+{{- range $target := .targets }}
+{{- range $key, $value := pick $target "expr" "legendFormat" }}{{ $_ := set $target $key (include "platform.byService" (list $ $value)) }}{{ end }}
+{{- end }}
 {{- end }}
 ---
 apiVersion: v1
@@ -33,7 +50,7 @@ metadata:
   annotations: {{- toYaml . | nindent 4 }}
   {{- end }}
 data:
-  tradewind-{{ $name }}.json: |-
+  {{ $prefix }}tradewind-{{ $name }}.json: |-
     {{- toRawJson $dashboard | nindent 4 }}
 {{- end }}
 {{- end }}

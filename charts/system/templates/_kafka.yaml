@@ -102,7 +102,7 @@ kind: NetworkPolicy
 metadata:
   name: kafka
   labels: {{- include "platform.labels" (list . "kafka") | nindent 4 }}
-  {{- include "platform.kafkaKeep" . | nindent 2 }}
+  {{- include "platform.kafkaKeepAccess" . | nindent 2 }}
 spec:
   podSelector:
     matchLabels: { strimzi.io/cluster: {{ $cluster }}, strimzi.io/name: {{ $cluster }}-kafka }

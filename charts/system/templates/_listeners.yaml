@@ -103,7 +103,7 @@ metadata:
   labels: {{- include "platform.listenerLabels" $ | nindent 4 }}
   annotations:
     # The volume is kept, because the consumer group's offsets outlive the release and must match this data.
-    helm.sh/resource-policy: keep
+    {{- include "service.keep" . | nindent 4 }}
 spec:
   accessModes: [ReadWriteOnce]
   {{- with .className }}

@@ -6,7 +6,7 @@ app.kubernetes.io/component: server
 
 {{- define "platform.labels" -}}
 {{ include "platform.strimziLabels" . }}
-helm.sh/chart: platform-{{ (index . 0).Chart.Version }}
+helm.sh/chart: {{ printf "platform-%s" (index . 0).Chart.Version | include "service.labelValue" }}
 {{- end }}
 
 {{/*
@@ -18,7 +18,7 @@ Labels for the resources from which Strimzi creates pods. They omit the chart's 
 {{ include "platform.selector" . }}
 app.kubernetes.io/part-of: tradewind
 app.kubernetes.io/managed-by: {{ $scope.Release.Service }}
-app.kubernetes.io/version: {{ $scope.Chart.AppVersion | quote }}
+app.kubernetes.io/version: {{ include "service.labelValue" $scope.Chart.AppVersion }}
 {{- end }}
 
 {{/* The users and permissions on all servers, as JSON. `tradewind generate` writes the file. */}}
@@ -85,6 +85,13 @@ securityContext:
 
 {{- define "platform.kafkaKeep" -}}
 {{- if .Values.kafka.keep -}}
+annotations: {{- include "service.keep" . | nindent 2 }}
+{{- end }}
+{{- end }}
+
+{{/* Kafka's users and its NetworkPolicy outlive the release too. They hold no data, so Argo CD may prune those that leave the chart. */}}
+{{- define "platform.kafkaKeepAccess" -}}
+{{- if .Values.kafka.keep -}}
 annotations:
   helm.sh/resource-policy: keep
 {{- end }}
@@ -94,6 +101,6 @@ annotations:
 {{- define "platform.scraped" -}}
 {{- $names := list -}}
 {{- range $name, $scope := .Subcharts }}{{ if and (eq $scope.Values.workload "Deployment") $scope.Values.monitor.enabled (or (include "service.autoscaled" $scope) (gt (int $scope.Values.replicas) 0)) }}{{ $names = append $names (include "service.name" $scope) }}{{ end }}{{ end -}}
-{{- if .Values.rabbitmq.enabled }}{{ $names = append $names "rabbitmq" }}{{ end -}}
+{{- if and .Values.rabbitmq.enabled (include "platform.runsServices" .) }}{{ $names = append $names "rabbitmq" }}{{ end -}}
 {{ join "|" $names }}
 {{- end }}

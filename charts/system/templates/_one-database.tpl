@@ -3,6 +3,14 @@
 {{- if dig "services" true (.Values.runAs | default dict) }}yes{{ end -}}
 {{- end }}
 
+{{/*
+Fits a query or a legend to the release. On one database, Prometheus gives each series the name of the one Deployment as `service`, and
+keeps the series' own label as `exported_service`. `(list scope text)`
+*/}}
+{{- define "platform.byService" -}}
+{{- if include "platform.runsServices" (first .) }}{{ last . }}{{ else }}{{ regexReplaceAll `\bservice\b` (last .) "exported_service" }}{{ end -}}
+{{- end }}
+
 {{/* Rejects values that only separate services would act on. */}}
 {{- define "platform.render.formChecks" }}
 {{- if not (include "platform.runsServices" .) }}

@@ -66,7 +66,7 @@ spec:
     - from: {{- include "platform.users" (list . "rabbitmq") | trim | nindent 8 }}
       ports: [{ port: 5671, protocol: TCP }]
     - from:
-        {{- range list "console" "ledger" "operator" "tradewind-operator" }}
+        {{- range list "console" "ledger" "operator" "recover" "tradewind-operator" }}
         - podSelector: { matchLabels: { app.kubernetes.io/name: {{ . }} } }
         {{- end }}
       ports: [{ port: 15671, protocol: TCP }]

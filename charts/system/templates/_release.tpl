@@ -2,8 +2,9 @@
 {{- define "platform.system" }}
 {{- include "platform.documents" (list . "formChecks") }}
 {{- if include "platform.runsServices" . }}
-{{- include "platform.documents" (list . "checks" "postgres" "rabbitmq" "kafka" "gateway" "listeners" "collector" "resilience" "alerts" "dashboards") }}
+{{- include "platform.documents" (list . "checks" "postgres" "rabbitmq" "kafka" "gateway" "listeners" "collector" "resilience") }}
 {{- end }}
+{{- include "platform.documents" (list . "alerts" "dashboards") }}
 {{- end }}
 
 {{/* All resources of a release that is part of another system, and uses that system's servers and gateway. */}}

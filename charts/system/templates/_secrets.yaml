@@ -17,7 +17,7 @@ metadata:
   name: {{ $server }}-admin
   labels: {{- include "platform.labels" (list $ $server) | nindent 4 }}
   annotations:
-    helm.sh/resource-policy: keep
+    {{- include "service.keep" . | nindent 4 }}
 type: Opaque
 stringData:
   password: {{ include "service.password" (list $ (printf "%s-admin" $server) "password") | quote }}
@@ -38,7 +38,7 @@ metadata:
   name: servers-ca
   labels: {{- include "platform.labels" (list . "servers-ca") | nindent 4 }}
   annotations:
-    helm.sh/resource-policy: keep
+    {{- include "service.keep" . | nindent 4 }}
 type: Opaque
 stringData:
   ca.crt: {{ get (include "service.authority" . | fromJson) "tls.crt" | quote }}
@@ -52,7 +52,7 @@ metadata:
   name: servers-authority
   labels: {{- include "platform.labels" (list . "servers-authority") | nindent 4 }}
   annotations:
-    helm.sh/resource-policy: keep
+    {{- include "service.keep" . | nindent 4 }}
 type: kubernetes.io/tls
 stringData: {{- include "service.authority" . | fromJson | toYaml | nindent 2 }}
 ---
@@ -67,7 +67,7 @@ metadata:
   name: identity
   labels: {{- include "platform.labels" (list . "identity") | nindent 4 }}
   annotations:
-    helm.sh/resource-policy: keep
+    {{- include "service.keep" . | nindent 4 }}
 type: Opaque
 data:
   private.pem: {{ include "service.identity" . | b64enc }}
@@ -81,7 +81,7 @@ metadata:
   name: callers
   labels: {{- include "platform.labels" (list . "callers") | nindent 4 }}
   annotations:
-    helm.sh/resource-policy: keep
+    {{- include "service.keep" . | nindent 4 }}
 type: Opaque
 stringData:
   secret: {{ include "service.password" (list . "callers" "secret") | quote }}

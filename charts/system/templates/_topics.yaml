@@ -32,7 +32,7 @@ metadata:
   labels:
     {{- include "platform.labels" (list $ "kafka") | nindent 4 }}
     strimzi.io/cluster: {{ $.Values.global.kafka.cluster }}
-  {{- include "platform.kafkaKeep" $ | nindent 2 }}
+  {{- include "platform.kafkaKeepAccess" $ | nindent 2 }}
 spec:
   authentication: { type: scram-sha-512 }
   authorization:

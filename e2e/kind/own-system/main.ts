@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { kubectl } from '@tradewind/kubernetes/kubectl.ts';
 import { resolveCluster } from '@tradewind/kubernetes/kubectl/cluster.ts';
 import { openPortForward } from '@tradewind/kubernetes/kubectl/port-forward.ts';
 import { packTradewind, UsersProject } from '../../harness/users-project.ts';
+import { removeNamespace } from '../harness/remove-namespace.ts';
 import { callerOf } from './guests.ts';
 import { scenes, untilAnswered } from './scenes.ts';
 
@@ -49,8 +49,6 @@ try {
   if (process.env.E2E_KEEP === '1') console.log(`The projects stay in ${scratch}, and the namespace hotel stays too.`);
   else {
     rmSync(scratch, { recursive: true });
-    // A topic's finalizer needs its operator, which goes with the namespace.
-    await kubectl(cluster, ['delete', 'kafkatopics', '--all', '--timeout', '30s']).catch(() => undefined);
-    await kubectl(cluster, ['delete', 'namespace', cluster.namespace, '--ignore-not-found', '--wait=false']);
+    await removeNamespace(cluster);
   }
 }

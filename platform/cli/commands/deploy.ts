@@ -6,7 +6,8 @@ import { Option, type Command } from 'commander';
 import { addCommand } from '../command-help.ts';
 import { parseDuration } from '../duration.ts';
 import { firstLine, UserError, writeResult, type CommandContext } from '../terminal.ts';
-import { loadOwnProject, warnOfOutdated } from './generate.ts';
+import { loadOwnProject, refreshFiles } from './generate.ts';
+import { appendFile, parsePlatform } from './images.ts';
 import { withOverrides } from './start.ts';
 
 interface Options {
@@ -16,6 +17,7 @@ interface Options {
   data?: string;
   values?: string[];
   all?: true;
+  platform?: string;
   timeout: number;
   json?: true;
 }
@@ -43,9 +45,14 @@ export function deploy(program: Command, context: CommandContext): void {
     .option(
       '--values <file>',
       'a further file of Helm values, which overrides deploy/values.yaml; can be repeated',
-      append,
+      appendFile,
     )
     .option('--all', 'build all images and replace all their pods, as for a new base image')
+    .option(
+      '--platform <platforms>',
+      "what to build for, such as linux/arm64 (default: the nodes' platform)",
+      parsePlatform,
+    )
     .addOption(
       new Option('--timeout <duration>', 'how long the pods may take to become ready')
         .argParser(parseDuration)
@@ -61,27 +68,21 @@ export function deploy(program: Command, context: CommandContext): void {
     });
 }
 
-function append(file: string, files: string[] = []): string[] {
-  return [...files, file];
-}
-
 async function deployToCluster(
   project: Project,
   options: Options & { topology: 'kind' | 'kubernetes' },
   context: CommandContext,
 ): Promise<void> {
   const { topology, values = [], all = false, timeout: timeoutMs, json } = options;
-  const { generate } = await import('@tradewind/deploy/generate.ts');
   const { deploy: roll, RolloutFailed } = await import('@tradewind/deploy/deploy.ts');
-  const generated = generate(project);
-  if (generated.written.length > 0) context.err(`Wrote ${generated.written.join(', ')}`);
-  warnOfOutdated(generated, context);
+  await refreshFiles(project, context);
   const env = withOverrides(context.env, { CONTEXT: options.context, NAMESPACE: options.namespace });
   try {
     const done = await roll(project, {
       cluster: resolveCluster(topology, env),
       values,
       all,
+      platform: options.platform,
       timeoutMs,
       say: context.err,
     });

@@ -29,7 +29,7 @@ export function generate(program: Command, context: CommandContext): void {
       const result = generator.generate(project, { check, force });
       if (!check) await generator.packToolkit(project);
       warnOfOutdated(result, context);
-      const lines = result.written.map((file) => (check ? `${file} is stale` : file));
+      const lines = shorten(project, result.written).map((file) => (check ? `${file} is stale` : file));
       writeResult(context, json, result, () => lines.join('\n') || 'The files are up to date.');
       if (check && lines.length > 0) context.exit(1);
     });
@@ -45,6 +45,20 @@ export async function loadOwnProject(given: string | undefined): Promise<Project
   return (await import('@tradewind/deploy/project.ts')).loadProject(file);
 }
 
-export function warnOfOutdated({ outdated }: Generated, { err }: CommandContext): void {
+/** Brings the generated files up to date for another command, and names those that it wrote. */
+export async function refreshFiles(project: Project, context: CommandContext): Promise<void> {
+  const generated = (await import('@tradewind/deploy/generate.ts')).generate(project);
+  if (generated.written.length > 0) context.err(`Wrote ${shorten(project, generated.written).join(', ')}`);
+  warnOfOutdated(generated, context);
+}
+
+/** Names the many files of Tradewind's own charts by their folder. */
+function shorten({ chart }: Project, files: string[]): string[] {
+  const folder = `${chart}/charts/`;
+  return [...new Set(files.map((file) => (file.startsWith(folder) ? folder : file)))];
+}
+
+function warnOfOutdated({ outdated, warnings }: Generated, { err }: CommandContext): void {
+  for (const line of warnings) err(line);
   for (const file of outdated) err(`${file} has your edits, so it was not updated: remove it to have it written anew`);
 }

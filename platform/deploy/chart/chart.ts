@@ -1,13 +1,14 @@
-import { existsSync } from 'node:fs';
 import path from 'node:path';
 import type { GeneratedFile } from '../files/decide.ts';
 import type { Project } from '../project.ts';
-import { readTemplate, toJsonFile, TOOLKIT, VERSION } from '../toolkit.ts';
+import { readTemplate, toJsonFile, VERSION } from '../toolkit.ts';
 import { oneDatabaseWorkloadsOf, workloadsOf } from '../workloads.ts';
 import { chartRules, objectiveAlerts } from './objectives.ts';
 import { serverRights } from './rights.ts';
+import { scalingValues } from './scaling.ts';
 import { valuesSchema } from './schema.ts';
-import { defaultValues, productionValues, scalingValues } from './values.ts';
+import { repositoryOf, subchartFiles } from './subcharts.ts';
+import { defaultValues, productionValues } from './values.ts';
 
 /** Generates the files of a system's Helm chart. Its templates only include those of charts/system. */
 export function chartFiles(project: Project): GeneratedFile[] {
@@ -25,6 +26,7 @@ export function chartFiles(project: Project): GeneratedFile[] {
     file('values-production.yaml', 'kept', productionValues(project)),
     file('values.schema.json', 'lost', toJsonFile(valuesSchema(project))),
     file('files/access.json', 'lost', toJsonFile(serverRights(project))),
+    ...subchartFiles(project),
   ];
   if (system.partOf !== undefined)
     return [
@@ -35,7 +37,7 @@ export function chartFiles(project: Project): GeneratedFile[] {
     ];
   return [
     ...common,
-    file('values-scaling.yaml', 'kept', scalingValues(project)),
+    file('values-scaling.yaml', 'kept', scalingValues(project.declared.services)),
     file('values-one-database.yaml', 'kept', readTemplate('one-database.yaml')),
     file('files/service-levels.json', 'lost', toJsonFile(chartRules(system))),
     file('files/objectives.json', 'lost', toJsonFile(objectiveAlerts(system))),
@@ -46,15 +48,9 @@ export function chartFiles(project: Project): GeneratedFile[] {
 }
 
 function chartDefinition(project: Project): string {
-  const { root, chart, release, system } = project;
-  // The path of the link in node_modules is used, since it is the same on every machine, wherever it points.
-  const installed = path.join(root, 'node_modules/tradewind');
-  const charts = path.relative(
-    path.join(root, chart),
-    path.join(existsSync(installed) ? installed : TOOLKIT, 'charts'),
-  );
+  const { chart, release, system } = project;
   const dependency = (name: string, more = '') =>
-    `  - { name: ${name}, ${more}version: ">=0.1.0", repository: ${JSON.stringify(`file://${path.join(charts, name)}`)} }`;
+    `  - { name: ${name}, ${more}version: ">=0.1.0", repository: ${JSON.stringify(repositoryOf(project, name))} }`;
   const separately = system.partOf === undefined ? 'condition: runAs.services, ' : '';
   const workloads = workloadsOf(project).map(({ name }) =>
     name === 'tradewind-operator'

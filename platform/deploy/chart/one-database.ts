@@ -7,6 +7,7 @@ import { logLayoutConfig, topicsConfig } from '@tradewind/service-runner/config.
 import { z } from 'zod';
 import { pathInProject, type Project } from '../project.ts';
 import { oneDatabaseWorkloadsOf, type Workload } from '../workloads.ts';
+import { requiredSettings } from './required-settings.ts';
 import type { Values } from './workload-values.ts';
 import { toYamlBlock } from './yaml.ts';
 
@@ -26,7 +27,7 @@ export function oneDatabaseDefaults(project: Project): string {
   );
   const forms = [
     'runAs:',
-    '  # -- Whether each service has pods of its own, with the gateway, the console, the servers, alerts and dashboards.',
+    '  # -- Whether each service has pods of its own, with the gateway, the console and the servers.',
     '  services: true',
     '  # -- Whether one Deployment runs the whole system on a database of yours. values-one-database.yaml has the values for it.',
     '  oneDatabase: false',
@@ -80,6 +81,7 @@ function valuesOf(project: Project, { kind, image }: Workload): Values {
         replicas: 2,
         spread: 'ScheduleAnyway',
         ...run('serve', pathInProject(project, system.file)),
+        ...requiredSettings(project, image, system.services),
         ...shared,
       };
 }

@@ -84,34 +84,3 @@ export function productionValues(project: Project): string {
       (version === undefined ? '' : `  image:\n    # registry: registry.example.org/\n    ${toYaml({ tag: version })}`),
   ].join('\n');
 }
-
-const MAX_REPLICAS = 4;
-/** The most signals that a ResilientService accepts. */
-const MAX_SIGNALS = 8;
-const COMMANDS_PER_REPLICA = 10;
-
-/**
- * Renders values-scaling.yaml: a ResilientService for each service, with a signal for each of its consumer groups and
- * queues.
- */
-export function scalingValues({ declared }: Project): string {
-  const scaled = declared.services
-    .map(({ name, groups, queues }) => ({
-      name,
-      signals: [
-        ...groups.map((group) => ({ kafkaLag: { group: group.name, targetDelay: '5s' } })),
-        ...queues.map((queue) => ({ queueDepth: { queue, perReplica: COMMANDS_PER_REPLICA } })),
-      ].slice(0, MAX_SIGNALS),
-    }))
-    .filter(({ signals }) => signals.length > 0);
-  const services = Object.fromEntries(
-    scaled.map(({ name, signals }) => [name, { maxReplicas: MAX_REPLICAS, signals }]),
-  );
-  return (
-    '# An operator sets the number of pods of these services, by the records and commands that wait for them (docs/operate/operator.md).\n' +
-    toYaml({
-      resilience: { enabled: true, services },
-      ...Object.fromEntries(scaled.map(({ name }) => [name, { replicas: null }])),
-    })
-  );
-}

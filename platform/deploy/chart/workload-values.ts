@@ -6,6 +6,7 @@ import { databaseVariable, rabbitmqVariable } from '@tradewind/kubernetes/connec
 import { KEYS_VARIABLE, PERSONAL_KEYS } from '@tradewind/privacy/keys/port.ts';
 import { pathInProject, type Project } from '../project.ts';
 import { workloadsOf, type Workload } from '../workloads.ts';
+import { requiredSettings } from './required-settings.ts';
 
 export type Values = Record<string, unknown>;
 
@@ -27,6 +28,11 @@ export function workloadValues(project: Project, workload: Workload): Values {
       : kind === 'gateway'
         ? gatewayValues(project)
         : toolValues(project)[name]),
+    ...requiredSettings(
+      project,
+      image,
+      project.system.services.filter((each) => each.name === name),
+    ),
     ...project.defaults[name],
   };
 }
@@ -128,6 +134,7 @@ function toolValues({ system, declared }: Project): Record<string, Values> {
       args: ['platform/cli/main.ts', 'recover', '--dry-run'],
       users: { postgres: 'ledger', rabbitmq: 'ledger' },
       databases: reader.databases,
+      network: reader.network,
       kafka: true,
       rabbitmq: true,
       secrets: { ...Object.fromEntries(declared.services.flatMap(secretsOf)), ...keySecretOf(system.services) },

@@ -1,9 +1,10 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { pathInProject, type Project } from '../project.ts';
 import { fillIn, readTemplate, readToolkitJson } from '../toolkit.ts';
 import { IMAGE_FOLDER, serves, workloadsOf } from '../workloads.ts';
 import type { GeneratedFile } from './decide.ts';
+import { chain, findLockOwner, installationBy, USE_TARBALL } from './package-manager.ts';
 
 /** The path of the packed copy of Tradewind that the image installs. */
 export const TOOLKIT_ARCHIVE = `${IMAGE_FOLDER}/tradewind.tgz`;
@@ -39,8 +40,25 @@ function sharedImageFiles(project: Project): GeneratedFile[] {
   const systemFile = pathInProject(project, system.file);
   if (!/^[\w./-]+$/.test(systemFile))
     throw new Error(`a Dockerfile cannot name ${systemFile}: use letters, digits, dots and hyphens in its path`);
-  const texts = { name: release, folder: IMAGE_FOLDER, systemFile, operatorPackages: operatorPackages(project) };
-  const ignored = ['**/node_modules', '**/.*', '!.npmrc', '**/*.test.*', '**/*.md', '**/*.log', '*.tgz', IMAGE_FOLDER];
+  const texts = {
+    name: release,
+    folder: IMAGE_FOLDER,
+    systemFile,
+    operatorPackages: operatorPackages(project),
+    ...installSteps(project),
+  };
+  const ignored = [
+    '**/node_modules',
+    '**/.*',
+    '!.npmrc',
+    '!.yarnrc.yml',
+    '!.yarn/patches',
+    '**/*.test.*',
+    '**/*.md',
+    '**/*.log',
+    '*.tgz',
+    IMAGE_FOLDER,
+  ];
   const lines = (all: string[]) => `${all.join('\n')}\n`;
   const inFolder = (file: string) => path.posix.relative(IMAGE_FOLDER, file);
   return [
@@ -53,9 +71,27 @@ function sharedImageFiles(project: Project): GeneratedFile[] {
     {
       path: `${IMAGE_FOLDER}/.gitignore`,
       edits: 'kept',
-      text: lines([TOOLKIT_ARCHIVE, `${chart}/charts`, `${chart}/Chart.lock`].map(inFolder)),
+      text: lines([TOOLKIT_ARCHIVE, `${chart}/charts/*.tgz`, `${chart}/Chart.lock`].map(inFolder)),
     },
   ];
+}
+
+/** Returns the parts of the Dockerfile that install the project's packages from its lock. */
+function installSteps({ root }: Project): { copyLock: string; install: string } {
+  const manager = findLockOwner(root);
+  if (manager.name === 'npm')
+    return {
+      copyLock: 'COPY package.json package-lock.json* .npmrc* ./',
+      install:
+        'SCARF_ANALYTICS=false npm install --omit=dev --save-prod --no-audit --no-fund --loglevel=error tradewind@file:/tmp/tradewind.tgz $OPERATOR_PACKAGES',
+    };
+  const { files, commands } = installationBy(manager, false);
+  const patches = ['patches', '.yarn/patches'].filter((folder) => existsSync(path.join(root, folder)));
+  const addOperator = 'for each in $OPERATOR_PACKAGES; do npm pkg set "dependencies.${each%@*}=${each##*@}"; done';
+  return {
+    copyLock: [`COPY ${files} ./`, ...patches.map((folder) => `COPY ${folder} ${folder}`)].join('\n'),
+    install: chain(['export SCARF_ANALYTICS=false', ...USE_TARBALL, addOperator, ...commands]),
+  };
 }
 
 /**

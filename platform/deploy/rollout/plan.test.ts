@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { Workload } from '../workloads.ts';
 import { planRollout, type RolloutFacts } from './plan.ts';
+import { choosePlatform } from './platform.ts';
 
 const KINDS = { gateway: 'gateway', rooms: 'service', bookings: 'service', console: 'tool', ledger: 'job' } as const;
 
@@ -41,4 +42,12 @@ test('with an image for each service, no other is built for the Jobs', () => {
 
 test('another registry has none of the images', () => {
   expect(deployTwice(shared, [], { registry: 'registry.example.org/' }).renewed).toEqual(Object.keys(KINDS));
+});
+
+test.each([
+  [['arm64', 'arm64'], { platform: 'linux/arm64' }],
+  [['arm64', 'amd64'], { doubt: expect.stringContaining('--platform linux/amd64,linux/arm64') }],
+  [[], { doubt: expect.stringContaining('No node can be listed') }],
+])('the platform for nodes of %j', (architectures, chosen) => {
+  expect(choosePlatform(architectures)).toEqual(chosen);
 });

@@ -14,6 +14,8 @@ export interface RolloutFacts {
   released: Pins;
   /** The registry that images are pushed to. Images released from another registry are missing there. */
   registry: string;
+  /** The platform that images are built for, if it is known. An image for another one is built again. */
+  platform?: string | undefined;
   /** The tag for the images that are built now. */
   tag: string;
 }
@@ -29,8 +31,9 @@ export interface RolloutPlan {
  * Plans which images to build and which workloads to roll. A workload keeps its image while its own sources are
  * unchanged. A Job has no pods to replace, so it takes any newer build of its image.
  */
-export function planRollout({ workloads, digests, released, registry, tag }: RolloutFacts): RolloutPlan {
-  const sourcesOf = ({ name, image }: Workload) => `${registry}${image.repository} ${digests.get(name)}`;
+export function planRollout({ workloads, digests, released, registry, platform = '', tag }: RolloutFacts): RolloutPlan {
+  const sourcesOf = ({ name, image }: Workload) =>
+    `${registry}${image.repository} ${digests.get(name)} ${platform}`.trimEnd();
   const notesOf = ({ name }: Workload) => released[name]?.podAnnotations ?? {};
   const changed = workloads.filter((each) => notesOf(each)[SOURCES] !== sourcesOf(each));
   const builds = imagesOf(changed);

@@ -163,6 +163,8 @@ alerts:
 dashboards:
   # -- Whether there is a ConfigMap with each Grafana dashboard, provided that `global.monitoring.enabled` is set.
   enabled: true
+  # -- Whether the dashboards open with this namespace, and outside the namespace `tradewind` have it in their files, ids and titles. Without that, two releases overwrite each other's.
+  perNamespace: true
   # -- Labels by which Grafana's sidecar finds the ConfigMaps; the sidecar must also watch this namespace.
   labels: { grafana_dashboard: "1" }
   # -- Annotations of the ConfigMaps, such as the one that tells the sidecar their folder.

@@ -8,9 +8,11 @@ prometheus:
     ruleSelectorNilUsesHelmValues: false
     enableFeatures: [exemplar-storage]
 grafana:
-  # A second data source for the same Prometheus. Its exemplars link to the console, at the address that `make up` prints.
+  # This data source replaces the stack's own, which cannot link to a URL. Its exemplars link to the console, at the address that `make up` prints.
   additionalDataSources:
-    - name: Prometheus, with traces
+    - name: Prometheus
+      uid: prometheus
+      isDefault: true
       type: prometheus
       access: proxy
       url: http://kube-prometheus-stack-prometheus.monitoring:9090
@@ -19,6 +21,8 @@ grafana:
         exemplarTraceIdDestinations:
           - { name: trace_id, urlDisplayLabel: Open in the console, url: "http://127.0.0.1:8080/console#trace=$${__value.raw}" }
   sidecar:
+    datasources:
+      defaultDatasourceEnabled: false
     dashboards:
       enabled: true
       label: grafana_dashboard

@@ -1,0 +1,81 @@
+import { dashboard, quantile, rate, select, shared, type Graph } from './panels.ts';
+
+export const waitingSagas: Graph[] = [
+  {
+    title: 'In progress',
+    about: 'Sagas that wait for an answer, by step. One step that grows alone has a service that does not keep up.',
+    unit: 'short',
+    queries: { '{{step}}': shared(['step'], 'sagas_in_progress', 'waits_for="answer"') },
+  },
+  {
+    title: 'Oldest step',
+    about: 'How long the saga that waits longest has been at its step. Above 10 s, its command has been sent again.',
+    unit: 's',
+    queries: { '{{step}}': `max by (step) (${select('saga_oldest_step_seconds')})` },
+  },
+  {
+    title: 'Waiting for a person',
+    about: 'Sagas whose compensation failed for good: `tradewind sagas list` tells why.',
+    unit: 'short',
+    queries: { '{{step}}': shared(['step'], 'sagas_in_progress', 'waits_for="operator"') },
+  },
+];
+
+const milestones = (by: string, states: string) =>
+  `sum by (${by}) (${rate('saga_milestones_total', `state=~"${states}"`)})`;
+const stepTime = (share: number) => ({
+  '{{saga}}: {{step}}': quantile(share, ['saga', 'step'], 'saga_step_duration_seconds'),
+});
+
+export const sagas = dashboard({
+  uid: 'tradewind-sagas',
+  title: 'Tradewind / Sagas',
+  about: 'How sagas end, where they spend their time, and which need an operator.',
+  rows: {
+    Outcomes: [
+      {
+        title: 'Started',
+        about: 'New sagas a second.',
+        unit: 'ops',
+        queries: { '{{saga}}': milestones('saga', 'started') },
+      },
+      {
+        title: 'Confirmed and cancelled',
+        about: 'Outcomes a second. In the long run there are as many as starts.',
+        unit: 'ops',
+        queries: { '{{saga}} {{state}}': milestones('saga, state', 'confirmed|cancelled') },
+      },
+    ],
+    'Time at each step': [
+      {
+        title: 'Usual time',
+        about: "Median time from a step's command to its answer. A step that shares a commit with its saga takes none.",
+        unit: 's',
+        queries: stepTime(0.5),
+      },
+      {
+        title: 'Slow answers',
+        about: '95th percentile of that time. A dot leads to a trace.',
+        unit: 's',
+        queries: stepTime(0.95),
+      },
+    ],
+    Waiting: waitingSagas,
+    'Waiting for long': [
+      {
+        title: 'Waiting by design',
+        about: 'Sagas that wait for an event, a time, a child or a parent.',
+        unit: 'short',
+        queries: {
+          '{{step}} {{waits_for}}': `${shared(['step', 'waits_for'], 'sagas_in_progress', 'waits_for!~"answer|operator"')} or on () vector(0)`,
+        },
+      },
+      {
+        title: 'Overdue',
+        about: 'Sagas whose command has had no answer for long: `tradewind sagas list --needs-operator`.',
+        unit: 'short',
+        queries: { '{{step}}': shared(['step'], 'sagas_overdue') },
+      },
+    ],
+  },
+});

@@ -1,0 +1,157 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ensureNamespace, loadImages } from '@tradewind/deploy/rollout/cluster.ts';
+import { resolveCluster } from '@tradewind/kubernetes/kubectl/cluster.ts';
+import { openPortForward } from '@tradewind/kubernetes/kubectl/port-forward.ts';
+import { hookPhasesOf } from '../../../charts/test/argo.ts';
+import { KUBERNETES, parseManifests } from '../../../charts/test/helm.ts';
+import { waitUntil } from '../../../test/wait-until.ts';
+import { packTradewind, UsersProject } from '../../harness/users-project.ts';
+import { Buyers } from '../../tickets/buyers.ts';
+import { isReady, PodProcess, podsOf, POLL_MS, readyPodOf, untilReady } from '../harness/pods.ts';
+import { removeNamespace } from '../harness/remove-namespace.ts';
+import { askPanels } from './panels.ts';
+import { onResources, sync } from './sync.ts';
+
+// The script of `make e2e-from-git`. It installs examples/tickets into the kind cluster CLUSTER, from a clone that has
+// only the committed files. OTHER_HELM names a second version of helm, which must render the same.
+const LOAD_MS = 75_000;
+const VALUES = ['values.yaml', 'chart/values-scaling.yaml', 'images.yaml'].flatMap((file) => [
+  '--values',
+  `deploy/${file}`,
+]);
+
+const cluster = resolveCluster('kind', { CLUSTER: process.env.CLUSTER, NAMESPACE: 'tickets' });
+const scratch = mkdtempSync(path.join(tmpdir(), 'tradewind-from-git-'));
+const project = new UsersProject(path.join(scratch, 'tickets'), {
+  TOPOLOGY: 'kind',
+  CONTEXT: cluster.context,
+  NAMESPACE: cluster.namespace,
+});
+const clone = new UsersProject(path.join(scratch, 'clone'));
+const report = (seen: string) => console.log(`ok at ${Math.round(process.uptime())} s: ${seen}`);
+
+async function commitAndClone(): Promise<void> {
+  await project.install(await packTradewind(scratch));
+  project.copyExample('tickets');
+  project.write('.gitignore', 'node_modules\n');
+  project.write('deploy/values.yaml', readFileSync(path.join(import.meta.dirname, 'values.yaml'), 'utf8'));
+  const built = await project.tradewind(
+    'images',
+    '--no-push',
+
+    '--json',
+  );
+  await loadImages(process.env.CLUSTER ?? 'tradewind', (JSON.parse(built) as { images: string[] }).images);
+  await project.run('git', 'init', '--quiet');
+  await project.run('git', 'add', '.');
+  await project.run(
+    'git',
+    '-c',
+    'user.name=test',
+    '-c',
+    'user.email=test@example.org',
+    'commit',
+    '--message',
+    'Tickets',
+  );
+  await clone.run('git', 'clone', '--quiet', '../tickets', '.');
+  clone.write(
+    'deploy/chart/Chart.yaml',
+    clone.read('deploy/chart/Chart.yaml').replace(/^version: .*/m, '$&+0123456789ab'),
+  );
+}
+
+async function install(): Promise<void> {
+  const render = async (helm: string, ...more: string[]) =>
+    parseManifests(
+      await clone.run(
+        helm,
+        'template',
+        'tickets',
+        'deploy/chart',
+        '--namespace',
+        cluster.namespace,
+        ...KUBERNETES,
+        ...VALUES,
+        ...more,
+      ),
+    );
+  await ensureNamespace(cluster);
+  const secrets = ['templates/secrets.yaml', 'charts/*/templates/credentials.yaml'].flatMap((file) => [
+    '--show-only',
+    file,
+  ]);
+  await onResources(cluster, ['apply'], await render('helm', '--set-json', 'global.secrets.existing=[]', ...secrets));
+  const first = await render('helm', '--include-crds');
+  await sync(cluster, first);
+  report(`the first sync of ${first.length} resources has ended`);
+  const second = await render(process.env.OTHER_HELM || 'helm', '--include-crds');
+  assert.deepEqual(second, first);
+  // `kubectl diff` fails if it finds a difference.
+  await onResources(
+    cluster,
+    ['diff'],
+    second.filter((each) => hookPhasesOf(each).length === 0),
+  );
+  report('a second rendering changes nothing');
+}
+
+async function hangPod(service: string): Promise<void> {
+  const before = (await podsOf(cluster, service)).map(({ metadata }) => metadata.name);
+  const pod = await readyPodOf(cluster, service);
+  const stoppedAt = await (await PodProcess.of(pod)).signal('STOP');
+  const isReplaced = async () => {
+    const pods = await podsOf(cluster, service);
+    const isOut = !pods.some(
+      ({ metadata }) => metadata.uid === pod.metadata.uid && 'pod-template-hash' in metadata.labels,
+    );
+    return isOut && pods.some((each) => isReady(each) && !before.includes(each.metadata.name));
+  };
+  await waitUntil(`${pod.metadata.name} is replaced`, isReplaced, { withinMs: 180_000, everyMs: POLL_MS });
+  report(`a new pod was ready ${Math.round((Date.now() - stoppedAt) / 1_000)} s after a pod of ${service} hung`);
+}
+
+async function playLoad(origin: string): Promise<void> {
+  await untilReady(cluster, 'shows', { count: 2, withinMs: 180_000 });
+  const buyers = new Buyers(() => origin, await project.tradewind('token', '--role', 'operator'));
+  const stopLoad = buyers.start(1);
+  await sleep(LOAD_MS)
+    .then(() => hangPod('shows'))
+    .finally(stopLoad);
+  const { holds, says } = await buyers.judge().finally(() => buyers.close());
+  assert.ok(holds, says);
+  report(says);
+}
+
+async function checkPanels(): Promise<void> {
+  const answers = await askPanels(cluster);
+  writeFileSync(path.join(scratch, 'panels.json'), JSON.stringify(answers));
+  const silent = answers.filter(({ series }) => series.length === 0);
+  // No release is tried on a canary here.
+  assert.deepEqual(
+    silent.filter(({ expression }) => !expression.includes('canary_')),
+    [],
+  );
+  report(`${answers.length - silent.length} of ${answers.length} queries have data, and the others are about canaries`);
+}
+
+try {
+  await commitAndClone();
+  await install();
+  const gateway = await openPortForward(cluster, 'gateway', 8080);
+  await playLoad(gateway.origin).finally(() => gateway.close());
+  await checkPanels();
+  await project.tradewind('ledger', 'check', '--wait', '60s');
+  report('the ledger holds');
+} finally {
+  if (process.env.E2E_KEEP === '1')
+    console.log(`The project and panels.json stay in ${scratch}, and the namespace stays too.`);
+  else {
+    rmSync(scratch, { recursive: true });
+    await removeNamespace(cluster);
+  }
+}

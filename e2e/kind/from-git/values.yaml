@@ -1,0 +1,14 @@
+# The requests are small enough for one node with two cores.
+gateway: &small { resources: { requests: { cpu: 20m } } }
+shows: *small
+sales: *small
+billing: *small
+customers: *small
+office: *small
+console: *small
+postgres: { resources: { requests: { cpu: 100m } } }
+rabbitmq: { schedulers: 1, resources: { requests: { cpu: 100m } } }
+kafka: { resources: { requests: { cpu: 100m } } }
+tradewind-operator: { replicas: 1, leaseSeconds: 15 }
+ledger: { schedule: "17 3 * * *", storage: { size: 1Gi }, resources: { requests: { cpu: 20m } } }
+global: { secrets: { existing: ["*"] }, traces: { enabled: true } }
