@@ -87,8 +87,9 @@ function remember(key: unknown, make: () => string): string {
   return readFileSync(path.join(folder, 'text'), 'utf8');
 }
 
+/** Parses YAML 1.1, as Kubernetes does: there, a mode such as 0440 is octal. */
 export function parseManifests(out: string): Manifest[] {
-  return parseAllDocuments(out, { merge: true })
+  return parseAllDocuments(out, { version: '1.1' })
     .map((document) => document.toJS() as Manifest | null)
     .filter((manifest) => manifest !== null);
 }
