@@ -11,6 +11,6 @@ export function isProcessAlive(pid: number): boolean {
     return !/^State:\s+Z/m.test(readFileSync(`/proc/${pid}/status`, 'utf8'));
   } catch {
     // Either the process has just ended, or this system has no /proc, and the check by signal 0 must do.
-    return !existsSync('/proc/self');
+    return !existsSync('/proc/self/status');
   }
 }

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 
 /** Returns a process's start time as the operating system writes it; empty for a process that does not exist. */
 export function findStartTime(pid: number): string {
@@ -7,7 +7,7 @@ export function findStartTime(pid: number): string {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
     return stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19] ?? '';
   } catch {
-    return process.platform === 'linux' ? '' : askForStartTime(pid);
+    return existsSync('/proc/self/stat') ? '' : askForStartTime(pid);
   }
 }
 

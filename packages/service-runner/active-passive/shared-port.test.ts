@@ -125,7 +125,7 @@ test('a process that stands by for long keeps nothing of each look', async () =>
     const heapAfter = async (count) => {
       while (looks < count) await nextTurn();
       gc();
-      return process.memoryUsage().heapUsed;
+      return process.getBuiltinModule('node:v8').getHeapStatistics().used_heap_size;
     };
     const before = await heapAfter(1_000);
     console.log((await heapAfter(6_000) - before) / 5_000);

@@ -27,6 +27,10 @@ test('an order is one trace, from the gateway through every service to the notif
   const roots = spans.filter(({ parentId = '' }) => !byId.has(parentId));
   expect(roots).toEqual([expect.objectContaining({ service: 'gateway', name: 'POST /orders' })]);
   expect(roots[0]).not.toHaveProperty('parentId');
+  expect(spans.flatMap(({ name }) => /^saga \S+ (\w+)$/.exec(name)?.[1] ?? []).sort()).toEqual([
+    'confirmed',
+    'started',
+  ]);
 
   /** Returns a span's ancestors from the root down, each as `service name`. */
   const pathTo = (service: string, name: string): string[] => {
