@@ -29,7 +29,7 @@ command: []
 # -- Replaces the image's arguments.
 args: []
 
-# -- Number of pods. With two or more there is a PodDisruptionBudget, and the pods are spread over nodes. `null` leaves the number to an autoscaler of yours.
+# -- Number of pods. With two or more there is a PodDisruptionBudget, and the pods are spread over nodes. `auto` or `null` leaves the number to an autoscaler of yours.
 replicas: 1
 
 # -- Whether one pod serves and the others stand by. Needs Tradewind's operator, which chooses the active pod (docs/operate/operator.md).

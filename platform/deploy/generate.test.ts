@@ -46,12 +46,7 @@ test('an edit of the chart that is in the way of a change stops everything', () 
 });
 
 test("what another version of Tradewind left in the chart goes, and the user's own charts stay", () => {
-  const left = [
-    'Chart.lock',
-    'charts/service-0.5.0.tgz',
-    'charts/service/templates/old.yaml',
-    'charts/service-mesh-1.0.0.tgz',
-  ];
+  const left = ['charts/service-0.5.0.tgz', 'charts/service/templates/old.yaml', 'charts/service-mesh-1.0.0.tgz'];
   for (const file of left) folder.write(`deploy/chart/${file}`, '');
   generate(folder.projectOf(one));
   expect(left.filter((file) => existsSync(folder.at(`deploy/chart/${file}`)))).toEqual([
@@ -134,6 +129,18 @@ describeWith('helm', () => {
     expect(pods.match(/(?<="claimName":")[^"]+/g)?.sort()).toEqual(namesOf(manifests, 'PersistentVolumeClaim'));
   });
 
+  test('Helm accepts the lock, by which Flux sees that no chart is missing', () => {
+    generate(folder.projectOf(one));
+    const lock = folder.read('deploy/chart/Chart.lock');
+    execFileSync('helm', ['dependency', 'build', '--skip-refresh', folder.at('deploy/chart')]);
+    expect(folder.read('deploy/chart/Chart.lock')).toBe(lock);
+  });
+
+  test('`replicas: auto` leaves the number of pods to an autoscaler', () => {
+    folder.write('deploy/values.yaml', 'rooms: { replicas: auto }');
+    expect(findManifest(render(one), 'Deployment', 'rooms').spec).not.toHaveProperty('replicas');
+  });
+
   test('any version gives valid labels', () => {
     generate(folder.projectOf(one));
     const chart = 'deploy/chart/Chart.yaml';
@@ -168,6 +175,7 @@ describeWith('helm', () => {
       'ServiceAccount serve-ledger',
       'ServiceMonitor serve',
     ]);
+    expect(JSON.stringify(manifests.filter(({ kind }) => kind === 'ConfigMap'))).not.toMatch(/balancer_|Ledger/);
     const selectors = JSON.stringify(manifests)
       .replaceAll('\\', '')
       .match(/\w*service=~?"[^"]*"/g);

@@ -12,8 +12,9 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { topicOf } from '@tradewind/messages/names.ts';
 import { chartFiles } from './chart/chart.ts';
+import { lockOf } from './chart/lock.ts';
 import { scalingWarnings } from './chart/scaling.ts';
-import { findLeftovers } from './chart/subcharts.ts';
+import { findLeftovers, hasOriginals } from './chart/subcharts.ts';
 import { decideFile, type GeneratedFile } from './files/decide.ts';
 import { imageFiles, TOOLKIT_ARCHIVE } from './files/images.ts';
 import { skaffoldFile } from './files/skaffold.ts';
@@ -59,19 +60,14 @@ export function generate(project: Project, { check = false, force = false }: Gen
   const written = decided.flatMap(({ decision, ...file }) =>
     decision.action === 'write' ? [{ ...file, ...decision }] : [],
   );
-  for (const { target, content } of check ? [] : written) {
-    mkdirSync(path.dirname(target), { recursive: true });
-    writeFileSync(target, content);
-  }
   const leftovers = findLeftovers(project, decided);
-  const hasWritten = (name: string) => written.some((file) => file.path === `${project.chart}/${name}`);
-  // `helm dependency build` refuses a lock that was made for another Chart.yaml.
-  const lock = hasWritten('Chart.yaml') && project.root !== TOOLKIT ? [`${project.chart}/Chart.lock`] : [];
-  for (const file of check ? [] : [...leftovers, ...lock]) rmSync(path.join(project.root, file), { force: true });
+  if (!check) apply(project, written, leftovers);
   return {
     written: [...written.map((file) => file.path), ...leftovers],
     outdated: outdated.map((file) => file.path),
-    warnings: hasWritten('values-scaling.yaml') ? scalingWarnings(project.declared.services) : [],
+    warnings: written.some((file) => file.path.endsWith('/values-scaling.yaml'))
+      ? scalingWarnings(project.declared.services)
+      : [],
   };
 }
 
@@ -102,5 +98,16 @@ export async function packToolkit({ root, imagePerService }: Project): Promise<v
     copyFileSync(path.join(folder, readdirSync(folder)[0] ?? ''), path.join(root, TOOLKIT_ARCHIVE));
   } finally {
     rmSync(folder, { recursive: true });
+  }
+}
+
+function apply(project: Project, written: { target: string; content: string }[], leftovers: string[]): void {
+  for (const file of leftovers) rmSync(path.join(project.root, file));
+  for (const { target, content } of written) {
+    mkdirSync(path.dirname(target), { recursive: true });
+    writeFileSync(target, content);
+    // The lock is written only with Chart.yaml, since Helm keeps it up to date for a user who edits that file.
+    if (target === path.join(project.root, project.chart, 'Chart.yaml') && !hasOriginals(project))
+      writeFileSync(target.replace(/yaml$/, 'lock'), lockOf(content));
   }
 }

@@ -1,6 +1,6 @@
-{{/* Whether an autoscaler sets the number of pods: the chart's own, or an external one with `replicas: null`. */}}
+{{/* Whether an autoscaler sets the number of pods: the chart's own, or an external one with `replicas` at `auto` or null. */}}
 {{- define "service.autoscaled" -}}
-{{- if or .Values.autoscaling.enabled (kindIs "invalid" .Values.replicas) }}yes{{ end -}}
+{{- if or .Values.autoscaling.enabled (has .Values.replicas (list nil "auto")) }}yes{{ end -}}
 {{- end }}
 
 {{/* Whether there may be several pods. */}}

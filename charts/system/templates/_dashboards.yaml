@@ -32,6 +32,12 @@
 {{- $_ := set $dashboard "uid" (printf "%s-%s" (trunc 31 $uid) (print $prefix $uid | sha256sum | trunc 8)) }}
 {{- $_ := set $dashboard "title" (printf "%s (%s)" $dashboard.title $namespace) }}
 {{- end }}
+{{- if and (not (include "platform.runsServices" $)) (has $name (list "failover" "service-levels")) }}
+{{- /* One Deployment has no balancer, and no console that reports the ledger's verdict. */}}
+{{- $shown := list }}
+{{- range $dashboard.panels }}{{ if not (regexMatch `balancer_|ledger_verdict|"title":"Ledger"` (toJson .)) }}{{ $shown = append $shown . }}{{ end }}{{ end }}
+{{- $_ := set $dashboard "panels" $shown }}
+{{- end }}
 {{- range $dashboard.panels }}
 {{- range $target := .targets }}
 {{- range $key, $value := pick $target "expr" "legendFormat" }}{{ $_ := set $target $key (include "platform.byService" (list $ $value)) }}{{ end }}

@@ -106,8 +106,8 @@ async function hangPod(service: string): Promise<void> {
   const stoppedAt = await (await PodProcess.of(pod)).signal('STOP');
   const isReplaced = async () => {
     const pods = await podsOf(cluster, service);
-    const isOut = !pods.some(
-      ({ metadata }) => metadata.uid === pod.metadata.uid && 'pod-template-hash' in metadata.labels,
+    const isOut = pods.some(
+      ({ metadata }) => metadata.uid === pod.metadata.uid && 'tradewind.dev/taken-out' in metadata.labels,
     );
     return isOut && pods.some((each) => isReady(each) && !before.includes(each.metadata.name));
   };

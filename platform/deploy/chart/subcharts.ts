@@ -39,7 +39,7 @@ export function findLeftovers(project: Project, current: GeneratedFile[]): strin
 }
 
 /** Whether the project is Tradewind's own repository, where the charts are committed already. */
-function hasOriginals({ root }: Project): boolean {
+export function hasOriginals({ root }: Project): boolean {
   return root === TOOLKIT;
 }
 

@@ -71,7 +71,7 @@ function sharedImageFiles(project: Project): GeneratedFile[] {
     {
       path: `${IMAGE_FOLDER}/.gitignore`,
       edits: 'kept',
-      text: lines([TOOLKIT_ARCHIVE, `${chart}/charts/*.tgz`, `${chart}/Chart.lock`].map(inFolder)),
+      text: lines([TOOLKIT_ARCHIVE, `${chart}/charts/*.tgz`].map(inFolder)),
     },
   ];
 }

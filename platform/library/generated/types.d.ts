@@ -5841,6 +5841,28 @@ declare module 'tradewind/internal/sagas/runtime/committer.ts' {
   export {};
 }
 
+declare module 'tradewind/internal/sagas/runtime/course.ts' {
+  import type { ServiceRuntime } from 'tradewind/chassis/service.ts';
+  import type { SagaDefinition } from 'tradewind/sagas/definition.ts';
+  import { type SagaState } from 'tradewind/sagas/domain/state.ts';
+  /** A committed transition of a saga. */
+  export interface Move {
+    before: SagaState;
+    after: SagaState;
+    /** The step whose answer caused the transition, if this process knows when its command was sent. */
+    answered: {
+      step: string;
+      tookMs: number;
+    } | undefined;
+    traceparent: string | undefined;
+  }
+  /**
+   * Reports the course of sagas in metrics and traces: their starts, the time of each step, and their outcomes.
+   * @returns a function that makes the reporter of one kind of saga.
+   */
+  export function reportCourse({ metrics, tracer, }: Pick<ServiceRuntime, 'metrics' | 'tracer'>): (definition: SagaDefinition) => (move: Move) => void;
+}
+
 declare module 'tradewind/internal/sagas/runtime/family.ts' {
   import type { SagaDefinition } from 'tradewind/sagas/definition.ts';
   import type { Plan } from 'tradewind/sagas/domain/events.ts';
@@ -10180,6 +10202,7 @@ declare module 'tradewind/sagas/runtime/changes.ts' {
   import { type SagaInput } from 'tradewind/sagas/domain/transition.ts';
   import type { Journal, JournalEntry } from 'tradewind/sagas/journal.ts';
   import type { SagaCommands } from 'tradewind/sagas/runtime/commands.ts';
+  import type { Move } from 'tradewind/internal/sagas/runtime/course.ts';
   import type { SagaTimers } from 'tradewind/sagas/runtime/saga-timers.ts';
   import type { TimerData } from 'tradewind/sagas/runtime/timer.ts';
   /** The message or request that led to an input, and its trace. */
@@ -10205,8 +10228,8 @@ declare module 'tradewind/sagas/runtime/changes.ts' {
     commands: SagaCommands;
     timers: SagaTimers;
     subject: SagaSubject | undefined;
-    /** Counts events in the metrics, after their commit. */
-    count(events: EngineEvent[]): void;
+    /** Reports a transition and its events in metrics and traces, after their commit. */
+    count(events: EngineEvent[], move: Move): void;
   }
   interface Occasion {
     id: string;
@@ -10326,6 +10349,7 @@ declare module 'tradewind/sagas/runtime/saga-timers.ts' {
   import { type SagaState } from 'tradewind/sagas/domain/state.ts';
   import type { SagaInput, Transition } from 'tradewind/sagas/domain/transition.ts';
   import type { SagaCommands } from 'tradewind/sagas/runtime/commands.ts';
+  import type { Move } from 'tradewind/internal/sagas/runtime/course.ts';
   import { type TimerData } from 'tradewind/sagas/runtime/timer.ts';
   export interface TimerSettings {
     stepTimeoutMs: number;
@@ -10347,8 +10371,8 @@ declare module 'tradewind/sagas/runtime/saga-timers.ts' {
     toInput(id: string, saga: SagaState, data: TimerData): SagaInput;
     /** Returns the timers to commit with a transition. */
     effectsOf({ timer, after }: Transition, context: TimerContext): AppendEffects['timers'];
-    /** Learns from a committed transition how long answers take. */
-    learn(id: string, input: SagaInput, before: SagaState, { after, asked }: Transition): void;
+    /** Learns from a committed transition how long answers take. @returns the time of this answer */
+    learn(id: string, input: SagaInput, before: SagaState, { after, asked }: Transition): Move['answered'];
   }
   export {};
 }
