@@ -61,7 +61,7 @@ function judgeSilence(pods: readonly AskedPod[]): Condition | undefined {
     return {
       status: 'False',
       reason: 'PodsSilent',
-      message: `Silent: ${names(silent)}. At most half of the pods are out of the traffic at a time.`,
+      message: `Silent: ${names(silent)}. At most half of the pods are out of the traffic at a time. A pod that is slow with its whole node stays.`,
     };
   const suspended = pods.filter(({ traffic }) => traffic === 'suspended');
   if (suspended.length === 0) return undefined;

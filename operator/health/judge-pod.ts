@@ -3,7 +3,7 @@ import { REPLACE_AFTER_SECONDS, type HealthSpec } from '../resource/health.ts';
 import type { ResilientService } from '../resource/resilient-service.ts';
 import { isSilent, type JudgedPod } from './choice.ts';
 import { damp } from './damping.ts';
-import { isOverdue, longestStallOn, type Witness } from './node-state.ts';
+import { isOverdue, isSlowedByNode, longestStallOn, type Witness } from './node-state.ts';
 import type { ObservedPod } from './observed-pods.ts';
 
 /**
@@ -23,10 +23,14 @@ export function judgePod(
     ...observed,
     overdue: isSilent(observed) && isOverdue(observed.probe, longestStallOn(observed, witnesses()), replaceAfterMs),
     answersLate: answersLate(observed, health),
-    maySuspend: maySuspend && !isActive,
+    maySuspend: maySuspend && !isActive && !isExcused(observed, health, witnesses),
     // A standby may always return: while suspended it cannot take over, and it gets no traffic when it returns.
     mayReturn: mayReturn || failover !== undefined,
   };
+}
+
+function isExcused(observed: ObservedPod, health: HealthSpec | undefined, witnesses: () => readonly Witness[]): boolean {
+  return health !== undefined && isSilent(observed) && isSlowedByNode(observed, witnesses(), health.silentForMs);
 }
 
 /**

@@ -1,12 +1,13 @@
 import { expect, test } from '@jest/globals';
 import { answers, silence, unknown } from '../../test/pod-states.ts';
-import { isOverdue, longestStallOn, type Witness } from './node-state.ts';
+import { isOverdue, isSlowedByNode, longestStallOn, type Witness } from './node-state.ts';
 
 const pod = (name: string, more: Partial<Witness> = {}): Witness => ({
   name,
   node: 'a',
   probe: silence(),
   stalledMs: 0,
+  slowestAnswerMs: 0,
   takenOut: false,
   ...more,
 });
@@ -45,4 +46,24 @@ test.each([
 test('a pod that refuses connections has five minutes for its container to start again', () => {
   const after = (lifelessForMs: number) => isOverdue(silence({ lifelessForMs, refuses: true }), 0, 10_000);
   expect([after(299_999), after(300_000)]).toEqual([false, true]);
+});
+
+const took = (slowestAnswerMs: number, more = {}) => ({ probe: answers, slowestAnswerMs, ...more });
+
+test.each<[boolean, string, Partial<Witness>, Partial<Witness>[]]>([
+  [true, 'three pods fall silent at once', {}, [{}, {}]],
+  [true, 'two other pods were slow', silentFor(2_900), [took(300), took(900)]],
+  [true, 'the pod and another were slow before', { slowestAnswerMs: 400 }, [took(300)]],
+  [false, 'the silence is far longer than the delays of the others', silentFor(3_000), [took(300), took(900)]],
+  [false, 'only this pod is slow', { slowestAnswerMs: 5_000 }, [took(150), took(150)]],
+  [false, 'only one other pod is slow', {}, [took(5_000), took(5)]],
+  [false, 'two pods hang together', {}, [{}, took(5)]],
+  [false, 'the slow pods are on another node', {}, [took(900, { node: 'b' }), took(900, { node: 'b' })]],
+  [false, 'the slow pods were taken out', {}, [took(900, { takenOut: true }), took(900, { takenOut: true })]],
+  [false, 'the pod refuses connections', silentFor(600, { refuses: true }), [took(900), took(900)]],
+  [false, 'the node is dead', unreachable, [unreachable, unreachable]],
+  [false, 'the node has been frozen for ten seconds', silentFor(10_000), [silentFor(10_000), silentFor(10_000)]],
+])('it is %s that the node explains a silence when %s', (expected, _, own, others) => {
+  const witnesses = [pod('own', own), ...others.map((other, at) => pod(`other-${at}`, other))];
+  expect(isSlowedByNode(pod('own', own), witnesses, 600)).toBe(expected);
 });

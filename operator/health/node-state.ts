@@ -1,4 +1,5 @@
-import { RECENT_MS, type PodState } from '../probes/pod-probes.ts';
+import { RECENT_MS } from '../probes/peaks.ts';
+import type { PodState } from '../probes/pod-probes.ts';
 
 /** The probe results of one pod, used as evidence about the health of its node. */
 export interface Witness {
@@ -7,6 +8,8 @@ export interface Witness {
   probe: PodState;
   /** The longest recent time for which the pod gave no answer, and then answered after all; 0 if there was none. */
   stalledMs: number;
+  /** The longest time that the pod recently took to answer a probe. */
+  slowestAnswerMs: number;
   takenOut: boolean;
 }
 
@@ -19,6 +22,12 @@ const BUSY_PATIENCE = 6;
  * restarting its container, which takes minutes on a busy node.
  */
 const RESTART_PATIENCE = 30;
+/** A pod counts as slow if an answer took this share of the time after which it would be silent. */
+const SLOW_SHARE = 1 / 3;
+/** A busy node explains a silence of this many times the delay that its pods share. */
+const DELAYS_EXPLAINED = 10;
+/** No longer silence is put down to a busy node, so that the pods of a frozen node still leave the traffic. */
+const MAX_EXPLAINED_MS = 10_000;
 
 /**
  * Measures how busy a pod's node is: the longest recent stall of a pod there, or the present silence of another pod
@@ -26,10 +35,34 @@ const RESTART_PATIENCE = 30;
  * @param witnesses pods of any Deployment and node, with the pod itself
  */
 export function longestStallOn({ name, node }: Pick<Witness, 'name' | 'node'>, witnesses: readonly Witness[]): number {
-  const there = witnesses.filter((each) => each.node === node && each.probe.state !== 'unknown');
+  const there = witnessesOn(node, witnesses);
   const ended = Math.max(0, ...there.map(({ stalledMs, takenOut }) => (takenOut ? 0 : stalledMs)));
-  if (there.every(({ probe }) => probe.state === 'silent' && !probe.reachable)) return ended;
+  if (there.every(isUnreachable)) return ended;
   return Math.max(ended, ...there.filter((other) => other.name !== name).map(presentStallMs));
+}
+
+/**
+ * Whether a pod's silence is explained by its node, on which at least two pods are slow apart from that silence.
+ * Suspending such a pod would only move its requests to others that are as slow.
+ * @param witnesses pods of any Deployment and node, with the pod itself
+ */
+export function isSlowedByNode({ name, node, probe }: Witness, witnesses: readonly Witness[], silentForMs: number): boolean {
+  const there = witnessesOn(node, witnesses).filter(({ takenOut }) => !takenOut);
+  if (probe.state !== 'silent' || probe.refuses || there.every(isUnreachable)) return false;
+  // The second longest delay is taken, since one slow pod says nothing about its node.
+  const [, sharedMs = 0] = there
+    .map((each) => Math.max(each.slowestAnswerMs, each.name === name ? 0 : presentStallMs(each)))
+    .sort((a, b) => b - a);
+  if (sharedMs < silentForMs * SLOW_SHARE) return false;
+  return probe.lifelessForMs < Math.min(sharedMs * DELAYS_EXPLAINED, MAX_EXPLAINED_MS);
+}
+
+function witnessesOn(node: Witness['node'], witnesses: readonly Witness[]): Witness[] {
+  return witnesses.filter((each) => each.node === node && each.probe.state !== 'unknown');
+}
+
+function isUnreachable({ probe }: Witness): boolean {
+  return probe.state === 'silent' && !probe.reachable;
 }
 
 /**

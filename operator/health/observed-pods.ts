@@ -131,6 +131,7 @@ export class ObservedPods {
       takenOut: this.#isOut(pod),
       ignoredForMs: ago(this.#ignored.get(uid)),
       stalledMs: this.#probes.longestStallMs(name),
+      slowestAnswerMs: this.#probes.slowestAnswerMs(name),
       suspendedAgoMs: this.#suspensions.filter((each) => each.uid === uid).map(({ at }) => now - at),
       probe: this.#probes.stateOf(name),
     };

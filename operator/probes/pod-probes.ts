@@ -1,6 +1,7 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { ContainerStatus, Pod } from '../kubernetes/objects.ts';
 import { ask, NO_ANSWER, type Outcome } from './ask.ts';
+import { addPeak, highestPeakMs, type Peak } from './peaks.ts';
 import { hasBeenReady, isReadyByKubelet } from './readiness.ts';
 import type { Target, TargetFinding } from './target.ts';
 
@@ -57,8 +58,10 @@ interface Run {
   /** How long the pod has given no answer at all, not even a late one. */
   lifelessMs: number;
   askedAwake: number;
-  /** The stalls from which the pod has recovered, by `Clock.elapsed`. Each is longer than those that follow it. */
-  stalls: { endedAt: number; ms: number }[];
+  /** The stalls from which the pod has recovered. */
+  stalls: Peak[];
+  /** The times that the pod took to answer. */
+  delays: Peak[];
   /** The last failure since `heard`. */
   failure: Extract<Outcome, { state: 'failed' }> | undefined;
   /** The number of consecutive probes that got no connection. */
@@ -70,8 +73,6 @@ interface Run {
 /** This many probes of a pod keep waiting for a late answer. The others are cancelled after `silentAfterMs`. */
 const PATIENT_QUESTIONS = 2;
 const PATIENCE_MS = 30_000;
-/** A stall counts as evidence about the pod's node for this long. */
-export const RECENT_MS = 60_000;
 /**
  * A node counts as unreachable after this many failed connections in a row. A single failure may only mean that this
  * process was busy.
@@ -116,8 +117,12 @@ export class PodProbes {
 
   /** Returns the longest recent time for which a pod gave no answer, and then answered after all; 0 if there was none. */
   longestStallMs(podName: string): number {
-    const now = this.#options.clock.elapsed();
-    return this.#runs.get(podName)?.stalls.find(({ endedAt }) => now - endedAt < RECENT_MS)?.ms ?? 0;
+    return highestPeakMs(this.#runs.get(podName)?.stalls ?? [], this.#options.clock.elapsed());
+  }
+
+  /** Returns the longest time that a pod recently took to answer a probe. */
+  slowestAnswerMs(podName: string): number {
+    return highestPeakMs(this.#runs.get(podName)?.delays ?? [], this.#options.clock.elapsed());
   }
 
   close(): void {
@@ -166,6 +171,7 @@ export class PodProbes {
     const at = clock.elapsed();
     if (outcome.state === 'failed') return noteFailure(run, outcome, askedAt);
     noteAnswer(run, at);
+    run.delays = addPeak(run.delays, { endedAt: at, ms: at - askedAt });
     if (at - askedAt > silentAfterMs) return;
     run.heard = { at, awake: this.#awakeMs };
     run.failure = undefined;
@@ -196,6 +202,7 @@ export class PodProbes {
       lifelessMs: 0,
       askedAwake: awake,
       stalls: [],
+      delays: [],
       failure: undefined,
       unreached: 0,
       waiting: 0,
@@ -213,7 +220,7 @@ function noteAnswer(run: Run, at: number): void {
   const { lifelessMs: ms, stalls, failure } = run;
   // A pod that refused connections was restarting, which says nothing about its node.
   if (run.state === 'silent' && failure?.connection !== 'refused')
-    run.stalls = [...stalls.filter((each) => each.ms > ms && at - each.endedAt < RECENT_MS), { endedAt: at, ms }];
+    run.stalls = addPeak(stalls, { endedAt: at, ms });
   run.unreached = 0;
   run.lifelessMs = 0;
 }
