@@ -18,6 +18,8 @@ export interface Stage {
 interface Observation {
   text: string;
   isDone?: boolean;
+  /** How far the awaited work has come. Each new milestone starts the time of the watch again. */
+  milestone?: string;
 }
 
 /** Shows a line of progress for some seconds. @returns whether an observation ended it early. @throws when the stage's signal is aborted. */
@@ -26,11 +28,14 @@ export async function watch(
   { title, seconds }: { title: string; seconds: number },
   observe: () => Promise<Observation>,
 ): Promise<boolean> {
-  const started = Date.now();
+  const reached = new Set<string | undefined>([undefined]);
+  let started = Date.now();
   for (;;) {
-    const { text, isDone = false } = await observe().catch((): Observation => ({
+    const { text, isDone = false, milestone } = await observe().catch((): Observation => ({
       text: 'the cluster does not answer',
     }));
+    if (!reached.has(milestone)) started = Date.now();
+    reached.add(milestone);
     const elapsed = isDone ? seconds : (Date.now() - started) / 1_000;
     progress.show(`${title.padEnd(12)} ${progressBlocks(elapsed, seconds, 12)} ${text}`);
     if (elapsed >= seconds) {

@@ -1,5 +1,6 @@
 import type { LoadRun } from '../load/load-run.ts';
 import { hang } from './hang.ts';
+import { findAwaited, observeReplacement, podsOf } from './replacement.ts';
 import { replicasOf, scalingOf, type Replica, type Scaling } from './replicas.ts';
 import { watch, type Stage } from './stage.ts';
 
@@ -12,6 +13,8 @@ const STEADY = { orders: 1, reads: 15 };
 const WAVES = [12, 25, 50, 100, 200, 400, 800];
 /** How long a wave lasts at least, and at most. It goes on while the operator waits to see whether the demand stays. */
 const WAVE_SECONDS = { least: 8, most: 75 };
+/** How long the replacement of a pod may go without any progress. */
+const PATIENCE_SECONDS = 180;
 
 export interface Step {
   /** The Grafana dashboards that show this step. */
@@ -48,18 +51,12 @@ async function failReplica(stage: Stage): Promise<void> {
   if (!victim || others.length === 0) throw new Error(`${REPLICATED} needs two ready replicas before one may fail`);
   const load = await traffic.start(STEADY);
   await watchLoad(stage, load, { title: 'all is well', seconds: 30 });
+  const known = (await podsOf(cluster, REPLICATED)).map(({ metadata }) => metadata.name);
   const resume = await hang(cluster, victim);
   try {
     progress.say(`${victim.pod} (${victim.address}) hangs now.`);
     const hungAt = Date.now();
-    const isReplaced = await watch(stage, { title: 'one hangs', seconds: 120 }, async () => {
-      const replicas = await replicasOf(cluster, REPLICATED);
-      const isOut = replicas.every(({ pod }) => pod !== victim.pod);
-      const text = `${replicas.length} replicas in the traffic, ${isOut ? 'without' : 'with'} the hung one`;
-      return { text, isDone: isOut && replicas.length > others.length };
-    });
-    if (!isReplaced)
-      throw new Error(`${victim.pod} was not replaced: see kubectl describe resilientservice ${REPLICATED}`);
+    await awaitReplacement(stage, victim.pod, known);
     progress.say(`A new replica serves in its place after ${Math.round((Date.now() - hungAt) / 1_000)} s.`);
   } finally {
     await resume();
@@ -67,6 +64,19 @@ async function failReplica(stage: Stage): Promise<void> {
   await listReplicas(stage);
   await watchLoad(stage, load, { title: 'replaced', seconds: 45 });
   await stopLoad(stage, load);
+}
+
+/** Waits until a pod that is not among the `known` ones serves instead of the hung one, for as long as there is progress. */
+async function awaitReplacement(stage: Stage, hung: string, known: string[]): Promise<void> {
+  let awaited = 'the cluster to answer';
+  const isReplaced = await watch(stage, { title: 'one hangs', seconds: PATIENCE_SECONDS }, async () => {
+    const next = findAwaited(await observeReplacement(stage.cluster, { service: REPLICATED, hung, known }));
+    if (next === undefined) return { text: 'a new pod serves', isDone: true };
+    awaited = next;
+    return { text: `waiting for ${next}`, milestone: next };
+  });
+  if (!isReplaced)
+    throw new Error(`waited ${PATIENCE_SECONDS} s for ${awaited}: see kubectl describe resilientservice ${REPLICATED}, and kubectl get pods`);
 }
 
 async function sendBurst(stage: Stage): Promise<void> {
@@ -105,7 +115,7 @@ async function watchScaling(
   await watch(stage, phase, async () => {
     seen = await scalingOf(cluster, SCALED);
     const text = `${traffic.acknowledged.length} orders accepted; pods of ${SCALED}: ${seen.size}`;
-    return { text, isDone: isDone(seen) };
+    return { text, isDone: isDone(seen), milestone: String(seen.size) };
   });
   return seen;
 }
