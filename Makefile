@@ -9,18 +9,17 @@ export SEED SEEDS FROM ORDER TRACE THREADS MUTANTS ORDERS REPLICAS PORT DATA ONC
 CLUSTER ?= tradewind
 TAG ?= dev
 KUBE_CONTEXT = kind-$(CLUSTER)
+CLUSTER_UP = platform/cli/tradewind cluster up --context $(KUBE_CONTEXT)
 # kind's kube-proxy requests no CPU. A busy node then gives it almost none, and Services lead to pods that are gone.
 FAVOUR_PROXY = kubectl --context $(KUBE_CONTEXT) --namespace kube-system set resources daemonset --selector k8s-app=kube-proxy --requests cpu=50m >/dev/null
 INTO ?= .packages
 IMAGES := gateway orders customers inventory payments notifications order-history platform
-STRIMZI := 1.2.0
-PROMETHEUS_STACK := 78.5.0
 CHART ?= charts/platform
 export CLUSTER CONTEXT NAMESPACE
 export DOCKER_BUILDKIT := 1
 export SYSTEM LOAD READS E2E_KEEP E2E_SHORT E2E_LOGS KAFKA_PORT RABBITMQ_PORT RABBITMQ_MANAGEMENT_PORT POSTGRES_PORT
 
-.PHONY: help site demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak e2e-failover e2e-serve e2e-live e2e-shares e2e-waits e2e-page e2e-tickets e2e-unique e2e-office test-orms e2e-releases e2e-restore e2e-move e2e-own-system e2e-from-git e2e-rate simulate explore packages test test-slow test-frameworks test-scenarios release release-check test-registry test-brokers test-packages test-insights compat compat-surface compat-planted compat-add compat-behaviour compat-rolling lint docs schemas bench figures clean
+.PHONY: help site demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak e2e-failover e2e-serve e2e-live e2e-shares e2e-waits e2e-page e2e-tickets e2e-unique e2e-office test-orms e2e-releases e2e-restore e2e-move e2e-own-system e2e-from-git e2e-skaffold e2e-rate simulate explore packages test test-slow test-frameworks test-scenarios release release-check test-registry test-brokers test-packages test-insights compat compat-surface compat-planted compat-add compat-behaviour compat-rolling lint docs schemas bench figures clean
 
 help: ## print this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-17s %s\n", $$1, $$2 }' Makefile
@@ -37,10 +36,9 @@ up: VALUES ?= k8s/values/tour.yaml
 up: cluster addons images install ## run the example shop and its operator on Kubernetes: makes the targets cluster, addons, images and install (needs Docker, kind, kubectl, helm; CLUSTER=name, VALUES=file instead of k8s/values/tour.yaml)
 	@printf '%s\n' 'The platform is up. In another terminal:' \
 	  '  kubectl --context $(KUBE_CONTEXT) --namespace tradewind port-forward service/gateway 8080   # then http://127.0.0.1:8080/console' \
-	  '  kubectl --context $(KUBE_CONTEXT) --namespace monitoring port-forward service/prometheus-operated 9090' \
-	  '  kubectl --context $(KUBE_CONTEXT) --namespace monitoring port-forward service/kube-prometheus-stack-grafana 3000:80' \
+	  '  npx tradewind cluster forward --context $(KUBE_CONTEXT)   # Grafana and Prometheus' \
 	  '  npx tradewind --topology kind status' '  make demo TOPOLOGY=kind'
-	@./scripts/grafana-login $(KUBE_CONTEXT)
+	@echo 'services/shop/docs/tour.md has three things to watch in Grafana.'
 
 tour: ## show load balancing, a failure and scaling in Grafana, after `make up` or `skaffold dev`: services/shop/docs/tour.md (STEP=balancing|failure|scaling CLUSTER=name)
 	@./scripts/install production
@@ -50,14 +48,12 @@ down: ## delete the kind cluster and all its data (CLUSTER=name)
 	kind delete cluster --name $(CLUSTER)
 
 cluster: ## create a kind cluster with one control plane and three workers, unless it exists (CLUSTER=name)
-	@kind get clusters 2>/dev/null | grep -qx $(CLUSTER) || kind create cluster --name $(CLUSTER) --config kind-config.yaml
-	@$(FAVOUR_PROXY)
+	@./scripts/install production
+	@$(CLUSTER_UP) --only nodes --force
 
 addons: ## install Strimzi, the Prometheus operator and Grafana in the kind cluster
-	helm --kube-context $(KUBE_CONTEXT) upgrade --install strimzi-cluster-operator oci://quay.io/strimzi-helm/strimzi-kafka-operator --version $(STRIMZI) \
-	  --namespace strimzi --create-namespace --values k8s/addons/strimzi.yaml --wait --timeout 10m
-	helm --kube-context $(KUBE_CONTEXT) upgrade --install kube-prometheus-stack kube-prometheus-stack --repo https://prometheus-community.github.io/helm-charts \
-	  --version $(PROMETHEUS_STACK) --namespace monitoring --create-namespace --values k8s/addons/kube-prometheus-stack.yaml --wait --timeout 10m
+	@./scripts/install production
+	@$(CLUSTER_UP) --only addons
 
 images: ## build an image for each service, and one for the command line, console, load generator and operator (needs Docker; TAG=dev)
 	@set -e; for each in $(IMAGES); do \
@@ -245,6 +241,10 @@ e2e-from-git: ## install examples/tickets from its committed files as Argo CD wo
 e2e-own-system: ## deploy the hotel example from the tarball to a kind cluster with Strimzi, then test faults and changes under load: docs/operate/kubernetes.md (CLUSTER=name ONLY=pod-killed E2E_KEEP=1)
 	@./scripts/install complete
 	@$(NODE) e2e/kind/own-system/main.ts
+
+e2e-skaffold: ## run examples/tickets from the tarball under `skaffold dev`, and time saved files: docs/operate/develop.md (needs skaffold, and a kind cluster without the shop; CLUSTER=name E2E_KEEP=1)
+	@./scripts/install complete
+	@$(NODE) e2e/tickets/skaffold.ts
 
 e2e-rate: ## find the highest rate of orders that a topology sustains (TOPOLOGY=compose|kind; LOAD=n is the first rate)
 	@./scripts/install complete

@@ -1,26 +1,20 @@
-# Written by `tradewind generate` (22ae38b7). Once you edit it, it is left alone.
-# `skaffold dev` deploys the whole system to the cluster kind-tradewind, and again when a file is saved. `skaffold dev -p SERVICE --cleanup=false`
-# does so for one service, in an installed release. The cluster needs Strimzi. With Helm 4, skaffold must be 2.19 or newer.
+# Written by `tradewind generate` (0a3d1be6). Once you edit it, it is left alone.
+# `skaffold dev` deploys the whole system to the cluster of `tradewind cluster up`, and follows each file that you save. It forwards the gateway,
+# and by its last hook Grafana and Prometheus. `skaffold dev -p SERVICE --cleanup=false` develops one service, in an installed release.
 apiVersion: skaffold/v4beta13
 kind: Config
 metadata: { name: tradewind }
 build:
   tagPolicy: { inputDigest: {} }
-  local: { push: false, useDockerCLI: true, useBuildkit: true }
+  local: { push: false, useDockerCLI: true }
   artifacts:
     - image: tradewind/gateway
       docker: { dockerfile: services/gateway/Dockerfile, target: development }
       sync: &a1
         manual:
-          - { src: packages/**/*.ts, dest: "." }
-          - { src: services/**/*.ts, dest: "." }
-          - { src: platform/**/*.ts, dest: "." }
-          - { src: operator/**/*.ts, dest: "." }
-          - { src: "platform/console/page/**/*.{tsx,css,html}", dest: "." }
-          - { src: "services/shop/console/**/*.{tsx,css,json}", dest: "." }
-          - { src: "packages/**/*.{html,js}", dest: "." }
-          - { src: services/shop/manifest.json, dest: "." }
-          - src: platform/{cli/tradewind,node/choose,node/*.js,library/*/*.js,compose/**/*.conf,console/page/tsconfig.json}
+          - { src: "**/*.{ts,tsx,mts,cts,js,jsx,mjs,cjs,sql,html,css,svg,txt,csv}", dest: "." }
+          - { src: "**/{[^p],p[^a],pa[^c],pac[^k]}*.json", dest: "." }
+          - src: platform/{cli/tradewind,node/choose,compose/**/*.conf,kubernetes/restart/compile,deploy/cluster/keep-forwarding}
             dest: "."
           - { src: operator/tradewind-operator, dest: "." }
     - image: tradewind/orders
@@ -48,7 +42,23 @@ deploy:
   kubeContext: kind-tradewind
   statusCheckDeadlineSeconds: 600
   helm:
-    flags: { install: [ --timeout=10m ], upgrade: [ --timeout=10m ] }
+    flags:
+      install: [--timeout=10m, --values=node_modules/.cache/tradewind/cluster-values.json]
+      upgrade: [--timeout=10m, --values=node_modules/.cache/tradewind/cluster-values.json]
+    hooks:
+      before:
+        - { host: { command: [ scripts/install, production ] } }
+        - host:
+            command:
+              - sh
+              - -c
+              - npx --no-install tradewind cluster prepare services/shop/system.ts --context "$SKAFFOLD_KUBE_CONTEXT" --namespace tradewind --values k8s/values/tour.yaml --output node_modules/.cache/tradewind/cluster-values.json
+      after:
+        - host:
+            command:
+              - sh
+              - -c
+              - npx --no-install tradewind cluster forward --context "$SKAFFOLD_KUBE_CONTEXT" --while $PPID
     releases:
       - name: tradewind
         chartPath: charts/platform
@@ -81,35 +91,12 @@ deploy:
           recover.image.tag: "{{.IMAGE_TAG_tradewind_platform}}"
           tradewind-operator.image.repository: "{{.IMAGE_REPO_tradewind_platform}}"
           tradewind-operator.image.tag: "{{.IMAGE_TAG_tradewind_platform}}"
-    hooks:
-      before:
-        - host:
-            command:
-              - sh
-              - -c
-              - kubectl --context "$SKAFFOLD_KUBE_CONTEXT" apply --filename k8s/namespace.yaml
-        - host:
-            command:
-              - sh
-              - -c
-              - kubectl --context "$SKAFFOLD_KUBE_CONTEXT" apply --server-side --force-conflicts --filename charts/operator/crds
-      after: [{ host: { command: [ sh, -c, scripts/grafana-login "$SKAFFOLD_KUBE_CONTEXT" ] } }]
 portForward:
   - resourceType: service
     resourceName: gateway
     namespace: tradewind
     port: 8080
     localPort: 8080
-  - resourceType: service
-    namespace: monitoring
-    resourceName: prometheus-operated
-    port: 9090
-    localPort: 9090
-  - resourceType: service
-    namespace: monitoring
-    resourceName: kube-prometheus-stack-grafana
-    port: 80
-    localPort: 3000
 resourceSelector:
   deny:
     - { groupKind: Deployment.apps, labels: [ .spec.template.metadata.labels ] }
@@ -143,14 +130,18 @@ profiles:
           sync: *a1
     patches:
       - { op: add, path: /deploy/helm/flags/upgrade/-, value: --reset-then-reuse-values }
-      - { op: remove, path: /deploy/helm/releases/0/valuesFiles }
+      - { op: add, path: /deploy/helm/releases/0/valuesFiles, value: [] }
       - path: /deploy/helm/releases/0/setValueTemplates
         value:
           gateway.image.repository: "{{.IMAGE_REPO_tradewind_gateway}}"
           gateway.image.tag: "{{.IMAGE_TAG_tradewind_gateway}}"
       - op: add
         path: /deploy/helm/releases/0/setValues
-        value: { gateway.development: "true", gateway.drain.drainMs: "0", gateway.minReadySeconds: "0" }
+        value:
+          gateway.development: "true"
+          gateway.drain.drainMs: "0"
+          gateway.drain.stopWithinMs: "5000"
+          gateway.minReadySeconds: "0"
   - name: orders
     build:
       artifacts:
@@ -159,14 +150,18 @@ profiles:
           sync: *a1
     patches:
       - { op: add, path: /deploy/helm/flags/upgrade/-, value: --reset-then-reuse-values }
-      - { op: remove, path: /deploy/helm/releases/0/valuesFiles }
+      - { op: add, path: /deploy/helm/releases/0/valuesFiles, value: [] }
       - path: /deploy/helm/releases/0/setValueTemplates
         value:
           orders.image.repository: "{{.IMAGE_REPO_tradewind_orders}}"
           orders.image.tag: "{{.IMAGE_TAG_tradewind_orders}}"
       - op: add
         path: /deploy/helm/releases/0/setValues
-        value: { orders.development: "true", orders.drain.drainMs: "0", orders.minReadySeconds: "0" }
+        value:
+          orders.development: "true"
+          orders.drain.drainMs: "0"
+          orders.drain.stopWithinMs: "5000"
+          orders.minReadySeconds: "0"
   - name: customers
     build:
       artifacts:
@@ -175,7 +170,7 @@ profiles:
           sync: *a1
     patches:
       - { op: add, path: /deploy/helm/flags/upgrade/-, value: --reset-then-reuse-values }
-      - { op: remove, path: /deploy/helm/releases/0/valuesFiles }
+      - { op: add, path: /deploy/helm/releases/0/valuesFiles, value: [] }
       - path: /deploy/helm/releases/0/setValueTemplates
         value:
           customers.image.repository: "{{.IMAGE_REPO_tradewind_customers}}"
@@ -185,6 +180,7 @@ profiles:
         value:
           customers.development: "true"
           customers.drain.drainMs: "0"
+          customers.drain.stopWithinMs: "5000"
           customers.minReadySeconds: "0"
   - name: inventory
     build:
@@ -194,7 +190,7 @@ profiles:
           sync: *a1
     patches:
       - { op: add, path: /deploy/helm/flags/upgrade/-, value: --reset-then-reuse-values }
-      - { op: remove, path: /deploy/helm/releases/0/valuesFiles }
+      - { op: add, path: /deploy/helm/releases/0/valuesFiles, value: [] }
       - path: /deploy/helm/releases/0/setValueTemplates
         value:
           inventory.image.repository: "{{.IMAGE_REPO_tradewind_inventory}}"
@@ -204,6 +200,7 @@ profiles:
         value:
           inventory.development: "true"
           inventory.drain.drainMs: "0"
+          inventory.drain.stopWithinMs: "5000"
           inventory.minReadySeconds: "0"
   - name: payments
     build:
@@ -213,7 +210,7 @@ profiles:
           sync: *a1
     patches:
       - { op: add, path: /deploy/helm/flags/upgrade/-, value: --reset-then-reuse-values }
-      - { op: remove, path: /deploy/helm/releases/0/valuesFiles }
+      - { op: add, path: /deploy/helm/releases/0/valuesFiles, value: [] }
       - path: /deploy/helm/releases/0/setValueTemplates
         value:
           payments.image.repository: "{{.IMAGE_REPO_tradewind_payments}}"
@@ -223,6 +220,7 @@ profiles:
         value:
           payments.development: "true"
           payments.drain.drainMs: "0"
+          payments.drain.stopWithinMs: "5000"
           payments.minReadySeconds: "0"
   - name: notifications
     build:
@@ -232,7 +230,7 @@ profiles:
           sync: *a1
     patches:
       - { op: add, path: /deploy/helm/flags/upgrade/-, value: --reset-then-reuse-values }
-      - { op: remove, path: /deploy/helm/releases/0/valuesFiles }
+      - { op: add, path: /deploy/helm/releases/0/valuesFiles, value: [] }
       - path: /deploy/helm/releases/0/setValueTemplates
         value:
           notifications.image.repository: "{{.IMAGE_REPO_tradewind_notifications}}"
@@ -242,6 +240,7 @@ profiles:
         value:
           notifications.development: "true"
           notifications.drain.drainMs: "0"
+          notifications.drain.stopWithinMs: "5000"
           notifications.minReadySeconds: "0"
   - name: order-history
     build:
@@ -251,7 +250,7 @@ profiles:
           sync: *a1
     patches:
       - { op: add, path: /deploy/helm/flags/upgrade/-, value: --reset-then-reuse-values }
-      - { op: remove, path: /deploy/helm/releases/0/valuesFiles }
+      - { op: add, path: /deploy/helm/releases/0/valuesFiles, value: [] }
       - path: /deploy/helm/releases/0/setValueTemplates
         value:
           order-history.image.repository: "{{.IMAGE_REPO_tradewind_order_history}}"
@@ -261,4 +260,5 @@ profiles:
         value:
           order-history.development: "true"
           order-history.drain.drainMs: "0"
+          order-history.drain.stopWithinMs: "5000"
           order-history.minReadySeconds: "0"

@@ -48,13 +48,13 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: 24
-          registry-url: https://registry.npmjs.org
+          package-manager-cache: false
+      # Trusted publishing needs npm 11.5.1 or newer. npm proves this job's identity to the registry, so no token is stored.
+      - run: npm install --global npm@11.6.4
       - uses: actions/download-artifact@v5
         with:
           name: packages
       - run: for each in ./*.tgz; do npm publish "$each" --provenance --access public; done
-        env:
-          NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
 
   images:
     needs: pack
@@ -72,6 +72,10 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      - uses: docker/setup-qemu-action@v3
+        with:
+          platforms: arm64
+      - uses: docker/setup-buildx-action@v3
       - uses: docker/login-action@v3
         with:
           registry: ghcr.io
@@ -83,10 +87,10 @@ jobs:
         run: |
           version=${GITHUB_REF_NAME#v}
           name=ghcr.io/${GITHUB_REPOSITORY_OWNER,,}/tradewind/$IMAGE
-          make images IMAGES="$IMAGE" TAG="$version"
-          docker tag "tradewind/$IMAGE:$version" "$name:$version"
-          docker push "$name:$version" | tee pushed
-          printf 'name=%s\ndigest=%s\n' "$name" "$(grep -o 'sha256:[0-9a-f]\{64\}' pushed | tail -n 1)" >>"$GITHUB_OUTPUT"
+          folder=services/$IMAGE
+          [ -d "$folder" ] || folder=$IMAGE
+          docker buildx build --platform linux/amd64,linux/arm64 --file "$folder/Dockerfile" --tag "$name:$version" --push --metadata-file pushed.json .
+          printf 'name=%s\ndigest=%s\n' "$name" "$(jq --raw-output '."containerimage.digest"' pushed.json)" >>"$GITHUB_OUTPUT"
       - uses: actions/attest-build-provenance@v3
         with:
           subject-name: ${{ steps.push.outputs.name }}
@@ -110,6 +114,8 @@ jobs:
         with:
           persist-credentials: false
       - uses: azure/setup-helm@v4
+        with:
+          version: v4.2.3
       - uses: docker/login-action@v3
         with:
           registry: ghcr.io

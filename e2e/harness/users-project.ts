@@ -56,7 +56,12 @@ export class UsersProject {
 
   /** Starts a command of `tradewind` that goes on running. */
   start(...args: string[]): Launched {
-    return new Launched(COMMAND, args, { cwd: this.#folder, env: this.#env });
+    return this.launch(COMMAND, ...args);
+  }
+
+  /** Starts a program in the project that goes on running. */
+  launch(program: string, ...args: string[]): Launched {
+    return new Launched(program, args, { cwd: this.#folder, env: this.#env });
   }
 
   /** Runs a command of `tradewind` whose exit codes 1 and 3 are verdicts, and no failures. */

@@ -265,26 +265,14 @@ describe('the whole platform', () => {
     }
   });
 
-  /** Grafana is not installed on every machine; it is tested where it is. */
-  const routes: Record<string, string> = {
-    gateway: '/health/live',
-    'prometheus-operated': '/-/ready',
-    'kube-prometheus-stack-grafana': '/api/health',
-  };
-
   test.each(pipeline().portForward)(
     'the port of $resourceName is forwarded',
     async ({ resourceType, resourceName, namespace, port }: PortForward) => {
       expect(resourceType).toBe('service');
       const there = { ...target, namespace };
-      const found = await kubectlJson<{ items: { metadata: { name: string } }[] }>(there, ['get', 'services']);
-      if (!found.items.some(({ metadata }) => metadata.name === resourceName)) {
-        process.stdout.write(`skaffold: not tried, for the cluster has no ${namespace}/${resourceName}\n`);
-        return expect(resourceName).toMatch(/grafana/);
-      }
       const forwarded = await openPortForward(there, resourceName, port);
       try {
-        expect((await fetch(forwarded.origin + routes[resourceName])).status).toBe(200);
+        expect((await fetch(`${forwarded.origin}/health/live`)).status).toBe(200);
       } finally {
         await forwarded.close();
       }

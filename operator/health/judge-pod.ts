@@ -29,7 +29,11 @@ export function judgePod(
   };
 }
 
-function isExcused(observed: ObservedPod, health: HealthSpec | undefined, witnesses: () => readonly Witness[]): boolean {
+function isExcused(
+  observed: ObservedPod,
+  health: HealthSpec | undefined,
+  witnesses: () => readonly Witness[],
+): boolean {
   return health !== undefined && isSilent(observed) && isSlowedByNode(observed, witnesses(), health.silentForMs);
 }
 

@@ -24,6 +24,8 @@ const BUSY_PATIENCE = 6;
 const RESTART_PATIENCE = 30;
 /** A pod counts as slow if an answer took this share of the time after which it would be silent. */
 const SLOW_SHARE = 1 / 3;
+/** One slow pod says nothing about its node, so this many are needed. */
+const SEVERAL = 2;
 /** A busy node explains a silence of this many times the delay that its pods share. */
 const DELAYS_EXPLAINED = 10;
 /** No longer silence is put down to a busy node, so that the pods of a frozen node still leave the traffic. */
@@ -42,19 +44,28 @@ export function longestStallOn({ name, node }: Pick<Witness, 'name' | 'node'>, w
 }
 
 /**
- * Whether a pod's silence is explained by its node, on which at least two pods are slow apart from that silence.
+ * Whether a pod's silence is explained by a busy machine: two other pods of its node are slow too, or most pods of all
+ * nodes, as when the nodes are containers on one laptop.
  * Suspending such a pod would only move its requests to others that are as slow.
  * @param witnesses pods of any Deployment and node, with the pod itself
  */
-export function isSlowedByNode({ name, node, probe }: Witness, witnesses: readonly Witness[], silentForMs: number): boolean {
-  const there = witnessesOn(node, witnesses).filter(({ takenOut }) => !takenOut);
-  if (probe.state !== 'silent' || probe.refuses || there.every(isUnreachable)) return false;
-  // The second longest delay is taken, since one slow pod says nothing about its node.
-  const [, sharedMs = 0] = there
-    .map((each) => Math.max(each.slowestAnswerMs, each.name === name ? 0 : presentStallMs(each)))
-    .sort((a, b) => b - a);
+export function isSlowedByNode(
+  { name, node, probe }: Witness,
+  witnesses: readonly Witness[],
+  silentForMs: number,
+): boolean {
+  if (probe.state !== 'silent' || probe.refuses || witnessesOn(node, witnesses).every(isUnreachable)) return false;
+  const others = witnesses.filter((each) => each.name !== name && !each.takenOut && each.probe.state !== 'unknown');
+  const most = Math.max(SEVERAL, Math.floor(others.length / 2) + 1);
+  const sharedMs = Math.max(delaySharedBy(SEVERAL, witnessesOn(node, others)), delaySharedBy(most, others));
   if (sharedMs < silentForMs * SLOW_SHARE) return false;
   return probe.lifelessForMs < Math.min(sharedMs * DELAYS_EXPLAINED, MAX_EXPLAINED_MS);
+}
+
+/** Returns the longest delay that this many of the pods have had recently; 0 if there are fewer pods. */
+function delaySharedBy(count: number, pods: readonly Witness[]): number {
+  const delays = pods.map((each) => Math.max(each.slowestAnswerMs, presentStallMs(each)));
+  return delays.sort((a, b) => b - a)[count - 1] ?? 0;
 }
 
 function witnessesOn(node: Witness['node'], witnesses: readonly Witness[]): Witness[] {

@@ -219,8 +219,7 @@ export class PodProbes {
 function noteAnswer(run: Run, at: number): void {
   const { lifelessMs: ms, stalls, failure } = run;
   // A pod that refused connections was restarting, which says nothing about its node.
-  if (run.state === 'silent' && failure?.connection !== 'refused')
-    run.stalls = addPeak(stalls, { endedAt: at, ms });
+  if (run.state === 'silent' && failure?.connection !== 'refused') run.stalls = addPeak(stalls, { endedAt: at, ms });
   run.unreached = 0;
   run.lifelessMs = 0;
 }

@@ -40,7 +40,7 @@ const requireHttp: Plugin = {
 
 /**
  * Bundles programs, with a chunk for what each `import()` loads, and with source maps. It also writes `compile.mjs`,
- * which fills the compile cache.
+ * which fills the compile cache, and `contents.json`, by which a development image knows when the bundle is outdated.
  * @throws esbuild's error, such as for an import that cannot be resolved
  */
 export async function bundlePrograms({ folder, programs, shared, packages }: BundlePlan): Promise<void> {
@@ -67,8 +67,12 @@ export async function bundlePrograms({ folder, programs, shared, packages }: Bun
   const chunks = Object.keys(metafile.outputs).filter((file) => file.endsWith('.mjs'));
   writeCompiler(folder, chunks);
   const bundled = Object.fromEntries(shared.map((file) => [pathToFileURL(file).href, urlOf(file)]));
-  for (const program of programs) {
-    const launcher = path.join(folder, `launch-${nameOf(program)}.mjs`);
+  const launchers = Object.fromEntries(programs.map((each) => [each, path.join(folder, `launch-${nameOf(each)}.mjs`)]));
+  const sources = Object.keys(metafile.inputs)
+    .filter((file) => !file.includes('/node_modules/'))
+    .map((file) => path.resolve(path.parse(folder).root, file));
+  writeFileSync(path.join(folder, 'contents.json'), JSON.stringify({ launchers, sources }));
+  for (const [program, launcher] of Object.entries(launchers)) {
     await writeLauncher(launcher, urlOf(program), bundled);
     link(program, launcher);
   }

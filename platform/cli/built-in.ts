@@ -13,6 +13,7 @@ const LOADERS = new Map<string, () => Promise<AddBuiltIn>>([
   ['simulate', async () => (await import('./commands/simulate.ts')).simulate],
   ['rehearse', async () => (await import('./commands/rehearse.ts')).rehearse],
   ['generate', async () => (await import('./commands/generate.ts')).generate],
+  ['cluster', async () => (await import('./commands/cluster.ts')).cluster],
   ['deploy', async () => (await import('./commands/deploy.ts')).deploy],
   ['images', async () => (await import('./commands/images.ts')).images],
   ['move', async () => (await import('./commands/move/move.ts')).move],

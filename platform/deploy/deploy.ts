@@ -1,27 +1,23 @@
 import path from 'node:path';
-import { kubectl, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
+import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
+import { ensureKindCluster } from './cluster/kind.ts';
+import { prepareCluster } from './cluster/prepare.ts';
 import { packToolkit } from './generate.ts';
 import type { Project } from './project.ts';
 import { buildImages, tagOfNow } from './rollout/build.ts';
 import {
-  checkNamespace,
-  ensureKindCluster,
-  ensureNamespace,
-  findOperators,
   findUnreadyPods,
   helm,
   identifyCluster,
-  installStrimzi,
   loadImages,
   type Say,
   type TargetCluster,
 } from './rollout/cluster.ts';
-import { readOwnValues, type ValueReader } from './rollout/own-values.ts';
+import { readOwnValues, runsServices, usesOperator, type ValueReader } from './rollout/own-values.ts';
 import { planRollout, type Pins } from './rollout/plan.ts';
 import { findPlatform } from './rollout/platform.ts';
 import { ProgramFailed, runProgram } from './rollout/programs.ts';
 import { digestSources } from './rollout/sources.ts';
-import { TOOLKIT } from './toolkit.ts';
 import { oneDatabaseWorkloadsOf, workloadsOf, type Workload } from './workloads.ts';
 
 const PROGRESS_EVERY_MS = 15_000;
@@ -68,6 +64,8 @@ export async function deploy(project: Project, settings: DeploySettings): Promis
   const chart = path.join(project.root, project.chart);
   const values = files.flatMap((file) => ['--values', file]);
   await Promise.all([checkValues(project, chart, values), packToolkit(project)]);
+  if (cluster.kind !== undefined && project.system.partOf === undefined)
+    await ensureKindCluster(project.root, cluster.kind, { say, isStrict: false });
   const defaults = await prepareCluster(project, { cluster, valueAt, say });
   const [tag, platform] = [tagOfNow(), settings.platform ?? (await findPlatform(cluster, valueAt, say))];
   const plan = planRollout({
@@ -110,14 +108,6 @@ function installedWorkloads(project: Project, valueAt: ValueReader): Workload[] 
   ];
 }
 
-function runsServices(valueAt: ValueReader): boolean {
-  return valueAt('runAs', 'services') !== false;
-}
-
-function usesOperator(valueAt: ValueReader): boolean {
-  return valueAt('resilience', 'enabled') === true;
-}
-
 function registryOf({ kind, context }: TargetCluster, valueAt: ValueReader): string {
   const registry = valueAt('global', 'image', 'registry');
   if (typeof registry === 'string' && registry !== '') return registry;
@@ -129,29 +119,6 @@ function registryOf({ kind, context }: TargetCluster, valueAt: ValueReader): str
 async function checkValues({ release }: Project, chart: string, values: string[]): Promise<void> {
   await runProgram('helm', ['dependency', 'update', '--skip-refresh', chart]);
   await runProgram('helm', ['template', release, chart, '--kube-version', '1.34.0', ...values]);
-}
-
-/**
- * Prepares the cluster for the release.
- * @returns the values that follow from the operators that the cluster has.
- */
-async function prepareCluster(
-  project: Project,
-  { cluster, valueAt, say }: { cluster: TargetCluster; valueAt: ValueReader; say: Say },
-): Promise<object> {
-  if (cluster.kind !== undefined && project.system.partOf === undefined)
-    await ensureKindCluster(project, cluster.kind, say);
-  await checkNamespace(project, cluster);
-  const { strimzi, prometheus } = await findOperators(cluster);
-  if (!strimzi && runsServices(valueAt) && valueAt('kafka', 'enabled') !== false) await installStrimzi(cluster, say);
-  await ensureNamespace(cluster);
-  // Helm installs a CRD with a new release only, and never upgrades it.
-  const crds = path.join(TOOLKIT, 'charts/operator/crds');
-  if (usesOperator(valueAt))
-    await kubectl(cluster, ['apply', '--server-side', '--force-conflicts', '--filename', crds]);
-  if (prometheus) return {};
-  say('The cluster has no Prometheus operator, so monitors, alerts and dashboards are left out');
-  return { global: { monitoring: { enabled: false } } };
 }
 
 async function readReleasedValues({ release }: Project, cluster: TargetCluster): Promise<Pins> {

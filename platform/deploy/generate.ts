@@ -17,7 +17,7 @@ import { scalingWarnings } from './chart/scaling.ts';
 import { findLeftovers, hasOriginals } from './chart/subcharts.ts';
 import { decideFile, type GeneratedFile } from './files/decide.ts';
 import { imageFiles, TOOLKIT_ARCHIVE } from './files/images.ts';
-import { skaffoldFile } from './files/skaffold.ts';
+import { skaffoldFiles } from './files/skaffold.ts';
 import type { Project } from './project.ts';
 import { runProgram } from './rollout/programs.ts';
 import { readTemplate, toJsonFile, TOOLKIT } from './toolkit.ts';
@@ -46,10 +46,9 @@ export interface Generated {
  * @throws Error in one line, before it has written anything
  */
 export function generate(project: Project, { check = false, force = false }: GenerateOptions = {}): Generated {
-  const decided = filesOf(project).map((file) => {
+  const decided = filesOf(project, force).map((file) => {
     const target = path.join(project.root, file.path);
-    const present = existsSync(target) ? readFileSync(target, 'utf8') : undefined;
-    return { ...file, target, decision: decideFile(file, present, force) };
+    return { ...file, target, decision: decideFile(file, readPresent(target), force) };
   });
   const outdated = decided.filter(({ decision }) => decision.action === 'outdated');
   const blocking = outdated.find(({ edits }) => edits === 'in-the-way');
@@ -71,7 +70,19 @@ export function generate(project: Project, { check = false, force = false }: Gen
   };
 }
 
-function filesOf(project: Project): GeneratedFile[] {
+function readPresent(file: string): string | undefined {
+  return existsSync(file) ? readFileSync(file, 'utf8') : undefined;
+}
+
+/** Returns the text that a Dockerfile will have once the files are written. */
+function foreseeDockerfile(project: Project, dockerfile: string, force: boolean): string {
+  const present = readPresent(path.join(project.root, dockerfile));
+  const generated = imageFiles(project).find((file) => file.path === dockerfile);
+  const decision = generated && decideFile(generated, present, force);
+  return decision?.action === 'write' ? decision.content : (present ?? '');
+}
+
+function filesOf(project: Project, force: boolean): GeneratedFile[] {
   const { system, declared, manifest, values } = project;
   const service = system.services[0]?.name ?? '';
   const own = readTemplate('values.yaml', { service, topic: topicOf(service) });
@@ -79,7 +90,7 @@ function filesOf(project: Project): GeneratedFile[] {
     ...chartFiles(project),
     ...imageFiles(project),
     { path: manifest, edits: 'lost', text: toJsonFile(declared) },
-    { path: 'skaffold.yaml', edits: 'kept', text: skaffoldFile(project) },
+    ...skaffoldFiles(project, (dockerfile) => foreseeDockerfile(project, dockerfile, force)),
     system.partOf === undefined && { path: KIND_CONFIG, edits: 'kept', text: readTemplate(KIND_CONFIG) },
     values !== false && { path: values, edits: 'expected', text: own },
   ];
@@ -95,7 +106,9 @@ export async function packToolkit({ root, imagePerService }: Project): Promise<v
   const folder = mkdtempSync(path.join(tmpdir(), 'tradewind-pack-'));
   try {
     await runProgram('npm', ['pack', TOOLKIT, '--ignore-scripts', '--loglevel=error'], { cwd: folder });
-    copyFileSync(path.join(folder, readdirSync(folder)[0] ?? ''), path.join(root, TOOLKIT_ARCHIVE));
+    const [packed, target] = [path.join(folder, readdirSync(folder)[0] ?? ''), path.join(root, TOOLKIT_ARCHIVE)];
+    // A running `skaffold dev` would build a new image if the same archive were written again.
+    if (!existsSync(target) || !readFileSync(target).equals(readFileSync(packed))) copyFileSync(packed, target);
   } finally {
     rmSync(folder, { recursive: true });
   }

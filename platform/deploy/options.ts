@@ -38,6 +38,17 @@ export const deployOptions = z.strictObject({
       tools: z.strictObject({ dockerfile: relativePath, repository: z.string() }),
     })
     .optional(),
+  /** What `skaffold dev` uses. */
+  development: z
+    .strictObject({
+      /** Where the values for pods that restart on a synced file are written. Default: values-development.yaml of the chart. */
+      values: relativePath.optional(),
+      /** Further files of values for skaffold, such as the chart's values-scaling.yaml. */
+      moreValues: z.array(relativePath).default([]),
+      /** Patterns of further files to sync. Any other file that is not code, SQL, JSON or text needs a new image. */
+      sync: z.array(relativePath).default([]),
+    })
+    .prefault({}),
   /** Changes skaffold's configuration before it is written. */
   skaffold: z.custom<(config: SkaffoldConfig) => object>((value) => typeof value === 'function').optional(),
 });
@@ -46,11 +57,13 @@ export type DeployOptions = z.input<typeof deployOptions>;
 
 export interface SkaffoldArtifact {
   image: string;
-  docker: { dockerfile: string };
+  docker: { dockerfile: string; target?: string };
+  sync?: object;
 }
 
 export interface SkaffoldProfile {
   name: string;
+  activation?: object[];
   build: { artifacts: SkaffoldArtifact[] };
   patches: object[];
 }
@@ -64,10 +77,10 @@ export interface SkaffoldConfig {
   deploy: {
     kubeContext: string;
     statusCheckDeadlineSeconds: number;
-    helm: { flags: object; releases: object[] };
+    helm: { flags: object; hooks?: Record<'before' | 'after', object[]>; releases: object[] };
   };
   portForward: object[];
   resourceSelector: object;
-  /** One profile for each service and the gateway, which deploys only that workload. */
+  /** One profile for each service and the gateway, which deploys only that workload, and the profile `production`. */
   profiles: SkaffoldProfile[];
 }

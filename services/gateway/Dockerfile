@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (d9b83c3c). Once you edit it, it is left alone.
+# Written by `tradewind generate` (5afc44dc). Once you edit it, it is left alone.
 # Every service's Dockerfile comes from services/shop/deploy/Dockerfile.template, so that the images share their first layers. Each
 # service has its own copy, because a Dockerfile cannot include another, and so that `docker build --file services/NAME/Dockerfile .`
 # needs no build argument.
@@ -36,17 +36,6 @@ RUN --mount=type=cache,target=/root/.npm \
  && rm -rf node_modules/*/test node_modules/*/docs node_modules/zod/src \
  && rm -rf platform package-lock.json .npmrc
 
-# For `skaffold dev` only. The user owns the files, so that skaffold can replace changed ones; the process then restarts.
-FROM node:24-bookworm-slim AS development
-ENV NODE_ENV=production
-WORKDIR /app
-COPY --from=modules --chown=1000:1000 /app .
-COPY --from=code --chown=1000:1000 /app .
-USER 1000:1000
-EXPOSE 8080 9090
-ENTRYPOINT ["node"]
-CMD ["--max-semi-space-size=6", "platform/kubernetes/restart/main.ts", "services/gateway/main.ts", "packages", "services/contracts", "services/shop", "services/gateway"]
-
 # What a bundle cannot hold: migrations, the files of the API's page, and binary code. Each package keeps its licence, and its package.json
 # for scanners.
 FROM modules AS files
@@ -70,6 +59,23 @@ RUN node platform/bundle/main.ts service $(find services/gateway -name main.ts) 
 FROM bundled AS compiled
 USER 1000:1000
 RUN NODE_COMPILE_CACHE=/tmp/compiled node --max-semi-space-size=6 platform/.bundles/service/compile.mjs
+
+# For `skaffold dev` only. The user owns the files, so that skaffold can replace changed ones. A pod starts from the bundle, and restarts
+# from the source after a change. The compile cache has both: without its settings, the service ends as soon as it is loaded.
+FROM node:24-bookworm-slim AS development
+ENV NODE_ENV=production NODE_COMPILE_CACHE=/app/.compiled TRADEWIND_BUNDLES=/app/platform/.bundles
+WORKDIR /app
+COPY --from=modules --chown=1000:1000 /app .
+COPY --from=code --chown=1000:1000 /app .
+COPY --from=bundled /app/platform/.bundles platform/.bundles
+COPY --from=compiled --chown=1000:1000 /tmp/compiled .compiled
+USER 1000:1000
+RUN sh platform/kubernetes/restart/compile --max-semi-space-size=6 \
+ && ! node --max-semi-space-size=6 --import ./packages/log/kafka/kafkajs/broker-connection.ts --import ./packages/tracing/sdk/from-environment.ts \
+      services/gateway/main.ts 2>/dev/null
+EXPOSE 8080 9090
+ENTRYPOINT ["node"]
+CMD ["--max-semi-space-size=6", "platform/kubernetes/restart/main.ts", "services/gateway/main.ts", "packages", "services/contracts", "services/shop", "services/gateway"]
 
 FROM node:24-bookworm-slim
 ENV NODE_ENV=production NODE_COMPILE_CACHE=/app/.compiled

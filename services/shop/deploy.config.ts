@@ -1,5 +1,5 @@
 import type { DeployOptions } from '@tradewind/deploy/options.ts';
-import { forDevelopment } from './deploy/skaffold.ts';
+import { withShopProfiles } from './deploy/skaffold.ts';
 
 // The shop's files keep the paths and names that its releases have.
 export default {
@@ -27,5 +27,13 @@ export default {
   },
   // The service orders gets more CPU, since it takes part in every step of an order.
   defaults: { orders: { resources: { requests: { cpu: '150m' } } } },
-  skaffold: forDevelopment,
+  development: {
+    values: 'k8s/values/development.yaml',
+    moreValues: ['k8s/values/tour.yaml'],
+    sync: [
+      'platform/{cli/tradewind,node/choose,compose/**/*.conf,kubernetes/restart/compile,deploy/cluster/keep-forwarding}',
+      'operator/tradewind-operator',
+    ],
+  },
+  skaffold: withShopProfiles,
 } satisfies DeployOptions;

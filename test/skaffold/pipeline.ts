@@ -34,7 +34,7 @@ export interface PortForward {
 
 /** The parts of a skaffold pipeline that our skaffold.yaml uses. */
 export interface Pipeline {
-  build: { artifacts: Artifact[]; local: { push: boolean; useBuildkit: boolean } };
+  build: { artifacts: Artifact[]; local: { push: boolean; useDockerCLI: boolean } };
   deploy: {
     kubeContext: string;
     helm: {

@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, test } from '@jest/globals';
+import { describeForwarded } from '@tradewind/deploy/cluster/forward.ts';
 import { serviceNames } from '../shop-processes.ts';
 import { describeWith } from '../describe-with.ts';
 import { renderManifests } from '../../charts/test/helm.ts';
@@ -9,7 +10,7 @@ import { podOf, findManifest } from '../../charts/test/manifest.ts';
 import { isInBuildContext, isSourceOf } from './build-context.ts';
 import { denied, pipeline, profileNames, ROOT } from './config.ts';
 import { changedLabels } from './labels.ts';
-import type { Hook, Pipeline } from './pipeline.ts';
+import type { Pipeline } from './pipeline.ts';
 import { applied } from './profile.ts';
 import { helmArgs, type Tags } from './release.ts';
 import { syncOf } from './sync.ts';
@@ -48,7 +49,7 @@ test('a stage for development belongs to the user that its files are changed by,
   for (const name of serviceNames) {
     const stages = text(`services/${name}/Dockerfile`).split(/^FROM /m);
     const [development = '', last = ''] = [stages.find((stage) => /^\S+ AS development$/m.test(stage)), stages.at(-1)];
-    expect(development.match(/--chown=1000:1000/g)).toHaveLength(2);
+    expect(development.match(/--chown=1000:1000/g)).toHaveLength(3);
     const command = (stage: string) => JSON.parse(/^CMD (.*)$/m.exec(stage)?.[1] ?? '[]') as string[];
     expect(command(development).filter((word) => ![...watching, `services/${name}`].includes(word))).toEqual(
       command(last),
@@ -60,7 +61,7 @@ describe('sync', () => {
   const [first] = pipeline().build.artifacts;
   const changed = (file: string) => syncOf(first!, [{ file, text: 'x' }], '/app');
 
-  test('every file of an image is synced to its place, except what is installed or migrated', () => {
+  test('every file of an image is synced to its place, except what is installed', () => {
     const files = listFiles().filter(isInBuildContext);
     const isSynced = (file: string) => {
       const sync = changed(file);
@@ -68,7 +69,7 @@ describe('sync', () => {
     };
     expect(files).toEqual(expect.arrayContaining(['operator/main.ts', 'package-lock.json']));
     expect(files.filter((file) => !isSynced(file))).toEqual(
-      files.filter((file) => /(package(-lock)?\.json|\.npmrc|\.sql)$/.test(file)),
+      files.filter((file) => /(package(-lock)?\.json|\.npmrc)$/.test(file)),
     );
   });
 
@@ -187,7 +188,7 @@ describe('profiles', () => {
     expect(() => applied(pipeline(), { name: 'x', patches: [{ path: '/deploy/helm/release', value: 'x' }] })).toThrow(
       'invalid patch',
     );
-    expect(() => pipeline('production', 'orders', 'failures')).toThrow('invalid path');
+    expect(() => pipeline('production', 'orders', 'failures')).toThrow('invalid patch');
   });
 });
 
@@ -201,7 +202,8 @@ test('files and ports that it names are there, and differ', () => {
   for (const { chartPath, valuesFiles = [] } of releases)
     expect([chartPath, ...valuesFiles].filter((file) => !existsSync(path.join(ROOT, file)))).toEqual([]);
   expect(new Set(portForward.map(({ localPort }) => localPort)).size).toBe(portForward.length);
-  expect(pipeline().build.local).toMatchObject({ push: false, useBuildkit: true });
+  expect(pipeline().build.local).toMatchObject({ push: false, useDockerCLI: true });
+  expect(text('skaffold.env')).toMatch(/^DOCKER_BUILDKIT=1$/m);
 });
 
 test('make up installs the values of the tour, as skaffold does, unless others are named; make install names none', () => {
@@ -217,10 +219,8 @@ test('make up installs the values of the tour, as skaffold does, unless others a
   expect([valuesOf('up', 'VALUES=mine.yaml'), valuesOf('install')]).toEqual(['mine.yaml', undefined]);
 });
 
-test("the tour's page has the command for Grafana's password that make up and skaffold print", () => {
-  const [{ host }] = pipeline().deploy.helm.hooks.after as [Hook];
-  const env = { ...process.env, SKAFFOLD_KUBE_CONTEXT: 'kind-tradewind' };
-  const printed = execFileSync(host.command[0]!, host.command.slice(1), { cwd: ROOT, encoding: 'utf8', env });
+test("the tour's page has the command for Grafana's password that skaffold prints", () => {
+  const printed = describeForwarded({ grafana: 'http://127.0.0.1:3000', prometheus: null }, 'kind-tradewind');
   expect(text('services/shop/docs/tour.md')).toContain(/kubectl .*admin-password.*/.exec(printed)![0]);
 });
 

@@ -19,7 +19,7 @@ export interface SkaffoldTarget extends Cluster {
 }
 
 /** Builds all images, tagged with their id as skaffold does for local clusters. @throws Error with docker's message */
-export async function build({ build: { artifacts, local } }: Pipeline): Promise<Tags> {
+export async function build({ build: { artifacts } }: Pipeline): Promise<Tags> {
   const tags: Tags = new Map();
   for (const {
     image,
@@ -28,7 +28,7 @@ export async function build({ build: { artifacts, local } }: Pipeline): Promise<
     const args = ['build', '--quiet', '--file', dockerfile, ...(target === undefined ? [] : ['--target', target]), '.'];
     const { stdout } = await run('docker', args, {
       cwd: ROOT,
-      env: { ...process.env, DOCKER_BUILDKIT: local.useBuildkit ? '1' : '0' },
+      env: { ...process.env, DOCKER_BUILDKIT: '1' },
     });
     const id = stdout.trim().replace('sha256:', '');
     await docker('tag', id, `${image}:${id}`);

@@ -8,6 +8,7 @@ import { writeResult, type CommandContext } from '../terminal.ts';
 interface Options {
   check?: true;
   force?: true;
+  pack: boolean;
   json?: true;
 }
 
@@ -23,11 +24,12 @@ export function generate(program: Command, context: CommandContext): void {
   })
     .option('--check', 'write nothing, and name each file that is stale')
     .option('--force', 'drop your edits of generated files; your values stay')
-    .action(async (given: string | undefined, { check, force, json }: Options) => {
+    .option('--no-pack', 'do not pack Tradewind for the image again, which takes most of the time')
+    .action(async (given: string | undefined, { check, force, pack, json }: Options) => {
       const project = await loadOwnProject(given);
       const generator = await import('@tradewind/deploy/generate.ts');
       const result = generator.generate(project, { check, force });
-      if (!check) await generator.packToolkit(project);
+      if (!check && pack) await generator.packToolkit(project);
       warnOfOutdated(result, context);
       const lines = shorten(project, result.written).map((file) => (check ? `${file} is stale` : file));
       writeResult(context, json, result, () => lines.join('\n') || 'The files are up to date.');

@@ -66,7 +66,15 @@ function sharedImageFiles(project: Project): GeneratedFile[] {
     {
       path: `${IMAGE_FOLDER}/Dockerfile.dockerignore`,
       edits: 'kept',
-      text: lines([...ignored, 'skaffold.yaml', 'kind-config.yaml', `!${TOOLKIT_ARCHIVE}`, `!${manifest}`]),
+      text: lines([
+        ...ignored,
+        'skaffold.yaml',
+        'skaffold.env',
+        '**/*~',
+        'kind-config.yaml',
+        `!${TOOLKIT_ARCHIVE}`,
+        `!${manifest}`,
+      ]),
     },
     {
       path: `${IMAGE_FOLDER}/.gitignore`,

@@ -1,52 +1,95 @@
+import { existsSync } from 'node:fs';
+import path from 'node:path';
+import type { Values } from '../chart/workload-values.ts';
 import { toYaml } from '../chart/yaml.ts';
 import type { SkaffoldArtifact, SkaffoldConfig, SkaffoldProfile } from '../options.ts';
 import type { Project } from '../project.ts';
-import { imagesOf, serves, workloadsOf, type Image, type Workload } from '../workloads.ts';
+import { readOwnValues, runsServices } from '../rollout/own-values.ts';
+import { readTemplate } from '../toolkit.ts';
+import { imagesOf, serves, type Image, type Workload } from '../workloads.ts';
+import type { GeneratedFile } from './decide.ts';
+import {
+  developedWorkloadsOf,
+  developmentValues,
+  developmentValuesFile,
+  developmentValuesPath,
+} from './development.ts';
+import { CLUSTER_VALUES, deployHooks, syncOf } from './skaffold-hooks.ts';
 
 const NAMESPACE = 'tradewind';
 const RELEASE = '/deploy/helm/releases/0';
+const STAGE = 'development';
+const PRODUCTION = 'production';
 
-/** Generates the text of skaffold.yaml. */
-export function skaffoldFile(project: Project): string {
-  const config = skaffoldConfig(project);
-  return (
-    '# `skaffold dev` deploys the whole system to the cluster kind-tradewind, and again when a file is saved. `skaffold dev -p SERVICE --cleanup=false`\n' +
-    '# does so for one service, in an installed release. The cluster needs Strimzi. With Helm 4, skaffold must be 2.19 or newer.\n' +
-    toYaml(project.skaffold?.(config) ?? config, { anchors: true })
-  );
+/** How files are synced into pods; undefined if each change needs a new image. */
+type Sync = object | undefined;
+
+/**
+ * Generates skaffold.yaml and the files that it needs.
+ * @param readDockerfile returns a Dockerfile's text. One that the user has edited may lack the stage for development.
+ */
+export function skaffoldFiles(project: Project, readDockerfile: (file: string) => string): GeneratedFile[] {
+  const hasStage = ({ dockerfile }: Image) =>
+    new RegExp(`^FROM .* AS ${STAGE}\\s*$`, 'im').test(readDockerfile(dockerfile));
+  const sync = imagesOf(developedWorkloadsOf(project)).every(hasStage) ? syncOf(project) : undefined;
+  const config = skaffoldConfig(project, sync);
+  const text =
+    '# `skaffold dev` deploys the whole system to the cluster of `tradewind cluster up`, and follows each file that you save. It forwards the gateway,\n' +
+    '# and by its last hook Grafana and Prometheus. `skaffold dev -p SERVICE --cleanup=false` develops one service, in an installed release.\n' +
+    (sync ? '' : `# A Dockerfile has no stage \`${STAGE}\`, so no file is synced: each change builds an image.\n`) +
+    toYaml(project.skaffold?.(config) ?? config, { anchors: true });
+  return [
+    { path: 'skaffold.yaml', edits: 'kept', text },
+    { path: 'skaffold.env', edits: 'kept', text: readTemplate('skaffold.env') },
+    developmentValuesFile(project),
+  ];
 }
 
-function skaffoldConfig(project: Project): SkaffoldConfig {
-  const { release: name, chart, values } = project;
-  const workloads = workloadsOf(project);
+function skaffoldConfig(project: Project, sync: Sync): SkaffoldConfig {
+  const { release: name, chart, values, development } = project;
+  const workloads = developedWorkloadsOf(project);
+  const own = [...(values ? [values] : []), ...development.moreValues];
+  const flags = ['--timeout=10m', `--values=${CLUSTER_VALUES}`];
   const release = {
     name,
     chartPath: chart,
     namespace: NAMESPACE,
     createNamespace: true,
     wait: true,
-    valuesFiles: [values || `${chart}/values.yaml`],
+    valuesFiles: [...(sync ? [developmentValuesPath(project)] : []), ...own],
     setValueTemplates: imageValues(workloads),
   };
+  const profiles = workloads.filter(serves).map((workload) => toProfile(project, workload, sync));
+  const needsProduction = sync && !profiles.some((profile) => profile.name === PRODUCTION);
   return {
     apiVersion: 'skaffold/v4beta13',
     kind: 'Config',
     metadata: { name },
     build: {
       tagPolicy: { inputDigest: {} },
-      local: { push: false, useDockerCLI: true, useBuildkit: true },
-      artifacts: imagesOf(workloads).map(toArtifact),
+      local: { push: false, useDockerCLI: true },
+      artifacts: imagesOf(workloads).map((image) => toArtifact(image, sync)),
     },
     deploy: {
       kubeContext: 'kind-tradewind',
       statusCheckDeadlineSeconds: 600,
-      helm: { flags: { install: ['--timeout=10m'], upgrade: ['--timeout=10m'] }, releases: [release] },
+      helm: {
+        flags: { install: [...flags], upgrade: [...flags] },
+        hooks: deployHooks(project, NAMESPACE),
+        releases: [release],
+      },
     },
     portForward: [
-      { resourceType: 'service', resourceName: 'gateway', namespace: NAMESPACE, port: 8080, localPort: 8080 },
+      {
+        resourceType: 'service',
+        resourceName: entranceOf(project, own),
+        namespace: NAMESPACE,
+        port: 8080,
+        localPort: 8080,
+      },
     ],
     resourceSelector: { deny: UNLABELLED },
-    profiles: workloads.filter(serves).map(toProfile),
+    profiles: [...(needsProduction ? [productionProfile(workloads)] : []), ...profiles],
   };
 }
 
@@ -64,8 +107,14 @@ const UNLABELLED = [
   { groupKind: 'Kafka.kafka.strimzi.io', labels: ['.*'] },
 ];
 
-function toArtifact({ repository, dockerfile }: Image): SkaffoldArtifact {
-  return { image: repository, docker: { dockerfile } };
+/** Returns the name of the Service that takes clients' requests, with these files of values. */
+function entranceOf({ root }: Project, values: string[]): string {
+  const present = values.map((file) => path.join(root, file)).filter((file) => existsSync(file));
+  return runsServices(readOwnValues(present)) ? 'gateway' : 'serve';
+}
+
+function toArtifact({ repository, dockerfile }: Image, sync?: Sync): SkaffoldArtifact {
+  return { image: repository, docker: { dockerfile, ...(sync && { target: STAGE }) }, ...(sync && { sync }) };
 }
 
 function imageValues(workloads: Workload[]): Record<string, string> {
@@ -80,15 +129,34 @@ function imageValues(workloads: Workload[]): Record<string, string> {
   );
 }
 
+/** Builds the profile with the read-only images of production. The commands that watch no files choose it by themselves. */
+function productionProfile(workloads: Workload[]): SkaffoldProfile {
+  return {
+    name: PRODUCTION,
+    activation: [{ command: '^(build|run|deploy|render)$' }],
+    build: { artifacts: imagesOf(workloads).map((image) => toArtifact(image)) },
+    patches: [{ op: 'remove', path: `${RELEASE}/valuesFiles/0` }],
+  };
+}
+
 /** Builds a skaffold profile that deploys one workload into an existing release, and keeps its other values. */
-function toProfile(workload: Workload): SkaffoldProfile {
+function toProfile(project: Project, workload: Workload, sync: Sync): SkaffoldProfile {
+  const settings = Object.fromEntries(toSettings(workload.name, developmentValues(project, workload)));
   return {
     name: workload.name,
-    build: { artifacts: [toArtifact(workload.image)] },
+    build: { artifacts: [toArtifact(workload.image, sync)] },
     patches: [
       { op: 'add', path: '/deploy/helm/flags/upgrade/-', value: '--reset-then-reuse-values' },
-      { op: 'remove', path: `${RELEASE}/valuesFiles` },
+      { op: 'add', path: `${RELEASE}/valuesFiles`, value: [] },
       { path: `${RELEASE}/setValueTemplates`, value: imageValues([workload]) },
+      ...(sync ? [{ op: 'add', path: `${RELEASE}/setValues`, value: settings }] : []),
     ],
   };
+}
+
+/** Flattens a value into the keys and texts that Helm's `--set` takes. */
+function toSettings(key: string, value: unknown): [string, string][] {
+  if (Array.isArray(value)) return [[key, `{${value.join(',')}}`]];
+  if (typeof value !== 'object') return [[key, JSON.stringify(value)]];
+  return Object.entries(value as Values).flatMap(([name, each]) => toSettings(`${key}.${name}`, each));
 }

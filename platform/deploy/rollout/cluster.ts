@@ -1,15 +1,6 @@
-import path from 'node:path';
 import { kubectl, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
-import { KIND_CONFIG } from '../generate.ts';
 import type { Project } from '../project.ts';
 import { runProgram, type ProgramOptions } from './programs.ts';
-
-const STRIMZI = ['oci://quay.io/strimzi-helm/strimzi-kafka-operator', '--version', '1.2.0'];
-/**
- * Helm values that make Strimzi watch every namespace, and leave NetworkPolicies to our chart: its own would open Kafka
- * to all pods.
- */
-const STRIMZI_VALUES = ['--set', 'watchAnyNamespace=true,generateNetworkPolicy=false'];
 
 /** A cluster, with its kind name if it is a kind cluster. */
 export interface TargetCluster extends Cluster {
@@ -26,39 +17,6 @@ export async function identifyCluster(cluster: Cluster): Promise<TargetCluster> 
 
 export function helm({ context, namespace }: TargetCluster, args: string[], options?: ProgramOptions): Promise<string> {
   return runProgram('helm', ['--kube-context', context, '--namespace', namespace, ...args], options);
-}
-
-/** Creates a kind cluster, unless it exists. */
-export async function ensureKindCluster({ root }: Project, name: string, say: Say): Promise<void> {
-  if ((await runProgram('kind', ['get', 'clusters'])).split('\n').includes(name)) return;
-  say(`Making the kind cluster ${name}`);
-  await runProgram('kind', ['create', 'cluster', '--name', name, '--config', path.join(root, KIND_CONFIG)]);
-  // kind's kube-proxy requests no CPU. A busy node then gives it almost none, and Services lead to pods that are gone.
-  const system = { context: `kind-${name}`, namespace: 'kube-system' };
-  await kubectl(system, ['set', 'resources', 'daemonset', '--selector', 'k8s-app=kube-proxy', '--requests', 'cpu=50m']);
-}
-
-/** Detects whether Strimzi and the Prometheus operator are installed in a cluster. */
-export async function findOperators(cluster: Cluster): Promise<{ strimzi: boolean; prometheus: boolean }> {
-  const versions = (await kubectl(cluster, ['api-versions'])).split('\n');
-  return {
-    strimzi: versions.includes('kafka.strimzi.io/v1'),
-    prometheus: versions.includes('monitoring.coreos.com/v1'),
-  };
-}
-
-/**
- * Installs Strimzi, but only into a kind cluster: any other cluster is not ours to change.
- * @throws Error in one line
- */
-export async function installStrimzi(cluster: TargetCluster, say: Say): Promise<void> {
-  if (cluster.kind === undefined)
-    throw new Error(
-      `${cluster.context} has no Strimzi with the API kafka.strimzi.io/v1: install it, or set kafka.enabled to false and name your own Kafka`,
-    );
-  say("Installing Strimzi's operator");
-  const install = ['upgrade', '--install', 'strimzi-cluster-operator', ...STRIMZI, ...STRIMZI_VALUES];
-  await helm({ ...cluster, namespace: 'strimzi' }, [...install, '--create-namespace', '--wait', '--timeout', '10m']);
 }
 
 /**

@@ -23,3 +23,11 @@ function readValues(file: string): unknown {
     throw new Error(`${file} is not YAML: ${(cause as Error).message}`, { cause });
   }
 }
+
+export function runsServices(valueAt: ValueReader): boolean {
+  return valueAt('runAs', 'services') !== false;
+}
+
+export function usesOperator(valueAt: ValueReader): boolean {
+  return valueAt('resilience', 'enabled') === true;
+}

@@ -98,7 +98,7 @@ function ownFolders(project: Project, workloads: Workload[]): { folder: string; 
  */
 function listSources({ root, sources, chart, manifest, imagePerService }: Project, workloads: Workload[]): string[] {
   const dockerfiles = workloads.map(({ image }) => image.dockerfile);
-  const generated = [IMAGE_FOLDER, chart, manifest, KIND_CONFIG, 'skaffold.yaml'];
+  const generated = [IMAGE_FOLDER, chart, manifest, KIND_CONFIG, 'skaffold.yaml', 'skaffold.env'];
   const isOtherProgram = (folder: string) =>
     folder !== '.' &&
     existsSync(path.join(root, folder, 'Dockerfile')) &&

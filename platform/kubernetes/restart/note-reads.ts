@@ -1,5 +1,5 @@
 // Node.js loads this file before a program of a development image. It lists each file that the program imports, reads
-// whole or bundles, so that `main.ts` restarts the program only when one of those changes.
+// whole or bundles, and each folder that it lists, so that `main.ts` restarts the program only when one of those changes.
 import { subscribe } from 'node:diagnostics_channel';
 import fs from 'node:fs';
 import { registerHooks, syncBuiltinESMExports } from 'node:module';
@@ -35,6 +35,8 @@ registerHooks({
 });
 fs.readFileSync = noting(fs.readFileSync);
 fs.promises.readFile = noting(fs.promises.readFile);
+fs.readdirSync = noting(fs.readdirSync);
+fs.promises.readdir = noting(fs.promises.readdir);
 syncBuiltinESMExports();
 // The console's bundler reads its files in another process, and names them on this channel.
 subscribe('tradewind.file-bundled', note);

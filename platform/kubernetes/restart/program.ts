@@ -1,5 +1,6 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { constants } from 'node:os';
+import { findBundled, type Runnable } from './bundled.ts';
 import { openReadFiles } from './read-files.ts';
 
 /** A program that has not stopped this long after the signal is killed. */
@@ -20,18 +21,19 @@ type State = { is: 'up' | 'ending' | 'restarting'; child: ChildProcess } | { is:
 
 /**
  * Starts a program with this process's Node.js options. If it ends by itself, it stays down until the next restart.
+ * The first start is from its bundle in TRADEWIND_BUNDLES, if there is one, and each later start from the source.
  * @param say prints a message for the user
  */
-export function runProgram(file: string, say: (line: string) => void): Program {
+export function runProgram(file: string, programArgs: string[], say: (line: string) => void): Program {
   const read = openReadFiles();
   let state: State = { is: 'down' };
   /** Whether a file that the program had not read has changed. It may be the file for whose lack the program ends. */
   let hasSkippedChange = false;
 
-  function start(): void {
-    read.clear();
+  function start({ entry, sources }: Runnable = { entry: file, sources: [] }): void {
+    read.reset(sources);
     hasSkippedChange = false;
-    const args = [...process.execArgv, ...read.nodeArgs, file];
+    const args = [...process.execArgv, ...read.nodeArgs, entry, ...programArgs];
     const child = spawn(process.execPath, args, { stdio: 'inherit', env: { ...process.env, ...read.env } });
     state = { is: 'up', child };
     child.once('exit', (code, signal) => {
@@ -42,7 +44,7 @@ export function runProgram(file: string, say: (line: string) => void): Program {
     });
   }
 
-  start();
+  start(findBundled(file, process.env.TRADEWIND_BUNDLES));
   return {
     noteChange(paths) {
       if (state.is === 'down') return start();

@@ -1,12 +1,13 @@
 import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { bundlePrograms } from '../../bundle/bundle.ts';
 import { bundle } from '@tradewind/console/bundle.ts';
 
 /** A test program that prints a value from its library, and runs until it is told to stop. */
@@ -22,22 +23,33 @@ let restarting: ChildProcess;
 let lines: AsyncIterator<string>;
 
 beforeEach(() => {
-  folder = mkdtempSync(path.join(tmpdir(), 'tradewind-restart-'));
+  folder = realpathSync(mkdtempSync(path.join(tmpdir(), 'tradewind-restart-')));
   mkdirSync(path.join(folder, 'library'));
   writeFileSync(path.join(folder, 'package.json'), '{"type":"module"}');
   writeFileSync(path.join(folder, 'main.ts'), PROGRAM);
   writeFileSync(path.join(folder, 'library/word.ts'), word('first'));
+  start({});
+});
+
+function start(env: NodeJS.ProcessEnv): void {
   restarting = spawn(
     process.execPath,
-    [path.join(import.meta.dirname, 'main.ts'), path.join(folder, 'main.ts'), path.join(folder, 'library')],
-    { stdio: ['ignore', 'pipe', 'pipe'], env: {} },
+    [
+      path.join(import.meta.dirname, 'main.ts'),
+      path.join(folder, 'main.ts'),
+      path.join(folder, 'library'),
+      '--',
+      'given',
+    ],
+    { stdio: ['ignore', 'pipe', 'pipe'], env },
   );
   const both = createInterface({ input: restarting.stdout! });
   createInterface({ input: restarting.stderr! }).on('line', (line) => {
     if (line.includes('ended with')) both.emit('line', line);
   });
   lines = both[Symbol.asyncIterator]();
-});
+}
+
 afterEach(async () => {
   // Stopping the restarter also stops its program.
   if (restarting.exitCode === null && restarting.kill('SIGTERM')) await once(restarting, 'exit');
@@ -82,6 +94,35 @@ test.each([
   expect([await said(), await said()]).toEqual(['told to end', 'second']);
   replace('library/other.json', '2');
   expect([await said(), await said()]).toEqual(['told to end', 'second']);
+});
+
+test('a program gets its arguments, and begins again for a new migration in a folder that it has listed', async () => {
+  expect(await said()).toBe('first');
+  const lists = "import { readdirSync } from 'node:fs';\nconst { length } = readdirSync(import.meta.dirname);";
+  replace('library/word.ts', `${lists}\nexport const word = process.argv[2] + length;`);
+  expect([await said(), await said()]).toEqual(['told to end', 'given1']);
+  replace('library/002_more.sql', 'select 1;');
+  expect([await said(), await said()]).toEqual(['told to end', 'given2']);
+});
+
+test('a program starts from its bundle, and from its source once a file of the bundle has changed', async () => {
+  expect(await said()).toBe('first');
+  restarting.kill('SIGTERM');
+  await once(restarting, 'exit');
+  const bundles = path.join(folder, 'bundles');
+  replace('library/word.ts', word('bundled'));
+  await bundlePrograms({
+    folder: path.join(bundles, 'one'),
+    programs: [path.join(folder, 'main.ts')],
+    shared: [],
+    packages: [],
+  });
+  replace('main.ts', PROGRAM);
+  replace('library/word.ts', word('source'));
+  start({ TRADEWIND_BUNDLES: bundles });
+  expect(await said()).toBe('bundled');
+  replace('library/word.ts', word('saved'));
+  expect([await said(), await said()]).toEqual(['told to end', 'saved']);
 });
 
 test("the console's bundler names the files of the page, which no module imports", async () => {

@@ -42,9 +42,10 @@ export function watchFolders(roots: string[], changed: (paths: string[]) => void
   look();
 }
 
+/** Lists a folder and those below it. Packages and hidden folders, such as the compile cache, are never synced. */
 function listFolders(root: string): string[] {
-  const below = readdirSync(root, { recursive: true, withFileTypes: true }).filter((entry) => entry.isDirectory());
-  return [root, ...below.map((entry) => path.join(entry.parentPath, entry.name))].filter(
-    (folder) => !folder.split(path.sep).includes('node_modules'),
+  const below = readdirSync(root, { withFileTypes: true }).filter(
+    (entry) => entry.isDirectory() && entry.name !== 'node_modules' && !entry.name.startsWith('.'),
   );
+  return [root, ...below.flatMap(({ name }) => listFolders(path.join(root, name)))];
 }

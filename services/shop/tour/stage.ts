@@ -31,7 +31,11 @@ export async function watch(
   const reached = new Set<string | undefined>([undefined]);
   let started = Date.now();
   for (;;) {
-    const { text, isDone = false, milestone } = await observe().catch((): Observation => ({
+    const {
+      text,
+      isDone = false,
+      milestone,
+    } = await observe().catch((): Observation => ({
       text: 'the cluster does not answer',
     }));
     if (!reached.has(milestone)) started = Date.now();

@@ -76,7 +76,9 @@ async function awaitReplacement(stage: Stage, hung: string, known: string[]): Pr
     return { text: `waiting for ${next}`, milestone: next };
   });
   if (!isReplaced)
-    throw new Error(`waited ${PATIENCE_SECONDS} s for ${awaited}: see kubectl describe resilientservice ${REPLICATED}, and kubectl get pods`);
+    throw new Error(
+      `waited ${PATIENCE_SECONDS} s for ${awaited}: see kubectl describe resilientservice ${REPLICATED}, and kubectl get pods`,
+    );
 }
 
 async function sendBurst(stage: Stage): Promise<void> {

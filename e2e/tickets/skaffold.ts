@@ -1,0 +1,89 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Launched } from '@tradewind/host/launch.ts';
+import { kubectl } from '@tradewind/kubernetes/kubectl.ts';
+import { resolveCluster } from '@tradewind/kubernetes/kubectl/cluster.ts';
+import { waitUntil } from '../../test/wait-until.ts';
+import { packTradewind, UsersProject } from '../harness/users-project.ts';
+import { callerOf, type Call } from '../kind/own-system/guests.ts';
+
+// The script of `make e2e-skaffold`: it installs examples/tickets from the tarball, runs the real `skaffold dev` on the
+// kind cluster CLUSTER, saves files, and measures when the gateway answers by the saved code.
+const DEPLOYED_WITHIN_MS = 1_200_000;
+/** The time between two saves, in which the console finishes its own restart. */
+const PAUSE_MS = 8_000;
+
+const cluster = resolveCluster('kind', { CLUSTER: process.env.CLUSTER });
+const scratch = mkdtempSync(path.join(tmpdir(), 'tradewind-skaffold-'));
+const tickets = new UsersProject(path.join(scratch, 'tickets'), { TOPOLOGY: 'kind', CONTEXT: cluster.context });
+const listPods = () => kubectl(cluster, ['get', 'pods', '--selector', 'app.kubernetes.io/component=service', '--output', 'name']);
+let skaffold: Launched | undefined;
+
+try {
+  await tickets.install(await packTradewind(scratch));
+  tickets.copyExample('tickets');
+  await tickets.tradewind('cluster', 'up');
+  const call = await startSkaffold();
+  const pods = await listPods();
+  for (const word of ['first', 'second', 'third']) await saveRule(call, word);
+  assert.deepEqual(await listRestarted(pods), ['console', 'shows']);
+  await saveRoute(call);
+  await saveMigration();
+  assert.equal(await listPods(), pods, 'no pod is replaced');
+} finally {
+  await skaffold?.stop('SIGINT');
+  if (process.env.E2E_KEEP === '1') console.log(`The project stays in ${scratch}, and its release stays too.`);
+  else rmSync(scratch, { recursive: true });
+}
+
+async function startSkaffold(): Promise<Call> {
+  const started = tickets.launch('skaffold', 'dev', `--kube-context=${cluster.context}`, `--cleanup=${process.env.E2E_KEEP !== '1'}`);
+  skaffold = started;
+  for (const stream of [started.child.stdout, started.child.stderr]) stream?.pipe(process.stderr);
+  await started.waitUntil('the deployment', () => started.out.includes('Watching for changes'), DEPLOYED_WITHIN_MS);
+  const [, origin = ''] = /service\/gateway .*-> (http\S+)/.exec(started.out) ?? [];
+  const [, prometheus = ''] = /Prometheus is at (\S+)/.exec(started.out) ?? [];
+  const token = await tickets.tradewind('token', '--tenant', 'north', '--customer', 'olga', '--roles', 'organiser');
+  assert.equal((await fetch(`${prometheus}/-/ready`)).status, 200);
+  return callerOf(origin, token);
+}
+
+async function timeSave(what: string, [file, text]: [string, string], runs: () => Promise<boolean>): Promise<void> {
+  await sleep(PAUSE_MS);
+  assert.equal(await runs(), false, `${what} is not there before the save`);
+  const savedAt = Date.now();
+  tickets.write(file, text);
+  await waitUntil(what, runs, { everyMs: 250 });
+  console.log(`ok ${what} runs ${((Date.now() - savedAt) / 1_000).toFixed(1)} s after the save`);
+}
+
+function saveRule(call: Call, word: string): Promise<void> {
+  const text = tickets.read('shows.ts').replace(/shows\.Announced\(.*?\)/, `shows.Announced({ ...announced, title: '${word}' })`);
+  return timeSave(`the ${word} rule`, ['shows.ts', text], async () => {
+    const show = { showId: `show-${Date.now()}`, title: 'Carmen', startsAt: '2099-05-01T19:00:00Z', price: 1 };
+    return (await call('POST', '/shows', show)).text.includes(`"${word}"`);
+  });
+}
+
+function saveRoute(call: Call): Promise<void> {
+  const text = tickets.read('shows.ts').replace("get('/shows',", "get('/programme',");
+  return timeSave('a new route', ['shows.ts', text], async () => (await call('GET', '/programme')).status === 200);
+}
+
+function saveMigration(): Promise<void> {
+  const query = ['psql', '--username', 'postgres', '--dbname', 'office', '--command', 'select tablename from pg_tables'];
+  return timeSave('a new migration', ['migrations/900_saved.sql', 'create table saved_notes (note text);\n'], async () =>
+    (await kubectl(cluster, ['exec', 'postgres-0', '--', ...query])).includes('saved_notes'),
+  );
+}
+
+/** Lists the workloads whose processes have restarted. @param pods their pods, one on each line */
+async function listRestarted(pods: string): Promise<string[]> {
+  const restarted = [];
+  for (const pod of pods.split('\n'))
+    if ((await kubectl(cluster, ['logs', pod])).includes('begins again, since')) restarted.push(pod.replace(/^pod\/|-\w+-\w+$/g, ''));
+  return restarted;
+}

@@ -1,0 +1,124 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { TargetCluster } from '@tradewind/deploy/rollout/cluster.ts';
+import { resolveCluster } from '@tradewind/kubernetes/kubectl/cluster.ts';
+import { InvalidArgumentError, Option, type Command } from 'commander';
+import { addCommand, addCommandGroup } from '../command-help.ts';
+import { chooseSystemFile } from '../system-file.ts';
+import { UserError, writeResult, type CommandContext } from '../terminal.ts';
+import { append } from './deploy.ts';
+import { loadOwnProject, warnOfOutdated } from './generate.ts';
+import { withOverrides } from './start.ts';
+
+interface Options {
+  topology?: string;
+  context?: string;
+  namespace?: string;
+  json?: true;
+}
+
+const LONGEST_TIMER_MS = 2 ** 31 - 1;
+
+/** `tradewind cluster`: makes a local cluster for `skaffold dev` and `deploy`, and forwards its Grafana. */
+export function cluster(program: Command, context: CommandContext): void {
+  const parent = addCommandGroup(program, 'cluster', {
+    summary: 'make a kind cluster with Strimzi, Prometheus and Grafana',
+    examples: ['cluster up', 'cluster forward'],
+  });
+  for (const add of [up, forward, prepare]) add(parent, context);
+}
+
+function up(parent: Command, context: CommandContext): void {
+  addCommand(parent, 'up [file]', {
+    summary: 'check this machine, make the kind cluster, and install what it lacks',
+    description:
+      'Checks the tools, their versions, the memory of Docker and the limits of inotify. Then it makes the kind cluster tradewind, or $CLUSTER, unless that exists, ' +
+      "and installs Strimzi, Prometheus and Grafana. In a system's folder it first runs `generate`, so that `skaffold dev` can follow.",
+    examples: ['cluster up', 'cluster up --only check'],
+    exits: {
+      0: 'the cluster is ready',
+      2: 'failed; the error message says why, and running the command again continues',
+    },
+  })
+    .addOption(new Option('--only <part>', 'do one part, and generate nothing').choices(['check', 'nodes', 'addons']))
+    .option('--force', 'go on although the check expects the cluster to fail')
+    .action(async (given: string | undefined, _: object, command: Command) => {
+      const options = command.optsWithGlobals<Options & { only?: 'check' | 'nodes' | 'addons'; force?: true }>();
+      const { only, force, json } = options;
+      const target = await targetOf(options, context);
+      const { kind } = target;
+      if (kind === undefined)
+        throw new UserError(`${target.context} is no kind cluster: name a context that begins with kind-`);
+      const root = only ? '.' : await generateFiles(given, context);
+      const { bringUp } = await import('@tradewind/deploy/cluster/up.ts');
+      await bringUp({ ...target, kind }, { root, only, env: context.env, say: context.err, isStrict: !force });
+      const done = only === 'check' ? 'This machine can make the cluster.' : `${target.context} is ready.`;
+      writeResult(context, json, { context: target.context }, () => done);
+    });
+}
+
+/** Generates the files of the user's system, if there is one. @returns the project's root, or else the current folder. */
+async function generateFiles(given: string | undefined, context: CommandContext): Promise<string> {
+  if (!chooseSystemFile(given)) return '.';
+  const project = await loadOwnProject(given);
+  const { generate, packToolkit } = await import('@tradewind/deploy/generate.ts');
+  warnOfOutdated(generate(project), context);
+  await packToolkit(project);
+  return project.root;
+}
+
+function forward(parent: Command, context: CommandContext): void {
+  addCommand(parent, 'forward', {
+    summary: 'forward Grafana and Prometheus to this machine, until Ctrl-C',
+    examples: ['cluster forward'],
+    exits: { 0: 'those that the cluster has were forwarded' },
+  })
+    .option('--while <pid>', 'return at once, and forward for as long as this process lives', parsePid)
+    .action(async (_: object, command: Command) => {
+      const options = command.optsWithGlobals<Options & { while?: number }>();
+      const target = await targetOf(options, context);
+      const { describeForwarded, forwardMonitoring } = await import('@tradewind/deploy/cluster/forward.ts');
+      const forwarded = await forwardMonitoring(target.context, options.while ?? process.pid);
+      writeResult(context, options.json, forwarded, () => describeForwarded(forwarded, target.context));
+      if (options.while === undefined && Object.values(forwarded).some(Boolean))
+        await sleep(LONGEST_TIMER_MS, undefined, { signal: context.interrupted() }).catch(() => undefined);
+    });
+}
+
+function parsePid(text: string): number {
+  if (!/^[1-9]\d*$/.test(text)) throw new InvalidArgumentError('It must be the id of a process.');
+  return Number(text);
+}
+
+function prepare(parent: Command, context: CommandContext): void {
+  addCommand(parent, 'prepare [file]', {
+    summary: "prepare a cluster for a system's chart, as `deploy` does; skaffold.yaml calls this",
+    description:
+      "Makes the namespace, applies the operator's CRD if your values use it, and installs Strimzi into a kind cluster that lacks it. " +
+      'It writes the Helm values that follow from the cluster: without the Prometheus operator, they turn monitoring off.',
+    examples: ['cluster prepare --output cluster-values.json'],
+    exits: { 0: 'the chart can be installed' },
+  })
+    .requiredOption('--output <file>', 'where to write the values')
+    .option('--values <file>', 'a further file of Helm values; can be repeated', append)
+    .action(async (given: string | undefined, _: object, command: Command) => {
+      const options = command.optsWithGlobals<Options & { output: string; values?: string[] }>();
+      const project = await loadOwnProject(given);
+      const { prepareCluster } = await import('@tradewind/deploy/cluster/prepare.ts');
+      const { valuesFilesOf } = await import('@tradewind/deploy/deploy.ts');
+      const { readOwnValues } = await import('@tradewind/deploy/rollout/own-values.ts');
+      const valueAt = readOwnValues(valuesFilesOf(project, options.values ?? []));
+      const target = await targetOf(options, context);
+      const values = await prepareCluster(project, { cluster: target, valueAt, say: context.err });
+      mkdirSync(path.dirname(options.output), { recursive: true });
+      writeFileSync(options.output, JSON.stringify(values));
+      writeResult(context, options.json, values, () => `${target.context} is prepared for ${project.release}.`);
+    });
+}
+
+async function targetOf({ topology, context, namespace }: Options, { env }: CommandContext): Promise<TargetCluster> {
+  const { identifyCluster } = await import('@tradewind/deploy/rollout/cluster.ts');
+  const where = (topology ?? env.TOPOLOGY) === 'kubernetes' ? 'kubernetes' : 'kind';
+  return identifyCluster(resolveCluster(where, withOverrides(env, { CONTEXT: context, NAMESPACE: namespace })));
+}

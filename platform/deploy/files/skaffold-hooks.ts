@@ -1,0 +1,44 @@
+import { pathInProject, type Project } from '../project.ts';
+import { APP } from './development.ts';
+
+/** The values that follow from the cluster. A hook writes them before each deployment, where git and images ignore them. */
+export const CLUSTER_VALUES = 'node_modules/.cache/tradewind/cluster-values.json';
+
+/** The files that are synced into running pods. Any other file of an image makes skaffold build that image again. */
+const SYNCED = [
+  '**/*.{ts,tsx,mts,cts,js,jsx,mjs,cjs,sql,html,css,svg,txt,csv}',
+  // A pattern cannot exclude a name. This one matches the JSON files that do not begin like package.json and its lock.
+  '**/{[^p],p[^a],pa[^c],pac[^k]}*.json',
+];
+
+const TRADEWIND = 'npx --no-install tradewind';
+const CONTEXT = '--context "$SKAFFOLD_KUBE_CONTEXT"';
+
+const onHost = (line: string) => ({ host: { command: ['sh', '-c', line] } });
+const quote = (word: string) => (/^[\w./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
+const systemFileOf = (project: Project) => quote(pathInProject(project, project.system.file));
+
+/** Returns an image's `sync` for skaffold. */
+export function syncOf(project: Project): object {
+  const manual = [...SYNCED, ...project.development.sync].map((src) => ({
+    src,
+    dest: project.imagePerService ? '.' : APP,
+  }));
+  // A saved file may declare a route or a topic, which the gateway's manifest and the chart must follow. skaffold would
+  // run this hook once for each image, so it is left out where there are many.
+  const regenerate = onHost(`nice ${TRADEWIND} generate ${systemFileOf(project)} --no-pack || true`);
+  return { manual, ...(!project.imagePerService && { hooks: { after: [regenerate] } }) };
+}
+
+/**
+ * Returns the hooks around a deployment. Grafana is forwarded by a hook, since an entry of skaffold's `portForward` for
+ * a Service that the cluster lacks would start kubectl twice a second, without end.
+ */
+export function deployHooks(project: Project, namespace: string): Record<'before' | 'after', object[]> {
+  const values = project.development.moreValues.map((file) => ` --values ${quote(file)}`).join('');
+  const prepare = `${TRADEWIND} cluster prepare ${systemFileOf(project)} ${CONTEXT} --namespace ${namespace}${values}`;
+  return {
+    before: [onHost(`${prepare} --output ${CLUSTER_VALUES}`)],
+    after: [onHost(`${TRADEWIND} cluster forward ${CONTEXT} --while $PPID`)],
+  };
+}
