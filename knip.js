@@ -17,7 +17,7 @@ export default {
         'e2e/rate.ts',
         'e2e/{postgres-failover,restore,live,move,serve,shares,tickets,waits}/main.ts',
         'e2e/shares/{greedy,system}.ts',
-        'e2e/tickets/{office,page,releases,unique}.ts',
+        'e2e/tickets/{office,page,releases,skaffold,unique}.ts',
         'test/tables/play-planted.ts',
         'e2e/kind/rate.ts',
         'e2e/kind/own-system/main.ts',
