@@ -244,7 +244,7 @@ e2e-own-system: ## deploy the hotel example from the tarball to a kind cluster w
 
 e2e-skaffold: ## run examples/tickets from the tarball under `skaffold dev`, and time saved files: docs/operate/develop.md (needs skaffold, and a kind cluster without the shop; CLUSTER=name E2E_KEEP=1)
 	@./scripts/install complete
-	@$(NODE) e2e/tickets/skaffold.ts
+	@VALUES='$(VALUES)' $(NODE) e2e/tickets/skaffold.ts
 
 e2e-rate: ## find the highest rate of orders that a topology sustains (TOPOLOGY=compose|kind; LOAD=n is the first rate)
 	@./scripts/install complete

@@ -11,7 +11,8 @@ import { packTradewind, UsersProject } from '../harness/users-project.ts';
 import { callerOf, type Call } from '../kind/own-system/guests.ts';
 
 // The script of `make e2e-skaffold`: it installs examples/tickets from the tarball, runs the real `skaffold dev` on the
-// kind cluster CLUSTER, saves files, and measures when the gateway answers by the saved code.
+// kind cluster CLUSTER, saves files, and measures when the gateway answers by the saved code. VALUES names further
+// files of values, such as deploy/chart/values-scaling.yaml.
 const DEPLOYED_WITHIN_MS = 1_200_000;
 /** The time between two saves, in which the console finishes its own restart. */
 const PAUSE_MS = 8_000;
@@ -25,6 +26,8 @@ let skaffold: Launched | undefined;
 try {
   await tickets.install(await packTradewind(scratch));
   tickets.copyExample('tickets');
+  const moreValues = (process.env.VALUES ?? '').split(',').filter(Boolean);
+  tickets.write('deploy.config.ts', `export default ${JSON.stringify({ development: { moreValues } })};\n`);
   await tickets.tradewind('cluster', 'up');
   const call = await startSkaffold();
   const pods = await listPods();
@@ -32,7 +35,8 @@ try {
   assert.deepEqual(await listRestarted(pods), ['console', 'shows']);
   await saveRoute(call);
   await saveMigration();
-  assert.equal(await listPods(), pods, 'no pod is replaced');
+  const remaining = await listPods();
+  assert.deepEqual(pods.split('\n').filter((pod) => !remaining.includes(pod)), []);
 } finally {
   await skaffold?.stop('SIGINT');
   if (process.env.E2E_KEEP === '1') console.log(`The project stays in ${scratch}, and its release stays too.`);
@@ -75,7 +79,7 @@ function saveRoute(call: Call): Promise<void> {
 
 function saveMigration(): Promise<void> {
   const query = ['psql', '--username', 'postgres', '--dbname', 'office', '--command', 'select tablename from pg_tables'];
-  return timeSave('a new migration', ['migrations/900_saved.sql', 'create table saved_notes (note text);\n'], async () =>
+  return timeSave('a new migration', ['migrations/900_saved.sql', 'create table saved_notes (tenant text not null);\n'], async () =>
     (await kubectl(cluster, ['exec', 'postgres-0', '--', ...query])).includes('saved_notes'),
   );
 }
@@ -85,5 +89,5 @@ async function listRestarted(pods: string): Promise<string[]> {
   const restarted = [];
   for (const pod of pods.split('\n'))
     if ((await kubectl(cluster, ['logs', pod])).includes('begins again, since')) restarted.push(pod.replace(/^pod\/|-\w+-\w+$/g, ''));
-  return restarted;
+  return [...new Set(restarted)];
 }

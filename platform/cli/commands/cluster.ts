@@ -7,8 +7,8 @@ import { InvalidArgumentError, Option, type Command } from 'commander';
 import { addCommand, addCommandGroup } from '../command-help.ts';
 import { chooseSystemFile } from '../system-file.ts';
 import { UserError, writeResult, type CommandContext } from '../terminal.ts';
-import { append } from './deploy.ts';
-import { loadOwnProject, warnOfOutdated } from './generate.ts';
+import { loadOwnProject, refreshFiles } from './generate.ts';
+import { appendFile } from './images.ts';
 import { withOverrides } from './start.ts';
 
 interface Options {
@@ -62,8 +62,8 @@ function up(parent: Command, context: CommandContext): void {
 async function generateFiles(given: string | undefined, context: CommandContext): Promise<string> {
   if (!chooseSystemFile(given)) return '.';
   const project = await loadOwnProject(given);
-  const { generate, packToolkit } = await import('@tradewind/deploy/generate.ts');
-  warnOfOutdated(generate(project), context);
+  const { packToolkit } = await import('@tradewind/deploy/generate.ts');
+  await refreshFiles(project, context);
   await packToolkit(project);
   return project.root;
 }
@@ -101,7 +101,7 @@ function prepare(parent: Command, context: CommandContext): void {
     exits: { 0: 'the chart can be installed' },
   })
     .requiredOption('--output <file>', 'where to write the values')
-    .option('--values <file>', 'a further file of Helm values; can be repeated', append)
+    .option('--values <file>', 'a further file of Helm values; can be repeated', appendFile)
     .action(async (given: string | undefined, _: object, command: Command) => {
       const options = command.optsWithGlobals<Options & { output: string; values?: string[] }>();
       const project = await loadOwnProject(given);

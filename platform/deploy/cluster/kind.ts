@@ -44,11 +44,11 @@ export async function checkMachine({ say, isStrict }: CheckOptions): Promise<voi
 /** Gives kind's network the CPU time and memory that it needs on a busy machine. */
 export async function favourNetwork(name: string): Promise<void> {
   const system = { context: `kind-${name}`, namespace: 'kube-system' };
-  const set = (app: string, ...resources: string[]) =>
-    kubectl(system, ['set', 'resources', 'daemonset', '--selector', `k8s-app=${app}`, ...resources]);
   // kind's kube-proxy requests no CPU. A busy node then gives it almost none, and Services lead to pods that are gone.
-  await set('kube-proxy', '--requests', 'cpu=50m');
+  await kubectl(system, ['set', 'resources', 'daemonset', '--selector', 'k8s-app=kube-proxy', '--requests', 'cpu=50m']);
   // Under a NetworkPolicy, each new connection waits for kindnet, which has a tenth of a core and 50 MiB up to kind 0.32.
-  // kind 0.33 has dropped both limits, and a limit of 0 drops them here.
-  await set('kindnet', '--limits', 'cpu=0,memory=0');
+  // kind 0.33 has dropped both limits. A cluster with another network has no kindnet.
+  const kindnet = await kubectl(system, ['get', 'daemonset', 'kindnet', '--ignore-not-found', '--output', 'name']);
+  const patch = [{ op: 'add', path: '/spec/template/spec/containers/0/resources/limits', value: {} }];
+  if (kindnet) await kubectl(system, ['patch', kindnet, '--type', 'json', '--patch', JSON.stringify(patch)]);
 }

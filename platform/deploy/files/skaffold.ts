@@ -109,7 +109,7 @@ const UNLABELLED = [
 
 /** Returns the name of the Service that takes clients' requests, with these files of values. */
 function entranceOf({ root }: Project, values: string[]): string {
-  const present = values.map((file) => path.join(root, file)).filter((file) => existsSync(file));
+  const present = values.map((file) => path.resolve(root, file)).filter((file) => existsSync(file));
   return runsServices(readOwnValues(present)) ? 'gateway' : 'serve';
 }
 
