@@ -20,7 +20,8 @@ const PAUSE_MS = 8_000;
 const cluster = resolveCluster('kind', { CLUSTER: process.env.CLUSTER });
 const scratch = mkdtempSync(path.join(tmpdir(), 'tradewind-skaffold-'));
 const tickets = new UsersProject(path.join(scratch, 'tickets'), { TOPOLOGY: 'kind', CONTEXT: cluster.context });
-const listPods = () => kubectl(cluster, ['get', 'pods', '--selector', 'app.kubernetes.io/component=service', '--output', 'name']);
+const listPods = () =>
+  kubectl(cluster, ['get', 'pods', '--selector', 'app.kubernetes.io/component=service', '--output', 'name']);
 let skaffold: Launched | undefined;
 
 try {
@@ -36,7 +37,10 @@ try {
   await saveRoute(call);
   await saveMigration();
   const remaining = await listPods();
-  assert.deepEqual(pods.split('\n').filter((pod) => !remaining.includes(pod)), []);
+  assert.deepEqual(
+    pods.split('\n').filter((pod) => !remaining.includes(pod)),
+    [],
+  );
 } finally {
   await skaffold?.stop('SIGINT');
   if (process.env.E2E_KEEP === '1') console.log(`The project stays in ${scratch}, and its release stays too.`);
@@ -44,7 +48,12 @@ try {
 }
 
 async function startSkaffold(): Promise<Call> {
-  const started = tickets.launch('skaffold', 'dev', `--kube-context=${cluster.context}`, `--cleanup=${process.env.E2E_KEEP !== '1'}`);
+  const started = tickets.launch(
+    'skaffold',
+    'dev',
+    `--kube-context=${cluster.context}`,
+    `--cleanup=${process.env.E2E_KEEP !== '1'}`,
+  );
   skaffold = started;
   for (const stream of [started.child.stdout, started.child.stderr]) stream?.pipe(process.stderr);
   await started.waitUntil('the deployment', () => started.out.includes('Watching for changes'), DEPLOYED_WITHIN_MS);
@@ -65,7 +74,9 @@ async function timeSave(what: string, [file, text]: [string, string], runs: () =
 }
 
 function saveRule(call: Call, word: string): Promise<void> {
-  const text = tickets.read('shows.ts').replace(/shows\.Announced\(.*?\)/, `shows.Announced({ ...announced, title: '${word}' })`);
+  const text = tickets
+    .read('shows.ts')
+    .replace(/shows\.Announced\(.*?\)/, `shows.Announced({ ...announced, title: '${word}' })`);
   return timeSave(`the ${word} rule`, ['shows.ts', text], async () => {
     const show = { showId: `show-${Date.now()}`, title: 'Carmen', startsAt: '2099-05-01T19:00:00Z', price: 1 };
     return (await call('POST', '/shows', show)).text.includes(`"${word}"`);
@@ -78,9 +89,19 @@ function saveRoute(call: Call): Promise<void> {
 }
 
 function saveMigration(): Promise<void> {
-  const query = ['psql', '--username', 'postgres', '--dbname', 'office', '--command', 'select tablename from pg_tables'];
-  return timeSave('a new migration', ['migrations/900_saved.sql', 'create table saved_notes (tenant text not null);\n'], async () =>
-    (await kubectl(cluster, ['exec', 'postgres-0', '--', ...query])).includes('saved_notes'),
+  const query = [
+    'psql',
+    '--username',
+    'postgres',
+    '--dbname',
+    'office',
+    '--command',
+    'select tablename from pg_tables',
+  ];
+  return timeSave(
+    'a new migration',
+    ['migrations/900_saved.sql', 'create table saved_notes (tenant text not null);\n'],
+    async () => (await kubectl(cluster, ['exec', 'postgres-0', '--', ...query])).includes('saved_notes'),
   );
 }
 
@@ -88,6 +109,7 @@ function saveMigration(): Promise<void> {
 async function listRestarted(pods: string): Promise<string[]> {
   const restarted = [];
   for (const pod of pods.split('\n'))
-    if ((await kubectl(cluster, ['logs', pod])).includes('begins again, since')) restarted.push(pod.replace(/^pod\/|-\w+-\w+$/g, ''));
+    if ((await kubectl(cluster, ['logs', pod])).includes('begins again, since'))
+      restarted.push(pod.replace(/^pod\/|-\w+-\w+$/g, ''));
   return [...new Set(restarted)];
 }

@@ -58,7 +58,12 @@ test.each<[boolean, string, Partial<Witness>, Partial<Witness>[]]>([
   [false, 'only this pod is slow', { slowestAnswerMs: 5_000 }, [took(150), took(150)]],
   [false, 'only one other pod is slow', {}, [took(5_000), took(5)]],
   [false, 'two pods hang together', {}, [{}, took(5)]],
-  [false, 'the slow pods are on another node', {}, [took(900, { node: 'b' }), took(900, { node: 'b' }), took(5), took(5)]],
+  [
+    false,
+    'the slow pods are on another node',
+    {},
+    [took(900, { node: 'b' }), took(900, { node: 'b' }), took(5), took(5)],
+  ],
   [false, 'the slow pods were taken out', {}, [took(900, { takenOut: true }), took(900, { takenOut: true })]],
   [false, 'the pod refuses connections', silentFor(600, { refuses: true }), [took(900), took(900)]],
   [false, 'the node is dead', unreachable, [unreachable, unreachable]],

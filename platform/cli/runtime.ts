@@ -20,5 +20,18 @@ registerHooks({
 await runCommandLine({
   system: { name: '', file: '' },
   commands: [],
-  lacks: ['new', 'start', 'test', 'simulate', 'rehearse', 'generate', 'cluster', 'deploy', 'images', 'move', 'backup', 'restore'],
+  lacks: [
+    'new',
+    'start',
+    'test',
+    'simulate',
+    'rehearse',
+    'generate',
+    'cluster',
+    'deploy',
+    'images',
+    'move',
+    'backup',
+    'restore',
+  ],
 });

@@ -5,14 +5,7 @@ import { prepareCluster } from './cluster/prepare.ts';
 import { packToolkit } from './generate.ts';
 import type { Project } from './project.ts';
 import { buildImages, tagOfNow } from './rollout/build.ts';
-import {
-  findUnreadyPods,
-  helm,
-  identifyCluster,
-  loadImages,
-  type Say,
-  type TargetCluster,
-} from './rollout/cluster.ts';
+import { findUnreadyPods, helm, identifyCluster, loadImages, type Say, type TargetCluster } from './rollout/cluster.ts';
 import { readOwnValues, runsServices, usesOperator, type ValueReader } from './rollout/own-values.ts';
 import { planRollout, type Pins } from './rollout/plan.ts';
 import { findPlatform } from './rollout/platform.ts';
