@@ -7,7 +7,7 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { bundlePrograms } from '../../bundle/bundle.ts';
+import { bundlePrograms } from '@tradewind/bundle/bundle.ts';
 import { bundle } from '@tradewind/console/bundle.ts';
 
 /** A test program that prints a value from its library, and runs until it is told to stop. */
