@@ -41,6 +41,8 @@ export const deployOptions = z.strictObject({
   /** What `skaffold dev` uses. */
   development: z
     .strictObject({
+      /** Whether skaffold.yaml gets file sync and hooks. Default: true, unless `skaffold` or `imagePerService` is set. */
+      enabled: z.boolean().optional(),
       /** Where the values for pods that restart on a synced file are written. Default: values-development.yaml of the chart. */
       values: relativePath.optional(),
       /** Further files of values for skaffold, such as the chart's values-scaling.yaml. */

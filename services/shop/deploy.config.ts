@@ -28,6 +28,7 @@ export default {
   // The service orders gets more CPU, since it takes part in every step of an order.
   defaults: { orders: { resources: { requests: { cpu: '150m' } } } },
   development: {
+    enabled: true,
     values: 'k8s/values/development.yaml',
     moreValues: ['k8s/values/tour.yaml'],
     sync: [

@@ -60,3 +60,9 @@ test('on one database, the Service serve is forwarded', () => {
   folder.write('deploy/values.yaml', 'runAs: { services: false, oneDatabase: true }\n');
   expect(generated().portForward).toMatchObject([{ resourceName: 'serve' }]);
 });
+
+test("a project's own changes of the configuration meet no sync and no hook that it has not asked for", () => {
+  generate({ ...folder.projectOf(sampleSystem('rooms')), skaffold: (config) => config });
+  expectNoSync(parse(folder.read('skaffold.yaml')) as Pipeline);
+  expect(folder.read('skaffold.yaml')).not.toContain('cluster-values');
+});

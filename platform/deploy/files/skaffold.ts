@@ -31,12 +31,15 @@ type Sync = object | undefined;
 export function skaffoldFiles(project: Project, readDockerfile: (file: string) => string): GeneratedFile[] {
   const hasStage = ({ dockerfile }: Image) =>
     new RegExp(`^FROM .* AS ${STAGE}\\s*$`, 'im').test(readDockerfile(dockerfile));
-  const sync = imagesOf(developedWorkloadsOf(project)).every(hasStage) ? syncOf(project) : undefined;
+  const sync =
+    isEnabled(project) && imagesOf(developedWorkloadsOf(project)).every(hasStage) ? syncOf(project) : undefined;
   const config = skaffoldConfig(project, sync);
   const text =
     '# `skaffold dev` deploys the whole system to the cluster of `tradewind cluster up`, and follows each file that you save. It forwards the gateway,\n' +
     '# and by its last hook Grafana and Prometheus. `skaffold dev -p SERVICE --cleanup=false` develops one service, in an installed release.\n' +
-    (sync ? '' : `# A Dockerfile has no stage \`${STAGE}\`, so no file is synced: each change builds an image.\n`) +
+    (sync
+      ? ''
+      : `# No file is synced. That needs the Dockerfile's stage \`${STAGE}\`, and development.enabled in deploy.config.ts.\n`) +
     toYaml(project.skaffold?.(config) ?? config, { anchors: true });
   return [
     { path: 'skaffold.yaml', edits: 'kept', text },
@@ -45,11 +48,17 @@ export function skaffoldFiles(project: Project, readDockerfile: (file: string) =
   ];
 }
 
+/** Whether to sync files and run hooks. A project that changes the configuration or the images itself must ask for that. */
+function isEnabled({ development, skaffold, imagePerService }: Project): boolean {
+  return development.enabled ?? !(skaffold ?? imagePerService);
+}
+
 function skaffoldConfig(project: Project, sync: Sync): SkaffoldConfig {
   const { release: name, chart, values, development } = project;
   const workloads = developedWorkloadsOf(project);
   const own = [...(values ? [values] : []), ...development.moreValues];
-  const flags = ['--timeout=10m', `--values=${CLUSTER_VALUES}`];
+  const hooks = isEnabled(project) && deployHooks(project, NAMESPACE);
+  const flags = ['--timeout=10m', ...(hooks ? [`--values=${CLUSTER_VALUES}`] : [])];
   const release = {
     name,
     chartPath: chart,
@@ -75,7 +84,7 @@ function skaffoldConfig(project: Project, sync: Sync): SkaffoldConfig {
       statusCheckDeadlineSeconds: 600,
       helm: {
         flags: { install: [...flags], upgrade: [...flags] },
-        hooks: deployHooks(project, NAMESPACE),
+        ...(hooks && { hooks }),
         releases: [release],
       },
     },
