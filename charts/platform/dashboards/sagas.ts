@@ -21,8 +21,7 @@ export const waitingSagas: Graph[] = [
   },
 ];
 
-const milestones = (by: string, states: string) =>
-  `sum by (${by}) (${rate('saga_milestones_total', `state=~"${states}"`)})`;
+const milestones = (state: string) => `sum by (saga) (${rate('saga_milestones_total', `state="${state}"`)})`;
 const stepTime = (share: number) => ({
   '{{saga}}: {{step}}': quantile(share, ['saga', 'step'], 'saga_step_duration_seconds'),
 });
@@ -37,13 +36,13 @@ export const sagas = dashboard({
         title: 'Started',
         about: 'New sagas a second.',
         unit: 'ops',
-        queries: { '{{saga}}': milestones('saga', 'started') },
+        queries: { '{{saga}}': milestones('started') },
       },
       {
         title: 'Confirmed and cancelled',
         about: 'Outcomes a second. In the long run there are as many as starts.',
         unit: 'ops',
-        queries: { '{{saga}} {{state}}': milestones('saga, state', 'confirmed|cancelled') },
+        queries: { '{{saga}} confirmed': milestones('confirmed'), '{{saga}} cancelled': milestones('cancelled') },
       },
     ],
     'Time at each step': [
