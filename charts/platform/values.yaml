@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (a0dd9932). Put your changes into a file of values.
+# Written by `tradewind generate` (3f338113). Put your changes into a file of values.
 
 # -- The only entry for clients. It also serves the console, which hands an operator's token to whoever may forward a port: set `settings.CONSOLE_URL` to "" in production. This and the following services take the values of charts/service.
 # @default -- its dependencies
@@ -175,10 +175,6 @@ recover:
     NOTIFICATIONS_DATABASE_URL: notifications
     ORDER_HISTORY_DATABASE_URL: order_history
     ORDERS_DATABASE_URL: orders
-  network:
-    egress:
-      - to: [{ podSelector: { matchLabels: { app.kubernetes.io/name: rabbitmq } } }]
-        ports: [{ port: 15671, protocol: TCP }]
   kafka: true
   rabbitmq: true
   secrets:

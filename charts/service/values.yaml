@@ -29,8 +29,10 @@ command: []
 # -- Replaces the image's arguments.
 args: []
 
-# -- Number of pods. With two or more there is a PodDisruptionBudget, and the pods are spread over nodes. `auto` or `null` leaves the number to an autoscaler of yours.
+# -- Number of pods. With two or more there is a PodDisruptionBudget, and the pods are spread over nodes. `null` leaves the number to an autoscaler of yours.
 replicas: 1
+# -- Whether the default of `replicas` counts as `null`. Helm 4 drops a `null` that Flux has merged into a chart's own values.
+scaledElsewhere: false
 
 # -- Whether one pod serves and the others stand by. Needs Tradewind's operator, which chooses the active pod (docs/operate/operator.md).
 activePassive: false

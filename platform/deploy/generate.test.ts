@@ -136,8 +136,8 @@ describeWith('helm', () => {
     expect(folder.read('deploy/chart/Chart.lock')).toBe(lock);
   });
 
-  test('`replicas: auto` leaves the number of pods to an autoscaler', () => {
-    folder.write('deploy/values.yaml', 'rooms: { replicas: auto }');
+  test('`scaledElsewhere: true` leaves the number of pods to an autoscaler', () => {
+    folder.write('deploy/values.yaml', 'rooms: { scaledElsewhere: true }');
     expect(findManifest(render(one), 'Deployment', 'rooms').spec).not.toHaveProperty('replicas');
   });
 

@@ -25,6 +25,10 @@ spec:
     - to: {{- .Values.global.rabbitmq.peers | default (list (include "service.peer" "rabbitmq" | fromYaml)) | toYaml | nindent 8 }}
       ports: [{ port: {{ empty .Values.global.rabbitmq.peers | ternary 5671 .Values.global.rabbitmq.port }}, protocol: TCP }]
     {{- end }}
+    {{- if and (eq (get .Values.settings "RABBITMQ_MANAGEMENT_URL" | toString) "https://rabbitmq:15671") (not .Values.network.egress) }}
+    - to: [{ {{- include "service.peer" "rabbitmq" -}} }]
+      ports: [{ port: 15671, protocol: TCP }]
+    {{- end }}
     {{- if .Values.kafka }}
     {{- include "service.toKafka" . | nindent 4 }}
     {{- end }}

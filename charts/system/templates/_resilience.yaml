@@ -8,7 +8,7 @@
 {{- range $name, $spec := $services }}
 {{- $scope := get $.Subcharts $name }}
 {{- if not $scope }}{{ fail (printf "resilience.services: there is no service %s" $name) }}{{ end }}
-{{- if and $spec.signals (not (has $scope.Values.replicas (list nil "auto"))) }}{{ fail (printf "resilience.services.%s needs %s.replicas to be null, or each upgrade would set the number of pods again (auto does the same where Helm drops a null)" $name $name) }}{{ end }}
+{{- if and $spec.signals (not (include "service.scaledElsewhere" $scope)) }}{{ fail (printf "resilience.services.%s needs %s.replicas to be null, or each upgrade would set the number of pods again (scaledElsewhere: true does the same where Helm drops a null)" $name $name) }}{{ end }}
 {{- if and $spec.signals $.Values.resilience.damping (not (hasKey $spec "damping")) }}{{ $_ := set $spec "damping" dict }}{{ end }}
 ---
 apiVersion: tradewind.dev/v1alpha1

@@ -33,7 +33,7 @@ export function scalingValues(services: readonly Consumer[]): string {
     ...scalingWarnings(services).map((line) => `# ${line}`),
     toYaml({
       resilience: { enabled: true, services: { gateway: { health }, ...specs } },
-      ...Object.fromEntries(scaled.map(({ name }) => [name, { replicas: 'auto' }])),
+      ...Object.fromEntries(scaled.map(({ name }) => [name, { replicas: null, scaledElsewhere: true }])),
     }),
   ].join('\n');
 }

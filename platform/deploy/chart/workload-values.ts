@@ -134,7 +134,6 @@ function toolValues({ system, declared }: Project): Record<string, Values> {
       args: ['platform/cli/main.ts', 'recover', '--dry-run'],
       users: { postgres: 'ledger', rabbitmq: 'ledger' },
       databases: reader.databases,
-      network: reader.network,
       kafka: true,
       rabbitmq: true,
       secrets: { ...Object.fromEntries(declared.services.flatMap(secretsOf)), ...keySecretOf(system.services) },
