@@ -111,6 +111,15 @@ test('an export fails if its pages overlap, or if its statement changes', async 
   await expect(exportWith(changing)).rejects.toThrow('has changed its statement');
 });
 
+test('an export without a cursor fails at an empty page that is not its last', async () => {
+  const late = paged('select * from (select generate_series(1, 50001) n limit $1 offset $2) page where n > 50000');
+  const lowered: Run = async (db, { offset }) => {
+    const { rows } = await db.query('select generate_series(1, 600) n limit 200 offset $1', [offset]);
+    return rows.filter(({ n }: { n: number }) => n <= 200 || n > 400);
+  };
+  for (const each of [late, lowered]) await expect(exportWith(each)).rejects.toThrow('an empty page before the end');
+});
+
 test('an export fails while a projection that its query does not name is being filled', async () => {
   const setPhase = (phase: object) =>
     shop.sql(

@@ -73,6 +73,7 @@ test('processes that start at once run the files of a folder once, as other tool
   const files = {
     '2_notes.sql': `\uFEFF${NOTES};--> statement-breakpoint\r\n-- migrate:down\r\ndrop table notes;`,
     '2_notes.down.sql': 'drop table notes',
+    '3_round_down.sql': 'drop table notes',
     '._2_notes.sql': 'no SQL',
     '10_later/migration.sql': Buffer.from(
       `\uFEFFBEGIN; insert into "public"."notes" values ('north', 1); COMMIT;`,
@@ -82,6 +83,7 @@ test('processes that start at once run the files of a folder once, as other tool
   for (const [name, text] of Object.entries(files)) writeFileSync(path.join(folder, name), text);
   const definition = { migrations: pathToFileURL(folder) };
   const [store] = await Promise.all([open(definition), open(definition)]);
+  expect(bed.warnings).toContainEqual(expect.stringContaining('3_round_down.sql does not run'));
   expect(await ask(store, 'north', 'select id from notes')).toEqual([{ id: 1 }]);
 });
 

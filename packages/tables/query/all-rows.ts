@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import type { TableTransaction } from '../port.ts';
 import { CursorPage } from './cursors.ts';
-import { hasLimit } from './paged-statement.ts';
+import { fillsLowerLimit, hasLimit } from './paged-statement.ts';
 import { parseRow, runQuery, type Reading, type Row } from './rows.ts';
 
 /** The limit that `run` gets in an export. It is no round number, so that a constant in a statement is not taken for it. */
@@ -38,7 +38,7 @@ async function* readByOffsets(transaction: TableTransaction, reading: Reading): 
   const pageOf = new Map<string, number>();
   for (let offset = 0; ;) {
     const { rows, next } = await readLargePage(transaction, reading, offset);
-    if (rows.length === 0) return;
+    if (rows.length === 0) return checkEnd(transaction, reading, offset);
     for (const batch of inBatches(reading, rows)) {
       const digests = batch.map((row) => hash('sha256', JSON.stringify(row), 'binary'));
       if (digests.some((digest) => (pageOf.get(digest) ?? offset) !== offset))
@@ -48,6 +48,21 @@ async function* readByOffsets(transaction: TableTransaction, reading: Reading): 
     }
     offset = next;
   }
+}
+
+/** An empty page need not be the end, since `run` may have dropped all its rows. So this asks for all that follows. */
+async function checkEnd(transaction: TableTransaction, reading: Reading, offset: number): Promise<void> {
+  const page = { limit: 1_000_000_000, offset };
+  let isCutShort = false;
+  const { rows } = await runQuery(transaction, reading, page, (connection) => ({
+    async query(statement) {
+      const result = await connection.query<never>(statement);
+      isCutShort ||= typeof statement !== 'string' && fillsLowerLimit(statement, page, result.rows.length);
+      return result;
+    },
+  }));
+  if (rows.length > 0 || isCutShort)
+    throw new TypeError(`the query ${reading.query.name} has an empty page before the end of an export: ${CURE}`);
 }
 
 /** A short page need not be the last: `run` may have dropped some rows of the page, or else lowered its limit. */

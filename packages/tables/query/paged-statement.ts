@@ -44,6 +44,11 @@ export function hasLimit({ text, values = [] }: Statement, { limit }: Page): boo
   return [...text.matchAll(new RegExp(LIMIT, 'gi'))].some(([, count = '']) => countOf(count, values) === limit);
 }
 
+/** Whether a statement has asked for a page with a limit of its own, and has got that many rows. One row is a lookup. */
+export function fillsLowerLimit(statement: Statement, { offset }: Page, rows: number): boolean {
+  return rows > 1 && withoutPage(statement, { limit: rows, offset }) !== undefined;
+}
+
 function countOf(count: string, values: unknown[]): number {
   return Number(count.startsWith('$') ? values[Number(count.slice(1)) - 1] : count);
 }

@@ -1,7 +1,7 @@
 import { tableErrors } from '../../errors.ts';
 import { readDeferral } from '../session-state.ts';
 import type { Inventory } from '../tenants/inventory.ts';
-import { review, warnOrRefuse, type Review } from '../tenants/review.ts';
+import { review, type Review } from '../tenants/review.ts';
 import { StatementFailed } from './script.ts';
 import type { MigrationSession } from './session.ts';
 
@@ -38,7 +38,7 @@ export class Commits {
       await this.#attempt(work);
     } catch (error) {
       if (this.held.size === 0 || !(error instanceof StatementFailed && NEEDS_COMMIT.includes(error.code))) throw error;
-      await this.commitNow();
+      await this.#commitNow();
       await this.#attempt(work);
     }
     this.held.add(name);
@@ -53,13 +53,10 @@ export class Commits {
 
   /**
    * Commits what is held, since the next statement cannot run otherwise.
-   * @throws CodedError `tables-refused` if strict tables that are in use would be unsafe
+   * @throws CodedError `tables-refused` if tables that are in use would be unsafe
    */
-  async commitNow(): Promise<void> {
-    if (this.held.size === 0) return;
-    const found = await this.#review();
-    if (this.#before?.isInUse) for (const { text } of this.#newIn(found)) warnOrRefuse(this.#session.keeping, text);
-    await this.#commit(found);
+  async #commitNow(): Promise<void> {
+    await (this.isInUse ? this.finish('new') : this.#commit(await this.#review()));
   }
 
   /**

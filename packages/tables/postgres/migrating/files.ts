@@ -3,11 +3,16 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { TablesDefinition } from '../../definition.ts';
 import { tableErrors } from '../../errors.ts';
+import { leadingWords, splitStatements, type Statement } from '../sql-text.ts';
 
-export type Migration = [name: string, sql: string];
+/** `sql` is the text whose checksum is recorded, and `source` is the file as it was written. */
+export type Migration = [name: string, sql: string, source?: string];
 
 /** Some tools keep the way back in a file beside a migration, and others below such a line in it. */
-const DOWN = { file: /(^|[/._-])down\.sql$/i, section: /^\s*--\s*(down migration|migrate:down|\+goose down)[^]*/im };
+const DOWN = {
+  file: /(^|[/._-])down\.sql$/i,
+  section: /^\s*--\s*(down migration|migrate:down|\+(goose|migrate) down)[^]*/im,
+};
 
 /**
  * Reads the user's migrations in their order, in which 2 comes before 10. It takes the folders of Drizzle Kit and Prisma
@@ -19,7 +24,31 @@ export function readMigrations(definition: TablesDefinition, schema: string): Mi
   const all: Migration[] = folder === undefined ? Object.entries(definition.migrations ?? {}) : readFolder(folder);
   return all
     .sort(([a], [b]) => a.localeCompare(b, 'en', { numeric: true }))
-    .map(([name, sql]) => [name, sql.replace(DOWN.section, '').replaceAll('"public".', `"${schema}".`)]);
+    .map(([name, sql]) => [name, sql.replace(DOWN.section, '').replaceAll('"public".', `"${schema}".`), sql]);
+}
+
+/** Returns the statements to run. `"public".` stays in the rows of a `copy`, and wherever no name follows it. */
+export function statementsOf([, sql, source = sql]: Migration, schema: string): Statement[] {
+  return splitStatements(source.replace(DOWN.section, '')).map((statement) => {
+    const text = statement.text.replaceAll(/"public"\.(?=[\p{L}_"%]|'\s*\|\|)/gu, `"${schema}".`);
+    return { ...statement, text, words: leadingWords(text) };
+  });
+}
+
+/** Whether statements are left out below a comment that only begins like the line before a way back. */
+export function dropsStatements(source: string): boolean {
+  const [rest = ''] = DOWN.section.exec(source) ?? [];
+  return /^\s*--\s*down migration.*\w\w/i.test(rest) && leadingWords(rest) !== '';
+}
+
+/** Lists the files that are left out as a way back, although they belong to no migration, such as `2_round_down.sql`. */
+export function findLoneDownFiles(definition: TablesDefinition): string[] {
+  const folder = folderOf(definition);
+  const all = folder === undefined ? [] : listFolder(folder);
+  return all.filter((name) => {
+    const stem = /^(.+)[_-]down\.sql$/i.exec(name)?.[1];
+    return stem !== undefined && !all.some((other) => other !== name && other.startsWith(stem));
+  });
 }
 
 /** Lists the folder of the migrations and all that is in it, for a watcher. */

@@ -3,12 +3,12 @@ import { CodedError } from '@tradewind/messages/errors.ts';
 import { tableErrors } from '../../errors.ts';
 import { toTablesError } from '../held-connection.ts';
 import { RUN_DEFERRED } from '../session-state.ts';
-import { splitStatements, type Statement } from '../sql-text.ts';
+import type { Statement } from '../sql-text.ts';
 import type { Commits } from './commits.ts';
-import type { Migration } from './files.ts';
+import { statementsOf, type Migration } from './files.ts';
 import type { History, Unfinished } from './history.ts';
 import { watchNewIndexes } from './new-indexes.ts';
-import { isSetting, needsNoTransaction, NO_TRANSACTION, toParts } from './parts.ts';
+import { isSetting, needsNoTransaction, NO_TRANSACTION, toParts, usesNewEnumValue } from './parts.ts';
 import { checksumOf } from './plan.ts';
 import { Script, StatementFailed } from './script.ts';
 import { resetSession, type MigrationSession } from './session.ts';
@@ -63,11 +63,12 @@ export class Migrator {
   }
 
   async #migrate(migration: Migration, unfinished: Unfinished | undefined): Promise<void> {
-    const statements = splitStatements(migration[1]);
+    const statements = statementsOf(migration, this.#session.keeping.schema);
     if (needsNoTransaction(migration[1]))
       return this.#runParts(migration, toParts(statements, 'each statement'), unfinished);
     const parts = toParts(statements, 'each commit');
-    if (unfinished) return this.#runParts(migration, parts, unfinished);
+    // An attempt that is sure to fail would use up the values of sequences.
+    if (unfinished || usesNewEnumValue(parts)) return this.#runParts(migration, parts, unfinished);
     try {
       await this.#runParts(migration, [statements]);
     } catch (error) {

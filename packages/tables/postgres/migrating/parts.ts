@@ -39,3 +39,19 @@ export function toParts(statements: Statement[], after: 'each statement' | 'each
   }
   return parts.filter((part, at) => part.length > 0 || at === 0);
 }
+
+/** Whether a part names a value that an earlier part adds to an enum, which PostgreSQL allows only after a commit. */
+export function usesNewEnumValue(parts: Statement[][]): boolean {
+  return parts.some((part, at) =>
+    part.some(({ words }) => {
+      const value = /^alter type .* add value (?:if not exists )?('[^']*')/.exec(words)?.[1];
+      return (
+        value &&
+        parts
+          .slice(at + 1)
+          .flat()
+          .some((later) => later.text.includes(value) && !/^\w+ type /.test(later.words))
+      );
+    }),
+  );
+}

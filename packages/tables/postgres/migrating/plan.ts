@@ -1,6 +1,9 @@
 import { crc32 } from 'node:zlib';
 import type { Migration } from './files.ts';
 
+/** The line by which a file says that it was edited on purpose after it ran. */
+export const EDITED = '-- tradewind: edited';
+
 /** A migration that has run. It has several names if it was renamed, so that each release finds its own. */
 export interface Applied {
   names: string[];
@@ -40,7 +43,10 @@ export function planMigrations(files: Migration[], applied: Applied[]): Plan {
   return {
     pending: filled.filter((each) => open.has(each[0]) && !hasRun(each)),
     renamed,
-    edited: filled.map(([name]) => name).filter((name) => edited.some(({ to }) => to === name)),
+    edited: filled
+      .filter(([, sql]) => !sql.includes(EDITED))
+      .map(([name]) => name)
+      .filter((name) => edited.some(({ to }) => to === name)),
     unknown: [...unknown],
   };
 }

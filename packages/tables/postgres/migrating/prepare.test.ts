@@ -39,6 +39,20 @@ test("a migration's own begin, commit and rollback commit nothing", async () => 
   expect(await amounts()).toEqual([1200]);
 });
 
+test("temporary tables see a migration's own commits", async () => {
+  const block = 'begin; create temp table a on commit drop as select 1; insert into b table a';
+  await start({
+    2: `create temp table b (n int) on commit delete rows; ${block}; commit; ${block}; update prices set amount = (select count(*) from b)`,
+  });
+  expect(await amounts()).toEqual([1]);
+});
+
+test('text that would be left out, or would look into another schema, is named', async () => {
+  await expect(start({ 2: `-- Down migration: none\n${CENTS}` })).rejects.toThrow('ends at its comment');
+  await start({ 2: `select from pg_tables where schemaname = 'public';\n-- +migrate Down\n${CENTS}` });
+  expect([bed.warnings, await amounts()]).toEqual([[expect.stringContaining('current_schema()')], [12]]);
+});
+
 test('a commit that a new value of an enum needs is made, and what is before it runs once', async () => {
   const first = `${CENTS}; alter type size add value 'm'`;
   await expect(start({ 2: `${first}; select 'm'::size` })).rejects.toThrow(BARE.trim());
@@ -79,13 +93,19 @@ test('a dump runs, and leaves none of its settings to the next migration', async
     'SET lock_timeout = 0; SET transaction_timeout = 0; SET row_security = off;',
     `SELECT pg_catalog.set_config('search_path', '', false); CREATE SCHEMA "public";`,
     'CREATE EXTENSION IF NOT EXISTS "citext" WITH SCHEMA "public";',
-    'CREATE TABLE "public"."names" ("tenant" "text", "name" "public"."citext");',
+    'CREATE TABLE "public"."names" ("tenant" "text", "name" "public"."citext" CHECK ("name" OPERATOR("public".=) "name"));',
+    'COPY "public"."names" FROM stdin;\nnorth\t"public"."a"\n\\.',
+    `INSERT INTO "public"."names" VALUES ('north', 'It is "public". Yes.');`,
     'COPY tables.prices (tenant, amount) FROM stdin;\nnorth\t7\n\\.',
     `INSERT INTO tables.prices VALUES ('north', 8);`,
     '\\unrestrict abc',
   ];
   await start({ 2: dump.join('\n'), 3: CENTS });
   expect(await amounts()).toEqual([700, 800, 1200]);
+  expect(await bed.ask('north', 'select name from names')).toEqual([
+    { name: '"public"."a"' },
+    { name: 'It is "public". Yes.' },
+  ]);
   expect(await bed.ask('south', 'table prices')).toEqual([]);
 });
 
@@ -104,7 +124,10 @@ test('a migration that was edited, or renamed and edited, is named, and an empty
   for (const text of ['-- Put your SQL below.', CENTS, `${CENTS}0`]) await start({ 2: text });
   expect(bed.warnings).toEqual([expect.stringContaining('2 was edited after it ran')]);
   await expect(start({ 3: `${CENTS}0` })).rejects.toThrow('3 may repeat a migration that has run and is missing (2)');
-  await expect(start({ 2: '', 3: `select 'M\uFFFDller'` })).rejects.toThrow('save it as UTF-8');
+  await expect(start({ 2: 'select 1', 3: `${CENTS};` })).rejects.toThrow('has run and was edited (2)');
+  await expect(start({ 2: '-- tradewind: edited\nselect 0', 3: `select 'M\uFFFDller'` })).rejects.toThrow(
+    'save it as UTF-8',
+  );
   await start({ 2: '', 3: 'select 1' });
   expect([bed.warnings, await amounts()]).toEqual([[], [1200]]);
   await start({ 4: 'select 2' }, false);

@@ -8,14 +8,15 @@ import { tableErrors } from '../../errors.ts';
 import { toTablesError } from '../held-connection.ts';
 import { progressSchemaOf } from '../progress.ts';
 import { Inventory } from '../tenants/inventory.ts';
-import { warnOrRefuse, type Keeping } from '../tenants/review.ts';
+import type { Keeping } from '../tenants/review.ts';
 import { chooseRole } from '../tenants/row-security.ts';
 import { Commits } from './commits.ts';
 import { createdNamesIn } from './created-names.ts';
+import { reportDoubts, reportLeftOut } from './doubts.ts';
 import { readMigrations, type Migration } from './files.ts';
-import { History, type Unfinished } from './history.ts';
+import { History } from './history.ts';
 import { Migrator } from './migrator.ts';
-import { planMigrations, type Plan } from './plan.ts';
+import { planMigrations } from './plan.ts';
 import { migrationSettings, resetSession, type MigrationSession } from './session.ts';
 import { Waiting } from './waiting.ts';
 
@@ -46,6 +47,7 @@ export async function prepareTables(definition: TablesDefinition, destination: D
     await client.openSession(migrationSettings(schema));
     const role = tenants && (await chooseRole(client));
     const keeping = { schema, own, role, isStrict: Boolean(definition.strict), warn: warnOnce(logger) };
+    reportLeftOut(definition, files, keeping);
     const session = { client, keeping, hasTenants: Boolean(tenants), isDatabaseShared: schemaOf(url) !== undefined };
     await migratePatiently({ ...session, lockTimeoutMs: LOCK_TIMEOUT_MS.first }, files, destination);
     return keeping;
@@ -101,31 +103,6 @@ async function migrate(session: MigrationSession, files: Migration[], onBegin: (
   const migrator = new Migrator(session, history, new Commits(session, inventory));
   onBegin(migrator);
   await migrator.run(plan.pending, unfinished);
-}
-
-/** @throws CodedError `tables-refused` */
-function reportDoubts({ pending, renamed, edited, unknown }: Plan, unfinished: Unfinished[], keeping: Keeping): void {
-  for (const name of edited)
-    keeping.warn(
-      `the migration ${name} was edited after it ran, and does not run again: put the change into a new one`,
-    );
-  for (const { from, to } of renamed)
-    keeping.warn(`the migration ${to} has run under the name ${from.names[0]}, and does not run again`);
-  const [next] = pending.map(([name]) => name);
-  if (next === undefined) return;
-  const lost = unfinished.find(({ name }) => !pending.some((each) => each[0] === name));
-  if (lost)
-    throw tableErrors.error(
-      'tables-refused',
-      `the migration ${lost.name} has taken effect in part, and is missing: put it back, with at least the statements that have run`,
-    );
-  if (unknown.length > 0)
-    warnOrRefuse(
-      keeping,
-      `${next} may repeat a migration that has run and is missing (${unknown.map(({ names }) => names[0]).join(', ')}): put that back, or keep an empty file of its name`,
-    );
-  for (const [name] of pending.filter(([, sql]) => sql.replaceAll(/--.*/g, '').includes('\uFFFD')))
-    warnOrRefuse(keeping, `the migration ${name} has characters that cannot be read: save it as UTF-8`);
 }
 
 function warnOnce(logger: Destination['logger']): (text: string) => void {

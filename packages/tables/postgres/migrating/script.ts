@@ -6,6 +6,7 @@ import copyStreams from 'pg-copy-streams';
 import { readDeferral, RUN_DEFERRED } from '../session-state.ts';
 import { namesIn, type Statement } from '../sql-text.ts';
 import { warnOrRefuse } from '../tenants/review.ts';
+import { TENANT } from '../tenants/row-security.ts';
 import { TRIGGER_PREFIX } from '../tenants/triggers.ts';
 import { createExtension, createsExtension, pointAtExtensions } from './extensions.ts';
 import { controlOf } from './parts.ts';
@@ -37,6 +38,8 @@ export class Script {
   readonly #client: pg.Client;
   /** The values from before each `set local`, which the file's own `commit` brings back. */
   readonly #locals = new Map<string, string | null>();
+  /** The statements that do to temporary tables what their `on commit` asks for. */
+  readonly #onCommit = new Map<string, string>();
   #hint: string | undefined;
 
   constructor(session: MigrationSession) {
@@ -79,6 +82,10 @@ export class Script {
     await this.#client.query(RUN_DEFERRED);
     for (const setting of this.#locals) await this.#client.query('select set_config($1, $2, true)', setting);
     this.#locals.clear();
+    for (const [table, action] of this.#onCommit) {
+      const { rowCount } = await this.#client.query('select where to_regclass($1) is not null', [table]);
+      if (rowCount) await this.#client.query(`${action} ${table} cascade`);
+    }
     await this.#client.query(await readDeferral(this.#client));
   }
 
@@ -91,12 +98,21 @@ export class Script {
       this.#hint = (await createExtension(this.#client, statement, isDatabaseShared)) ?? this.#hint;
       return this.#hint && keeping.warn(this.#hint);
     }
+    this.#noteTemporary(statement);
     await this.#noteLocal(words);
     await this.#checkPolicies(statement);
     const text = await pointAtExtensions(this.#client, statement.text, keeping.schema);
     // In the extended protocol, the server takes one statement only, so none can hide a `commit` behind it.
     const alone = { text, queryMode: 'extended' };
     return this.#client.query(alone);
+  }
+
+  #noteTemporary({ text, words }: Statement): void {
+    const name = /^create (?:local |global )?temp(?:orary)? table (?:if not exists )?("[^"]*"|[^ ]+)/.exec(words)?.[1];
+    if (name === undefined) return;
+    const action = /\bon\s+commit\s+(drop|delete)/i.exec(text)?.[1]?.toLowerCase();
+    if (action) this.#onCommit.set(`pg_temp.${name}`, action === 'drop' ? 'drop table' : 'truncate');
+    else this.#onCommit.delete(`pg_temp.${name}`);
   }
 
   async #noteLocal(words: string): Promise<void> {
@@ -109,7 +125,13 @@ export class Script {
   async #checkPolicies({ text, words }: Statement): Promise<void> {
     const copies = /^(insert|create( \w+)? table) /.test(words) && /\bselect\b/i.test(text);
     if (!this.#session.hasTenants || !(copies || /^(update|delete|merge|with) /.test(words))) return;
-    for (const { name } of (await this.#client.query(RESTRICTED, [[...namesIn(text)]])).rows)
+    const names = namesIn(text);
+    if (!names.has('tenant') && (await this.#client.query(`select where current_setting('${TENANT}') <> ''`)).rowCount)
+      warnOrRefuse(
+        this.#session.keeping,
+        `${TENANT} does not limit a migration to one tenant: filter by the column tenant`,
+      );
+    for (const { name } of (await this.#client.query(RESTRICTED, [[...names]])).rows)
       warnOrRefuse(
         this.#session.keeping,
         `a policy of yours may hide rows of ${name} from a migration: begin it with "alter table ${name} no force row level security", which is undone before its commit`,

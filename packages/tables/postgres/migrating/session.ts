@@ -17,6 +17,9 @@ export interface MigrationSession {
 
 export const TABLE_SETTINGS = { synchronous_commit: 'on', row_security: 'on' };
 
+/** Lets the server end a long statement, and free its locks, once the process has died. A server on Windows cannot. */
+const NOTICE_DEATH = `do $$ begin set client_connection_check_interval = 1000; exception when invalid_parameter_value then end $$`;
+
 export function migrationSettings(schema: string): SessionSettings {
   return {
     ...TABLE_SETTINGS,
@@ -36,5 +39,7 @@ export async function resetSession(session: MigrationSession, what: 'settings' |
   const settings = { ...migrationSettings(session.keeping.schema), lock_timeout: String(session.lockTimeoutMs) };
   const clear =
     what === 'all' ? `${CLEAR_TRANSACTIONAL}; ${DEALLOCATE}` : 'reset session authorization; reset role; reset all';
-  await session.client.query(`${clear}; ${toSettingsStatement(withStandardSettings(settings), 'session')}`);
+  await session.client.query(
+    `${clear}; ${toSettingsStatement(withStandardSettings(settings), 'session')}; ${NOTICE_DEATH}`,
+  );
 }

@@ -17,6 +17,8 @@ export interface ForeignKey {
   /** Compares the key's columns of the rows `child` and `parent`. */
   join: string;
   hasTenant: boolean;
+  /** Whether the deletion of the parent sets the child's tenant to null. */
+  clearsTenant: boolean;
   timing: 'immediate' | 'deferrable' | 'deferred';
   /** What a change of the parent does to the child's rows. */
   actions: Change[];
@@ -50,10 +52,12 @@ export interface Relation extends Described {
   ownerBypasses: boolean;
   isInvoker: boolean;
   isForced: boolean;
+  /** Whether a migration in this transaction may have written rows, which no policy or trigger of ours has checked. */
+  isBackfilled: boolean;
   tenant: { hasDefault: boolean; isExact: boolean; isNullable: boolean } | null;
   policies: { name: string; isPermissive: boolean; hidesRows: boolean; expressions: string[] }[];
   /** The unique indexes in which two tenants could collide. One on a generated value does not count. */
-  commonKeys: { name: string; namesTenant: boolean }[];
+  commonKeys: { name: string; seemsSafe: boolean }[];
   foreignKeys: ForeignKey[];
   triggers: Trigger[];
   rules: string[];
@@ -98,18 +102,19 @@ const POLICIES = `
 
 /** A column after `include` is no part of a key, and an exclusion must compare tenants with `=`. */
 const COMMON_KEYS = `
-  select x.relname as name, bool_or(k.attnum = a.attnum or value.generated) as "namesTenant"
+  select x.relname as name, bool_or(k.attnum = a.attnum or value.source ~ '^nextval|uuid\\w*\\(') as "seemsSafe"
   from pg_index i join pg_class x on x.oid = i.indexrelid
     cross join unnest(i.indkey::int2[]) with ordinality k (attnum, place)
     left join pg_constraint e on e.conindid = x.oid and e.contype = 'x'
     left join pg_operator compare on compare.oid = e.conexclop[k.place],
-    lateral (select exists (
-      select from pg_attribute v left join pg_attrdef g on (g.adrelid, g.adnum) = (v.attrelid, v.attnum)
-      where (v.attrelid, v.attnum) = (c.oid, k.attnum)
-        and (v.attidentity <> '' or pg_get_expr(g.adbin, g.adrelid) ~ '^nextval|uuid\\w*\\(')) as generated) value
+    lateral (select concat((
+      select case v.attidentity when '' then pg_get_expr(g.adbin, g.adrelid) else 'nextval' end
+      from pg_attribute v left join pg_attrdef g on (g.adrelid, g.adnum) = (v.attrelid, v.attnum)
+      where (v.attrelid, v.attnum) = (c.oid, k.attnum))) as source) value
   where i.indrelid = c.oid and (i.indisunique or i.indisexclusion)
   group by x.relname
-  having not bool_or((k.attnum = a.attnum or value.generated) and k.place <= i.indnkeyatts and coalesce(compare.oprname, '=') = '=')`;
+  having not bool_or((k.attnum = a.attnum or value.source ~ '^nextval|uuid\\w*\\(\\)' and value.source !~ 'uuid_generate_v[35]')
+    and k.place <= i.indnkeyatts and coalesce(compare.oprname, '=') = '=')`;
 
 /** A key to a partitioned table has a further row for each partition, which is left out. */
 const FOREIGN_KEYS = `
@@ -120,7 +125,8 @@ const FOREIGN_KEYS = `
       case when k.confdeltype in ('n', 'd') or k.confupdtype in ('c', 'n', 'd') then 'update' end], null) as actions
   from pg_constraint k, lateral (
     select string_agg(format('child.%I = parent.%I', here.attname, there.attname), ' and ' order by here.attname) as join,
-      bool_or(here.attname = 'tenant' and there.attname = 'tenant') as "hasTenant"
+      bool_or(here.attname = 'tenant' and there.attname = 'tenant') as "hasTenant",
+      bool_or(here.attname = 'tenant' and k.confdeltype = 'n' and here.attnum = any(coalesce(k.confdelsetcols, k.conkey))) as "clearsTenant"
     from unnest(k.conkey, k.confkey) pair (own, other)
       join pg_attribute here on (here.attrelid, here.attnum) = (k.conrelid, pair.own)
       join pg_attribute there on (there.attrelid, there.attnum) = (k.confrelid, pair.other)) pairs
@@ -151,6 +157,7 @@ const RELATIONS = `
       from unnest(case c.relkind when 'S' then '{select,update}' else '{select,insert,update,delete}'::text[] end) needed) as "isGranted",
     o.rolsuper or o.rolbypassrls as "ownerBypasses", coalesce(c.reloptions::text, '') ~ 'security_invoker=(on|true)' as "isInvoker",
     c.relrowsecurity and c.relforcerowsecurity as "isForced",
+    $3 and c.oid in (select relation from pg_locks where pid = pg_backend_pid() and mode = 'RowExclusiveLock') as "isBackfilled",
     case when a.attnum is not null then json_build_object(
       'hasDefault', coalesce(strpos(pg_get_expr(d.adbin, d.adrelid), '${TENANT}') > 0, false), 'isNullable', not a.attnotnull,
       'isExact', (select collisdeterministic from pg_collation where oid = a.attcollation)) end as tenant,
@@ -187,9 +194,14 @@ const CATALOG = `
       and not ${isMember('c.oid')} and not has_table_privilege('${PLAIN_ROLE}', c.oid, 'insert')) as "closedNames"`;
 
 /** Describes the members of an inventory. It must run in a transaction. */
-export async function readCatalog(connection: Connection, members: string, schema: string): Promise<Catalog> {
+export async function readCatalog(
+  connection: Connection,
+  members: string,
+  schema: string,
+  isMigration: boolean,
+): Promise<Catalog> {
   // The planner overrates this statement, and compiling it would take seconds.
   await connection.query('set local jit = off');
-  const { rows } = await connection.query<Catalog>({ text: CATALOG, values: [members, schema] });
+  const { rows } = await connection.query<Catalog>({ text: CATALOG, values: [members, schema, isMigration] });
   return rows[0] as Catalog;
 }

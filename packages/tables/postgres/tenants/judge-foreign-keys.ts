@@ -1,8 +1,7 @@
-import pg from 'pg';
 import type { ForeignKey, Relation } from './catalog.ts';
 import { PLAIN_ROLE } from './row-security.ts';
 import { createKeyTrigger, TRIGGER_PREFIX, triggerNameOf, VALIDATED } from './triggers.ts';
-import { mayReachRows, protect, unlessShared, warning, when, type Context, type Verdict } from './verdict.ts';
+import { mayReachRows, partOf, protect, unlessShared, warning, when, type Context, type Verdict } from './verdict.ts';
 
 /**
  * Judges the foreign keys by which a row could refer to that of another tenant. Those of a partitioned table are judged in
@@ -26,24 +25,29 @@ export function judgeForeignKeys(table: Relation, context: Context): { verdicts:
     if (canCheck) judged.triggers.push(triggerNameOf(key));
     // `set constraints NAME deferred` would miss the trigger, so that always waits, and a call could tell the two checks apart.
     judged.verdicts.push(
-      ...when(canCheck, ...checkByTrigger(table, key, context)),
+      ...when(canCheck, ...checkByTrigger(table, key, parent, context)),
       ...when(!canCheck || key.timing === 'deferrable', unsafe),
     );
   }
   return judged;
 }
 
-function checkByTrigger(table: Relation, key: ForeignKey, { own }: Context): Verdict[] {
+function checkByTrigger(table: Relation, key: ForeignKey, parent: Relation, { own }: Context): Verdict[] {
   const name = triggerNameOf(key);
   const trigger = table.triggers.find((each) => each.name === name);
+  const isValidated = trigger?.comment === VALIDATED;
+  const comment = (text: string) => protect(`comment on trigger "${name}" on ${table.sql} is '${text}'`);
   const query = `select child.* from only ${table.sql} child join ${key.parent} parent on ${key.join} where child.tenant <> parent.tenant`;
   return [
     ...when(!trigger, protect(createKeyTrigger(own, table.sql, key))),
-    ...when(trigger?.comment !== VALIDATED, {
+    ...when(!isValidated || table.isBackfilled || parent.isBackfilled, {
       type: 'depends',
       query,
-      some: [warning(`rows of ${table.name} refer to those of another tenant: correct them in a migration (${query})`)],
-      none: [protect(`comment on trigger "${name}" on ${table.sql} is '${VALIDATED}'`)],
+      some: [
+        warning(`rows of ${table.name} refer to those of another tenant: correct them in a migration (${query})`),
+        ...when(isValidated, comment('')),
+      ],
+      none: when(!isValidated, comment(VALIDATED)),
     }),
   ];
 }
@@ -66,8 +70,4 @@ export function judgeCascades(table: Relation, context: Context): Verdict[] {
       const cure = `alter table ${table.sql} owner to ${PLAIN_ROLE}`;
       return when(table.ownerBypasses, context.isSuperuser ? protect(cure) : unsafe('take BYPASSRLS from its owner'));
     });
-}
-
-function partOf(table: Relation, type: string, name: string) {
-  return { type, name: `${pg.escapeIdentifier(name)} on ${table.name}` };
 }

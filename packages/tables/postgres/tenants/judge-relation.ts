@@ -1,8 +1,9 @@
+import { namesIn } from '../sql-text.ts';
 import type { Relation } from './catalog.ts';
 import { judgeCascades, judgeForeignKeys } from './judge-foreign-keys.ts';
 import { CONDITION, CURRENT_TENANT, isCondition, POLICY } from './row-security.ts';
 import { createTruncateTrigger, TRIGGER_PREFIX, TRUNCATE_TRIGGER } from './triggers.ts';
-import { protect, unlessShared, warning, when, type Context, type Verdict } from './verdict.ts';
+import { mayReachRows, partOf, protect, unlessShared, warning, when, type Context, type Verdict } from './verdict.ts';
 
 /** Judges a table, a view, a sequence, or a relation of any other kind. */
 export function judgeRelation(relation: Relation, context: Context): Verdict[] {
@@ -26,8 +27,13 @@ function judgeRows(relation: Relation, context: Context): Verdict[] {
     case 'r':
     case 'p':
       return tenant
-        ? [...protectUnlessOrphaned(relation, context), ...judgeColumns(relation), ...judgePolicies(relation)]
-        : [refusal(relation, unlessShared(relation, 'needs the column "tenant text not null"'))];
+        ? [
+            ...protectUnlessOrphaned(relation, context),
+            ...judgeColumns(relation),
+            ...judgePolicies(relation),
+            ...judgeBackfill(relation, context),
+          ]
+        : [refusal(relation, unlessShared(relation, 'needs the column "tenant text not null", of that type'))];
     default:
       return [refusal(relation, unlessShared(relation, 'can have no row-level security: make it a table'))];
   }
@@ -45,11 +51,18 @@ function judgeView({ sql, ownerBypasses, isInvoker }: Relation): Verdict[] {
 /** The policy would hide a row without a tenant from everybody, also from the migration that is to give it one. */
 function protectUnlessOrphaned(table: Relation, context: Context): Verdict[] {
   const verdicts = [...grant(table, context), ...protectTable(table, context), ...judgeSources(table)];
-  if (table.isForced || !table.tenant?.isNullable) return verdicts;
-  const outcome = table.isInSchema ? 'which nobody can see' : 'so it is open to all tenants';
+  if ((table.isForced && !table.isBackfilled) || !table.tenant?.isNullable) return verdicts;
+  const outcome = table.isInSchema || table.isForced ? 'which nobody can see' : 'so it is open to all tenants';
   const text = `the table ${table.name} has rows without a tenant, ${outcome}: give them one in a migration`;
   const query = `select from ${table.sql} where tenant is null`;
-  return [{ type: 'depends', query, some: [warning(text), ...when(table.isInSchema, ...verdicts)], none: verdicts }];
+  return [
+    {
+      type: 'depends',
+      query,
+      some: [warning(text), ...when(table.isInSchema || table.isForced, ...verdicts)],
+      none: verdicts,
+    },
+  ];
 }
 
 function protectTable(table: Relation, context: Context): Verdict[] {
@@ -107,16 +120,33 @@ function judgeColumns(table: Relation): Verdict[] {
   return [
     ...commonKeys.map((key) => {
       const text = `the key ${key.name} of the table ${name} needs the column tenant, since two tenants may have the same values`;
-      return key.namesTenant ? warning(`${text}: compare it with =, and not after "include"`) : refusal(table, text);
+      return key.seemsSafe ? warning(`${text}: put it first, and compare it with =`) : refusal(table, text);
     }),
     ...when(
       !tenant?.isExact,
       warning(`the column tenant of the table ${name} takes different tenants for equal: give it the collation "C"`),
     ),
+    ...table.foreignKeys
+      .filter(({ clearsTenant }) => clearsTenant && tenant?.isNullable)
+      .map((key) =>
+        warning(
+          `the key ${key.name} of the table ${name} would take the tenant from a row: write "on delete set null (COLUMN)"`,
+        ),
+      ),
     ...largeObjects.map((column) =>
       warning(`the column ${column} of the table ${name} is for large objects, which all tenants can read: use bytea`),
     ),
   ];
+}
+
+/** A trigger that relies on the policy mixes tenants when a migration's write runs it. */
+function judgeBackfill(table: Relation, context: Context): Verdict[] {
+  if (!table.isBackfilled || !table.isForced) return [];
+  const fault = 'sees all tenants when a migration writes its table: let its statements name the column tenant';
+  return table.triggers
+    .filter(({ name, isShared, isEnabled }) => isEnabled && !isShared && !name.startsWith(TRIGGER_PREFIX))
+    .filter(({ body }) => mayReachRows(body, context) && !namesIn(body).has('tenant'))
+    .map(({ name }) => warning(unlessShared(partOf(table, 'trigger', name), fault)));
 }
 
 function judgePolicies(table: Relation): Verdict[] {

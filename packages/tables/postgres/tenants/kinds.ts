@@ -31,7 +31,7 @@ export const KINDS = {
 export const HARMLESS_EXTENSIONS = [
   ...['bloom', 'btree_gin', 'btree_gist', 'citext', 'cube', 'dict_int', 'dict_xsyn', 'earthdistance', 'fuzzystrmatch'],
   ...['hstore', 'intarray', 'isn', 'ltree', 'moddatetime', 'pg_trgm', 'pgcrypto', 'plpgsql', 'postgis', 'seg'],
-  ...['tablefunc', 'unaccent', 'uuid-ossp', 'vector'],
+  ...['tablefunc', 'tsm_system_rows', 'tsm_system_time', 'unaccent', 'uuid-ossp', 'vector'],
 ];
 
 /** The languages whose functions obey row-level security, and have no variables that outlive a call. */

@@ -86,3 +86,22 @@ test('a table that a step makes is protected, or refused', () =>
       'public.ids needs the column',
     );
   }));
+
+test("a migration's writes mix no tenants, and no early commit opens a table", () =>
+  TablesBed.with('superuser', async (bed) => {
+    const first = `${BILLS}; ${NOTES}; insert into invoices values ('north'); insert into payments values ('south');
+      create function f() returns trigger language plpgsql as 'begin delete from invoices; return null; end';
+      create trigger g after update on notes execute function f()`;
+    await bed.start({ migrations: { first }, strict: true });
+    for (const [second, fault] of Object.entries({
+      'update payments set invoice = 1': 'refer to those of another tenant',
+      'insert into invoices default values': 'rows without a tenant',
+      'update notes set id = 1': 'the trigger "g" on notes sees all tenants',
+      "set local tradewind.tenant = 'north'; delete from payments": 'does not limit a migration',
+    }))
+      await expect(bed.start({ migrations: { first, second }, strict: true })).rejects.toThrow(fault);
+    const second = 'create policy everybody on invoices using (true)';
+    const third = '-- tradewind: no transaction\ncreate index concurrently on notes (id)';
+    await expect(bed.start({ migrations: { first, second, third } })).rejects.toThrow('the policy everybody');
+    expect(await bed.ask('south', 'table invoices')).toEqual([]);
+  }));

@@ -26,8 +26,16 @@ export interface Review {
 }
 
 /** Gives each member of an inventory its verdict, in the open transaction. It changes nothing. */
-export async function review(connection: Connection, inventory: Inventory, keeping: Keeping): Promise<Review> {
-  const context = { ...keeping, ...(await readCatalog(connection, inventory.json, keeping.schema)) };
+export async function review(
+  connection: Connection,
+  inventory: Inventory,
+  keeping: Keeping,
+  author: 'migration' | 'call' = 'migration',
+): Promise<Review> {
+  const context = {
+    ...keeping,
+    ...(await readCatalog(connection, inventory.json, keeping.schema, author === 'migration')),
+  };
   const found: Review = { statements: [], unsafe: [], isInUse: context.relations.some(({ isForced }) => isForced) };
   const take = async (verdicts: Verdict[]): Promise<void> => {
     for (const each of verdicts) {
@@ -66,7 +74,7 @@ export async function protectWritten(connection: Connection, keeping: Keeping): 
   const inventory = await Inventory.open(connection, keeping);
   if (!(await inventory.addWritten())) return;
   await inventory.addExisting();
-  const { statements, unsafe } = await review(connection, inventory, keeping);
+  const { statements, unsafe } = await review(connection, inventory, keeping, 'call');
   for (const { text } of unsafe) warnOrRefuse(keeping, text);
   for (const statement of statements) await connection.query(statement);
   await inventory.save();

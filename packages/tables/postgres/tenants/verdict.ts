@@ -1,3 +1,4 @@
+import pg from 'pg';
 import { namesIn } from '../sql-text.ts';
 import type { Catalog, Described } from './catalog.ts';
 import { SHARED } from './row-security.ts';
@@ -26,14 +27,21 @@ export function unlessShared({ type, name }: Omit<Described, 'isShared'>, fault:
   return `the ${type} ${name} ${fault}, or else: comment on ${type} ${name} is '${SHARED}'`;
 }
 
+/** Names a trigger or a constraint for `unlessShared`. */
+export function partOf(table: Described, type: string, name: string) {
+  return { type, name: `${pg.escapeIdentifier(name)} on ${table.name}` };
+}
+
 /** Whether the body of a function may reach the rows of tenants, also through another function. */
 export function mayReachRows(body: string, catalog: Catalog, seen = new Set<string>()): boolean {
   // A column of a trigger's row may be named like a table.
-  const names = namesIn(body.replaceAll(/\b(new|old)\.\w+/gi, ''));
+  const names = namesIn(body.replaceAll(/\b(new|old)\.(\w+|"[^"]*")/gi, ''));
   seen.add(body);
+  const hasStatement = ['from', 'insert', 'update', 'merge', 'table'].some((word) => names.has(word));
   return (
     names.has('execute') ||
-    catalog.relations.some(({ bareName, isShared, kind }) => names.has(bareName) && !isShared && kind !== 'S') ||
+    (hasStatement &&
+      catalog.relations.some(({ bareName, isShared, kind }) => names.has(bareName) && !isShared && kind !== 'S')) ||
     catalog.routines.some(
       (each) => names.has(each.bareName) && !seen.has(each.body) && mayReachRows(each.body, catalog, seen),
     )
