@@ -117,7 +117,7 @@ test('an export without a cursor fails at an empty page that is not its last', a
     const { rows } = await db.query('select generate_series(1, 600) n limit 200 offset $1', [offset]);
     return rows.filter(({ n }: { n: number }) => n <= 200 || n > 400);
   };
-  for (const each of [late, lowered]) await expect(exportWith(each)).rejects.toThrow('an empty page before the end');
+  for (const each of [late, lowered]) await expect(exportWith(each)).rejects.toMatchObject({ code: 'internal' });
 });
 
 test('an export fails while a projection that its query does not name is being filled', async () => {

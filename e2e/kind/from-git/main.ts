@@ -39,12 +39,7 @@ async function commitAndClone(): Promise<void> {
   project.copyExample('tickets');
   project.write('.gitignore', 'node_modules\n');
   project.write('deploy/values.yaml', readFileSync(path.join(import.meta.dirname, 'values.yaml'), 'utf8'));
-  const built = await project.tradewind(
-    'images',
-    '--no-push',
-
-    '--json',
-  );
+  const built = await project.tradewind('images', '--no-push', '--json');
   await loadImages(process.env.CLUSTER ?? 'tradewind', (JSON.parse(built) as { images: string[] }).images);
   await project.run('git', 'init', '--quiet');
   await project.run('git', 'add', '.');
