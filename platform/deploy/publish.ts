@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { toYaml } from './chart/yaml.ts';
 import { valuesFilesOf } from './deploy.ts';
@@ -13,6 +13,7 @@ import { IMAGE_FOLDER, oneDatabaseWorkloadsOf, workloadsOf } from './workloads.t
 const FILE = `${IMAGE_FOLDER}/images.yaml`;
 const HEAD =
   '# `tradewind images` writes this file: the image of each workload, and a digest of the sources that it was built from.\n';
+const NOT_PUSHED = '# These images were not pushed.\n';
 
 export interface PublishSettings extends Pick<BuildSettings, 'platform' | 'push' | 'say'> {
   /** Default: `global.image.registry` of the values. */
@@ -34,22 +35,35 @@ export async function publishImages(
   project: Project,
   settings: PublishSettings,
 ): Promise<{ file: string; images: string[] }> {
-  const { tag = tagOfNow(), all, platform } = settings;
+  const { tag = tagOfNow(), all, platform, push } = settings;
   const registry = chooseRegistry(project, settings);
   const file = path.join(project.root, FILE);
-  const released = (readOwnValues(all || !existsSync(file) ? [] : [file])() ?? {}) as Pins;
+  const released = readReleased(file, push);
   await packToolkit(project);
   // The values that switch workloads on may be known only to whoever installs the chart, so each workload gets an image.
   const workloads = [...workloadsOf(project), ...oneDatabaseWorkloadsOf(project)];
-  const plan = planRollout({ workloads, digests: await digestSources(project), released, registry, platform, tag });
+  const plan = planRollout({
+    workloads,
+    digests: await digestSources(project),
+    released: all ? {} : released,
+    registry,
+    platform,
+    tag,
+  });
   if (plan.builds.length > 0 && Object.values(released).some((pin) => pin?.image?.tag === tag))
     throw new Error(
       `${FILE} has the tag ${tag} for other sources, and nodes would keep that image: choose a new --tag`,
     );
   const images = await buildImages(project, plan, { ...settings, registry, tag });
   mkdirSync(path.dirname(file), { recursive: true });
-  writeFileSync(file, HEAD + toYaml({ global: { image: { registry } }, ...plan.pins }));
+  writeFileSync(file, HEAD + (push ? '' : NOT_PUSHED) + toYaml({ global: { image: { registry } }, ...plan.pins }));
   return { file: FILE, images };
+}
+
+/** Images that were only built count for nothing when they are to be pushed. */
+function readReleased(file: string, push: PublishSettings['push']): Pins {
+  if (!existsSync(file) || (push && readFileSync(file, 'utf8').includes(NOT_PUSHED))) return {};
+  return (readOwnValues([file])() ?? {}) as Pins;
 }
 
 function chooseRegistry(project: Project, { registry, values = [], push }: PublishSettings): string {

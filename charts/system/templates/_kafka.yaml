@@ -85,6 +85,14 @@ spec:
         deleteClaim: false
         kraftMetadata: shared
   template:
+    {{- if .Capabilities.APIVersions.Has "argoproj.io/v1alpha1" }}
+    {{- /* Strimzi copies labels to its claims, so an Argo CD that tracks by label takes them for its own. */}}
+    persistentVolumeClaim:
+      metadata:
+        annotations:
+          argocd.argoproj.io/sync-options: Prune=false,Delete=false
+          argocd.argoproj.io/compare-options: IgnoreExtraneous
+    {{- end }}
     kafkaContainer: {{- include "platform.strimziSecurity" . | nindent 6 }}
     pod:
       metadata:

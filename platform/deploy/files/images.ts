@@ -3,7 +3,7 @@ import path from 'node:path';
 import { pathInProject, type Project } from '../project.ts';
 import { fillIn, readTemplate, readToolkitJson } from '../toolkit.ts';
 import { IMAGE_FOLDER, serves, workloadsOf } from '../workloads.ts';
-import type { GeneratedFile } from './decide.ts';
+import { decideFile, type GeneratedFile } from './decide.ts';
 import { chain, findLockOwner, installationBy, USE_TARBALL } from './package-manager.ts';
 
 /** The path of the packed copy of Tradewind that the image installs. */
@@ -47,11 +47,13 @@ function sharedImageFiles(project: Project): GeneratedFile[] {
     operatorPackages: operatorPackages(project),
     ...installSteps(project),
   };
+  const text = readTemplate('Dockerfile.template', texts);
+  const dockerfile: GeneratedFile = { path: `${IMAGE_FOLDER}/Dockerfile`, edits: 'kept', text };
   const ignored = [
     '**/node_modules',
     '**/.*',
     '!.npmrc',
-    '!.yarnrc.yml',
+    ...(removesYarnSettings(project, dockerfile) ? ['!.yarnrc.yml'] : []),
     '!.yarn/patches',
     '**/*.test.*',
     '**/*.md',
@@ -62,7 +64,7 @@ function sharedImageFiles(project: Project): GeneratedFile[] {
   const lines = (all: string[]) => `${all.join('\n')}\n`;
   const inFolder = (file: string) => path.posix.relative(IMAGE_FOLDER, file);
   return [
-    { path: `${IMAGE_FOLDER}/Dockerfile`, edits: 'kept', text: readTemplate('Dockerfile.template', texts) },
+    dockerfile,
     {
       path: `${IMAGE_FOLDER}/Dockerfile.dockerignore`,
       edits: 'kept',
@@ -82,6 +84,13 @@ function sharedImageFiles(project: Project): GeneratedFile[] {
       text: lines([TOOLKIT_ARCHIVE, `${chart}/charts/*.tgz`].map(inFolder)),
     },
   ];
+}
+
+/** An edited Dockerfile of an earlier release would keep `.yarnrc.yml` in the image, and that file may have a token. */
+function removesYarnSettings({ root }: Project, dockerfile: GeneratedFile): boolean {
+  const file = path.join(root, dockerfile.path);
+  const present = existsSync(file) ? readFileSync(file, 'utf8') : undefined;
+  return present?.includes('.yarnrc.yml') || decideFile(dockerfile, present, false).action === 'write';
 }
 
 /** Returns the parts of the Dockerfile that install the project's packages from its lock. */
