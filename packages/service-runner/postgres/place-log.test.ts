@@ -217,9 +217,15 @@ test('a reader is woken only for a record that is urgent to it, and then gets th
   const allHave = (offset: number) => () => [got.own, got.other].every((batches) => batches.flat().includes(offset));
   await writer.append('a', 'any', 2);
   await waitUntil('the first fetches are over', allHave(1));
-  await writer.append('a');
-  await waitUntil('the plain reader has the third record', () => plain.got.length === 3);
-  await writer.append('a', 'any', 2);
-  await waitUntil('both have been woken', allHave(4));
-  expect([got.own.at(-1), got.other.at(-1)]).toEqual(Array(2).fill([2, 3, 4]));
+  // A fetch that follows an earlier one may take the record that is not urgent, without any wakeup. That round shows nothing.
+  let lengths: unknown[] = [];
+  for (let offset = 2; offset < 11 && lengths.join() !== '3,3'; offset += 3) {
+    await writer.append('a');
+    await waitUntil('the plain reader has the record', () => plain.got.length === offset + 1);
+    await writer.append('a', 'any', 2);
+    await waitUntil('both have been woken', allHave(offset + 2));
+    lengths = [got.own, got.other].map((batches) => (batches.at(-1) as number[]).length);
+  }
+  const last = Math.max(...(got.own.flat() as number[]));
+  expect([got.own.at(-1), got.other.at(-1)]).toEqual(Array(2).fill([last - 2, last - 1, last]));
 });
