@@ -114,7 +114,8 @@ test('a migration runs once, however releases and rollbacks name it', async () =
   await start({ 2: CENTS });
   await start({ '2/migration.sql': `-- Cents\r\n${CENTS}` });
   expect(bed.warnings).toEqual([expect.stringContaining('has run under the name 2')]);
-  for (const release of [{ 2: more, 3: CENTS }, { 2: CENTS }, { 2: more, 3: CENTS }]) await start(release);
+  for (const release of [{ 2: more, 3: CENTS }, { 2: CENTS }, { 2: more, 3: CENTS }] as Record<string, string>[])
+    await start(release);
   expect(await amounts()).toEqual([1201]);
   await start({ 2: more, 3: CENTS, 4: more });
   expect(await amounts()).toEqual([1202]);
