@@ -1,8 +1,7 @@
 import pg from 'pg';
-import type { SessionSettings } from './standard.ts';
 
 /** Builds the statement that applies settings. One that the server lacks is left out. */
-export function toSettingsStatement(settings: SessionSettings, scope: 'session' | 'transaction'): string {
+export function toSettingsStatement(settings: Record<string, string>, scope: 'session' | 'transaction'): string {
   return `
     select count(set_config(name, value, ${scope === 'transaction'}))
     from json_each_text(${pg.escapeLiteral(JSON.stringify(settings))}) as setting (name, value)
