@@ -75,7 +75,7 @@ export async function startPrometheus(data: string): Promise<Prometheus> {
   };
 }
 
-async function findTraces(origin: string, histogram: string): Promise<string[]> {
+export async function findTraces(origin: string, histogram: string): Promise<string[]> {
   const now = Date.now() / 1_000;
   const body = new URLSearchParams({ query: `${histogram}_bucket`, start: String(now - 60), end: String(now) });
   const answer = await fetch(`${origin}/api/v1/query_exemplars`, { method: 'POST', body });

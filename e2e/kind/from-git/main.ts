@@ -5,20 +5,23 @@ import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ensureNamespace, loadImages } from '@tradewind/deploy/rollout/cluster.ts';
 import { resolveCluster } from '@tradewind/kubernetes/kubectl/cluster.ts';
-import { openPortForward } from '@tradewind/kubernetes/kubectl/port-forward.ts';
+import { openPortForward, type PortForward } from '@tradewind/kubernetes/kubectl/port-forward.ts';
 import { hookPhasesOf } from '../../../charts/test/argo.ts';
 import { KUBERNETES, parseManifests } from '../../../charts/test/helm.ts';
-import { waitUntil } from '../../../test/wait-until.ts';
 import { packTradewind, UsersProject } from '../../harness/users-project.ts';
 import { Buyers } from '../../tickets/buyers.ts';
-import { isReady, PodProcess, podsOf, POLL_MS, readyPodOf, untilReady } from '../harness/pods.ts';
+import { untilReady } from '../harness/pods.ts';
 import { removeNamespace } from '../harness/remove-namespace.ts';
+import { callerOf } from '../own-system/guests.ts';
+import { hangPod } from './hang-pod.ts';
 import { askPanels } from './panels.ts';
 import { onResources, sync } from './sync.ts';
+import { checkExemplars, checkUnsettledTraces, withPausingSaga } from './traces.ts';
 
 // The script of `make e2e-from-git`. It installs examples/tickets into the kind cluster CLUSTER, from a clone that has
 // only the committed files. OTHER_HELM names a second version of helm, which must render the same.
-const LOAD_MS = 75_000;
+const LOAD_MS = 60_000;
+const HISTOGRAMS = ['http_request_duration_seconds', 'saga_step_duration_seconds'];
 const VALUES = ['values.yaml', 'chart/values-scaling.yaml', 'images.yaml'].flatMap((file) => [
   '--values',
   `deploy/${file}`,
@@ -32,11 +35,13 @@ const project = new UsersProject(path.join(scratch, 'tickets'), {
   NAMESPACE: cluster.namespace,
 });
 const clone = new UsersProject(path.join(scratch, 'clone'));
+const forwards: PortForward[] = [];
 const report = (seen: string) => console.log(`ok at ${Math.round(process.uptime())} s: ${seen}`);
 
 async function commitAndClone(): Promise<void> {
   await project.install(await packTradewind(scratch));
   project.copyExample('tickets');
+  project.write('sales.ts', withPausingSaga(project.read('sales.ts')));
   project.write('.gitignore', 'node_modules\n');
   project.write('deploy/values.yaml', readFileSync(path.join(import.meta.dirname, 'values.yaml'), 'utf8'));
   const built = await project.tradewind('images', '--no-push', '--json');
@@ -95,35 +100,33 @@ async function install(): Promise<void> {
   report('a second rendering changes nothing');
 }
 
-async function hangPod(service: string): Promise<void> {
-  const before = (await podsOf(cluster, service)).map(({ metadata }) => metadata.name);
-  const pod = await readyPodOf(cluster, service);
-  const stoppedAt = await (await PodProcess.of(pod)).signal('STOP');
-  const isReplaced = async () => {
-    const pods = await podsOf(cluster, service);
-    const isOut = pods.some(
-      ({ metadata }) => metadata.uid === pod.metadata.uid && 'tradewind.dev/taken-out' in metadata.labels,
-    );
-    return isOut && pods.some((each) => isReady(each) && !before.includes(each.metadata.name));
-  };
-  await waitUntil(`${pod.metadata.name} is replaced`, isReplaced, { withinMs: 180_000, everyMs: POLL_MS });
-  report(`a new pod was ready ${Math.round((Date.now() - stoppedAt) / 1_000)} s after a pod of ${service} hung`);
+async function forward(service: string, port: number, namespace = cluster.namespace): Promise<string> {
+  const opened = await openPortForward({ ...cluster, namespace }, service, port);
+  forwards.push(opened);
+  return opened.origin;
 }
 
-async function playLoad(origin: string): Promise<void> {
+async function playLoad(prometheus: string): Promise<void> {
   await untilReady(cluster, 'shows', { count: 2, withinMs: 180_000 });
-  const buyers = new Buyers(() => origin, await project.tradewind('token', '--role', 'operator'));
+  const [gateway, consoleOrigin] = [await forward('gateway', 8080), await forward('console', 8080)];
+  const token = await project.tradewind('token', '--role', 'operator');
+  const buyers = new Buyers(() => gateway, token);
   const stopLoad = buyers.start(1);
-  await sleep(LOAD_MS)
-    .then(() => hangPod('shows'))
-    .finally(stopLoad);
+  try {
+    await sleep(LOAD_MS);
+    for (const histogram of HISTOGRAMS) report(await checkExemplars(histogram, prometheus, consoleOrigin));
+    report(await checkUnsettledTraces(callerOf(gateway, token), consoleOrigin));
+    report(await hangPod(cluster, 'shows'));
+  } finally {
+    await stopLoad();
+  }
   const { holds, says } = await buyers.judge().finally(() => buyers.close());
   assert.ok(holds, says);
   report(says);
 }
 
-async function checkPanels(): Promise<void> {
-  const answers = await askPanels(cluster);
+async function checkPanels(prometheus: string): Promise<void> {
+  const answers = await askPanels(cluster, prometheus);
   writeFileSync(path.join(scratch, 'panels.json'), JSON.stringify(answers));
   const silent = answers.filter(({ series }) => series.length === 0);
   // No release is tried on a canary here.
@@ -137,12 +140,13 @@ async function checkPanels(): Promise<void> {
 try {
   await commitAndClone();
   await install();
-  const gateway = await openPortForward(cluster, 'gateway', 8080);
-  await playLoad(gateway.origin).finally(() => gateway.close());
-  await checkPanels();
+  const prometheus = await forward('prometheus-operated', 9090, 'monitoring');
+  await playLoad(prometheus);
+  await checkPanels(prometheus);
   await project.tradewind('ledger', 'check', '--wait', '60s');
   report('the ledger holds');
 } finally {
+  await Promise.all(forwards.map((each) => each.close()));
   if (process.env.E2E_KEEP === '1')
     console.log(`The project and panels.json stay in ${scratch}, and the namespace stays too.`);
   else {
