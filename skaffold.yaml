@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (0a3d1be6). Once you edit it, it is left alone.
+# Written by `tradewind generate` (71fe0f88). Once you edit it, it is left alone.
 # `skaffold dev` deploys the whole system to the cluster of `tradewind cluster up`, and follows each file that you save. It forwards the gateway,
 # and by its last hook Grafana and Prometheus. `skaffold dev -p SERVICE --cleanup=false` develops one service, in an installed release.
 apiVersion: skaffold/v4beta13
@@ -11,7 +11,7 @@ build:
     - image: tradewind/gateway
       docker: { dockerfile: services/gateway/Dockerfile, target: development }
       sync: &a1
-        manual:
+        manual: &a2
           - { src: "**/*.{ts,tsx,mts,cts,js,jsx,mjs,cjs,sql,html,css,svg,txt,csv}", dest: "." }
           - { src: "**/{[^p],p[^a],pa[^c],pac[^k]}*.json", dest: "." }
           - src: platform/{cli/tradewind,node/choose,compose/**/*.conf,kubernetes/restart/compile,deploy/cluster/keep-forwarding}
@@ -37,7 +37,15 @@ build:
       sync: *a1
     - image: tradewind/platform
       docker: { dockerfile: platform/Dockerfile, target: development }
-      sync: *a1
+      sync: &a3
+        manual: *a2
+        hooks:
+          after:
+            - host:
+                command:
+                  - sh
+                  - -c
+                  - nice npx --no-install tradewind generate services/shop/system.ts --no-pack || true
 deploy:
   kubeContext: kind-tradewind
   statusCheckDeadlineSeconds: 600
@@ -127,7 +135,7 @@ profiles:
       artifacts:
         - image: tradewind/gateway
           docker: { dockerfile: services/gateway/Dockerfile, target: development }
-          sync: *a1
+          sync: *a3
     patches:
       - { op: add, path: /deploy/helm/flags/upgrade/-, value: --reset-then-reuse-values }
       - { op: add, path: /deploy/helm/releases/0/valuesFiles, value: [] }
@@ -147,7 +155,7 @@ profiles:
       artifacts:
         - image: tradewind/orders
           docker: { dockerfile: services/orders/Dockerfile, target: development }
-          sync: *a1
+          sync: *a3
     patches:
       - { op: add, path: /deploy/helm/flags/upgrade/-, value: --reset-then-reuse-values }
       - { op: add, path: /deploy/helm/releases/0/valuesFiles, value: [] }
@@ -167,7 +175,7 @@ profiles:
       artifacts:
         - image: tradewind/customers
           docker: { dockerfile: services/customers/Dockerfile, target: development }
-          sync: *a1
+          sync: *a3
     patches:
       - { op: add, path: /deploy/helm/flags/upgrade/-, value: --reset-then-reuse-values }
       - { op: add, path: /deploy/helm/releases/0/valuesFiles, value: [] }
@@ -187,7 +195,7 @@ profiles:
       artifacts:
         - image: tradewind/inventory
           docker: { dockerfile: services/inventory/Dockerfile, target: development }
-          sync: *a1
+          sync: *a3
     patches:
       - { op: add, path: /deploy/helm/flags/upgrade/-, value: --reset-then-reuse-values }
       - { op: add, path: /deploy/helm/releases/0/valuesFiles, value: [] }
@@ -207,7 +215,7 @@ profiles:
       artifacts:
         - image: tradewind/payments
           docker: { dockerfile: services/payments/Dockerfile, target: development }
-          sync: *a1
+          sync: *a3
     patches:
       - { op: add, path: /deploy/helm/flags/upgrade/-, value: --reset-then-reuse-values }
       - { op: add, path: /deploy/helm/releases/0/valuesFiles, value: [] }
@@ -227,7 +235,7 @@ profiles:
       artifacts:
         - image: tradewind/notifications
           docker: { dockerfile: services/notifications/Dockerfile, target: development }
-          sync: *a1
+          sync: *a3
     patches:
       - { op: add, path: /deploy/helm/flags/upgrade/-, value: --reset-then-reuse-values }
       - { op: add, path: /deploy/helm/releases/0/valuesFiles, value: [] }
@@ -247,7 +255,7 @@ profiles:
       artifacts:
         - image: tradewind/order-history
           docker: { dockerfile: services/order-history/Dockerfile, target: development }
-          sync: *a1
+          sync: *a3
     patches:
       - { op: add, path: /deploy/helm/flags/upgrade/-, value: --reset-then-reuse-values }
       - { op: add, path: /deploy/helm/releases/0/valuesFiles, value: [] }

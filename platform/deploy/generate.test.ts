@@ -69,6 +69,17 @@ test.each<[Record<string, string>, RegExp]>([
   expect(folder.read('deploy/Dockerfile')).toMatch(step);
 });
 
+test("Yarn's settings reach a build only if its Dockerfile removes them again", () => {
+  const ignoredAfter = (force: boolean) => {
+    generate(folder.projectOf(one), { force });
+    return folder.read('deploy/Dockerfile.dockerignore');
+  };
+  expect(ignoredAfter(false)).toContain('!.yarnrc.yml');
+  folder.write('deploy/Dockerfile', folder.read('deploy/Dockerfile').replace(' .yarnrc.yml', ''));
+  expect(ignoredAfter(false)).not.toContain('!.yarnrc.yml');
+  expect(ignoredAfter(true)).toContain('!.yarnrc.yml');
+});
+
 test('a service cannot have a name that the chart needs', () => {
   expect(() => checkNames(sampleSystem('alerts'))).toThrow('the chart needs the name alerts');
 });
@@ -127,6 +138,17 @@ describeWith('helm', () => {
     expect(inPhase(manifests, 'Sync')).toEqual(manifests);
     const pods = JSON.stringify(manifests.filter(({ kind }) => kind !== 'CronJob').map(podOf));
     expect(pods.match(/(?<="claimName":")[^"]+/g)?.sort()).toEqual(namesOf(manifests, 'PersistentVolumeClaim'));
+  });
+
+  test("a new path changes no file for which skaffold upgrades the release, and listeners' paths are still checked", () => {
+    const project = folder.projectOf(one);
+    generate(project);
+    const routes = [{ ...project.declared.routes[0]!, path: '/lobby' }, ...project.declared.routes];
+    const { written } = generate({ ...project, declared: { ...project.declared, routes } });
+    expect(written).toEqual(['deploy/chart/charts/system/files/paths.json', 'deploy/manifest.json']);
+    const listener = '{ topics: [tradewind.rooms], image: audit, port: 8000, route: { path: /docs/audit } }';
+    folder.write('deploy/values.yaml', `listeners: { audit: ${listener} }`);
+    expect(() => render(one)).toThrow('has routes beneath /docs');
   });
 
   test('Helm accepts the lock, by which Flux sees that no chart is missing', () => {

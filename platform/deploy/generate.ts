@@ -74,10 +74,8 @@ function readPresent(file: string): string | undefined {
   return existsSync(file) ? readFileSync(file, 'utf8') : undefined;
 }
 
-/** Returns the text that a Dockerfile will have once the files are written. */
-function foreseeDockerfile(project: Project, dockerfile: string, force: boolean): string {
-  const present = readPresent(path.join(project.root, dockerfile));
-  const generated = imageFiles(project).find((file) => file.path === dockerfile);
+/** Returns the text that a file will have once the files are written. */
+function foreseeText(present: string | undefined, generated: GeneratedFile | undefined, force: boolean): string {
   const decision = generated && decideFile(generated, present, force);
   return decision?.action === 'write' ? decision.content : (present ?? '');
 }
@@ -86,11 +84,19 @@ function filesOf(project: Project, force: boolean): GeneratedFile[] {
   const { system, declared, manifest, values } = project;
   const service = system.services[0]?.name ?? '';
   const own = readTemplate('values.yaml', { service, topic: topicOf(service) });
+  const foresee = (file: string, generated?: GeneratedFile) =>
+    foreseeText(readPresent(path.join(project.root, file)), generated, force);
+  const images = imageFiles(project, (file) => foresee(file.path, file));
   const files: (GeneratedFile | false)[] = [
     ...chartFiles(project),
-    ...imageFiles(project),
+    ...images,
     { path: manifest, edits: 'lost', text: toJsonFile(declared) },
-    ...skaffoldFiles(project, (dockerfile) => foreseeDockerfile(project, dockerfile, force)),
+    ...skaffoldFiles(project, (dockerfile) =>
+      foresee(
+        dockerfile,
+        images.find((file) => file.path === dockerfile),
+      ),
+    ),
     system.partOf === undefined && { path: KIND_CONFIG, edits: 'kept', text: readTemplate(KIND_CONFIG) },
     values !== false && { path: values, edits: 'expected', text: own },
   ];

@@ -25,7 +25,8 @@
 {{- if not $listener.port }}{{ fail (printf "listeners.%s.route needs listeners.%s.port" $name $name) }}{{ end -}}
 {{- if not $scope.Subcharts.gateway }}{{ fail (printf "listeners.%s.route: only the release that has the gateway can give a listener a route" $name) }}{{ end -}}
 {{- $first := splitList "/" .path | rest | first -}}
-{{- if has $first $access.paths }}{{ fail (printf "listeners.%s.route.path: a service or the gateway has routes beneath /%s; choose another" $name $first) }}{{ end -}}
+{{- $taken := $access.paths | default ($scope.Subcharts.system.Files.Get "files/paths.json" | fromJsonArray) -}}
+{{- if has $first $taken }}{{ fail (printf "listeners.%s.route.path: a service or the gateway has routes beneath /%s; choose another" $name $first) }}{{ end -}}
 {{- range $other, $each := omit $scope.Values.listeners $name -}}
 {{- if eq (dig "route" "path" "" $each) $listener.route.path }}{{ fail (printf "listeners.%s and listeners.%s have the same route.path" $name $other) }}{{ end -}}
 {{- end -}}

@@ -7,8 +7,11 @@ import { chartRules, objectiveAlerts } from './objectives.ts';
 import { serverRights } from './rights.ts';
 import { scalingValues } from './scaling.ts';
 import { valuesSchema } from './schema.ts';
-import { repositoryOf, subchartFiles } from './subcharts.ts';
+import { hasOriginals, repositoryOf, subchartFiles } from './subcharts.ts';
 import { defaultValues, productionValues } from './values.ts';
+
+/** The first segments of the paths that the gateway answers itself. */
+const PATHS_OF_THE_GATEWAY = ['calls', 'console', 'docs', 'health', 'metrics', 'openapi.json'];
 
 /** Generates the files of a system's Helm chart. Its templates only include those of charts/system. */
 export function chartFiles(project: Project): GeneratedFile[] {
@@ -20,12 +23,16 @@ export function chartFiles(project: Project): GeneratedFile[] {
   });
   const include = (name: string, ...templates: string[]) =>
     file(`templates/${name}`, 'lost', templates.map((each) => `{{- include "platform.${each}" . }}\n`).join(''));
+  const [paths, hasCopy] = [takenPaths(project), !hasOriginals(project)];
   const common = [
     file('Chart.yaml', 'in-the-way', chartDefinition(project)),
     file('values.yaml', 'in-the-way', defaultValues(project)),
     file('values-production.yaml', 'kept', productionValues(project)),
     file('values.schema.json', 'lost', toJsonFile(valuesSchema(project))),
-    file('files/access.json', 'lost', toJsonFile(serverRights(project))),
+    // The paths change no resource, so a saved route should not upgrade the release. They lie in the project's copy of our
+    // charts, if it has one, since skaffold does not watch that folder.
+    file('files/access.json', 'lost', toJsonFile({ ...serverRights(project), ...(!hasCopy && { paths }) })),
+    ...(hasCopy ? [file('charts/system/files/paths.json', 'lost', toJsonFile(paths))] : []),
     ...subchartFiles(project),
   ];
   if (system.partOf !== undefined)
@@ -45,6 +52,11 @@ export function chartFiles(project: Project): GeneratedFile[] {
     include('secrets.yaml', 'render.secrets', 'listenerSecrets'),
     include('NOTES.txt', 'render.notes'),
   ];
+}
+
+/** Lists the first segments of all paths in use, which a listener's route may not take. */
+function takenPaths({ declared }: Project): string[] {
+  return [...new Set([...declared.routes.map(({ path: each }) => each.split('/')[1] ?? ''), ...PATHS_OF_THE_GATEWAY])];
 }
 
 function chartDefinition(project: Project): string {

@@ -9,13 +9,10 @@ import { PARTITIONS, topicOf } from '@tradewind/messages/names.ts';
 import type { Project } from '../project.ts';
 import { NAMES_OF_THE_CHART } from './names.ts';
 
-/** The first segments of the paths that the gateway answers itself. */
-const PATHS_OF_THE_GATEWAY = ['calls', 'console', 'docs', 'health', 'metrics', 'openapi.json'];
-
 /**
  * Derives the permissions on all servers, as docs/operate/compose.md describes them, in the formats of Strimzi, RabbitMQ's
- * definitions and PostgreSQL. The result holds no password. Its `names` and `paths` are the names and first path
- * segments in use, which a listener (docs/build/listeners.md) may not take.
+ * definitions and PostgreSQL. The result holds no password. Its `names` are the names in use, which a listener
+ * (docs/build/listeners.md) may not take.
  */
 export function serverRights({ system, declared }: Pick<Project, 'system' | 'declared'>): object {
   const services = system.services.map(({ name }) => name);
@@ -34,7 +31,6 @@ export function serverRights({ system, declared }: Pick<Project, 'system' | 'dec
     rabbitmq: rabbitRights(system, isOwn),
     postgres: databaseOwners(system),
     names: [...services, ...external, ...NAMES_OF_THE_CHART],
-    paths: [...new Set([...declared.routes.map(({ path }) => path.split('/')[1]), ...PATHS_OF_THE_GATEWAY])],
   };
 }
 

@@ -3,16 +3,19 @@ import path from 'node:path';
 import { pathInProject, type Project } from '../project.ts';
 import { fillIn, readTemplate, readToolkitJson } from '../toolkit.ts';
 import { IMAGE_FOLDER, serves, workloadsOf } from '../workloads.ts';
-import { decideFile, type GeneratedFile } from './decide.ts';
+import type { GeneratedFile } from './decide.ts';
 import { chain, findLockOwner, installationBy, USE_TARBALL } from './package-manager.ts';
 
 /** The path of the packed copy of Tradewind that the image installs. */
 export const TOOLKIT_ARCHIVE = `${IMAGE_FOLDER}/tradewind.tgz`;
 
+/** Returns the text that a file will have once it is generated, which may be the user's. */
+type Foresee = (file: GeneratedFile) => string;
+
 /** Generates the shared Dockerfile with its supporting files, or one Dockerfile for each service. */
-export function imageFiles(project: Project): GeneratedFile[] {
+export function imageFiles(project: Project, foresee: Foresee): GeneratedFile[] {
   const { imagePerService, root, descriptions } = project;
-  if (!imagePerService) return sharedImageFiles(project);
+  if (!imagePerService) return sharedImageFiles(project, foresee);
   const template = readFileSync(path.join(root, imagePerService.template), 'utf8');
   const workloads = workloadsOf(project).filter(serves);
   const texts = ofDistinctSizes(
@@ -35,7 +38,7 @@ export function ofDistinctSizes(texts: string[]): string[] {
   });
 }
 
-function sharedImageFiles(project: Project): GeneratedFile[] {
+function sharedImageFiles(project: Project, foresee: Foresee): GeneratedFile[] {
   const { release, system, chart, manifest } = project;
   const systemFile = pathInProject(project, system.file);
   if (!/^[\w./-]+$/.test(systemFile))
@@ -53,7 +56,8 @@ function sharedImageFiles(project: Project): GeneratedFile[] {
     '**/node_modules',
     '**/.*',
     '!.npmrc',
-    ...(removesYarnSettings(project, dockerfile) ? ['!.yarnrc.yml'] : []),
+    // An edited Dockerfile of an earlier release would keep this file in the image, and it may have a token.
+    ...(foresee(dockerfile).includes('.yarnrc.yml') ? ['!.yarnrc.yml'] : []),
     '!.yarn/patches',
     '**/*.test.*',
     '**/*.md',
@@ -84,13 +88,6 @@ function sharedImageFiles(project: Project): GeneratedFile[] {
       text: lines([TOOLKIT_ARCHIVE, `${chart}/charts/*.tgz`].map(inFolder)),
     },
   ];
-}
-
-/** An edited Dockerfile of an earlier release would keep `.yarnrc.yml` in the image, and that file may have a token. */
-function removesYarnSettings({ root }: Project, dockerfile: GeneratedFile): boolean {
-  const file = path.join(root, dockerfile.path);
-  const present = existsSync(file) ? readFileSync(file, 'utf8') : undefined;
-  return present?.includes('.yarnrc.yml') || decideFile(dockerfile, present, false).action === 'write';
 }
 
 /** Returns the parts of the Dockerfile that install the project's packages from its lock. */

@@ -18,16 +18,20 @@ const onHost = (line: string) => ({ host: { command: ['sh', '-c', line] } });
 const quote = (word: string) => (/^[\w./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
 const systemFileOf = (project: Project) => quote(pathInProject(project, project.system.file));
 
-/** Returns an image's `sync` for skaffold. */
-export function syncOf(project: Project): object {
+/** An image's `sync` for skaffold. */
+export interface Sync {
+  manual: object[];
+  hooks: object;
+}
+
+export function syncOf(project: Project): Sync {
   const manual = [...SYNCED, ...project.development.sync].map((src) => ({
     src,
     dest: project.imagePerService ? '.' : APP,
   }));
-  // A saved file may declare a route or a topic, which the gateway's manifest and the chart must follow. skaffold would
-  // run this hook once for each image, so it is left out where there are many.
+  // A saved file may declare a route or a topic, which the gateway's manifest and the chart must follow.
   const regenerate = onHost(`nice ${TRADEWIND} generate ${systemFileOf(project)} --no-pack || true`);
-  return { manual, ...(!project.imagePerService && { hooks: { after: [regenerate] } }) };
+  return { manual, hooks: { after: [regenerate] } };
 }
 
 /**

@@ -14,15 +14,12 @@ import {
   developmentValuesFile,
   developmentValuesPath,
 } from './development.ts';
-import { CLUSTER_VALUES, deployHooks, syncOf } from './skaffold-hooks.ts';
+import { CLUSTER_VALUES, deployHooks, syncOf, type Sync } from './skaffold-hooks.ts';
 
 const NAMESPACE = 'tradewind';
 const RELEASE = '/deploy/helm/releases/0';
 const STAGE = 'development';
 const PRODUCTION = 'production';
-
-/** How files are synced into pods; undefined if each change needs a new image. */
-type Sync = object | undefined;
 
 /**
  * Generates skaffold.yaml and the files that it needs.
@@ -53,7 +50,7 @@ function isEnabled({ development, skaffold, imagePerService }: Project): boolean
   return development.enabled ?? !(skaffold ?? imagePerService);
 }
 
-function skaffoldConfig(project: Project, sync: Sync): SkaffoldConfig {
+function skaffoldConfig(project: Project, sync?: Sync): SkaffoldConfig {
   const { release: name, chart, values, development } = project;
   const workloads = developedWorkloadsOf(project);
   const own = [...(values ? [values] : []), ...development.moreValues];
@@ -77,7 +74,7 @@ function skaffoldConfig(project: Project, sync: Sync): SkaffoldConfig {
     build: {
       tagPolicy: { inputDigest: {} },
       local: { push: false, useDockerCLI: true },
-      artifacts: imagesOf(workloads).map((image) => toArtifact(image, sync)),
+      artifacts: toArtifacts(workloads, sync),
     },
     deploy: {
       kubeContext: 'kind-tradewind',
@@ -122,8 +119,15 @@ function entranceOf({ root }: Project, values: string[]): string {
   return runsServices(readOwnValues(present)) ? 'gateway' : 'serve';
 }
 
-function toArtifact({ repository, dockerfile }: Image, sync?: Sync): SkaffoldArtifact {
-  return { image: repository, docker: { dockerfile, ...(sync && { target: STAGE }) }, ...(sync && { sync }) };
+/** skaffold runs a hook once for each image that has the saved file. The tools' image has all files, so it alone gets the hook. */
+function toArtifacts(workloads: Workload[], sync?: Sync): SkaffoldArtifact[] {
+  const tools = workloads.find(({ kind }) => kind === 'tool')?.image.repository;
+  const ofOthers = sync && tools !== undefined ? { manual: sync.manual } : sync;
+  return imagesOf(workloads).map(({ repository, dockerfile }) => ({
+    image: repository,
+    docker: { dockerfile, ...(sync && { target: STAGE }) },
+    ...(sync && { sync: repository === tools ? sync : ofOthers }),
+  }));
 }
 
 function imageValues(workloads: Workload[]): Record<string, string> {
@@ -143,17 +147,17 @@ function productionProfile(workloads: Workload[]): SkaffoldProfile {
   return {
     name: PRODUCTION,
     activation: [{ command: '^(build|run|deploy|render)$' }],
-    build: { artifacts: imagesOf(workloads).map((image) => toArtifact(image)) },
+    build: { artifacts: toArtifacts(workloads) },
     patches: [{ op: 'remove', path: `${RELEASE}/valuesFiles/0` }],
   };
 }
 
 /** Builds a skaffold profile that deploys one workload into an existing release, and keeps its other values. */
-function toProfile(project: Project, workload: Workload, sync: Sync): SkaffoldProfile {
+function toProfile(project: Project, workload: Workload, sync?: Sync): SkaffoldProfile {
   const settings = Object.fromEntries(toSettings(workload.name, developmentValues(project, workload)));
   return {
     name: workload.name,
-    build: { artifacts: [toArtifact(workload.image, sync)] },
+    build: { artifacts: toArtifacts([workload], sync) },
     patches: [
       { op: 'add', path: '/deploy/helm/flags/upgrade/-', value: '--reset-then-reuse-values' },
       { op: 'add', path: `${RELEASE}/valuesFiles`, value: [] },
