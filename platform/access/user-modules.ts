@@ -1,6 +1,7 @@
+import { subscribe } from 'node:diagnostics_channel';
 import { readFileSync, statSync } from 'node:fs';
 import module from 'node:module';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 
 const ROOT = new URL('../../', import.meta.url).href;
 const TOOLKIT = [`${ROOT}packages/`, `${ROOT}platform/`];
@@ -46,10 +47,14 @@ export function noteImport(file: string): void {
 
 /**
  * Installs hooks that load a user's file with `import` or `export` as an ES module, whatever `type` their package.json
- * has: `npm init` writes none, or `commonjs`. Each such file is noted in `importedFiles`.
+ * has: `npm init` writes none, or `commonjs`. Each such file is noted in `importedFiles`, and so are the files of
+ * their pages for the console.
  */
 export function acceptUserModules(): void {
   const imports = new Map<string, Import>();
+  subscribe('tradewind.file-bundled', (file) => {
+    if (isUsersFile(pathToFileURL(String(file)).href)) noteImport(String(file));
+  });
   module.registerHooks({
     resolve(specifier, context, nextResolve) {
       const { parentURL = '' } = context;

@@ -1,3 +1,4 @@
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -22,9 +23,11 @@ test('own pages are bundled from a folder without node_modules, and their files 
      export default pages([{ path: 'lobby', title: 'The lobby', Page: () => <p>{useState(1)[0]}</p> }]);`,
   );
   const noted = new Set<string>();
-  const files = await bundle(pages, (file) => noted.add(file));
+  const note = (file: unknown) => noted.add(String(file));
+  subscribe('tradewind.file-bundled', note);
+  const files = await bundle(pages).finally(() => unsubscribe('tradewind.file-bundled', note));
   expect([files['console.js'].includes('The lobby'), files['console.css'].includes('.lobby')]).toEqual([true, true]);
-  expect([...noted]).toEqual([pages, style]);
+  expect([...noted].filter((file) => file.startsWith(folder))).toEqual([pages, style]);
 });
 
 test('pages that cannot be bundled are one line with the place', async () => {

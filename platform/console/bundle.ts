@@ -5,7 +5,7 @@ import path from 'node:path';
 
 const page = path.join(import.meta.dirname, 'page');
 const packages = path.join(import.meta.dirname, '../../packages');
-/** Names each file of the page to whoever restarts this process when one changes. */
+/** Names each file of the page to whoever restarts this process when one changes, even if bundling fails. */
 const bundled = channel('tradewind.file-bundled');
 
 /** The page's files by name, ready to be sent. */
@@ -14,11 +14,10 @@ export type Bundle = Record<'index.html' | 'console.js' | 'console.css', string>
 /**
  * Bundles the console's page in memory; nothing is written, and the bundler's process ends. It takes about 0.1 s.
  * @param ownPages the absolute path of the file with the user's pages.
- * @param noteFile called with each file that is read for them, even if bundling fails.
  * @throws Error in one line, with file and line, for own pages that cannot be bundled.
  */
-export async function bundle(ownPages?: string, noteFile: (file: string) => void = () => undefined): Promise<Bundle> {
-  if (ownPages !== undefined) noteFile(ownPages);
+export async function bundle(ownPages?: string): Promise<Bundle> {
+  if (ownPages !== undefined) bundled.publish(ownPages);
   if (ownPages !== undefined && !existsSync(ownPages))
     throw new Error(`there is no file ${ownPages}, which should have pages for the console`);
   const { outputFiles } = await build({
@@ -33,7 +32,7 @@ export async function bundle(ownPages?: string, noteFile: (file: string) => void
     jsxImportSource: 'preact',
     legalComments: 'none',
     logLevel: 'silent',
-    plugins: [resolveOwnPages(ownPages, noteFile)],
+    plugins: [resolveOwnPages(ownPages)],
     tsconfigRaw: {},
   })
     .catch(toOneLine)
@@ -47,7 +46,7 @@ export async function bundle(ownPages?: string, noteFile: (file: string) => void
 }
 
 /** An esbuild plugin that resolves imports of Tradewind and Preact to this copy, since hooks need a single Preact. */
-function resolveOwnPages(ownPages: string | undefined, noteFile: (file: string) => void): Plugin {
+function resolveOwnPages(ownPages: string | undefined): Plugin {
   return {
     name: 'own-pages',
     setup({ onResolve, onLoad, resolve }) {
@@ -64,14 +63,6 @@ function resolveOwnPages(ownPages: string | undefined, noteFile: (file: string) 
       onResolve({ filter: /^preact(\/|$)/ }, ({ path: name, kind, resolveDir }) =>
         resolveDir === page ? null : resolve(name, { kind, resolveDir: page }),
       );
-      onLoad({ filter: /./, namespace: 'file' }, ({ path: file }) => {
-        if (
-          ![import.meta.dirname, packages].some((own) => file.startsWith(own + path.sep)) &&
-          !file.includes('/node_modules/')
-        )
-          noteFile(file);
-        return null;
-      });
     },
   };
 }

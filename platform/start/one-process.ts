@@ -9,7 +9,6 @@ import { localKeysUrl, withKeyStore } from '@tradewind/access/personal-keys.ts';
 import type { RunningServices } from '@tradewind/access/platform.ts';
 import { writeScrapeTargets } from '@tradewind/access/scrape-targets.ts';
 import { tokenIdentity } from '@tradewind/access/token-identity.ts';
-import { noteImport } from '@tradewind/access/user-modules.ts';
 import { readConfig } from '@tradewind/chassis/config.ts';
 import { listen } from '@tradewind/chassis/http/express/listen.ts';
 import { withHealth } from '@tradewind/chassis/http/health.ts';
@@ -86,7 +85,7 @@ async function start(options: OneProcessOptions, logger: Logger, closing: Closin
   const collect = traces.add.bind(traces);
   const starting = assemble({ system, env, databases, tokens, logger, metrics, collect, ...manner });
   closing.push(async () => (await starting.catch(() => undefined))?.stop());
-  const bundling = bundle(system.console, noteImport);
+  const bundling = bundle(system.console);
   // A bundle ends by stopping esbuild. If it outlived a failed start, it would hang the bundle of the next one.
   await Promise.allSettled([starting, bundling]);
   const [assembly, files] = await Promise.all([starting, bundling]);

@@ -22,7 +22,6 @@ import type { LoadedSystem } from '@tradewind/declaration/system/load.ts';
 import type { ConnectionInfo } from '@tradewind/access/connection-info.ts';
 import { operatorName } from '@tradewind/host/operator-name.ts';
 import { tokenIdentity } from '@tradewind/access/token-identity.ts';
-import { noteImport } from '@tradewind/access/user-modules.ts';
 import { ACKNOWLEDGEMENTS_FILE } from '@tradewind/access/data-folder.ts';
 import { openLedger } from '@tradewind/access/ledger.ts';
 import { writeScrapeTargets } from '@tradewind/access/scrape-targets.ts';
@@ -104,7 +103,7 @@ export async function startFleet(options: FleetOptions): Promise<Fleet> {
     let services: ServiceProcess[] = [];
     const status = () => observer.status();
     const replicas = () => readReplicas(system, services);
-    const files = await bundle(system.console, noteImport);
+    const files = await bundle(system.console);
     const traces = new TraceStore();
     const sources: ConsoleSources = {
       system: outlineOf(system, manifest),
