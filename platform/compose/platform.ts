@@ -52,6 +52,7 @@ export interface ComposeOptions {
   /** Called once the servers are set up, before any service starts. */
   beforeServices?: () => Promise<void>;
   whileStarting?: () => Promise<void>;
+  stopRequested?: Promise<unknown>;
 }
 
 /** A platform in which each service is a child process, and the servers run in containers. */

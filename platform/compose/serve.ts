@@ -3,6 +3,7 @@ import { loadSystemFile } from '@tradewind/access/load-system.ts';
 import type { Environment } from '@tradewind/access/local-config.ts';
 import type { ServingTerminal } from '@tradewind/host/serve-until-signal.ts';
 import { composeConfig } from './config.ts';
+import { StartCancelled } from './fleet/fleet.ts';
 import { startCompose, type ComposePlatform } from './platform.ts';
 
 /**
@@ -11,7 +12,12 @@ import { startCompose, type ComposePlatform } from './platform.ts';
  */
 export async function serveCompose(file: string, env: Environment, terminal: ServingTerminal): Promise<void> {
   const system = await loadSystemFile(file);
-  await serveUntilStopped(await startCompose({ ...composeConfig(system, env), system, say: terminal.say }), terminal);
+  try {
+    await serveUntilStopped(await startCompose({ ...composeConfig(system, env), system, ...terminal }), terminal);
+  } catch (error) {
+    if (!(error instanceof StartCancelled)) throw error;
+    terminal.say('The services were stopped before they were ready.');
+  }
 }
 
 /** Says where a started platform is reached, and stops its services when it is told to end. */

@@ -25,6 +25,8 @@ export interface DeploySettings {
   platform?: string | undefined;
   timeoutMs: number;
   say: Say;
+  /** Called before the first build. Its signal ends a build, a push, or the wait for the pods. */
+  interrupted?: () => AbortSignal;
 }
 
 export interface Deployed {
@@ -69,7 +71,15 @@ export async function deploy(project: Project, settings: DeploySettings): Promis
     platform,
     tag,
   });
-  const images = await buildImages(project, plan, { registry, tag, platform, push: cluster.kind === undefined, say });
+  const signal = settings.interrupted?.();
+  const images = await buildImages(project, plan, {
+    registry,
+    tag,
+    platform,
+    push: cluster.kind === undefined,
+    say,
+    signal,
+  });
   if (cluster.kind !== undefined && images.length > 0) {
     say(`Loading into the nodes of ${cluster.kind}`);
     await loadImages(cluster.kind, images);
@@ -77,7 +87,7 @@ export async function deploy(project: Project, settings: DeploySettings): Promis
   say(`Deploying the release ${project.release}; new images for: ${plan.rolled.join(', ') || 'nothing'}`);
   // The user's values come last, so that an image tag of theirs wins.
   const upgrade = ['upgrade', '--install', project.release, chart, '--values', '-', ...values];
-  await rollOut(cluster, upgrade, { ...settings, input: JSON.stringify({ ...defaults, ...plan.pins }) });
+  await rollOut(cluster, upgrade, { ...settings, signal, input: JSON.stringify({ ...defaults, ...plan.pins }) });
   return {
     context: cluster.context,
     namespace: cluster.namespace,
@@ -126,13 +136,18 @@ async function readReleasedValues({ release }: Project, cluster: TargetCluster):
 async function rollOut(
   cluster: TargetCluster,
   upgrade: string[],
-  { input, timeoutMs, say }: Pick<DeploySettings, 'timeoutMs' | 'say'> & { input: string },
+  {
+    input,
+    signal,
+    timeoutMs,
+    say,
+  }: Pick<DeploySettings, 'timeoutMs' | 'say'> & { input: string; signal: AbortSignal | undefined },
 ): Promise<void> {
   const progress = setInterval(() => {
     void findUnreadyPods(cluster).then((pods) => pods.length > 0 && say(`  waiting for ${pods.join(', ')}`));
   }, PROGRESS_EVERY_MS);
   try {
-    await helm(cluster, [...upgrade, '--wait', '--wait-for-jobs', '--timeout', `${timeoutMs}ms`], { input });
+    await helm(cluster, [...upgrade, '--wait', '--wait-for-jobs', '--timeout', `${timeoutMs}ms`], { input, signal });
   } catch (cause) {
     const pods = await findUnreadyPods(cluster);
     const hint = pods.length > 0 ? `; not ready: ${pods.join(', ')}; \`kubectl logs\` says why` : '';

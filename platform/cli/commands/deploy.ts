@@ -5,7 +5,7 @@ import { resolveCluster } from '@tradewind/kubernetes/kubectl/cluster.ts';
 import { Option, type Command } from 'commander';
 import { addCommand } from '../command-help.ts';
 import { parseDuration } from '../duration.ts';
-import { firstLine, UserError, writeResult, type CommandContext } from '../terminal.ts';
+import { firstLine, INTERRUPTED, UserError, writeResult, type CommandContext } from '../terminal.ts';
 import { loadOwnProject, refreshFiles } from './generate.ts';
 import { appendFile, parsePlatform } from './images.ts';
 import { withOverrides } from './start.ts';
@@ -85,9 +85,14 @@ async function deployToCluster(
       platform: options.platform,
       timeoutMs,
       say: context.err,
+      interrupted: () => context.interrupted(),
     });
     writeResult(context, json, done, () => describeDeployed(done));
   } catch (error) {
+    if (context.interrupted().aborted) {
+      context.err('tradewind: interrupted; what Helm has applied stays, and the next `deploy` continues from there');
+      return context.exit(INTERRUPTED);
+    }
     if (!(error instanceof RolloutFailed)) throw error;
     context.err(`tradewind: ${firstLine(error)}`);
     context.exit(1);

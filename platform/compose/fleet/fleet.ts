@@ -56,8 +56,12 @@ export interface FleetOptions {
   beforeResume?: () => Promise<void>;
   /** Called once the processes are started. They are expected to become ready only after it has resolved. */
   whileStarting?: () => Promise<void>;
+  /** Ends the wait for the processes, with `StartCancelled`. */
+  stopRequested?: Promise<unknown>;
   say(line: string): void;
 }
+
+export class StartCancelled extends Error {}
 
 /** All services, each in a process of its own. */
 export interface Fleet extends RunningServices {
@@ -129,7 +133,8 @@ export async function startFleet(options: FleetOptions): Promise<Fleet> {
     services = await createProcesses(options, { jwksFile, console: console.url }, traces);
     closing.push(() => stopAll(services));
     origin = services.find(({ service }) => service === 'gateway')?.url ?? '';
-    await startAll(services, options.whileStarting);
+    const started = startAll(services, options.whileStarting);
+    await Promise.race([started, options.stopRequested?.then(() => Promise.reject(new StartCancelled())) ?? started]);
     closing.push(grantPauses(folder, toPausable(services, options), options.say).stop);
     writeScrapeTargets(
       system,

@@ -12,6 +12,7 @@ export interface BuildSettings {
   platform: string | undefined;
   push: boolean;
   say: Say;
+  signal?: AbortSignal | undefined;
 }
 
 export function tagOfNow(): string {
@@ -25,7 +26,7 @@ export function tagOfNow(): string {
 export async function buildImages(
   { root }: Project,
   { builds, pins }: RolloutPlan,
-  { registry, tag, platform, push, say }: BuildSettings,
+  { registry, tag, platform, push, say, signal }: BuildSettings,
 ): Promise<string[]> {
   // Docker's classic store cannot hold an image for several platforms, so the builder pushes that one itself.
   const builderPushes = push && platform?.includes(',');
@@ -38,14 +39,16 @@ export async function buildImages(
   for (const { name, dockerfile } of images) {
     say(`Building ${name}`);
     const args = [...command, '--progress', 'plain', '--tag', name, '--file', dockerfile, '.'];
-    await runProgram('docker', args, { cwd: root, env: { DOCKER_BUILDKIT: '1' } }).catch((error: ProgramFailed) => {
-      if (error.output) say(error.output.trimEnd().split('\n').slice(-BUILD_LINES_SHOWN).join('\n'));
-      if (platform === undefined || !error.output.includes('exec format error')) throw error;
-      throw new Error(`this Docker cannot run programs of ${platform}: give it QEMU, or build on such a machine`);
-    });
+    await runProgram('docker', args, { cwd: root, signal, env: { DOCKER_BUILDKIT: '1' } }).catch(
+      (error: ProgramFailed) => {
+        if (error.output) say(error.output.trimEnd().split('\n').slice(-BUILD_LINES_SHOWN).join('\n'));
+        if (platform === undefined || !error.output.includes('exec format error')) throw error;
+        throw new Error(`this Docker cannot run programs of ${platform}: give it QEMU, or build on such a machine`);
+      },
+    );
     if (!push || builderPushes) continue;
     say(`Pushing ${name}`);
-    await runProgram('docker', ['push', name]);
+    await runProgram('docker', ['push', name], { signal });
   }
   return images.map(({ name }) => name);
 }

@@ -1,11 +1,13 @@
 import { execFile } from 'node:child_process';
+import { addAbortListener } from 'node:events';
 
 export interface ProgramOptions {
   cwd?: string;
   /** Text for the program's standard input. */
   input?: string;
   env?: Record<string, string>;
-  signal?: AbortSignal;
+  /** Sends SIGTERM to the program. Its end is still awaited, since Helm must first record that its release has failed. */
+  signal?: AbortSignal | undefined;
 }
 
 /** The error for a program that failed. The message is one line; `output` is the program's full output. */
@@ -24,7 +26,7 @@ const MAX_OUTPUT_BYTES = 64_000_000;
 export function runProgram(
   program: string,
   args: string[],
-  { input, env, ...options }: ProgramOptions = {},
+  { input, env, signal, ...options }: ProgramOptions = {},
 ): Promise<string> {
   return new Promise((resolve, reject) => {
     const settings = { ...options, env: { ...process.env, ...env }, maxBuffer: MAX_OUTPUT_BYTES };
@@ -34,6 +36,8 @@ export function runProgram(
         reject(new ProgramFailed(`this needs ${program}, and it is not on the PATH`, ''));
       else reject(new ProgramFailed(`${program}: ${summarize(stderr) || error.message}`, stderr));
     });
+    const listener = signal && addAbortListener(signal, () => child.kill());
+    child.once('close', () => listener?.[Symbol.dispose]());
     // A write error is ignored, since the program may have ended without reading its input.
     child.stdin?.on('error', () => undefined);
     child.stdin?.end(input);
