@@ -17,6 +17,8 @@ export interface Addon {
   values: string;
   /** The API by which a cluster shows that it has the addon. */
   api: string;
+  /** A text that the name or the image of its operator's Deployment has, however that was installed. */
+  operator: string;
 }
 
 export const STRIMZI: Addon = {
@@ -28,6 +30,7 @@ export const STRIMZI: Addon = {
   variable: 'STRIMZI',
   values: 'strimzi.yaml',
   api: 'kafka.strimzi.io/v1',
+  operator: 'strimzi-cluster-operator',
 };
 
 export const MONITORING: Addon = {
@@ -39,6 +42,7 @@ export const MONITORING: Addon = {
   variable: 'PROMETHEUS_STACK',
   values: 'kube-prometheus-stack.yaml',
   api: 'monitoring.coreos.com/v1',
+  operator: 'prometheus-operator',
 };
 
 const ADDONS = [STRIMZI, MONITORING];
@@ -53,17 +57,26 @@ export async function findAddons(cluster: Cluster): Promise<Addon[]> {
 export async function installAddons(cluster: TargetCluster, env: NodeJS.ProcessEnv, say: Say): Promise<void> {
   const present = await findAddons(cluster);
   for (const addon of ADDONS) {
-    if (present.includes(addon) && (await isForeign(cluster, addon)))
-      say(`The namespace ${addon.namespace} has its own installation, so the chart ${addon.release} is left out`);
+    const namespace = present.includes(addon) ? await findOtherInstallation(cluster, addon) : undefined;
+    if (namespace !== undefined)
+      say(
+        `The namespace ${namespace} has its own installation, so the chart ${addon.release} is left out; its operator must watch ${cluster.namespace}`,
+      );
     else await installAddon(cluster, { ...addon, version: env[addon.variable] || addon.version }, say);
   }
 }
 
-/** Whether an addon's namespace has Deployments, but not our release. The API alone says little: it outlasts `helm uninstall`. */
-async function isForeign(cluster: Cluster, { namespace, release }: Addon): Promise<boolean> {
-  const has = async (...what: string[]) =>
-    (await kubectl({ ...cluster, namespace }, ['get', ...what, '--output', 'name'])) !== '';
-  return (await has('deployments')) && !(await has('secrets', '--selector', `owner=helm,name=${release}`));
+/** Finds the namespace of an operator that is not our release. The API alone says little: it outlasts `helm uninstall`. */
+async function findOtherInstallation(cluster: Cluster, addon: Addon): Promise<string | undefined> {
+  const { namespace, release } = addon;
+  const ours = ['get', 'secrets', '--selector', `owner=helm,name=${release}`, '--output', 'name'];
+  if (await kubectl({ ...cluster, namespace }, ours)) return undefined;
+  const columns = 'custom-columns=:.metadata.namespace,:.metadata.name,:.spec.template.spec.containers[*].image';
+  const rows = await kubectl(cluster, ['get', 'deployments', '--all-namespaces', '--output', columns]);
+  return rows
+    .split('\n')
+    .find((row) => row.includes(addon.operator))
+    ?.split(' ')[0];
 }
 
 export async function installAddon(cluster: TargetCluster, addon: Addon, say: Say): Promise<void> {
