@@ -5,8 +5,8 @@ import type { Pod } from '../kubernetes/objects.ts';
 import { plan, type DesiredSize, type Reading } from '../plan/plan.ts';
 import { damping as dampingSchema, type DampingSpec } from '../resource/damping.ts';
 import { IN_FLIGHT, RequestsSignal } from '../signals/requests-signal.ts';
-import { dampedPlan, NO_LESSONS } from './damped-plan.ts';
-import { describeLessons } from './describe-lessons.ts';
+import { dampedPlan, NO_BACKOFFS } from './damped-plan.ts';
+import { describeBackoffs } from './describe-backoffs.ts';
 
 const DAMPED = dampingSchema.parse({});
 const MINUTE = 60;
@@ -27,9 +27,9 @@ function play(world: World, seconds: number, damping: DampingSpec | undefined) {
   const { startSeconds = 20, minReplicas = 1, commitSeconds = 1 } = world;
   const bounds = { minReplicas, maxReplicas: 12, scaleDownAfterSeconds: 60 };
   let pods = Array<number>(minReplicas).fill(0);
-  let [written, handled, committed, history, lessons] = [0, 0, 0, [] as DesiredSize[], NO_LESSONS];
+  let [written, handled, committed, history, backoffs] = [0, 0, 0, [] as DesiredSize[], NO_BACKOFFS];
   const changes: { second: number; to: number }[] = [];
-  const notes: ReturnType<typeof describeLessons>[] = [];
+  const notes: ReturnType<typeof describeBackoffs>[] = [];
   for (let second = 0; second < seconds; second += 1) {
     const ready = pods.filter((readyAt) => readyAt <= second).length;
     written += world.arriving(second);
@@ -39,10 +39,10 @@ function play(world: World, seconds: number, damping: DampingSpec | undefined) {
     const readings: Reading[] = [
       { signal: 'lag', state: 'read', value, replicas: Math.ceil(value / 50), handles: '', handled: committed },
     ];
-    const observed = { bounds, damping, current: pods.length, ready, readings, history, lessons };
+    const observed = { bounds, damping, current: pods.length, ready, readings, history, backoffs };
     const planned = dampedPlan(observed, second * 1_000);
-    ({ history, lessons } = planned);
-    notes.push(describeLessons(planned, readings));
+    ({ history, backoffs } = planned);
+    notes.push(describeBackoffs(planned, readings));
     if (planned.replicas !== pods.length) changes.push({ second, to: planned.replicas });
     pods = Array.from({ length: planned.replicas }, (_, index) => pods[index] ?? second + startSeconds);
   }
@@ -207,7 +207,7 @@ test('whatever the signals say, damping stays between the present size and the u
   fc.assert(
     fc.property(fc.nat(2), fc.array(step, { minLength: 100, maxLength: 200 }), (minReplicas, steps) => {
       const bounds = { minReplicas, maxReplicas: 8, scaleDownAfterSeconds: 5 };
-      let [now, handled, current, history, lessons] = [0, 0, minReplicas, [] as DesiredSize[], NO_LESSONS];
+      let [now, handled, current, history, backoffs] = [0, 0, minReplicas, [] as DesiredSize[], NO_BACKOFFS];
       for (const each of steps) {
         [now, handled] = [now + each.afterMs, handled + each.handled];
         const readings = each.wanted.map((replicas): Reading =>
@@ -217,10 +217,10 @@ test('whatever the signals say, damping stays between the present size and the u
         );
         const observed = { bounds, current, readings, history };
         const undamped = plan(observed, now).replicas;
-        const planned = dampedPlan({ ...observed, damping: DAMPED, ready: each.ready, lessons }, now);
+        const planned = dampedPlan({ ...observed, damping: DAMPED, ready: each.ready, backoffs }, now);
         expect(planned.replicas).toBeGreaterThanOrEqual(Math.min(current, undamped));
         expect(planned.replicas).toBeLessThanOrEqual(Math.max(current, undamped));
-        ({ replicas: current, history, lessons } = planned);
+        ({ replicas: current, history, backoffs } = planned);
       }
     }),
     { seed: 1, numRuns: 40 },
@@ -233,13 +233,13 @@ test('a spike of requests was needless to scale for, although the signal counts 
   const signal = new RequestsSignal({ perReplica: 10 }, () => Promise.resolve(`${IN_FLIGHT} ${inFlight}\n`), clock);
   const pod = { metadata: { name: 'old' }, status: { conditions: [{ type: 'Ready', status: 'True' }] } } as Pod;
   const bounds = { minReplicas: 1, maxReplicas: 4, scaleDownAfterSeconds: 60 };
-  let [current, history, lessons] = [1, [] as DesiredSize[], NO_LESSONS];
+  let [current, history, backoffs] = [1, [] as DesiredSize[], NO_BACKOFFS];
   for (let second = 0; second <= 20; second += 1) {
     const readings = [await signal.read({ pods: [pod], ready: 1, set: current })];
-    const observed = { bounds, damping: DAMPED, current, ready: second < 20 ? 1 : 2, readings, history, lessons };
-    ({ replicas: current, history, lessons } = dampedPlan(observed, second * 1_000));
+    const observed = { bounds, damping: DAMPED, current, ready: second < 20 ? 1 : 2, readings, history, backoffs };
+    ({ replicas: current, history, backoffs } = dampedPlan(observed, second * 1_000));
     inFlight = 2;
     await clock.advance(1_000);
   }
-  expect(lessons.signals[0]?.trial).toMatchObject({ state: 'cautious', because: 'needless', delayMs: 20_000 });
+  expect(backoffs.signals[0]?.trial).toMatchObject({ state: 'cautious', because: 'needless', delayMs: 20_000 });
 });

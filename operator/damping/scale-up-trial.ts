@@ -43,7 +43,7 @@ const COPED_MS = 6_000;
 
 type In<State extends Trial['state']> = Extract<Trial, { state: State }>;
 
-/** Follows a scale-up until it is known whether it helped, and ends the lesson from one that did not. */
+/** Follows a scale-up until it is known whether it helped, and ends the backoff from one that did not. */
 export function followTrial(trial: Trial, sample: Sample, spec: DampingSpec): Trial {
   switch (trial.state) {
     case 'none':
@@ -110,7 +110,7 @@ function beCautious(because: In<'cautious'>['because'], ms: number, at: number, 
   return { state: 'cautious', because, delayMs, until, demand: { ms: 0, at, isUnmet: false } };
 }
 
-/** Each further peak renews the lesson, and enough demand ends it. */
+/** Each further peak renews the backoff, and enough demand ends it. */
 function followDemand(trial: In<'cautious'>, { at, current, wanted }: Sample, spec: DampingSpec): Trial {
   const demand = addDemand(trial.demand, at, wanted > current);
   if (at >= trial.until || demand.ms >= trial.delayMs) return NO_TRIAL;

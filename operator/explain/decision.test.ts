@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { Handler } from '@tradewind/chassis/http/raw.ts';
-import { NO_LESSONS } from '../damping/damped-plan.ts';
+import { NO_BACKOFFS } from '../damping/damped-plan.ts';
 import type { Deployment } from '../kubernetes/objects.ts';
 import { VirtualClock } from '../../test/virtual-clock.ts';
 import type { Decision } from './decision.ts';
@@ -13,7 +13,7 @@ const decision: Decision = {
   finding: {
     state: 'scaled',
     from: 3,
-    plan: { replicas: 3, reason: 'SignalUnreadable', history: [], lessons: NO_LESSONS, shrinksAt: 42_000 },
+    plan: { replicas: 3, reason: 'SignalUnreadable', history: [], backoffs: NO_BACKOFFS, shrinksAt: 42_000 },
     readings: [
       { signal: 'queueDepth letters', state: 'read', value: 120, replicas: 2, handles: '100 at a time' },
       { signal: 'prometheus up', state: 'unreadable', problem: 'no answer' },

@@ -1,4 +1,4 @@
-import { describeLessons } from '../damping/describe-lessons.ts';
+import { describeBackoffs, joinMessages } from '../damping/describe-backoffs.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Finding } from '../reconcile/scaling-status.ts';
 import type { ResilientServiceSpec } from '../resource/resilient-service.ts';
@@ -17,11 +17,11 @@ const WHY: Record<Plan['reason'], string> = {
   Scaled: 'the signals ask for this size',
   Enough: 'the signals ask for this size',
   WaitsToScaleDown: 'fewer replicas would be enough, but scaleDownAfterSeconds has not passed yet',
+  WaitsLonger: 'fewer replicas would be enough, but the longer wait of damping has not passed yet',
   HeldBack: 'a signal asks for more, but damping holds the scale-up back',
   AtMaximum: 'the signals want more than maxReplicas',
   SignalUnreadable: 'a signal cannot be read, so the Deployment is not scaled down',
 };
-const WAITS_LONGER = 'fewer replicas would be enough, but the longer wait of damping has not passed yet';
 
 /**
  * Formats a scaling decision as text for a terminal.
@@ -43,12 +43,9 @@ export function describeDecision({ spec, finding, at }: Decision, now: number): 
     ...about,
     bounds: `${spec.minReplicas} to ${spec.maxReplicas} replicas`,
     result: from === plan.replicas ? `stays at ${from}` : `from ${from} to ${plan.replicas}`,
-    why: plan.reason === 'WaitsToScaleDown' && plan.longerWaitMs ? WAITS_LONGER : WHY[plan.reason],
+    why: WHY[plan.reason],
     until: shrinksAt === undefined ? undefined : new Date(shrinksAt).toISOString(),
-    learnt:
-      describeLessons(plan, readings)
-        .map(({ message }) => message)
-        .join(' ') || undefined,
+    learnt: joinMessages(describeBackoffs(plan, readings)),
     problem: problems.length > 0 ? problems.join('; ') : undefined,
   });
   return `${formatColumns(rows, ['SIGNAL', 'READ', 'A REPLICA HANDLES', 'WANTS'])}\n\n${fields}`;

@@ -53,7 +53,7 @@ export interface Observed {
 }
 
 export type Reason =
-  'Pinned' | 'Scaled' | 'Enough' | 'WaitsToScaleDown' | 'AtMaximum' | 'SignalUnreadable' | 'HeldBack';
+  'Pinned' | 'Scaled' | 'Enough' | 'WaitsToScaleDown' | 'AtMaximum' | 'SignalUnreadable' | 'HeldBack' | 'WaitsLonger';
 
 export interface Plan {
   replicas: number;

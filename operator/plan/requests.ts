@@ -8,12 +8,14 @@ export interface RequestsInFlight {
 
 /**
  * Returns the replicas needed at `perReplica` concurrent requests each. Unready pods count as idle when scaling up and
- * as busy when scaling down, since overload may be why they are unready.
+ * as busy when scaling down, since overload may be why they are unready. If they raise the result, `needed` is the
+ * number without them.
  */
 export function replicasForRequests(
   { requests, unready }: RequestsInFlight,
   { perReplica, current }: { perReplica: number; current: number },
-): number {
+): { replicas: number; needed?: number } {
   const needed = Math.ceil(requests / perReplica);
-  return needed >= current ? needed : Math.min(current, needed + unready);
+  const replicas = needed >= current ? needed : Math.min(current, needed + unready);
+  return { replicas, ...(needed < replicas && { needed }) };
 }

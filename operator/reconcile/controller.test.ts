@@ -164,7 +164,7 @@ test('a late renewal of the Lease costs nothing that damping has learnt', async 
   await answerUntil('the calm', calm, () => explained().includes('fewer replicas would be enough'));
   aheadMs = 8_000;
   server.put('web', { ...deployment, spec: { ...deployment.spec, replicas: 2 }, status: { readyReplicas: 2 } });
-  await answerUntil('a lesson', calm, () => explained().includes('was not needed any more'));
+  await answerUntil('a backoff', calm, () => explained().includes('was not needed any more'));
   controller.lead('unsure');
   aheadMs = 30_000;
   controller.lead('leads');

@@ -1,4 +1,4 @@
-import { dampedPlan, NO_LESSONS } from '../damping/damped-plan.ts';
+import { dampedPlan, NO_BACKOFFS } from '../damping/damped-plan.ts';
 import { FIELD_MANAGER } from '../plan/contested-replicas.ts';
 import { findObstacle, isScaledToZero, type Obstacle } from '../plan/obstacle.ts';
 import { isFinal, type Plan, type Reading, type DesiredSize } from '../plan/plan.ts';
@@ -36,7 +36,7 @@ export class Scaler implements Reconciler {
   readonly #contest: ContestReporter;
   #signals: OpenSignals | undefined;
   #history: DesiredSize[] = [];
-  #lessons = NO_LESSONS;
+  #backoffs = NO_BACKOFFS;
   /** The size that the operator set last, used until the watch reports the change. */
   #set: { on: Deployment; replicas: number } | undefined;
   /** The watches that stand in for polling the signals. They exist while the scaler is settled. */
@@ -96,7 +96,7 @@ export class Scaler implements Reconciler {
 
   #forget(): void {
     this.#history = [];
-    this.#lessons = NO_LESSONS;
+    this.#backoffs = NO_BACKOFFS;
   }
 
   /** Reports why the Deployment is not scaled, and forgets its earlier sizes, which would be stale afterwards. */
@@ -127,14 +127,14 @@ export class Scaler implements Reconciler {
       ready: deployment.status?.readyReplicas ?? 0,
       readings,
     };
-    const planned = dampedPlan({ ...observed, history: this.#history, lessons: this.#lessons }, clock.elapsed());
+    const planned = dampedPlan({ ...observed, history: this.#history, backoffs: this.#backoffs }, clock.elapsed());
     this.#history = planned.history;
     if (planned.replicas > 0 && planned.replicas < current) {
       await writeDeletionCosts(this.#podsOf(deployment), service.spec, { api, ...readers });
       if (stopped.aborted) return;
     }
     if (planned.replicas !== current) await this.#resize(service, deployment, { current, planned, readings });
-    this.#lessons = planned.lessons; // A change that failed above has taught nothing.
+    this.#backoffs = planned.backoffs; // A change that failed above causes no backoff.
     this.#contest.expect(deployment, planned.replicas);
     await this.#report(service, { state: 'scaled', from: current, plan: planned, readings, deployment });
     if (isFinal(observed)) this.#settle();

@@ -1,5 +1,5 @@
 import type { DampedPlan } from '../damping/damped-plan.ts';
-import { describeLessons } from '../damping/describe-lessons.ts';
+import { describeBackoffs, joinMessages } from '../damping/describe-backoffs.ts';
 import type { Obstacle } from '../plan/obstacle.ts';
 import type { Reading } from '../plan/plan.ts';
 import type { Deployment } from '../kubernetes/objects.ts';
@@ -45,11 +45,11 @@ function judge(finding: Finding, pinned: number | undefined): StatusPart['condit
 
 function describeFollowing({ plan, readings }: Extract<Finding, { state: 'scaled' }>): StatusPart['condition'] {
   const atMaximum = { reason: 'AtMaximum', message: 'The signals want more than maxReplicas.' };
-  const notes = [...(plan.reason === 'AtMaximum' ? [atMaximum] : []), ...describeLessons(plan, readings)];
+  const notes = [...(plan.reason === 'AtMaximum' ? [atMaximum] : []), ...describeBackoffs(plan, readings)];
   return {
     status: 'True',
     reason: notes[0]?.reason ?? 'FollowsSignals',
-    message: notes.map(({ message }) => message).join(' ') || 'The signals decide on the size.',
+    message: joinMessages(notes) ?? 'The signals decide on the size.',
   };
 }
 

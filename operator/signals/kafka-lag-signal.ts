@@ -45,7 +45,8 @@ export class KafkaLagSignal implements SignalSource {
     const about = { signal: kafkaLagName(this.#spec), memory: this.#watch.memory };
     if (found.state === 'unreadable') return { ...about, ...found };
     const { records, partitions } = backlogOf(found.lag);
-    const pace = this.#observePace(found.lag, replicas.ready);
+    const handled = found.lag.reduce((sum, { committed }) => sum + committed, 0);
+    const pace = this.#observePace(found.lag, { written: handled + records, handled, partitions }, replicas.ready);
     const { threshold } = this.#spec;
     const isNegligible = threshold !== undefined && records <= threshold;
     const backlog = { records: isNegligible ? 0 : records, partitions };
@@ -53,7 +54,7 @@ export class KafkaLagSignal implements SignalSource {
     // Without a committed offset in any partition, no lag could ever scale the group up from zero, so it keeps a
     // replica.
     const wanted = partitions === 0 ? 1 : isNegligible && isStopped ? 0 : desired.replicas;
-    return { ...about, state: 'read', ...desired, value: records, replicas: wanted, handled: handledOf(found.lag) };
+    return { ...about, state: 'read', ...desired, value: records, replicas: wanted, handled };
   }
 
   watch(moved: () => void): CancelWatch | undefined {
@@ -61,20 +62,14 @@ export class KafkaLagSignal implements SignalSource {
     return standstill && this.#readers.watchLag?.({ group: this.#spec.group, standstill, moved });
   }
 
-  #observePace(lag: GroupLag[], replicas: number): Pace {
+  #observePace(lag: GroupLag[], sums: Record<'written' | 'handled' | 'partitions', number>, replicas: number): Pace {
     const topics = [...new Set(lag.map(({ topic }) => topic))].join();
     // If the set of topics has changed, the summed offsets cannot be compared with the last sample.
     const comparable = this.#seen?.topics === topics ? this.#seen : undefined;
-    const { records, partitions } = backlogOf(lag);
     const offsets = lag.map(({ committed }) => committed);
-    const handled = handledOf(lag);
-    const position = { at: this.#clock.elapsed(), written: handled + records, handled, replicas, partitions, offsets };
+    const position = { at: this.#clock.elapsed(), ...sums, replicas, offsets };
     this.#seen = { ...observeCommits(comparable, position, this.#known), topics };
     this.#known = this.#seen.pace.perReplica;
     return this.#seen.pace;
   }
-}
-
-function handledOf(lag: readonly GroupLag[]): number {
-  return lag.reduce((sum, { committed }) => sum + committed, 0);
 }

@@ -23,15 +23,14 @@ interface SignalOptions {
  * @param signal has exactly one kind of signal set
  */
 export function openSignal(signal: Signal, options: SignalOptions): SignalSource {
-  const { readers, clock, handledPerSecond, isDamped, written } = options;
+  const { readers, clock, handledPerSecond, written } = options;
   if (signal.kafkaLag) {
     const name = kafkaLagName(signal.kafkaLag);
     const same = written.filter((each) => each.name === name);
     const tails = same.flatMap((each) => each.tails ?? []);
     return new KafkaLagSignal(signal.kafkaLag, readers, clock, { topics: same[0]?.topics, tails, handledPerSecond });
   }
-  if (signal.queueDepth)
-    return new QueueDepthSignal({ ...signal.queueDepth, isDamped }, readers.queues, clock, handledPerSecond);
+  if (signal.queueDepth) return new QueueDepthSignal(signal.queueDepth, readers.queues, clock, options);
   if (signal.prometheus) return new PrometheusSignal(signal.prometheus, readers.query, clock);
   if (signal.requestsInFlight) return new RequestsSignal(signal.requestsInFlight, readers.readMetrics, clock);
   return unknownSignal;

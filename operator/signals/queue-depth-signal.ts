@@ -13,6 +13,12 @@ const COUNT_EVERY_MS = 500;
 /** Wait after RabbitMQ refuses a passive declare, since each refusal costs a channel and a line in the server's log. */
 const REFUSED_FOR_MS = 60_000;
 
+interface QueueDepthOptions {
+  /** The throughput of one replica in an earlier measurement. */
+  handledPerSecond?: number | undefined;
+  isDamped?: boolean | undefined;
+}
+
 /**
  * A scaling signal from the depth of one queue. Ready messages are counted at each reconcile, so new work is seen at
  * once. Unacknowledged messages show only in the server's statistics, seconds later; until then the last count stands
@@ -28,16 +34,15 @@ export class QueueDepthSignal implements SignalSource {
   #seen: ReportedPace | undefined;
   #refusedUntil = -Infinity;
 
-  /** @param known the messages per second that one replica handled in an earlier measurement */
-  constructor(spec: QueueDepthSpec & { isDamped?: boolean }, queues: QueueReader, clock: Clock, known?: number) {
+  constructor(spec: QueueDepthSpec, queues: QueueReader, clock: Clock, options: QueueDepthOptions = {}) {
     this.#spec = spec;
     this.#queues = queues;
     this.#clock = clock;
-    this.#known = known;
-    const { queue, perReplica, isDamped = false } = spec;
+    this.#known = options.handledPerSecond;
+    const { queue, perReplica } = spec;
     const everyMs = COUNT_EVERY_MS;
     this.#messages = new Polled({ ask: () => this.#countMessages(queue), everyMs, clock });
-    const needsThroughput = perReplica === undefined || isDamped;
+    const needsThroughput = perReplica === undefined || options.isDamped;
     const countHandled = () => (needsThroughput ? queues.countHandled(queue) : Promise.resolve(0));
     this.#handled = new Polled({ ask: countHandled, everyMs, clock });
   }

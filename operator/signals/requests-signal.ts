@@ -32,16 +32,8 @@ export class RequestsSignal implements SignalSource {
     const unready = Math.max(0, set - this.#ready.length);
     try {
       const requests = await this.#requests.read();
-      const replicas = replicasForRequests({ requests, unready }, { perReplica, current: set });
-      const needed = Math.ceil(requests / perReplica);
-      return {
-        signal,
-        state: 'read',
-        value: requests,
-        replicas,
-        ...(needed < replicas && { needed }),
-        handles: `${perReplica} at a time`,
-      };
+      const wanted = replicasForRequests({ requests, unready }, { perReplica, current: set });
+      return { signal, state: 'read', value: requests, ...wanted, handles: `${perReplica} at a time` };
     } catch (error) {
       return { signal, state: 'unreadable', problem: errorMessage(error) };
     }

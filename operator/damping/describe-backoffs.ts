@@ -8,14 +8,18 @@ interface Note {
   message: string;
 }
 
-/** Describes the lessons that are in force. The one that an operator of the cluster most needs to know comes first. */
-export function describeLessons({ lessons, longerWaitMs }: DampedPlan, readings: readonly Reading[]): Note[] {
-  const notes = lessons.signals
+/** Describes the backoffs that are in force. The one that an operator of the cluster most needs to know comes first. */
+export function describeBackoffs({ backoffs, longerWaitMs }: DampedPlan, readings: readonly Reading[]): Note[] {
+  const notes = backoffs.signals
     .flatMap(({ trial }, index) => describeTrial(trial, readings[index]?.signal ?? ''))
     .sort((a, b) => a.reason.localeCompare(b.reason));
   if (longerWaitMs === undefined) return notes;
   const message = `A scale-down was soon undone, so the next one waits ${seconds(longerWaitMs)}.`;
   return [...notes, { reason: 'ScaleDownWasUndone', message }];
+}
+
+export function joinMessages(notes: readonly { message: string }[]): string | undefined {
+  return notes.map(({ message }) => message).join(' ') || undefined;
 }
 
 function describeTrial(trial: Trial, signal: string): Note[] {
