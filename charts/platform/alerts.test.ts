@@ -1,37 +1,10 @@
-import { readFileSync } from 'node:fs';
-import path from 'node:path';
 import { expect, test } from '@jest/globals';
 import { objectivesOf, serviceLevelRules } from '@tradewind/access/service-levels.ts';
 import { shopObjectives } from '@tradewind/shop/objectives.ts';
-import { runTradewind } from '../../test/run-tradewind.ts';
 import { describeWith } from '../../test/describe-with.ts';
-import { renderManifests } from '../test/helm.ts';
-import { findManifest } from '../test/manifest.ts';
+import { alertsOf, ofPod, overdue, readRules, services, up } from '../test/alert-rules.ts';
 import { runPromtool, testAlerts, type GivenSeries } from '../test/promtool.ts';
 
-interface Alert {
-  alert?: string;
-  expr: string;
-  labels: Record<string, string>;
-}
-interface Rules {
-  groups: { rules: Alert[] }[];
-}
-const readRules = (...more: string[]): Rules =>
-  findManifest<Rules>(renderManifests([], ...more), 'PrometheusRule', 'tradewind').spec;
-const alertsOf = ({ groups }: Rules) => groups.flatMap(({ rules }) => rules).filter(({ alert }) => alert !== undefined);
-
-const services = [
-  'console',
-  'customers',
-  'gateway',
-  'inventory',
-  'notifications',
-  'order-history',
-  'orders',
-  'payments',
-  'rabbitmq',
-];
 /** The interval between two values of a test series. */
 const INTERVAL = '2m';
 /** Builds a series that has the same value all the time. */
@@ -44,7 +17,6 @@ const meanwhile = (usual: number, now: number) => `${usual}x4 ${now}x9 ${usual}x
 const growingMeanwhile = (usual: number, now: number) =>
   `0+${usual}x4 ${5 * usual}+${now}x9 ${5 * usual + 10 * now}+${usual}x240`;
 
-const ofPod = (service: string) => `namespace="tradewind", service="${service}", pod="${service}-1"`;
 const requests = (status: number) => `http_requests_total{${ofPod('gateway')}, status="${status}"}`;
 const settled = `order_settlement_seconds_count{${ofPod('order-history')}}`;
 const inTime = `order_settlement_seconds_bucket{${ofPod('order-history')}, le="10.0"}`;
@@ -55,7 +27,6 @@ const staleness = `tradewind_history_staleness_seconds{${ofPod('order-history')}
 const personal = `sagas_in_progress{${ofPod('orders')}, step="refund-payment", waits_for="operator"}`;
 const oldest = `saga_oldest_step_seconds{${ofPod('orders')}, step="take-payment"}`;
 const compensation = `saga_oldest_step_seconds{${ofPod('orders')}, step="refund-payment"}`;
-const overdue = `sagas_overdue{${ofPod('orders')}, step="refund-payment", queue="payments.refund-payment"}`;
 const parkedSagas = `sagas_parked_total{${ofPod('orders')}, step="refund-payment"}`;
 const outbox = `outbox_oldest_seconds{${ofPod('orders')}, lane="log"}`;
 const leader = `outbox_leader{${ofPod('orders')}, lane="log"}`;
@@ -82,7 +53,6 @@ const ledgerCronJob = (suspend: number, endedWellAt?: number): GivenSeries =>
   );
 const ofVolume = (metric: string) =>
   `kubelet_volume_stats_${metric}_bytes{namespace="tradewind", persistentvolumeclaim="data-postgres-0"}`;
-const up = (service: string) => `up{${ofPod(service)}}`;
 const active = (service: string) => `service_active{${ofPod(service)}}`;
 
 /** The series of an idle installation. */
@@ -278,19 +248,6 @@ const scenarios: [what: string, series: GivenSeries, firing: Record<string, stri
   ],
 ];
 
-const runbooks = readFileSync(path.join(import.meta.dirname, '../../docs/reference/alerts.md'), 'utf8');
-
-test('each command of the platform that a runbook has exists', async () => {
-  const commands = new Set(
-    [...runbooks.matchAll(/npx tradewind ((?:[a-z][a-z-]* ?){1,2})/g)].map(([, words = '']) => words),
-  );
-  expect(commands.size).toBeGreaterThan(8);
-  for (const command of commands) {
-    const { out } = await runTradewind('', [...command.trim().split(' '), '--help']);
-    expect(out).toContain(`Usage: tradewind ${command.trim()} [options]`);
-  }
-});
-
 describeWith('helm', () => {
   describeWith('promtool', () => {
     test.each(scenarios)('%s', (_, series, firing) => {
@@ -320,80 +277,10 @@ describeWith('helm', () => {
       expect(inDays(29, ['postgres-tls', 'rabbitmq-tls'])).toContain('SUCCESS');
       expect(Math.round((ends[0]! * 1_000 - Date.now()) / 86_400_000)).toBeCloseTo(825, -1);
     });
-
-    test('the alert for an overdue saga has the newest error of its queue', () => {
-      const queue = 'payments.refund-payment';
-      const failure = (of: string, error: string, at: number) => ({
-        series: `command_last_failure_timestamp_seconds{${ofPod('payments')}, queue="${of}", error="${error}"}`,
-        values: `${at}x9`,
-      });
-      const failures = [
-        failure(queue, 'older', 1),
-        failure(queue, 'answered 400', 2),
-        failure('payments.other', 'other', 3),
-      ];
-      const input_series = [{ series: overdue, values: '1x9' }, ...failures];
-      const exp_labels = { namespace: 'tradewind', step: 'refund-payment', queue, severity: 'warning' };
-      const exp_annotations = {
-        summary:
-          'Sagas need a person, at refund-payment: tradewind sagas list --needs-operator. Last error: answered 400',
-        runbook_url: 'https://git.example.org/alerts.md#tradewindsagaoverdue',
-      };
-      const alert_rule_test = [
-        { eval_time: '5m', alertname: 'TradewindSagaOverdue', exp_alerts: [{ exp_labels, exp_annotations }] },
-      ];
-      const rules = readRules('--set', 'alerts.runbooks=https://git.example.org/alerts.md');
-      expect(
-        runPromtool(rules, { evaluation_interval: '1m', tests: [{ interval: '1m', input_series, alert_rule_test }] }),
-      ).toContain('SUCCESS');
-    });
-
-    test('an alert says in its summary who is concerned, and leads to its section', () => {
-      const exp_alerts = ['orders', 'payments'].map((service) => ({
-        exp_labels: { namespace: 'tradewind', service, severity: 'critical' },
-        exp_annotations: {
-          summary: `There is no pod of ${service}`,
-          runbook_url: 'https://git.example.org/alerts.md#tradewindservicemissing',
-        },
-      }));
-      const there = services.filter((service) => !['orders', 'payments'].includes(service));
-      const input_series = there.map((service) => ({ series: up(service), values: '1x9' }));
-      const alert_rule_test = [{ eval_time: '5m', alertname: 'TradewindServiceMissing', exp_alerts }];
-      const rules = readRules('--set', 'alerts.runbooks=https://git.example.org/alerts.md');
-      expect(
-        runPromtool(rules, { evaluation_interval: '1m', tests: [{ interval: '1m', input_series, alert_rule_test }] }),
-      ).toContain('SUCCESS');
-    });
-  });
-
-  test('scheduled checks pass a volume on, one at a time, and they and the console see what is acknowledged', () => {
-    const manifests = renderManifests([], '--set', 'ledger.schedule=@daily,ledger.storage.size=1Gi');
-    const text = (kind: string, name: string) => JSON.stringify(findManifest(manifests, kind, name));
-    expect(text('PersistentVolumeClaim', 'ledger-state')).toContain('"storage":"1Gi"');
-    expect(text('CronJob', 'ledger')).toMatch(/"concurrencyPolicy":"Forbid".*"claimName":"ledger-state"/);
-    for (const each of [text('CronJob', 'ledger'), text('Deployment', 'console')])
-      expect(each).toMatch(/"mountPath":"\/etc\/tradewind-ledger".*"name":"ledger-acknowledgements","optional":true/);
-  });
-
-  test('the ledger is checked by itself only on a schedule', () => {
-    const runs = (...more: string[]) => findManifest(renderManifests([], ...more), 'CronJob', 'ledger').spec;
-    expect(runs()).toMatchObject({ suspend: true });
-    const scheduled = runs('--set', 'ledger.schedule=0 * * * *');
-    expect(scheduled).toMatchObject({ suspend: false, schedule: '0 * * * *' });
-    expect([runs(), scheduled].map((each) => JSON.stringify(each).includes('"--allow-in-flight"'))).toEqual([
-      false,
-      true,
-    ]);
   });
 
   test('a local Prometheus records the same by default', () => {
     const recorded = readRules().groups[0]?.rules;
     expect(recorded).toEqual(serviceLevelRules(objectivesOf({ objectives: shopObjectives }), 'tradewind'));
-  });
-
-  test('each alert has a section in docs/reference/alerts.md, and each section an alert', () => {
-    const sections = [...runbooks.matchAll(/^### (Tradewind\w+)$/gm)].map(([, name]) => name);
-    expect(sections).toEqual([...new Set(sections)]);
-    expect(new Set(sections)).toEqual(new Set(alertsOf(readRules()).map(({ alert }) => alert)));
   });
 });
