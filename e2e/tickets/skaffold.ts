@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -8,11 +8,14 @@ import { kubectl } from '@tradewind/kubernetes/kubectl.ts';
 import { resolveCluster } from '@tradewind/kubernetes/kubectl/cluster.ts';
 import { waitUntil } from '../../test/wait-until.ts';
 import { packTradewind, UsersProject } from '../harness/users-project.ts';
+import { hangPod } from '../kind/from-git/hang-pod.ts';
+import { untilReady } from '../kind/harness/pods.ts';
 import { callerOf, type Call } from '../kind/own-system/guests.ts';
+import { Buyers } from './buyers.ts';
 
 // The script of `make e2e-skaffold`: it installs examples/tickets from the tarball, runs the real `skaffold dev` on the
-// kind cluster CLUSTER, saves files, and measures when the gateway answers by the saved code. VALUES names further
-// files of values, such as deploy/chart/values-scaling.yaml.
+// kind cluster CLUSTER, saves files, and measures when the gateway answers by the saved code. Then it hangs a pod
+// under load, and asks the ledger. VALUES names further files of values.
 const DEPLOYED_WITHIN_MS = 1_200_000;
 /** The time between two saves, in which the console finishes its own restart. */
 const PAUSE_MS = 8_000;
@@ -27,10 +30,14 @@ let skaffold: Launched | undefined;
 try {
   await tickets.install(await packTradewind(scratch));
   tickets.copyExample('tickets');
-  const moreValues = (process.env.VALUES ?? '').split(',').filter(Boolean);
+  tickets.write('deploy/values.yaml', readFileSync(new URL('../kind/from-git/values.yaml', import.meta.url), 'utf8'));
+  const moreValues = ['deploy/chart/values-scaling.yaml', ...(process.env.VALUES ?? '').split(',').filter(Boolean)];
   tickets.write('deploy.config.ts', `export default ${JSON.stringify({ development: { moreValues } })};\n`);
   await tickets.tradewind('cluster', 'up');
-  const call = await startSkaffold();
+  const origin = await startSkaffold();
+  const token = await tickets.tradewind('token', '--tenant', 'north', '--customer', 'olga', '--roles', 'organiser');
+  const call = callerOf(origin, token);
+  await untilReady(cluster, 'shows', { count: 2, withinMs: 180_000 });
   const pods = await listPods();
   for (const word of ['first', 'second', 'third']) await saveRule(call, word);
   assert.deepEqual(await listRestarted(pods), ['console', 'shows']);
@@ -41,13 +48,16 @@ try {
     pods.split('\n').filter((pod) => !remaining.includes(pod)),
     [],
   );
+  await hangUnderLoad(origin);
+  await tickets.tradewind('ledger', 'check', '--wait', '60s');
+  console.log('ok the ledger holds');
 } finally {
   await skaffold?.stop('SIGINT');
   if (process.env.E2E_KEEP === '1') console.log(`The project stays in ${scratch}, and its release stays too.`);
   else rmSync(scratch, { recursive: true });
 }
 
-async function startSkaffold(): Promise<Call> {
+async function startSkaffold(): Promise<string> {
   const started = tickets.launch(
     'skaffold',
     'dev',
@@ -59,9 +69,18 @@ async function startSkaffold(): Promise<Call> {
   await started.waitUntil('the deployment', () => started.out.includes('Watching for changes'), DEPLOYED_WITHIN_MS);
   const [, origin = ''] = /service\/gateway .*-> (http\S+)/.exec(started.out) ?? [];
   const [, prometheus = ''] = /Prometheus is at (\S+)/.exec(started.out) ?? [];
-  const token = await tickets.tradewind('token', '--tenant', 'north', '--customer', 'olga', '--roles', 'organiser');
   assert.equal((await fetch(`${prometheus}/-/ready`)).status, 200);
-  return callerOf(origin, token);
+  return origin;
+}
+
+async function hangUnderLoad(origin: string): Promise<void> {
+  const buyers = new Buyers(() => origin, await tickets.tradewind('token', '--role', 'operator'));
+  const stopLoad = buyers.start(1);
+  await sleep(PAUSE_MS);
+  console.log(`ok ${await hangPod(cluster, 'shows').finally(stopLoad)}`);
+  const { holds, says } = await buyers.judge().finally(() => buyers.close());
+  assert.ok(holds, says);
+  console.log(`ok ${says}`);
 }
 
 async function timeSave(what: string, [file, text]: [string, string], runs: () => Promise<boolean>): Promise<void> {

@@ -22,7 +22,7 @@ import { checkExemplars, checkUnsettledTraces, withPausingSaga } from './traces.
 // only the committed files. OTHER_HELM names a second version of helm, which must render the same.
 const LOAD_MS = 60_000;
 const HISTOGRAMS = ['http_request_duration_seconds', 'saga_step_duration_seconds'];
-const VALUES = ['values.yaml', 'chart/values-scaling.yaml', 'images.yaml'].flatMap((file) => [
+const VALUES = ['values.yaml', 'chart/values-scaling.yaml', 'images.yaml', 'own-secrets.yaml'].flatMap((file) => [
   '--values',
   `deploy/${file}`,
 ]);
@@ -44,6 +44,7 @@ async function commitAndClone(): Promise<void> {
   project.write('sales.ts', withPausingSaga(project.read('sales.ts')));
   project.write('.gitignore', 'node_modules\n');
   project.write('deploy/values.yaml', readFileSync(path.join(import.meta.dirname, 'values.yaml'), 'utf8'));
+  project.write('deploy/own-secrets.yaml', 'global: { secrets: { existing: ["*"] } }\n');
   const built = await project.tradewind('images', '--no-push', '--json');
   await loadImages(process.env.CLUSTER ?? 'tradewind', (JSON.parse(built) as { images: string[] }).images);
   await project.run('git', 'init', '--quiet');

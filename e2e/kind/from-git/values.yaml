@@ -11,6 +11,6 @@ rabbitmq: { schedulers: 1, resources: { requests: { cpu: 100m } } }
 kafka: { resources: { requests: { cpu: 100m } } }
 tradewind-operator: { replicas: 1, leaseSeconds: 15 }
 ledger: { schedule: '17 3 * * *', storage: { size: 1Gi }, resources: { requests: { cpu: 20m } } }
-global: { secrets: { existing: ['*'] }, traces: { enabled: true } }
+global: { traces: { enabled: true } }
 # No trace is kept for being slow, so that a busy machine cannot stand in for the rule about unsettled sagas.
 collector: { slowMs: 600000, sharePercent: 25, resources: { requests: { cpu: 20m } } }
