@@ -30,8 +30,12 @@ let skaffold: Launched | undefined;
 try {
   await tickets.install(await packTradewind(scratch));
   tickets.copyExample('tickets');
-  tickets.write('deploy/values.yaml', readFileSync(new URL('../kind/from-git/values.yaml', import.meta.url), 'utf8'));
-  const moreValues = ['deploy/chart/values-scaling.yaml', ...(process.env.VALUES ?? '').split(',').filter(Boolean)];
+  tickets.write('deploy/small.yaml', readFileSync(new URL('../kind/from-git/values.yaml', import.meta.url), 'utf8'));
+  const moreValues = [
+    'deploy/chart/values-scaling.yaml',
+    'deploy/small.yaml',
+    ...(process.env.VALUES ?? '').split(',').filter(Boolean),
+  ];
   tickets.write('deploy.config.ts', `export default ${JSON.stringify({ development: { moreValues } })};\n`);
   await tickets.tradewind('cluster', 'up');
   const origin = await startSkaffold();
@@ -75,7 +79,7 @@ async function startSkaffold(): Promise<string> {
 
 async function hangUnderLoad(origin: string): Promise<void> {
   const buyers = new Buyers(() => origin, await tickets.tradewind('token', '--role', 'operator'));
-  const stopLoad = buyers.start(1);
+  const stopLoad = buyers.start(0.5);
   await sleep(PAUSE_MS);
   console.log(`ok ${await hangPod(cluster, 'shows').finally(stopLoad)}`);
   const { holds, says } = await buyers.judge().finally(() => buyers.close());

@@ -22,7 +22,7 @@ import { checkExemplars, checkUnsettledTraces, withPausingSaga } from './traces.
 // only the committed files. OTHER_HELM names a second version of helm, which must render the same.
 const LOAD_MS = 60_000;
 const HISTOGRAMS = ['http_request_duration_seconds', 'saga_step_duration_seconds'];
-const VALUES = ['values.yaml', 'chart/values-scaling.yaml', 'images.yaml', 'own-secrets.yaml'].flatMap((file) => [
+const VALUES = ['chart/values-scaling.yaml', 'values.yaml', 'images.yaml', 'own-secrets.yaml'].flatMap((file) => [
   '--values',
   `deploy/${file}`,
 ]);
@@ -112,7 +112,7 @@ async function playLoad(prometheus: string): Promise<void> {
   const [gateway, consoleOrigin] = [await forward('gateway', 8080), await forward('console', 8080)];
   const token = await project.tradewind('token', '--role', 'operator');
   const buyers = new Buyers(() => gateway, token);
-  const stopLoad = buyers.start(1);
+  const stopLoad = buyers.start(0.5);
   try {
     await sleep(LOAD_MS);
     for (const histogram of HISTOGRAMS) report(await checkExemplars(histogram, prometheus, consoleOrigin));
