@@ -32,3 +32,19 @@ jobs:
           cache: npm
       # With CI set, a test fails if its program, such as Prometheus, is missing. Without it, that test is skipped and counted.
       - run: env -u CI make ${{ matrix.target }}
+
+  without-proc:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+          cache: npm
+      - run: scripts/install complete
+      # Under root, PostgreSQL runs as a user of its own, who must be able to reach the checkout.
+      - run: chmod o+x "$HOME"
+      - run: sudo env "PATH=$PATH" scripts/without-proc
