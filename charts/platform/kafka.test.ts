@@ -25,6 +25,17 @@ const restricted = {
 };
 
 describeWith('helm', () => {
+  test("with Argo CD's API, the brokers' claims are neither pruned nor out of sync", () => {
+    const manifests = renderManifests([], '--api-versions', 'argoproj.io/v1alpha1');
+    expect(findManifest(manifests, 'KafkaNodePool', 'brokers').spec).toHaveProperty(
+      'template.persistentVolumeClaim.metadata.annotations',
+      {
+        'argocd.argoproj.io/sync-options': 'Prune=false,Delete=false',
+        'argocd.argoproj.io/compare-options': 'IgnoreExtraneous',
+      },
+    );
+  });
+
   test("further settings reach the brokers as they are, but not in the place of the chart's own", () => {
     const render = (config: object) => renderManifests([], '--set-json', `kafka.config=${JSON.stringify(config)}`);
     const config = { 'log.segment.bytes': 268_435_456, 'compression.type': 'lz4' };

@@ -11,7 +11,11 @@ import type { Project } from '../project.ts';
 export function useProjectFolder() {
   let root = '';
   beforeEach(() => void (root = mkdtempSync(path.join(tmpdir(), 'tradewind-project-'))));
-  afterEach(() => rmSync(root, { recursive: true }));
+  const { PATH } = process.env;
+  afterEach(() => {
+    process.env.PATH = PATH;
+    rmSync(root, { recursive: true });
+  });
   const at = (file: string) => path.join(root, file);
   return {
     at,
@@ -19,6 +23,12 @@ export function useProjectFolder() {
     write(file: string, text: string): void {
       mkdirSync(path.dirname(at(file)), { recursive: true });
       writeFileSync(at(file), text);
+    },
+    /** Puts a shell script on the PATH in place of a program, for this test. */
+    standIn(program: string, script: string): void {
+      mkdirSync(at('.bin'), { recursive: true });
+      writeFileSync(at(`.bin/${program}`), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+      process.env.PATH = `${at('.bin')}:${PATH}`;
     },
     projectOf(system: System): Project {
       const serviceFiles = new Map(system.services.map(({ name }) => [name, at(`${name}/service.ts`)]));

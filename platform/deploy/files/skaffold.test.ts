@@ -66,3 +66,16 @@ test("a project's own changes of the configuration meet no sync and no hook that
   expectNoSync(parse(folder.read('skaffold.yaml')) as Pipeline);
   expect(folder.read('skaffold.yaml')).not.toContain('cluster-values');
 });
+
+test('with an image for each service, a save runs `generate` once, also in the profile of one service', () => {
+  folder.write('Dockerfile', 'FROM node AS development\n');
+  const project = folder.projectOf(sampleSystem('rooms'));
+  const tools = { repository: 'tools', dockerfile: 'Dockerfile' };
+  const imagePerService = { template: 'Dockerfile', repository: '{{name}}', dockerfile: '{{name}}/Dockerfile', tools };
+  generate({ ...project, imagePerService, development: { ...project.development, enabled: true } });
+  const config = parse(folder.read('skaffold.yaml')) as ReturnType<typeof generated>;
+  const generating = ({ build }: Pipeline) =>
+    build.artifacts.filter((each) => JSON.stringify(each).includes('tradewind generate')).map(({ image }) => image);
+  const rooms = config.profiles.find(({ name }) => name === 'rooms')!;
+  expect([config, applied(config, rooms)].map(generating)).toEqual([['tools'], ['rooms']]);
+});
