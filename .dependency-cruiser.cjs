@@ -5,8 +5,14 @@ const TESTS = '\\.(test|conformance)\\.ts$|/conformance/';
 /**
  * The project that `tradewind new` writes. It counts as a user's code, not as part of the workspace that stores it.
  */
-const TEMPLATE = '^platform/starter/template/';
+const TEMPLATE = '^platform/new-project/template/';
 const WORKSPACE = '^((?:packages|services|platform)/[^/]+|operator)/';
+
+const DECLARING = /^packages\/(declaration|sagas|views|tables)\//;
+/** The declarations know the type of the engine, and these released import paths lead to it. */
+const JOINT = '^packages/declaration/engine\\.ts$';
+const RELEASED_PATHS =
+  '^packages/declaration/(manifest|runtime/create-service|commands/(guard|aggregate-executor))\\.ts$';
 
 const forbid = (name, from, to) => ({ name, severity: 'error', from, to });
 
@@ -25,7 +31,11 @@ function forbidCirclesOfWorkspaces() {
     for (const { name } of above) for (const each of workspaces) if (name in each.needs) above.add(each);
     const folders = [...above].slice(1).map(({ folder }) => `^${folder}/`);
     return folders.length > 0
-      ? forbid('no-circles-of-workspaces', { path: `^${workspace.folder}/` }, { path: folders })
+      ? forbid(
+          'no-circles-of-workspaces',
+          { path: `^${workspace.folder}/` },
+          { path: folders, ...(DECLARING.test(`${workspace.folder}/`) && { pathNot: '^packages/engine/' }) },
+        )
       : [];
   });
 }
@@ -36,7 +46,13 @@ function forbidCirclesOfWorkspaces() {
  */
 module.exports = {
   forbidden: [
-    forbid('no-circles', {}, { circular: true }),
+    forbid('no-circles', {}, { circular: true, viaOnly: { pathNot: JOINT } }),
+    forbid(
+      'declarations-import-no-engine',
+      { path: DECLARING.source, pathNot: [JOINT, RELEASED_PATHS, TESTS] },
+      { path: '^packages/engine/' },
+    ),
+    forbid('released-paths-are-for-users', { path: '^(packages|platform)/' }, { path: RELEASED_PATHS }),
     ...forbidCirclesOfWorkspaces(),
     forbid(
       'workspaces-are-imported-by-name',

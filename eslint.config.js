@@ -89,7 +89,7 @@ export default tseslint.config(
     },
   },
   {
-    files: ['platform/starter/template/*.test.ts'], // node:test awaits its tests by itself.
+    files: ['platform/new-project/template/*.test.ts'], // node:test awaits its tests by itself.
     rules: { '@typescript-eslint/no-floating-promises': 'off' },
   },
   {

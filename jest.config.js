@@ -29,7 +29,7 @@ export default {
     '<rootDir>/.tradewind/',
     '\\.(brokers|scenario)\\.test\\.ts$',
     '<rootDir>/test/packages/',
-    '<rootDir>/platform/starter/template/',
+    '<rootDir>/platform/new-project/template/',
   ],
   globalSetup: '<rootDir>/test/global-setup.js',
   globalTeardown: '<rootDir>/test/global-teardown.js',

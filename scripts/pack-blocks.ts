@@ -13,7 +13,7 @@ const RELEASED = 'services/shop/released';
 const FOR_TESTS = ['**/*.test.ts', '**/*.conformance.ts', '**/conformance/**', '**/{dist,node_modules}'];
 
 /** A file's package, and its path in that package's `dist`. */
-interface Place {
+interface PackedFile {
   block: string;
   file: string;
 }
@@ -39,7 +39,7 @@ function write(block: string, file: string, text: string): void {
  * Returns a source file's package and path. A file of no packed package, such as the shop's contracts, goes into a
  * folder of `events`.
  */
-function placeOf(source: string): Place {
+function placeOf(source: string): PackedFile {
   const relative = path.relative(ROOT, source).replace(/\.ts$/, '.js');
   const isFacade = relative.startsWith(RELEASED);
   const [name = '', ...rest] = relative.split('/').slice(isFacade ? RELEASED.split('/').length : 1);
@@ -48,7 +48,7 @@ function placeOf(source: string): Place {
     : { block: 'events', file: [name, ...rest].join('/') };
 }
 
-function toSpecifier(from: Place, to: Place): string {
+function toSpecifier(from: PackedFile, to: PackedFile): string {
   if (from.block === to.block) return `./${path.relative(path.dirname(from.file), to.file)}`.replace('./../', '../');
   if (from.block === 'events') throw new Error(`${from.file} is packed with events, and cannot import ${to.block}`);
   return `@tradewind/${to.block}/${to.file}`;

@@ -42,8 +42,8 @@ const imports: [file: string, specifier: string, rule?: string][] = [
   ['examples/inn/fine.ts', 'tradewind'],
   ['examples/inn/deep.ts', '@tradewind/low/a.ts', 'examples-import-only-tradewind'],
   ['examples/inn/driver.ts', 'pg', 'examples-import-only-tradewind'],
-  ['platform/starter/template/fine.ts', 'tradewind'],
-  ['platform/starter/template/deep.ts', '@tradewind/low/a.ts', 'template-imports-only-tradewind'],
+  ['platform/new-project/template/fine.ts', 'tradewind'],
+  ['platform/new-project/template/deep.ts', '@tradewind/low/a.ts', 'template-imports-only-tradewind'],
   ['operator/main.ts', '@tradewind/cli/a.ts', 'operator-uses-packages-only'],
 ];
 

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
-import { embeddedDatabasesOf } from '@tradewind/access/databases.ts';
+import { embeddedDatabasesOf } from '@tradewind/running-system/databases.ts';
 import { databaseOf, withDatabase } from '@tradewind/chassis/postgres/hosts.ts';
 import { PostgresPool } from '@tradewind/chassis/postgres/pool.ts';
 import type { RunningSystem } from '@tradewind/serve/run-system.ts';

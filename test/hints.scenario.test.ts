@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
-import { openDatabaseIssuer } from '@tradewind/access/one-database/issuer.ts';
+import { openDatabaseIssuer } from '@tradewind/running-system/one-database/issuer.ts';
 import { outcomeChannel } from '@tradewind/declaration/routes/prefer-wait.ts';
 import type { RunningSystem } from '@tradewind/serve/run-system.ts';
 import { contract, id, post, saga, service, z } from 'tradewind';

@@ -8,7 +8,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { orders } from '@tradewind/contracts/orders.ts';
-import { readPage, type PageRequest } from '@tradewind/declaration/runtime/feed/read-page.ts';
+import { readPage, type PageRequest } from '@tradewind/engine/feed/read-page.ts';
 import { openKafkaLog } from '@tradewind/log/kafka/log.ts';
 import type { Log, Message } from '@tradewind/log/port.ts';
 import { encode } from '@tradewind/messages/codec.ts';

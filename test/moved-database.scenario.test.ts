@@ -1,8 +1,8 @@
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { embeddedDatabasesOf } from '@tradewind/access/databases.ts';
-import { recoverPlatform } from '@tradewind/access/recovery.ts';
+import { embeddedDatabasesOf } from '@tradewind/running-system/databases.ts';
+import { recoverPlatform } from '@tradewind/running-system/recovery.ts';
 import { startPostgres } from '@tradewind/start/postgres/server.ts';
 import { libraryOf, lender, reporter } from './sample-library.ts';
 import { sql, SystemOnPostgres } from './system-on-postgres.ts';

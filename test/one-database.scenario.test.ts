@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
-import { markMoved, unmarkMoved } from '@tradewind/access/one-database/moved.ts';
-import { requestPauses } from '@tradewind/access/one-database/pause.ts';
+import { markMoved, unmarkMoved } from '@tradewind/running-system/one-database/moved.ts';
+import { requestPauses } from '@tradewind/running-system/one-database/pause.ts';
 import { withParameters } from '@tradewind/chassis/postgres/hosts.ts';
 import { assembleSystem } from '@tradewind/declaration/system.ts';
 import type { RunningSystem } from '@tradewind/serve/run-system.ts';

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
-import { openLedger } from '@tradewind/access/ledger.ts';
-import { openDatabaseIssuer } from '@tradewind/access/one-database/issuer.ts';
-import { openOneDatabase, type OneDatabase } from '@tradewind/access/one-database/open.ts';
+import { openLedger } from '@tradewind/running-system/ledger.ts';
+import { openDatabaseIssuer } from '@tradewind/running-system/one-database/issuer.ts';
+import { openOneDatabase, type OneDatabase } from '@tradewind/running-system/one-database/open.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
 import type { System } from '@tradewind/declaration/system.ts';

@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals';
-import { recoverPlatform } from '@tradewind/access/recovery.ts';
+import { recoverPlatform } from '@tradewind/running-system/recovery.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { ALL_RENAMED, DOUBTFUL, HARMFUL, HARMFUL_BY_RECORD, HARMLESS } from './orphaning-changes.ts';
 import { depot } from './sample-depot.ts';

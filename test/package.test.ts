@@ -43,7 +43,7 @@ test('the package holds what runs and its manual, and no tests of its own', () =
       'services/orders/main.ts',
       'docs/build/declaration.md',
       'platform/library/jest/preset.js',
-      'platform/starter/template/accounts.test.ts',
+      'platform/new-project/template/accounts.test.ts',
     ]),
   );
   // With this file, the entries would lead to the sources, as they do in a clone.
@@ -51,7 +51,7 @@ test('the package holds what runs and its manual, and no tests of its own', () =
   expect(
     files.filter(
       (file) =>
-        !file.startsWith('platform/starter/template/') &&
+        !file.startsWith('platform/new-project/template/') &&
         /\.(test|conformance)\.|\/(conformance|dist|released)\/|Dockerfile$|^(bench|charts\/(platform|test)|e2e|test)\//.test(
           file,
         ),

@@ -3,7 +3,7 @@ import { aggregate } from '@tradewind/declaration/parts/aggregate.ts';
 import { part } from '@tradewind/declaration/parts/custom.ts';
 import { post } from '@tradewind/declaration/routes/post.ts';
 import { get } from '@tradewind/declaration/routes/route.ts';
-import type { SettingValues } from '@tradewind/declaration/runtime/create-service.ts';
+import type { SettingValues } from '@tradewind/declaration/runtime/service-ports.ts';
 import { service, type DeclaredService } from '@tradewind/declaration/service.ts';
 import { beginRecovery, endRecovery, findMismatch } from '@tradewind/event-store/continuity/recovery.ts';
 import { memoryContinuity, MemoryIdentity } from '@tradewind/event-store/memory/continuity.ts';

@@ -1,9 +1,9 @@
-import { createInProcessHttpClient } from '@tradewind/chassis/http/in-process-client.ts';
 import { decodeCaller } from '@tradewind/chassis/http/caller.ts';
+import { createInProcessHttpClient } from '@tradewind/chassis/http/in-process-client.ts';
 import type { Handler } from '@tradewind/chassis/http/raw.ts';
-import { manifestOf } from '@tradewind/declaration/manifest.ts';
+import { manifestOf } from '@tradewind/engine/manifest.ts';
 import type { Port } from '@tradewind/declaration/part.ts';
-import type { SettingValues } from '@tradewind/declaration/runtime/create-service.ts';
+import type { SettingValues } from '@tradewind/declaration/runtime/service-ports.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { gateway } from '@tradewind/gateway/service.ts';
 import { check } from '@tradewind/ledger/check.ts';

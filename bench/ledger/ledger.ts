@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { embeddedDatabasesOf } from '@tradewind/access/databases.ts';
+import { embeddedDatabasesOf } from '@tradewind/running-system/databases.ts';
 import { openHost } from '@tradewind/start/host.ts';
 import { shop } from '@tradewind/shop/loaded.ts';
 import type { Benchmark } from '../benchmark.ts';

@@ -54,10 +54,10 @@ async function takeTurn(projects: Projects, DATABASE_URL: string): Promise<Turn>
   const timeImport = (cwd: string, name: string) =>
     timeProgram({ cwd, env }, process.execPath, '--eval', `import('${name}')`);
   const timeSide = async (name: 'ours' | 'released'): Promise<Side> => {
-    const place = { cwd: projects[name], env: { ...env, DATABASE_SCHEMA: name } };
-    const load = timeImport(place.cwd, 'tradewind');
-    const types = timeProgram(place, process.execPath, ...TSC);
-    return { load, types, help: timeProgram(place, COMMAND, '--help'), ...(await timeServe(place)) };
+    const shell = { cwd: projects[name], env: { ...env, DATABASE_SCHEMA: name } };
+    const load = timeImport(shell.cwd, 'tradewind');
+    const types = timeProgram(shell, process.execPath, ...TSC);
+    return { load, types, help: timeProgram(shell, COMMAND, '--help'), ...(await timeServe(shell)) };
   };
   const dbos = timeImport(projects.dbos, '@dbos-inc/dbos-sdk');
   return { dbos, ours: await timeSide('ours'), released: await timeSide('released') };

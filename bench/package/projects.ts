@@ -9,7 +9,8 @@ import { packRelease } from '../../scripts/package/pack-release.ts';
 export type Projects = Record<'ours' | 'lean' | 'released' | 'dbos', string>;
 
 const ROOT = path.resolve(import.meta.dirname, '../..');
-const TEMPLATE = 'platform/starter/template';
+const TEMPLATE = 'platform/new-project/template';
+const RELEASED_TEMPLATE = 'platform/starter/template';
 const { dependencies: peers } = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8')) as {
   dependencies: Record<string, string>;
 };
@@ -29,11 +30,11 @@ export async function installProjects(top: string, release: Release): Promise<Pr
   await exportRelease(release, source);
   const install = (name: string, dependency: string, spec: string) => {
     const folder = path.join(top, name);
-    cpSync(path.join(source, TEMPLATE), folder, { recursive: true });
+    cpSync(path.join(source, RELEASED_TEMPLATE), folder, { recursive: true });
     const manifest = { type: 'module', dependencies: { [dependency]: spec }, scarfSettings: { enabled: false } };
     writeFileSync(path.join(folder, 'package.json'), JSON.stringify(manifest));
     cpSync(
-      path.join(name === 'released' ? source : ROOT, TEMPLATE, 'tsconfig.json.template'),
+      path.join(...(name === 'released' ? [source, RELEASED_TEMPLATE] : [ROOT, TEMPLATE]), 'tsconfig.json.template'),
       path.join(folder, 'tsconfig.json'),
     );
     npm(folder, 'install', '--prefer-offline', '--ignore-scripts', '--no-audit');

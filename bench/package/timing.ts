@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 /** What a process took, in milliseconds. */
 export type Timing = Record<'wall' | 'cpu', number>;
 
-export interface Place {
+export interface Shell {
   cwd: string;
   env: NodeJS.ProcessEnv;
 }
@@ -21,23 +21,23 @@ function readCpu(pid: number): { own: number; children: number } {
 }
 
 /** Times a program until it ends. @throws if it fails */
-export function timeProgram(place: Place, program: string, ...args: string[]): Timing {
+export function timeProgram(shell: Shell, program: string, ...args: string[]): Timing {
   const [begun, before] = [performance.now(), readCpu(process.pid).children];
-  execFileSync(program, args, { ...place, stdio: 'pipe' });
+  execFileSync(program, args, { ...shell, stdio: 'pipe' });
   return { wall: performance.now() - begun, cpu: readCpu(process.pid).children - before };
 }
 
 /** Times `serve` until it is ready, and then a command that calls one of its routes. */
-export async function timeServe(place: Place): Promise<{ serve: Timing; call: Timing }> {
+export async function timeServe(shell: Shell): Promise<{ serve: Timing; call: Timing }> {
   const begun = performance.now();
-  const child = spawn(COMMAND, ['serve', '--port', '0', '--json'], { ...place, stdio: ['ignore', 'pipe', 'inherit'] });
+  const child = spawn(COMMAND, ['serve', '--port', '0', '--json'], { ...shell, stdio: ['ignore', 'pipe', 'inherit'] });
   const ended = once(child, 'close');
   try {
     const [printed] = (await Promise.race([once(child.stdout, 'data'), ended])) as unknown[];
     const { own, children } = readCpu(child.pid ?? 0);
     const serve = { wall: performance.now() - begun, cpu: own + children };
-    const env = { ...place.env, GATEWAY_URL: (JSON.parse(String(printed)) as { gateway: string }).gateway };
-    return { serve, call: timeProgram({ ...place, env }, COMMAND, 'call', 'GET', '/transfers') };
+    const env = { ...shell.env, GATEWAY_URL: (JSON.parse(String(printed)) as { gateway: string }).gateway };
+    return { serve, call: timeProgram({ ...shell, env }, COMMAND, 'call', 'GET', '/transfers') };
   } finally {
     child.kill();
     await ended;

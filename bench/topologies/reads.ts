@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { requireDatabaseUrl } from '@tradewind/access/brokers.ts';
+import { requireDatabaseUrl } from '@tradewind/running-system/brokers.ts';
 import type { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
 import { withStreamPosition } from '@tradewind/event-store/postgres/read.ts';

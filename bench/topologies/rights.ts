@@ -1,4 +1,4 @@
-import { requireDatabaseUrl } from '@tradewind/access/brokers.ts';
+import { requireDatabaseUrl } from '@tradewind/running-system/brokers.ts';
 import type { ComposePlatform } from '@tradewind/compose/platform.ts';
 import { composeOwnerAccess } from '@tradewind/compose/servers/owner-access.ts';
 import { topics } from '@tradewind/contracts/topology.ts';

@@ -1,11 +1,11 @@
 import path from 'node:path';
-import type { ConnectionInfo } from '@tradewind/access/connection-info.ts';
-import { readAnnouncement } from '@tradewind/access/data-folder.ts';
-import { embeddedDatabasesOf } from '@tradewind/access/databases.ts';
-import { openLedger } from '@tradewind/access/ledger.ts';
-import { localKeysUrl } from '@tradewind/access/personal-keys.ts';
-import type { Platform } from '@tradewind/access/platform.ts';
-import { tokenIdentity } from '@tradewind/access/token-identity.ts';
+import type { ConnectionInfo } from '@tradewind/running-system/connection-info.ts';
+import { readAnnouncement } from '@tradewind/running-system/data-folder.ts';
+import { embeddedDatabasesOf } from '@tradewind/running-system/databases.ts';
+import { openLedger } from '@tradewind/running-system/ledger.ts';
+import { localKeysUrl } from '@tradewind/running-system/personal-keys.ts';
+import type { Platform } from '@tradewind/running-system/platform.ts';
+import { tokenIdentity } from '@tradewind/running-system/token-identity.ts';
 import { openLocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { ServiceProcess } from '@tradewind/compose/fleet/service-process.ts';

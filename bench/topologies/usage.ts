@@ -1,4 +1,4 @@
-import { openBrokers } from '@tradewind/access/brokers.ts';
+import { openBrokers } from '@tradewind/running-system/brokers.ts';
 import { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
 import { topics } from '@tradewind/contracts/topology.ts';
 import { processTreeUsage } from '../embedded/process-usage.ts';

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
-import { databasesOf } from '@tradewind/access/databases.ts';
+import { databasesOf } from '@tradewind/running-system/databases.ts';
 import type { ServiceAccess } from '@tradewind/declaration/access.ts';
 import { kafkaAclsOf } from '@tradewind/compose/servers/kafka.ts';
 import { postgresRole } from '@tradewind/compose/servers/accounts.ts';

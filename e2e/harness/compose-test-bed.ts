@@ -7,7 +7,7 @@ import { portVariables, type ServerPorts } from '@tradewind/compose/servers/dock
 import { findFreeServerPorts } from '@tradewind/compose/servers/free-ports.ts';
 import { registerWorkload } from '@tradewind/shop/demo/register.ts';
 import type { Workload } from '@tradewind/shop/demo/workload.ts';
-import type { Announcement } from '@tradewind/access/connection-info.ts';
+import type { Announcement } from '@tradewind/running-system/connection-info.ts';
 import { findOrders } from '@tradewind/shop/load/find-orders.ts';
 import { createLongWorkload } from '@tradewind/shop/load/long-workload.ts';
 import { createLocalLoad } from '@tradewind/shop/load/load-run.ts';

@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs';
 import path from 'node:path';
-import { readAnnouncement } from '@tradewind/access/data-folder.ts';
+import { readAnnouncement } from '@tradewind/running-system/data-folder.ts';
 import { findContainers } from '@tradewind/compose/servers/containers.ts';
 import { composeDown, defaultPorts } from '@tradewind/compose/servers/docker.ts';
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';

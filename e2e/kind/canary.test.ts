@@ -11,7 +11,7 @@ import { podsOf, POLL_MS } from './harness/pods.ts';
 
 const [WRONG, RIGHT] = ['tradewind/orders:wrong', 'tradewind/orders:right'];
 const ONE_IN_TWENTY = {
-  file: 'packages/declaration/reactions/consumer.ts',
+  file: 'packages/declaration/runtime/event-consumer.ts',
   find: 'const plain = ({ envelope }: LogRecord) => handle(envelope);',
   replace: `const plain = async ({ envelope, offset }: LogRecord) => {
     if (offset % 20 === 7) throw new TypeError('the mistake of this release');

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import type { Platform } from '@tradewind/access/platform.ts';
+import type { Platform } from '@tradewind/running-system/platform.ts';
 import { RetryingClient } from '@tradewind/client/client.ts';
 import { expectStatus } from '@tradewind/shop/demo/register.ts';
 import { connectWithKubectl } from '@tradewind/kubernetes/connect-with-kubectl.ts';

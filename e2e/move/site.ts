@@ -1,8 +1,8 @@
 import type { ChildProcess } from 'node:child_process';
 import { chmodSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { lockDataFolder, readAnnouncement } from '@tradewind/access/data-folder.ts';
-import { tokenIdentity } from '@tradewind/access/token-identity.ts';
+import { lockDataFolder, readAnnouncement } from '@tradewind/running-system/data-folder.ts';
+import { tokenIdentity } from '@tradewind/running-system/token-identity.ts';
 import { openLocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { defaultPorts } from '@tradewind/compose/servers/docker.ts';

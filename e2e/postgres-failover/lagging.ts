@@ -1,7 +1,7 @@
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { lockDataFolder } from '@tradewind/access/data-folder.ts';
-import { databasesOf } from '@tradewind/access/databases.ts';
+import { lockDataFolder } from '@tradewind/running-system/data-folder.ts';
+import { databasesOf } from '@tradewind/running-system/databases.ts';
 import { startServices, toAnnouncement } from '@tradewind/start/services.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
 import { shop } from '@tradewind/shop/loaded.ts';

@@ -1,5 +1,5 @@
-import { openBrokers } from '@tradewind/access/brokers.ts';
-import { readAnnouncement } from '@tradewind/access/data-folder.ts';
+import { openBrokers } from '@tradewind/running-system/brokers.ts';
+import { readAnnouncement } from '@tradewind/running-system/data-folder.ts';
 import { startCompose, type ComposePlatform } from '@tradewind/compose/platform.ts';
 import type { ComposeContainer } from '@tradewind/compose/servers/containers.ts';
 import { composeDown, docker } from '@tradewind/compose/servers/docker.ts';

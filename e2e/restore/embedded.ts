@@ -1,6 +1,6 @@
 import { chmodSync, mkdtempSync } from 'node:fs';
-import { embeddedDatabasesOf } from '@tradewind/access/databases.ts';
-import type { RunningServices } from '@tradewind/access/platform.ts';
+import { embeddedDatabasesOf } from '@tradewind/running-system/databases.ts';
+import type { RunningServices } from '@tradewind/running-system/platform.ts';
 import { openHost } from '@tradewind/start/host.ts';
 import { startServices, toAnnouncement } from '@tradewind/start/services.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';

@@ -1,4 +1,4 @@
-import { readAnnouncement } from '@tradewind/access/data-folder.ts';
+import { readAnnouncement } from '@tradewind/running-system/data-folder.ts';
 import { STATUS_PATH, type ProcessReport } from '@tradewind/chassis/http/status.ts';
 import { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
 import { CommandLine } from './command-line.ts';

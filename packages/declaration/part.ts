@@ -16,7 +16,7 @@ import type { QuestionType } from '@tradewind/messages/question.ts';
 import type { Personal } from '@tradewind/privacy/personal-data.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
 import type { z } from 'zod';
-import type { SagaDirectory } from './runtime/dead-letters/saga-directory.ts';
+import type { SagaDirectory } from './runtime/saga-directory.ts';
 import type { ChangeSource } from './runtime/live/change-source.ts';
 import type { SharedCommits } from './runtime/shared-commits/shared-commits.ts';
 import type { PartOutline } from './outline-types.ts';
@@ -24,7 +24,7 @@ import type { PartRecovery } from './recovery.ts';
 import type { Served } from './routes/served.ts';
 import type { Renamable } from './stored-names.ts';
 import type { Tenants } from './tenants/tenants.ts';
-import type { WatchCall } from './runtime/workers/limits.ts';
+import type { WatchCall } from './workers/limits.ts';
 
 /**
  * The platform resources that a part needs, as data. Topics, queues, databases and permissions are derived from them,

@@ -5,8 +5,8 @@ import { findRepeated, refuseDeclaration } from '@tradewind/messages/declaration
 import { commandExchange } from '@tradewind/messages/names.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import { SubjectErased } from '@tradewind/privacy/erasure-journal.ts';
-import { personalSettings } from '@tradewind/privacy/personal-data.ts';
 import { PersonalMessages } from '@tradewind/privacy/personal-messages.ts';
+import { personalSettings } from '@tradewind/privacy/settings.ts';
 import type { z } from 'zod';
 import { findGuessedConversions } from './guessed-conversions.ts';
 import type { Needs, Part, Port } from './part.ts';

@@ -61,7 +61,7 @@ export interface EventStore {
   listTimers(after: string, limit: number): Promise<Timer[]>;
 
   /** Groups all timers by the value at a path in their data, and counts each group. Timers without one are left out. */
-  countTimers(places: TimerPlaces): Promise<TimerCount[]>;
+  countTimers(places: TimerPaths): Promise<TimerCount[]>;
 
   /** Moves timers that are due after `latest` to `dueAt`: a clock that was ahead set them too late. */
   rescheduleTimersAfter(latest: number, dueAt: number): Promise<void>;
@@ -225,7 +225,7 @@ export interface Timer {
  * Paths into a timer's data for `countTimers`, each a list of keys and indexes. Timers are grouped by the value at
  * `text`.
  */
-export interface TimerPlaces {
+export interface TimerPaths {
   text: string[];
   /** The path of a timestamp in epoch milliseconds. For a timer that has none there, `dueAt` is used. */
   since: string[];
@@ -234,7 +234,7 @@ export interface TimerPlaces {
 export interface TimerCount {
   text: string;
   timers: number;
-  /** The earliest timestamp at the path `TimerPlaces.since` among this group's timers, in epoch milliseconds. */
+  /** The earliest timestamp at the path `TimerPaths.since` among this group's timers, in epoch milliseconds. */
   since: number;
 }
 
@@ -275,3 +275,6 @@ export const storeErrors = errorCatalogue('event-store', {
     canRetry: true,
   },
 });
+
+/** Releases offer this type under its former name. */
+export type { TimerPaths as TimerPlaces };

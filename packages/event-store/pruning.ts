@@ -1,5 +1,5 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
-import { DEFAULT_KEYS_KEPT } from '@tradewind/chassis/http/idempotency.ts';
+import { DEFAULT_KEYS_KEPT } from '@tradewind/chassis/http/keys-kept.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { Stoppable } from '@tradewind/chassis/service.ts';
 import { readDuration, toMilliseconds } from '@tradewind/messages/duration.ts';

@@ -1,4 +1,4 @@
-import { bodiesOf } from '@tradewind/declaration/questions/protocol.ts';
+import { bodiesOf } from '@tradewind/engine/questions/protocol.ts';
 import { hasOwnQueue, type DeclaredService } from '@tradewind/declaration/service.ts';
 import { writtenVersion } from '@tradewind/messages/codec.ts';
 import { nameOf, type CommandType, type EventType } from '@tradewind/messages/contract.ts';

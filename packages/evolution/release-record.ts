@@ -1,5 +1,5 @@
 import type { Route } from '@tradewind/chassis/http/route.ts';
-import { listOwnRoutes } from '@tradewind/declaration/manifest.ts';
+import { listOwnRoutes } from '@tradewind/engine/manifest.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { stepsOf } from '@tradewind/sagas/domain/roster.ts';

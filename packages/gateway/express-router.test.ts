@@ -15,12 +15,12 @@ import { createJoseTokenVerifier } from '@tradewind/chassis/jose/token-verifier.
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
-import { manifestOf } from '@tradewind/declaration/manifest.ts';
+import { manifestOf } from '@tradewind/engine/manifest.ts';
 import type { Part } from '@tradewind/declaration/part.ts';
 import { part } from '@tradewind/declaration/parts/custom.ts';
 import { callerOf, router } from '@tradewind/declaration/express/router.ts';
 import { settings } from '@tradewind/declaration/parts/settings.ts';
-import { createService } from '@tradewind/declaration/runtime/create-service.ts';
+import { createService } from '@tradewind/engine/create-service.ts';
 import { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';
 import { service } from '@tradewind/declaration/service.ts';
 import { assembleSystem, system } from '@tradewind/declaration/system.ts';

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { decodeCaller } from '@tradewind/chassis/http/caller.ts';
 import type { HttpClient } from '@tradewind/chassis/http/client.ts';
-import { manifestOf } from '@tradewind/declaration/manifest.ts';
+import { manifestOf } from '@tradewind/engine/manifest.ts';
 import { aggregate } from '@tradewind/declaration/parts/aggregate.ts';
 import { post } from '@tradewind/declaration/routes/post.ts';
 import { service } from '@tradewind/declaration/service.ts';

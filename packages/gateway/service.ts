@@ -14,7 +14,7 @@ import { traceFields } from '@tradewind/chassis/log-fields.ts';
 import { LogThrottle } from '@tradewind/chassis/log-throttle.ts';
 import type { Service, ServiceRuntime } from '@tradewind/chassis/service.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
-import type { Manifest, PublicRoute, ServiceManifest } from '@tradewind/declaration/manifest.ts';
+import type { Manifest, PublicRoute, ServiceManifest } from '@tradewind/engine/manifest.ts';
 import { RateLimiter, type SharedRateLimit } from '@tradewind/resilience/rate-limiter.ts';
 import type { Rate } from '@tradewind/resilience/token-buckets.ts';
 import type { Directory, FoundRoute } from './directory/route-directory.ts';
@@ -27,7 +27,7 @@ import { toServiceHeaders } from './http/headers.ts';
 import { isLogRoute, LogReaders } from './http/log-readers.ts';
 import { isOutcomePending, OutcomeWaits } from './http/outcome-waits.ts';
 import { createPathPrefix, prefixLinks, type PathPrefix } from './http/path-prefix.ts';
-import { Places } from './http/places.ts';
+import { RequestsInFlight } from './http/requests-in-flight.ts';
 import { ReadWaits } from './http/read-waits.ts';
 import { createReadinessCheck } from './http/readiness.ts';
 import { partyOf } from './http/shares.ts';
@@ -35,7 +35,7 @@ import { createStartLines, type StartLimits } from './http/starts.ts';
 import { WebhookRefusals } from './http/webhook-refusals.ts';
 import { LiveStreams } from './live/live-streams.ts';
 import { prefersEventStream } from './live/request.ts';
-import type { StreamLimits } from './live/stream-places.ts';
+import type { StreamLimits } from './live/open-streams.ts';
 
 /** The parts of a system's manifest that the gateway reads. */
 export type GatewayManifest = PublicApi &
@@ -118,7 +118,7 @@ export function gateway(
   const { clock } = runtime;
   const limiter = new RateLimiter({ clock, rate, ...(sharedRate && { shared: sharedRate }) });
   const admit = createAdmission({ tokens: watchOmissions(tokens, runtime), limiter, rate, bodyLimit });
-  const places = new Places(maxInFlight);
+  const requests = new RequestsInFlight(maxInFlight);
   const prepare = createPrepare(admit, createClientAddress(proxies, clientHeader));
   const document = createPublicDocument({ http, clock, api: publicApiOf(manifest, directory) });
   const readiness = createReadinessCheck([...correlators.keys()], http, clock);
@@ -126,11 +126,11 @@ export function gateway(
   const router = createChangingRouter(routes, bodyLimit);
   const prefix = createPathPrefix({ configured: settings.pathPrefix ?? '', proxies, routes, logger: runtime.logger });
   registerKeyMetrics(tokens, runtime.metrics);
-  const { forward, interruptWaits } = createForwarding({ http, directory, wakeup, places }, runtime, chosen);
+  const { forward, interruptWaits } = createForwarding({ http, directory, wakeup, requests }, runtime, chosen);
   let id: string | undefined;
 
   const serve = async (entry: FoundRoute, raw: RawRequest, arrival: Arrival): Promise<RawResponse> => {
-    const asked = await places.identify(() => prepare(entry, raw, arrival));
+    const asked = await requests.identify(() => prepare(entry, raw, arrival));
     return toClientResponse(await forward(entry, asked), prefix.of(raw));
   };
 
@@ -171,15 +171,15 @@ export function gateway(
     unreadyReasons: untilReached(readiness),
     readinessDetails: async () => ({
       services: await readiness(),
-      load: places.load,
+      load: requests.load,
       ...(tokens.keys && { keys: tokens.keys() }),
     }),
   };
 }
 
-/** Creates the function that gets the answer to an admitted request. Whatever waits, waits here without a place. */
+/** Creates the function that gets the answer to an admitted request. Whatever waits, waits here without a slot. */
 function createForwarding(
-  { http, directory, wakeup, places }: Omit<GatewayPorts, 'tokens'> & { places: Places },
+  { http, directory, wakeup, requests }: Omit<GatewayPorts, 'tokens'> & { requests: RequestsInFlight },
   runtime: ServiceRuntime,
   { timeoutMs, maxWaiting: limit, streams, starts }: GatewaySettings,
 ) {
@@ -195,16 +195,16 @@ function createForwarding(
     const { raw, request, caller } = asked;
     const { live: source, listener } = entry;
     const party = partyOf(caller, request.client);
-    if (listener) return places.send(party, request, (each) => askListener(each, caller, listener));
+    if (listener) return requests.send(party, request, (each) => askListener(each, caller, listener));
     if (isLogRoute(entry)) return logReaders.read(request, caller);
-    const send = (sent: HttpRequest) => places.send(party, sent, (each) => ask(each, caller));
+    const send = (sent: HttpRequest) => requests.send(party, sent, (each) => ask(each, caller));
     if (source !== undefined)
       return raw.method === 'GET' && prefersEventStream(raw.headers)
         ? live.open({ ...asked, source })
         : reads.read(party, request, send);
     const line = lineOf(entry);
     const answer = await (line
-      ? places.send(party, request, (each) => line.run(each, raw.signal, () => ask(each, caller)))
+      ? requests.send(party, request, (each) => line.run(each, raw.signal, () => ask(each, caller)))
       : send(request));
     return entry.idempotent && isOutcomePending(answer) ? outcomes.wait({ ...asked, party }, answer) : answer;
   };

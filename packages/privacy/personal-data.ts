@@ -7,9 +7,8 @@ import type { Log } from '@tradewind/log/port.ts';
 import { wireType, type WireMessage } from '@tradewind/messages/codec.ts';
 import type { Contract, EventType } from '@tradewind/messages/contract.ts';
 import { replacePersonal, type PersonalField } from '@tradewind/messages/personal.ts';
-import type { Tasks } from '@tradewind/tasks/port.ts';
 import { tenantField } from '@tradewind/messages/tenant.ts';
-import { z } from 'zod';
+import type { Tasks } from '@tradewind/tasks/port.ts';
 import { isSealedBox } from './cipher.ts';
 import { ErasureJournal } from './erasure-journal.ts';
 import { privacyErrors, privacyProblems } from './errors.ts';
@@ -22,6 +21,8 @@ import { sealedStore } from './ports/store.ts';
 import { personalDataRoutes } from './routes.ts';
 import { Sealer } from './sealer.ts';
 import { systemKeysOf, type SystemKeys } from './system-keys.ts';
+
+export { personalSettings } from './settings.ts';
 
 /** The ports that may store personal data, and the key store. */
 interface Ports {
@@ -64,26 +65,6 @@ export interface Personal {
   rows(verb: 'seal' | 'open', fields: readonly PersonalField[], rows: string[]): Promise<string[]>;
   /** For the runtime. It is absent if the service seals nothing, and has no key store. */
   readonly systemKeys?: SystemKeys;
-}
-
-/** Returns the environment variables of a service with these personal fields. */
-export function personalSettings({ fields }: PersonalMessages): z.ZodRawShape {
-  const onOrOff = z.enum(['true', 'false']).default('false');
-  const switches = [...Map.groupBy(fields, ({ setting }) => setting)].flatMap(([setting, own]) => {
-    const names = [...new Set(own.map(({ name, subject }) => `\`${name}\` of \`${subject}\``))].join(', ');
-    const about = `Seals new values of ${names}, so that [a person can be erased](/docs/build/personal-data.md#switching-it-on)`;
-    return setting === undefined ? [] : [[setting, onOrOff.describe(about)] as const];
-  });
-  return {
-    [KEYS_VARIABLE]: z
-      .string()
-      .regex(/^(file:\/\/\/|postgres(ql)?:\/\/)/, 'must be a file:/// or a postgres:// URL')
-      .optional()
-      .describe(
-        'The [store of personal keys](/docs/build/personal-data.md#keys): a `postgres://` or `file:///` URL. On one machine it is a folder in the data folder',
-      ),
-    ...Object.fromEntries(switches),
-  };
 }
 
 interface PersonalDataOptions {

@@ -1,5 +1,5 @@
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
-import type { ServicePorts, SettingValues } from '@tradewind/declaration/runtime/create-service.ts';
+import type { ServicePorts, SettingValues } from '@tradewind/declaration/runtime/service-ports.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 
 export interface RecoveryOptions {

@@ -1,8 +1,9 @@
 import { createInProcessHttpClient } from '@tradewind/chassis/http/in-process-client.ts';
 import type { CreatedPart, Part } from '@tradewind/declaration/part.ts';
 import type { PartRecovery } from '@tradewind/declaration/recovery.ts';
-import { createParts, defaultsOf, type ServicePorts } from '@tradewind/declaration/runtime/create-service.ts';
+import { createParts } from '@tradewind/engine/create-service.ts';
 import { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';
+import { defaultsOf, type ServicePorts } from '@tradewind/declaration/runtime/service-ports.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { Outbox } from '@tradewind/event-store/outbox.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';

@@ -1,5 +1,6 @@
 import type { Decided, NamesIn } from '@tradewind/declaration/commands/own-events.ts';
 import type { TextField } from '@tradewind/declaration/commands/stream-id.ts';
+import { engine } from '@tradewind/declaration/engine.ts';
 import type { SagaOutline } from '@tradewind/declaration/outline-types.ts';
 import type { CreatedPart, Needs, Part, PartContext } from '@tradewind/declaration/part.ts';
 import type { Readable, RouteSpec, Writable } from '@tradewind/declaration/routes/route.ts';
@@ -19,17 +20,12 @@ import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts
 import type { Versioned } from '@tradewind/messages/versions.ts';
 import type { z } from 'zod';
 import { addBranch, addCheck, addRepeat, type Block } from './blocks.ts';
+import { cancelRoute, readRoute, startRoute } from './declared-routes.ts';
 import type { SagaDefinition, SagaFormat, SagaSubject, Trigger } from './definition.ts';
 import type { Cancellation } from './domain/state.ts';
+import { sagaHost } from './host.ts';
 import { sagaNeeds } from './needs.ts';
 import { sagaOutline } from './outline.ts';
-import { sentCommandFinder } from './inspection/sent-command.ts';
-import { operatorRoutes } from './routes/operator-routes.ts';
-import { sagaProblems } from './routes/problems.ts';
-import { cancelRoute, readRoute, startRoute } from './routes/saga-routes.ts';
-import { createConsumer } from './runtime/consumer.ts';
-import { sagaHost } from './runtime/host.ts';
-import { impliedBySagaEvent } from './runtime/recovered-event.ts';
 import type { Sagas } from './runtime/sagas.ts';
 import { timerIdOf } from './runtime/timer.ts';
 import type {
@@ -298,20 +294,7 @@ export class Saga<
   }
 
   create(context: PartContext): CreatedPart<Sagas> {
-    const { definition } = this;
-    const sagas = context.use(sagaHost).add(definition, definition.subject && context.use(definition.subject));
-    context.sagaDirectory?.add(sentCommandFinder(definition, context.store));
-    const consumer = createConsumer(context, sagas);
-    const routes = definition.operatorRoutes === false ? [] : operatorRoutes(context, sagas);
-    const problems = { ...consumer.problems, ...(routes.length > 0 && sagaProblems) };
-    return {
-      value: sagas,
-      start: consumer.start,
-      routes: [...consumer.routes, ...routes],
-      problems,
-      aroundAppend: consumer.aroundAppend,
-      recovery: { implied: (event) => impliedBySagaEvent(definition, event) },
-    };
+    return engine().createSaga(this.definition, context);
   }
 
   /** Returns the definition with the warnings about a wait's options. The other steps refuse every unknown option. */

@@ -1,5 +1,5 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
-import type { ServicePorts } from '@tradewind/declaration/runtime/create-service.ts';
+import type { ServicePorts } from '@tradewind/declaration/runtime/service-ports.ts';
 import type { ParkingLot } from '@tradewind/log/parking/port.ts';
 import { SYSTEM } from '@tradewind/messages/principal.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';

@@ -1,8 +1,8 @@
 import type { PendingWork } from '@tradewind/chassis/postgres/pending-work.ts';
 import { databaseVariable, hasParkingLot } from '@tradewind/declaration/access.ts';
 import type { OpenContext, Port } from '@tradewind/declaration/part.ts';
-import type { ServicePorts, SettingValues } from '@tradewind/declaration/runtime/create-service.ts';
 import { closeAdapter, openOwnPorts } from '@tradewind/declaration/runtime/own-ports.ts';
+import type { ServicePorts, SettingValues } from '@tradewind/declaration/runtime/service-ports.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { openPostgresEventStore, type PostgresEventStoreOptions } from '@tradewind/event-store/postgres/store.ts';
 import { openPostgresParkingLot } from '@tradewind/log/parking/postgres/lot.ts';

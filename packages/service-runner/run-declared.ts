@@ -1,6 +1,7 @@
 import { accessOf } from '@tradewind/declaration/access.ts';
 import { announceRoutes } from '@tradewind/declaration/public-route.ts';
-import { createService, type ServicePorts, type SettingValues } from '@tradewind/declaration/runtime/create-service.ts';
+import { createService } from '@tradewind/engine/create-service.ts';
+import type { ServicePorts, SettingValues } from '@tradewind/declaration/runtime/service-ports.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { isSameDatabase } from '@tradewind/event-store/continuity/examine.ts';
 import { asCanary } from './canary.ts';

@@ -1,6 +1,6 @@
 import { createRouter } from '@tradewind/chassis/http/router.ts';
-import { manifestOf } from '@tradewind/declaration/manifest.ts';
-import { defaultsOf, type SettingValues } from '@tradewind/declaration/runtime/create-service.ts';
+import { manifestOf } from '@tradewind/engine/manifest.ts';
+import { defaultsOf, type SettingValues } from '@tradewind/declaration/runtime/service-ports.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import type { Workload } from '@tradewind/declaration/workload.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';

@@ -1,5 +1,5 @@
 import type { PartContext, Port } from '@tradewind/declaration/part.ts';
-import type { Transactional } from '@tradewind/declaration/runtime/workers/transactional.ts';
+import type { Transactional } from '@tradewind/declaration/workers/transactional.ts';
 import type pg from 'pg';
 import type { TableStore } from './port.ts';
 

@@ -1,5 +1,5 @@
 import type { Connection } from '@tradewind/chassis/postgres/connection.ts';
-import type { OpenTransaction } from '@tradewind/declaration/runtime/commands/executor.ts';
+import type { OpenTransaction } from '@tradewind/declaration/workers/transactional.ts';
 import type { ProjectionState, StoredState } from './projection/state.ts';
 
 /** A `step` writes too, and its code may answer a conflict with another transaction itself. */

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Uncommitted } from '@tradewind/declaration/runtime/workers/transactional.ts';
+import type { Uncommitted } from '@tradewind/declaration/workers/transactional.ts';
 import { tableErrors } from './errors.ts';
 
 /** The simulated adapter of a service's tables: one value for each tenant, which only a commit replaces. */

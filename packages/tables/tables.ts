@@ -1,6 +1,7 @@
 import { storeUnreadyReasons } from '@tradewind/chassis/service.ts';
+import { engine } from '@tradewind/declaration/engine.ts';
 import { port } from '@tradewind/declaration/parts/port.ts';
-import type { StepWork, Uncommitted } from '@tradewind/declaration/runtime/workers/transactional.ts';
+import type { StepWork, Uncommitted } from '@tradewind/declaration/workers/transactional.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
@@ -8,7 +9,6 @@ import type pg from 'pg';
 import { storeOf, type Tables, type TablesDefinition } from './definition.ts';
 import { tableErrors } from './errors.ts';
 import type { TableStore } from './port.ts';
-import { remnantsRoute } from './remnants-route.ts';
 import { StandIns } from './stand-ins.ts';
 
 const OPTIONS: KnownOptions<TablesDefinition> = {
@@ -58,7 +58,7 @@ export function tables(definition: TablesDefinition): Tables {
       ).prepareTables(definition, { ...waiting, url, tenants })),
     warnings: () => doubts,
     create: (context) => ({
-      routes: context.personal ? [remnantsRoute(declared, context)] : [],
+      routes: context.personal ? [engine().remnantsRoute(declared, context)] : [],
       async unreadyReasons() {
         const store = storeOf(context, declared);
         return store ? storeUnreadyReasons(store) : [];

@@ -1,8 +1,8 @@
-import { checkFoldable, foldOf } from '@tradewind/declaration/runtime/commands/aggregate-executor.ts';
 import { checkEvents, eventTypeOf } from '@tradewind/declaration/commands/own-events.ts';
 import { readStreamId } from '@tradewind/declaration/commands/stream-id.ts';
 import type { Aggregate } from '@tradewind/declaration/parts/aggregate.ts';
-import { isolate } from '@tradewind/declaration/runtime/state/isolation.ts';
+import { isolate } from '@tradewind/declaration/state/isolation.ts';
+import { checkFoldable, foldOf } from '@tradewind/declaration/state/fold.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
 import { fold, Refusal } from '@tradewind/messages/decider.ts';

@@ -3,7 +3,7 @@ import { personalFieldsOf } from '@tradewind/messages/personal.ts';
 import { z } from 'zod';
 import type { AnyDefinition } from './definition.ts';
 import { findFaultOfIndexes } from './indexes/check-indexes.ts';
-import { RESERVED_FIELDS } from './reading/routes.ts';
+import { RESERVED_FIELDS } from './reading/paging.ts';
 
 const MAX_VERSION = 1_000_000;
 

@@ -1,8 +1,9 @@
 import { count } from '@tradewind/chassis/config.ts';
+import { engine } from '@tradewind/declaration/engine.ts';
 import type { Part } from '@tradewind/declaration/part.ts';
 import { settings } from '@tradewind/declaration/parts/settings.ts';
 import { orphansConfig } from '@tradewind/declaration/stored-names.ts';
-import { ViewMetrics } from './metrics.ts';
+import type { ViewMetrics } from './metrics.ts';
 
 // All views and projections of a service share these parts.
 
@@ -14,5 +15,5 @@ export const viewSettings = settings({
 export const viewMetrics: Part<ViewMetrics, never> = {
   kind: 'metrics',
   name: 'views',
-  create: ({ runtime }) => ({ value: new ViewMetrics(runtime) }),
+  create: ({ runtime }) => ({ value: new (engine().ViewMetrics)(runtime) }),
 };

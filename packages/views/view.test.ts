@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { generateOpenApi } from '@tradewind/chassis/http/openapi.ts';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
-import { inspect } from '@tradewind/declaration/manifest.ts';
+import { inspect } from '@tradewind/engine/manifest.ts';
 import type { Part } from '@tradewind/declaration/part.ts';
 import { get } from '@tradewind/declaration/routes/route.ts';
 import { encodeWrite } from '@tradewind/declaration/routes/write-token.ts';

@@ -1,4 +1,4 @@
-import type { Environment } from '@tradewind/access/local-config.ts';
+import type { Environment } from '@tradewind/running-system/local-config.ts';
 import type { TokenVerifier } from '@tradewind/chassis/auth/token-verifier.ts';
 import { readConfig } from '@tradewind/chassis/config.ts';
 import type { Handler } from '@tradewind/chassis/http/raw.ts';
@@ -6,8 +6,8 @@ import { startAll } from '@tradewind/chassis/lifecycle.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { Rest } from '@tradewind/chassis/rest.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
-import { manifestOf } from '@tradewind/declaration/manifest.ts';
-import { SagaDirectory } from '@tradewind/declaration/runtime/dead-letters/saga-directory.ts';
+import { manifestOf } from '@tradewind/engine/manifest.ts';
+import { SagaDirectory } from '@tradewind/declaration/runtime/saga-directory.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { admissionConfig, toGatewaySettings } from '@tradewind/gateway/config.ts';

@@ -1,4 +1,4 @@
-import { requireDatabaseUrl } from '@tradewind/access/brokers.ts';
+import { requireDatabaseUrl } from '@tradewind/running-system/brokers.ts';
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { watchConnections } from '@tradewind/chassis/connections.ts';
 import { SharedWakeup } from '@tradewind/chassis/hints/shared-wakeup.ts';

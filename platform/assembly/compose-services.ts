@@ -1,12 +1,12 @@
-import { requireDatabaseUrl } from '@tradewind/access/brokers.ts';
-import type { Environment } from '@tradewind/access/local-config.ts';
+import { requireDatabaseUrl } from '@tradewind/running-system/brokers.ts';
+import type { Environment } from '@tradewind/running-system/local-config.ts';
 import { createServiceHandler } from '@tradewind/chassis/http/handler.ts';
 import { withHealth } from '@tradewind/chassis/http/health.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import { accessOf } from '@tradewind/declaration/access.ts';
-import { createService, readSettings } from '@tradewind/declaration/runtime/create-service.ts';
-import type { SagaDirectory } from '@tradewind/declaration/runtime/dead-letters/saga-directory.ts';
+import { createService, readSettings } from '@tradewind/engine/create-service.ts';
+import type { SagaDirectory } from '@tradewind/declaration/runtime/saga-directory.ts';
 import type { SharedCommits } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { PostgresLog } from '@tradewind/log/postgres/log.ts';

@@ -1,4 +1,4 @@
-import type { Environment } from '@tradewind/access/local-config.ts';
+import type { Environment } from '@tradewind/running-system/local-config.ts';
 import { count, readConfig } from '@tradewind/chassis/config.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import type { StartLimits } from '@tradewind/gateway/http/starts.ts';

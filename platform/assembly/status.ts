@@ -1,5 +1,5 @@
-import { parks, readStatus, type StatusSources } from '@tradewind/access/read-status.ts';
-import { readSlowCalls } from '@tradewind/declaration/runtime/workers/slow-calls.ts';
+import { parks, readStatus, type StatusSources } from '@tradewind/running-system/read-status.ts';
+import { readSlowCalls } from '@tradewind/engine/workers/slow-calls.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import type { Assembly } from './assemble.ts';
 

@@ -13,8 +13,8 @@ import {
 } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { readAnnouncement } from '@tradewind/access/data-folder.ts';
-import { RECOVERY_LOCK } from '@tradewind/access/recovery.ts';
+import { readAnnouncement } from '@tradewind/running-system/data-folder.ts';
+import { RECOVERY_LOCK } from '@tradewind/running-system/recovery.ts';
 import { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
 import { runTradewind } from '../../test/run-tradewind.ts';
 import { waitUntil } from '../../test/wait-until.ts';

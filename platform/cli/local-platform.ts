@@ -1,6 +1,6 @@
 import path from 'node:path';
-import type { Announcement } from '@tradewind/access/connection-info.ts';
-import { readAnnouncement } from '@tradewind/access/data-folder.ts';
+import type { Announcement } from '@tradewind/running-system/connection-info.ts';
+import { readAnnouncement } from '@tradewind/running-system/data-folder.ts';
 import { isProcessAlive } from '@tradewind/host/process-alive.ts';
 import type { Command } from 'commander';
 import { UserError, type Terminal } from './terminal.ts';

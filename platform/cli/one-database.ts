@@ -1,4 +1,4 @@
-import type { OneDatabase } from '@tradewind/access/one-database/open.ts';
+import type { OneDatabase } from '@tradewind/running-system/one-database/open.ts';
 import { loadSystemOf } from './system-file.ts';
 import type { CommandContext } from './terminal.ts';
 
@@ -34,6 +34,6 @@ export async function withOneDatabase<Result>(
 
 async function open(context: CommandContext): Promise<OneDatabase> {
   // This module is slow to load, so it is imported lazily to keep `--help` fast.
-  const { openOneDatabase } = await import('@tradewind/access/one-database/open.ts');
+  const { openOneDatabase } = await import('@tradewind/running-system/one-database/open.ts');
   return openOneDatabase(await loadSystemOf({ type: 'database' }, context), context.env);
 }

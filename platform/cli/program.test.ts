@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { createJoseTokenVerifier } from '@tradewind/chassis/jose/token-verifier.ts';
 import { openLocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
-import { tokenIdentity } from '@tradewind/access/token-identity.ts';
+import { tokenIdentity } from '@tradewind/running-system/token-identity.ts';
 import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

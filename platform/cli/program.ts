@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { escapeControls } from '@tradewind/access/escape-controls.ts';
+import { escapeControls } from '@tradewind/loader/escape-controls.ts';
 import { Command, CommanderError, Help, Option } from 'commander';
 import { loadBuiltIns, type AddBuiltIn } from './built-in.ts';
 import type { Edition } from './edition.ts';

@@ -1,5 +1,5 @@
-import { exitOnUncaught } from '@tradewind/access/faults/uncaught.ts';
-import { acceptUserModules } from '@tradewind/access/user-modules.ts';
+import { exitOnUncaught } from '@tradewind/loader/faults/uncaught.ts';
+import { acceptUserModules } from '@tradewind/loader/user-modules.ts';
 import { waitForSignal } from '@tradewind/host/signals.ts';
 import { waitForClosedOutput } from '@tradewind/host/closed-output.ts';
 import type { Edition } from './edition.ts';

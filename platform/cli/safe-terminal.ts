@@ -1,4 +1,4 @@
-import { escapeControlsInLines } from '@tradewind/access/escape-controls.ts';
+import { escapeControlsInLines } from '@tradewind/loader/escape-controls.ts';
 import { CLEAR_LINE } from '@tradewind/client/progress.ts';
 import type { Terminal } from './terminal.ts';
 

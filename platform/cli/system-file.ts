@@ -82,5 +82,5 @@ export async function loadSystemAt(file: string, edition: CommandContext['editio
   // `loadSystemFile`.
   return file === edition.system.file
     ? (await import('@tradewind/declaration/system/load.ts')).loadSystem(file)
-    : (await import('@tradewind/access/load-system.ts')).loadSystemFile(file);
+    : (await import('@tradewind/loader/load-system.ts')).loadSystemFile(file);
 }

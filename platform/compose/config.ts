@@ -1,4 +1,4 @@
-import { readLocalConfig, type LocalConfig } from '@tradewind/access/local-config.ts';
+import { readLocalConfig, type LocalConfig } from '@tradewind/running-system/local-config.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { readWholeNumber } from '@tradewind/host/read-whole-number.ts';
 import type { Listener } from './servers/accounts.ts';

@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import path from 'node:path';
-import { lockDataFolder } from '@tradewind/access/data-folder.ts';
-import { assertGatewayPortAvailable } from '@tradewind/access/gateway-port.ts';
-import type { Platform } from '@tradewind/access/platform.ts';
+import { lockDataFolder } from '@tradewind/running-system/data-folder.ts';
+import { assertGatewayPortAvailable } from '@tradewind/running-system/gateway-port.ts';
+import type { Platform } from '@tradewind/running-system/platform.ts';
 import type { LoadedSystem } from '@tradewind/declaration/system/load.ts';
 import { readPartitions } from '@tradewind/service-runner/config.ts';
 import type { KafkaClient } from './config.ts';

@@ -1,6 +1,6 @@
-import { consoleLink } from '@tradewind/access/console-secret.ts';
-import { loadSystemFile } from '@tradewind/access/load-system.ts';
-import type { Environment } from '@tradewind/access/local-config.ts';
+import { consoleLink } from '@tradewind/running-system/console-secret.ts';
+import { loadSystemFile } from '@tradewind/loader/load-system.ts';
+import type { Environment } from '@tradewind/running-system/local-config.ts';
 import type { ServingTerminal } from '@tradewind/host/serve-until-signal.ts';
 import { composeConfig } from './config.ts';
 import { StartCancelled } from './fleet/fleet.ts';

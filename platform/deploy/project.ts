@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { loadSystemFile } from '@tradewind/access/load-system.ts';
-import { manifestOf, type Manifest } from '@tradewind/declaration/manifest.ts';
+import { loadSystemFile } from '@tradewind/loader/load-system.ts';
+import { manifestOf, type Manifest } from '@tradewind/engine/manifest.ts';
 import type { LoadedSystem } from '@tradewind/declaration/system/load.ts';
 import type { z } from 'zod';
 import { checkNames } from './chart/names.ts';

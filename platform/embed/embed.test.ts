@@ -3,7 +3,7 @@ import { createServer, type IncomingMessage, type RequestListener } from 'node:h
 import type { AddressInfo } from 'node:net';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from '@jest/globals';
-import { openDatabaseIssuer } from '@tradewind/access/one-database/issuer.ts';
+import { openDatabaseIssuer } from '@tradewind/running-system/one-database/issuer.ts';
 import { RequestFailed } from '@tradewind/chassis/http/request-failed.ts';
 import { inSchema } from '@tradewind/chassis/postgres/schema.ts';
 import express from 'express';

@@ -2,7 +2,7 @@ import { readFileSync, statSync } from 'node:fs';
 import module from 'node:module';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { isUsersFile } from '@tradewind/access/user-modules.ts';
+import { isUsersFile } from '@tradewind/loader/user-modules.ts';
 import { assembleSystem, type System, type SystemDeclaration } from '@tradewind/declaration/system.ts';
 import { loadSystem } from '@tradewind/declaration/system/load.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';

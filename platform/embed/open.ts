@@ -1,4 +1,4 @@
-import { acceptDatabaseTokens } from '@tradewind/access/one-database/issuer.ts';
+import { acceptDatabaseTokens } from '@tradewind/running-system/one-database/issuer.ts';
 import { configErrors } from '@tradewind/chassis/config.ts';
 import { mapErrorToProblem } from '@tradewind/chassis/http/map-error.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { openDatabaseIssuer } from '@tradewind/access/one-database/issuer.ts';
+import { openDatabaseIssuer } from '@tradewind/running-system/one-database/issuer.ts';
 import pg from 'pg';
 import { testDatabase } from '../../test/database.ts';
 import { clinic, list, visiting } from '../../test/declared/clinic/system.ts';

@@ -1,7 +1,7 @@
 import { afterEach, expect, test } from '@jest/globals';
-import { openLedger } from '@tradewind/access/ledger.ts';
-import { openOneDatabase } from '@tradewind/access/one-database/open.ts';
-import { requestPauses } from '@tradewind/access/one-database/pause.ts';
+import { openLedger } from '@tradewind/running-system/ledger.ts';
+import { openOneDatabase } from '@tradewind/running-system/one-database/open.ts';
+import { requestPauses } from '@tradewind/running-system/one-database/pause.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { loadSystem } from '@tradewind/declaration/system/load.ts';
 import pg from 'pg';

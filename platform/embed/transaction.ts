@@ -1,7 +1,7 @@
-import { requireDatabaseUrl } from '@tradewind/access/brokers.ts';
-import { lockOf } from '@tradewind/access/one-database/locks.ts';
-import type { OneDatabase } from '@tradewind/access/one-database/open.ts';
-import { encodeWakeup } from '@tradewind/access/one-database/session.ts';
+import { requireDatabaseUrl } from '@tradewind/running-system/brokers.ts';
+import { lockOf } from '@tradewind/running-system/one-database/locks.ts';
+import type { OneDatabase } from '@tradewind/running-system/one-database/open.ts';
+import { encodeWakeup } from '@tradewind/running-system/one-database/session.ts';
 import { schemaNamed } from '@tradewind/chassis/postgres/schema.ts';
 import type { PreparedStart } from '@tradewind/sagas/deferred/deferred-starts.ts';
 import { rowsIn, type SendStatement } from '@tradewind/tables/orm-statements.ts';

@@ -1,8 +1,8 @@
-import type { Platform } from '@tradewind/access/platform.ts';
-import { openBrokers } from '@tradewind/access/brokers.ts';
-import { openLedger } from '@tradewind/access/ledger.ts';
-import { openStatusReader } from '@tradewind/access/status-reader.ts';
-import { databasesOf } from '@tradewind/access/databases.ts';
+import type { Platform } from '@tradewind/running-system/platform.ts';
+import { openBrokers } from '@tradewind/running-system/brokers.ts';
+import { openLedger } from '@tradewind/running-system/ledger.ts';
+import { openStatusReader } from '@tradewind/running-system/status-reader.ts';
+import { databasesOf } from '@tradewind/running-system/databases.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { readGatewayUrl } from './gateway-url.ts';
 import { openIssuerFromFile } from './token-issuer.ts';

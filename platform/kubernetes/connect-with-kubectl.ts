@@ -1,5 +1,5 @@
 import type { PlatformStatus } from '@tradewind/console/status.ts';
-import type { Platform } from '@tradewind/access/platform.ts';
+import type { Platform } from '@tradewind/running-system/platform.ts';
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { ledgerJob } from './job/ledger.ts';
 import { runJob } from './job/run.ts';

@@ -1,7 +1,7 @@
 import { readConfig } from '@tradewind/chassis/config.ts';
-import { ACKNOWLEDGEMENTS_FILE } from '@tradewind/access/data-folder.ts';
-import type { BrokerCredentials, ConnectionInfo } from '@tradewind/access/connection-info.ts';
-import type { OwnerAccess } from '@tradewind/access/recovery.ts';
+import { ACKNOWLEDGEMENTS_FILE } from '@tradewind/running-system/data-folder.ts';
+import type { BrokerCredentials, ConnectionInfo } from '@tradewind/running-system/connection-info.ts';
+import type { OwnerAccess } from '@tradewind/running-system/recovery.ts';
 import { logConfig, requireSetting, tasksConfig } from '@tradewind/service-runner/config.ts';
 import { databaseConfig } from '@tradewind/service-runner/config.ts';
 import { z } from 'zod';

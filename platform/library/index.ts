@@ -37,7 +37,7 @@ export { webhook } from '@tradewind/declaration/webhooks/webhook.ts';
 export { port } from '@tradewind/declaration/parts/port.ts';
 export { settings } from '@tradewind/declaration/parts/settings.ts';
 export { Refusal } from '@tradewind/messages/decider.ts';
-export { RetryAfter } from '@tradewind/declaration/runtime/workers/retries.ts';
+export { RetryAfter } from '@tradewind/declaration/workers/retries.ts';
 export { invariant } from '@tradewind/ledger/invariant.ts';
 export { workload, type Visitor } from '@tradewind/declaration/workload.ts';
 

@@ -2,7 +2,7 @@ import { readStanding } from './check.ts';
 import type { OldDatabase } from './ends.ts';
 import { lockServers } from './move.ts';
 import type { NewDatabase, NewServers } from './new-servers.ts';
-import { isInUse, readClaim, revokeHandOver } from './tables/claim.ts';
+import { isInUse, readMoveRecord, revokeHandOver } from './tables/move-record.ts';
 import { findNewWrite } from './tables/find-writes.ts';
 
 /**
@@ -26,7 +26,7 @@ export async function requireMark(old: OldDatabase) {
 }
 
 async function checkUnwritten({ name, session }: NewDatabase): Promise<void> {
-  const since = (await readClaim(session))?.handedOver;
+  const since = (await readMoveRecord(session))?.handedOver;
   if (!since) return;
   const isUsed = await isInUse(session);
   const table = await session.transaction(() => findNewWrite(session, since));

@@ -4,14 +4,14 @@ import type { MoveMark, OldDatabase } from './ends.ts';
 import { topicNamesOf } from './inventory.ts';
 import { findTopicMisfit, readEndsIfAny } from './log/check-topic.ts';
 import type { NewServers } from './new-servers.ts';
-import { judgeClaims, type Standing } from './standing.ts';
-import { isInUse, readClaim } from './tables/claim.ts';
+import { judgeRecords, type Standing } from './standing.ts';
+import { isInUse, readMoveRecord } from './tables/move-record.ts';
 import { findData } from './tables/find-writes.ts';
 
-/** Reads the claims on the new databases, and judges them. @throws Error in one line */
+/** Reads the records on the new databases, and judges them. @throws Error in one line */
 export async function readStanding(old: OldDatabase, servers: NewServers, mark?: MoveMark): Promise<Standing> {
-  const claims = servers.databases.map(async ({ name, session }) => ({ name, claim: await readClaim(session) }));
-  return judgeClaims({ source: old.identity, mark, databases: await Promise.all(claims) });
+  const records = servers.databases.map(async ({ name, session }) => ({ name, record: await readMoveRecord(session) }));
+  return judgeRecords({ source: old.identity, mark, databases: await Promise.all(records) });
 }
 
 /**
@@ -21,7 +21,7 @@ export async function readStanding(old: OldDatabase, servers: NewServers, mark?:
 export async function checkServers(system: System, old: OldDatabase, servers: NewServers): Promise<Standing> {
   const standing = await readStanding(old, servers, await old.readMark());
   if (standing.type === 'moved') return standing;
-  for (const { name, session } of servers.databases.filter((each) => standing.unclaimed.includes(each.name))) {
+  for (const { name, session } of servers.databases.filter((each) => standing.unrecorded.includes(each.name))) {
     const table = await findData(session);
     if (table !== undefined) throw notEmpty(`the database ${name} has rows in ${table}`);
     if (await isInUse(session)) throw new Error(`the new database ${name} is in use: stop the new services first`);

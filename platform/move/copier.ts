@@ -1,4 +1,4 @@
-import { changeAcknowledgements } from '@tradewind/access/acknowledgements-file.ts';
+import { changeAcknowledgements } from '@tradewind/running-system/acknowledgements-file.ts';
 import { settleAll } from '@tradewind/chassis/settle-all.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { openKeyStore } from '@tradewind/privacy/keys/open.ts';

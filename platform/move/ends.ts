@@ -1,15 +1,15 @@
-import type { Environment } from '@tradewind/access/local-config.ts';
-import type { Pausable } from '@tradewind/access/pause.ts';
-import type { OwnerAccess } from '@tradewind/access/recovery.ts';
+import type { Environment } from '@tradewind/running-system/local-config.ts';
+import type { Pausable } from '@tradewind/running-system/pause.ts';
+import type { OwnerAccess } from '@tradewind/running-system/recovery.ts';
 import type { Acknowledgement } from '@tradewind/ledger/acknowledgements/list.ts';
 import type { OldLog } from './log/old-log.ts';
 import type { OldQueues } from './queues/old-queues.ts';
 import type { Session } from './session.ts';
-import type { Place } from './tables/catalog.ts';
+import type { SchemaLayout } from './tables/catalog.ts';
 
 /** The note that a move leaves in the old database. */
 export interface MoveMark {
-  /** Identifies the new servers, as their claims do. */
+  /** Identifies the new servers, as their records do. */
   move: string;
   /** The new servers, in words. */
   to: string;
@@ -24,7 +24,7 @@ export interface OldDatabase {
   /** The session that reads the services' tables. The log and the queues share another. */
   session: Session;
   /** Where the tables of each service, and of each port with a database, are. */
-  places: Map<string, Place>;
+  places: Map<string, SchemaLayout>;
   log: OldLog;
   queues: OldQueues;
   /** The quoted name of the table of personal keys, if those are kept in this database. */

@@ -2,7 +2,7 @@ import { taskTopologyOf, topicsOf } from '@tradewind/declaration/access.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import type { OldDatabase } from './ends.ts';
 import type { QueueCount } from './queues/old-queues.ts';
-import { hasEventStore, readCatalog, type Place } from './tables/catalog.ts';
+import { hasEventStore, readCatalog, type SchemaLayout } from './tables/catalog.ts';
 import { countChanges } from './tables/count-changes.ts';
 import { EVENTS } from './tables/pair.ts';
 
@@ -62,7 +62,7 @@ export function describeHomeless({ queue, waiting, dead }: QueueCount): string {
     : `saga starts keep arriving in the queue ${queue}: stop starting sagas in your own transactions`;
 }
 
-async function countDatabase({ session }: OldDatabase, name: string, place: Place) {
+async function countDatabase({ session }: OldDatabase, name: string, place: SchemaLayout) {
   const catalog = await readCatalog(session, place);
   if (catalog.tables.length + catalog.migrations.length === 0) throw notServed(`tables of ${name}`);
   const tables = catalog.tables.map((table) => ({ table, condition: 'false' }));

@@ -9,7 +9,7 @@ import type { NewServers } from './new-servers.ts';
 import { decideNext, formatSeconds } from './pace.ts';
 import { findLeftSchemas, prepareServers } from './prepare.ts';
 import type { Standing } from './standing.ts';
-import { handOver, readClaim, tryLock } from './tables/claim.ts';
+import { handOver, readMoveRecord, tryLock } from './tables/move-record.ts';
 
 export interface MoveOptions {
   system: System;
@@ -121,7 +121,8 @@ export class Move {
     const { servers, signal, progress } = this.#options;
     for (const end = performance.now() + withinMs; ; await sleep(BETWEEN_ROUNDS_MS, undefined, { signal })) {
       const late = new Set<string>();
-      for (const { owner, session } of servers.databases) if (!(await readClaim(session))?.isAwaited) late.add(owner);
+      for (const { owner, session } of servers.databases)
+        if (!(await readMoveRecord(session))?.isAwaited) late.add(owner);
       if (late.size === 0) return;
       if (performance.now() > end) throw new Error(`these new services have not started: ${[...late].join(', ')}`);
       progress.show(`Keeping the copy current until these new services are started: ${[...late].join(', ')}`);

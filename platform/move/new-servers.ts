@@ -1,5 +1,5 @@
-import { openBrokers, requireDatabaseUrl } from '@tradewind/access/brokers.ts';
-import { databasesOf } from '@tradewind/access/databases.ts';
+import { openBrokers, requireDatabaseUrl } from '@tradewind/running-system/brokers.ts';
+import { databasesOf } from '@tradewind/running-system/databases.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { accessOf, taskTopologyOf } from '@tradewind/declaration/access.ts';

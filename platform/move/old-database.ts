@@ -1,13 +1,13 @@
 import { hash } from 'node:crypto';
-import { requireDatabaseUrl } from '@tradewind/access/brokers.ts';
-import { databasesOf } from '@tradewind/access/databases.ts';
-import type { Environment } from '@tradewind/access/local-config.ts';
-import { readAcknowledgementsAt } from '@tradewind/access/one-database/acknowledgements.ts';
-import { schemaFor } from '@tradewind/access/one-database/config.ts';
-import { lockOf } from '@tradewind/access/one-database/locks.ts';
-import { markMoved, readMoved, unmarkMoved } from '@tradewind/access/one-database/moved.ts';
-import { openOneDatabase, type OneDatabase } from '@tradewind/access/one-database/open.ts';
-import { requestPauses } from '@tradewind/access/one-database/pause.ts';
+import { requireDatabaseUrl } from '@tradewind/running-system/brokers.ts';
+import { databasesOf } from '@tradewind/running-system/databases.ts';
+import type { Environment } from '@tradewind/running-system/local-config.ts';
+import { readAcknowledgementsAt } from '@tradewind/running-system/one-database/acknowledgements.ts';
+import { schemaFor } from '@tradewind/running-system/one-database/config.ts';
+import { lockOf } from '@tradewind/running-system/one-database/locks.ts';
+import { markMoved, readMoved, unmarkMoved } from '@tradewind/running-system/one-database/moved.ts';
+import { openOneDatabase, type OneDatabase } from '@tradewind/running-system/one-database/open.ts';
+import { requestPauses } from '@tradewind/running-system/one-database/pause.ts';
 import { schemaNamed, schemaOf } from '@tradewind/chassis/postgres/schema.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { PERSONAL_KEYS } from '@tradewind/privacy/keys/port.ts';
@@ -15,7 +15,7 @@ import type { MoveMark, OldDatabase } from './ends.ts';
 import { OldLog } from './log/old-log.ts';
 import { OldQueues } from './queues/old-queues.ts';
 import { Session } from './session.ts';
-import type { Place } from './tables/catalog.ts';
+import type { SchemaLayout } from './tables/catalog.ts';
 
 /**
  * Connects to the database of `serve`, by its variables.
@@ -59,7 +59,7 @@ export async function openOldDatabase(system: System, env: Environment): Promise
   }
 }
 
-function placeOf(url: string): Place {
+function placeOf(url: string): SchemaLayout {
   return { schema: schemaOf(url) ?? '', prefix: schemaNamed(url, '') };
 }
 
@@ -70,7 +70,7 @@ async function findTable(session: Session, schema: string | undefined, name: str
 }
 
 /** Derives an identity from the random secrets with which the event stores were created. */
-async function identifyData({ name }: System, session: Session, places: Place[]): Promise<string> {
+async function identifyData({ name }: System, session: Session, places: SchemaLayout[]): Promise<string> {
   const secrets: string[] = [];
   for (const { schema } of places) {
     const table = await findTable(session, schema, 'key_digest_secret');

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { createToolResources, databaseUrlsOf, openStoredPorts } from '@tradewind/access/stored-ports.ts';
+import { createToolResources, databaseUrlsOf, openStoredPorts } from '@tradewind/running-system/stored-ports.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { KEYS_VARIABLE } from '@tradewind/privacy/keys/port.ts';
@@ -9,20 +9,20 @@ import { topicNamesOf } from './inventory.ts';
 import type { NewServers } from './new-servers.ts';
 import type { Standing } from './standing.ts';
 import { furtherSchemasOf, OWN_DATABASE, readCatalog } from './tables/catalog.ts';
-import { writeClaim } from './tables/claim.ts';
+import { writeMoveRecord } from './tables/move-record.ts';
 
 /**
- * Claims the new databases, and creates the tables, topics and queues that are missing.
+ * Reserves the new databases, and creates the tables, topics and queues that are missing.
  * @returns the id of the move
  */
 export async function prepareServers(
   system: System,
   old: OldDatabase,
   servers: NewServers,
-  { move = randomUUID(), unclaimed }: Extract<Standing, { type: 'copying' }>,
+  { move = randomUUID(), unrecorded }: Extract<Standing, { type: 'copying' }>,
 ): Promise<string> {
   for (const { name, session } of servers.databases)
-    if (unclaimed.includes(name)) await writeClaim(session, { source: old.identity, move });
+    if (unrecorded.includes(name)) await writeMoveRecord(session, { source: old.identity, move });
   for (const declared of system.services) await createTables(declared, servers);
   for (const name of topicNamesOf(system))
     await servers.log.ensureTopics([{ name, partitions: (await old.log.ends(name)).length }]);

@@ -1,24 +1,24 @@
 import { expect, test } from '@jest/globals';
-import { judgeClaims } from './standing.ts';
-import type { Claim } from './tables/claim.ts';
+import { judgeRecords } from './standing.ts';
+import type { MoveRecord } from './tables/move-record.ts';
 
-const filling: Claim = { source: 'inn', move: 'first', handedOver: null, isAwaited: false };
-const serving: Claim = { ...filling, handedOver: '900' };
+const filling: MoveRecord = { source: 'inn', move: 'first', handedOver: null, isAwaited: false };
+const serving: MoveRecord = { ...filling, handedOver: '900' };
 const mark = { move: 'first', to: 'the cellar', at: 'noon' };
 
-const judge = (marked: typeof mark | undefined, rooms: Claim | undefined, guests: Claim | undefined) =>
-  judgeClaims({
+const judge = (marked: typeof mark | undefined, rooms: MoveRecord | undefined, guests: MoveRecord | undefined) =>
+  judgeRecords({
     source: 'inn',
     mark: marked,
     databases: [
-      { name: 'rooms', claim: rooms },
-      { name: 'guests', claim: guests },
+      { name: 'rooms', record: rooms },
+      { name: 'guests', record: guests },
     ],
   });
 
-test('a move begins on unclaimed databases, and goes on with those that it has claimed', () => {
-  expect(judge(undefined, undefined, undefined)).toEqual({ type: 'copying', unclaimed: ['rooms', 'guests'] });
-  expect(judge(undefined, filling, undefined)).toEqual({ type: 'copying', move: 'first', unclaimed: ['guests'] });
+test('a move begins on unrecorded databases, and goes on with those that it has claimed', () => {
+  expect(judge(undefined, undefined, undefined)).toEqual({ type: 'copying', unrecorded: ['rooms', 'guests'] });
+  expect(judge(undefined, filling, undefined)).toEqual({ type: 'copying', move: 'first', unrecorded: ['guests'] });
 });
 
 test('the mark decides a move, even if the hand-over did not end', () => {

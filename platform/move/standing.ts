@@ -1,9 +1,9 @@
 import type { MoveMark } from './ends.ts';
-import type { Claim } from './tables/claim.ts';
+import type { MoveRecord } from './tables/move-record.ts';
 
 /** How far a move has come. `move` identifies it; a move that has not begun has no id yet. */
 export type Standing =
-  | { type: 'copying'; move: string | undefined; unclaimed: string[] }
+  | { type: 'copying'; move: string | undefined; unrecorded: string[] }
   /** The old database is marked. The hand-over of the new databases may be unfinished. */
   | { type: 'moved'; mark: MoveMark };
 
@@ -11,28 +11,28 @@ interface Observed {
   /** The identity of the old database's data. */
   source: string;
   mark: MoveMark | undefined;
-  databases: { name: string; claim: Claim | undefined }[];
+  databases: { name: string; record: MoveRecord | undefined }[];
 }
 
 /**
- * Decides where a move stands, from the mark in the old database and the claims in the new ones.
+ * Decides where a move stands, from the mark in the old database and the records in the new ones.
  * @throws Error in one line if they do not belong together
  */
-export function judgeClaims({ source, mark, databases }: Observed): Standing {
-  const foreign = databases.find(({ claim }) => claim && claim.source !== source);
+export function judgeRecords({ source, mark, databases }: Observed): Standing {
+  const foreign = databases.find(({ record }) => record && record.source !== source);
   if (foreign) throw new Error(`the new database ${foreign.name} has the data of another old database`);
   if (mark) {
-    if (databases.every(({ claim }) => claim?.move === mark.move)) return { type: 'moved', mark };
+    if (databases.every(({ record }) => record?.move === mark.move)) return { type: 'moved', mark };
     throw movedElsewhere(mark);
   }
-  const live = databases.find(({ claim }) => claim?.handedOver);
+  const live = databases.find(({ record }) => record?.handedOver);
   if (live)
     throw new Error(
       `the new database ${live.name} is in service since an earlier move, of which the old database has no mark: is that a restored copy?`,
     );
-  const [move, other] = new Set(databases.flatMap(({ claim }) => claim?.move ?? []));
+  const [move, other] = new Set(databases.flatMap(({ record }) => record?.move ?? []));
   if (other !== undefined) throw new Error('the new databases were filled by different moves; move to empty servers');
-  return { type: 'copying', move, unclaimed: databases.filter(({ claim }) => !claim).map(({ name }) => name) };
+  return { type: 'copying', move, unrecorded: databases.filter(({ record }) => !record).map(({ name }) => name) };
 }
 
 export function movedElsewhere({ to, at }: MoveMark): Error {

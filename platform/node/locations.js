@@ -1,6 +1,7 @@
 // @ts-check
 // An installed package has each module twice: as its source, and as JavaScript at the same path beneath dist/. Only the
 // JavaScript runs, but paths name the sources, as they do in a clone.
+import { createRequire } from 'node:module';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -24,6 +25,16 @@ export function toBuilt(url) {
  */
 export function importBuilt(specifier) {
   return import(toBuilt(specifier));
+}
+
+/**
+ * Replaces `require` where a compiled module names one of our sources.
+ * @param {string} importer
+ * @param {string} specifier
+ * @returns {unknown}
+ */
+export function requireBuilt(importer, specifier) {
+  return createRequire(importer)(fileURLToPath(toBuilt(new URL(specifier, importer).href)));
 }
 
 /**

@@ -1,12 +1,12 @@
-import { requireDatabaseUrl } from '@tradewind/access/brokers.ts';
-import { createLedgerChecks, toLedgerReport } from '@tradewind/access/ledger-check.ts';
-import { withKeyStore } from '@tradewind/access/personal-keys.ts';
+import { requireDatabaseUrl } from '@tradewind/running-system/brokers.ts';
+import { createLedgerChecks, toLedgerReport } from '@tradewind/running-system/ledger-check.ts';
+import { withKeyStore } from '@tradewind/running-system/personal-keys.ts';
 import type { ListenOptions } from '@tradewind/chassis/http/express/listen.ts';
 import { bundle } from '@tradewind/console/bundle.ts';
 import { mountConsole, type ConsoleSources } from '@tradewind/console/mount.ts';
 import { TraceStore } from '@tradewind/console/traces/store.ts';
-import { manifestOf } from '@tradewind/declaration/manifest.ts';
-import { outlineOf } from '@tradewind/declaration/outline.ts';
+import { manifestOf } from '@tradewind/engine/manifest.ts';
+import { outlineOf } from '@tradewind/engine/outline.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { readStatusOf } from '@tradewind/assembly/status.ts';
 import type { RunningSystem, RunSystemOptions } from './run-system.ts';

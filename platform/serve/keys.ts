@@ -1,6 +1,6 @@
-import type { Environment } from '@tradewind/access/local-config.ts';
-import type { OneDatabaseConfig } from '@tradewind/access/one-database/config.ts';
-import type { KeysPlace } from '@tradewind/access/one-database/open.ts';
+import type { Environment } from '@tradewind/running-system/local-config.ts';
+import type { OneDatabaseConfig } from '@tradewind/running-system/one-database/config.ts';
+import type { KeysLocation } from '@tradewind/running-system/one-database/open.ts';
 import { configErrors } from '@tradewind/chassis/config.ts';
 import { splitHosts } from '@tradewind/chassis/postgres/hosts.ts';
 import type { System } from '@tradewind/declaration/system.ts';
@@ -13,7 +13,7 @@ const RISK = "an erased person's key would stay in the backups of their data";
  * Decides where the keys of personal fields are kept. They stay out of the data's backups, unless a setting accepts that.
  * @throws CodedError `config-invalid`
  */
-export function placeKeys({ services }: System, config: OneDatabaseConfig, env: Environment): KeysPlace {
+export function placeKeys({ services }: System, config: OneDatabaseConfig, env: Environment): KeysLocation {
   const url = env[KEYS_VARIABLE] || undefined;
   const refuse = (text: string): never => {
     throw configErrors.error('config-invalid', `${KEYS_VARIABLE}: ${text}`);

@@ -1,6 +1,6 @@
-import { requireDatabaseUrl } from '@tradewind/access/brokers.ts';
-import type { Environment } from '@tradewind/access/local-config.ts';
-import { readOneDatabaseConfig } from '@tradewind/access/one-database/config.ts';
+import { requireDatabaseUrl } from '@tradewind/running-system/brokers.ts';
+import type { Environment } from '@tradewind/running-system/local-config.ts';
+import { readOneDatabaseConfig } from '@tradewind/running-system/one-database/config.ts';
 import { readConfig } from '@tradewind/chassis/config.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';

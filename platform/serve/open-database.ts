@@ -1,14 +1,14 @@
-import { embeddedDatabasesOf } from '@tradewind/access/databases.ts';
-import { checkServer } from '@tradewind/access/one-database/check-server.ts';
-import { claimDatabase, readClaim } from '@tradewind/access/one-database/claim.ts';
-import { connect, type ConnectOptions, type OneDatabase } from '@tradewind/access/one-database/open.ts';
-import { fenceOf } from '@tradewind/access/one-database/pause.ts';
-import { platformUrlOf, schemaFor, type OneDatabaseConfig } from '@tradewind/access/one-database/config.ts';
+import { embeddedDatabasesOf } from '@tradewind/running-system/databases.ts';
+import { checkServer } from '@tradewind/running-system/one-database/check-server.ts';
+import { adoptDatabase, readServedSystem } from '@tradewind/running-system/one-database/served-system.ts';
+import { connect, type ConnectOptions, type OneDatabase } from '@tradewind/running-system/one-database/open.ts';
+import { fenceOf } from '@tradewind/running-system/one-database/pause.ts';
+import { platformUrlOf, schemaFor, type OneDatabaseConfig } from '@tradewind/running-system/one-database/config.ts';
 import { configErrors } from '@tradewind/chassis/config.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import { inSchema } from '@tradewind/chassis/postgres/schema.ts';
 import type { System } from '@tradewind/declaration/system.ts';
-import { abandonedDatabasesOf, judgeLeftDatabases } from '@tradewind/access/left-databases.ts';
+import { abandonedDatabasesOf, judgeLeftDatabases } from '@tradewind/running-system/left-databases.ts';
 import { PERSONAL_KEYS } from '@tradewind/privacy/keys/port.ts';
 import { startupErrors } from '@tradewind/service-runner/errors.ts';
 import { checkSettings } from '@tradewind/service-runner/postgres/check-settings.ts';
@@ -37,20 +37,20 @@ export async function openForServing(system: System, { retryWindow, ...options }
   const { logger } = retryWindow;
   const prepare = async () => {
     await checkServer(config);
-    const claim = await readClaim(system, config);
-    if (claim?.hasMoved)
+    const served = await readServedSystem(system, config);
+    if (served?.hasMoved)
       throw startupErrors.error(
         'database-left',
         'this system has left the database by `tradewind move`, and runs as services',
       );
-    if (claim?.hasKeys && keys !== 'in-database')
+    if (served?.hasKeys && keys !== 'in-database')
       throw configErrors.error(
         'config-invalid',
         `PERSONAL_KEYS_IN_DATABASE: must be true while the schema ${schemaFor(config, PERSONAL_KEYS)} has the keys. Copy them with \`tradewind personal-data\`, then drop it`,
       );
-    await withConnection(platformUrlOf(config), (connection) => checkSettings(connection, !claim, logger));
+    await withConnection(platformUrlOf(config), (connection) => checkSettings(connection, !served, logger));
     await checkLeftSchemas(system, config, logger);
-    await claimDatabase(system, config);
+    await adoptDatabase(system, config);
   };
   await retryUntilOpen('PostgreSQL', prepare, retryWindow);
   const onUnprepared = () =>

@@ -1,4 +1,4 @@
-import type { Environment } from '@tradewind/access/local-config.ts';
+import type { Environment } from '@tradewind/running-system/local-config.ts';
 import type { TokenVerifier } from '@tradewind/chassis/auth/token-verifier.ts';
 import { readConfig } from '@tradewind/chassis/config.ts';
 import { listen, type ListeningServer } from '@tradewind/chassis/http/express/listen.ts';

@@ -1,4 +1,4 @@
-import type { OneDatabase } from '@tradewind/access/one-database/open.ts';
+import type { OneDatabase } from '@tradewind/running-system/one-database/open.ts';
 import { SharedWakeup } from '@tradewind/chassis/hints/shared-wakeup.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import type { AmongOthers } from '@tradewind/assembly/among-others.ts';

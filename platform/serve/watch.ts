@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
-import { drawPresence, lockOf, selectPresent } from '@tradewind/access/one-database/locks.ts';
-import type { OneDatabase } from '@tradewind/access/one-database/open.ts';
+import { drawPresence, lockOf, selectPresent } from '@tradewind/running-system/one-database/locks.ts';
+import type { OneDatabase } from '@tradewind/running-system/one-database/open.ts';
 import { pollingClock } from '@tradewind/chassis/clock.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { WorkQuestion } from '@tradewind/chassis/postgres/pending-work.ts';

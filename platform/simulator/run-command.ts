@@ -2,7 +2,7 @@ import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { escapeControls } from '@tradewind/access/escape-controls.ts';
+import { escapeControls } from '@tradewind/loader/escape-controls.ts';
 import type { OutlastedOutage } from '@tradewind/sagas/outages.ts';
 import { formatBreach, toBreachStory } from './report/breach-story.ts';
 import { drawPage } from './report/page.ts';

@@ -1,9 +1,9 @@
-import { DescribedFault } from '@tradewind/access/faults/describe-fault.ts';
-import { loadSystemFile } from '@tradewind/access/load-system.ts';
-import { readLocalConfig, type Environment } from '@tradewind/access/local-config.ts';
+import { DescribedFault } from '@tradewind/loader/faults/describe-fault.ts';
+import { loadSystemFile } from '@tradewind/loader/load-system.ts';
+import { readLocalConfig, type Environment } from '@tradewind/running-system/local-config.ts';
 import { nextTicksOf } from '@tradewind/console/next-ticks.ts';
-import { manifestOf } from '@tradewind/declaration/manifest.ts';
-import { outlineOf } from '@tradewind/declaration/outline.ts';
+import { manifestOf } from '@tradewind/engine/manifest.ts';
+import { outlineOf } from '@tradewind/engine/outline.ts';
 import type { ServingTerminal } from '@tradewind/host/serve-until-signal.ts';
 import { ensureEnding } from './ensure-ending.ts';
 import { startEmbedded } from './start.ts';

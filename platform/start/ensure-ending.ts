@@ -1,5 +1,5 @@
 import { Worker } from 'node:worker_threads';
-import { findPlace } from '@tradewind/access/faults/find-place.ts';
+import { findLocation } from '@tradewind/loader/faults/find-location.ts';
 import type { ServingTerminal } from '@tradewind/host/serve-until-signal.ts';
 
 /** A stop that takes longer than this waits for the user's code, such as a `close` of a port that never returns. */
@@ -46,7 +46,7 @@ function watchEventLoop(say: ServingTerminal['say']): void {
   if (!process.features.inspector) return;
   const blocked = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   const onBlocked = (seconds: number) => {
-    const place = findPlace(new Error());
+    const place = findLocation(new Error());
     if (!place) return;
     for (const signal of ENDING_SIGNALS[seconds] ?? []) {
       const listeners = process.rawListeners(signal) as NodeJS.SignalsListener[];

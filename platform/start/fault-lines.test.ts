@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { noteImport } from '@tradewind/access/user-modules.ts';
+import { noteImport } from '@tradewind/loader/user-modules.ts';
 import { logErrors } from '@tradewind/log/port.ts';
 import { createFaultLines } from './fault-lines.ts';
 

@@ -1,6 +1,6 @@
-import { describeAt } from '@tradewind/access/faults/describe-fault.ts';
-import { findPlace } from '@tradewind/access/faults/find-place.ts';
-import { escapeControls } from '@tradewind/access/escape-controls.ts';
+import { describeAt } from '@tradewind/loader/faults/describe-fault.ts';
+import { findLocation } from '@tradewind/loader/faults/find-location.ts';
+import { escapeControls } from '@tradewind/loader/escape-controls.ts';
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { hideCredentials } from '@tradewind/chassis/private-texts.ts';
 import type { LogEntry } from '@tradewind/chassis/system/logger.ts';
@@ -66,7 +66,7 @@ function toErrorFault(entry: LogEntry): Fault | undefined {
   // An outage is not a bug in the code, and the command itself reports what ends it.
   if (err === undefined || (err instanceof CodedError && err.canRetry) || TOLD_BY_COMMAND.includes(entry.message))
     return;
-  const place = findPlace(err);
+  const place = findLocation(err);
   const handling = describeHandling(entry);
   if (!place && !handling) return undefined;
   const what = handling ?? entry.message;

@@ -1,6 +1,6 @@
 import path from 'node:path';
-import { lockDataFolder, type DataFolderLock } from '@tradewind/access/data-folder.ts';
-import { assertGatewayPortAvailable } from '@tradewind/access/gateway-port.ts';
+import { lockDataFolder, type DataFolderLock } from '@tradewind/running-system/data-folder.ts';
+import { assertGatewayPortAvailable } from '@tradewind/running-system/gateway-port.ts';
 import { closeAll } from '@tradewind/assembly/close-all.ts';
 import { checkLeftDatabases, nameOnServer } from './postgres/left-databases.ts';
 import { supervisePostgres } from './postgres/supervise.ts';

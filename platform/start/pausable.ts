@@ -1,5 +1,5 @@
-import { grantPauses } from '@tradewind/access/pause.ts';
-import type { RunningServices } from '@tradewind/access/platform.ts';
+import { grantPauses } from '@tradewind/running-system/pause.ts';
+import type { RunningServices } from '@tradewind/running-system/platform.ts';
 import { startInOneProcess, type OneProcessOptions } from './one-process.ts';
 
 /**

@@ -1,7 +1,7 @@
-import { requireDatabaseUrl } from '@tradewind/access/brokers.ts';
-import type { Announcement } from '@tradewind/access/connection-info.ts';
-import type { RunningServices } from '@tradewind/access/platform.ts';
-import type { Replicas } from '@tradewind/access/local-config.ts';
+import { requireDatabaseUrl } from '@tradewind/running-system/brokers.ts';
+import type { Announcement } from '@tradewind/running-system/connection-info.ts';
+import type { RunningServices } from '@tradewind/running-system/platform.ts';
+import type { Replicas } from '@tradewind/running-system/local-config.ts';
 import type { LoadedSystem } from '@tradewind/declaration/system/load.ts';
 import type { OneProcessOptions } from './one-process.ts';
 

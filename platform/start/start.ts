@@ -1,8 +1,8 @@
-import { embeddedDatabasesOf } from '@tradewind/access/databases.ts';
-import type { Platform } from '@tradewind/access/platform.ts';
+import { embeddedDatabasesOf } from '@tradewind/running-system/databases.ts';
+import type { Platform } from '@tradewind/running-system/platform.ts';
 import { closeAll } from '@tradewind/assembly/close-all.ts';
 import { openHost } from './host.ts';
-import { abandonedDatabasesOf } from '@tradewind/access/left-databases.ts';
+import { abandonedDatabasesOf } from '@tradewind/running-system/left-databases.ts';
 import { startServices, toAnnouncement, type ServicesOptions } from './services.ts';
 
 export interface EmbeddedOptions extends Omit<ServicesOptions, 'folder' | 'databases'> {

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { nextTicksOf } from '@tradewind/console/next-ticks.ts';
-import type { PublicRoute } from '@tradewind/declaration/manifest.ts';
+import type { PublicRoute } from '@tradewind/engine/manifest.ts';
 import { formatWelcome } from './welcome.ts';
 
 const nightly = {

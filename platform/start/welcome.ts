@@ -1,6 +1,6 @@
 import path from 'node:path';
-import { consoleLink } from '@tradewind/access/console-secret.ts';
-import type { Manifest, PublicRoute } from '@tradewind/declaration/manifest.ts';
+import { consoleLink } from '@tradewind/running-system/console-secret.ts';
+import type { Manifest, PublicRoute } from '@tradewind/engine/manifest.ts';
 
 /** A platform that has begun to serve. */
 export interface Serving {

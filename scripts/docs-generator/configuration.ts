@@ -1,4 +1,4 @@
-import { oneDatabaseConfig } from '@tradewind/access/one-database/config.ts';
+import { oneDatabaseConfig } from '@tradewind/running-system/one-database/config.ts';
 import { pruningConfig } from '@tradewind/event-store/pruning.ts';
 import { serveConfig } from '@tradewind/serve/config.ts';
 import {

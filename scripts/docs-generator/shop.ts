@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url';
-import { manifestOf } from '@tradewind/declaration/manifest.ts';
+import { manifestOf } from '@tradewind/engine/manifest.ts';
 import { loadSystem } from '@tradewind/declaration/system/load.ts';
 
 /** The system that the generated files describe. */

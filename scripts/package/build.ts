@@ -12,7 +12,7 @@ const ENTRY = path.join(ROOT, 'platform/library/index.ts');
 /** What Node.js never loads from an installed package. An image's build and the console's bundler read the sources. */
 const NOT_RUN = [
   '**/{*.test.ts,*.conformance.ts,*.d.ts,conformance,node_modules,dist}',
-  'platform/{bundle,starter/template,deploy/pod}',
+  'platform/{bundle,new-project/template,deploy/pod}',
   'platform/kubernetes/{addons,images,restart,schemas}',
   'services/shop/{deploy,deploy.config.ts,released,tour,demo/crash}',
 ];

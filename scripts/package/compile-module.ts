@@ -4,6 +4,7 @@ import path from 'node:path';
 /** The specifier of an import statement, which begins a line, or of an `import()`. */
 const SPECIFIER = /(?<=^(?:import |(?:import|export|\}) [^'\n]*from |\} from )'|\bimport\(\s*')[^'\n]+(?=')/gm;
 const COMPUTED_IMPORT = /(?<=(?:await|=) )import\((?!\s*')/g;
+const REQUIRE_OF_SOURCE = /createRequire\(import\.meta\.url\)\((?='\.[^']*\.ts')/g;
 const ASKS_FOR_LOCATION = /import\.meta\.(url|dirname|filename)/;
 const BASE64 = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
 
@@ -23,7 +24,10 @@ export interface Links {
  */
 export function compileModule(text: string, links: Links): { code: string; map: string } {
   const stripped = stripTypeScriptTypes(text);
-  const linked = stripped.replaceAll(SPECIFIER, links.relink).replaceAll(COMPUTED_IMPORT, 'locations$$.importBuilt(');
+  const linked = stripped
+    .replaceAll(SPECIFIER, links.relink)
+    .replaceAll(COMPUTED_IMPORT, 'locations$$.importBuilt(')
+    .replaceAll(REQUIRE_OF_SOURCE, 'locations$$.requireBuilt(import.meta.url, ');
   const body = ASKS_FOR_LOCATION.test(linked) ? `locations$.takeSourceLocation(import.meta); ${linked}` : linked;
   const helper = body.includes('locations$.') ? `import * as locations$ from '${links.locations}';\n` : '';
   const name = `${path.basename(links.source, '.ts')}.js`;

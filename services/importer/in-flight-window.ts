@@ -1,5 +1,5 @@
 /** The credit that an order in flight holds on its customer's account. */
-export interface Claim {
+export interface CreditHold {
   account: string;
   amount: number;
   /** The most that the account's orders may hold together. */
@@ -12,7 +12,7 @@ export interface Claim {
  */
 export class InFlightWindow {
   readonly #size: number;
-  readonly #underWay = new Map<Promise<void>, Claim>();
+  readonly #underWay = new Map<Promise<void>, CreditHold>();
   #wake: () => void = () => undefined;
 
   constructor(size: number) {
@@ -20,7 +20,7 @@ export class InFlightWindow {
   }
 
   /** Resolves when the next order may be placed. Only one caller may wait at a time. */
-  async admit(claim: Claim): Promise<void> {
+  async admit(claim: CreditHold): Promise<void> {
     while (this.#underWay.size >= this.#size || this.#lacksCredit(claim))
       await new Promise<void>((resolve) => (this.#wake = resolve));
   }
@@ -29,7 +29,7 @@ export class InFlightWindow {
    * Adds an order to the window.
    * @param work resolves when the order has settled, and never rejects
    */
-  add(work: Promise<void>, claim: Claim): void {
+  add(work: Promise<void>, claim: CreditHold): void {
     this.#underWay.set(work, claim);
     void work.then(() => {
       this.#underWay.delete(work);
@@ -41,7 +41,7 @@ export class InFlightWindow {
     await Promise.all(this.#underWay.keys());
   }
 
-  #lacksCredit({ account, amount, limit }: Claim): boolean {
+  #lacksCredit({ account, amount, limit }: CreditHold): boolean {
     if (limit === Infinity) return false;
     const held = [...this.#underWay.values()].filter((each) => each.account === account);
     return held.length > 0 && held.reduce((sum, each) => sum + each.amount, amount) > limit;

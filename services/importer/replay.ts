@@ -1,6 +1,6 @@
 import { refusalFrom, Refused, type OperatorApi } from '@tradewind/cli/index.ts';
 import { splitOrder, type OrderBatch, type PastOrder, type RowError } from './assemble-orders.ts';
-import { InFlightWindow, type Claim } from './in-flight-window.ts';
+import { InFlightWindow, type CreditHold } from './in-flight-window.ts';
 import { OrderFollower } from './order-follower.ts';
 import { Outcomes, type Outcome, type OutcomeCounts } from './outcomes.ts';
 import { describeDifference, fetchPlacedOrder, type PlacedOrder } from './placed-order.ts';
@@ -129,7 +129,7 @@ export class Replay {
    * Returns the credit that an order holds while in flight. The limit applies only to revolving credit: other credit is
    * not freed when an order is paid, so waiting for it is useless.
    */
-  #claim({ customer, total: { amount, currency } }: PastOrder): Claim {
+  #claim({ customer, total: { amount, currency } }: PastOrder): CreditHold {
     const limit = this.#options.revolving ? this.#registrar.creditLimit(currency).amount : Infinity;
     return { account: `${currency} ${customer.id}`, amount, limit };
   }

@@ -8,7 +8,7 @@ import { encodeCommand } from '@tradewind/contracts/codec.ts';
 import type { CommandOf } from '@tradewind/contracts/catalogue.ts';
 import { exchanges, notificationsQueue } from '@tradewind/contracts/topology.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
-import { createService } from '@tradewind/declaration/runtime/create-service.ts';
+import { createService } from '@tradewind/engine/create-service.ts';
 import { memoryTasks } from '@tradewind/tasks/memory/tasks.ts';
 import type { Task, Tasks } from '@tradewind/tasks/port.ts';
 import { Registry } from 'prom-client';

@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { expect, test } from '@jest/globals';
 import { accessOf, type ServiceAccess } from '@tradewind/declaration/access.ts';
-import { inspect, manifestOf, type PublicRoute } from '@tradewind/declaration/manifest.ts';
+import { inspect, manifestOf, type PublicRoute } from '@tradewind/engine/manifest.ts';
 import { loadSystem } from '@tradewind/declaration/system/load.ts';
 
 // The routes of the released versions. A service may be added, but what is listed here must not change.

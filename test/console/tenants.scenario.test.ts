@@ -1,8 +1,8 @@
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { consoleLink } from '@tradewind/access/console-secret.ts';
-import type { Platform } from '@tradewind/access/platform.ts';
+import { consoleLink } from '@tradewind/running-system/console-secret.ts';
+import type { Platform } from '@tradewind/running-system/platform.ts';
 import { loadSystem } from '@tradewind/declaration/system/load.ts';
 import { startEmbedded } from '@tradewind/start/start.ts';
 import type { Browser } from 'playwright-core';

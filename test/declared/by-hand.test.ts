@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { SagaDirectory } from '@tradewind/declaration/runtime/dead-letters/saga-directory.ts';
-import type { ArchivedLetter } from '@tradewind/declaration/runtime/dead-letters/schemas.ts';
+import { SagaDirectory } from '@tradewind/declaration/runtime/saga-directory.ts';
+import type { ArchivedLetter } from '@tradewind/engine/dead-letters/schemas.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { assembleSystem } from '@tradewind/declaration/system.ts';
 import { check } from '@tradewind/ledger/check.ts';

@@ -5,8 +5,8 @@ import { createInProcessHttpClient } from '@tradewind/chassis/http/in-process-cl
 import { createJoseTokenVerifier } from '@tradewind/chassis/jose/token-verifier.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
-import { manifestOf } from '@tradewind/declaration/manifest.ts';
-import { createService } from '@tradewind/declaration/runtime/create-service.ts';
+import { manifestOf } from '@tradewind/engine/manifest.ts';
+import { createService } from '@tradewind/engine/create-service.ts';
 import { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';
 import { assembleSystem } from '@tradewind/declaration/system.ts';
 import { gateway } from '@tradewind/gateway/service.ts';

@@ -67,7 +67,7 @@ test.each([
   ['examples/hotel', ['booking']],
   ['examples/express-app', ['booking']],
   ['examples/tickets', ['order', 'payout', 'reminder', 'renewal']],
-  ['platform/starter/template', ['transfer']],
+  ['platform/new-project/template', ['transfer']],
 ])('each saga of %s outlasts an outage of more than a minute', async (folder, sagas) => {
   const outages = listOutages(toSimulated(await loadSystem(path.join(ROOT, folder, 'system.ts')), undefined));
   const patient = outages.filter(({ outlastsMs }) => (outlastsMs ?? Infinity) > 60_000);

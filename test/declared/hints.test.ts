@@ -5,7 +5,7 @@ import { decodeCaller } from '@tradewind/chassis/http/caller.ts';
 import { createInProcessHttpClient } from '@tradewind/chassis/http/in-process-client.ts';
 import type { Handler } from '@tradewind/chassis/http/raw.ts';
 import { localWakeup, type Wakeup } from '@tradewind/chassis/wakeup.ts';
-import { manifestOf } from '@tradewind/declaration/manifest.ts';
+import { manifestOf } from '@tradewind/engine/manifest.ts';
 import { assembleSystem } from '@tradewind/declaration/system.ts';
 import { gateway } from '@tradewind/gateway/service.ts';
 import { viewStore } from '@tradewind/views/store/declared-port.ts';

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { readServiceReport } from '@tradewind/chassis/service-report.ts';
-import type { Limits } from '@tradewind/declaration/runtime/workers/limits.ts';
-import type { Retries } from '@tradewind/declaration/runtime/workers/retries.ts';
+import type { Limits } from '@tradewind/declaration/workers/limits.ts';
+import type { Retries } from '@tradewind/declaration/workers/retries.ts';
 import { storeErrors, type EventStore } from '@tradewind/event-store/port.ts';
 import { contract, get, id, post, RetryAfter, saga, service, worker, z } from 'tradewind';
 import { SystemTestBed, type Replica } from '../system-test-bed.ts';

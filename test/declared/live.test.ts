@@ -2,7 +2,7 @@ import type { Readable } from 'node:stream';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { decodeCaller } from '@tradewind/chassis/http/caller.ts';
 import { httpErrors, type HttpClient } from '@tradewind/chassis/http/client.ts';
-import { manifestOf } from '@tradewind/declaration/manifest.ts';
+import { manifestOf } from '@tradewind/engine/manifest.ts';
 import { assembleSystem } from '@tradewind/declaration/system.ts';
 import { prefersEventStream } from '@tradewind/gateway/live/request.ts';
 import { gateway, type GatewaySettings } from '@tradewind/gateway/service.ts';

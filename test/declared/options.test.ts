@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { inspect } from '@tradewind/declaration/manifest.ts';
+import { inspect } from '@tradewind/engine/manifest.ts';
 import { warningsIn } from '@tradewind/declaration/service.ts';
 import { toSimulated } from '@tradewind/simulation/simulated-system.ts';
 import express from 'express';

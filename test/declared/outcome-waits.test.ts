@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { decodeCaller } from '@tradewind/chassis/http/caller.ts';
 import { httpErrors, type HttpClient } from '@tradewind/chassis/http/client.ts';
 import { createInProcessHttpClient } from '@tradewind/chassis/http/in-process-client.ts';
-import { manifestOf } from '@tradewind/declaration/manifest.ts';
+import { manifestOf } from '@tradewind/engine/manifest.ts';
 import { preferredWait } from '@tradewind/declaration/routes/prefer-wait.ts';
 import { assembleSystem } from '@tradewind/declaration/system.ts';
 import { gateway } from '@tradewind/gateway/service.ts';

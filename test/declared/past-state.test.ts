@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import type { PastState } from '@tradewind/declaration/routes/past-state.ts';
+import type { PastState } from '@tradewind/engine/aggregates/past-state.ts';
 import { describeAttribution } from '@tradewind/messages/principal.ts';
 import { aggregate, contract, id, post, service, z } from 'tradewind';
 import { SystemTestBed, type Replica } from '../system-test-bed.ts';

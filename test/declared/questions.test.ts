@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { httpErrors, type HttpClient, type HttpRequest } from '@tradewind/chassis/http/client.ts';
 import { inTenant } from '@tradewind/chassis/tenant.ts';
-import { manifestOf } from '@tradewind/declaration/manifest.ts';
+import { manifestOf } from '@tradewind/engine/manifest.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { assembleSystem } from '@tradewind/declaration/system.ts';
 import { checkContracts } from '@tradewind/evolution/check.ts';

@@ -4,7 +4,7 @@ import { worker } from '@tradewind/declaration/parts/worker.ts';
 import { on } from '@tradewind/declaration/reactions/on.ts';
 import { post } from '@tradewind/declaration/routes/post.ts';
 import { get } from '@tradewind/declaration/routes/route.ts';
-import { SagaDirectory } from '@tradewind/declaration/runtime/dead-letters/saga-directory.ts';
+import { SagaDirectory } from '@tradewind/declaration/runtime/saga-directory.ts';
 import { service, type DeclaredService } from '@tradewind/declaration/service.ts';
 import { assembleSystem, system } from '@tradewind/declaration/system.ts';
 import { check } from '@tradewind/ledger/check.ts';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { inspect } from '@tradewind/declaration/manifest.ts';
+import { inspect } from '@tradewind/engine/manifest.ts';
 import { aggregate, contract, get, id, post, saga, schedule, service, view, worker, z, type Part } from 'tradewind';
 import { SystemTestBed, type Replica } from '../system-test-bed.ts';
 

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { outlineOf } from '@tradewind/declaration/outline.ts';
+import { outlineOf } from '@tradewind/engine/outline.ts';
 import { warningsIn } from '@tradewind/declaration/service.ts';
 import { assembleSystem } from '@tradewind/declaration/system.ts';
 import {

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import type { ServicePorts } from '@tradewind/declaration/runtime/create-service.ts';
+import type { ServicePorts } from '@tradewind/declaration/runtime/service-ports.ts';
 import { SharedCommits } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
 import type { SubscribeOptions } from '@tradewind/log/port.ts';
 import { aggregate, contract, get, id, personal, post, saga, service, z } from 'tradewind';

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { decodeCaller } from '@tradewind/chassis/http/caller.ts';
 import { createInProcessHttpClient } from '@tradewind/chassis/http/in-process-client.ts';
-import { manifestOf } from '@tradewind/declaration/manifest.ts';
+import { manifestOf } from '@tradewind/engine/manifest.ts';
 import { assembleSystem } from '@tradewind/declaration/system.ts';
 import { gateway } from '@tradewind/gateway/service.ts';
 import express from 'express';

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { inspect, manifestOf } from '@tradewind/declaration/manifest.ts';
+import { inspect, manifestOf } from '@tradewind/engine/manifest.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { assembleSystem, type SystemDefinition } from '@tradewind/declaration/system.ts';
 import { check } from '@tradewind/ledger/check.ts';

@@ -3,7 +3,7 @@ import { afterAll, expect, test } from '@jest/globals';
 import { loadSystem } from '@tradewind/declaration/system/load.ts';
 import { migrate } from '@tradewind/event-store/postgres/migrate.ts';
 import { Session } from '@tradewind/move/session.ts';
-import { handOver, readClaim, writeClaim } from '@tradewind/move/tables/claim.ts';
+import { handOver, readMoveRecord, writeMoveRecord } from '@tradewind/move/tables/move-record.ts';
 import { copyDatabase } from '@tradewind/move/tables/copy-database.ts';
 import { findNewWrite } from '@tradewind/move/tables/find-writes.ts';
 import { SystemOnPostgres } from '../system-on-postgres.ts';
@@ -28,7 +28,7 @@ test("on PostgreSQL, each address has one winner, who keeps it in a move's copy 
   const copy = await running.createDatabase();
   const [source, target] = [await Session.open(running.databases['users']!, 'read'), await Session.open(copy, 'write')];
   sessions.push(source, target);
-  await writeClaim(target, { source: 'forum', move: 'first' });
+  await writeMoveRecord(target, { source: 'forum', move: 'first' });
   await migrate(copy);
   await copyDatabase({ source, target, onRows: () => undefined }, 'users', { schema: 'public', prefix: 'none__' });
   await handOver(target);
@@ -37,7 +37,7 @@ test("on PostgreSQL, each address has one winner, who keeps it in a move's copy 
 
   expect(await setEmail('late', 0)).toBe(409);
   // Neither the start nor a refusal closes the way back.
-  expect(await findNewWrite(target, (await readClaim(target))!.handedOver!)).toBeUndefined();
+  expect(await findNewWrite(target, (await readMoveRecord(target))!.handedOver!)).toBeUndefined();
   expect(await setEmail('late', 3)).toBe(200);
   expect((await running.checkLedger()).invariants.filter(({ holds }) => !holds)).toEqual([]);
 }, 60_000);

@@ -4,7 +4,7 @@ import { listen } from '@tradewind/chassis/http/express/listen.ts';
 import { createInProcessHttpClient } from '@tradewind/chassis/http/in-process-client.ts';
 import type { Handler } from '@tradewind/chassis/http/raw.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
-import { manifestOf } from '@tradewind/declaration/manifest.ts';
+import { manifestOf } from '@tradewind/engine/manifest.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { assembleSystem } from '@tradewind/declaration/system.ts';
 import { endRecovery } from '@tradewind/event-store/continuity/recovery.ts';

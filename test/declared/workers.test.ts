@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { readServiceReport } from '@tradewind/chassis/service-report.ts';
 import { SharedCommits } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
-import { overdueIn, readSlowCalls } from '@tradewind/declaration/runtime/workers/slow-calls.ts';
+import { overdueIn, readSlowCalls } from '@tradewind/engine/workers/slow-calls.ts';
 import { contract, get, id, post, Refusal, saga, service, worker, z, type Duration } from 'tradewind';
 import { SystemTestBed, type Replica } from '../system-test-bed.ts';
 import { ending, expectLedgerToHold } from './endings.ts';

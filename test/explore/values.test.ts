@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { openDatabaseIssuer } from '@tradewind/access/one-database/issuer.ts';
+import { openDatabaseIssuer } from '@tradewind/running-system/one-database/issuer.ts';
 import { subjectToId } from '@tradewind/chassis/auth/subject.ts';
 import type { LocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
 import type { RunningSystem } from '@tradewind/serve/run-system.ts';

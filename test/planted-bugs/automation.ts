@@ -22,7 +22,7 @@ export const automationBugs: Mutant[] = [
     system,
     patches: [
       {
-        file: 'packages/declaration/reactions/reaction.ts',
+        file: 'packages/engine/reactions/create.ts',
         find: 'id: `${group}:${id}`',
         replace: 'id: `${group}:${context.runtime.random.id()}`',
       },
@@ -42,7 +42,7 @@ export const automationBugs: Mutant[] = [
     scenario: 'restores',
     patches: [
       {
-        file: 'packages/declaration/reactions/lost-causes.ts',
+        file: 'packages/engine/reactions/lost-causes.ts',
         find: 'if (effects.size === 0) return;',
         replace: 'return;',
       },

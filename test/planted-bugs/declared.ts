@@ -10,22 +10,22 @@ const inFile =
     patches: [{ file: `packages/${file}`, find, replace }],
   });
 
-const inReceipt = inFile('declaration/runtime/commands/receipt.ts');
-const inExecutor = inFile('declaration/runtime/commands/aggregate-executor.ts');
-const inRoutes = inFile('declaration/routes/aggregate-routes.ts');
+const inReceipt = inFile('engine/commands/receipt.ts');
+const inExecutor = inFile('engine/aggregates/executor.ts');
+const inRoutes = inFile('engine/aggregates/routes.ts');
 
-/** Planted bugs in the runtime of a declaration: the guard, receipts, states, routes and views. */
+/** Planted bugs in the engine: receipts, states, routes and views. */
 export const declaredBugs: Mutant[] = [
-  inFile('declaration/runtime/commands/receipt-store.ts')(
+  inFile('engine/commands/receipt-store.ts')(
     'receipt-unchecked',
     'a receipt is overwritten, whatever was stored meanwhile',
     'expected: revision, data: receipt',
     "expected: 'any' as const, data: receipt",
   ),
-  inFile('declaration/runtime/commands/answers.ts')(
+  inFile('engine/commands/handle-command.ts')(
     'receipt-after-the-events',
     "a command's receipt is a second commit, after its events",
-    'return this.#parts.context.sharedCommits?.commit(step) ?? commitAlone(step);',
+    'return context.sharedCommits?.commit(step) ?? commitAlone(step);',
     'return step.store.append(step.writes).then(() => commitAlone({ ...step, writes: [] }));',
   ),
   inReceipt(
@@ -58,7 +58,7 @@ export const declaredBugs: Mutant[] = [
     "if (begun) return { type: 'finish', command: begun };",
     '',
   ),
-  inFile('declaration/runtime/commands/attempts.ts')(
+  inFile('engine/commands/handle-command.ts')(
     'compensation-overtakes-call',
     'a compensation does not wait for a call that runs past its deadline',
     'compensation && (await calls.mayBeRunning(receiptId, stored.receipt.runners))',
@@ -67,10 +67,10 @@ export const declaredBugs: Mutant[] = [
   inExecutor(
     'aggregate-version-unchecked',
     "an aggregate's events are appended whatever its version is",
-    'expected: loaded.version, events: encoded',
+    'expected: before.version, events: encoded',
     "expected: 'any' as const, events: encoded",
   ),
-  inExecutor(
+  inFile('declaration/state/fold.ts')(
     'state-shared',
     '`evolve` gets the Set of the initial state itself',
     'step(isolate(state), data)',

@@ -31,7 +31,7 @@ export const messageBugs: Mutant[] = [
     description: 'the consumer of sagas and reactions reports a batch as handled as soon as it has begun',
     patches: [
       {
-        file: 'packages/declaration/reactions/consumer.ts',
+        file: 'packages/declaration/runtime/event-consumer.ts',
         find: '(batch) => parking.handleBatch(batch, { width, cares }, traced),',
         replace: 'async (batch) => void parking.handleBatch(batch, { width, cares }, traced).catch(() => undefined),',
       },

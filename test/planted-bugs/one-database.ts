@@ -39,7 +39,7 @@ export const oneDatabaseBugs: Mutant[] = [
   inHotel(
     'shared-step-unchecked',
     "an aggregate's answer is added to a shared commit, whatever version its stream has by then",
-    'declaration/runtime/commands/receiver.ts',
+    'engine/commands/receiver.ts',
     'return { ...step, committed',
     "return { ...step, writes: step.writes.map((write) => ({ ...write, expected: 'any' as const })), committed",
   ),
@@ -60,7 +60,7 @@ export const oneDatabaseBugs: Mutant[] = [
   inFerry(
     'early-begin-unrecorded',
     "a worker is called without a receipt, as if its sender's commit had stored one",
-    'declaration/runtime/commands/early-begins.ts',
+    'engine/commands/early-begins.ts',
     'committed: () => settle({ revision: 1, receipt }),',
     'effects: {}, committed: () => settle({ revision: 0, receipt }),',
   ),

@@ -8,9 +8,10 @@ export const stepBugs: Mutant[] = [
     system: 'test/tables/bookshop.ts',
     patches: [
       {
-        file: 'packages/declaration/runtime/commands/answers.ts',
-        find: 'commitAlone({ ...step, effects: { ...step.effects, transaction } })',
-        replace: 'Promise.resolve(transaction.commit()).then(() => commitAlone(step))',
+        file: 'packages/engine/commands/handle-command.ts',
+        find: 'transaction) return commitAlone(step)',
+        replace:
+          'transaction) return Promise.resolve(step.effects.transaction.commit()).then(() => commitAlone({ ...step, effects: { ...step.effects, transaction: undefined } }))',
       },
     ],
   },

@@ -8,16 +8,18 @@ export const uniqueBugs: Mutant[] = [
     name: 'unique-claim-unfenced',
     description: 'a commit claims a unique value, though another has claimed it since it was read',
     system,
-    patches: [
-      { file: 'packages/declaration/unique/levels.ts', find: 'expected: revision,', replace: "expected: 'any'," },
-    ],
+    patches: [{ file: 'packages/engine/unique/levels.ts', find: 'expected: revision,', replace: "expected: 'any'," }],
   },
   {
     name: 'unique-claim-after-commit',
     description: "a saga's step commits its events without the claims of their unique values",
     system,
     patches: [
-      { file: 'packages/declaration/runtime/commands/answers.ts', find: '[write]), levels)', replace: '[write]), [])' },
+      {
+        file: 'packages/engine/commands/answers.ts',
+        find: 'const { write, levels,',
+        replace: 'const levels: never[] = []; const { write,',
+      },
     ],
   },
   {
@@ -25,6 +27,6 @@ export const uniqueBugs: Mutant[] = [
     description: 'the values that a release without the rule has stored are never claimed',
     system,
     release: { old: 'test/declared/forum/without-rule.ts', rollsBack: false },
-    patches: [{ file: 'packages/declaration/unique/follower.ts', find: '...behind, ', replace: '' }],
+    patches: [{ file: 'packages/engine/unique/follower.ts', find: '...behind, ', replace: '' }],
   },
 ];

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { generateOpenApi } from '@tradewind/chassis/http/openapi.ts';
-import { inspect } from '@tradewind/declaration/manifest.ts';
+import { inspect } from '@tradewind/engine/manifest.ts';
 import { parse } from 'csv-parse/sync';
 import { waitUntil } from '../wait-until.ts';
 import { bookshop } from './bookshop.ts';

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { text } from 'node:stream/consumers';
 import { expect } from '@jest/globals';
-import { openDatabaseIssuer } from '@tradewind/access/one-database/issuer.ts';
+import { openDatabaseIssuer } from '@tradewind/running-system/one-database/issuer.ts';
 import type { TokenSubject } from '@tradewind/chassis/jose/issuer.ts';
 import type { RunningSystem } from '@tradewind/serve/run-system.ts';
 import { OneDatabaseBed } from '../one-database.ts';

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { requireDatabaseUrl } from '@tradewind/access/brokers.ts';
-import type { Announcement } from '@tradewind/access/connection-info.ts';
-import { readAnnouncement } from '@tradewind/access/data-folder.ts';
+import { requireDatabaseUrl } from '@tradewind/running-system/brokers.ts';
+import type { Announcement } from '@tradewind/running-system/connection-info.ts';
+import { readAnnouncement } from '@tradewind/running-system/data-folder.ts';
 import { Launched } from '@tradewind/host/launch.ts';
 import type { Target } from '../clients/session.ts';
 import { cleanEnvironment, runProgram } from './run-program.ts';

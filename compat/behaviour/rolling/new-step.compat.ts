@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { embeddedDatabasesOf } from '@tradewind/access/databases.ts';
-import { tokenIdentity } from '@tradewind/access/token-identity.ts';
+import { embeddedDatabasesOf } from '@tradewind/running-system/databases.ts';
+import { tokenIdentity } from '@tradewind/running-system/token-identity.ts';
 import { openLocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { cacheToken } from '@tradewind/client/cache-token.ts';
@@ -142,7 +142,7 @@ async function checkLedger(): Promise<CheckResult> {
   writeFileSync(ids, JSON.stringify([...acknowledgedOrders(load)]));
   const program = `
     import { readFileSync } from 'node:fs';
-    import { openLedger } from '@tradewind/access/ledger.ts';
+    import { openLedger } from '@tradewind/running-system/ledger.ts';
     import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
     import { waitUntilSettled } from '@tradewind/ledger/wait.ts';
     import { shop } from '@tradewind/shop/loaded.ts';

@@ -1,14 +1,14 @@
 import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { openLedger } from '@tradewind/access/ledger.ts';
+import { openLedger } from '@tradewind/running-system/ledger.ts';
 import { shop } from '@tradewind/shop/loaded.ts';
-import { tokenIdentity } from '@tradewind/access/token-identity.ts';
+import { tokenIdentity } from '@tradewind/running-system/token-identity.ts';
 import { openLocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { cacheToken } from '@tradewind/client/cache-token.ts';
 import { RetryingClient } from '@tradewind/client/client.ts';
 import { registerWorkload } from '@tradewind/shop/demo/register.ts';
-import { embeddedDatabasesOf } from '@tradewind/access/databases.ts';
+import { embeddedDatabasesOf } from '@tradewind/running-system/databases.ts';
 import { startPostgres, type PostgresServer } from '@tradewind/start/postgres/server.ts';
 import { readWholeNumber } from '@tradewind/host/read-whole-number.ts';
 import { formatCheckResult } from '@tradewind/ledger/format.ts';

@@ -1,8 +1,8 @@
-// Release 0.3.0 offers the executor under this import path.
-export {
-  AggregateExecutor,
-  checkFoldable,
-  foldOf,
-  type AggregateExecution,
-  type AggregateRules,
-} from '../runtime/commands/aggregate-executor.ts';
+// Releases offer these names of the engine under this import path.
+import { AggregateExecutor as Executor } from '@tradewind/engine/aggregates/executor.ts';
+import type { RunningAggregate } from './execution.ts';
+
+export const AggregateExecutor = Executor;
+export type AggregateExecutor = RunningAggregate;
+export { checkFoldable, foldOf, type AggregateRules } from '../state/fold.ts';
+export type { AggregateExecution } from './execution.ts';

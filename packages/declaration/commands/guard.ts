@@ -1,3 +1,4 @@
-// Release 0.3.0 offers the guard under this import path.
-export type { Execution, ExecutionContext, Executor } from '../runtime/commands/executor.ts';
-export { Guard, guard } from '../runtime/commands/guard.ts';
+// Releases offer these names of the engine under this import path.
+export { CommandDispatcher as Guard, dispatcherPart as guard } from '@tradewind/engine/commands/dispatcher.ts';
+export type { Executor } from '@tradewind/engine/commands/executor.ts';
+export type { Execution, ExecutionContext } from './execution.ts';

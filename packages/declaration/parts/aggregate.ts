@@ -2,18 +2,18 @@ import { asRecord } from '@tradewind/messages/as-record.ts';
 import { nameOf, type CommandType, type Contract, type DataOf, type EventIn } from '@tradewind/messages/contract.ts';
 import { checkName, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
-import { AggregateExecutor, foldOf, type AggregateRules } from '../runtime/commands/aggregate-executor.ts';
-import { guard } from '../runtime/commands/guard.ts';
+import { dispatcher } from '../commands/dispatcher.ts';
+import type { RunningAggregate } from '../commands/execution.ts';
 import type { Decided, NamesIn } from '../commands/own-events.ts';
 import type { TextField } from '../commands/stream-id.ts';
+import { engine } from '../engine.ts';
 import type { Part } from '../part.ts';
-import { aggregateProblems, readAggregateRoute } from '../routes/aggregate-routes.ts';
-import { pastStateRoute } from '../routes/past-state.ts';
+import { readAggregateRoute } from '../routes/aggregate-routes.ts';
 import type { Readable } from '../routes/route.ts';
-import { warningsOf } from '../runtime/state/warnings.ts';
+import type { AggregateRules } from '../state/fold.ts';
+import { warningsOf } from '../state/warnings.ts';
 import { toStoredName, type Renamable } from '../stored-names.ts';
 import { checkUnique, type Unique } from '../unique/rule.ts';
-import { UniqueValues } from '../unique/unique-values.ts';
 
 type Decisions<C extends Contract, State> = {
   [Name in keyof C['commands']]?: (
@@ -79,7 +79,7 @@ export interface Aggregate<
   State = unknown,
   Decides = string,
 >
-  extends Part<AggregateExecutor, Emits>, Readable<State> {
+  extends Part<RunningAggregate, Emits>, Readable<State> {
   readonly kind: 'aggregate';
   readonly name: string;
   readonly contract: C;
@@ -135,17 +135,10 @@ export function aggregate<
     contract,
     rules,
     commands,
-    uses: [guard],
+    uses: [dispatcher],
     needs: () => ({ handles: commands, streams: storedAs }),
     warnings: () => [...doubts, ...warningsOf(contract, rules)],
-    create(context) {
-      const unique = rules.unique && new UniqueValues(rules, foldOf(rules), context);
-      const value = new AggregateExecutor(rules, context, unique);
-      const start = context.use(guard).register(commands, value);
-      const created = { value, start, routes: [pastStateRoute(rules, context)], problems: aggregateProblems };
-      if (!unique) return created;
-      return { ...created, start: () => unique.start(start), recovery: { review: (review) => unique.review(review) } };
-    },
+    create: (context) => engine().createAggregate(declared, context),
     get: (route) => readAggregateRoute(declared, route),
   };
   return declared;

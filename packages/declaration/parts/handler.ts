@@ -1,16 +1,14 @@
 import { count } from '@tradewind/chassis/config.ts';
-import { inTenant } from '@tradewind/chassis/tenant.ts';
-import { Decoder, wireType } from '@tradewind/messages/codec.ts';
+import { Decoder } from '@tradewind/messages/codec.ts';
 import type { CommandType } from '@tradewind/messages/contract.ts';
 import type { Envelope, Lineage } from '@tradewind/messages/envelope.ts';
 import { reviewOptions } from '@tradewind/messages/options.ts';
-import { commandHandler } from '@tradewind/tasks/command-handler.ts';
-import type { Consumer, Delivery } from '@tradewind/tasks/port.ts';
 import { tenantField } from '@tradewind/messages/tenant.ts';
+import type { Consumer, Delivery } from '@tradewind/tasks/port.ts';
 import type { ConvertedAttribute } from '../commands/engine-events.ts';
-import { CommandWithdrawn, type Withdrawal } from '../commands/withdrawal.ts';
+import type { Withdrawal } from '../commands/withdrawal.ts';
+import { engine } from '../engine.ts';
 import type { Part, PartContext } from '../part.ts';
-import { Withdrawals } from '../runtime/commands/withdrawals.ts';
 import { settings } from './settings.ts';
 
 export const commandSettings = settings({
@@ -30,7 +28,7 @@ export interface CommandContext {
   redelivered: boolean;
 }
 
-type Handle<Command extends CommandType> = (
+export type Handle<Command extends CommandType> = (
   command: ReturnType<Command>,
   context: CommandContext,
   envelope: Envelope,
@@ -63,45 +61,14 @@ export function handler<Command extends CommandType>(
   };
 }
 
-const notices = new Decoder([CommandWithdrawn]);
-
-/**
- * Starts a consumer on the queue of each command. The calling part must list `commandSettings` in `uses`.
- * @param withdrawals keeps the commands whose steps an operator has ended. A service without a store cannot keep them.
- */
+/** Starts a consumer on the queue of each command. The calling part must list `commandSettings` in `uses`. */
 export function consumeCommands<Command extends CommandType>(
   context: PartContext,
   commands: readonly Command[],
   handle: Handle<Command>,
-  withdrawals: Partial<Pick<Withdrawals, 'record' | 'covers'>> = hasStore(context) ? new Withdrawals(context) : {},
+  withdrawals?: { record?(withdrawal: Withdrawal): Promise<void>; covers?(delivery: Delivery): Promise<boolean> },
 ): Promise<Consumer[]> {
-  const { tasks, runtime } = context;
-  const { PREFETCH: prefetch } = context.use(commandSettings);
-  const decode = commandDecoder(commands);
-  const tracing = { tracer: runtime.tracer, system: tasks.features.adapter };
-  const takeNotice = commandHandler(
-    (envelope) => notices.parse(envelope).data as Withdrawal,
-    async (withdrawal) => withdrawals.record?.(withdrawal),
-    runtime.logger,
-    tracing,
-  );
-  const takeCommand = (delivery: Delivery) =>
-    commandHandler(
-      decode,
-      async (command, envelope) => {
-        if (withdrawals.covers && (await withdrawals.covers(delivery))) return;
-        await inTenant(envelope.tenant, () => handle(command, contextOf(delivery, envelope), envelope));
-      },
-      runtime.logger,
-      tracing,
-    )(delivery);
-  const consume = (delivery: Delivery) =>
-    (delivery.envelope.type === wireType(CommandWithdrawn.definition) ? takeNotice : takeCommand)(delivery);
-  return Promise.all(commands.map(({ queue }) => tasks.consume(queue, { prefetch }, consume)));
-}
-
-function hasStore({ contract, parts }: PartContext): boolean {
-  return Object.keys(contract.events).length > 0 || parts.some((each) => each.needs?.(contract).store);
+  return engine().consumeCommands(context, commands, handle, withdrawals);
 }
 
 /** Creates the function that validates a delivered command, and converts its values unless the sender has. */
@@ -114,12 +81,4 @@ export function commandDecoder<Command extends CommandType>(commands: readonly C
 /** Returns the lineage of the events that a command produces. */
 export function lineageOf({ id, correlationid, traceparent, tenant }: Envelope): Lineage {
   return { correlationid, causationid: id, ...(traceparent !== undefined && { traceparent }), ...tenantField(tenant) };
-}
-
-function contextOf({ queue, attempt, redelivered }: Delivery, envelope: Envelope): CommandContext {
-  return {
-    lineage: lineageOf(envelope),
-    inbox: { consumer: queue, messageId: envelope.id },
-    redelivered: redelivered || attempt > 1,
-  };
 }

@@ -1,21 +1,16 @@
-import { inTenant } from '@tradewind/chassis/tenant.ts';
 import type { CommandType, DataOf, Named } from '@tradewind/messages/contract.ts';
-import { Refusal } from '@tradewind/messages/decider.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { toMilliseconds, type Duration } from '@tradewind/messages/duration.ts';
-import type { Lineage } from '@tradewind/messages/envelope.ts';
 import { kebabCase } from '@tradewind/messages/names.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
-import type { Executor } from '../runtime/commands/executor.ts';
-import { guard } from '../runtime/commands/guard.ts';
-import { checkEvents, EventWriter, type Decided, type NamesIn } from '../commands/own-events.ts';
+import type { RetryPolicy } from '@tradewind/tasks/port.ts';
+import { dispatcher } from '../commands/dispatcher.ts';
+import type { Decided, NamesIn } from '../commands/own-events.ts';
+import { engine } from '../engine.ts';
 import type { Part, PartContext } from '../part.ts';
-import { firstOf } from '../tenants/tenants.ts';
-import { Confinement } from '../runtime/workers/confinement.ts';
-import { Limiter } from '../runtime/workers/limiter.ts';
-import { checkLimits, type Bounds, type Limits } from '../runtime/workers/limits.ts';
-import { toRetryPolicy, type Retries } from '../runtime/workers/retries.ts';
-import { lostWritesOf, type Transactional, type Uncommitted } from '../runtime/workers/transactional.ts';
+import { checkLimits, type Bounds, type Limits } from '../workers/limits.ts';
+import { toRetryPolicy, type Retries } from '../workers/retries.ts';
+import type { Transactional } from '../workers/transactional.ts';
 import { commandSettings } from './handler.ts';
 
 export interface WorkContext extends Pick<PartContext, 'use' | 'runtime' | 'http'> {
@@ -29,9 +24,9 @@ export interface WorkContext extends Pick<PartContext, 'use' | 'runtime' | 'http
   signal: AbortSignal;
 }
 
-type Worked = Decided<Named> | void;
+export type Worked = Decided<Named> | void;
 
-interface WorkerDefinition<Command extends CommandType, Result, Db = unknown, StandIn = unknown> {
+export interface WorkerDefinition<Command extends CommandType, Result, Db = unknown, StandIn = unknown> {
   /** Ports and settings that `run` gets from `use`. */
   uses?: readonly Part[];
   /** How long a call may take. After that its signal aborts, its outcome is unknown, and it is tried again. */
@@ -52,6 +47,17 @@ interface WorkerDefinition<Command extends CommandType, Result, Db = unknown, St
    * have it tried later. Any other error is retried.
    */
   run(command: DataOf<Command>, context: WorkContext & { db: NoInfer<Db> }): Result;
+}
+
+/** A worker with its checked options. */
+export interface DeclaredWorker<Command extends CommandType, Db, StandIn> {
+  name: string;
+  storedAs: string;
+  command: Command;
+  definition: WorkerDefinition<Command, Worked | Promise<Worked>, Db, StandIn>;
+  deadlineMs: number | undefined;
+  keyIn: ((data: DataOf<Command>) => string) | undefined;
+  retry: RetryPolicy | undefined;
 }
 
 const OPTIONS: KnownOptions<WorkerDefinition<CommandType, unknown>> = {
@@ -89,79 +95,18 @@ export function worker<
   const storedAs = kebabCase(command.formerly ?? command.type);
   const deadlineMs =
     deadline === undefined ? undefined : toMilliseconds(deadline, `the deadline of the worker ${name}`);
-  const keyOf = limits && checkLimits(limits, name);
+  const keyIn = limits && checkLimits(limits, name);
   const retry = retryPolicyOf(name, { limits, retries });
   return {
     kind: 'worker',
     name,
     storedAs,
-    ...withTables(name, definition, [guard, commandSettings, ...uses]),
+    ...withTables(name, definition, [dispatcher, commandSettings, ...uses]),
     needs: () => ({ handles: [command] }),
     warnings: () => doubts,
-    create(context) {
-      const { contract, runtime, http, use } = context;
-      const { calls } = use(guard);
-      const hasTenants = context.tenants !== undefined;
-      calls.add(command.queue);
-      const limited = keyOf && {
-        limiter: new Limiter(context, { worker: command.queue, limits, prefetch: use(commandSettings).PREFETCH }),
-        keyOf: ({ data }: Named, { tenant }: Lineage) => keyOf(data, tenant, hasTenants),
-      };
-      const confinement = new Confinement(name, definition, context);
-      const executor: Executor = {
-        actsOutside: true,
-        isConfined: () => confinement.holds,
-        limited,
-        retry,
-        inTurn: (_command, _lineage, work) => work(),
-        async execute({ data }, { lineage, undoes, confined, onLateEnd }) {
-          const { correlationid, causationid: key, tenant = firstOf(context.tenants) } = lineage;
-          const noteEnd =
-            keyOf &&
-            context.watchCall?.({ worker: command.queue, limits, key: keyOf(data, lineage.tenant, hasTenants) });
-          let worked: Uncommitted<Worked> | undefined;
-          try {
-            worked = await calls.run({ worker: command.queue, lineage, deadlineMs, onLateEnd }, (signal) => {
-              const call = (reach = { use, http }) =>
-                perform(definition, data, { key, tenant, undoes, signal, runtime, ...reach });
-              return inTenant(lineage.tenant, () => (confined ? confinement.run(call) : call()));
-            });
-            const events = new EventWriter(context, correlationid, lineage).events(
-              checkEvents(contract, worked.result ?? undefined),
-            );
-            return {
-              write: { stream: `${storedAs}:${correlationid}`, expected: 'any', events },
-              transaction: worked.transaction,
-            };
-          } catch (refusal) {
-            void worked?.transaction?.end();
-            if (refusal instanceof Refusal) return { refusal };
-            throw refusal;
-          } finally {
-            noteEnd?.();
-          }
-        },
-      };
-      const recovery = definition.transaction && lostWritesOf(name, storedAs, command.definition.type);
-      return { start: use(guard).register([command], executor), ...(recovery && { recovery }) };
-    },
+    create: (context) =>
+      engine().createWorker({ name, storedAs, command, definition, deadlineMs, keyIn, retry }, context),
   };
-}
-
-/** Calls the user's code, in a transaction if the worker asks for one. */
-async function perform<Command extends CommandType, Db, StandIn>(
-  { run, simulate, transaction }: WorkerDefinition<Command, Worked | Promise<Worked>, Db, StandIn>,
-  data: DataOf<Command>,
-  context: WorkContext,
-): Promise<Uncommitted<Worked>> {
-  if (!transaction) return { result: await run(data, context as WorkContext & { db: Db }) };
-  const { key, tenant, undoes, signal } = context;
-  return transaction.begin<Worked>(context, {
-    tenant,
-    signal,
-    run: (db) => run(data, { ...context, db }),
-    simulate: (db) => simulate?.(data, { key, tenant, undoes, db }),
-  });
 }
 
 /** Adds the tables of a worker's transaction to the parts that it uses. */

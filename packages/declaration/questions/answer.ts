@@ -1,16 +1,13 @@
-import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
 import { nameOf, type Contract } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { reviewOptions } from '@tradewind/messages/options.ts';
 import type { QuestionType } from '@tradewind/messages/question.ts';
 import { z } from 'zod';
 import { readStreamId } from '../commands/stream-id.ts';
+import { engine } from '../engine.ts';
 import type { Part, PartContext } from '../part.ts';
 import { isAggregate, type Aggregate } from '../parts/aggregate.ts';
-import { answerRefusals } from '../routes/write-request.ts';
-import { isolate } from '../runtime/state/isolation.ts';
-import { questionErrors } from './errors.ts';
-import { bodiesOf, pathOf } from './protocol.ts';
+import { isolate } from '../state/isolation.ts';
 
 interface AnswerDefinition<Question, Answer> {
   /** The views, ports and settings that `run` gets from `use`. */
@@ -52,7 +49,9 @@ export function answer(
     uses,
     needs: () => ({ answers: [asked] }),
     warnings: () => reviewOptions(`the answer to ${nameOf(asked)}`, others, { uses: 'plain', run: 'plain' }),
-    create: ({ use, runtime }) => ({ routes: [routeOf(asked, (question) => run(question, { use, runtime }))] }),
+    create: ({ use, runtime }) => ({
+      routes: [engine().createAnswerRoute(asked, (question) => run(question, { use, runtime }))],
+    }),
   };
 }
 
@@ -78,30 +77,4 @@ function refuseSource(asked: QuestionType): never {
   return refuseDeclaration(
     `the answer to ${nameOf(asked)} needs { uses, run }, or an aggregate and a function of its state`,
   );
-}
-
-function routeOf(asked: QuestionType, run: (question: unknown) => unknown): Route {
-  const { request: body, response: schema } = bodiesOf(asked);
-  const respond = async (question: unknown) => {
-    // Parsing also leaves out the fields that the contract does not promise.
-    const parsed = asked.answer.safeParse(await run(question));
-    if (parsed.success) return { status: 200, body: { answer: parsed.data } };
-    throw questionErrors.error('answer-invalid', `${nameOf(asked)}: ${z.prettifyError(parsed.error)}`);
-  };
-  return defineRoute({
-    method: 'POST',
-    path: pathOf(asked),
-    operationId: `answer${asked.type}`,
-    summary: asked.summary || `Answers the question ${asked.type}.`,
-    tag: 'Questions',
-    audience: 'internal',
-    roles: ['service'],
-    body,
-    responses: {
-      200: { description: 'The answer.', schema },
-      409: { description: 'Refused; `code` says why.', contentTypes: ['application/problem+json'] },
-    },
-    problems: [],
-    handle: (request) => answerRefusals(request, respond(request.body.question)),
-  });
 }

@@ -1,224 +1,42 @@
-import { requireIdempotencyKey } from '@tradewind/chassis/http/idempotency.ts';
-import { Problem, type ProblemKinds } from '@tradewind/chassis/http/problem.ts';
-import { defineRoute, type RouteRequest, type RouteResponse } from '@tradewind/chassis/http/route.ts';
-import { IdempotentResponses, type RemakeResponse } from '@tradewind/event-store/idempotent-responses.ts';
-import type { StoredResponse } from '@tradewind/event-store/port.ts';
-import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
-import { asRecord } from '@tradewind/messages/as-record.ts';
-import { Decoder } from '@tradewind/messages/codec.ts';
-import { nameOf, type CommandType, type Named } from '@tradewind/messages/contract.ts';
-import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
-import { pascalCase } from '@tradewind/messages/names.ts';
-import { unscopedId } from '@tradewind/messages/tenant.ts';
-import { z } from 'zod';
-import type { AggregateExecutor, AggregateRules } from '../runtime/commands/aggregate-executor.ts';
-import { dependOn, toLiveRoute } from '../runtime/live/live-route.ts';
-import { STREAMS } from '../runtime/live/protocol.ts';
-import type { Part, PartContext } from '../part.ts';
-import { toShownState } from '../runtime/state/snapshot.ts';
+import { nameOf, type CommandType } from '@tradewind/messages/contract.ts';
+import type { RunningAggregate } from '../commands/execution.ts';
+import { engine } from '../engine.ts';
+import type { Part } from '../part.ts';
+import type { AggregateRules } from '../state/fold.ts';
 import { checkOwner, warnOfSharedData, type RouteSpec } from './route.ts';
-import { checkShown, shownSchema, toShown } from './shown-fields.ts';
-import {
-  answerRefusals,
-  checkAllowed,
-  idParam,
-  isAllowed,
-  isOwnedBy,
-  toLineage,
-  WriteRequest,
-  writtenSchema,
-} from './write-request.ts';
-import { encodeWrite } from './write-token.ts';
+import { checkShown } from './shown-fields.ts';
+import { idParam } from './write-request.ts';
 
-interface AggregatePart extends Part<AggregateExecutor> {
+export interface AggregatePart extends Part<RunningAggregate> {
   readonly rules: AggregateRules;
   readonly commands: readonly CommandType[];
 }
 
-export const aggregateProblems: ProblemKinds = {
-  'aggregate-unknown': {
-    status: 404,
-    title: 'Nothing has this id',
-    help: 'Check the id; on a route with an owner, a customer sees their own only.',
-  },
-};
-
-const stateSchema = z.strictObject({ id: z.string(), version: z.int().min(1), state: z.unknown() });
-const handledSchema = writtenSchema.extend({
-  events: z.array(z.strictObject({ type: z.string(), data: z.unknown() })),
-});
-
-/** Creates the `GET` route that returns an aggregate's current state from its store. */
+/** Declares the `GET` route that returns an aggregate's current state from its store. */
 export function readAggregateRoute(aggregate: AggregatePart, route: RouteSpec): Part<undefined, never> {
-  const { name, id: idField } = aggregate.rules;
+  const { name } = aggregate.rules;
   const param = idParam(route);
   checkOwner(route, ...ownedFieldsOf(aggregate.rules));
   const fields = Object.keys(aggregate.rules.initial ?? {});
   checkShown(route, fields, `the initial state of a ${name}`);
-  const shown = shownSchema(route, Object.fromEntries(fields.map((field) => [field, z.unknown().optional()])));
-  const schema = shown ? stateSchema.extend({ state: shown }) : stateSchema;
-  const create = (context: PartContext) =>
-    defineRoute({
-      ...describeRoute(context, route, `The state of a ${name}.`),
-      method: 'GET',
-      params: param.schema,
-      responses: { 200: { description: `The ${name}.`, schema } },
-      problems: ['aggregate-unknown'],
-      async handle({ params, caller }) {
-        const id = param.read(params);
-        const { stream, version, state } = await context.use(aggregate).load(id);
-        dependOn(() => [stream]);
-        if (version === 0 || !isOwnedBy(caller, route, { ...asRecord(state), [idField]: id })) throw unknown(name);
-        if (!isAllowed(caller, route, state)) throw unknown(name);
-        return { status: 200, body: { id, version, state: toShown(route, toShownState(state)) } };
-      },
-    });
   return {
     kind: 'route',
     uses: [aggregate],
     warnings: () => warnOfSharedData(route, `every ${name}`),
-    create: (context) => ({ routes: [toLiveRoute(create(context), STREAMS)], problems: aggregateProblems }),
+    create: (context) => engine().createStateRoute({ aggregate, route, param, fields }, context),
   };
 }
 
-/** Creates the `POST` route that hands a command to its aggregate, and responds with the resulting events. */
+/** Declares the `POST` route that hands a command to its aggregate, and responds with the resulting events. */
 export function commandRoute(command: CommandType, route: RouteSpec): Part<undefined, never> {
   return {
     kind: 'route',
     serves: { action: 'send', target: command, route },
     warnings: () => warnOfSharedData(route, `whatever ${nameOf(command)} names`, 'POST'),
-    create(context) {
-      const aggregate = findAggregate(context, command, route);
-      const reader = new WriteRequest(command.definition.schema, route, aggregate.rules.id);
-      checkOwner(route, ...ownedFieldsOf(aggregate.rules));
-      checkShown(route, eventFieldsOf(context), `an event of ${context.contract.service}`);
-      const responses = new IdempotentResponses(context.store);
-      const remake = remakeResponse(context, route);
-      const handle = (request: RouteRequest) => {
-        const key = requireIdempotencyKey(request);
-        const { id, data } = reader.read(request, context.runtime.random);
-        const answered = responses.respondOnce(
-          key,
-          context.runtime.clock.now(),
-          (keep) => decideAndAppend(context, { aggregate, route, request, id, command: command(data) }, keep),
-          remake,
-        );
-        return answerRefusals(request, answered);
-      };
-      const post = defineRoute({
-        ...describeRoute(context, route, command.definition.summary || command.type),
-        ...reader.schemas,
-        idField: aggregate.rules.id,
-        impliesId: route.owner === aggregate.rules.id || route.fixed?.[aggregate.rules.id] !== undefined,
-        method: 'POST',
-        idempotent: true,
-        responses: {
-          200: { description: 'Done; these events followed.', schema: handledSchema },
-          409: { description: 'Refused; `code` says why.', contentTypes: ['application/problem+json'] },
-        },
-        problems: route.owner === undefined ? [] : ['aggregate-unknown'],
-        handle,
-      });
-      return { routes: [post], problems: aggregateProblems };
-    },
+    create: (context) => engine().createCommandRoute(command, route, context),
   };
 }
 
-interface CommandRequest {
-  aggregate: AggregatePart;
-  route: RouteSpec;
-  request: RouteRequest;
-  id: string;
-  command: ReturnType<CommandType>;
-}
-
-async function decideAndAppend(
-  context: PartContext,
-  { aggregate, route, request, id, command }: CommandRequest,
-  keep: (response: RouteResponse) => StoredResponse,
-): Promise<RouteResponse> {
-  const executor = context.use(aggregate);
-  const lineage = toLineage(id, request);
-  const checkRights = ({ version, state }: { version: number; state: unknown }): void => {
-    const owned = { ...asRecord(state), [aggregate.rules.id]: unscopedId(id) };
-    if (version > 0 && !isOwnedBy(request.caller, route, owned)) throw unknown(aggregate.rules.name);
-    checkAllowed(request.caller, route, command.data, state);
-  };
-  const attempt = async (): Promise<RouteResponse> => {
-    const { before, write, levels, events, refusal, committed } = await executor.execute(command, {
-      lineage,
-      fresh: true,
-    });
-    if (before) checkRights(before);
-    if (refusal || !write || !before) throw refusal ?? new Error('a command that is not refused has a write');
-    const after = encodeWrite({
-      ...before,
-      service: context.contract.service,
-      version: before.version + events.length,
-    });
-    const response = { status: 200, body: { id: unscopedId(id), after, events: toShownEvents(route, events) } };
-    await context.store.append([write], { response: keep(response), ...(levels && { levels }) });
-    committed?.();
-    return response;
-  };
-  const response = await executor.inTurn(command, lineage, () => retryOnConflict(context.runtime, attempt));
-  if (response === 'already-handled') throw new Error('a request has no inbox row');
-  return response;
-}
-
-function remakeResponse({ contract }: PartContext, route: RouteSpec): RemakeResponse {
-  const decoder = new Decoder(Object.values(contract.events));
-  return ({ events, ...written }) => ({
-    status: 200,
-    body: {
-      id: unscopedId(events[0].partitionkey),
-      after: encodeWrite({ service: contract.service, ...written }),
-      events: toShownEvents(
-        route,
-        events.map((event) => decoder.decode(event)),
-      ),
-    },
-  });
-}
-
-function toShownEvents(route: RouteSpec, events: readonly Named[]): readonly Named[] {
-  return route.shows ? events.map(({ type, data }) => ({ type, data: toShown(route, data) })) : events;
-}
-
-function eventFieldsOf({ contract }: PartContext): string[] {
-  return Object.values(contract.events).flatMap(({ definition }) =>
-    Object.keys(asRecord(definition.schema)['shape'] ?? {}),
-  );
-}
-
-function ownedFieldsOf({ name, id, initial }: AggregateRules): [fields: string[], what: string] {
+export function ownedFieldsOf({ name, id, initial }: AggregateRules): [fields: string[], what: string] {
   return [[id, ...Object.keys(initial ?? {})], `a ${name}: neither its id nor in its initial state`];
-}
-
-export function findAggregate({ parts }: PartContext, command: CommandType, { path }: RouteSpec): AggregatePart {
-  const aggregates = parts.filter((part): part is AggregatePart => part.kind === 'aggregate');
-  return (
-    aggregates.find(({ commands }) => commands.some((each) => nameOf(each) === nameOf(command))) ??
-    refuseDeclaration(`POST ${path} takes ${nameOf(command)}, which no aggregate of its service decides: use a saga`)
-  );
-}
-
-/** Builds the fields of a route definition that all declared routes share. */
-export function describeRoute({ contract }: PartContext, route: RouteSpec, summary: string) {
-  const { path, operationId, roles, tenanted = false, bodyLimit } = route;
-  const tag = pascalCase(contract.service);
-  return {
-    path,
-    operationId,
-    roles,
-    tenanted,
-    tag,
-    summary: route.summary ?? summary,
-    audience: 'public' as const,
-    ...(bodyLimit !== undefined && { bodyLimit }),
-  };
-}
-
-function unknown(name: string): Problem {
-  return new Problem('aggregate-unknown', `There is no such ${name}.`);
 }

@@ -13,7 +13,7 @@ import { z } from 'zod';
 import type { RuleCaller } from './spec.ts';
 import { ID_RULE, isStreamId, toStreamId } from '../commands/stream-id.ts';
 import { ValueTaken } from '../unique/rule.ts';
-import { isolate } from '../runtime/state/isolation.ts';
+import { isolate } from '../state/isolation.ts';
 import type { RouteSpec } from './route.ts';
 
 export const streamId = z.string().refine(isStreamId, ID_RULE);

@@ -13,8 +13,8 @@ import { memoryTasks } from '@tradewind/tasks/memory/tasks.ts';
 import { accessOf, hasParkingLot } from '../access.ts';
 import type { Port } from '../part.ts';
 import type { DeclaredService } from '../service.ts';
-import { defaultsOf, type ServicePorts, type SettingValues } from './create-service.ts';
 import { simulateOwnPorts } from './own-ports.ts';
+import { defaultsOf, type ServicePorts, type SettingValues } from './service-ports.ts';
 
 /** The in-memory storage of one service. */
 interface ServiceMemory {

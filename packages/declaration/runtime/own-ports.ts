@@ -2,7 +2,7 @@ import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import type { DeliverWebhook, OpenContext, Part, Port } from '../part.ts';
 import { isPort } from '../parts/port.ts';
 import type { DeclaredService } from '../service.ts';
-import type { SettingValues } from './create-service.ts';
+import type { SettingValues } from './service-ports.ts';
 
 /**
  * Opens the real adapters of a service's own ports, each after those that it uses.

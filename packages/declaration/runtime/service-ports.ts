@@ -7,7 +7,9 @@ import type { ParkingLot } from '@tradewind/log/parking/port.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import type { KeyStore } from '@tradewind/privacy/keys/port.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
+import { z } from 'zod';
 import type { PartContext, Port } from '../part.ts';
+import type { DeclaredService } from '../service.ts';
 
 /** The adapters that a topology gives a service. `accessOf` and `needs` say which of them are required. */
 export interface ServicePorts {
@@ -48,3 +50,10 @@ export interface ServicePorts {
 
 /** Values of a service's settings, by the names of their variables. */
 export type SettingValues = Record<string, unknown>;
+
+/** Returns the values of the settings that have a default. */
+export function defaultsOf({ settings }: DeclaredService): SettingValues {
+  return Object.fromEntries(
+    Object.entries(settings).map(([name, schema]) => [name, z.safeParse(schema, undefined).data]),
+  );
+}

@@ -3,7 +3,7 @@ import { types } from 'node:util';
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
-import { isolate } from '../runtime/state/isolation.ts';
+import { isolate } from '../state/isolation.ts';
 import { keyAcrossTenants } from './keys.ts';
 
 type Scalar = string | number | bigint | boolean | Date | null | undefined;

@@ -1,7 +1,7 @@
-import type { Timer, TimerCount, TimerPlaces } from '../port.ts';
+import type { Timer, TimerCount, TimerPaths } from '../port.ts';
 
 /** Groups timers by the value at a path in their data, and counts each group. The result is sorted by that value. */
-export function countTimers(timers: Iterable<Timer>, { text: place, since }: TimerPlaces): TimerCount[] {
+export function countTimers(timers: Iterable<Timer>, { text: place, since }: TimerPaths): TimerCount[] {
   const counts = new Map<string, TimerCount>();
   for (const { dueAt, data } of timers) {
     const text = valueAt(data, place);

@@ -17,7 +17,7 @@ import { toStoreError, isTransientConflict } from './errors.ts';
 import { GroupSender } from './group-sender.ts';
 import { GroupStatement, type GroupRow } from './group-statement.ts';
 import { JointGroups, type JointStore } from './joint-groups.ts';
-import { toRecords, type Place } from './placed-events.ts';
+import { toRecords, type EventPosition } from './placed-events.ts';
 import { findConflict, recordHeads, shareHeads } from './stream-heads.ts';
 import { SingleAppendStatements } from './single-append.ts';
 import { prepareAppend, type PreparedAppend } from './prepare.ts';
@@ -51,7 +51,7 @@ type AppendResult = PromiseSettledResult<Version[]>;
 /** What one statement has done. */
 interface Sent {
   results: AppendResult[];
-  places: Place[];
+  places: EventPosition[];
 }
 
 /** Sends appends in groups, each one statement and one commit. */
@@ -185,7 +185,10 @@ export class Appender implements JointStore {
     const single = this.#single.build(append, this.#options.clock.now());
     if (!single) return undefined;
     try {
-      const { rows } = await this.#options.database.send<{ place: Place | null }>(single.statement, single.values);
+      const { rows } = await this.#options.database.send<{ place: EventPosition | null }>(
+        single.statement,
+        single.values,
+      );
       if (rows.length !== single.events) return undefined;
       const before = append.writes.map((write) => write.expected ?? 0);
       return { results: [done(append, before)], places: rows.flatMap(({ place }) => (place ? [place] : [])) };

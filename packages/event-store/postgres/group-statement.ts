@@ -3,14 +3,14 @@ import type { Version } from '../port.ts';
 import type { Database, Statement } from './database.ts';
 import { isTransientConflict } from './errors.ts';
 import { APPENDED, PARAMETERS, refusedIn, toGroupText } from './group-sql.ts';
-import type { Place } from './placed-events.ts';
+import type { EventPosition } from './placed-events.ts';
 import { createGroupParameters, type PreparedAppend } from './prepare.ts';
 
 /** What `append_group` has done in one store. */
 export interface GroupRow {
   failures: ('stream-conflict' | 'level-short' | 'already-handled' | 'key-used' | null)[] | null;
   heads: Version[] | null;
-  places: Place[] | null;
+  places: EventPosition[] | null;
 }
 
 /** The most attempts for a group of appends that conflicts with another process's. */

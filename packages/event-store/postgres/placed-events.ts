@@ -3,7 +3,7 @@ import type { Version } from '../port.ts';
 import type { PreparedAppend } from './prepare.ts';
 
 /** Where a store that holds its topic has put an event. `at` is in epoch milliseconds. */
-export type Place = [stream: string, version: Version, partition: number, offset: number, at: number];
+export type EventPosition = [stream: string, version: Version, partition: number, offset: number, at: number];
 
 /** An append that was committed, with the version of each of its streams afterwards. */
 export interface Committed {
@@ -12,7 +12,7 @@ export interface Committed {
 }
 
 /** Returns the records that the view `log_records` has for these events. */
-export function toRecords(committed: Committed[], places: Place[]): PlacedRecord[] {
+export function toRecords(committed: Committed[], places: EventPosition[]): PlacedRecord[] {
   const writes = new Map(
     committed.flatMap(({ append, versions }) =>
       append.writes.map((write, at) => [write.stream, { ...write, before: (versions[at] ?? 0) - write.keys.length }]),
@@ -28,3 +28,6 @@ export function toRecords(committed: Committed[], places: Place[]): PlacedRecord
     return [{ partition, offset, at, line }];
   });
 }
+
+/** Releases offer this type under its former name. */
+export type { EventPosition as Place };

@@ -2,7 +2,7 @@ import type { Statement } from './database.ts';
 import { lockKeys, namesToLock, type PreparedAppend } from './prepare.ts';
 
 const MAX_EVENTS = 4;
-/** An event's `Place`; null unless the store holds its topic. */
+/** An event's `EventPosition`; null unless the store holds its topic. */
 const PLACE = `case when log_offset is not null then
   json_build_array(stream, version, log_partition, log_offset, floor(extract(epoch from at) * 1000)) end`;
 

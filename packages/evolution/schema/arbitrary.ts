@@ -30,22 +30,22 @@ export function candidatesOf(schema: z.ZodType): fc.Arbitrary<unknown> {
   return generate(document, { document, depth: 0 });
 }
 
-interface Place {
+interface Nesting {
   document: Schema;
   depth: number;
 }
 
-function generate(node: Schema | boolean, place: Place): fc.Arbitrary<unknown> {
-  const schema = resolve(node, place.document);
+function generate(node: Schema | boolean, nesting: Nesting): fc.Arbitrary<unknown> {
+  const schema = resolve(node, nesting.document);
   const variants = variantsOf(schema);
   // A variant is built only when it is chosen, since it may contain the union itself.
-  if (variants?.length) return fc.constantFrom(...variants).chain((each) => generate(each, place));
+  if (variants?.length) return fc.constantFrom(...variants).chain((each) => generate(each, nesting));
   if ('const' in schema) return fc.constant(schema.const);
   switch (schema.type) {
     case 'object':
-      return object(schema, { ...place, depth: place.depth + 1 });
+      return object(schema, { ...nesting, depth: nesting.depth + 1 });
     case 'array':
-      return array(schema, { ...place, depth: place.depth + 1 });
+      return array(schema, { ...nesting, depth: nesting.depth + 1 });
     case 'string':
       return text(schema);
     case 'integer':
@@ -56,26 +56,26 @@ function generate(node: Schema | boolean, place: Place): fc.Arbitrary<unknown> {
   }
 }
 
-function object(schema: Schema, place: Place): fc.Arbitrary<unknown> {
+function object(schema: Schema, nesting: Nesting): fc.Arbitrary<unknown> {
   const { properties = {}, required = [], additionalProperties: rest = false, propertyNames = {} } = schema;
-  const isDeep = place.depth > MAX_DEPTH;
+  const isDeep = nesting.depth > MAX_DEPTH;
   const names = new Set([...(isDeep ? [] : Object.keys(properties)), ...required]);
-  const fields = Object.fromEntries([...names].map((name) => [name, generate(properties[name] ?? rest, place)]));
+  const fields = Object.fromEntries([...names].map((name) => [name, generate(properties[name] ?? rest, nesting)]));
   const listed = fc.record<Record<string, unknown>, string>(fields, { requiredKeys: required, noNullPrototype: true });
   if (!rest || isDeep) return listed;
-  const keys = generate({ type: 'string', ...propertyNames }, place).map(String);
-  const further = fc.dictionary(keys, generate(rest, place), { maxKeys: 2, noNullPrototype: true });
+  const keys = generate({ type: 'string', ...propertyNames }, nesting).map(String);
+  const further = fc.dictionary(keys, generate(rest, nesting), { maxKeys: 2, noNullPrototype: true });
   return fc.tuple(further, listed).map((both) => ({ ...both[0], ...both[1] }));
 }
 
-function array(schema: Schema, place: Place): fc.Arbitrary<unknown> {
+function array(schema: Schema, nesting: Nesting): fc.Arbitrary<unknown> {
   const { prefixItems = [], items = true, minItems = 0, maxItems = Infinity } = schema;
-  const fixed = fc.tuple(...prefixItems.map((each) => generate(each, place)));
+  const fixed = fc.tuple(...prefixItems.map((each) => generate(each, nesting)));
   const minLength = Math.max(0, Number(minItems) - prefixItems.length);
-  const room = place.depth > MAX_DEPTH ? 0 : Math.ceil(MAX_ITEMS / place.depth ** 1.5);
+  const room = nesting.depth > MAX_DEPTH ? 0 : Math.ceil(MAX_ITEMS / nesting.depth ** 1.5);
   const maxLength = Math.max(minLength, Math.min(Number(maxItems) - prefixItems.length, room));
   if (!items || maxLength === 0) return fixed;
-  return fc.tuple(fixed, fc.array(generate(items, place), { minLength, maxLength })).map((both) => both.flat());
+  return fc.tuple(fixed, fc.array(generate(items, nesting), { minLength, maxLength })).map((both) => both.flat());
 }
 
 function text(schema: Schema): fc.Arbitrary<string> {

@@ -1,4 +1,4 @@
-import { foldOf } from '@tradewind/declaration/runtime/commands/aggregate-executor.ts';
+import { foldOf } from '@tradewind/declaration/state/fold.ts';
 import { abandonPart, storedNameOf } from '@tradewind/declaration/stored-names.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { Decoder, parseWireType } from '@tradewind/messages/codec.ts';

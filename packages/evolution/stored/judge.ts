@@ -42,8 +42,8 @@ function judgeCommands({ declared, last, current, events }: Evidence): Orphan[] 
   // A webhook names its streams as a worker does.
   const webhooks = declared.parts.flatMap(({ kind, storedAs }) => (kind === 'webhook' && storedAs ? [storedAs] : []));
   const kept = [...commandsIn(current), ...webhooks, ...(declared.abandoned ?? [])].map(kebabCase);
-  const hasGuard = declared.parts.some(({ kind }) => kind === 'guard');
-  const gone = new Map([...(hasGuard ? ofWorkers : []), ...commandsIn(last)].map((name) => [kebabCase(name), name]));
+  const hasReceipts = declared.parts.some(({ kind }) => kind === 'dispatcher');
+  const gone = new Map([...(hasReceipts ? ofWorkers : []), ...commandsIn(last)].map((name) => [kebabCase(name), name]));
   return [...gone]
     .filter(([stored]) => !kept.includes(stored))
     .map(([stored, name]) => ({

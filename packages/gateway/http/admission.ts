@@ -4,7 +4,7 @@ import { encodeCaller } from '@tradewind/chassis/http/caller.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { RawRequest } from '@tradewind/chassis/http/raw.ts';
 import type { Caller } from '@tradewind/chassis/http/route.ts';
-import type { PublicRoute } from '@tradewind/declaration/manifest.ts';
+import type { PublicRoute } from '@tradewind/engine/manifest.ts';
 import type { RateLimiter } from '@tradewind/resilience/rate-limiter.ts';
 import type { Rate } from '@tradewind/resilience/token-buckets.ts';
 import { authenticate } from './authenticate.ts';

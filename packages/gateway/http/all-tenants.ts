@@ -2,7 +2,7 @@ import type { TokenVerifier } from '@tradewind/chassis/auth/token-verifier.ts';
 import { formatCaller } from '@tradewind/chassis/http/caller.ts';
 import { LogThrottle } from '@tradewind/chassis/log-throttle.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
-import type { Manifest } from '@tradewind/declaration/manifest.ts';
+import type { Manifest } from '@tradewind/engine/manifest.ts';
 
 /** Each caller's requests are logged at most this often. */
 const LOG_INTERVAL_MS = 60_000;

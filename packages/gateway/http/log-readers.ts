@@ -4,10 +4,11 @@ import type { HttpClient, HttpRequest, HttpResponse } from '@tradewind/chassis/h
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { Caller } from '@tradewind/chassis/http/route.ts';
 import { splitTarget } from '@tradewind/chassis/http/router.ts';
-import { EMPTY_PAGE_CURSOR, FEED_ROLES, feedPath } from '@tradewind/declaration/runtime/feed/protocol.ts';
-import type { PublicRoute } from '@tradewind/declaration/manifest.ts';
+import { EMPTY_PAGE_CURSOR, FEED_ROLES, feedPath } from '@tradewind/engine/feed/protocol.ts';
+import type { PublicRoute } from '@tradewind/engine/manifest.ts';
 import { Bulkhead } from '@tradewind/resilience/bulkhead.ts';
 import { LogHeads } from './log-heads.ts';
+import { releaseAfter } from './requests-in-flight.ts';
 
 /** The most concurrent requests for the log at one gateway, long polls included. */
 const MAX_READERS = 500;
@@ -58,16 +59,9 @@ export class LogReaders {
     authorize(caller, { roles: FEED_ROLES });
     const reader = this.#admit(encodeCaller(caller));
     const leave = () => void this.#readers.delete(reader);
-    let rest: HttpResponse['rest'];
-    try {
-      const answer = await this.#longPoll(request, caller, reader.waiting);
-      rest = answer.rest;
-      const headers = Object.entries(answer.headers).filter(([name]) => name !== EMPTY_PAGE_CURSOR);
-      return { ...answer, headers: Object.fromEntries(headers) };
-    } finally {
-      if (rest && !rest.closed) rest.once('close', leave);
-      else leave();
-    }
+    const answer = await releaseAfter(() => this.#longPoll(request, caller, reader.waiting), leave);
+    const headers = Object.entries(answer.headers).filter(([name]) => name !== EMPTY_PAGE_CURSOR);
+    return { ...answer, headers: Object.fromEntries(headers) };
   }
 
   /** Answers every long poll now, with its empty page. */

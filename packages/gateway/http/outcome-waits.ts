@@ -21,7 +21,7 @@ interface Asked {
 
 /**
  * Holds back the 202 of a request with `Prefer: wait`, and repeats the request under its idempotency key when the saga
- * may have an outcome. A request that gets no place among the waiting ones gets its 202 at once.
+ * may have an outcome. A request that gets no slot among the waiting ones gets its 202 at once.
  */
 export class OutcomeWaits {
   readonly #options: Options;

@@ -4,7 +4,7 @@ import { Shares } from './shares.ts';
 
 const eve = { tenant: 'south', caller: 'eve' };
 
-/** Takes places until there is none, and returns the functions that release them. */
+/** Takes slots until there is none, and returns the functions that release them. */
 function fill(shares: Shares, partyAt: (at: number) => typeof eve): (() => void)[] {
   const taken = [];
   for (let leave; (leave = shares.enter(partyAt(taken.length)));) taken.push(leave);
@@ -39,7 +39,7 @@ test('the reserve is bounded, and its last part is for other tenants', () => {
   expect(taken.map(({ length }) => length)).toEqual([100, 10, 10]);
 });
 
-test('as places become free, they pass to the other tenant until both have as many', () => {
+test('as slots become free, they pass to the other tenant until both have as many', () => {
   const [shares, ada] = [new Shares(100), { tenant: 'north', caller: 'ada' }];
   for (const leave of fill(shares, () => eve)) {
     leave();

@@ -16,8 +16,8 @@ export function partyOf(caller: Caller, client = ''): Party {
 }
 
 /**
- * Counts who holds the places of something that all callers share. Anybody may fill it, and gets no further place then.
- * Those who hold less than an equal share still get in, by a reserve, so the places pass to them as they become free.
+ * Counts who holds the slots of something that all callers share. Anybody may fill it, and gets no further slot then.
+ * Those who hold less than an equal share still get in, by a reserve, so the slots pass to them as they become free.
  */
 export class Shares {
   readonly limit: number;
@@ -37,7 +37,7 @@ export class Shares {
   }
 
   /**
-   * Returns 2 if a further place would leave the party's tenant within an equal share of those that are taken, 1 if it
+   * Returns 2 if a further slot would leave the party's tenant within an equal share of those that are taken, 1 if it
    * would leave the caller within an equal share of their tenant's, and otherwise 0.
    */
   standingOf(party: Party): 0 | 1 | 2 {
@@ -46,13 +46,13 @@ export class Shares {
     return tenant && isWithinShare(this.takenBy(party), tenant.callers.size, tenant.taken) ? 1 : 0;
   }
 
-  /** Whether the party would get a place now. */
+  /** Whether the party would get a slot now. */
   admits(party: Party, priority = 0): boolean {
     const limit = priority > 0 ? Math.floor(this.limit * (1 + RESERVE)) : this.limit;
     return this.#taken < limit || this.#taken < limit + this.standingOf(party) * Math.ceil(this.limit * RESERVE);
   }
 
-  /** @returns a function that releases the place; undefined if the party gets none. */
+  /** @returns a function that releases the slot; undefined if the party gets none. */
   enter(party: Party, priority = 0): (() => void) | undefined {
     if (!this.admits(party, priority)) return undefined;
     this.#count(party, 1);
@@ -71,7 +71,7 @@ export class Shares {
   }
 }
 
-/** @param holders how many hold a place now. One who holds none is counted in addition. */
+/** @param holders how many hold a slot now. One who holds none is counted in addition. */
 function isWithinShare(own: number, holders: number, taken: number): boolean {
   return (own + 1) * (own > 0 ? holders : holders + 1) <= taken;
 }

@@ -58,14 +58,14 @@ export class Waits {
     return status === 202 ? headers[this.#header] : undefined;
   }
 
-  /** Whether a request of the party would get a place now. */
+  /** Whether a request of the party would get a slot now. */
   admits(party: Party): boolean {
     return this.#shares.admits(party);
   }
 
   /**
    * Repeats a request until its answer is final, or its time is over.
-   * @returns the last answer; undefined if the request gets no place, or if the wait is interrupted.
+   * @returns the last answer; undefined if the request gets no slot, or if the wait is interrupted.
    * @throws as `repeat`
    */
   async until(wait: Wait): Promise<HttpResponse | undefined> {

@@ -13,7 +13,7 @@ import { ChangeFeed } from './change-feed.ts';
 import { EventStream, toEvent } from './event-stream.ts';
 import { EVENT_STREAM, expiryOf, withoutAfter } from './request.ts';
 import { SharedRead } from './shared-read.ts';
-import { StreamPlaces, type StreamLimits } from './stream-places.ts';
+import { OpenStreams, type StreamLimits } from './open-streams.ts';
 
 const HEARTBEAT_MS = 15_000;
 /**
@@ -55,7 +55,7 @@ interface Asked {
  */
 export class LiveStreams {
   readonly #options: Options;
-  readonly #places: StreamPlaces;
+  readonly #counted: OpenStreams;
   readonly #feeds = new Map<string, ChangeFeed>();
   readonly #bulkheads = new Map<string, Bulkhead>();
   readonly #reads = new Map<string, SharedRead>();
@@ -66,7 +66,7 @@ export class LiveStreams {
 
   constructor(options: Options) {
     this.#options = options;
-    this.#places = new StreamPlaces(options.limits);
+    this.#counted = new OpenStreams(options.limits);
     const open = this.#open;
     new Gauge({
       name: 'gateway_event_streams',
@@ -85,7 +85,7 @@ export class LiveStreams {
   async open(asked: Asked): Promise<HttpResponse> {
     const { raw, request, caller } = asked;
     const party = partyOf(caller, request.client);
-    const leave = this.#places.enter(party);
+    const leave = this.#counted.enter(party);
     const first = await this.#readFirst(asked, party).catch((error: unknown) => {
       leave();
       throw error;

@@ -1,5 +1,5 @@
-import { ARCHIVES } from '@tradewind/declaration/runtime/dead-letters/archive.ts';
-import type { ArchivedLetter } from '@tradewind/declaration/runtime/dead-letters/schemas.ts';
+import { ARCHIVES } from '@tradewind/engine/dead-letters/archive.ts';
+import type { ArchivedLetter } from '@tradewind/engine/dead-letters/schemas.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';

@@ -1,5 +1,5 @@
 import { CommandAnswered } from '@tradewind/declaration/commands/engine-events.ts';
-import { PartAdded } from '@tradewind/declaration/reactions/first-start.ts';
+import { PartAdded } from '@tradewind/declaration/reactions/part-added.ts';
 import { Decoder, parseWireType } from '@tradewind/messages/codec.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';

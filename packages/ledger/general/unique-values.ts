@@ -1,10 +1,10 @@
 import { isAggregate } from '@tradewind/declaration/parts/aggregate.ts';
-import { foldOf } from '@tradewind/declaration/runtime/commands/aggregate-executor.ts';
-import { decodeState, encodeState } from '@tradewind/declaration/runtime/state/snapshot.ts';
+import { decodeState, encodeState } from '@tradewind/declaration/state/snapshot.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import { foldOf } from '@tradewind/declaration/state/fold.ts';
 import { storedNameOf } from '@tradewind/declaration/stored-names.ts';
 import { tenantOfClaim } from '@tradewind/declaration/unique/keys.ts';
-import { claimName, holdingName, UNIQUE, type Claim, type Holding } from '@tradewind/declaration/unique/levels.ts';
+import { claimName, holdingName, UNIQUE, type Claim, type Holding } from '@tradewind/engine/unique/levels.ts';
 import { computableValuesOf, entriesOf, ruleIdOf, type ByField } from '@tradewind/declaration/unique/rule.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
 import { valuesOf } from '@tradewind/privacy/personal-messages.ts';

@@ -6,7 +6,7 @@ import { createServiceHandler } from '@tradewind/chassis/http/handler.ts';
 import { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
-import { createService } from '@tradewind/declaration/runtime/create-service.ts';
+import { createService } from '@tradewind/engine/create-service.ts';
 import { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { openPostgresEventStore } from '@tradewind/event-store/postgres/store.ts';

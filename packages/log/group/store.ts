@@ -13,7 +13,7 @@ export interface Membership {
 }
 
 /** A partition as its group sees it. */
-export interface PartitionClaim extends TopicPartition {
+export interface PartitionHolder extends TopicPartition {
   /** The member that holds the partition; absent if none does, or the lease has expired. */
   holder?: string;
   /** A fencing token that grows with each new holder. */
@@ -22,7 +22,7 @@ export interface PartitionClaim extends TopicPartition {
 
 export interface GroupView {
   members: { member: string; topics: string[] }[];
-  claims: PartitionClaim[];
+  claims: PartitionHolder[];
 }
 
 /** A member's right to read a partition for its group. It ends when a new holder raises the epoch. */
@@ -70,3 +70,6 @@ export interface GroupStore {
 export function partitionName({ topic, partition }: TopicPartition): string {
   return `${topic}/${partition}`;
 }
+
+/** Releases offer this type under its former name. */
+export type { PartitionHolder as PartitionClaim };

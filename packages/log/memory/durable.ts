@@ -1,4 +1,4 @@
-import type { PartitionClaim } from '../group/store.ts';
+import type { PartitionHolder } from '../group/store.ts';
 import { partitionName, type TopicPartition } from '../group/store.ts';
 import { logErrors, type TopicSpec } from '../port.ts';
 
@@ -91,7 +91,7 @@ export class MemoryTopic {
   }
 }
 
-interface MemoryLease extends PartitionClaim {
+interface MemoryLease extends PartitionHolder {
   position: number;
   expiresAt: number;
 }
@@ -112,7 +112,7 @@ export class MemoryGroup {
     return [...this.members].map(([member, { topics }]) => ({ member, topics }));
   }
 
-  claims(now: number): PartitionClaim[] {
+  claims(now: number): PartitionHolder[] {
     return [...this.leases.values()].map(({ topic, partition, epoch, holder, expiresAt }) => ({
       topic,
       partition,

@@ -1,7 +1,7 @@
 import { PreconditionFailed } from '@tradewind/chassis/postgres/shared/preface.ts';
 import { Batcher } from '@tradewind/chassis/system/batcher.ts';
 import type {
-  PartitionClaim,
+  PartitionHolder,
   GroupStore,
   GroupView,
   Lease,
@@ -141,7 +141,7 @@ async function toGroupView(topics: TopicCache, { members, claims }: GroupViewRow
   );
   return {
     members: members.map(([member, ids]) => ({ member, topics: ids.map((id) => topics.topicName(id)) })),
-    claims: claims.map(([id, epoch, holder]): PartitionClaim => ({
+    claims: claims.map(([id, epoch, holder]): PartitionHolder => ({
       ...topics.partition(id),
       epoch,
       ...(holder === null ? {} : { holder }),

@@ -1,5 +1,5 @@
 import type { StoredPositions } from '@tradewind/declaration/part.ts';
-import type { ServicePorts } from '@tradewind/declaration/runtime/create-service.ts';
+import type { ServicePorts } from '@tradewind/declaration/runtime/service-ports.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import type { ParkingLot } from '@tradewind/log/parking/port.ts';

@@ -1,4 +1,4 @@
-import { readRefillMark, writeRefillMark, type RefillMark } from '@tradewind/declaration/runtime/feed/refill-mark.ts';
+import { readRefillMark, writeRefillMark, type RefillMark } from '@tradewind/engine/feed/refill-mark.ts';
 import type { EventParts } from '@tradewind/event-store/outbox.ts';
 import type { PartsOf } from '@tradewind/event-store/relay/publish.ts';
 import { partitionForKey } from '@tradewind/log/partition.ts';

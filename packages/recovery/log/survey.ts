@@ -1,4 +1,4 @@
-import { readRefillMark } from '@tradewind/declaration/runtime/feed/refill-mark.ts';
+import { readRefillMark } from '@tradewind/engine/feed/refill-mark.ts';
 import type { Outbox } from '@tradewind/event-store/outbox.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import { partitionForKey } from '@tradewind/log/partition.ts';

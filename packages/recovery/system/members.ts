@@ -1,4 +1,5 @@
-import { derivedEventsOf, type ServicePorts } from '@tradewind/declaration/runtime/create-service.ts';
+import { derivedEventsOf } from '@tradewind/engine/create-service.ts';
+import type { ServicePorts } from '@tradewind/declaration/runtime/service-ports.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { PartsOf } from '@tradewind/event-store/relay/publish.ts';
 import { consumersOf, type GroupConsumer } from '../consumers/consumer.ts';

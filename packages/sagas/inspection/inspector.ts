@@ -25,17 +25,17 @@ export interface SagaQuery extends SagaFilter {
   needsOperator?: 'true' | undefined;
   limit: number;
   /** The last saga of the previous page. */
-  after?: Place | undefined;
+  after?: ListCursor | undefined;
   countEnded: boolean;
 }
 
 /** A position in a list of sagas. Open sagas are ordered by `since` and id, all others by id. */
-export interface Place {
+export interface ListCursor {
   id: string;
   since: number;
 }
 
-interface OpenSaga extends Place {
+interface OpenSaga extends ListCursor {
   state: (typeof openStates)[number];
   step: string;
   timer: SeenTimer;
@@ -49,7 +49,7 @@ export interface Found {
 
 interface Page {
   sagas: SagaSummary[];
-  next?: Place | undefined;
+  next?: ListCursor | undefined;
 }
 
 /** Reads the sagas of one kind from their store, for the routes by which people inspect them. */
@@ -128,8 +128,8 @@ export class SagaInspector {
   async findOpen(
     state: OpenSaga['state'],
     filter: SagaFilter,
-    after: Place | undefined,
-  ): Promise<{ found: Found[]; next?: Place }> {
+    after: ListCursor | undefined,
+  ): Promise<{ found: Found[]; next?: ListCursor }> {
     const isSpent = this.#startBudget();
     const found: Found[] = [];
     let id = after?.id ?? '';
@@ -237,7 +237,11 @@ export class SagaInspector {
    * and time are reached.
    * @returns the last saga that was taken, unless none is left after it.
    */
-  async #scan(afterId: string, open: OpenSaga[], take: (saga: SagaSummary) => boolean): Promise<Place | undefined> {
+  async #scan(
+    afterId: string,
+    open: OpenSaga[],
+    take: (saga: SagaSummary) => boolean,
+  ): Promise<ListCursor | undefined> {
     const isSpent = this.#startBudget();
     let id = afterId;
     for (let read = 0; ; read += BATCH_SIZE) {
@@ -298,7 +302,7 @@ function isMarked({ timer }: OpenSaga): boolean {
   return (timer.parked ?? timer.overdue) !== undefined || timer.isLate === true;
 }
 
-function compare(a: Place, b: Place): number {
+function compare(a: ListCursor, b: ListCursor): number {
   return a.since - b.since || Number(a.id > b.id) - Number(a.id < b.id);
 }
 

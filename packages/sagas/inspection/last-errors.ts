@@ -1,4 +1,4 @@
-import type { CommandReport } from '@tradewind/declaration/runtime/dead-letters/schemas.ts';
+import type { CommandReport } from '@tradewind/declaration/commands/report.ts';
 import type { SagaSummary } from './schemas.ts';
 
 /** Of many steps, such as the items of a list, only the first are looked up. */

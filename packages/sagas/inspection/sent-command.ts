@@ -1,4 +1,4 @@
-import type { SentCommand } from '@tradewind/declaration/runtime/dead-letters/saga-directory.ts';
+import type { SentCommand } from '@tradewind/declaration/runtime/saga-directory.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { SagaDefinition } from '../definition.ts';

@@ -5,7 +5,7 @@ import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute, type Route, type RouteRequest } from '@tradewind/chassis/http/route.ts';
 import { traceFields } from '@tradewind/chassis/log-fields.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
-import type { describeRoute } from '@tradewind/declaration/routes/aggregate-routes.ts';
+import type { describeRoute } from '@tradewind/declaration/routes/describe-route.ts';
 import { streamId, toLineage } from '@tradewind/declaration/routes/write-request.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 import { scopedId } from '@tradewind/messages/tenant.ts';

@@ -4,13 +4,13 @@ import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
 import { ID_RULE, isStreamId } from '@tradewind/declaration/commands/stream-id.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
-import { describeRoute } from '@tradewind/declaration/routes/aggregate-routes.ts';
+import { describeRoute } from '@tradewind/declaration/routes/describe-route.ts';
 import { toRouteSpec } from '@tradewind/declaration/routes/route.ts';
 import { streamId, toLineage } from '@tradewind/declaration/routes/write-request.ts';
 import { scopedId, unscopedId } from '@tradewind/messages/tenant.ts';
 import { z } from 'zod';
 import type { SagaState } from '../domain/state.ts';
-import { SagaInspector, type Place } from '../inspection/inspector.ts';
+import { SagaInspector, type ListCursor } from '../inspection/inspector.ts';
 import { INTERVENTION_PATHS, MAX_IDS, type InterventionAction } from '../inspection/intervene-all.ts';
 import { intervene, STATE_FOR } from '../inspection/interventions.ts';
 import { filterSchema, interventionResultSchema, listSchema, sagaStates, storySchema } from '../inspection/schemas.ts';
@@ -41,7 +41,7 @@ const interventionBody = filterSchema.extend({
   cursor: z.string().optional().meta({ description: '`nextCursor` of the previous answer.' }),
 });
 
-const cursors = createCursorCodec<Place>({
+const cursors = createCursorCodec<ListCursor>({
   write: ({ since, id }) => `${since} ${id}`,
   read(text) {
     const [, since, id] = /^(\d{1,16}(?:\.\d+)?) ([^\0]+)$/.exec(text) ?? [];

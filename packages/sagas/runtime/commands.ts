@@ -1,7 +1,7 @@
 import type { UndoAttributes } from '@tradewind/declaration/commands/engine-events.ts';
 import { checkMadeData, type EventWriter } from '@tradewind/declaration/commands/own-events.ts';
 import { CommandWithdrawn, type Withdrawal } from '@tradewind/declaration/commands/withdrawal.ts';
-import { toTask } from '@tradewind/declaration/reactions/command-task.ts';
+import { toTask } from '@tradewind/declaration/runtime/command-task.ts';
 import type { OutgoingTask } from '@tradewind/event-store/port.ts';
 import { toWritten, type WireMessage } from '@tradewind/messages/codec.ts';
 import { tenantOf, unscopedId } from '@tradewind/messages/tenant.ts';

@@ -1,7 +1,7 @@
 import type { Stoppable } from '@tradewind/chassis/service.ts';
 import type { TakenAttribute } from '@tradewind/declaration/commands/engine-events.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
-import { createEventConsumer } from '@tradewind/declaration/reactions/consumer.ts';
+import { createEventConsumer } from '@tradewind/declaration/runtime/event-consumer.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { eventsReadBy, qualifiedName } from '../needs.ts';

@@ -1,8 +1,9 @@
 import type { Stoppable } from '@tradewind/chassis/service.ts';
-import type { Part, PartContext } from '@tradewind/declaration/part.ts';
+import type { Part, PartContext, CreatedPart } from '@tradewind/declaration/part.ts';
 import { abilitiesOf } from '../abilities.ts';
-import type { SagaDefinition, SagaSubject } from '../definition.ts';
+import type { SagaDefinition } from '../definition.ts';
 import { sagaErrors } from '../errors.ts';
+import type { SagaHost, HandleSchedule } from '../host.ts';
 import { LONGEST_TIMER_MS, toScheduleTimer } from '../schedules/names.ts';
 import { MOST_TIMES } from './answer-times.ts';
 import { reportCourse } from './course.ts';
@@ -15,66 +16,52 @@ import { countOverdueSagas, countWaitingSagas, longestTimeoutOf } from './timer.
 
 const TIMER_INTERVAL_MS = 250;
 
-export interface SagaHost {
-  add(definition: SagaDefinition, subject: SagaSubject | undefined): Sagas;
-  /** Hands the due timers of a schedule to `handle`, each by its id within the schedule. */
-  addSchedule(name: string, handle: HandleSchedule): void;
-}
-
-type HandleSchedule = (id: string) => Promise<void>;
-
-/** The part that all sagas and schedules of a service share: the timer poller, the roster of processes and the metrics. */
-export const sagaHost: Part<SagaHost, never> = {
-  kind: 'saga-host',
-  uses: [sagaSettings],
-  needs: () => ({ store: true }),
-  create(context) {
-    const { runtime, store } = context;
-    const {
-      STEP_TIMEOUT_MS: stepTimeoutMs,
-      REMINDER_MS: reminderMs,
-      NEEDS_OPERATOR_MS: needsOperatorMs,
-    } = context.use(sagaSettings);
-    const definitions = context.parts.filter(hasDefinition).map(({ definition }) => definition);
-    const steps = definitions.flatMap((each) => [...each.steps.values()]);
-    const abilities = definitions.map((each) => [each.name, abilitiesOf(each)] as const);
-    const all: Sagas[] = [];
-    const kinOf = (name: string) => all.find((each) => each.definition.name === name);
-    const presence = new Presence(store, runtime, Object.fromEntries(abilities), async (saga, id) =>
-      kinOf(saga)?.load(id),
-    );
-    const countEvents = createSagaMetrics(runtime.metrics, steps);
-    const reporterOf = reportCourse(runtime);
-    registerSagaProgress(runtime, steps, () => countWaitingSagas(store));
-    registerOverdueSagas(runtime, steps, () => countOverdueSagas(store));
-    const schedules = new Map<string, HandleSchedule>();
-    return {
-      value: {
-        add(definition, subject) {
-          const choosePlan = (isChild?: boolean) => presence.planOf(definition.name, isChild);
-          const report = reporterOf(definition);
-          const sagas = new Sagas(definition, {
-            context,
-            subject,
-            choosePlan,
-            kinOf,
-            count(events, move) {
-              countEvents(events);
-              report(move);
-            },
-            stepTimeoutMs,
-            reminderMs,
-            needsOperatorMs,
-          });
-          all.push(sagas);
-          return sagas;
-        },
-        addSchedule: (name, handle) => void schedules.set(name, handle),
+export function createSagaHost(context: PartContext): CreatedPart<SagaHost> {
+  const { runtime, store } = context;
+  const {
+    STEP_TIMEOUT_MS: stepTimeoutMs,
+    REMINDER_MS: reminderMs,
+    NEEDS_OPERATOR_MS: needsOperatorMs,
+  } = context.use(sagaSettings);
+  const definitions = context.parts.filter(hasDefinition).map(({ definition }) => definition);
+  const steps = definitions.flatMap((each) => [...each.steps.values()]);
+  const abilities = definitions.map((each) => [each.name, abilitiesOf(each)] as const);
+  const all: Sagas[] = [];
+  const kinOf = (name: string) => all.find((each) => each.definition.name === name);
+  const presence = new Presence(store, runtime, Object.fromEntries(abilities), async (saga, id) =>
+    kinOf(saga)?.load(id),
+  );
+  const countEvents = createSagaMetrics(runtime.metrics, steps);
+  const reporterOf = reportCourse(runtime);
+  registerSagaProgress(runtime, steps, () => countWaitingSagas(store));
+  registerOverdueSagas(runtime, steps, () => countOverdueSagas(store));
+  const schedules = new Map<string, HandleSchedule>();
+  return {
+    value: {
+      add(definition, subject) {
+        const choosePlan = (isChild?: boolean) => presence.planOf(definition.name, isChild);
+        const report = reporterOf(definition);
+        const sagas = new Sagas(definition, {
+          context,
+          subject,
+          choosePlan,
+          kinOf,
+          count(events, move) {
+            countEvents(events);
+            report(move);
+          },
+          stepTimeoutMs,
+          reminderMs,
+          needsOperatorMs,
+        });
+        all.push(sagas);
+        return sagas;
       },
-      start: async () => [await presence.start(), startTimers(context, all, schedules)],
-    };
-  },
-};
+      addSchedule: (name, handle) => void schedules.set(name, handle),
+    },
+    start: async () => [await presence.start(), startTimers(context, all, schedules)],
+  };
+}
 
 function hasDefinition(part: Part): part is Part & { definition: SagaDefinition } {
   return part.kind === 'saga';

@@ -1,4 +1,4 @@
-import type { EventStore, Timer, TimerPlaces } from '@tradewind/event-store/port.ts';
+import type { EventStore, Timer, TimerPaths } from '@tradewind/event-store/port.ts';
 import { parseWireType } from '@tradewind/messages/codec.ts';
 import type { SagaDefinition, StepDefinition } from '../definition.ts';
 import { neededSteps } from '../domain/needed-steps.ts';
@@ -116,7 +116,7 @@ export function toFailedSaga({ id, data }: Timer): FailedSaga | undefined {
 }
 
 /** The paths in `TimerData` at which the current step is found. Of parallel steps, the first counts. */
-const stepPlaces: Record<WaitingSagas['waitsFor'], TimerPlaces> = {
+const stepPlaces: Record<WaitingSagas['waitsFor'], TimerPaths> = {
   answer: { text: ['awaited', '0', 'step'], since: ['since'] },
   operator: { text: ['parked', 'step'], since: ['parked', 'since'] },
 };

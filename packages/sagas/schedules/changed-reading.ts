@@ -1,4 +1,4 @@
-import { storedNameOfEvent, type Reading } from '@tradewind/declaration/reactions/first-start.ts';
+import { storedNameOfEvent, type Reading } from '@tradewind/declaration/reactions/part-added.ts';
 import type { ScheduleDefinition } from './definition.ts';
 
 /** Describes what a schedule for each id reads. A retired one reads nothing. */

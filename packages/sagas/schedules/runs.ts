@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { checkMadeData, EventWriter } from '@tradewind/declaration/commands/own-events.ts';
 import { readStreamId } from '@tradewind/declaration/commands/stream-id.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
-import { commandTask } from '@tradewind/declaration/reactions/command-task.ts';
+import { commandTask } from '@tradewind/declaration/runtime/command-task.ts';
 import { Aggregates, type VersionedState } from '@tradewind/event-store/aggregates.ts';
 import type { AppendEffects, OutgoingTask } from '@tradewind/event-store/port.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';

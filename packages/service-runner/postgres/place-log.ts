@@ -1,5 +1,5 @@
 import { configErrors } from '@tradewind/chassis/config.ts';
-import type { ServicePorts } from '@tradewind/declaration/runtime/create-service.ts';
+import type { ServicePorts } from '@tradewind/declaration/runtime/service-ports.ts';
 import type { LogHolder } from '@tradewind/event-store/postgres/hold-log.ts';
 import type { Holding } from '@tradewind/log/postgres/holding.ts';
 import { storeNameOf } from '@tradewind/log/postgres/stores.ts';

@@ -1,4 +1,4 @@
-import { supersededBy } from '@tradewind/declaration/runtime/dead-letters/reports.ts';
+import { supersededBy } from '@tradewind/engine/dead-letters/reports.ts';
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { check } from '@tradewind/ledger/check.ts';
 import { memorySources } from '@tradewind/ledger/memory/sources.ts';

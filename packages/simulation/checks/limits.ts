@@ -1,7 +1,8 @@
-import type { ServicePorts } from '@tradewind/declaration/runtime/create-service.ts';
-import { WINDOW_MS, type Bounds, type WatchCall } from '@tradewind/declaration/runtime/workers/limits.ts';
-import { sharesLevel } from '@tradewind/declaration/runtime/workers/shares.ts';
-import { SIGN_HOLDS_MS } from '@tradewind/declaration/runtime/workers/slow-calls.ts';
+import type { ServicePorts } from '@tradewind/declaration/runtime/service-ports.ts';
+import type { Bounds, WatchCall } from '@tradewind/declaration/workers/limits.ts';
+import { WINDOW_MS } from '@tradewind/engine/workers/lines.ts';
+import { sharesLevel } from '@tradewind/engine/workers/shares.ts';
+import { SIGN_HOLDS_MS } from '@tradewind/engine/workers/slow-calls.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { SimulatedProcess } from '../runtime/process.ts';

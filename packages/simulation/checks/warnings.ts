@@ -1,7 +1,7 @@
-import { foldOf } from '@tradewind/declaration/runtime/commands/aggregate-executor.ts';
 import { isAggregate, type Aggregate } from '@tradewind/declaration/parts/aggregate.ts';
+import { describeUnstorable } from '@tradewind/declaration/state/warnings.ts';
 import { warningsIn } from '@tradewind/declaration/service.ts';
-import { describeUnstorable } from '@tradewind/declaration/runtime/state/warnings.ts';
+import { foldOf } from '@tradewind/declaration/state/fold.ts';
 import { storedNameOf } from '@tradewind/declaration/stored-names.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import { fold } from '@tradewind/messages/decider.ts';

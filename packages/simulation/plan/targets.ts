@@ -1,4 +1,4 @@
-import type { Manifest } from '@tradewind/declaration/manifest.ts';
+import type { Manifest } from '@tradewind/engine/manifest.ts';
 import type { Port } from '@tradewind/declaration/part.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { System } from '@tradewind/declaration/system.ts';

@@ -1,5 +1,5 @@
 import { isAggregate } from '@tradewind/declaration/parts/aggregate.ts';
-import { foldOf } from '@tradewind/declaration/runtime/commands/aggregate-executor.ts';
+import { foldOf } from '@tradewind/declaration/state/fold.ts';
 import { storedNameOf } from '@tradewind/declaration/stored-names.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { Decoder, parseWireType } from '@tradewind/messages/codec.ts';

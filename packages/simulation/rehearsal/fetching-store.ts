@@ -1,5 +1,5 @@
-import { receiptName } from '@tradewind/declaration/runtime/commands/receipt-store.ts';
-import { UNIQUE, UNIQUE_NOTES } from '@tradewind/declaration/unique/levels.ts';
+import { receiptName } from '@tradewind/engine/commands/receipt-store.ts';
+import { UNIQUE, UNIQUE_NOTES } from '@tradewind/engine/unique/levels.ts';
 import { takeBack } from '@tradewind/event-store/memory/take-back.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import type { Simulation } from '../runtime/simulation.ts';

@@ -1,10 +1,10 @@
 import { errorStack } from '@tradewind/chassis/error-message.ts';
 import type { RouteMatch } from '@tradewind/chassis/http/router.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
-import type { Manifest, PublicRoute } from '@tradewind/declaration/manifest.ts';
-import type { SettingValues } from '@tradewind/declaration/runtime/create-service.ts';
-import { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';
+import type { Manifest, PublicRoute } from '@tradewind/engine/manifest.ts';
 import type { DeliverWebhook } from '@tradewind/declaration/part.ts';
+import { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';
+import type { SettingValues } from '@tradewind/declaration/runtime/service-ports.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';

@@ -1,5 +1,5 @@
 import { CommandAnswered } from '@tradewind/declaration/commands/engine-events.ts';
-import { PartAdded } from '@tradewind/declaration/reactions/first-start.ts';
+import { PartAdded } from '@tradewind/declaration/reactions/part-added.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';

@@ -1,4 +1,4 @@
-import { outlineOf } from '@tradewind/declaration/outline.ts';
+import { outlineOf } from '@tradewind/engine/outline.ts';
 import { findOutlastedOutage, type OutlastedOutage } from '@tradewind/sagas/outages.ts';
 import type { PreparedSystem } from '../runtime/simulation.ts';
 

@@ -1,5 +1,5 @@
 import type { Route } from '@tradewind/chassis/http/route.ts';
-import { inspect } from '@tradewind/declaration/manifest.ts';
+import { inspect } from '@tradewind/engine/manifest.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import type { Answer, Visitor } from '@tradewind/declaration/workload.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';

@@ -17,7 +17,7 @@ import { protectWritten } from './tenants/review.ts';
 import { ALL_TENANTS, TENANT } from './tenants/row-security.ts';
 import { PostgresTransaction, rethrow, type Site } from './transaction.ts';
 
-type Place = Destination & Partial<Pick<OpenContext, 'watch'>>;
+type WatchedDestination = Destination & Partial<Pick<OpenContext, 'watch'>>;
 
 /** Each transaction that writes holds a shared advisory lock of this class. It blocks nobody, and only shows who writes. */
 const WRITER_LOCK = 0x7477_7462;
@@ -33,7 +33,10 @@ const BEGIN = {
 };
 
 /** Opens a service's tables, after `prepareTables`. It throws as that does. */
-export async function openTables<Db>(definition: TablesDefinition<Db>, place: Place): Promise<TableStore<Db>> {
+export async function openTables<Db>(
+  definition: TablesDefinition<Db>,
+  place: WatchedDestination,
+): Promise<TableStore<Db>> {
   const { url, watch } = place;
   const keeping = await prepareTables(definition, place);
   const { schema, own, role } = keeping;

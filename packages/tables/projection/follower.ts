@@ -9,7 +9,7 @@ import { nameOf } from '@tradewind/messages/contract.ts';
 import { viewErrors } from '@tradewind/views/errors.ts';
 import { readByTime } from '@tradewind/views/rebuild/read-by-time.ts';
 import type { Position } from '@tradewind/views/store/port.ts';
-import { claimTables } from './claim.ts';
+import { adoptTables } from './adopt-tables.ts';
 import { findCut, readEnds } from './log-ends.ts';
 import { advance, askRebuild, countBehind, positionIn, type StoredState } from './state.ts';
 import { ProjectionWriter, redrive, type RunningProjection } from './writer.ts';
@@ -100,7 +100,7 @@ export class Follower {
 
   #claim(): Promise<string[]> {
     const { projection, log, runtime } = this.#running;
-    return claimTables(
+    return adoptTables(
       this.#running,
       runtime.clock.now(),
       async () => !findCut(await readEnds(log, projection.topics)),

@@ -1,3 +1,4 @@
+import { engine } from '@tradewind/declaration/engine.ts';
 import { handledEvents, type EventName } from '@tradewind/declaration/handled-events.ts';
 import { nameOf, type Contract } from '@tradewind/messages/contract.ts';
 import { checkName, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
@@ -7,7 +8,6 @@ import { findFaultOfFold } from '@tradewind/views/check-definition.ts';
 import { groupOf } from '@tradewind/views/declared-view.ts';
 import { viewMetrics, viewSettings } from '@tradewind/views/shared-parts.ts';
 import { isTables } from '../definition.ts';
-import { createProjection } from './create.ts';
 import type { AnyDefinition, Projection, ProjectionDefinition } from './definition.ts';
 
 const OPTIONS: KnownOptions<AnyDefinition> = {
@@ -62,7 +62,7 @@ export function projection(name: string, definition: AnyDefinition): Projection 
       reads: reads.map(nameOf),
       tables: [...fills],
     }),
-    create: (context) => createProjection(declared, context),
+    create: (context) => engine().createProjection(declared, context),
   };
   return declared;
 }

@@ -2,7 +2,7 @@ import { PassThrough } from 'node:stream';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { RouteResponse } from '@tradewind/chassis/http/route.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
-import type { Part } from '@tradewind/declaration/part.ts';
+import type { CreatedPart, PartContext } from '@tradewind/declaration/part.ts';
 import { BYTE_ORDER_MARK, toCsvLine } from './csv.ts';
 import type { Query } from './definition.ts';
 import type { Row } from './rows.ts';
@@ -98,10 +98,7 @@ export class Exports {
   }
 }
 
-export const csvExports: Part<Exports, never> = {
-  kind: 'exports',
-  create({ runtime }) {
-    const value = new Exports(runtime);
-    return { value, start: () => [value] };
-  },
-};
+export function createExports({ runtime }: PartContext): CreatedPart<Exports> {
+  const value = new Exports(runtime);
+  return { value, start: () => [value] };
+}

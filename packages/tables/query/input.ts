@@ -2,7 +2,7 @@ import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { Caller } from '@tradewind/chassis/http/route.ts';
 import { validate } from '@tradewind/chassis/http/validation.ts';
 import type { RouteSpec } from '@tradewind/declaration/routes/route.ts';
-import { paging } from '@tradewind/views/reading/routes.ts';
+import { paging } from '@tradewind/views/reading/paging.ts';
 import { z } from 'zod';
 import type { Query } from './definition.ts';
 

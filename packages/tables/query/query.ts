@@ -3,9 +3,9 @@ import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts
 import { z } from 'zod';
 import { isTables } from '../definition.ts';
 import { isProjection } from '../projection/definition.ts';
+import { queryRoute } from './declared-route.ts';
 import type { Query, QueryDefinition } from './definition.ts';
 import { RESERVED_PARAMETERS } from './input.ts';
-import { queryRoute } from './route.ts';
 
 type AnyDefinition = QueryDefinition<unknown, z.ZodObject, z.ZodObject, boolean>;
 type InputOf<Input extends z.ZodObject> = keyof Input['shape'] extends never ? unknown : z.input<Input>;

@@ -1,21 +1,16 @@
 import { createCursorCodec } from '@tradewind/chassis/http/cursor.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
-import { defineRoute, type Route, type RouteRequest, type RouteResponse } from '@tradewind/chassis/http/route.ts';
-import type { Part, PartContext } from '@tradewind/declaration/part.ts';
-import {
-  checkOwner,
-  refuseFieldOptions,
-  warnOfSharedData,
-  type RouteSpec,
-} from '@tradewind/declaration/routes/route.ts';
+import { defineRoute, type RouteRequest, type RouteResponse } from '@tradewind/chassis/http/route.ts';
+import type { PartContext, CreatedPart } from '@tradewind/declaration/part.ts';
+import type { RouteSpec } from '@tradewind/declaration/routes/route.ts';
 import { isVisible, toRuleCaller } from '@tradewind/declaration/routes/write-request.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
-import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { viewProblems } from '@tradewind/views/problems.ts';
+import { pageOf } from '@tradewind/views/reading/paging.ts';
 import { answerPending, readWaitOf } from '@tradewind/views/reading/pending.ts';
-import { describeRead, pageOf, refuseRule } from '@tradewind/views/reading/routes.ts';
+import { describeRead } from '@tradewind/views/reading/routes.ts';
+import { csvExports } from './declared-route.ts';
 import type { Query } from './definition.ts';
-import { csvExports } from './export.ts';
 import { completeInput, parametersOf, type Listing } from './input.ts';
 import type { Row } from './rows.ts';
 import { snapshotFor, type InSnapshot } from './snapshot.ts';
@@ -25,44 +20,21 @@ const offsetCursor = createCursorCodec<number>({
   read: (text) => (/^o1\.\d{1,9}$/.test(text) ? Number(text.slice(3)) : undefined),
 });
 
-/**
- * Declares the `GET` route of a query.
- * @throws CodedError `declaration-invalid`
- */
-export function queryRoute(query: Query, spec: RouteSpec, doubts: string[]): Part<unknown, never> {
-  const subject = `the query ${query.name}`;
-  const stray = spec.params.find((param) => !(param in query.input.shape));
-  if (stray) refuseDeclaration(`GET ${spec.path} has the parameter ${stray}: add it to the "input" of ${subject}`);
-  refuseFieldOptions(spec, ['shows'], `the "row" of ${subject} chooses its fields`);
-  checkOwner(spec, Object.keys(query.row.shape), `the "row" of ${subject}`);
-  if (!query.single) {
-    checkOwner(spec, Object.keys(query.input.shape), `the "input" of ${subject}`);
-    refuseRule(spec);
-  }
-  return {
-    kind: 'route',
-    uses: [query.tables, ...query.projections, csvExports],
-    serves: { action: 'query', target: query, route: spec },
-    warnings: () => [...doubts, ...warnOfSharedData(spec, `every row of ${subject}`)],
-    unplayed: subject,
-    create: (context) => ({ routes: [createRoute(query, spec, context)], problems: viewProblems }),
-  };
-}
-
-function createRoute(query: Query, spec: RouteSpec, context: PartContext): Route {
+export function createQueryRoute(query: Query, spec: RouteSpec, context: PartContext): CreatedPart {
   const { name, row, single } = query;
   const page = {
     description: 'One page, or all rows as CSV.',
     schema: pageOf(row),
     contentTypes: ['application/json', 'text/csv'],
   };
-  return defineRoute({
+  const get = defineRoute({
     ...describeRead(query, spec, `${single ? 'One row' : 'Rows'} of the query ${name}.`),
     ...parametersOf(query, spec),
     responses: { 200: single ? { description: 'The row.', schema: row } : page },
     problems: [single ? 'row-unknown' : 'cursor-invalid', 'view-behind', 'view-rebuilding'],
     handle: (request) => answer(query, spec, context, request).catch(answerPending),
   });
+  return { routes: [get], problems: viewProblems };
 }
 
 async function answer(

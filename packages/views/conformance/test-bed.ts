@@ -5,7 +5,7 @@ import type { Service } from '@tradewind/chassis/service.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import type { Part } from '@tradewind/declaration/part.ts';
 import { encodeWrite } from '@tradewind/declaration/routes/write-token.ts';
-import { createService } from '@tradewind/declaration/runtime/create-service.ts';
+import { createService } from '@tradewind/engine/create-service.ts';
 import { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';
 import { service } from '@tradewind/declaration/service.ts';
 import { memoryLog } from '@tradewind/log/memory/log.ts';

@@ -19,7 +19,7 @@ export const MAX_TERMS = 20_000;
 /** A batch has so many terms that it must be committed in several parts. */
 class TooManyTerms extends Error {}
 
-type Place = Pick<Position, 'topic' | 'partition'>;
+type TopicPartition = Pick<Position, 'topic' | 'partition'>;
 
 type LeavesOut = (record: LogRecord) => boolean;
 type Written = Pick<Folded, 'count' | 'error'>;
@@ -66,7 +66,7 @@ export class GenerationWriter {
   }
 
   /** Returns the next offset to fold in a partition. */
-  positionOf(place: Place): number {
+  positionOf(place: TopicPartition): number {
     return this.#positions.get(partitionName(place)) ?? 0;
   }
 
@@ -75,7 +75,7 @@ export class GenerationWriter {
    * their commits go on meanwhile.
    * @returns undefined if that writer is for another generation
    */
-  learnFrom(opened: GenerationWriter, place: Place): GenerationWriter | undefined {
+  learnFrom(opened: GenerationWriter, place: TopicPartition): GenerationWriter | undefined {
     if (opened.#target.generation !== this.#target.generation) return undefined;
     this.#positions.set(partitionName(place), opened.positionOf(place));
     return this;

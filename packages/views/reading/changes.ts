@@ -1,7 +1,6 @@
 import type { Route } from '@tradewind/chassis/http/route.ts';
 import { toOffsets, type ChangeSource } from '@tradewind/declaration/runtime/live/change-source.ts';
 import { dependOn, toLiveRoute } from '@tradewind/declaration/runtime/live/live-route.ts';
-import type { Part } from '@tradewind/declaration/part.ts';
 import { intentOf } from '../fold/changes.ts';
 import { scopedKey, splitKey } from '../fold/scope.ts';
 import { termsOf } from '../fold/terms.ts';
@@ -19,18 +18,8 @@ const termName = (term: string) => `term:${term}`;
 const ANY_ROW = 'any';
 
 /** Lets the gateway serve a route of a view as an event stream, and wait for its `after`. */
-export function withLiveRoutes(view: { name: string }, part: Part<unknown, never>): Part<unknown, never> {
-  return {
-    ...part,
-    create(context) {
-      const { routes = [], ...created } = part.create(context);
-      const pending = (route: Route): Route => ({
-        ...route,
-        handle: (asked) => route.handle(asked).catch(answerPending),
-      });
-      return { ...created, routes: routes.map((route) => toLiveRoute(pending(route), sourceOf(view))) };
-    },
-  };
+export function toLiveViewRoute(view: { name: string }, route: Route): Route {
+  return toLiveRoute({ ...route, handle: (asked) => route.handle(asked).catch(answerPending) }, sourceOf(view));
 }
 
 /** Wraps a store so that each read notes what its result depends on. */

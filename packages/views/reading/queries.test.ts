@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { generateOpenApi } from '@tradewind/chassis/http/openapi.ts';
-import { inspect } from '@tradewind/declaration/manifest.ts';
+import { inspect } from '@tradewind/engine/manifest.ts';
 import { get } from '@tradewind/declaration/routes/route.ts';
 import { service } from '@tradewind/declaration/service.ts';
 import { contract } from '@tradewind/messages/contract.ts';

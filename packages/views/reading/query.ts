@@ -1,6 +1,5 @@
 import { z } from 'zod';
 import type { Bounds, ListOptions, View } from '../declared-view.ts';
-import type { Grouping } from '../indexes/indexes.ts';
 import { unwrapped, type Kind } from '../indexes/kinds.ts';
 import { BOUNDS } from './plan.ts';
 
@@ -68,17 +67,6 @@ export function filterOf(declared: unknown): z.ZodType<string> {
 /** Writes a number as the index has it, so that `1.50` finds 1.5. */
 function toPlainNumber(text: string): string {
   return /^-?\d*\.?\d+(e[+-]?\d+)?$/i.test(text) ? String(Number(text)) : text;
-}
-
-/** Returns the schema of one group of a view's totals. */
-export function totalSchema({ row }: View, { by, sum }: Grouping): View['totals'][string]['item'] {
-  const valueOf = (field: z.ZodType): z.ZodType =>
-    field instanceof z.ZodOptional ? z.nullable(field.unwrap()) : field;
-  return z.strictObject({
-    ...Object.fromEntries(by.map(({ field }) => [field, valueOf(row.shape[field] as z.ZodType)])),
-    count: z.int().meta({ description: 'The number of rows in the group.' }),
-    sum: z.strictObject(Object.fromEntries(sum.map((field) => [field, z.number()]))),
-  });
 }
 
 function boundOf(kind: Kind): z.ZodType {

@@ -10,9 +10,9 @@ import type { RunningView } from '../running-view.ts';
 import type { RowQuery, Scope, StoredRow, StoredTotal, TermRange } from '../store/port.ts';
 import { groupCursor, keyCursor, scanCursor } from './cursors.ts';
 import { awaitWrites, readWrites, type Waiting } from './own-writes.ts';
+import { DEFAULT_PAGE_SIZE } from './paging.ts';
 import { conditionsOf, planScan, planTotals, type ScanPlan } from './plan.ts';
 
-export const DEFAULT_PAGE_SIZE = 50;
 /** A search counts this many entries of each of its conditions at most, to find the rarest. */
 const MANY_ENTRIES = 1_000;
 

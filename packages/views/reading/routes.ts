@@ -1,118 +1,27 @@
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute, type Caller, type Route } from '@tradewind/chassis/http/route.ts';
 import { jsonPointer, requestInvalid } from '@tradewind/chassis/http/validation.ts';
-import type { Part } from '@tradewind/declaration/part.ts';
-import {
-  checkOwner,
-  refuseFieldOptions,
-  toTenantedSpec,
-  warnOfSharedData,
-  type RouteSpec,
-} from '@tradewind/declaration/routes/route.ts';
-import { checkShown, isShown, shownSchema, toShown } from '@tradewind/declaration/routes/shown-fields.ts';
+import { toTenantedSpec, type RouteSpec } from '@tradewind/declaration/routes/route.ts';
+import { isShown, shownSchema, toShown } from '@tradewind/declaration/routes/shown-fields.ts';
 import { isAllowed } from '@tradewind/declaration/routes/write-request.ts';
-import { findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { pascalCase } from '@tradewind/messages/names.ts';
 import { z } from 'zod';
 import type { View, ViewReader, ViewTotals } from '../declared-view.ts';
-import type { Grouping } from '../indexes/indexes.ts';
-import { withLiveRoutes } from './changes.ts';
+import { toLiveViewRoute } from './changes.ts';
+import { after, paging, pageOf } from './paging.ts';
 import { readWaitOf } from './pending.ts';
 import { QueryRefused } from './plan.ts';
-import { filterOf, orderParameters, toOrder, totalSchema } from './query.ts';
-import { DEFAULT_PAGE_SIZE } from './reader.ts';
+import { filterOf, orderParameters, toOrder } from './query.ts';
 
-const MAX_PAGE_SIZE = 200;
 const READ_PROBLEMS = ['view-behind', 'view-rebuilding', 'view-unavailable'];
-
-const after = z
-  .string()
-  .optional()
-  .meta({ description: '`after` from the answer to a write. The answer then shows that write, or is a 503.' });
-export const paging = {
-  after,
-  cursor: z.string().optional().meta({ description: '`nextCursor` of the previous page.' }),
-  limit: z.coerce.number().int().min(1).max(MAX_PAGE_SIZE).default(DEFAULT_PAGE_SIZE),
-};
-
-/** The query parameters of a list, which no field of `by` may be named after. */
-export const RESERVED_FIELDS = Object.keys(paging);
-
-/**
- * Creates a view's `GET` route. A path parameter that is listed in `by` filters the rows. Any other parameter at the
- * end of the path is the key of one row; without such a parameter, the route returns a list.
- * @throws CodedError `declaration-invalid`
- */
-export function readRoute(view: View, spec: RouteSpec): Part<unknown, never> {
-  const keyParam = findKeyParam(view, spec);
-  checkOwner(spec, Object.keys(view.row.shape), `the view ${view.name}`);
-  checkShown(spec, Object.keys(view.row.shape), `the view ${view.name}`);
-  if (keyParam === undefined) checkList(view, spec);
-  return {
-    kind: 'route',
-    uses: [view],
-    serves: { action: keyParam ? 'get' : 'list', target: view, route: spec, keyParam },
-    warnings: () => warnOfSharedData(spec, `every row of the view ${view.name}`),
-    create(context) {
-      const reader = context.use(view);
-      return { routes: [keyParam ? rowRoute(view, spec, reader, keyParam) : listRoute(view, spec, reader)] };
-    },
-  };
-}
-
-/** Declares one of a view's totals as a target for `get`. The path's parameters and the owner filter the groups. */
-export function declareTotals(view: View, grouping: Grouping): View['totals'][string] {
-  const { name } = grouping;
-  const totals: View['totals'][string] = {
-    kind: 'totals',
-    name,
-    by: grouping.by.map(({ field }) => field),
-    item: totalSchema(view, grouping),
-    get(spec) {
-      refuseRule(spec);
-      refuseFieldOptions(spec, ['shows'], 'the declaration of the totals chooses their fields');
-      const fixed = [...new Set([...(spec.owner === undefined ? [] : [spec.owner]), ...spec.params])];
-      if (!fixed.every((field) => totals.by.slice(0, fixed.length).includes(field)))
-        refuseDeclaration(
-          `GET ${spec.path} filters the totals ${name} of the view ${view.name}: begin their "by" with ${fixed.join(', ')}`,
-        );
-      return withLiveRoutes(view, {
-        kind: 'route',
-        uses: [view],
-        serves: { action: 'totals', target: totals, route: spec },
-        warnings: () => warnOfSharedData(spec, `the totals ${name} of the view ${view.name}`),
-        create: (context) => ({ routes: [totalsRoute(view, totals, spec, context.use(view))] }),
-      });
-    },
-  };
-  return totals;
-}
 
 /** Creates the route by which the role `operator` reads a view's rows. It exists even if the service declares none. */
 export function operatorRowsRoute(view: View, service: string, reader: ViewReader): Route {
   return { ...listRoute(view, toTenantedSpec('get', `/views/${service}.${view.name}/rows`, {}), reader), tag: 'Views' };
 }
 
-function findKeyParam({ name, by, keyField, row }: View, { path, params }: RouteSpec): string | undefined {
-  const repeated = findRepeated(params);
-  if (repeated) refuseDeclaration(`GET ${path} has the parameter ${repeated} twice`);
-  const keys = params.filter((param) => param === keyField || !by.includes(param));
-  const mayBeKey = (param: string) =>
-    param === keyField || (path.endsWith(`{${param}}`) && (keyField === undefined || !Object.hasOwn(row.shape, param)));
-  const stray = keys.find((param) => !mayBeKey(param)) ?? keys[1];
-  if (stray) refuseDeclaration(`GET ${path} filters by ${stray}: add that field to "by" of the view ${name}`);
-  return keys[0];
-}
-
-export function refuseRule({ path, allow }: RouteSpec): void {
-  if (allow) refuseDeclaration(`GET ${path} reads many rows, so it can have no rule: use owner or roles`);
-}
-
-function checkList({ name, by }: View, spec: RouteSpec): void {
-  const { path, owner } = spec;
-  refuseRule(spec);
-  if (owner !== undefined && !by.includes(owner))
-    refuseDeclaration(`GET ${path} lists by its owner ${owner}: add that field to "by" of the view ${name}`);
+export function createViewRoute(view: View, spec: RouteSpec, reader: ViewReader, keyParam: string | undefined): Route {
+  return toLiveViewRoute(view, keyParam ? rowRoute(view, spec, reader, keyParam) : listRoute(view, spec, reader));
 }
 
 function rowRoute(view: View, spec: RouteSpec, reader: ViewReader, keyParam: string): Route {
@@ -158,9 +67,9 @@ function withShownIndexes(view: View, spec: RouteSpec): View {
   return { ...view, by, indexes: { ...view.indexes, ...indexes } };
 }
 
-function totalsRoute(view: View, totals: ViewTotals, spec: RouteSpec, reader: ViewReader): Route {
+export function createTotalsRoute(view: View, totals: ViewTotals, spec: RouteSpec, reader: ViewReader): Route {
   const filters = filtersOf(view, totals.by, spec);
-  return defineRoute({
+  const route = defineRoute({
     ...describeRead(view, spec, `The totals ${totals.name} of the view ${view.name}, one for each group.`),
     query: z.strictObject({ ...filters, ...paging }),
     responses: { 200: { description: 'One page.', schema: pageOf(totals.item) } },
@@ -174,6 +83,7 @@ function totalsRoute(view: View, totals: ViewTotals, spec: RouteSpec, reader: Vi
       return { status: 200, body: page };
     },
   });
+  return toLiveViewRoute(view, route);
 }
 
 /** Returns the query parameters for those of `fields` that the path does not have. */
@@ -187,13 +97,6 @@ function valuesOf(filters: object, query: Record<string, unknown>): Record<strin
     string,
     string
   >;
-}
-
-export function pageOf(item: z.ZodType) {
-  return z.strictObject({
-    items: z.array(item),
-    nextCursor: z.string().optional().meta({ description: 'Absent on the last page.' }),
-  });
 }
 
 function refuseQuery(error: unknown): never {

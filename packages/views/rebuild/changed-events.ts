@@ -1,4 +1,4 @@
-import { storedNameOfEvent } from '@tradewind/declaration/reactions/first-start.ts';
+import { storedNameOfEvent } from '@tradewind/declaration/reactions/part-added.ts';
 import type { RunningView } from '../running-view.ts';
 import type { Generations } from './generations.ts';
 

@@ -21,11 +21,11 @@ export interface Rebuildable<C extends Verdict> {
    * Claims the right to build, until it is released or its holder dies.
    * @returns undefined while another process has the claim
    */
-  claim(): Promise<Claim<C> | undefined>;
+  claim(): Promise<RebuildLease<C> | undefined>;
 }
 
 /** The operations of the one process that may build the candidate. */
-export interface Claim<C extends Verdict> {
+export interface RebuildLease<C extends Verdict> {
   /** The state of the rebuild when it was claimed. */
   state: RebuildState['state'];
   /** Set if no generation is live yet. Such a build waits for no redrive, and no error ends it. */
@@ -42,3 +42,6 @@ export interface Claim<C extends Verdict> {
   discard(now: number): Promise<unknown>;
   release(): Promise<unknown>;
 }
+
+/** Releases offer this type under its former name. */
+export type { RebuildLease as Claim };

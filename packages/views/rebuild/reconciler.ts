@@ -23,7 +23,7 @@ import {
   UNUSED_AFTER_MS,
   type Generations,
 } from './generations.ts';
-import type { Claim, Pace, Rebuildable } from './port.ts';
+import type { RebuildLease, Pace, Rebuildable } from './port.ts';
 import { reconcileSqlView } from './publish.ts';
 import { Respelling } from './respelling.ts';
 import type { ExistingGenerations } from './state.ts';
@@ -109,7 +109,7 @@ export class RebuildReconciler implements Rebuildable<Comparison> {
   }
 
   /** Takes the build lease, which each change of its holder renews. */
-  async claim(): Promise<Claim<Comparison> | undefined> {
+  async claim(): Promise<RebuildLease<Comparison> | undefined> {
     const { catalogues, runtime } = this.#running;
     const holder = runtime.random.id();
     const claimed = await catalogues.change((is) => claim(is, holder, runtime.clock.now()));

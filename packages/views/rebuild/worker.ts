@@ -6,7 +6,7 @@ import { isOutage } from '@tradewind/log/parking/redelivery.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 import { Attempt, BuildInterrupted } from './attempt.ts';
-import type { Claim, Pace, Rebuildable } from './port.ts';
+import type { RebuildLease, Pace, Rebuildable } from './port.ts';
 import { recordFailure, requestDiscard, requestRebuild, restartIfOutdated } from './state.ts';
 import type { RebuildRequest, RebuildState, Verdict } from './state.ts';
 
@@ -110,7 +110,7 @@ export class RebuildWorker<C extends Verdict> {
     }
   }
 
-  async #build(claim: Claim<C>): Promise<void> {
+  async #build(claim: RebuildLease<C>): Promise<void> {
     const { log, lot, group, clock, logger } = this.#parts;
     const parts = { log, clock, change: claim.change.bind(claim), signal: this.#stopping.signal };
     if (claim.isFirst) return void (await claim.build(new Attempt(parts)));
@@ -124,7 +124,7 @@ export class RebuildWorker<C extends Verdict> {
   }
 
   /** A first build never gives up, because nothing can be read without it. */
-  async #recordFailure(claim: Claim<C>, error: unknown): Promise<void> {
+  async #recordFailure(claim: RebuildLease<C>, error: unknown): Promise<void> {
     const { group, clock, logger } = this.#parts;
     const code = error instanceof CodedError ? error.code : 'internal';
     const canRetry = claim.isFirst === true || isOutage(error);

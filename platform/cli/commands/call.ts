@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
-import { escapeControlsInLines } from '@tradewind/access/escape-controls.ts';
+import { escapeControlsInLines } from '@tradewind/loader/escape-controls.ts';
 import { createRouter, splitTarget } from '@tradewind/chassis/http/router.ts';
 import type { ClientReply, ClientRequest } from '@tradewind/client/client.ts';
 import { InvalidArgumentError, type Command } from 'commander';

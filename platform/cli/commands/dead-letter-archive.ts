@@ -1,6 +1,7 @@
 import { mapInBatches } from '@tradewind/chassis/map-in-batches.ts';
-import { deadLettersPath, reportPath } from '@tradewind/declaration/runtime/dead-letters/describe.ts';
-import type { ArchivedLetter, CommandReport } from '@tradewind/declaration/runtime/dead-letters/schemas.ts';
+import type { CommandReport } from '@tradewind/declaration/commands/report.ts';
+import { deadLettersPath, reportPath } from '@tradewind/engine/dead-letters/describe.ts';
+import type { ArchivedLetter } from '@tradewind/engine/dead-letters/schemas.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { DeadLetter } from '@tradewind/tasks/port.ts';
 import { Argument, Option, type Command } from 'commander';

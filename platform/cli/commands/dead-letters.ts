@@ -1,4 +1,4 @@
-import { describeReport } from '@tradewind/declaration/runtime/dead-letters/describe.ts';
+import { describeReport } from '@tradewind/engine/dead-letters/describe.ts';
 import { tasksErrors, type DeadLetter, type Tasks } from '@tradewind/tasks/port.ts';
 import { Argument, Option, type Command } from 'commander';
 import { withBrokers } from '../brokers.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { escapeControls } from '@tradewind/access/escape-controls.ts';
+import { escapeControls } from '@tradewind/loader/escape-controls.ts';
 import type { Log, LogRecord } from '@tradewind/log/port.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import { attributionOf, describeAttribution, formatPrincipal, PRINCIPAL_KINDS } from '@tradewind/messages/principal.ts';

@@ -1,4 +1,4 @@
-import { escapeControls } from '@tradewind/access/escape-controls.ts';
+import { escapeControls } from '@tradewind/loader/escape-controls.ts';
 import { Argument, Option, type Command } from 'commander';
 import { apiPath, withApi, type OperatorApi } from '../api.ts';
 import { suggest } from '../completion/suggest.ts';

@@ -1,5 +1,5 @@
-import { escapeControlsInLines } from '@tradewind/access/escape-controls.ts';
-import type { PastState } from '@tradewind/declaration/routes/past-state.ts';
+import { escapeControlsInLines } from '@tradewind/loader/escape-controls.ts';
+import type { PastState } from '@tradewind/engine/aggregates/past-state.ts';
 import { describeAttribution } from '@tradewind/messages/principal.ts';
 import { scopedTarget } from '@tradewind/messages/tenant.ts';
 import type { Command } from 'commander';

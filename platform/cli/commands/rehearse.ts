@@ -92,8 +92,8 @@ function createStoreFinder(place: PlatformTarget, { env }: CommandContext): (ser
   return async (service) => {
     const name = (await import('@tradewind/declaration/access.ts')).databaseName(service);
     if (place.type === 'database')
-      return (await import('@tradewind/access/one-database/config.ts')).readSchemaUrl(env, name);
-    const { requireDatabaseUrl } = await import('@tradewind/access/brokers.ts');
+      return (await import('@tradewind/running-system/one-database/config.ts')).readSchemaUrl(env, name);
+    const { requireDatabaseUrl } = await import('@tradewind/running-system/brokers.ts');
     const { readDatabaseUrls } = await import('@tradewind/kubernetes/connection-info.ts');
     return requireDatabaseUrl(
       place.type === 'folder' ? place.platform.databases : readDatabaseUrls([{ name }], env),

@@ -32,7 +32,7 @@ export function serve(program: Command, context: CommandContext): void {
     .action(async (given: string | undefined, _: object, command: Command) => {
       const file = requireSystemFile(given);
       await run(file, command.optsWithGlobals<Options>(), context).catch(async (cause: unknown) => {
-        const { describeFault } = await import('@tradewind/access/faults/describe-fault.ts');
+        const { describeFault } = await import('@tradewind/loader/faults/describe-fault.ts');
         // All wrong variables are named at once, since each attempt may cost a deployment.
         const { code, message, canRetry } = asRecord(cause) as { code?: string; message: string; canRetry?: boolean };
         const line = code === 'config-invalid' ? message.replaceAll('\n', '; ') : firstLine(describeFault(cause));

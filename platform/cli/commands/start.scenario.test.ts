@@ -3,7 +3,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { chmodSync, existsSync, mkdtempSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { readAnnouncement } from '@tradewind/access/data-folder.ts';
+import { readAnnouncement } from '@tradewind/running-system/data-folder.ts';
 import { runTradewind } from '../../../test/run-tradewind.ts';
 import { waitUntil } from '../../../test/wait-until.ts';
 import { consoleHeaders } from '../../../test/console/headers.ts';

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { consoleLink } from '@tradewind/access/console-secret.ts';
+import { consoleLink } from '@tradewind/running-system/console-secret.ts';
 import { Option, type Command } from 'commander';
 import { addCommand } from '../command-help.ts';
 import { chooseSystemFile } from '../system-file.ts';

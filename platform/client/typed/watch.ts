@@ -57,7 +57,7 @@ async function* reconnecting(connection: Connection, prepare: () => Read): Async
     const { request, markShown } = prepare();
     const headers = { ...request.headers, ...(lastId && { 'last-event-id': lastId }) };
     const attempt = new Attempt(connection, { ...request, headers }, SILENCE_MS);
-    const guard = new SessionGuard(session, attempt);
+    const guard = new SessionWatch(session, attempt);
     try {
       const response = await attempt.send('text/event-stream');
       markShown();
@@ -78,7 +78,7 @@ async function* reconnecting(connection: Connection, prepare: () => Read): Async
 }
 
 /** Ends a stream when the client's token turns out to be that of another user or tenant, or to be gone. */
-class SessionGuard {
+class SessionWatch {
   hasChanged = false;
   readonly close: () => void;
   readonly #session: Session;
@@ -107,7 +107,7 @@ class SessionGuard {
 async function* readEvents(
   { body }: Response,
   attempt: Attempt,
-  guard: SessionGuard,
+  guard: SessionWatch,
 ): AsyncGenerator<EventSourceMessage> {
   const reader = body?.pipeThrough(new TextDecoderStream()).getReader();
   const arrived: EventSourceMessage[] = [];

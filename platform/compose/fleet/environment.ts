@@ -1,5 +1,5 @@
-import { pickVariables, type Environment } from '@tradewind/access/local-config.ts';
-import { tokenIdentity } from '@tradewind/access/token-identity.ts';
+import { pickVariables, type Environment } from '@tradewind/running-system/local-config.ts';
+import { tokenIdentity } from '@tradewind/running-system/token-identity.ts';
 import { accessOf, type ServiceAccess } from '@tradewind/declaration/access.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { admissionConfig } from '@tradewind/gateway/config.ts';

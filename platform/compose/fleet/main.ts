@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { locate } from '@tradewind/access/faults/describe-fault.ts';
-import { loadOrExit } from '@tradewind/access/faults/load-or-exit.ts';
-import type { Manifest } from '@tradewind/declaration/manifest.ts';
+import { locate } from '@tradewind/loader/faults/describe-fault.ts';
+import { loadOrExit } from '@tradewind/loader/faults/load-or-exit.ts';
+import type { Manifest } from '@tradewind/engine/manifest.ts';
 import { loadNamedService } from '@tradewind/declaration/system/load.ts';
 import { readTracingSettings } from '@tradewind/tracing/settings.ts';
 import { sendSpansToParent } from './span-channel.ts';

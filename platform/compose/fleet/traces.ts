@@ -1,4 +1,4 @@
-import { pickVariables, type Environment } from '@tradewind/access/local-config.ts';
+import { pickVariables, type Environment } from '@tradewind/running-system/local-config.ts';
 import { readTelemetryVariables } from '@tradewind/tracing/settings.ts';
 
 /** The variables of Node.js by which a process trusts the certificate of a collector. */

@@ -1,6 +1,6 @@
-import type { PasswordCredentials, ConnectionInfo } from '@tradewind/access/connection-info.ts';
+import type { PasswordCredentials, ConnectionInfo } from '@tradewind/running-system/connection-info.ts';
 import type { ServerConnections } from '../fleet/environment.ts';
-import { databasesOf } from '@tradewind/access/databases.ts';
+import { databasesOf } from '@tradewind/running-system/databases.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { postgresRole } from './accounts.ts';
 import type { ServerPorts } from './docker.ts';

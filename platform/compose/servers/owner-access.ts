@@ -1,7 +1,7 @@
 import path from 'node:path';
-import type { ConnectionInfo } from '@tradewind/access/connection-info.ts';
-import { databasesOf } from '@tradewind/access/databases.ts';
-import type { OwnerAccess } from '@tradewind/access/recovery.ts';
+import type { ConnectionInfo } from '@tradewind/running-system/connection-info.ts';
+import { databasesOf } from '@tradewind/running-system/databases.ts';
+import type { OwnerAccess } from '@tradewind/running-system/recovery.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { createServerAccess } from './access.ts';
 import { openPasswords } from './accounts.ts';

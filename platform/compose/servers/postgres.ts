@@ -1,4 +1,4 @@
-import { databasesOf } from '@tradewind/access/databases.ts';
+import { databasesOf } from '@tradewind/running-system/databases.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { createScramVerifier, postgresRole, type Passwords } from './accounts.ts';
 

@@ -1,14 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
-import type { PasswordCredentials } from '@tradewind/access/connection-info.ts';
+import type { PasswordCredentials } from '@tradewind/running-system/connection-info.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 import { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
 import { topicsOf } from '@tradewind/declaration/access.ts';
 import { openKafkaLog } from '@tradewind/log/kafka/log.ts';
 import { startupErrors } from '@tradewind/service-runner/errors.ts';
 import { checkDatabase } from '@tradewind/service-runner/postgres/check-database.ts';
-import { databasesOf } from '@tradewind/access/databases.ts';
+import { databasesOf } from '@tradewind/running-system/databases.ts';
 import type { ServerAccess } from './access.ts';
 import { userNamesOf, type Passwords, type ServedSystem } from './accounts.ts';
 import { applyAcls } from './apply-acls.ts';

@@ -1,4 +1,4 @@
-import { objectivesOf, serviceLevelRules } from '@tradewind/access/service-levels.ts';
+import { objectivesOf, serviceLevelRules } from '@tradewind/running-system/service-levels.ts';
 import type { Objective } from '@tradewind/declaration/objective.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 

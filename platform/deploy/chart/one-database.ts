@@ -1,4 +1,4 @@
-import { oneDatabaseConfig } from '@tradewind/access/one-database/config.ts';
+import { oneDatabaseConfig } from '@tradewind/running-system/one-database/config.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { identityConfig } from '@tradewind/gateway/config.ts';
 import { KEYS_VARIABLE } from '@tradewind/privacy/keys/port.ts';

@@ -1,4 +1,4 @@
-import { databasesOf } from '@tradewind/access/databases.ts';
+import { databasesOf } from '@tradewind/running-system/databases.ts';
 import { postgresRole } from '@tradewind/compose/servers/accounts.ts';
 import { kafkaAclsOf, type KafkaAcl } from '@tradewind/compose/servers/kafka.ts';
 import { rabbitDefinitions } from '@tradewind/compose/servers/rabbitmq.ts';

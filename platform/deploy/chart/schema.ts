@@ -1,4 +1,4 @@
-import { databasesOf } from '@tradewind/access/databases.ts';
+import { databasesOf } from '@tradewind/running-system/databases.ts';
 import { gatewayConfigOf } from '@tradewind/gateway/config.ts';
 import { connectionConfigOf, rabbitmqVariable } from '@tradewind/kubernetes/connection-info.ts';
 import { config as consoleConfig } from '@tradewind/kubernetes/console/config.ts';

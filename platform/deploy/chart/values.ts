@@ -1,4 +1,4 @@
-import { objectivesOf } from '@tradewind/access/service-levels.ts';
+import { objectivesOf } from '@tradewind/running-system/service-levels.ts';
 import type { Objective } from '@tradewind/declaration/objective.ts';
 import type { Project } from '../project.ts';
 import { readTemplate } from '../toolkit.ts';

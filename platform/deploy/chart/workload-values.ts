@@ -1,6 +1,6 @@
-import { databasesOf } from '@tradewind/access/databases.ts';
-import { tokenIdentity } from '@tradewind/access/token-identity.ts';
-import type { ServiceManifest } from '@tradewind/declaration/manifest.ts';
+import { databasesOf } from '@tradewind/running-system/databases.ts';
+import { tokenIdentity } from '@tradewind/running-system/token-identity.ts';
+import type { ServiceManifest } from '@tradewind/engine/manifest.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { databaseVariable, rabbitmqVariable } from '@tradewind/kubernetes/connection-info.ts';
 import { KEYS_VARIABLE, PERSONAL_KEYS } from '@tradewind/privacy/keys/port.ts';

@@ -1,4 +1,4 @@
-import { loadOrExit } from '@tradewind/access/faults/load-or-exit.ts';
+import { loadOrExit } from '@tradewind/loader/faults/load-or-exit.ts';
 import '@tradewind/chassis/http/express/pages.ts';
 import { loadSystem } from '@tradewind/declaration/system/load.ts';
 import '@tradewind/gateway/run.ts';

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { locate } from '@tradewind/access/faults/describe-fault.ts';
-import { loadOrExit } from '@tradewind/access/faults/load-or-exit.ts';
-import type { Manifest } from '@tradewind/declaration/manifest.ts';
+import { locate } from '@tradewind/loader/faults/describe-fault.ts';
+import { loadOrExit } from '@tradewind/loader/faults/load-or-exit.ts';
+import type { Manifest } from '@tradewind/engine/manifest.ts';
 
 /** The project's root inside an image, where Tradewind is installed in a subfolder. */
 const PROJECT_FOLDER = path.resolve(import.meta.dirname, '../../../..');

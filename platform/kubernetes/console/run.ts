@@ -1,6 +1,6 @@
 import { bundle } from '@tradewind/console/bundle.ts';
 import { mountConsole } from '@tradewind/console/mount.ts';
-import { databasesOf } from '@tradewind/access/databases.ts';
+import { databasesOf } from '@tradewind/running-system/databases.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { listenHost } from '@tradewind/service-runner/config.ts';
 import { runService } from '@tradewind/service-runner/run.ts';

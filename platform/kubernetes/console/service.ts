@@ -2,17 +2,21 @@ import { isIP } from 'node:net';
 import type { Handler } from '@tradewind/chassis/http/raw.ts';
 import type { LocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
-import { openStatusReader, type StatusReader, type StatusReaderOptions } from '@tradewind/access/status-reader.ts';
+import {
+  openStatusReader,
+  type StatusReader,
+  type StatusReaderOptions,
+} from '@tradewind/running-system/status-reader.ts';
 import { readCalledServices } from '@tradewind/console/called-services.ts';
 import type { CalledService, ReplicaView } from '@tradewind/console/status.ts';
 import type { ConsoleSources } from '@tradewind/console/mount.ts';
-import { openBrokers, type BrokerConnections } from '@tradewind/access/brokers.ts';
-import type { ConnectionInfo } from '@tradewind/access/connection-info.ts';
-import { openLedger } from '@tradewind/access/ledger.ts';
-import { outlineOf } from '@tradewind/declaration/outline.ts';
+import { openBrokers, type BrokerConnections } from '@tradewind/running-system/brokers.ts';
+import type { ConnectionInfo } from '@tradewind/running-system/connection-info.ts';
+import { openLedger } from '@tradewind/running-system/ledger.ts';
+import { outlineOf } from '@tradewind/engine/outline.ts';
 import type { System } from '@tradewind/declaration/system.ts';
-import { toLedgerReport } from '@tradewind/access/ledger-check.ts';
-import { recordVerdicts } from '@tradewind/access/ledger-metrics.ts';
+import { toLedgerReport } from '@tradewind/running-system/ledger-check.ts';
+import { recordVerdicts } from '@tradewind/running-system/ledger-metrics.ts';
 import type { RunnableService } from '@tradewind/service-runner/run.ts';
 import { openLazily } from './open-lazily.ts';
 import type { TraceIntake } from './trace-intake.ts';

@@ -1,4 +1,4 @@
-import { ACKNOWLEDGEMENTS_FILE } from '@tradewind/access/data-folder.ts';
+import { ACKNOWLEDGEMENTS_FILE } from '@tradewind/running-system/data-folder.ts';
 import {
   parseAcknowledgements,
   stringifyAcknowledgements,

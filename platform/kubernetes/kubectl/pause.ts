@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Pausable } from '@tradewind/access/pause.ts';
+import type { Pausable } from '@tradewind/running-system/pause.ts';
 import { kubectl, kubectlJson, type Cluster } from '../kubectl.ts';
 
 /** The annotation that records a stopped Deployment's replica count, so that a later command can scale it up again. */

@@ -2,7 +2,7 @@ import { POLICY } from '@tradewind/tables/postgres/tenants/row-security.ts';
 import type { Session } from '../session.ts';
 
 /** Where the tables of one logical database are. */
-export interface Place {
+export interface SchemaLayout {
   /** The schema that stands for `public`. */
   schema: string;
   /** The beginning of the names of its further schemas. */
@@ -12,7 +12,7 @@ export interface Place {
 }
 
 /** The place of the tables in a database that a service has to itself. */
-export const OWN_DATABASE: Place = { schema: 'public', prefix: '' };
+export const OWN_DATABASE: SchemaLayout = { schema: 'public', prefix: '' };
 
 export interface Relation {
   /** The name that the relation has in a database of its own, such as `public.events` or `views.rows`. */
@@ -76,7 +76,10 @@ const MIGRATION_COLUMNS = 'id,name,run_on';
  * Reads the tables, migrations and sequences of a logical database.
  * @throws Error in one line if a policy could hide rows, which would then be left behind in silence
  */
-export async function readCatalog(session: Session, { schema, prefix, unprefixed = [] }: Place): Promise<Catalog> {
+export async function readCatalog(
+  session: Session,
+  { schema, prefix, unprefixed = [] }: SchemaLayout,
+): Promise<Catalog> {
   const all = await session.rows<Table & { mayHideRows: boolean }>(TABLES, schema, prefix, unprefixed);
   const hiding = all.find(({ mayHideRows }) => mayHideRows);
   if (hiding)

@@ -5,7 +5,7 @@ import { migrate } from '@tradewind/event-store/postgres/migrate.ts';
 import { prepareTables } from '@tradewind/tables/postgres/migrating/prepare.ts';
 import { testDatabase } from '../../../test/database.ts';
 import { Session } from '../session.ts';
-import { handOver, readClaim, revokeHandOver, writeClaim } from './claim.ts';
+import { handOver, readMoveRecord, revokeHandOver, writeMoveRecord } from './move-record.ts';
 import { copyDatabase } from './copy-database.ts';
 import { findData, findNewWrite } from './find-writes.ts';
 
@@ -33,7 +33,7 @@ afterAll(async () => {
 beforeEach(async () => {
   await writer.run('drop schema if exists old_inn, old_inn__live, own, theirs cascade; create schema old_inn');
   await target.run('drop schema if exists public, live, own, tradewind_move cascade; create schema public');
-  await writeClaim(target, { source: 'inn', move: 'first' });
+  await writeMoveRecord(target, { source: 'inn', move: 'first' });
 });
 
 const inBoth = (statements: string) => Promise.all([writer.run(statements), target.run(statements)]);
@@ -146,7 +146,7 @@ test.each([
 describe('an event store', () => {
   const append = (session: Session, stream: string) =>
     session.run(`insert into events (stream, version, envelope) values ($1, 1, '{}')`, stream);
-  const findWrite = async () => findNewWrite(target, (await readClaim(target))!.handedOver!);
+  const findWrite = async () => findNewWrite(target, (await readMoveRecord(target))!.handedOver!);
 
   beforeEach(async () => {
     await Promise.all([migrate(inSchema(databases[0]!.url, PLACE.schema)), migrate(databases[1]!.url)]);
@@ -218,7 +218,7 @@ test("an owner copies all tenants of the user's tables, and is refused where ano
     onRows: () => undefined,
   };
   try {
-    await writeClaim(route.target, { source: 'inn', move: 'first' });
+    await writeMoveRecord(route.target, { source: 'inn', move: 'first' });
     await copyDatabase(route, 'inn', PLACE);
     const read = () => route.target.rows('select tenant from tables.notes order by 1');
     expect([await read(), await route.target.transaction(read)]).toEqual([

@@ -1,7 +1,7 @@
 import { identify } from '@tradewind/event-store/postgres/identify.ts';
 import type { Session } from '../session.ts';
 import { isUsable, readBookmarks, writeBookmark, writtenSince, type Bookmark } from './bookmarks.ts';
-import { furtherSchemasOf, OWN_DATABASE, readCatalog, type Catalog, type Place, type Table } from './catalog.ts';
+import { furtherSchemasOf, OWN_DATABASE, readCatalog, type Catalog, type SchemaLayout, type Table } from './catalog.ts';
 import { copyEvents } from './copy-events.ts';
 import { copyTable, hasChanged, type TableWork } from './copy-table.ts';
 import { countChanges } from './count-changes.ts';
@@ -22,7 +22,7 @@ interface Copy {
  * wrote to the old one meanwhile.
  * @throws Error in one line if their tables differ
  */
-export async function copyDatabase(route: Route, name: string, place: Place): Promise<void> {
+export async function copyDatabase(route: Route, name: string, place: SchemaLayout): Promise<void> {
   const { source, target } = route;
   const to = await readCatalog(target, OWN_DATABASE);
   const from = await readCatalog(source, { ...place, unprefixed: furtherSchemasOf(to) });

@@ -4,7 +4,7 @@ import type { Tenants } from '@tradewind/declaration/tenants/tenants.ts';
 import type { TableTransaction } from '@tradewind/tables/port.ts';
 import { prepareTables } from '@tradewind/tables/postgres/migrating/prepare.ts';
 import { openTables } from '@tradewind/tables/postgres/store.ts';
-import { claimTables } from '@tradewind/tables/projection/claim.ts';
+import { adoptTables } from '@tradewind/tables/projection/adopt-tables.ts';
 import type { Projection } from '@tradewind/tables/projection/definition.ts';
 import { Effects } from '@tradewind/tables/projection/effects.ts';
 import { foldEvents, type Folding } from '@tradewind/tables/projection/fold.ts';
@@ -54,7 +54,7 @@ export class ScratchTables {
       const store = await openTables(into.definition, { url, tenants });
       try {
         const folding = { projection, effects: new Effects(projection, tenants), store };
-        await claimTables(folding, 0);
+        await adoptTables(folding, 0);
         return await work(new ScratchTables(folding, rows, tenants && TEST_TENANT));
       } finally {
         await store.close();

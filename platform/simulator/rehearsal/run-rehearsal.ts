@@ -1,5 +1,5 @@
 import { Worker } from 'node:worker_threads';
-import { escapeControls } from '@tradewind/access/escape-controls.ts';
+import { escapeControls } from '@tradewind/loader/escape-controls.ts';
 import { progressBar, type Progress } from '@tradewind/client/progress.ts';
 import type { Finding } from '@tradewind/simulation/rehearsal/findings.ts';
 import type { Rehearsal } from '@tradewind/simulation/rehearsal/rehearse.ts';

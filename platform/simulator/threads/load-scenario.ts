@@ -1,4 +1,4 @@
-import { describeFault, DescribedFault } from '@tradewind/access/faults/describe-fault.ts';
+import { describeFault, DescribedFault } from '@tradewind/loader/faults/describe-fault.ts';
 import type { Scenario, ScenarioName } from '@tradewind/simulation/scenario.ts';
 import type { SimulatedSystem } from '@tradewind/simulation/simulated-system.ts';
 import { acceptOldVersion, withNewPaths, type OldVersion } from '../old-version.ts';
@@ -40,7 +40,7 @@ export async function loadVersions(file: string, old: OldVersion): Promise<Recor
 }
 
 async function loadSimulated(file: string): Promise<SimulatedSystem> {
-  const { loadSystemFile } = await import('@tradewind/access/load-system.ts');
+  const { loadSystemFile } = await import('@tradewind/loader/load-system.ts');
   const { withWorkload } = await import('@tradewind/simulation/system/load.ts');
   return withWorkload(await loadSystemFile(file)).catch((cause: unknown) => {
     throw new DescribedFault(cause);

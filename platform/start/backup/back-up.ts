@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, rm, rmdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { lockDataFolder, readAnnouncement, systemOf } from '@tradewind/access/data-folder.ts';
-import { KEYS_FOLDER } from '@tradewind/access/personal-keys.ts';
+import { lockDataFolder, readAnnouncement, systemOf } from '@tradewind/running-system/data-folder.ts';
+import { KEYS_FOLDER } from '@tradewind/running-system/personal-keys.ts';
 import { errorReason } from '@tradewind/host/error-text.ts';
 import { isProcessAlive } from '@tradewind/host/process-alive.ts';
 import { takeBaseBackup } from '../postgres/base-backup.ts';

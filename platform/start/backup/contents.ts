@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { ACKNOWLEDGEMENTS_FILE } from '@tradewind/access/data-folder.ts';
+import { ACKNOWLEDGEMENTS_FILE } from '@tradewind/running-system/data-folder.ts';
 import { errorReason } from '@tradewind/host/error-text.ts';
 import { z } from 'zod';
 

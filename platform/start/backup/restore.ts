@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
 import { mkdir, rm } from 'node:fs/promises';
 import path from 'node:path';
-import { lockDataFolder } from '@tradewind/access/data-folder.ts';
+import { lockDataFolder } from '@tradewind/running-system/data-folder.ts';
 import { errorReason } from '@tradewind/host/error-text.ts';
 import { postgresAccount } from '../postgres/binaries.ts';
 import { stopOrphan } from '../postgres/pid-file.ts';

@@ -1,4 +1,4 @@
-import { judgeLeftDatabases } from '@tradewind/access/left-databases.ts';
+import { judgeLeftDatabases } from '@tradewind/running-system/left-databases.ts';
 import { withConnection } from '@tradewind/service-runner/postgres/with-connection.ts';
 
 const PREFIX = 'tradewind_';

@@ -1,5 +1,5 @@
-import type { Announcement } from '@tradewind/access/connection-info.ts';
-import type { Manifest } from '@tradewind/declaration/manifest.ts';
+import type { Announcement } from '@tradewind/running-system/connection-info.ts';
+import type { Manifest } from '@tradewind/engine/manifest.ts';
 
 /** The message that a child sends once it has loaded the system, before it has changed anything. */
 export interface Loaded {

@@ -1,7 +1,7 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import path from 'node:path';
-import type { Announcement } from '@tradewind/access/connection-info.ts';
-import type { Environment } from '@tradewind/access/local-config.ts';
+import type { Announcement } from '@tradewind/running-system/connection-info.ts';
+import type { Environment } from '@tradewind/running-system/local-config.ts';
 import type { ChildMessage, Loaded, StartMessage } from './messages.ts';
 import type { WatchedFiles } from './watched-files.ts';
 

@@ -1,8 +1,8 @@
 import path from 'node:path';
-import { openConsoleSecret } from '@tradewind/access/console-secret.ts';
-import { assertFolderOf } from '@tradewind/access/data-folder.ts';
-import { DescribedFault } from '@tradewind/access/faults/describe-fault.ts';
-import type { Environment } from '@tradewind/access/local-config.ts';
+import { openConsoleSecret } from '@tradewind/running-system/console-secret.ts';
+import { assertFolderOf } from '@tradewind/running-system/data-folder.ts';
+import { DescribedFault } from '@tradewind/loader/faults/describe-fault.ts';
+import type { Environment } from '@tradewind/running-system/local-config.ts';
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { openHost, type Host } from '../host.ts';
 import type { ServeOptions } from '../command.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { stampOf } from '@tradewind/access/user-modules.ts';
+import { stampOf } from '@tradewind/loader/user-modules.ts';
 
 const POLL_MS = 100;
 

@@ -1,6 +1,7 @@
 import type { ServiceRuntime, Service } from '@tradewind/chassis/service.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
-import { createService, type ServicePorts } from '@tradewind/declaration/runtime/create-service.ts';
+import { createService } from '@tradewind/engine/create-service.ts';
+import type { ServicePorts } from '@tradewind/declaration/runtime/service-ports.ts';
 import type { ReadModel } from '../read-model/port.ts';
 import orderHistory, { readModel } from '../service.ts';
 

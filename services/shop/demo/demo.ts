@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { RetryingClient } from '@tradewind/client/client.ts';
 import { progressBar, createProgress, type Screen } from '@tradewind/client/progress.ts';
 import { cacheToken } from '@tradewind/client/cache-token.ts';
-import type { Platform } from '@tradewind/access/platform.ts';
+import type { Platform } from '@tradewind/running-system/platform.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { waitUntilSettled } from '@tradewind/ledger/wait.ts';
 import { processTreeMemory } from './process-tree-memory.ts';

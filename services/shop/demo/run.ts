@@ -1,8 +1,8 @@
 import type { Screen } from '@tradewind/client/progress.ts';
-import { consoleLink } from '@tradewind/access/console-secret.ts';
-import { readLocalConfig } from '@tradewind/access/local-config.ts';
+import { consoleLink } from '@tradewind/running-system/console-secret.ts';
+import { readLocalConfig } from '@tradewind/running-system/local-config.ts';
 import { readWholeNumber } from '@tradewind/host/read-whole-number.ts';
-import type { Platform } from '@tradewind/access/platform.ts';
+import type { Platform } from '@tradewind/running-system/platform.ts';
 import { startEmbedded } from '@tradewind/start/start.ts';
 import { shop } from '../loaded.ts';
 import { playDemo } from './demo.ts';

@@ -6,7 +6,7 @@ import type { OpenApiDocument } from '@tradewind/chassis/http/openapi/document.t
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { SignJWT } from 'jose';
 import { RunningPlatform, type RequestOptions, type Reply } from '../../../test/running-platform.ts';
-import { tokenIdentity } from '@tradewind/access/token-identity.ts';
+import { tokenIdentity } from '@tradewind/running-system/token-identity.ts';
 
 /** A test case: method, target, the rest of the request, and the status and code of the expected problem. */
 type Case = [method: string, target: string, asked: RequestOptions, status: number, code: string];

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { RetryingClient } from '@tradewind/client/client.ts';
-import { consoleLink } from '@tradewind/access/console-secret.ts';
+import { consoleLink } from '@tradewind/running-system/console-secret.ts';
 import { play } from '../demo/play.ts';
 import { registerWorkload } from '../demo/register.ts';
 import { countSettledOrders } from '../demo/count-settled-orders.ts';

@@ -1,9 +1,9 @@
 import { afterAll, expect, jest, test } from '@jest/globals';
 import { chmodSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { openBrokers } from '@tradewind/access/brokers.ts';
-import { readAnnouncement } from '@tradewind/access/data-folder.ts';
-import type { Platform } from '@tradewind/access/platform.ts';
+import { openBrokers } from '@tradewind/running-system/brokers.ts';
+import { readAnnouncement } from '@tradewind/running-system/data-folder.ts';
+import type { Platform } from '@tradewind/running-system/platform.ts';
 import { startCompose, type ComposePlatform } from '@tradewind/compose/platform.ts';
 import { createServerAccess } from '@tradewind/compose/servers/access.ts';
 import { openPasswords } from '@tradewind/compose/servers/accounts.ts';

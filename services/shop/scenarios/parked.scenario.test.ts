@@ -4,7 +4,7 @@ import { topics } from '@tradewind/contracts/topology.ts';
 import { formatCheckResult } from '@tradewind/ledger/format.ts';
 import { RunningPlatform } from '../../../test/running-platform.ts';
 import { runTradewind as onFolder } from '../../../test/run-tradewind.ts';
-import { openBrokers } from '@tradewind/access/brokers.ts';
+import { openBrokers } from '@tradewind/running-system/brokers.ts';
 
 jest.setTimeout(120_000);
 

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { RetryingClient } from '@tradewind/client/client.ts';
 import type { GatewayStatus, ReplicaAction, ReplicaStatus } from '@tradewind/console/status.ts';
-import { manifestOf } from '@tradewind/declaration/manifest.ts';
+import { manifestOf } from '@tradewind/engine/manifest.ts';
 import { shop } from '../loaded.ts';
 import { anyOrderIds, expectOwnOrderIdAccepted, expectOwnWritesShown } from '../../../test/own-writes.ts';
 import { runTradewind } from '../../../test/run-tradewind.ts';

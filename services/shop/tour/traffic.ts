@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Platform } from '@tradewind/access/platform.ts';
+import type { Platform } from '@tradewind/running-system/platform.ts';
 import { cacheToken } from '@tradewind/client/cache-token.ts';
 import { RetryingClient } from '@tradewind/client/client.ts';
 import { registerWorkload } from '../demo/register.ts';

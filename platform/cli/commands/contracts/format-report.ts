@@ -1,4 +1,4 @@
-import { escapeControls } from '@tradewind/access/escape-controls.ts';
+import { escapeControls } from '@tradewind/loader/escape-controls.ts';
 import type { Report } from '@tradewind/evolution/check.ts';
 import { listOf, type Finding } from '@tradewind/evolution/finding.ts';
 

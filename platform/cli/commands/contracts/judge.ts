@@ -1,6 +1,6 @@
 import path from 'node:path';
-import { describeFault } from '@tradewind/access/faults/describe-fault.ts';
-import { noteImport } from '@tradewind/access/user-modules.ts';
+import { describeFault } from '@tradewind/loader/faults/describe-fault.ts';
+import { noteImport } from '@tradewind/loader/user-modules.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { loadServices } from '@tradewind/declaration/system/load.ts';
 import { checkContracts, reportMissingUpcaster, type Report } from '@tradewind/evolution/check.ts';

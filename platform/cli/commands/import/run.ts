@@ -17,7 +17,7 @@ import {
 import { handleRows, type HandleRow, type Handling } from './handle-rows.ts';
 import { identifyRows } from './journal/identify-rows.ts';
 import { Journal } from './journal/journal.ts';
-import { findJournal } from './journal/place.ts';
+import { findJournal } from './journal/find-journal.ts';
 import type { ImportOptions } from './options.ts';
 import { surveyRows } from './plan.ts';
 import { createPreview } from './preview.ts';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { digestSources } from '@tradewind/access/source-digest.ts';
+import { digestSources } from '@tradewind/running-system/source-digest.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { createProgress } from '@tradewind/client/progress.ts';
 import { formatCheckResult } from '@tradewind/ledger/format.ts';

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { ACKNOWLEDGEMENTS_FILE } from '@tradewind/access/data-folder.ts';
-import { databasesOf } from '@tradewind/access/databases.ts';
-import { localKeysUrl } from '@tradewind/access/personal-keys.ts';
+import { ACKNOWLEDGEMENTS_FILE } from '@tradewind/running-system/data-folder.ts';
+import { databasesOf } from '@tradewind/running-system/databases.ts';
+import { localKeysUrl } from '@tradewind/running-system/personal-keys.ts';
 import { composeConfig } from '@tradewind/compose/config.ts';
 import { composeProjectOf, startCompose, withComposeServers } from '@tradewind/compose/platform.ts';
 import { serveUntilStopped } from '@tradewind/compose/serve.ts';

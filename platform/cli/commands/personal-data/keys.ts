@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { systemOf } from '@tradewind/access/data-folder.ts';
-import { KEYS_FOLDER, localKeysUrl } from '@tradewind/access/personal-keys.ts';
+import { systemOf } from '@tradewind/running-system/data-folder.ts';
+import { KEYS_FOLDER, localKeysUrl } from '@tradewind/running-system/personal-keys.ts';
 import { createProgress } from '@tradewind/client/progress.ts';
 import { errorReason } from '@tradewind/host/error-text.ts';
 import { KEYS_VARIABLE, type KeyStore } from '@tradewind/privacy/keys/port.ts';

@@ -1,4 +1,4 @@
-import { escapeControls } from '@tradewind/access/escape-controls.ts';
+import { escapeControls } from '@tradewind/loader/escape-controls.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { createProgress } from '@tradewind/client/progress.ts';
 import { formatReport, needsPerson } from '@tradewind/recovery/system/format.ts';
@@ -85,7 +85,7 @@ async function recoverAt(
   context: CommandContext,
 ): Promise<void> {
   // This module is slow to load, so it is imported lazily to keep `--help` fast.
-  const { recoverPlatform } = await import('@tradewind/access/recovery.ts');
+  const { recoverPlatform } = await import('@tradewind/running-system/recovery.ts');
   const signal = context.interrupted();
   const shown = createProgress(context.screen);
   const { services } = site;

@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { lockDataFolder, systemOf } from '@tradewind/access/data-folder.ts';
-import { requestPauses, type Pausable } from '@tradewind/access/pause.ts';
-import { localKeysUrl } from '@tradewind/access/personal-keys.ts';
-import type { OwnerAccess } from '@tradewind/access/recovery.ts';
+import { lockDataFolder, systemOf } from '@tradewind/running-system/data-folder.ts';
+import { requestPauses, type Pausable } from '@tradewind/running-system/pause.ts';
+import { localKeysUrl } from '@tradewind/running-system/personal-keys.ts';
+import type { OwnerAccess } from '@tradewind/running-system/recovery.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import type { Command } from 'commander';
@@ -57,7 +57,7 @@ export async function findSite(
   if (place.type === 'folder')
     return { ...(await openRunning(system, place.platform, context)), personalKeys: place.platform.personalKeys };
   const { readOwnerAccess } = await import('@tradewind/kubernetes/connection-info.ts');
-  const { databasesOf } = await import('@tradewind/access/databases.ts');
+  const { databasesOf } = await import('@tradewind/running-system/databases.ts');
   const refuse = () =>
     Promise.reject(new ServicesRun('there is something to recover: stop all services, then add --services-stopped'));
   const services = servicesStopped ? undefined : { pause: refuse, resume: nothing };
@@ -65,8 +65,8 @@ export async function findSite(
 }
 
 async function openOnOneDatabase(file: string | undefined, { edition, env }: CommandContext): Promise<Site> {
-  const { openOneDatabase } = await import('@tradewind/access/one-database/open.ts');
-  const pauses = await import('@tradewind/access/one-database/pause.ts');
+  const { openOneDatabase } = await import('@tradewind/running-system/one-database/open.ts');
+  const pauses = await import('@tradewind/running-system/one-database/pause.ts');
   const system = await loadSystemAt(chooseSystemFile(file) ?? edition.system.file, edition);
   const database = await openOneDatabase(system, env);
   const { reach, close } = database;
@@ -112,8 +112,8 @@ async function openStopped(
     return { system, access, close: async () => release() };
   }
   const { openHost } = await import('@tradewind/start/host.ts');
-  const { embeddedDatabasesOf } = await import('@tradewind/access/databases.ts');
-  const { abandonedDatabasesOf } = await import('@tradewind/access/left-databases.ts');
+  const { embeddedDatabasesOf } = await import('@tradewind/running-system/databases.ts');
+  const { abandonedDatabasesOf } = await import('@tradewind/running-system/left-databases.ts');
   const host = await openHost({ data: folder, system: system.name, port: 0, say: err });
   try {
     const databases = await host.openDatabases(embeddedDatabasesOf(system), abandonedDatabasesOf(system));

@@ -1,11 +1,11 @@
 import { mapInBatches } from '@tradewind/chassis/map-in-batches.ts';
-import { deadLettersPath, describeReport, reportPath } from '@tradewind/declaration/runtime/dead-letters/describe.ts';
-import type { CommandReport } from '@tradewind/declaration/runtime/dead-letters/schemas.ts';
+import type { CommandReport } from '@tradewind/declaration/commands/report.ts';
+import { deadLettersPath, describeReport, reportPath } from '@tradewind/engine/dead-letters/describe.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import type { PageProps } from '../extension.d.ts';
 import { href, toQuery } from '../address.ts';
 import { ApiProblem, ask, call } from '../api.ts';
+import type { PageProps } from '../extension.d.ts';
 import { countOf, formatCount } from '../format.ts';
 import { Action } from '../parts/action.tsx';
 import { Filter } from '../parts/find.tsx';

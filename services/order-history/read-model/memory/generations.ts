@@ -12,7 +12,7 @@ import { MemoryProjection } from './projection.ts';
  */
 const MAX_ATTEMPTS = 20;
 
-interface BuildClaim {
+interface BuildLease {
   holder: object;
 }
 
@@ -22,7 +22,7 @@ export class DurableReadModel {
   candidate: MemoryProjection | undefined;
   retired: MemoryProjection | undefined;
   kept: StoredRebuildState = { revision: 0, state: neverRebuilt };
-  builder: BuildClaim | undefined;
+  builder: BuildLease | undefined;
 
   /** Ends the builder's claim, as if its connection had broken. */
   endClaim(): void {
@@ -65,7 +65,7 @@ export function memoryGenerations(durable: DurableReadModel, holder: object): Ge
   };
 }
 
-function createCandidateBuild(durable: DurableReadModel, builder: BuildClaim): CandidateBuild {
+function createCandidateBuild(durable: DurableReadModel, builder: BuildLease): CandidateBuild {
   const own = (): DurableReadModel => {
     if (durable.builder !== builder) throw storeErrors.error('store-unavailable', 'the right to build is lost');
     return durable;

@@ -2,7 +2,7 @@ import { mkdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import { readWholeNumber } from '@tradewind/host/read-whole-number.ts';
-import { lockDataFolder } from '@tradewind/access/data-folder.ts';
+import { lockDataFolder } from '@tradewind/running-system/data-folder.ts';
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import shop from '../../system.ts';
 import { crashRounds } from './rounds.ts';

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { cacheToken } from '@tradewind/client/cache-token.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { openLocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
-import { tokenIdentity } from '@tradewind/access/token-identity.ts';
+import { tokenIdentity } from '@tradewind/running-system/token-identity.ts';
 import { Launched } from '@tradewind/host/launch.ts';
 import { request } from 'undici';
 

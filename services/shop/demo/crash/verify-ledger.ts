@@ -1,5 +1,5 @@
-import { readAnnouncement } from '@tradewind/access/data-folder.ts';
-import { openLedger } from '@tradewind/access/ledger.ts';
+import { readAnnouncement } from '@tradewind/running-system/data-folder.ts';
+import { openLedger } from '@tradewind/running-system/ledger.ts';
 import { shop } from '../../loaded.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { formatCheckResult } from '@tradewind/ledger/format.ts';

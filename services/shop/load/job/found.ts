@@ -1,4 +1,4 @@
-import { databasesOf } from '@tradewind/access/databases.ts';
+import { databasesOf } from '@tradewind/running-system/databases.ts';
 import { readConfig } from '@tradewind/chassis/config.ts';
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { encodeStoredOrders } from '../attempts.ts';

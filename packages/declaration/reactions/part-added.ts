@@ -1,0 +1,30 @@
+import { contract, type EventType } from '@tradewind/messages/contract.ts';
+import { z } from 'zod';
+
+const reading = z.object({
+  events: z.array(z.string()),
+  from: z.enum(['now', 'beginning']).optional(),
+  key: z.string().optional(),
+});
+/** What a part's declaration says about the log. The part's position in the log was reached under such a declaration. */
+export type Reading = z.output<typeof reading>;
+
+export const added = z.object({
+  part: z.string(),
+  reads: reading.optional().meta({ description: 'What the part reads. Each change of that adds such an event.' }),
+  ranBefore: z.boolean().optional().meta({ description: 'Whether the part has run without noting its first start.' }),
+});
+
+export const { PartAdded } = contract('engine', {
+  events: {
+    PartAdded: {
+      summary: 'A reaction or a schedule has started for the first time. It does not act on the time before.',
+      schema: added,
+    },
+  },
+});
+
+/** Names an event in a `Reading`. The name stays when the event is renamed with `formerly`. */
+export function storedNameOfEvent({ service, type, formerly = type }: EventType): string {
+  return `${service}.${formerly}`;
+}

@@ -1,0 +1,55 @@
+import { isDeepStrictEqual } from 'node:util';
+import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { z } from 'zod';
+import { EventWriter } from '../commands/own-events.ts';
+import type { PartContext } from '../part.ts';
+import { added, PartAdded, type Reading } from '../reactions/part-added.ts';
+
+/** A start with another declaration than the one before. `at` is in epoch milliseconds. */
+export type Start = Omit<z.output<typeof added>, 'part'> & { at: number };
+
+export interface FirstStart {
+  at: number;
+  /** Whether this start is the first. */
+  isNow: boolean;
+  /** The first start and each one with a changed declaration, oldest first. */
+  starts: Start[];
+  /** What the part has read so far, if this start changes that. */
+  former?: Reading | undefined;
+}
+
+/**
+ * Finds when a part first started in any process, and notes what it reads. Both are stored as events, so that a
+ * recovery brings them back.
+ * @param part its consumer group.
+ */
+export async function findFirstStart(context: PartContext, part: string, reads?: Reading): Promise<FirstStart> {
+  let found: FirstStart = { at: 0, isNow: false, starts: [] };
+  await retryOnConflict(context.runtime, async () => void (found = await noteStart(context, part, reads)));
+  return found;
+}
+
+async function noteStart(context: PartContext, part: string, reads: Reading | undefined): Promise<FirstStart> {
+  const { store, log } = context;
+  const stream = `engine.added:${part}`;
+  const append = async (expected: number, more: { ranBefore?: true } = {}) => {
+    const writer = new EventWriter(context, part, { correlationid: part, causationid: stream });
+    const event = writer.message(PartAdded, { part, ...(reads && { reads }), ...more });
+    await store.append([{ stream, expected, events: [event] }]);
+    return toStart(event);
+  };
+  const starts = (await store.load([{ stream }])).flatMap(({ events }) => events.map(toStart));
+  const [first, former] = [starts[0], starts.at(-1)?.reads];
+  if (first && (!reads || isDeepStrictEqual(former, reads))) return { at: first.at, isNow: false, starts };
+  if (first) return { at: first.at, isNow: false, starts: [...starts, await append(starts.length)], former };
+  // A recovery may have put a group that has never run at the beginning of the log.
+  const ranBefore = (await log.lag(part)).some(({ committed }) => committed > 0);
+  const start = await append(0, ranBefore ? { ranBefore } : {});
+  const found = { at: start.at, isNow: !ranBefore, starts: [start] };
+  return ranBefore && reads ? { ...found, former: { ...reads, from: 'beginning' } } : found;
+}
+
+function toStart({ time, data }: Pick<Envelope, 'time' | 'data'>): Start {
+  return { ...added.parse(data), at: Date.parse(time) };
+}

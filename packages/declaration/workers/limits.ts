@@ -1,0 +1,44 @@
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+
+/** Upper bounds on the calls of a worker, over all processes of its service. */
+export interface Bounds {
+  /** How many calls may run at the same time. */
+  atOnce?: number;
+  /** How many calls may begin within any one second. */
+  perSecond?: number;
+}
+
+type KeyField<Data> = { [Field in keyof Data]-?: Data[Field] extends string | number ? Field : never }[keyof Data];
+
+/** The limits of a worker as they are declared. */
+export interface Limits<Data> extends Bounds {
+  /** The bounds for each key of each tenant. `by` is a field of the command, or a function of its data. */
+  each?: Bounds & { by: KeyField<Data> | 'tenant' | ((command: Data) => string | number) };
+}
+
+/** The limits of a worker without the means to find a key. */
+export interface AllBounds extends Bounds {
+  each?: Bounds;
+}
+
+/** Is told that a call of a worker with limits begins. The function that it returns is told of the call's end. */
+export type WatchCall = (call: { worker: string; limits: AllBounds; key: string }) => () => void;
+
+/**
+ * Checks declared limits.
+ * @returns the function that finds the key in a command's data, if the limits have keys.
+ * @throws CodedError `declaration-invalid`
+ */
+export function checkLimits<Data>(limits: Limits<Data>, worker: string): ((command: Data) => string) | undefined {
+  const { each } = limits;
+  const given = [limits.atOnce, limits.perSecond, each?.atOnce, each?.perSecond].filter((n) => n !== undefined);
+  if (given.length === 0 || given.some((n) => !Number.isInteger(n) || n < 1))
+    refuseDeclaration(`the limits of the worker ${worker} need atOnce or perSecond, as whole numbers from 1 on`);
+  if (!each) return undefined;
+  const { by } = each;
+  if (typeof by === 'function') return (command) => String(by(command));
+  if (typeof by !== 'string')
+    refuseDeclaration(`limits.each of the worker ${worker} needs by: a field of its command, or a function`);
+  // A command without the field `tenant` has one key for each tenant.
+  return (command) => String(command[by as keyof Data]);
+}

@@ -1,0 +1,143 @@
+import { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
+import { currentTenant } from '@tradewind/chassis/tenant.ts';
+import type {
+  Execution,
+  ExecutionContext,
+  AggregateExecution,
+  RunningAggregate,
+} from '@tradewind/declaration/commands/execution.ts';
+import { asStored, checkEvents, EventWriter } from '@tradewind/declaration/commands/own-events.ts';
+import { readStreamId } from '@tradewind/declaration/commands/stream-id.ts';
+import type { PartContext } from '@tradewind/declaration/part.ts';
+import type { Draft } from '@tradewind/declaration/runtime/shared-commits/draft.ts';
+import { foldOf, checkFoldable, type AggregateRules } from '@tradewind/declaration/state/fold.ts';
+import { freeze, isolate } from '@tradewind/declaration/state/isolation.ts';
+import { decodeState, encodeState } from '@tradewind/declaration/state/snapshot.ts';
+import { describeUnstorable } from '@tradewind/declaration/state/warnings.ts';
+import { storedNameOf } from '@tradewind/declaration/stored-names.ts';
+import { ValueTaken } from '@tradewind/declaration/unique/rule.ts';
+import { Aggregates, type VersionedState } from '@tradewind/event-store/aggregates.ts';
+import { Decoder } from '@tradewind/messages/codec.ts';
+import type { Named } from '@tradewind/messages/contract.ts';
+import { Refusal } from '@tradewind/messages/decider.ts';
+import type { Lineage } from '@tradewind/messages/envelope.ts';
+import { scopedText } from '@tradewind/messages/tenant.ts';
+import type { Executor } from '../commands/executor.ts';
+import type { UniqueValues } from '../unique/unique-values.ts';
+
+/** The aggregate that a command is for, or the refusal of its id. */
+type Loaded = { id: string; before: VersionedState<unknown> } | Refusal;
+
+/** Loads aggregates and decides their commands. The user's code cannot change a cached state: see isolation.ts. */
+export class AggregateExecutor implements Executor, RunningAggregate {
+  readonly actsOutside = false;
+  readonly #rules: AggregateRules;
+  readonly #context: PartContext;
+  readonly #states: Aggregates<unknown, Named>;
+  readonly #queue = new KeyedQueue();
+  readonly #unique: UniqueValues | undefined;
+  #hasWarned = false;
+
+  constructor(rules: AggregateRules, context: PartContext, unique?: UniqueValues) {
+    this.#unique = unique;
+    this.#rules = rules;
+    this.#context = context;
+    const decoder = new Decoder(Object.values(context.contract.events));
+    this.#states = new Aggregates({
+      store: context.store,
+      ...context.runtime,
+      decider: foldOf(rules),
+      decode: (envelope) => decoder.decode(envelope),
+      // Snapshots under `NAME:SNAPSHOTS` are plain JSON, which may have lost parts of a state. They are not read.
+      snapshotSchema: `exact:${storedNameOf(rules)}:${rules.snapshots ?? ''}`,
+      snapshotCodec: { write: (state) => this.#toSnapshot(state), read: (json) => decodeState(json) },
+      isCacheable: (state) => freeze(state) !== 'opaque' || this.#warnOf(state),
+      ...(rules.snapshots === undefined && { snapshotEvery: Infinity }),
+    });
+  }
+
+  load(id: string): Promise<VersionedState<unknown>> {
+    const scoped = scopedText(currentTenant(), String(id));
+    return this.#states.loadOne(this.#streamOf(scoped), true);
+  }
+
+  inTurn<T>(command: Named, lineage: Lineage, work: () => Promise<T>): Promise<T> {
+    return this.#queue.run([this.#turnOf(command, lineage)], work);
+  }
+
+  async execute(command: Named, context: ExecutionContext): Promise<AggregateExecution> {
+    return this.decide(command, await this.loadFor(command, context), context.lineage);
+  }
+
+  async executeIn(draft: Draft, command: Named, lineage: Lineage): Promise<Execution | undefined> {
+    const turn = await draft.take<VersionedState<unknown>>(this.#queue, this.#turnOf(command, lineage));
+    if (!turn) return undefined;
+    const execution = await this.decide(
+      command,
+      await this.loadFor(command, { lineage, fresh: false }, turn.latest),
+      lineage,
+    );
+    // An earlier step of the draft may free the value, so the command is decided again after that commit.
+    if (execution.refusal instanceof ValueTaken) return undefined;
+    turn.latest = execution.after ?? turn.latest;
+    return execution;
+  }
+
+  #turnOf({ data }: Named, { tenant }: Lineage): string {
+    return scopedText(tenant, String((data as Record<string, unknown>)[this.#rules.id]));
+  }
+
+  /** @param uncommitted the state that an earlier step of the same commit leaves. */
+  async loadFor(
+    { data }: Named,
+    { lineage, fresh }: ExecutionContext,
+    uncommitted?: VersionedState<unknown>,
+  ): Promise<Loaded> {
+    try {
+      const id = readStreamId(data, this.#rules.id, lineage.tenant);
+      return { id, before: uncommitted ?? (await this.#states.loadOne(this.#streamOf(id), fresh)) };
+    } catch (refusal) {
+      if (refusal instanceof Refusal) return refusal;
+      throw refusal;
+    }
+  }
+
+  /** Calls the user's `decide`, and returns a write that expects the loaded version. */
+  async decide({ type, data }: Named, loaded: Loaded, lineage: Lineage): Promise<AggregateExecution> {
+    if (loaded instanceof Refusal) return { refusal: loaded, events: [] };
+    const { contract, runtime } = this.#context;
+    const { id, before } = loaded;
+    try {
+      const decided = this.#rules.decide[type]?.(data, isolate(before.state), { now: runtime.clock.now() });
+      const events = checkEvents(contract, decided);
+      const copies = events.map((event) => ({ ...event, data: asStored(event.type, event.data) }));
+      const after = checkFoldable(() => this.#states.evolve(before, copies));
+      const encoded = new EventWriter(this.#context, id, lineage).events(events);
+      const write = { stream: before.stream, expected: before.version, events: encoded };
+      const levels = this.#unique && (await this.#unique.claim(before, after));
+      return { before, after, events, write, levels, committed: () => this.#states.cacheCommitted(before, after) };
+    } catch (refusal) {
+      if (!(refusal instanceof Refusal)) throw refusal;
+      return { refusal, events: [], before, write: { stream: before.stream, expected: before.version, events: [] } };
+    }
+  }
+
+  #toSnapshot(state: unknown): unknown {
+    const encoded = encodeState(state);
+    if (encoded.type === 'encoded') return encoded.json;
+    this.#warnOf(state);
+    return undefined;
+  }
+
+  /** Names what cannot be stored of a state, once in a process. */
+  #warnOf(state: unknown): false {
+    const warning = this.#hasWarned ? undefined : describeUnstorable(this.#rules, state);
+    if (warning) this.#context.runtime.logger.warn({ code: 'declaration-doubtful' }, warning);
+    this.#hasWarned = true;
+    return false;
+  }
+
+  #streamOf(id: string): string {
+    return `${storedNameOf(this.#rules)}-${id}`;
+  }
+}

@@ -1,0 +1,192 @@
+import { requireIdempotencyKey } from '@tradewind/chassis/http/idempotency.ts';
+import { Problem, type ProblemKinds } from '@tradewind/chassis/http/problem.ts';
+import { defineRoute, type RouteRequest, type RouteResponse } from '@tradewind/chassis/http/route.ts';
+import type { PartContext, CreatedPart } from '@tradewind/declaration/part.ts';
+import { ownedFieldsOf, type AggregatePart } from '@tradewind/declaration/routes/aggregate-routes.ts';
+import { describeRoute } from '@tradewind/declaration/routes/describe-route.ts';
+import { checkOwner, type RouteSpec } from '@tradewind/declaration/routes/route.ts';
+import { checkShown, shownSchema, toShown } from '@tradewind/declaration/routes/shown-fields.ts';
+import {
+  answerRefusals,
+  checkAllowed,
+  idParam,
+  isAllowed,
+  isOwnedBy,
+  toLineage,
+  WriteRequest,
+  writtenSchema,
+} from '@tradewind/declaration/routes/write-request.ts';
+import { encodeWrite } from '@tradewind/declaration/routes/write-token.ts';
+import { dependOn, toLiveRoute } from '@tradewind/declaration/runtime/live/live-route.ts';
+import { STREAMS } from '@tradewind/declaration/runtime/live/protocol.ts';
+import { toShownState } from '@tradewind/declaration/state/snapshot.ts';
+import { IdempotentResponses, type RemakeResponse } from '@tradewind/event-store/idempotent-responses.ts';
+import type { StoredResponse } from '@tradewind/event-store/port.ts';
+import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
+import { Decoder } from '@tradewind/messages/codec.ts';
+import { nameOf, type CommandType, type Named } from '@tradewind/messages/contract.ts';
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { unscopedId } from '@tradewind/messages/tenant.ts';
+import { z } from 'zod';
+
+export const aggregateProblems: ProblemKinds = {
+  'aggregate-unknown': {
+    status: 404,
+    title: 'Nothing has this id',
+    help: 'Check the id; on a route with an owner, a customer sees their own only.',
+  },
+};
+
+const stateSchema = z.strictObject({ id: z.string(), version: z.int().min(1), state: z.unknown() });
+const handledSchema = writtenSchema.extend({
+  events: z.array(z.strictObject({ type: z.string(), data: z.unknown() })),
+});
+
+export function createStateRoute(
+  {
+    aggregate,
+    route,
+    param,
+    fields,
+  }: { aggregate: AggregatePart; route: RouteSpec; param: ReturnType<typeof idParam>; fields: string[] },
+  context: PartContext,
+): CreatedPart<undefined> {
+  const { name, id: idField } = aggregate.rules;
+  const shown = shownSchema(route, Object.fromEntries(fields.map((field) => [field, z.unknown().optional()])));
+  const schema = shown ? stateSchema.extend({ state: shown }) : stateSchema;
+  const get = defineRoute({
+    ...describeRoute(context, route, `The state of a ${name}.`),
+    method: 'GET',
+    params: param.schema,
+    responses: { 200: { description: `The ${name}.`, schema } },
+    problems: ['aggregate-unknown'],
+    async handle({ params, caller }) {
+      const id = param.read(params);
+      const { stream, version, state } = await context.use(aggregate).load(id);
+      dependOn(() => [stream]);
+      if (version === 0 || !isOwnedBy(caller, route, { ...asRecord(state), [idField]: id })) throw unknown(name);
+      if (!isAllowed(caller, route, state)) throw unknown(name);
+      return { status: 200, body: { id, version, state: toShown(route, toShownState(state)) } };
+    },
+  });
+  return { routes: [toLiveRoute(get, STREAMS)], problems: aggregateProblems };
+}
+
+export function createCommandRoute(
+  command: CommandType,
+  route: RouteSpec,
+  context: PartContext,
+): CreatedPart<undefined> {
+  const aggregate = findAggregate(context, command, route);
+  const reader = new WriteRequest(command.definition.schema, route, aggregate.rules.id);
+  checkOwner(route, ...ownedFieldsOf(aggregate.rules));
+  checkShown(route, eventFieldsOf(context), `an event of ${context.contract.service}`);
+  const responses = new IdempotentResponses(context.store);
+  const remake = remakeResponse(context, route);
+  const handle = (request: RouteRequest) => {
+    const key = requireIdempotencyKey(request);
+    const { id, data } = reader.read(request, context.runtime.random);
+    const answered = responses.respondOnce(
+      key,
+      context.runtime.clock.now(),
+      (keep) => decideAndAppend(context, { aggregate, route, request, id, command: command(data) }, keep),
+      remake,
+    );
+    return answerRefusals(request, answered);
+  };
+  const post = defineRoute({
+    ...describeRoute(context, route, command.definition.summary || command.type),
+    ...reader.schemas,
+    idField: aggregate.rules.id,
+    impliesId: route.owner === aggregate.rules.id || route.fixed?.[aggregate.rules.id] !== undefined,
+    method: 'POST',
+    idempotent: true,
+    responses: {
+      200: { description: 'Done; these events followed.', schema: handledSchema },
+      409: { description: 'Refused; `code` says why.', contentTypes: ['application/problem+json'] },
+    },
+    problems: route.owner === undefined ? [] : ['aggregate-unknown'],
+    handle,
+  });
+  return { routes: [post], problems: aggregateProblems };
+}
+
+interface CommandRequest {
+  aggregate: AggregatePart;
+  route: RouteSpec;
+  request: RouteRequest;
+  id: string;
+  command: ReturnType<CommandType>;
+}
+
+async function decideAndAppend(
+  context: PartContext,
+  { aggregate, route, request, id, command }: CommandRequest,
+  keep: (response: RouteResponse) => StoredResponse,
+): Promise<RouteResponse> {
+  const executor = context.use(aggregate);
+  const lineage = toLineage(id, request);
+  const checkRights = ({ version, state }: { version: number; state: unknown }): void => {
+    const owned = { ...asRecord(state), [aggregate.rules.id]: unscopedId(id) };
+    if (version > 0 && !isOwnedBy(request.caller, route, owned)) throw unknown(aggregate.rules.name);
+    checkAllowed(request.caller, route, command.data, state);
+  };
+  const attempt = async (): Promise<RouteResponse> => {
+    const { before, write, levels, events, refusal, committed } = await executor.execute(command, {
+      lineage,
+      fresh: true,
+    });
+    if (before) checkRights(before);
+    if (refusal || !write || !before) throw refusal ?? new Error('a command that is not refused has a write');
+    const after = encodeWrite({
+      ...before,
+      service: context.contract.service,
+      version: before.version + events.length,
+    });
+    const response = { status: 200, body: { id: unscopedId(id), after, events: toShownEvents(route, events) } };
+    await context.store.append([write], { response: keep(response), ...(levels && { levels }) });
+    committed?.();
+    return response;
+  };
+  const response = await executor.inTurn(command, lineage, () => retryOnConflict(context.runtime, attempt));
+  if (response === 'already-handled') throw new Error('a request has no inbox row');
+  return response;
+}
+
+function remakeResponse({ contract }: PartContext, route: RouteSpec): RemakeResponse {
+  const decoder = new Decoder(Object.values(contract.events));
+  return ({ events, ...written }) => ({
+    status: 200,
+    body: {
+      id: unscopedId(events[0].partitionkey),
+      after: encodeWrite({ service: contract.service, ...written }),
+      events: toShownEvents(
+        route,
+        events.map((event) => decoder.decode(event)),
+      ),
+    },
+  });
+}
+
+function toShownEvents(route: RouteSpec, events: readonly Named[]): readonly Named[] {
+  return route.shows ? events.map(({ type, data }) => ({ type, data: toShown(route, data) })) : events;
+}
+
+function eventFieldsOf({ contract }: PartContext): string[] {
+  return Object.values(contract.events).flatMap(({ definition }) =>
+    Object.keys(asRecord(definition.schema)['shape'] ?? {}),
+  );
+}
+
+export function findAggregate({ parts }: PartContext, command: CommandType, { path }: RouteSpec): AggregatePart {
+  const aggregates = parts.filter((part): part is AggregatePart => part.kind === 'aggregate');
+  return (
+    aggregates.find(({ commands }) => commands.some((each) => nameOf(each) === nameOf(command))) ??
+    refuseDeclaration(`POST ${path} takes ${nameOf(command)}, which no aggregate of its service decides: use a saga`)
+  );
+}
+
+function unknown(name: string): Problem {
+  return new Problem('aggregate-unknown', `There is no such ${name}.`);
+}

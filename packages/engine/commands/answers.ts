@@ -1,0 +1,65 @@
+import { CommandAnswered, toDetail } from '@tradewind/declaration/commands/engine-events.ts';
+import type { Execution } from '@tradewind/declaration/commands/execution.ts';
+import { EventWriter } from '@tradewind/declaration/commands/own-events.ts';
+import type { Step } from '@tradewind/declaration/runtime/shared-commits/draft.ts';
+import { withLevels } from '@tradewind/event-store/joint-append.ts';
+import type { StreamWrite } from '@tradewind/event-store/port.ts';
+import type { Delivered, DispatchContext } from './delivered.ts';
+import type { Executor } from './executor.ts';
+import { withoutEndedCalls } from './outside-calls.ts';
+import type { StoredReceipt } from './receipt-store.ts';
+import { recordAnswer, type Answer, type RecordedAnswer } from './receipt.ts';
+
+type Answered = Pick<Delivered, 'executor' | 'lineage' | 'receiptId' | 'compensation'>;
+
+/** Returns the step that gives an answer which follows from the receipt, such as that to a repeated command. */
+export async function toRecordedStep(
+  service: DispatchContext,
+  answered: Answered,
+  stored: StoredReceipt,
+  answer: RecordedAnswer,
+): Promise<Step> {
+  const whole = await service.receipts.toAnswer(answered.lineage.causationid, answer);
+  return toStep(service, answered, stored, { answer, writes: [answerWrite(service, answered, whole)] });
+}
+
+/** Returns the step that stores the events of an execution. One without events is answered by an event of the engine. */
+export function toExecutedStep(
+  service: DispatchContext,
+  answered: Answered,
+  stored: StoredReceipt,
+  execution: Execution,
+): Step {
+  const { write, levels, committed, transaction } = execution;
+  const answer = toEventlessAnswer(execution, answered.executor);
+  const step = write?.events.length
+    ? withLevels(
+        toStep(service, answered, stored, { answer: service.receipts.toRecorded(write), writes: [write] }),
+        levels,
+      )
+    : toStep(service, answered, stored, {
+        answer,
+        writes: [...(write ? [write] : []), answerWrite(service, answered, answer)],
+      });
+  return { ...step, ...(transaction && { effects: { ...step.effects, transaction } }), committed };
+}
+
+function toStep(
+  { calls, receipts }: DispatchContext,
+  { receiptId, compensation }: Answered,
+  stored: StoredReceipt,
+  { answer, writes }: { answer: RecordedAnswer; writes: StreamWrite[] },
+): Step {
+  const receipt = withoutEndedCalls(calls, receiptId, recordAnswer(stored.receipt, answer, compensation));
+  return receipts.toAppend(receiptId, stored, receipt, writes);
+}
+
+function answerWrite({ context }: DispatchContext, { lineage }: Answered, answer: Answer): StreamWrite {
+  const event = new EventWriter(context, lineage.correlationid, lineage).message(CommandAnswered, answer);
+  return { stream: `answers:${lineage.correlationid}`, expected: 'any', events: [event] };
+}
+
+function toEventlessAnswer({ refusal }: Execution, { actsOutside }: Executor): Answer {
+  if (refusal) return { outcome: 'rejected', detail: toDetail(`${refusal.code}: ${refusal.message}`) };
+  return { outcome: actsOutside ? 'accepted' : 'done' };
+}

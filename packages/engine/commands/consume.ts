@@ -1,0 +1,65 @@
+import { inTenant } from '@tradewind/chassis/tenant.ts';
+import { CommandWithdrawn, type Withdrawal } from '@tradewind/declaration/commands/withdrawal.ts';
+import type { PartContext } from '@tradewind/declaration/part.ts';
+import {
+  commandSettings,
+  commandDecoder,
+  lineageOf,
+  type CommandContext,
+  type Handle,
+} from '@tradewind/declaration/parts/handler.ts';
+import { Decoder, wireType } from '@tradewind/messages/codec.ts';
+import type { CommandType } from '@tradewind/messages/contract.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { commandHandler } from '@tradewind/tasks/command-handler.ts';
+import type { Consumer, Delivery } from '@tradewind/tasks/port.ts';
+import { Withdrawals } from './withdrawals.ts';
+
+const notices = new Decoder([CommandWithdrawn]);
+
+/**
+ * Starts a consumer on the queue of each command. It decodes each message, and settles it by what `handle` does.
+ * @param withdrawals keeps the commands whose steps an operator has ended. A service without a store cannot keep them.
+ */
+export function consumeCommands<Command extends CommandType>(
+  context: PartContext,
+  commands: readonly Command[],
+  handle: Handle<Command>,
+  withdrawals: Partial<Pick<Withdrawals, 'record' | 'covers'>> = hasStore(context) ? new Withdrawals(context) : {},
+): Promise<Consumer[]> {
+  const { tasks, runtime } = context;
+  const { PREFETCH: prefetch } = context.use(commandSettings);
+  const decode = commandDecoder(commands);
+  const tracing = { tracer: runtime.tracer, system: tasks.features.adapter };
+  const takeNotice = commandHandler(
+    (envelope) => notices.parse(envelope).data as Withdrawal,
+    async (withdrawal) => withdrawals.record?.(withdrawal),
+    runtime.logger,
+    tracing,
+  );
+  const takeCommand = (delivery: Delivery) =>
+    commandHandler(
+      decode,
+      async (command, envelope) => {
+        if (withdrawals.covers && (await withdrawals.covers(delivery))) return;
+        await inTenant(envelope.tenant, () => handle(command, contextOf(delivery, envelope), envelope));
+      },
+      runtime.logger,
+      tracing,
+    )(delivery);
+  const consume = (delivery: Delivery) =>
+    (delivery.envelope.type === wireType(CommandWithdrawn.definition) ? takeNotice : takeCommand)(delivery);
+  return Promise.all(commands.map(({ queue }) => tasks.consume(queue, { prefetch }, consume)));
+}
+
+function hasStore({ contract, parts }: PartContext): boolean {
+  return Object.keys(contract.events).length > 0 || parts.some((each) => each.needs?.(contract).store);
+}
+
+function contextOf({ queue, attempt, redelivered }: Delivery, envelope: Envelope): CommandContext {
+  return {
+    lineage: lineageOf(envelope),
+    inbox: { consumer: queue, messageId: envelope.id },
+    redelivered: redelivered || attempt > 1,
+  };
+}

@@ -1,0 +1,74 @@
+import type { UndoAttributes } from '@tradewind/declaration/commands/engine-events.ts';
+import type { Execution } from '@tradewind/declaration/commands/execution.ts';
+import type { PartContext } from '@tradewind/declaration/part.ts';
+import { Decoder, type WireMessage } from '@tradewind/messages/codec.ts';
+import type { Named } from '@tradewind/messages/contract.ts';
+import type { Lineage, Envelope } from '@tradewind/messages/envelope.ts';
+import type { WorkerCalls } from '../workers/calls.ts';
+import { LimitedCall } from '../workers/limited-call.ts';
+import type { Executor, Executors } from './executor.ts';
+import { toWire, type ReceiptStore, type StoredReceipt } from './receipt-store.ts';
+import type { Compensation } from './receipt.ts';
+
+/** A command on its way through handle-command.ts. */
+export interface Delivered {
+  command: Named;
+  wire: WireMessage;
+  executor: Executor;
+  lineage: Lineage;
+  /** The id under which the receipt is stored: the command's own id, or that of the command that it undoes. */
+  receiptId: string;
+  compensation?: Compensation;
+  /** The result of a worker, which is kept so that a conflict at its commit does not run the worker again. */
+  executed?: Execution;
+  /** Whether the call for `executed` was confined, so that its result can still be rolled back whole. */
+  confined?: boolean;
+  /** The receipt in which the sender's commit has recorded that this process begins the call. */
+  begun?: StoredReceipt | undefined;
+  /** When the delivered message was sent. */
+  time: string;
+  /** Set for a worker with limits. */
+  limit: LimitedCall | undefined;
+}
+
+/** What all commands of one service share. */
+export interface DispatchContext {
+  context: PartContext;
+  executors: Executors;
+  receipts: ReceiptStore;
+  calls: WorkerCalls;
+}
+
+/** Describes a message of a queue, which has been decoded as `command`. */
+export function toDelivered(
+  service: DispatchContext,
+  decoded: Pick<Delivered, 'command' | 'executor' | 'lineage'>,
+  envelope: Envelope & UndoAttributes,
+): Delivered {
+  const { id, time, undoes, undoestype = '', undoesunless = '' } = envelope;
+  // A command with a hand-written handler leaves no receipt, so its compensation counts as an ordinary command.
+  const receipt =
+    undoes !== undefined && service.executors.has(undoestype)
+      ? { receiptId: undoes, compensation: { id, unless: undoesunless.split(' ') } }
+      : { receiptId: id };
+  return withLimit(service, { ...decoded, wire: toWire(envelope), time, ...receipt });
+}
+
+/** Describes the command that a compensation has found begun in its receipt. */
+export function begunCommandOf(
+  service: DispatchContext,
+  { receiptId, lineage, time }: Delivered,
+  wire: WireMessage,
+): Delivered {
+  const all = [...service.executors.values()];
+  const command = new Decoder(all.map((each) => each.command)).check(wire);
+  const found = all.find((each) => each.command.type === command.type);
+  if (!found) throw new Error(`${wire.type} was decoded, and has no executor`);
+  const ofCommand = { ...lineage, causationid: receiptId };
+  return withLimit(service, { command, wire, executor: found.executor, receiptId, time, lineage: ofCommand });
+}
+
+function withLimit({ calls, context }: DispatchContext, delivered: Omit<Delivered, 'limit'>): Delivered {
+  const { limited } = delivered.executor;
+  return { ...delivered, limit: limited && new LimitedCall(limited, delivered, calls, context.runtime) };
+}

@@ -1,0 +1,28 @@
+import type { ExecutionContext, Execution } from '@tradewind/declaration/commands/execution.ts';
+import type { Draft } from '@tradewind/declaration/runtime/shared-commits/draft.ts';
+import type { CommandType, Named } from '@tradewind/messages/contract.ts';
+import type { Lineage } from '@tradewind/messages/envelope.ts';
+import type { RetryPolicy } from '@tradewind/tasks/port.ts';
+import type { Limited } from '../workers/limiter.ts';
+
+/** Runs the user's code for the commands of one aggregate or worker. */
+export interface Executor {
+  /** Whether `execute` has side effects that a rolled-back transaction does not undo. */
+  readonly actsOutside: boolean;
+  /** For a worker: whether its calls can be confined, so that they take effect only in the commit of their answers. */
+  isConfined?(): boolean;
+  /** For a worker with limits: its limiter, and the function that finds a command's key. */
+  readonly limited?: Limited | undefined;
+  /** For a worker: the retries that replace those of its queue. */
+  readonly retry?: RetryPolicy | undefined;
+  /**
+   * Runs `work` after earlier commands for the same stream have finished, so that they do not conflict in the store.
+   */
+  inTurn<T>(command: Named, lineage: Lineage, work: () => Promise<T>): Promise<T>;
+  execute(command: Named, context: ExecutionContext): Promise<Execution>;
+  /** For an aggregate: decides a command on the state that a draft leaves. @returns undefined if another command has the turn */
+  executeIn?(draft: Draft, command: Named, lineage: Lineage): Promise<Execution | undefined>;
+}
+
+/** The commands of a service that have an executor, by their wire types. */
+export type Executors = ReadonlyMap<string, { command: CommandType; executor: Executor }>;

@@ -1,0 +1,145 @@
+import type { Step } from '@tradewind/declaration/runtime/shared-commits/draft.ts';
+import { commitAlone } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
+import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { AggregateExecutor } from '../aggregates/executor.ts';
+import { workerErrors } from '../workers/errors.ts';
+import { checkWaitIsOver } from '../workers/retries.ts';
+import type { Slots } from '../workers/slots.ts';
+import { toExecutedStep, toRecordedStep } from './answers.ts';
+import { begunCommandOf, type Delivered, type DispatchContext } from './delivered.ts';
+import type { EarlyBegins } from './early-begins.ts';
+import { callWorker, hasActedOutside, rollBackUnanswered } from './outside-calls.ts';
+import { NO_RECEIPT, type StoredReceipt } from './receipt-store.ts';
+import { decideCommand, decideCompensation, type ReceiptDecision } from './receipt.ts';
+
+// This file is the way of a command from its queue to its answer, from top to bottom:
+// 1. receive, 2. look for a receipt, 3. load, 4. decide, 5. commit, 6. answer.
+// A compensation goes the same way, with the receipt of the command that it undoes.
+
+/** A compensation that has to wait goes back to its queue until it is this old. Its saga has sent another by then. */
+const WAITS_IN_QUEUE_MS = 300_000;
+
+type Service = DispatchContext & { slots: Slots; early: EarlyBegins | undefined };
+
+/** Why a compensation cannot be handled yet: its command may still run, or has begun and must be finished. */
+type UnfinishedCommand = { type: 'running' } | Extract<ReceiptDecision, { type: 'finish' }>;
+
+/**
+ * 1. Receive. A worker's command first takes a slot, so that copies of a slow command do not crowd out other commands.
+ * If this function returns, the message is acknowledged. If it throws, the queue delivers the message again.
+ */
+export async function handleCommand(
+  service: Service,
+  delivered: Delivered,
+  envelope: Envelope,
+  queue: string,
+): Promise<void> {
+  const handle = () => handleInTurn(service, delivered, queue);
+  if (!delivered.executor.actsOutside) return handle();
+  if ((await service.slots.take(envelope, handle)) === 'handled') return;
+  // The first copy may only be waiting for a limit, so this one is no sign of a slow call. It stays in the queue.
+  if (delivered.limit) throw delivered.limit.postponed();
+  service.calls.noteResent(envelope.id);
+}
+
+/**
+ * The commands for one aggregate take turns. A compensation first finishes a command that has begun. It does that outside
+ * of its turn, so that a worker that hangs holds up no aggregate.
+ */
+async function handleInTurn(service: Service, delivered: Delivered, queue: string): Promise<void> {
+  const { command, executor, lineage, receiptId, time } = delivered;
+  for (;;) {
+    const unfinished = await executor.inTurn(command, lineage, () => withReceipt(service, delivered));
+    if (!unfinished) return;
+    if (unfinished.type === 'running') break;
+    const finish = async () =>
+      void (await withReceipt(service, begunCommandOf(service, delivered, unfinished.command), false));
+    if (!(await service.slots.lend(queue, receiptId, finish))) break;
+  }
+  if (service.context.runtime.clock.now() - Date.parse(time) < WAITS_IN_QUEUE_MS)
+    throw workerErrors.error('worker-unavailable', `the compensation waits for the worker that runs for ${receiptId}`);
+}
+
+/**
+ * 2. Look for a receipt. Most commands are new, so the first attempt assumes that there is none, and its commit checks
+ * that. The commit of a repeated command conflicts, and the next attempt reads the receipt.
+ * @param mayBeNew a worker with limits reads the receipt first, so that a repeated command does not wait for them.
+ */
+async function withReceipt(
+  service: Service,
+  delivered: Delivered,
+  mayBeNew = !delivered.compensation && !delivered.limit,
+): Promise<UnfinishedCommand | undefined> {
+  const { context, receipts, early } = service;
+  try {
+    if (early) delivered.begun = await early.settleFor(delivered);
+    const assumed = mayBeNew ? (delivered.begun ?? NO_RECEIPT) : undefined;
+    const result = await retryOnConflict(context.runtime, async (again) =>
+      attempt(service, delivered, assumed && !again ? assumed : await receipts.find(delivered.receiptId), again),
+    );
+    return result === 'already-handled' ? undefined : result;
+  } finally {
+    delivered.limit?.release();
+    rollBackUnanswered(delivered);
+    // A record that was made during this attempt must not let a later delivery skip the receipt.
+    if (!delivered.compensation) early?.forget(delivered.receiptId);
+  }
+}
+
+/** A repeated command is recognised here. It gets the answer that its receipt has, and has no second effect. */
+async function attempt(
+  service: Service,
+  delivered: Delivered,
+  stored: StoredReceipt,
+  fresh: boolean,
+): Promise<UnfinishedCommand | undefined> {
+  const { compensation, receiptId } = delivered;
+  const { calls } = service;
+  const decision = compensation ? decideCompensation(stored.receipt, compensation) : decideCommand(stored.receipt);
+  // No compensation waits for a confined call, which cannot commit once the receipt has changed.
+  if (!stored.receipt.confined && compensation && (await calls.mayBeRunning(receiptId, stored.receipt.runners)))
+    return { type: 'running' };
+  if (decision.type === 'finish') return decision;
+  // A call that was running when its command was withdrawn may have had its effect. Its result is recorded then.
+  if (decision.type === 'answer' && !(decision.answer.withdrawn && hasActedOutside(delivered)))
+    return void (await commit(service, await toRecordedStep(service, delivered, stored, decision.answer)));
+  return execute(service, delivered, stored, fresh);
+}
+
+/** Runs the user's code for a new command. */
+async function execute(
+  service: Service,
+  delivered: Delivered,
+  stored: StoredReceipt,
+  fresh: boolean,
+): Promise<UnfinishedCommand | undefined> {
+  const { command, executor, lineage, limit, executed, receiptId } = delivered;
+  if (executor instanceof AggregateExecutor) {
+    // 3. Load the aggregate's state: from the cache, or from the store after a conflict.
+    const loaded = await executor.loadFor(command, { lineage, fresh });
+    // 4. Decide: the user's `decide` returns events, or refuses.
+    const execution = await executor.decide(command, loaded, lineage);
+    return void (await commit(service, toExecutedStep(service, delivered, stored, execution)));
+  }
+  // A worker has no state to load. Its call waits for the pause after a failure, and for its limits.
+  const { backoff } = stored.receipt;
+  if (backoff && !executed) checkWaitIsOver(backoff, service.context.runtime.clock.now());
+  // After a wait the receipt is read again, since a compensation may have come, with nothing to undo.
+  if (limit && !executed && (await limit.admit(stored.receipt)) === 'waited')
+    return attempt(service, delivered, await service.receipts.find(receiptId), fresh);
+  const called = await callWorker(service, delivered, stored, fresh);
+  return void (await commit(service, toExecutedStep(service, delivered, called.stored, called.execution)));
+}
+
+/**
+ * 5. Commit the events and the receipt, and a worker's own writes, all or none. The commit conflicts if the stream or the
+ * receipt has changed meanwhile, and step 2 then begins again.
+ *
+ * 6. Answer. The events are the answer: the relay takes them to the log, where the saga reads them. On one database, a
+ * shared commit also hands them to the saga at once.
+ */
+function commit({ context }: Service, step: Step): Promise<void> {
+  if (step.effects.transaction) return commitAlone(step);
+  return context.sharedCommits?.commit(step) ?? commitAlone(step);
+}

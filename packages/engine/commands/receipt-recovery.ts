@@ -1,0 +1,47 @@
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import type { Part } from '@tradewind/declaration/part.ts';
+import type { DoubtfulCommand, EventCause, Implied } from '@tradewind/declaration/recovery.ts';
+import type { DispatchContext } from './delivered.ts';
+import { recordEvent, type Receipt } from './receipt.ts';
+import { receiptName, toWire } from './receipt-store.ts';
+
+/** Rebuilds the receipts that a restore of the service's database has lost. */
+export class ReceiptRecovery {
+  readonly #parts: DispatchContext;
+
+  constructor(parts: DispatchContext) {
+    this.#parts = parts;
+  }
+
+  /** For an event that a recovery copies back from the log, returns the update of its command's receipt. */
+  impliedBy(event: Envelope, { commandId, undoes }: EventCause): Implied {
+    if (commandId === undefined || !this.#hasWritten(event.subject)) return {};
+    const undone = undoes && this.#parts.executors.has(undoes.type) ? undoes.id : undefined;
+    const compensation = undone === undefined ? undefined : { id: commandId, unless: [] };
+    const data = (before: unknown) => recordEvent(before ?? {}, toWire(event), compensation);
+    return { levels: [{ name: receiptName(undone ?? commandId), data }] };
+  }
+
+  /**
+   * Notes that a worker may have run a command whose receipt a restore has lost, so that the worker also gets the
+   * command's compensation. If the command's data is known, the command is run again before the compensation.
+   * The writes of a confined worker are lost with its receipt, so they need no compensation.
+   * @returns whether a worker may have acted outside for the command, and no receipt said so.
+   */
+  async doubt({ id, type, message }: DoubtfulCommand): Promise<boolean> {
+    const executor = this.#parts.executors.get(type)?.executor;
+    if (!executor?.actsOutside || executor.isConfined?.()) return false;
+    const stored = await this.#parts.receipts.find(id);
+    if (stored.revision > 0 && !stored.receipt.confined) return false;
+    const receipt: Receipt = message ? { begun: toWire(message) } : { answer: { outcome: 'accepted' } };
+    await this.#parts.receipts.save(id, stored, receipt);
+    return true;
+  }
+
+  #hasWritten(stream: string): boolean {
+    const owns = ({ kind, storedAs: name }: Part) =>
+      (kind === 'aggregate' && stream.startsWith(`${name}-`)) ||
+      ((kind === 'worker' || kind === 'webhook') && stream.startsWith(`${name}:`));
+    return stream.startsWith('answers:') || this.#parts.context.parts.some(owns);
+  }
+}

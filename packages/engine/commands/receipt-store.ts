@@ -1,0 +1,79 @@
+import type { PlannedAppend } from '@tradewind/event-store/joint-append.ts';
+import type { EventStore, StreamWrite } from '@tradewind/event-store/port.ts';
+import type { WireMessage } from '@tradewind/messages/codec.ts';
+import { tenantField } from '@tradewind/messages/tenant.ts';
+import type { Answer, Receipt, RecordedAnswer } from './receipt.ts';
+
+export interface StoredReceipt {
+  revision: number;
+  receipt: Receipt;
+}
+
+export const NO_RECEIPT: StoredReceipt = { revision: 0, receipt: {} };
+
+export function receiptName(commandId: string): string {
+  return `receipt:${commandId}`;
+}
+
+/** Returns a message as a receipt embeds it. It keeps its tenant, whose keys seal its personal fields. */
+export function toWire({ type, data, tenant }: WireMessage): WireMessage {
+  return { type, data, ...tenantField(tenant) };
+}
+
+/** Keeps the receipts of a service, as levels of its event store. */
+export class ReceiptStore {
+  readonly #context: { readonly store: EventStore };
+  readonly #refers: boolean;
+
+  constructor(context: { readonly store: EventStore }, form: 'copy' | 'refer') {
+    this.#context = context;
+    this.#refers = form === 'refer';
+  }
+
+  async find(commandId: string): Promise<StoredReceipt> {
+    const [level] = await this.#context.store.findLevels([receiptName(commandId)]);
+    return level ? { revision: level.revision, receipt: level.data as Receipt } : NO_RECEIPT;
+  }
+
+  /**
+   * Replaces a receipt, in one commit with these writes.
+   * @throws CodedError `stream-conflict` if the receipt has changed since it was read
+   */
+  async save(
+    commandId: string,
+    stored: StoredReceipt,
+    receipt: Receipt,
+    writes: StreamWrite[] = [],
+  ): Promise<StoredReceipt> {
+    const { store, effects } = this.toAppend(commandId, stored, receipt);
+    await store.append(writes, effects);
+    return { revision: stored.revision + 1, receipt };
+  }
+
+  /** Returns the append that replaces a receipt, together with these writes. */
+  toAppend(
+    commandId: string,
+    { revision }: StoredReceipt,
+    receipt: Receipt,
+    writes: StreamWrite[] = [],
+  ): PlannedAppend {
+    const level = { name: receiptName(commandId), expected: revision, data: receipt };
+    return { store: this.#context.store, writes, effects: { levels: [level] } };
+  }
+
+  /** Returns the answer that a receipt keeps for the events of a write. */
+  toRecorded({ stream, expected, events }: StreamWrite): RecordedAnswer {
+    if (!this.#refers) return { outcome: 'events', events: events.map(toWire) };
+    const types = events.map(({ type }) => ({ type, data: undefined }));
+    return { outcome: 'events', events: types, place: { stream, after: expected === 'any' ? 0 : expected } };
+  }
+
+  /** Returns the answer to give to a repeated command, with the events that its receipt only refers to. */
+  async toAnswer(commandId: string, { place, ...answer }: RecordedAnswer): Promise<Answer> {
+    delete answer.withdrawn;
+    if (!place || answer.outcome !== 'events') return answer;
+    const [loaded] = await this.#context.store.load([place]);
+    const caused = loaded?.events.filter(({ causationid }) => causationid === commandId) ?? [];
+    return { outcome: 'events', events: caused.slice(0, answer.events.length).map(toWire) };
+  }
+}

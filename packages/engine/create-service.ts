@@ -1,0 +1,250 @@
+import { readConfig } from '@tradewind/chassis/config.ts';
+import { Problem } from '@tradewind/chassis/http/problem.ts';
+import type { Route } from '@tradewind/chassis/http/route.ts';
+import { storeUnreadyReasons, type Service, type ServiceRuntime, type Stoppable } from '@tradewind/chassis/service.ts';
+import { taskTopologyOf, topicsOf } from '@tradewind/declaration/access.ts';
+import { CommandWithdrawn } from '@tradewind/declaration/commands/withdrawal.ts';
+import { joinEngine } from '@tradewind/declaration/engine.ts';
+import type { CreatedPart, Part, PartContext } from '@tradewind/declaration/part.ts';
+import { isPort } from '@tradewind/declaration/parts/port.ts';
+import { isSettings } from '@tradewind/declaration/parts/settings.ts';
+import { defaultsOf, type ServicePorts, type SettingValues } from '@tradewind/declaration/runtime/service-ports.ts';
+import { warningsIn, type DeclaredService } from '@tradewind/declaration/service.ts';
+import { startPruning, type PruningSettings } from '@tradewind/event-store/pruning.ts';
+import { startRelay, type RelayOptions } from '@tradewind/event-store/relay/relay.ts';
+import { measureConsumers } from '@tradewind/log/metrics.ts';
+import { PartitionWatch } from '@tradewind/log/partition-watch.ts';
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { readDuration } from '@tradewind/messages/duration.ts';
+import { CodedError } from '@tradewind/messages/errors.ts';
+import { topicOf } from '@tradewind/messages/names.ts';
+import type { KnownValues } from '@tradewind/privacy/known-values.ts';
+import { countDeliveries, registerQueueMetrics } from '@tradewind/tasks/metrics.ts';
+import { startRedrivingUnreadable } from '@tradewind/tasks/unreadable-letters.ts';
+import { z } from 'zod';
+import { attributeRoute } from './attribution.ts';
+import { createChangesRoute } from './changes-route.ts';
+import { createDeadLetters } from './dead-letters/create.ts';
+import { createFeed } from './feed/route.ts';
+import { partsEngine } from './parts.ts';
+import type { PausableService } from './pausable-service.ts';
+import { reviewRoute } from './review-route.ts';
+import { scopeRoute } from './tenants/scope-route.ts';
+import { checkStoredData } from './tenants/stored-data.ts';
+import { wrapPorts } from './wrap-ports.ts';
+
+joinEngine(partsEngine);
+
+/**
+ * Parses a service's settings from environment variables.
+ * @throws CodedError `config-invalid`
+ */
+export function readSettings(declared: DeclaredService, env: Record<string, string | undefined>): SettingValues {
+  return readConfig(z.object(declared.settings), env);
+}
+
+/**
+ * Compiles a declaration into the `Service` that every topology runs. It does no I/O.
+ * @param settings as `readSettings` gives them. What is left out has its default.
+ */
+export function createService(
+  declared: DeclaredService,
+  given: ServicePorts,
+  runtime: ServiceRuntime,
+  settings: SettingValues = readSettings(declared, {}),
+): Service {
+  const values = { ...defaultsOf(declared), ...settings };
+  const wrapped = wrapPorts(declared, given, runtime, values);
+  const { ofRuntime: ports, pausable } = wrapped;
+  const keysKept = String(values['IDEMPOTENCY_KEYS_KEPT']);
+  const responseRetentionMs = readDuration(keysKept);
+  const pruning = responseRetentionMs === undefined ? {} : { responseRetentionMs };
+  const parts = createPartsOn(declared, wrapped, runtime, values);
+  const changes = createChangesRoute(declared.name, parts, ports.log);
+  const created = [
+    ...parts,
+    createFeed(declared, ports.log, ports.store),
+    changes,
+    takeUpCommands(declared, ports, runtime),
+    createDeadLetters(declared, ports, runtime),
+  ];
+  const { store, tasks } = ports;
+  const { queues } = taskTopologyOf(declared);
+  if (tasks && queues.length > 0) registerQueueMetrics(queues, { tasks, ...runtime });
+  const partsOf = derivedEventsOf(created);
+  const routes = created
+    .flatMap((each) => each.routes ?? [])
+    .map((route) => scopeRoute(attributeRoute(route), declared.tenants))
+    .map((route) => (wrapped.sealing ? hideInErrors(route, wrapped.sealing.known) : route));
+  const doubts = routes.flatMap(reviewRoute);
+  const running: Stoppable[] = [];
+  return {
+    name: declared.name,
+    correlatedBy: declared.correlatedBy,
+    ...(declared.needs.store && { keysKept }),
+    routes: routes.map((route) => pausable?.wrapRoute(route) ?? route),
+    problems: Object.assign({}, ...created.map(({ problems }) => problems)) as Service['problems'],
+    async start(retry = (_, step) => step()) {
+      for (const warning of [...warningsIn(declared), ...doubts])
+        runtime.logger.warn({ code: 'declaration-doubtful' }, warning);
+      if (declared.tenants && given.store) await checkStoredData(declared.name, declared.tenants, given.store);
+      await declareBrokers(declared, ports, retry);
+      if (pausable) running.push(await pausable.start());
+      const agreesWithLog = pausable?.check.hold === undefined;
+      const holdsLog = await ports.placeLog?.({ derivesEvents: partsOf !== undefined, agreesWithLog });
+      const relaying = { ...runtime, ...(partsOf && { partsOf }), holdsLog, pausable };
+      running.push(...startWorkers(declared, ports, relaying, pruning));
+      const waiting = [...created];
+      const startParts = async () => {
+        for (; waiting[0]; waiting.shift()) running.push(...((await waiting[0].start?.()) ?? []));
+      };
+      if (pausable) running.push(await retry('a server', () => pausable.startParts(startParts)));
+      else await retry('a server', startParts);
+    },
+    async stop() {
+      while (running.length > 0) await running.pop()?.stop();
+    },
+    async unreadyReasons() {
+      const held = pausable?.unreadyReason();
+      if (held) return [held];
+      const ofStore = declared.needs.store && store ? storeUnreadyReasons(store) : [];
+      const reasons = await Promise.all([ofStore, ...created.map((each) => each.unreadyReasons?.() ?? [])]);
+      return [...new Set(reasons.flat())];
+    },
+  };
+}
+
+/** An error that is no answer is logged, so it must not quote personal values. */
+function hideInErrors(route: Route, known: KnownValues): Route {
+  const handle: Route['handle'] = async (request) => {
+    try {
+      return await route.handle(request);
+    } catch (error) {
+      throw error instanceof Problem || error instanceof CodedError ? error : known.hideInError(error);
+    }
+  };
+  return { ...route, handle };
+}
+
+async function declareBrokers(
+  declared: DeclaredService,
+  { log, tasks, partitions }: ServicePorts,
+  retry: NonNullable<Parameters<Service['start']>[0]>,
+): Promise<void> {
+  const topics = topicsOf(declared, partitions);
+  const topology = taskTopologyOf(declared);
+  if (log && topics.length > 0) await retry('the log', () => log.ensureTopics(topics));
+  if (tasks && topology.exchanges.length > 0) await retry('the work queue', () => tasks.declare(topology));
+}
+
+/**
+ * Starts a service's background workers: the partition watcher and, with an event store, the outbox relay and pruning.
+ */
+function startWorkers(
+  declared: DeclaredService,
+  ports: ServicePorts,
+  {
+    pausable,
+    ...options
+  }: ServiceRuntime & Pick<RelayOptions, 'partsOf' | 'holdsLog'> & { pausable: PausableService | undefined },
+  pruning: Partial<PruningSettings>,
+): Stoppable[] {
+  const { name, needs } = declared;
+  const { log, tasks, wakeup } = ports;
+  if (!log) return [];
+  const store = needs.store ? ports.store : undefined;
+  const topics = topicsOf(declared).map((topic) => topic.name);
+  const written = store && { topic: topicOf(name), pin: (partitions: number) => store.pinPartitions(partitions) };
+  const watch = new PartitionWatch({ log, topics, written, ...options });
+  watch.start();
+  if (!store || !tasks) return [watch];
+  const pinnedLog = { features: log.features, publish: watch.publish };
+  const relaying = { outbox: store, log: pinnedLog, tasks, wakeup, name, ...options };
+  const relay = pausable ? pausable.startRelay(relaying) : startRelay(relaying);
+  return [watch, startPruning({ store, ...options }, pruning), relay];
+}
+
+/** Creates the part that redrives the dead letters which an older process of the service could not read. */
+function takeUpCommands(
+  declared: DeclaredService,
+  { tasks, sagaDirectory }: ServicePorts,
+  runtime: ServiceRuntime,
+): CreatedPart {
+  const queues = taskTopologyOf(declared).queues.map(({ name }) => name);
+  if (!tasks || queues.length === 0) return {};
+  const known = [...declared.needs.handles, ...Object.values(declared.contract.events), CommandWithdrawn].map(
+    (each) => each.definition,
+  );
+  const isGivenUp = async (id: string) => (await sagaDirectory?.find(id))?.saga.hasEnded === true;
+  return { start: () => [startRedrivingUnreadable({ tasks, queues, known, isGivenUp, ...runtime })] };
+}
+
+/** Joins the events that the parts of a service derive from a stored one, in the order of the parts. */
+export function derivedEventsOf(parts: readonly (CreatedPart | undefined)[]): RelayOptions['partsOf'] {
+  const deriving = parts.flatMap((each) => each?.derivedEvents ?? []);
+  return deriving.length > 0 ? (row) => deriving.flatMap((derive) => derive(row)) : undefined;
+}
+
+/** Creates the parts of a service, in the order of `declared.parts`, and starts none. No continuity check holds their calls back. */
+export function createParts(
+  declared: DeclaredService,
+  unsealed: ServicePorts,
+  runtime: ServiceRuntime,
+  settings: SettingValues,
+): CreatedPart[] {
+  const unchecked = { ...unsealed, continuity: undefined, restorable: false };
+  return createPartsOn(declared, wrapPorts(declared, unchecked, runtime, settings), runtime, settings);
+}
+
+function createPartsOn(
+  declared: DeclaredService,
+  { ofParts: ports, sealing, addHooksOf }: ReturnType<typeof wrapPorts>,
+  runtime: ServiceRuntime,
+  settings: SettingValues,
+): CreatedPart[] {
+  const { name, contract, parts, needs } = declared;
+  const created = new Map<Part, CreatedPart>();
+  const given = <T>(port: T | undefined, what: string): T =>
+    port ?? refuseDeclaration(`a part of ${name} uses ${what}, which none of its parts declares`);
+  const log =
+    ports.log && needs.groups.length > 0
+      ? { ...ports.log, subscribe: measureConsumers(ports.log, runtime) }
+      : ports.log;
+  const tasks = ports.tasks && { ...ports.tasks, consume: countDeliveries(ports.tasks, runtime.metrics) };
+  let isWrapped = false;
+  const context: PartContext = {
+    contract,
+    runtime: sealing ? { ...runtime, logger: sealing.known.hideInLog(runtime.logger) } : runtime,
+    parts,
+    http: ports.http,
+    personal: sealing?.personal,
+    tenants: declared.tenants,
+    watchCall: ports.watchCall,
+    wakeup: ports.wakeup,
+    sagaDirectory: ports.sagaDirectory,
+    // A hand-written wrapper of `append` may not expect a commit that spans services.
+    get sharedCommits() {
+      return isWrapped ? undefined : ports.sharedCommits;
+    },
+    get store() {
+      return given(ports.store, 'the event store (store)');
+    },
+    get log() {
+      return given(log, 'the log (reads)');
+    },
+    get tasks() {
+      return given(tasks, 'the work queue (handles, sends)');
+    },
+    get lot() {
+      return given(ports.lot, 'a parking lot (groups)');
+    },
+    use<Value>(part: Part<Value>) {
+      const { value } = given(created.get(part), `the ${part.kind} ${part.name ?? 'part'} (uses)`);
+      return (isSettings(part) ? settings : isPort(part) ? ports.adapters?.get(part) : value) as Value;
+    },
+  };
+  for (const part of parts) created.set(part, part.create(context));
+  for (const each of created.values()) addHooksOf(each);
+  isWrapped = [...created].some(([{ kind }, { aroundAppend }]) => kind !== 'saga' && aroundAppend !== undefined);
+  return [...created.values(), ...(sealing ? [sealing.part] : [])];
+}

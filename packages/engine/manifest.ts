@@ -1,0 +1,169 @@
+import type { Clock } from '@tradewind/chassis/clock.ts';
+import { httpErrors, type HttpClient } from '@tradewind/chassis/http/client.ts';
+import type { Route } from '@tradewind/chassis/http/route.ts';
+import { hasTail } from '@tradewind/chassis/http/router.ts';
+import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
+import type { Service, ServiceRuntime } from '@tradewind/chassis/service.ts';
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { pino } from 'pino';
+import { Registry } from 'prom-client';
+import { accessOf, taskTopologyOf, type ServiceAccess } from '@tradewind/declaration/access.ts';
+import { toPublicRoute, type PublicRoute } from '@tradewind/declaration/public-route.ts';
+import { checkRoles } from '@tradewind/declaration/routes/roles.ts';
+import { createParts, createService } from './create-service.ts';
+import { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';
+import { defaultsOf, type ServicePorts } from '@tradewind/declaration/runtime/service-ports.ts';
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import type { System } from '@tradewind/declaration/system.ts';
+
+/** A system described as JSON, so that the gateway, the charts and tools can use it without loading its code. */
+export interface Manifest extends Pick<
+  System,
+  'name' | 'title' | 'version' | 'description' | 'counts' | 'roles' | 'platformRole'
+> {
+  /** Whether the system has tenants. */
+  tenants?: true;
+  services: ServiceManifest[];
+  routes: PublicRoute[];
+}
+
+export interface ServiceManifest extends ServiceAccess {
+  name: string;
+  /** The path parameter whose value is logged as a request's `correlation_id`. */
+  correlatedBy?: string;
+  /** Whether the service's database has an event store. */
+  store: boolean;
+  /** The names of the service's command queues. */
+  queues: string[];
+  groups: { name: string; parks: boolean }[];
+}
+
+export type { PublicRoute };
+
+/** Paths that the gateway or every service answers itself. */
+const TAKEN_PATH = /^\/(openapi\.json$|calls$|metrics$|(docs|console|health)(\/|$))/;
+
+/**
+ * Builds a system's manifest.
+ * @throws CodedError `declaration-invalid` for routes that cannot all be served
+ */
+export function manifestOf(system: System): Manifest {
+  const { name, title, version, description, counts, roles, tenants, services } = system;
+  const routes = services.flatMap((each) => inspect(each).routes.map((route) => ({ service: each.name, route })));
+  checkRoutes(routes);
+  checkTails(routes);
+  checkRoles(
+    name,
+    roles ?? [],
+    routes.map(({ route }) => route),
+  );
+  const offered = routes.filter(({ route }) => route.audience === 'public').map(toPublicRoute);
+  if (counts !== undefined && !offered.some(({ method, path }) => method === 'GET' && path === counts))
+    refuseDeclaration(`${name} has its counts at ${counts}, but no service has a public GET of that path`);
+  return {
+    name,
+    ...(title !== undefined && { title }),
+    ...(version !== undefined && { version }),
+    ...(description !== undefined && { description }),
+    ...(counts !== undefined && { counts }),
+    ...(roles && { roles }),
+    ...(tenants && tenantFieldsOf(system)),
+    services: services.map(toServiceManifest),
+    routes: offered,
+  };
+}
+
+/**
+ * Creates a service on simulated ports without starting it, to list its routes and problems, hand-written ones
+ * included.
+ */
+export function inspect(declared: DeclaredService): Pick<Service, 'name' | 'routes' | 'problems'> {
+  return createService(declared, ...withoutWorld(declared), {});
+}
+
+/** The kinds of parts whose routes are the user's. The others bring the platform's routes for operators. */
+const WITH_OWN_ROUTES = ['route', 'webhook', 'router', 'custom'];
+
+/** Lists the public routes that the user has declared or written. */
+export function listOwnRoutes(declared: DeclaredService): Route[] {
+  return createParts(declared, ...withoutWorld(declared), defaultsOf(declared))
+    .flatMap(({ routes = [] }, at) => (WITH_OWN_ROUTES.includes(declared.parts[at]?.kind ?? '') ? routes : []))
+    .filter(({ audience }) => audience === 'public');
+}
+
+function withoutWorld(declared: DeclaredService): [ServicePorts, ServiceRuntime] {
+  const runtime = {
+    clock: stoppedClock,
+    random: seededRandom(0),
+    logger: pino({ level: 'silent' }),
+    metrics: new Registry(),
+  };
+  return [new SystemMemory().portsOf(declared, runtime, { http: noHttp }), runtime];
+}
+
+const stoppedClock: Clock = {
+  now: () => 0,
+  elapsed: () => 0,
+  sleep: () => new Promise(() => undefined),
+  after: () => () => undefined,
+};
+const noHttp: HttpClient = {
+  send: () => Promise.reject(httpErrors.error('http-unreachable')),
+};
+
+function tenantFieldsOf({ platformRole }: System): Pick<Manifest, 'tenants' | 'platformRole'> {
+  return { tenants: true, ...(platformRole !== undefined && { platformRole }) };
+}
+
+function toServiceManifest(declared: DeclaredService): ServiceManifest {
+  const { name, needs, correlatedBy } = declared;
+  return {
+    name,
+    ...(correlatedBy !== undefined && { correlatedBy }),
+    store: needs.store,
+    ...accessOf(declared),
+    queues: taskTopologyOf(declared).queues.map((queue) => queue.name),
+    groups: needs.groups.map((group) => ({ name: group.name, parks: group.parks ?? false })),
+  };
+}
+
+/**
+ * Refuses duplicate routes. Paths that differ only in parameter names are duplicates. An internal route can conflict
+ * only within its own service.
+ */
+function checkRoutes(routes: { service: string; route: Route }[]): void {
+  const seen = new Map<string, string>();
+  for (const { service, route } of routes) {
+    const { method, path, audience } = route;
+    if (TAKEN_PATH.test(path))
+      refuseDeclaration(`${service} has the route ${path}, which the platform needs for itself`);
+    const shape = `${method} ${path.replaceAll(/\{[^}]*\}/g, '{}')}`;
+    for (const key of [`${service} ${shape}`, ...(audience === 'public' ? [shape] : [])]) {
+      const first = seen.get(key);
+      if (first) refuseDeclaration(`${method} ${path} is declared twice: by ${first} and by ${service}`);
+      seen.set(key, service);
+    }
+  }
+}
+
+/**
+ * Refuses an internal route beneath a public wildcard path of the same service, since the gateway would forward to it.
+ */
+function checkTails(routes: { service: string; route: Route }[]): void {
+  for (const { service, route: tail } of routes.filter(({ route }) => route.audience === 'public' && hasTail(route))) {
+    const prefix = tail.path.split('/').slice(0, -1);
+    const isBeneath = ({ path }: Route) => {
+      const segments = path.split('/');
+      const mayMatch = (own: string, index: number) =>
+        own === segments[index] || own.startsWith('{') || segments[index]?.startsWith('{');
+      return segments.length > prefix.length && prefix.every(mayMatch);
+    };
+    const exposed = routes.find(
+      (each) => each.service === service && each.route.audience === 'internal' && isBeneath(each.route),
+    );
+    if (exposed)
+      refuseDeclaration(
+        `${prefix.join('/')} of ${service} would make its internal route ${exposed.route.path} public: choose another path`,
+      );
+  }
+}

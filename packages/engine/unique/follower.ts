@@ -1,0 +1,133 @@
+import { pollingClock } from '@tradewind/chassis/clock.ts';
+import type { Stoppable } from '@tradewind/chassis/service.ts';
+import { storeErrors, type EventStore } from '@tradewind/event-store/port.ts';
+import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
+import { wireType } from '@tradewind/messages/codec.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { SubjectErased } from '@tradewind/privacy/erasure-journal.ts';
+import type { Erasure } from '@tradewind/privacy/keys/port.ts';
+import type { PartContext } from '@tradewind/declaration/part.ts';
+import { claimStored, type Outcome } from './claim-stored.ts';
+import type { Claims } from './claims.ts';
+import { digestsIn, NO_HOLDING, UNIQUE_NOTES, type Duplicate, type Stored } from './levels.ts';
+
+/** A process rests after a second without work, so a shorter pause lets it see the last write first. */
+const POLL_MS = 800;
+/** A value is given away only if all events that are older than this have their claims. */
+const MAX_LAG_MS = 5_000;
+const PAGE = 1_000;
+const MAX_LISTED = 1_000;
+
+/** How far the processes with one rule have read the store. */
+interface Progress {
+  position: number;
+  /** The streams that share a value, and those whose values could not be computed. Each start reads them again. */
+  duplicated: string[];
+  unreadable: string[];
+}
+
+/**
+ * Reads a store's events in their order, and claims the values of those that came without claims: events from before
+ * the rule, from a process that does not have it, or from a recovery. Every process does so, and they share their progress.
+ */
+export class Follower {
+  readonly #claims: Claims;
+  readonly #context: PartContext;
+  /** The store without decryption, since only the streams and versions of events matter here. */
+  readonly #store: EventStore;
+  readonly #level: string;
+  #caughtUp: { at: number; epoch?: number | undefined } = { at: -Infinity };
+  #running: Promise<unknown> | undefined;
+
+  constructor(claims: Claims, context: PartContext) {
+    this.#claims = claims;
+    this.#context = context;
+    this.#store = context.personal?.leaveSealed(context.store) ?? context.store;
+    this.#level = `${UNIQUE_NOTES}${claims.prefix}${claims.rule}`;
+  }
+
+  /**
+   * Reads to the end of the store.
+   * @param reviews whether to read the duplicated and unreadable streams again.
+   */
+  async catchUp({ reviews = false } = {}): Promise<Duplicate[]> {
+    const { clock, logger } = this.#context.runtime;
+    const duplicates: Duplicate[] = [];
+    for (let isDue = reviews; ; isDue = false) {
+      const began = { at: clock.elapsed(), epoch: this.#store.epoch?.() };
+      const { data: progress } = await this.#readProgress();
+      const page = await this.#store.readAll(progress.position, PAGE, { inBackground: true });
+      const events = page.map(({ event }) => event);
+      const { position } = page.at(-1) ?? progress;
+      const outcome = await claimStored(await this.#select(events, progress, isDue), this.#claims, this.#context);
+      if (page.length + outcome.streams.length > 0) await this.#saveProgress(position, outcome, began.epoch);
+      duplicates.push(...outcome.duplicates);
+      if (page.length < PAGE) return ((this.#caughtUp = began), duplicates);
+      if (reviews) logger.info({ streams: this.#claims.prefix, position }, 'stored unique values are being claimed');
+    }
+  }
+
+  /** Catches up, unless this process has just done so on this database. */
+  async ensureRecent(): Promise<void> {
+    const oldest = this.#context.runtime.clock.elapsed() - MAX_LAG_MS;
+    while (this.#caughtUp.at < oldest || this.#caughtUp.epoch !== this.#store.epoch?.()) await this.#catchUpOnce();
+  }
+
+  follow(): Stoppable {
+    const { clock, logger } = this.#context.runtime;
+    const stopping = new AbortController();
+    const pause = () => pollingClock(clock).sleep(POLL_MS, stopping.signal);
+    const report = (err: unknown) => logger.info({ err }, 'the unique values of new events cannot be looked up');
+    const ended = (async () => {
+      for (await pause(); !stopping.signal.aborted; await pause()) await this.#catchUpOnce().catch(report);
+    })();
+    return { stop: () => (stopping.abort(), ended) };
+  }
+
+  #catchUpOnce(): Promise<unknown> {
+    return (this.#running ??= this.catchUp().finally(() => (this.#running = undefined)));
+  }
+
+  /** Selects the streams whose holdings lack one of these events, or may have a value that one of them erases. */
+  async #select(events: Envelope[], progress: Progress, reviews: boolean): Promise<string[]> {
+    const { prefix, rule } = this.#claims;
+    const own = events.filter(({ subject }) => subject.startsWith(prefix));
+    const versions = new Map(own.map(({ subject, streamversion = 0 }) => [subject, streamversion]));
+    const holdings = await this.#claims.holdings([...versions.keys()]);
+    const behind = [...versions].flatMap(([stream, version], at) =>
+      digestsIn((holdings[at] ?? NO_HOLDING).data, rule, version) ? [] : stream,
+    );
+    const erasure = wireType(SubjectErased.definition);
+    const erased = events.flatMap(({ type, data }) => (type === erasure ? prefix + (data as Erasure).subject : []));
+    if (erased.length > 0) await this.#context.personal?.systemKeys?.learnErasures();
+    const listed = reviews || erased.length > 0 ? [...progress.duplicated, ...progress.unreadable] : [];
+    return [...new Set([...behind, ...erased, ...listed])];
+  }
+
+  async #readProgress(): Promise<Stored<Progress>> {
+    const [level] = await this.#store.findLevels([this.#level]);
+    return (level ?? { revision: 0, data: { position: 0, duplicated: [], unreadable: [] } }) as Stored<Progress>;
+  }
+
+  async #saveProgress(position: number, outcome: Outcome, epoch: number | undefined): Promise<void> {
+    await retryOnConflict(this.#context.runtime, async () => {
+      const { revision, data: before } = await this.#readProgress();
+      // A restored database may have other events at these positions.
+      if (this.#store.epoch?.() !== epoch) throw storeErrors.error('store-unchecked');
+      const data = advance(before, position, outcome);
+      await this.#store.append([], { levels: [{ name: this.#level, expected: revision, data }] });
+    });
+  }
+}
+
+/** @throws Error if so many streams are unreadable that the rule would mean little */
+function advance(before: Progress, position: number, outcome: Outcome): Progress {
+  const read = new Set(outcome.streams);
+  const update = (old: string[], found: string[]) => [...new Set([...old.filter((each) => !read.has(each)), ...found])];
+  const unreadable = update(before.unreadable, outcome.unreadable);
+  if (unreadable.length > MAX_LISTED)
+    throw new Error(`the unique values of over ${MAX_LISTED} aggregates cannot be computed: the log says why`);
+  const sharing = outcome.duplicates.flatMap(({ streams }) => streams);
+  const duplicated = update(before.duplicated, sharing).slice(0, MAX_LISTED);
+  return { position: Math.max(before.position, position), duplicated, unreadable };
+}

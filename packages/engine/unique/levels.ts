@@ -1,0 +1,105 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { LevelChange } from '@tradewind/event-store/port.ts';
+import { fieldOf, keyAcrossTenants } from '@tradewind/declaration/unique/keys.ts';
+import type { ByField } from '@tradewind/declaration/unique/rule.ts';
+import { withoutFields } from './stored-values.ts';
+
+/** The prefix of holdings and claims. */
+export const UNIQUE = 'unique:';
+/** The prefix of the notes that processes keep. A move does not count levels under `store:` as data. */
+export const UNIQUE_NOTES = 'store:unique:';
+
+export const holdingName = (stream: string) => `${UNIQUE}of:${stream}`;
+export const claimName = (digest: string) => `${UNIQUE}value:${digest}`;
+
+/** The digests of the values that an aggregate has at a version, by each rule that has seen that version. */
+export interface Holding {
+  version: number;
+  rules: { rule: string; digests: ByField }[];
+}
+
+/** The streams whose holdings have a digest. Only a write without the rule can give two of them the value. */
+export interface Claim {
+  streams: string[];
+}
+
+export interface Stored<Data> {
+  revision: number;
+  data: Data;
+}
+
+export const NO_HOLDING: Stored<Holding> = { revision: 0, data: { version: 0, rules: [] } };
+export const NO_CLAIM: Stored<Claim> = { revision: 0, data: { streams: [] } };
+
+/** The values of an aggregate by one rule, with the holding that they replace. */
+export interface Reading {
+  stream: string;
+  version: number;
+  rule: string;
+  digests: ByField;
+  /** The fields that an erasure has emptied. */
+  erased: string[];
+  stored: Stored<Holding>;
+}
+
+/** Returns the digests by a rule, if the holding has them for this version or a later one. */
+export function digestsIn(holding: Holding, rule: string, version: number): ByField | undefined {
+  return holding.version < version ? undefined : holding.rules.find((each) => each.rule === rule)?.digests;
+}
+
+/** A new version drops the digests of other rules. Their followers meet its event, and add them again. */
+function toHolding({ version, rule, digests, erased, stored: { data: before } }: Reading): Holding {
+  if (isDeepStrictEqual(digestsIn(before, rule, version), digests)) return before;
+  const others = before.version === version ? before.rules.filter((each) => each.rule !== rule) : [];
+  const kept = others.map((each) => ({ ...each, digests: withoutFields(each.digests, erased) }));
+  return { version, rules: [...kept, { rule, digests }] };
+}
+
+/** Returns the digests that a reading claims for the first time by its rule, and those that it frees. */
+export function differenceOf(reading: Reading): { claimed: string[]; freed: string[] } {
+  const allOf = ({ rules }: Holding) => rules.flatMap(({ digests }) => Object.values(digests));
+  const { data: before } = reading.stored;
+  const [had, has] = [Object.values(digestsIn(before, reading.rule, 0) ?? {}), allOf(toHolding(reading))];
+  return {
+    claimed: Object.values(reading.digests).filter((digest) => !had.includes(digest)),
+    freed: allOf(before).filter((digest) => !has.includes(digest)),
+  };
+}
+
+/**
+ * Returns the changes that store these readings. Each expects the revision that was read, so only one of two commits
+ * gets a value.
+ * @param claims has each digest that the readings claim or free.
+ */
+export function toChanges(readings: Reading[], claims: ReadonlyMap<string, Stored<Claim>>): LevelChange[] {
+  const changed = new Map<string, LevelChange & { data: Claim }>();
+  const change = (digest: string, stream: string, added: string[]) => {
+    const { revision, data } = claims.get(digest) ?? NO_CLAIM;
+    const others = (changed.get(digest)?.data ?? data).streams.filter((each) => each !== stream);
+    changed.set(digest, { name: claimName(digest), expected: revision, data: { streams: [...others, ...added] } });
+  };
+  const holdings: LevelChange[] = [];
+  for (const reading of readings) {
+    const [{ stream, stored }, { claimed, freed }, data] = [reading, differenceOf(reading), toHolding(reading)];
+    for (const digest of claimed) change(digest, stream, [stream]);
+    for (const digest of freed) change(digest, stream, []);
+    if (data !== stored.data) holdings.push({ name: holdingName(stream), expected: stored.revision, data });
+  }
+  return [...holdings, ...changed.values()];
+}
+
+export interface Duplicate {
+  field: string;
+  streams: string[];
+}
+
+export function duplicatesIn(readings: Reading[]): Duplicate[] {
+  const byDigest = new Map<string, Duplicate>();
+  for (const { stream, digests } of readings)
+    for (const [key, digest] of Object.entries(digests)) {
+      // The duplicate across tenants includes the one in a tenant.
+      if (keyAcrossTenants(key) in digests) continue;
+      byDigest.set(digest, { field: fieldOf(key), streams: [...(byDigest.get(digest)?.streams ?? []), stream].sort() });
+    }
+  return [...byDigest.values()].filter(({ streams }) => streams.length > 1);
+}

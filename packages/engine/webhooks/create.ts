@@ -1,0 +1,89 @@
+import { actAs } from '@tradewind/chassis/acting.ts';
+import { subjectToId } from '@tradewind/chassis/auth/subject.ts';
+import { defineRoute, type Route, type RouteRequest } from '@tradewind/chassis/http/route.ts';
+import type { Decided } from '@tradewind/declaration/commands/own-events.ts';
+import type { PartContext, CreatedPart } from '@tradewind/declaration/part.ts';
+import { describeRoute } from '@tradewind/declaration/routes/describe-route.ts';
+import { toRouteSpec, type RouteSpec } from '@tradewind/declaration/routes/route.ts';
+import { answerRefusals } from '@tradewind/declaration/routes/write-request.ts';
+import { toStoredTenant } from '@tradewind/declaration/tenants/tenants.ts';
+import type { WebhookDefinition } from '@tradewind/declaration/webhooks/webhook.ts';
+import type { Named } from '@tradewind/messages/contract.ts';
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { z } from 'zod';
+import { Deliveries, OUTCOMES, type Entry } from './deliveries.ts';
+import { Verifier } from './verifier.ts';
+
+/** Creates the routes of a webhook, which answer challenges, verify a delivery and take its messages. */
+export function createWebhook<Header extends string, Delivery extends object, Item>(
+  { name, storedAs, route }: { name: string; storedAs: string; route: RouteSpec },
+  definition: WebhookDefinition<Header, Delivery, string, Decided<Named>, Item>,
+  context: PartContext,
+): CreatedPart<undefined> {
+  const { headers, key, bodyLimit, summary = `The webhook ${name}.` } = definition;
+  if (context.tenants && !definition.tenant)
+    refuseDeclaration(`the webhook ${name} needs the function tenant, since ${context.contract.service} has tenants`);
+  const deliveries = new Deliveries(context, { name, storedAs, key, route });
+  const verifier = new Verifier(context, name, definition);
+  const toEntry = (item: Item): Entry => ({
+    id: () => definition.id(item),
+    tenant: () => context.tenants && toStoredTenant(context.tenants, readTenant(name, definition.tenant?.(item))),
+    messages: () => [definition.handle(item) || []].flat(),
+  });
+  const take = async (request: RouteRequest) => {
+    const read = await verifier.read(request);
+    if ('answer' in read) return read.answer;
+    const entries = splitDelivery<Item>(name, read.delivery, definition).map(toEntry);
+    const principal = { authtype: 'service_account', authid: name } as const;
+    return { status: 200, body: { outcome: await actAs(principal, () => deliveries.take(entries, request)) } };
+  };
+  const post = defineRoute({
+    ...describeRoute(context, route, summary),
+    method: 'POST',
+    raw: true,
+    tenanted: 'by-content',
+    webhook: name,
+    rawBody: `The delivery as its provider has signed it, of at most ${bodyLimit ? `${bodyLimit} bytes` : '100 KB'}.`,
+    headers,
+    responses: {
+      200: { description: 'The delivery is verified.', schema: z.strictObject({ outcome: z.enum(OUTCOMES) }) },
+      409: { description: 'Refused; `code` says why.', contentTypes: ['application/problem+json'] },
+    },
+    problems: ['webhook-unverified'],
+    handle: (request) => answerRefusals(request, take(request)),
+  });
+  return { routes: definition.challenge?.inQuery ? [post, challengeRoute(context, post, verifier)] : [post] };
+}
+
+function challengeRoute(
+  context: PartContext,
+  post: Route,
+  verifier: Pick<Verifier<string, unknown>, 'answerChallenge'>,
+): Route {
+  return {
+    ...describeRoute(context, toRouteSpec('get', post.path, { roles: [] }), "Answers the provider's challenge."),
+    method: 'GET',
+    raw: true,
+    tenanted: 'by-content',
+    responses: { 200: { description: 'What the provider expects.', contentTypes: ['text/plain', 'application/json'] } },
+    problems: ['webhook-unverified'],
+    handle: (request) => verifier.answerChallenge(request),
+  };
+}
+
+/** Returns the items of a delivery. Without `split`, the delivery is its only item, as the default of `Item` says. */
+function splitDelivery<Item>(
+  webhook: string,
+  delivery: object,
+  definition: { split?(delivery: object): unknown },
+): Item[] {
+  const items = definition.split ? definition.split(delivery) : [delivery];
+  if (!Array.isArray(items)) throw new TypeError(`the function split of the webhook ${webhook} must return a list`);
+  return items as Item[];
+}
+
+/** Reads a tenant as that of a token is read. */
+function readTenant(webhook: string, tenant: unknown): string {
+  if (typeof tenant === 'string' && tenant !== '' && tenant.isWellFormed()) return subjectToId(tenant);
+  throw new TypeError(`the function tenant of the webhook ${webhook} must return a text that is not empty`);
+}

@@ -1,0 +1,186 @@
+import { hash } from 'node:crypto';
+import type { RouteRequest } from '@tradewind/chassis/http/route.ts';
+import { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
+import { mapInBatches } from '@tradewind/chassis/map-in-batches.ts';
+import { receiptSettings } from '@tradewind/declaration/commands/dispatcher.ts';
+import { checkEvents, checkMadeData, EventWriter } from '@tradewind/declaration/commands/own-events.ts';
+import { isStreamId, readStreamId } from '@tradewind/declaration/commands/stream-id.ts';
+import type { PartContext } from '@tradewind/declaration/part.ts';
+import type { RouteSpec } from '@tradewind/declaration/routes/spec.ts';
+import { toLineage } from '@tradewind/declaration/routes/write-request.ts';
+import { withLevels } from '@tradewind/event-store/joint-append.ts';
+import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
+import type { Named } from '@tradewind/messages/contract.ts';
+import { Refusal } from '@tradewind/messages/decider.ts';
+import type { Lineage } from '@tradewind/messages/envelope.ts';
+import { CodedError } from '@tradewind/messages/errors.ts';
+import { scopedId, tenantField } from '@tradewind/messages/tenant.ts';
+import { findAggregate } from '../aggregates/routes.ts';
+import type { Executor } from '../commands/executor.ts';
+import { NO_RECEIPT, ReceiptStore } from '../commands/receipt-store.ts';
+
+export const OUTCOMES = ['done', 'repeated', 'ignored'] as const;
+
+type Outcome = (typeof OUTCOMES)[number];
+
+/** How many entries of a batch are taken at once, so that their appends can share commits. */
+const ENTRIES_AT_ONCE = 32;
+
+/** A delivery, or one item of a batch. Each function calls the user's code. */
+export interface Entry {
+  id(): string;
+  tenant(): string | undefined;
+  messages(): Named[];
+}
+
+interface Source {
+  name: string;
+  /** The webhook's name in receipts and streams. */
+  storedAs: string;
+  /** The field by which the webhook's events are ordered. */
+  key: string | undefined;
+  route: RouteSpec;
+}
+
+/** A checked message, the id of the thing that it is about, and the executor that turns it into a write. */
+interface Addressed {
+  message: Named;
+  id: string;
+  executor: Pick<Executor, 'inTurn' | 'execute'>;
+}
+
+/**
+ * Gives each message of a webhook's deliveries one effect. A message leaves a receipt, as a saga's command does: unlike the
+ * response under an idempotency key, a receipt is never pruned. The events name the receipt as their cause, so a
+ * recovery writes it again.
+ */
+export class Deliveries {
+  readonly #context: PartContext;
+  readonly #source: Source;
+  readonly #receipts: ReceiptStore;
+
+  constructor(context: PartContext, source: Source) {
+    this.#context = context;
+    this.#source = source;
+    this.#receipts = new ReceiptStore(context, context.use(receiptSettings).RECEIPTS);
+  }
+
+  /**
+   * Takes the entries of a request. Those about one thing keep their order. An entry that fails holds up no other,
+   * since a provider may put it into every further batch.
+   * @throws the error of an entry that has failed, so that the provider sends the request again
+   */
+  async take(entries: Entry[], request: RouteRequest): Promise<Outcome> {
+    const turns = new KeyedQueue();
+    const failures: unknown[] = [];
+    const outcomes = await mapInBatches(entries, ENTRIES_AT_ONCE, async (entry) => {
+      try {
+        return await this.#takeEntry(entry, request, turns);
+      } catch (error) {
+        // While the store is away, each further entry would only wait for its own timeout.
+        if (error instanceof CodedError && error.canRetry) throw error;
+        if (error instanceof Refusal) this.#logRefusal(entry, error);
+        failures.push(error);
+        return 'ignored';
+      }
+    });
+    // A mistake in the code comes before a refusal, so that the log has it.
+    if (failures.length > 0) throw failures.find((error) => !(error instanceof Refusal)) ?? failures[0];
+    return OUTCOMES.find((outcome) => outcomes.includes(outcome)) ?? 'ignored';
+  }
+
+  /** Checks all messages of an entry, and then commits them in their order. A refusal ends that. */
+  async #takeEntry(entry: Entry, request: RouteRequest, turns: KeyedQueue): Promise<Outcome> {
+    const messages = entry.messages();
+    if (messages.length === 0) return 'ignored';
+    const tenant = entry.tenant();
+    const receiptId = this.#receiptIdOf(entry.id(), tenant);
+    const all = messages.map((message) => this.#address(message, tenant));
+    const scoped = { ...request, ...tenantField(tenant) };
+    return turns.run([receiptId, ...all.map(({ id }) => id)], async () => {
+      let outcome: Outcome = 'repeated';
+      // No id has a slash before a number, so the receipts of further messages are those of no other entry.
+      for (const [index, addressed] of all.entries())
+        if (await this.#takeOnce(index === 0 ? receiptId : `${receiptId}/${index}`, addressed, scoped))
+          outcome = 'done';
+      return outcome;
+    });
+  }
+
+  /**
+   * Commits the effect of a message with its receipt, unless that receipt exists.
+   * @returns whether the message was new
+   * @throws Refusal of the aggregate. It leaves no receipt, so the provider's retry is decided again.
+   */
+  async #takeOnce(causationid: string, { message, id, executor }: Addressed, request: RouteRequest): Promise<boolean> {
+    const isTaken = async () => (await this.#receipts.find(causationid)).revision > 0;
+    const lineage: Lineage = { ...toLineage(id, request), causationid };
+    const attempt = async () => {
+      if (await isTaken()) return false;
+      const { write, levels, refusal, committed } = await executor.execute(message, { lineage, fresh: true });
+      // Another process may have just committed this delivery, and so have caused the refusal.
+      if (refusal && (await isTaken())) return false;
+      if (refusal || !write) throw refusal ?? new Error('a message that is not refused has a write');
+      const answer = write.events.length > 0 ? this.#receipts.toRecorded(write) : ({ outcome: 'done' } as const);
+      const { store, effects } = withLevels(this.#receipts.toAppend(causationid, NO_RECEIPT, { answer }), levels);
+      await store.append([write], effects);
+      committed?.();
+      return true;
+    };
+    const isNew = await executor.inTurn(message, lineage, () => retryOnConflict(this.#context.runtime, attempt));
+    return isNew === true;
+  }
+
+  /** The refusal's text is left out, since it may quote the delivery. */
+  #logRefusal(entry: Entry, { code }: Refusal): void {
+    const { name } = this.#source;
+    const fields = { code, webhook: name, delivery: readId(entry) };
+    this.#context.runtime.logger.warn(fields, `a delivery of the webhook ${name} was refused with ${code}`);
+  }
+
+  /** An id that does not fit into a name is hashed. The slash keeps its digest apart from the ids that fit. */
+  #receiptIdOf(deliveryId: string, tenant: string | undefined): string {
+    const { storedAs, route } = this.#source;
+    if (typeof deliveryId !== 'string' || deliveryId === '')
+      throw new TypeError(`the function id of the webhook ${route.path} must return a text that is not empty`);
+    const digest = () => `sha256/${hash('sha256', deliveryId, 'base64url')}`;
+    return `webhook:${scopedId(tenant, storedAs)}:${isStreamId(deliveryId) ? deliveryId : digest()}`;
+  }
+
+  #address(made: Named, tenant: string | undefined): Addressed {
+    const { commands } = this.#context.contract;
+    const command = Object.hasOwn(commands, made.type) ? commands[made.type] : undefined;
+    if (!command) return this.#addressEvent(made, tenant);
+    const aggregate = findAggregate(this.#context, command, this.#source.route);
+    const message = { type: command.type, data: checkMadeData(command, made.data, []) };
+    return {
+      message,
+      id: readStreamId(message.data, aggregate.rules.id, tenant),
+      executor: this.#context.use(aggregate),
+    };
+  }
+
+  #addressEvent(made: Named, tenant: string | undefined): Addressed {
+    const { storedAs, key, route } = this.#source;
+    const [message = made] = checkEvents(this.#context.contract, made);
+    if (key === undefined) throw new TypeError(`the webhook ${route.path} returns an event, so it needs a key`);
+    const id = readStreamId(message.data, key, tenant);
+    const executor: Addressed['executor'] = {
+      inTurn: (_message, _lineage, work) => work(),
+      execute: async (event, { lineage }) => {
+        const events = new EventWriter(this.#context, id, lineage).events([event]);
+        return { write: { stream: `${storedAs}:${id}`, expected: 'any', events } };
+      },
+    };
+    return { message, id, executor };
+  }
+}
+
+/** Returns an entry's id for the log. `handle` may have refused the entry because it has none. */
+function readId(entry: Entry): string | undefined {
+  try {
+    return entry.id();
+  } catch {
+    return undefined;
+  }
+}

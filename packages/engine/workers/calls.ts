@@ -1,0 +1,217 @@
+import type { Lineage } from '@tradewind/messages/envelope.ts';
+import { messageFields } from '@tradewind/chassis/log-fields.ts';
+import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
+import { Gauge } from 'prom-client';
+import type { PartContext } from '@tradewind/declaration/part.ts';
+import { workerErrors } from './errors.ts';
+import { isRecent, joinByWorker, readSlowCalls, SLOW_CALLS, type OverdueWorker } from './slow-calls.ts';
+
+/** How often a process with slow calls gives a sign of life. */
+const SIGN_EVERY_MS = 5_000;
+/** A call without a deadline is overdue after this time, or sooner if its saga sends the command again. */
+const OVERDUE_AFTER_MS = 30_000;
+/** A process that stops waits for a call until the call is this old. */
+const STOP_PATIENCE_MS = 10_000;
+
+export interface CallRequest {
+  /** The worker's queue. */
+  worker: string;
+  /** The lineage of the call's events. Its `causationid` is the id of the command. */
+  lineage: Lineage;
+  deadlineMs: number | undefined;
+  /** Called if the user's code returns after the runtime has stopped waiting for it. */
+  onLateEnd?: (() => void) | undefined;
+}
+
+/** One run of a worker's `run`, from its start until its promise settles, which may be never. */
+interface Call extends CallRequest {
+  since: number;
+  began: number;
+  isOverdue: boolean;
+  /** Aborts the call's signal, and stops waiting for the call. */
+  giveUp(error: Error): void;
+  timers: (() => void)[];
+}
+
+/**
+ * Knows the calls that the workers of one service run in this process. It ends the wait for a call at its deadline and
+ * at a stop, names the calls that are overdue, and tells the other processes that slow calls still run.
+ */
+export class WorkerCalls {
+  readonly #context: Pick<PartContext, 'runtime' | 'store'>;
+  readonly #workers = new Set<string>();
+  readonly #calls = new Map<string, Set<Call>>();
+  #process: string | undefined;
+  #cancelSign: (() => void) | undefined;
+  #hasSigned = false;
+  #isStopping = false;
+
+  constructor(context: Pick<PartContext, 'runtime' | 'store'>) {
+    this.#context = context;
+  }
+
+  /** The id by which a receipt names this process. */
+  get process(): string {
+    return (this.#process ??= this.#context.runtime.random.id());
+  }
+
+  /** Adds a worker to the metrics. */
+  add(worker: string): void {
+    if (this.#workers.size === 0) this.#registerMetrics();
+    this.#workers.add(worker);
+  }
+
+  /**
+   * Runs the user's code for a command.
+   * @throws CodedError `worker-deadline-passed` · `worker-unavailable`, or what `work` throws
+   */
+  run<Result>(request: CallRequest, work: (signal: AbortSignal) => Promise<Result>): Promise<Result> {
+    const { clock } = this.#context.runtime;
+    const { worker, lineage, deadlineMs } = request;
+    const { promise, resolve, reject } = Promise.withResolvers<Result>();
+    const controller = new AbortController();
+    const giveUp = (error: Error) => (reject(error), controller.abort(error));
+    const call: Call = { ...request, since: clock.now(), began: clock.elapsed(), isOverdue: false, giveUp, timers: [] };
+    const passDeadline = () => {
+      this.#markOverdue(call);
+      giveUp(
+        workerErrors.error('worker-deadline-passed', `the worker ${worker} has not returned within ${deadlineMs} ms`),
+      );
+    };
+    if (deadlineMs !== undefined) call.timers.push(clock.after(deadlineMs, passDeadline));
+    this.#calls.set(lineage.causationid, (this.#calls.get(lineage.causationid) ?? new Set()).add(call));
+    if (this.#isStopping) this.#giveUpSoon(call);
+    else this.#cancelSign ??= clock.after(SIGN_EVERY_MS, () => void this.#sign());
+    const end = () => this.#end(call, controller.signal.aborted);
+    work(controller.signal).then(
+      (result) => (end(), resolve(result)),
+      (error: unknown) => (end(), reject(error)),
+    );
+    return promise;
+  }
+
+  /** Whether the user's code still runs for a command in this process, even past its deadline. */
+  isRunning(commandId: string): boolean {
+    return this.#calls.has(commandId);
+  }
+
+  /**
+   * Whether the user's code may still run for a command, here or elsewhere.
+   * @param runners when each process began its last call, as the command's receipt has it.
+   */
+  async mayBeRunning(commandId: string, runners?: Record<string, number>): Promise<boolean> {
+    return this.isRunning(commandId) || this.mayRunElsewhere(runners);
+  }
+
+  /** Whether another of these processes may still run a call that it began after `since`. */
+  async mayRunElsewhere(runners: Record<string, number> = {}, since = 0): Promise<boolean> {
+    const { runtime, store } = this.#context;
+    const others = Object.entries(runners).filter(([process, at]) => process !== this.#process && at > since);
+    if (others.some(([, at]) => isRecent(at, runtime.clock.now()))) return true;
+    if (others.length === 0) return false;
+    const { signs } = await readSlowCalls(store);
+    return others.some(([process]) => isRecent(signs[process]?.at, runtime.clock.now()));
+  }
+
+  /** Notes that a saga has stopped waiting for a command, and has sent it again. */
+  noteResent(commandId: string): void {
+    for (const call of this.#calls.get(commandId) ?? []) if (call.deadlineMs === undefined) this.#markOverdue(call);
+  }
+
+  start(): void {
+    this.#isStopping = false;
+  }
+
+  /** Limits the wait for all calls, so that the consumers can stop. */
+  stop(): void {
+    if (this.#isStopping) return;
+    this.#isStopping = true;
+    this.#cancelSign?.();
+    this.#cancelSign = undefined;
+    for (const call of this.#all()) this.#giveUpSoon(call);
+  }
+
+  #giveUpSoon(call: Call): void {
+    const { clock } = this.#context.runtime;
+    const giveUp = () => {
+      call.timers.forEach((cancel) => cancel());
+      call.giveUp(workerErrors.error('worker-unavailable', `the process of the worker ${call.worker} stops`));
+    };
+    call.timers.push(clock.after(call.isOverdue ? 0 : STOP_PATIENCE_MS - (clock.elapsed() - call.began), giveUp));
+  }
+
+  #end(call: Call, isLate: boolean): void {
+    const { causationid } = call.lineage;
+    const ofCommand = this.#calls.get(causationid);
+    call.timers.forEach((cancel) => cancel());
+    if (ofCommand?.delete(call) && ofCommand.size === 0) this.#calls.delete(causationid);
+    if (isLate && !this.#isStopping) call.onLateEnd?.();
+  }
+
+  #markOverdue(call: Call): void {
+    if (call.isOverdue) return;
+    call.isOverdue = true;
+    const { clock, logger } = this.#context.runtime;
+    const { worker, lineage, deadlineMs } = call;
+    const seconds = Math.round((clock.elapsed() - call.began) / 100) / 10;
+    const cure =
+      deadlineMs === undefined ? 'give the worker a deadline, and pass its signal on' : 'its signal is aborted';
+    logger.warn(
+      { code: 'worker-overdue', worker, ...messageFields(lineage) },
+      `the worker ${worker} has not returned for ${lineage.correlationid} after ${seconds} s: ${cure}`,
+    );
+  }
+
+  /** Tells the other processes and the console of the slow calls, for as long as there are any. */
+  async #sign(): Promise<void> {
+    const { clock, logger } = this.#context.runtime;
+    const ageOf = (call: Call) => clock.elapsed() - call.began;
+    for (const call of this.#all())
+      if (call.deadlineMs === undefined && ageOf(call) >= OVERDUE_AFTER_MS) this.#markOverdue(call);
+    const hasSlow = this.#all().some((call) => call.isOverdue || ageOf(call) >= SIGN_EVERY_MS / 2);
+    const goesOn = this.#calls.size > 0;
+    this.#cancelSign = goesOn ? clock.after(SIGN_EVERY_MS, () => void this.#sign()) : undefined;
+    if (!hasSlow && !this.#hasSigned) return;
+    this.#hasSigned = hasSlow;
+    await retryOnConflict(this.#context.runtime, () => this.#writeSign(hasSlow)).catch((err: unknown) =>
+      logger.info({ err }, 'the slow calls of workers were not recorded'),
+    );
+  }
+
+  async #writeSign(hasSlow: boolean): Promise<void> {
+    const { runtime, store } = this.#context;
+    const { revision, signs } = await readSlowCalls(store);
+    const now = runtime.clock.now();
+    const others = Object.entries(signs).filter(([process, { at }]) => process !== this.process && isRecent(at, now));
+    const own = hasSlow ? { [this.process]: { at: now, overdue: this.#overdue() } } : {};
+    const data = { ...Object.fromEntries(others), ...own };
+    await store.append([], { levels: [{ name: SLOW_CALLS, expected: revision, data }] });
+  }
+
+  #overdue(): OverdueWorker[] {
+    const overdue = this.#all().filter(({ isOverdue }) => isOverdue);
+    return joinByWorker(
+      overdue.map(({ worker, since, lineage }) => ({ worker, calls: 1, since, oldest: lineage.correlationid })),
+    );
+  }
+
+  #all(): Call[] {
+    return [...this.#calls.values()].flatMap((calls) => [...calls]);
+  }
+
+  #registerMetrics(): void {
+    const counts = () => {
+      const overdue = this.#overdue();
+      return [...this.#workers].map((worker) => overdue.find((each) => each.worker === worker) ?? { worker, calls: 0 });
+    };
+    new Gauge({
+      name: 'worker_calls_overdue',
+      help: 'Calls of a worker that still run, although their deadline has passed or their saga has stopped waiting.',
+      labelNames: ['worker'],
+      registers: [this.#context.runtime.metrics],
+      collect() {
+        for (const { worker, calls } of counts()) this.set({ worker }, calls);
+      },
+    });
+  }
+}

@@ -1,0 +1,95 @@
+import { inTenant } from '@tradewind/chassis/tenant.ts';
+import { checkEvents, EventWriter } from '@tradewind/declaration/commands/own-events.ts';
+import type { PartContext, CreatedPart } from '@tradewind/declaration/part.ts';
+import { commandSettings } from '@tradewind/declaration/parts/handler.ts';
+import type { WorkContext, Worked, WorkerDefinition, DeclaredWorker } from '@tradewind/declaration/parts/worker.ts';
+import type { PartRecovery } from '@tradewind/declaration/recovery.ts';
+import { firstOf } from '@tradewind/declaration/tenants/tenants.ts';
+import type { Uncommitted } from '@tradewind/declaration/workers/transactional.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
+import type { CommandType, DataOf, Named } from '@tradewind/messages/contract.ts';
+import { Refusal } from '@tradewind/messages/decider.ts';
+import type { Lineage } from '@tradewind/messages/envelope.ts';
+import { scopedText } from '@tradewind/messages/tenant.ts';
+import { dispatcherPart } from '../commands/dispatcher.ts';
+import type { Executor } from '../commands/executor.ts';
+import { Confinement } from './confinement.ts';
+import { Limiter } from './limiter.ts';
+
+/** Creates the executor that calls a worker's code, and turns its result into the write of its answer. */
+export function createWorker<Command extends CommandType, Db, StandIn>(
+  { name, storedAs, command, definition, deadlineMs, keyIn, retry }: DeclaredWorker<Command, Db, StandIn>,
+  context: PartContext,
+): CreatedPart<undefined> {
+  const { contract, runtime, http, use } = context;
+  const { calls } = use(dispatcherPart);
+  const { limits } = definition;
+  const keyOf = ({ data }: Pick<Named, 'data'>, { tenant }: Lineage) =>
+    keyIn ? scopedText(tenant, keyIn(data), context.tenants !== undefined) : '';
+  calls.add(command.queue);
+  const limited = limits && {
+    limiter: new Limiter(context, { worker: command.queue, limits, prefetch: use(commandSettings).PREFETCH }),
+    keyOf,
+  };
+  const confinement = new Confinement(name, definition, context);
+  const executor: Executor = {
+    actsOutside: true,
+    isConfined: () => confinement.holds,
+    limited,
+    retry,
+    inTurn: (_command, _lineage, work) => work(),
+    async execute({ data }, { lineage, undoes, confined, onLateEnd }) {
+      const { correlationid, causationid: key, tenant = firstOf(context.tenants) } = lineage;
+      const noteEnd = limits && context.watchCall?.({ worker: command.queue, limits, key: keyOf({ data }, lineage) });
+      let worked: Uncommitted<Worked> | undefined;
+      try {
+        worked = await calls.run({ worker: command.queue, lineage, deadlineMs, onLateEnd }, (signal) => {
+          const call = (reach = { use, http }) =>
+            perform(definition, data, { key, tenant, undoes, signal, runtime, ...reach });
+          return inTenant(lineage.tenant, () => (confined ? confinement.run(call) : call()));
+        });
+        const events = new EventWriter(context, correlationid, lineage).events(
+          checkEvents(contract, worked.result ?? undefined),
+        );
+        return {
+          write: { stream: `${storedAs}:${correlationid}`, expected: 'any', events },
+          transaction: worked.transaction,
+        };
+      } catch (refusal) {
+        void worked?.transaction?.end();
+        if (refusal instanceof Refusal) return { refusal };
+        throw refusal;
+      } finally {
+        noteEnd?.();
+      }
+    },
+  };
+  const recovery = definition.transaction && lostWritesOf(name, storedAs, command.definition.type);
+  return { start: use(dispatcherPart).register([command], executor), ...(recovery && { recovery }) };
+}
+
+/** Calls the user's code, in a transaction if the worker asks for one. */
+async function perform<Command extends CommandType, Db, StandIn>(
+  { run, simulate, transaction }: WorkerDefinition<Command, Worked | Promise<Worked>, Db, StandIn>,
+  data: DataOf<Command>,
+  context: WorkContext,
+): Promise<Uncommitted<Worked>> {
+  if (!transaction) return { result: await run(data, context as WorkContext & { db: Db }) };
+  const { key, tenant, undoes, signal } = context;
+  return transaction.begin<Worked>(context, {
+    tenant,
+    signal,
+    run: (db) => run(data, { ...context, db }),
+    simulate: (db) => simulate?.(data, { key, tenant, undoes, db }),
+  });
+}
+
+/** Tells a recovery which events are the answers of a worker with a transaction, whose rows the log does not have. */
+function lostWritesOf(name: string, storedAs: string, handles: string): PartRecovery {
+  return {
+    implied({ subject, data }, { commandType }) {
+      const isEventless = commandType === handles && asRecord(data)['outcome'] === 'accepted';
+      return isEventless || subject.startsWith(`${storedAs}:`) ? { lostWrites: [`the worker ${name}`] } : {};
+    },
+  };
+}

@@ -1,0 +1,23 @@
+import { z } from 'zod';
+import { KEYS_VARIABLE } from './keys/port.ts';
+import type { PersonalMessages } from './personal-messages.ts';
+
+/** Returns the environment variables of a service with these personal fields. */
+export function personalSettings({ fields }: PersonalMessages): z.ZodRawShape {
+  const onOrOff = z.enum(['true', 'false']).default('false');
+  const switches = [...Map.groupBy(fields, ({ setting }) => setting)].flatMap(([setting, own]) => {
+    const names = [...new Set(own.map(({ name, subject }) => `\`${name}\` of \`${subject}\``))].join(', ');
+    const about = `Seals new values of ${names}, so that [a person can be erased](/docs/build/personal-data.md#switching-it-on)`;
+    return setting === undefined ? [] : [[setting, onOrOff.describe(about)] as const];
+  });
+  return {
+    [KEYS_VARIABLE]: z
+      .string()
+      .regex(/^(file:\/\/\/|postgres(ql)?:\/\/)/, 'must be a file:/// or a postgres:// URL')
+      .optional()
+      .describe(
+        'The [store of personal keys](/docs/build/personal-data.md#keys): a `postgres://` or `file:///` URL. On one machine it is a folder in the data folder',
+      ),
+    ...Object.fromEntries(switches),
+  };
+}

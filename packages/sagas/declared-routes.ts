@@ -1,0 +1,73 @@
+import type { Route } from '@tradewind/chassis/http/route.ts';
+import { engine } from '@tradewind/declaration/engine.ts';
+import type { Part, PartContext } from '@tradewind/declaration/part.ts';
+import {
+  checkOwner,
+  refuseFieldOptions,
+  warnOfSharedData,
+  type RouteSpec,
+} from '@tradewind/declaration/routes/route.ts';
+import type { Served } from '@tradewind/declaration/routes/served.ts';
+import { checkShown } from '@tradewind/declaration/routes/shown-fields.ts';
+import { idParam, WriteRequest } from '@tradewind/declaration/routes/write-request.ts';
+import { z } from 'zod';
+import type { SagaDefinition } from './definition.ts';
+import { sagaProblems } from './routes/problems.ts';
+import type { Sagas } from './runtime/sagas.ts';
+
+type SagaPart = Part<Sagas> & { definition: SagaDefinition };
+
+/**
+ * Declares the route that starts a saga. The start commits with the stored response, so an accepted request always has
+ * its saga.
+ */
+export function startRoute(saga: SagaPart, route: RouteSpec): Part<undefined, never> {
+  const { title: name, input, id: idField } = saga.definition;
+  const reader = new WriteRequest(input.definition.schema, route, idField);
+  refuseFieldOptions(route, ['shows'], 'its answer has no field of the input');
+  const part = toPart(saga, { action: 'start', target: saga, route }, (context, sagas) =>
+    engine().createStartRoute(context, sagas, route, reader),
+  );
+  return { ...part, warnings: () => warnOfSharedData(route, `whatever the input of a ${name} names`, 'POST') };
+}
+
+export function cancelRoute(saga: SagaPart, route: RouteSpec): Part<undefined, never> {
+  const { title: name } = saga.definition;
+  const param = idParam(route);
+  checkOwner(route, ...inputFieldsOf(saga.definition));
+  refuseFieldOptions(route, ['takes', 'fixed', 'shows'], 'it only cancels');
+  const part = toPart(saga, { action: 'cancel', target: saga, route }, (context, sagas) =>
+    engine().createCancelRoute(context, sagas, route, param),
+  );
+  return { ...part, warnings: () => warnOfSharedData(route, `every ${name}`, 'POST') };
+}
+
+/** Declares the route that returns a saga's current status from its store. */
+export function readRoute(saga: SagaPart, route: RouteSpec): Part<undefined, never> {
+  checkOwner(route, ...inputFieldsOf(saga.definition));
+  checkShown(route, ...inputFieldsOf(saga.definition));
+  const part = toPart(saga, { action: 'progress', target: saga, route }, (context, sagas) =>
+    engine().createProgressRoute(context, sagas, route),
+  );
+  return { ...part, warnings: () => warnOfSharedData(route, `every ${saga.definition.name}`) };
+}
+
+function toPart(
+  saga: SagaPart,
+  serves: Served,
+  create: (context: PartContext, sagas: Sagas) => Route,
+): Part<undefined, never> {
+  return {
+    kind: 'route',
+    uses: [saga],
+    serves,
+    create: (context) => ({ routes: [create(context, context.use(saga))], problems: sagaProblems }),
+  };
+}
+
+function inputFieldsOf({ title, input: { definition } }: SagaDefinition): [fields: string[], what: string] {
+  return [
+    definition.schema instanceof z.ZodObject ? Object.keys(definition.schema.shape) : [],
+    `the input of a ${title}`,
+  ];
+}

@@ -1,0 +1,41 @@
+import { engine } from '@tradewind/declaration/engine.ts';
+import type { Part } from '@tradewind/declaration/part.ts';
+import {
+  checkOwner,
+  refuseFieldOptions,
+  warnOfSharedData,
+  type RouteSpec,
+} from '@tradewind/declaration/routes/route.ts';
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { refuseRule } from '@tradewind/views/declared-routes.ts';
+import type { Query } from './definition.ts';
+import type { Exports } from './export.ts';
+
+export const csvExports: Part<Exports, never> = {
+  kind: 'exports',
+  create: (context) => engine().createExports(context),
+};
+
+/**
+ * Declares the `GET` route of a query.
+ * @throws CodedError `declaration-invalid`
+ */
+export function queryRoute(query: Query, spec: RouteSpec, doubts: string[]): Part<unknown, never> {
+  const subject = `the query ${query.name}`;
+  const stray = spec.params.find((param) => !(param in query.input.shape));
+  if (stray) refuseDeclaration(`GET ${spec.path} has the parameter ${stray}: add it to the "input" of ${subject}`);
+  refuseFieldOptions(spec, ['shows'], `the "row" of ${subject} chooses its fields`);
+  checkOwner(spec, Object.keys(query.row.shape), `the "row" of ${subject}`);
+  if (!query.single) {
+    checkOwner(spec, Object.keys(query.input.shape), `the "input" of ${subject}`);
+    refuseRule(spec);
+  }
+  return {
+    kind: 'route',
+    uses: [query.tables, ...query.projections, csvExports],
+    serves: { action: 'query', target: query, route: spec },
+    warnings: () => [...doubts, ...warnOfSharedData(spec, `every row of ${subject}`)],
+    unplayed: subject,
+    create: (context) => engine().createQueryRoute(query, spec, context),
+  };
+}

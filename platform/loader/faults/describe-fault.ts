@@ -1,0 +1,54 @@
+import { stripVTControlCharacters } from 'node:util';
+import { errorMessage, isErrorLike } from '@tradewind/chassis/error-message.ts';
+import { cureOf } from './cure.ts';
+import { findLocation, findPossibleLocations, findSyntaxError } from './find-location.ts';
+
+const MAX_PLACES = 3;
+const MAX_JSON_LENGTH = 300;
+
+/** An error whose message is the description of its cause. */
+export class DescribedFault extends Error {
+  constructor(cause: unknown) {
+    super(describeFault(cause), { cause });
+  }
+}
+
+/** Describes what was thrown in one line, prefixed with the user's file and line if they are known. */
+export function describeFault(error: unknown): string {
+  if (error instanceof DescribedFault) return error.message;
+  return describeAt(findLocation(error) ?? (error instanceof SyntaxError ? findSyntaxError() : undefined), error);
+}
+
+/** Formats an error as its location, its first line and its cure, with paths relative to the current folder. */
+export function describeAt(place: string | undefined, error: unknown): string {
+  const line = summarise(error);
+  const located = place ? `${place}: ${line.replace(/ imported from \S.*$/, '')}` : line;
+  const advice = cureOf(error) ?? (place ? undefined : explainMissingPlace(error));
+  return shortenPaths(stripVTControlCharacters(advice ? `${located}; ${advice}` : located));
+}
+
+/** Returns the user's file and line of an error, relative to the current folder. */
+export function locate(error: unknown): string | undefined {
+  const place = findLocation(error);
+  return place && shortenPaths(place);
+}
+
+function shortenPaths(text: string): string {
+  const folder = process.cwd().replaceAll(/[^\w/]/g, '\\$&');
+  return text.replaceAll('file://', '').replaceAll(new RegExp(`(?<=^|[ '"])${folder}/`, 'g'), '');
+}
+
+function summarise(error: unknown): string {
+  const message = errorMessage(error).trim();
+  if (!isErrorLike(error)) return `throws ${message.split('\n')[0]}`;
+  // The message of a ZodError is indented JSON, whose first line says nothing.
+  if (/^[[{]\n/.test(message)) return message.replaceAll(/\s+/g, ' ').slice(0, MAX_JSON_LENGTH);
+  return message.split('\n')[0] || error.name;
+}
+
+function explainMissingPlace(error: unknown): string | undefined {
+  const places = findPossibleLocations(error);
+  if (!places) return undefined;
+  const perhaps = places.length > 0 ? `; perhaps it comes from ${places.slice(0, MAX_PLACES).join(' or ')}` : '';
+  return `that is not an Error, and so has no stack${perhaps}`;
+}

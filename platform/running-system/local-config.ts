@@ -1,0 +1,53 @@
+import path from 'node:path';
+import { readConfig } from '@tradewind/chassis/config.ts';
+import { readSettings } from '@tradewind/engine/create-service.ts';
+import type { System } from '@tradewind/declaration/system.ts';
+import { admissionConfig } from '@tradewind/gateway/config.ts';
+import { readWholeNumber } from '@tradewind/host/read-whole-number.ts';
+import { readPartitions } from '@tradewind/service-runner/config.ts';
+import { z } from 'zod';
+
+export type Environment = Record<string, string | undefined>;
+
+/** The number of processes of each service; one by default. Of several gateways one serves, and the others stand by. */
+export type Replicas = Record<string, number>;
+
+/** The variables of the one process that `tradewind start` runs, besides those of the gateway and the services. */
+export const startConfig = {
+  RUN_LIKE: z.enum(['services', 'serve'], 'must be services or serve').default('services'),
+};
+
+/** The configuration of a platform on this machine, read from the environment. */
+export interface LocalConfig {
+  port: number;
+  data: string;
+  replicas?: Replicas;
+  /** The environment with the settings of the services and the gateway, and the variables of OpenTelemetry. */
+  env: Environment;
+}
+
+/**
+ * Reads PORT, DATA and REPLICAS, and checks the settings of every service and of the gateway before anything starts.
+ * @throws Error with a line for each variable that is wrong.
+ */
+export function readLocalConfig(system: System, env: Environment): LocalConfig {
+  const port = readWholeNumber(env, 'PORT', { fallback: 8080, low: 0, high: 65_535 });
+  readConfig(z.object({ ...admissionConfig, ...startConfig }), env);
+  readPartitions(env);
+  for (const each of system.services) readSettings(each, env);
+  const count = readWholeNumber(env, 'REPLICAS', { fallback: 1, low: 1, high: 5 });
+  const { replicated = system.services.map(({ name }) => name) } = system;
+  return {
+    port,
+    data: path.resolve(env.DATA || '.tradewind'),
+    ...(count > 1 && { replicas: { ...Object.fromEntries(replicated.map((name) => [name, count])), gateway: 2 } }),
+    env,
+  };
+}
+
+/** Returns the environment variables that are set and whose names pass `wanted`. */
+export function pickVariables(env: Environment, wanted: (name: string) => boolean): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(env).flatMap(([name, value]) => (value && wanted(name) ? [[name, value]] : [])),
+  );
+}

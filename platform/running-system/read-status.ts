@@ -1,0 +1,59 @@
+import type { PlatformStatus } from '@tradewind/console/status.ts';
+import type { ServiceNeeds } from '@tradewind/declaration/service.ts';
+import type { System } from '@tradewind/declaration/system.ts';
+import { overdueIn, type SlowCalls } from '@tradewind/engine/workers/slow-calls.ts';
+import { totalLag } from '@tradewind/log/total-lag.ts';
+import type { BrokerConnections } from './brokers.ts';
+
+/** The sources from which the console's status is read. */
+export interface StatusSources extends Pick<BrokerConnections, 'log' | 'tasks'> {
+  /** Returns the gateway's origin and an operator's token, for fetching the system's counts. */
+  gateway(): Promise<{ origin: string; token: string }>;
+  outboxes(): Promise<PlatformStatus['outboxes']>;
+  /** Reads what the processes of a service have told of their slow calls. */
+  slowCalls(service: string): Promise<SlowCalls>;
+  /** Counts a consumer group's parked records; undefined for a group that does not park. */
+  parkedRecords(group: string): Promise<number | undefined>;
+}
+
+export async function readStatus(
+  system: System,
+  { log, tasks, gateway, outboxes: readOutboxes, parkedRecords, slowCalls }: StatusSources,
+): Promise<PlatformStatus> {
+  const groupOf = async (group: string): Promise<PlatformStatus['groups'][number]> => {
+    const { topics } = system.services.flatMap(({ needs }) => needs.groups).find(({ name }) => name === group) ?? {};
+    const [lag, parked] = await Promise.all([totalLag(log, group, topics), parkedRecords(group)]);
+    return { group, lag, ...(parked !== undefined && { parked }) };
+  };
+  const withWorkers = system.services.filter(({ parts }) => parts.some(({ kind }) => kind === 'worker'));
+  const [counts, queues, groups, outboxes, signs] = await Promise.all([
+    fetchCounts(system, gateway),
+    tasks.depths(),
+    log.groups().then((names) => Promise.all(names.sort().map(groupOf))),
+    readOutboxes(),
+    Promise.all(withWorkers.map(({ name }) => slowCalls(name))),
+  ]);
+  const brokers = { log: log.features.adapter, tasks: tasks.features.adapter };
+  const at = Date.now();
+  return { at, counts, queues, groups, outboxes, overdue: signs.flatMap((each) => overdueIn(each, at)), brokers };
+}
+
+/** Whether a service has a consumer group of this name that parks records. */
+export function parks({ groups }: ServiceNeeds, group: string): boolean {
+  return groups.some((each) => each.name === group && each.parks);
+}
+
+/**
+ * Fetches the system's counts by state from the gateway.
+ * @throws Error when the gateway does not return them.
+ */
+async function fetchCounts({ counts }: System, gateway: StatusSources['gateway']): Promise<PlatformStatus['counts']> {
+  if (counts === undefined) return {};
+  const { origin, token } = await gateway();
+  const answer = await fetch(origin + counts, {
+    headers: { authorization: `Bearer ${token}` },
+    signal: AbortSignal.timeout(5_000),
+  });
+  if (!answer.ok) throw new Error(`${counts} answered with the status ${answer.status}`);
+  return (await answer.json()) as PlatformStatus['counts'];
+}
