@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { EventStore } from '@tradewind/event-store/port.ts';
-import { readMark, writeMark } from './mark.ts';
+import { markLevel } from './mark.ts';
 import type { Loss, RecoveryReport } from './report.ts';
 
 /** The most losses that a store remembers as reported, since the list is rewritten with each batch of a recovery. */
@@ -18,9 +18,10 @@ export async function noteReported(
   { losses, counts }: RecoveryReport,
 ): Promise<void> {
   if (counts.losses === counts.reportedBefore) return;
-  const stored = await readMark(store);
+  const stored = await markLevel.read(store);
   // If the report's list is truncated, earlier losses may be missing from it, so their digests are kept.
-  const earlier = counts.losses > losses.length ? (stored.mark.reported ?? []) : [];
+  const earlier = counts.losses > losses.length ? (stored.data.reported ?? []) : [];
   const reported = [...new Set([...earlier, ...losses.map(digestOf)])].slice(-MAX_REMEMBERED);
-  await writeMark(store, stored, { ...stored.mark, reported });
+  // Unlike `takeBack`, an ordinary append does not block a running service.
+  await markLevel.write(store, stored.revision, { ...stored.data, reported });
 }

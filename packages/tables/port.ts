@@ -66,8 +66,8 @@ export interface Remnant {
 }
 
 export interface Contents {
-  /** Says why a projection cannot fill these tables. @param claimed those of them that it has filled before. */
-  findUnfit(tables: readonly string[], claimed: readonly string[]): Promise<string | undefined>;
+  /** Says why a projection cannot fill these tables. @param adopted those of them that it has filled before. */
+  findUnfit(tables: readonly string[], adopted: readonly string[]): Promise<string | undefined>;
   /** Deletes the rows of all tenants. */
   empty(tables: readonly string[]): Promise<void>;
   /** Counts the rows of all tenants. The count of a large table is the server's estimate. */

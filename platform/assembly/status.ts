@@ -1,6 +1,6 @@
-import { parks, readStatus, type StatusSources } from '@tradewind/running-system/read-status.ts';
-import { readSlowCalls } from '@tradewind/engine/workers/slow-calls.ts';
 import type { System } from '@tradewind/declaration/system.ts';
+import { slowCallsLevel } from '@tradewind/engine/workers/slow-calls.ts';
+import { parks, readStatus, type StatusSources } from '@tradewind/running-system/read-status.ts';
 import type { Assembly } from './assemble.ts';
 
 /** Reads the status that the console shows, through the ports of the running services. */
@@ -18,7 +18,7 @@ export function readStatusOf(system: System, { services, brokers }: Assembly, ga
       ),
     async slowCalls(service) {
       const { store } = stores.find(({ name }) => name === service) ?? {};
-      return store ? (await readSlowCalls(store)).signs : {};
+      return store ? (await slowCallsLevel.read(store)).data : {};
     },
     parkedRecords: async (group) =>
       (await services.find(({ declared }) => parks(declared.needs, group))?.lot?.standing(group))?.records,

@@ -26,7 +26,7 @@ export async function readStatus(
     return { group, lag, ...(parked !== undefined && { parked }) };
   };
   const withWorkers = system.services.filter(({ parts }) => parts.some(({ kind }) => kind === 'worker'));
-  const [counts, queues, groups, outboxes, signs] = await Promise.all([
+  const [counts, queues, groups, outboxes, heartbeats] = await Promise.all([
     fetchCounts(system, gateway),
     tasks.depths(),
     log.groups().then((names) => Promise.all(names.sort().map(groupOf))),
@@ -35,7 +35,7 @@ export async function readStatus(
   ]);
   const brokers = { log: log.features.adapter, tasks: tasks.features.adapter };
   const at = Date.now();
-  return { at, counts, queues, groups, outboxes, overdue: signs.flatMap((each) => overdueIn(each, at)), brokers };
+  return { at, counts, queues, groups, outboxes, overdue: heartbeats.flatMap((each) => overdueIn(each, at)), brokers };
 }
 
 /** Whether a service has a consumer group of this name that parks records. */

@@ -2,7 +2,7 @@ import { StandardPool } from '@tradewind/chassis/postgres/pool.ts';
 import type { PlatformStatus } from '@tradewind/console/status.ts';
 import { databaseName } from '@tradewind/declaration/access.ts';
 import type { System } from '@tradewind/declaration/system.ts';
-import { SLOW_CALLS, type SlowCalls } from '@tradewind/engine/workers/slow-calls.ts';
+import { slowCallsLevel, type SlowCalls } from '@tradewind/engine/workers/slow-calls.ts';
 import type { BrokerConnections } from './brokers.ts';
 import { parks, readStatus, type StatusSources } from './read-status.ts';
 
@@ -48,7 +48,10 @@ export function openStatusReader(
   };
   const slowCalls = async (service: string) => {
     const { pool } = services.find(({ name }) => name === service) ?? {};
-    return (await pool?.query<{ data: SlowCalls }>({ text: READ_LEVEL, values: [SLOW_CALLS] }))?.rows[0]?.data ?? {};
+    return (
+      (await pool?.query<{ data: SlowCalls }>({ text: READ_LEVEL, values: [slowCallsLevel.nameOf()] }))?.rows[0]
+        ?.data ?? {}
+    );
   };
   return {
     status: () => readStatus(system, { log, tasks, gateway, outboxes, parkedRecords, slowCalls }),

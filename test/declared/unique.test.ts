@@ -109,7 +109,7 @@ describe('a unique value', () => {
     ]);
   });
 
-  test('is not claimed by a command that another field refuses', async () => {
+  test('is not reserved by a command that another field refuses', async () => {
     const own = await bed.start(pagesWith({ folder: (page) => page.folder, slug: (page) => page.slug }));
     expect([
       await place(own, 'p1', 'a', 'x'),
@@ -312,8 +312,8 @@ describe('a rule over stored data', () => {
     await setEmail(own, 'cy', 'a@example.com');
     const twice = 'user-cy has the same email as user-ada';
     expect(await askLedger(users)).toEqual([
-      'user-ada has not claimed its email',
-      'user-bob has not claimed its email',
+      'user-ada has not reserved its email',
+      'user-bob has not reserved its email',
       twice,
     ]);
     await own.stop();

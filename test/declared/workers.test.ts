@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { readServiceReport } from '@tradewind/chassis/service-report.ts';
 import { SharedCommits } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
-import { overdueIn, readSlowCalls } from '@tradewind/engine/workers/slow-calls.ts';
+import { overdueIn, slowCallsLevel } from '@tradewind/engine/workers/slow-calls.ts';
 import { contract, get, id, post, Refusal, saga, service, worker, z, type Duration } from 'tradewind';
 import { SystemTestBed, type Replica } from '../system-test-bed.ts';
 import { ending, expectLedgerToHold } from './endings.ts';
@@ -47,7 +47,8 @@ function printShop({ deadline, hangsOnce = false }: { deadline?: Duration; hangs
 
 const order = (replica: Replica, jobId: string) => bed.request(replica, 'POST /jobs', { body: { jobId } });
 const of = (jobId: string) => told.filter((line) => line.endsWith(` ${jobId}`)).map((line) => line.split(' ')[0]);
-const overdue = async ({ ports }: Replica) => overdueIn((await readSlowCalls(ports.store!)).signs, bed.clock.now());
+const overdue = async ({ ports }: Replica) =>
+  overdueIn((await slowCallsLevel.read(ports.store!)).data, bed.clock.now());
 
 test('calls that never return hold one slot each, are named, and a healthy job is done meanwhile', async () => {
   const declared = printShop();

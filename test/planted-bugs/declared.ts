@@ -19,8 +19,8 @@ export const declaredBugs: Mutant[] = [
   inFile('engine/commands/receipt-store.ts')(
     'receipt-unchecked',
     'a receipt is overwritten, whatever was stored meanwhile',
-    'expected: revision, data: receipt',
-    "expected: 'any' as const, data: receipt",
+    'levels: [level]',
+    "levels: [{ ...level, expected: 'any' as const }]",
   ),
   inFile('engine/commands/handle-command.ts')(
     'receipt-after-the-events',

@@ -8,7 +8,9 @@ export const uniqueBugs: Mutant[] = [
     name: 'unique-claim-unfenced',
     description: 'a commit claims a unique value, though another has claimed it since it was read',
     system,
-    patches: [{ file: 'packages/engine/unique/levels.ts', find: 'expected: revision,', replace: "expected: 'any'," }],
+    patches: [
+      { file: 'packages/engine/unique/levels.ts', find: 'toChange(revision,', replace: "toChange('any' as never," },
+    ],
   },
   {
     name: 'unique-claim-after-commit',

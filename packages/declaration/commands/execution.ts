@@ -25,7 +25,7 @@ export interface ExecutionContext {
  */
 export interface Execution {
   write?: StreamWrite;
-  /** The claims of unique values, which must be committed with the write. */
+  /** The reservations of unique values, which must be committed with the write. */
   levels?: LevelChange[] | undefined;
   refusal?: Refusal;
   /** A worker's own writes, which commit with its answer. */

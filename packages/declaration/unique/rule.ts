@@ -79,7 +79,7 @@ function toEntry(declared: Unique<unknown>[string]): UniqueEntry<unknown> {
   return typeof declared === 'function' ? { value: declared } : declared;
 }
 
-/** Lists the entries of `unique`, each with the keys under which its value is claimed. */
+/** Lists the entries of `unique`, each with the keys under which its value is reserved. */
 export function entriesOf({ unique = {} }: UniqueRules): (UniqueEntry<unknown> & { field: string; keys: string[] })[] {
   return Object.entries(unique).map(([field, declared]) => {
     const entry = toEntry(declared);

@@ -114,7 +114,7 @@ export class AggregateExecutor implements Executor, RunningAggregate {
       const after = checkFoldable(() => this.#states.evolve(before, copies));
       const encoded = new EventWriter(this.#context, id, lineage).events(events);
       const write = { stream: before.stream, expected: before.version, events: encoded };
-      const levels = this.#unique && (await this.#unique.claim(before, after));
+      const levels = this.#unique && (await this.#unique.reserve(before, after));
       return { before, after, events, write, levels, committed: () => this.#states.cacheCommitted(before, after) };
     } catch (refusal) {
       if (!(refusal instanceof Refusal)) throw refusal;

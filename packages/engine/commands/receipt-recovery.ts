@@ -1,9 +1,9 @@
-import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { Part } from '@tradewind/declaration/part.ts';
 import type { DoubtfulCommand, EventCause, Implied } from '@tradewind/declaration/recovery.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { DispatchContext } from './delivered.ts';
+import { toWire, receiptLevels } from './receipt-store.ts';
 import { recordEvent, type Receipt } from './receipt.ts';
-import { receiptName, toWire } from './receipt-store.ts';
 
 /** Rebuilds the receipts that a restore of the service's database has lost. */
 export class ReceiptRecovery {
@@ -19,7 +19,7 @@ export class ReceiptRecovery {
     const undone = undoes && this.#parts.executors.has(undoes.type) ? undoes.id : undefined;
     const compensation = undone === undefined ? undefined : { id: commandId, unless: [] };
     const data = (before: unknown) => recordEvent(before ?? {}, toWire(event), compensation);
-    return { levels: [{ name: receiptName(undone ?? commandId), data }] };
+    return { levels: [{ name: receiptLevels.nameOf(undone ?? commandId), data }] };
   }
 
   /**

@@ -1,4 +1,5 @@
 import type { PlannedAppend } from '@tradewind/event-store/joint-append.ts';
+import { TypedLevels } from '@tradewind/event-store/levels/typed.ts';
 import type { EventStore, StreamWrite } from '@tradewind/event-store/port.ts';
 import type { WireMessage } from '@tradewind/messages/codec.ts';
 import { tenantField } from '@tradewind/messages/tenant.ts';
@@ -11,9 +12,8 @@ export interface StoredReceipt {
 
 export const NO_RECEIPT: StoredReceipt = { revision: 0, receipt: {} };
 
-export function receiptName(commandId: string): string {
-  return `receipt:${commandId}`;
-}
+/** The receipts, by the ids of their commands. */
+export const receiptLevels = new TypedLevels<Receipt>('receipt', {});
 
 /** Returns a message as a receipt embeds it. It keeps its tenant, whose keys seal its personal fields. */
 export function toWire({ type, data, tenant }: WireMessage): WireMessage {
@@ -31,8 +31,8 @@ export class ReceiptStore {
   }
 
   async find(commandId: string): Promise<StoredReceipt> {
-    const [level] = await this.#context.store.findLevels([receiptName(commandId)]);
-    return level ? { revision: level.revision, receipt: level.data as Receipt } : NO_RECEIPT;
+    const { revision, data } = await receiptLevels.read(this.#context.store, commandId);
+    return { revision, receipt: data };
   }
 
   /**
@@ -57,7 +57,7 @@ export class ReceiptStore {
     receipt: Receipt,
     writes: StreamWrite[] = [],
   ): PlannedAppend {
-    const level = { name: receiptName(commandId), expected: revision, data: receipt };
+    const level = receiptLevels.toChange(revision, receipt, commandId);
     return { store: this.#context.store, writes, effects: { levels: [level] } };
   }
 

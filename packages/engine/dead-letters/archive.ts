@@ -1,13 +1,17 @@
 import { createHash } from 'node:crypto';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
+import { toDetail } from '@tradewind/declaration/commands/engine-events.ts';
+import { TypedLevels } from '@tradewind/event-store/levels/typed.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import type { DeadLetter, Tasks } from '@tradewind/tasks/port.ts';
-import { toDetail } from '@tradewind/declaration/commands/engine-events.ts';
 import type { ArchivedLetter } from './schemas.ts';
 
-/** The name prefixes of the levels with archived dead letters. The ledger reads only those that operators have archived. */
-export const ARCHIVES = { byHand: 'archived-letter:', superseded: 'superseded-letter:' };
+/** The levels with archived dead letters. The ledger reads only those that operators have archived. */
+const ARCHIVES = {
+  byHand: new TypedLevels<ArchivedLetter | undefined>('archivedLetter', undefined),
+  superseded: new TypedLevels<ArchivedLetter | undefined>('supersededLetter', undefined),
+};
 
 /** The most dead letters of one commit. */
 const BATCH_SIZE = 50;
@@ -39,40 +43,37 @@ export class Archive {
   async add(kind: keyof typeof ARCHIVES, queue: string, all: Archiving[]): Promise<number> {
     if (all.length === 0) return 0;
     const at = new Date(this.#runtime.clock.now()).toISOString();
-    const records = new Map(
-      all.map((each) => [ARCHIVES[kind] + placeOf(queue, each.letter), toRecord(queue, each, at)]),
-    );
-    const names = [...records.keys()];
-    while (names.length > 0) await this.#write(names.splice(0, BATCH_SIZE), records);
+    const records = new Map(all.map((each) => [keyOf(queue, each.letter), toRecord(queue, each, at)]));
+    const keys = [...records.keys()];
+    while (keys.length > 0) await this.#write(kind, keys.splice(0, BATCH_SIZE), records);
     return this.#tasks.discard(
       queue,
       all.map(({ letter }) => letter.id),
     );
   }
 
-  /** Lists archived dead letters, the one that died last first. `next` is the place after which the list goes on. */
+  /** Lists archived dead letters, the one that died last first. `next` is the key after which the list goes on. */
   async list(limit: number, after = ''): Promise<{ letters: ArchivedLetter[]; next?: string | undefined }> {
-    const read = async (prefix: string) =>
-      (await this.#store.listLevels(prefix, prefix + after, limit + 1)).map(({ name, data }) => ({
-        place: name.slice(prefix.length),
-        letter: data as ArchivedLetter,
-      }));
-    const found = (await Promise.all(Object.values(ARCHIVES).map(read))).flat();
-    const page = found.sort((a, b) => (a.place < b.place ? -1 : 1)).slice(0, limit);
-    return { letters: page.map(({ letter }) => letter), next: found.length > limit ? page.at(-1)?.place : undefined };
+    const found = (
+      await Promise.all(Object.values(ARCHIVES).map((each) => each.list(this.#store, after, limit + 1)))
+    ).flat();
+    const page = found.sort((a, b) => (a.key < b.key ? -1 : 1)).slice(0, limit);
+    return { letters: page.map(({ data }) => data), next: found.length > limit ? page.at(-1)?.key : undefined };
   }
 
   /** A dead letter that is on record already, as after a crash, keeps its first record. */
-  async #write(names: string[], records: Map<string, ArchivedLetter>): Promise<void> {
+  async #write(kind: keyof typeof ARCHIVES, keys: string[], records: Map<string, ArchivedLetter>): Promise<void> {
     await retryOnConflict(this.#runtime, async () => {
-      const known = new Set((await this.#store.findLevels(names)).map(({ name }) => name));
-      const levels = names.flatMap((name) => (known.has(name) ? [] : { name, expected: 0, data: records.get(name) }));
+      const known = await ARCHIVES[kind].readAll(this.#store, keys);
+      const levels = keys.flatMap((key, at) =>
+        known[at]?.data ? [] : ARCHIVES[kind].toChange(0, records.get(key), key),
+      );
       if (levels.length > 0) await this.#store.append([], { levels });
     });
   }
 }
 
-function placeOf(queue: string, { id, at }: DeadLetter): string {
+function keyOf(queue: string, { id, at }: DeadLetter): string {
   const digest = createHash('sha256').update(`${queue} ${id}`).digest('hex').slice(0, 16);
   return `${String(END_OF_TIME - Math.floor(at)).padStart(14, '0')}${digest}`;
 }

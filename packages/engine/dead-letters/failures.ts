@@ -1,9 +1,10 @@
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
+import { toDetail } from '@tradewind/declaration/commands/engine-events.ts';
+import { TypedLevels } from '@tradewind/event-store/levels/typed.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import type { Delivery, DeliveryOutcome, Tasks } from '@tradewind/tasks/port.ts';
 import { Gauge } from 'prom-client';
-import { toDetail } from '@tradewind/declaration/commands/engine-events.ts';
 
 /** A failure is kept from this attempt on, or once its message is this old. Most failures have passed before that. */
 const FROM_ATTEMPT = 3;
@@ -13,14 +14,12 @@ const AGAIN_AFTER_MS = 60_000;
 const MAX_LABEL_LENGTH = 160;
 
 /** The last error of a command, with its time in epoch milliseconds. */
-export interface Failure {
+interface Failure {
   error: string;
   at: number;
 }
 
-export function failureName(commandId: string): string {
-  return `failure:${commandId}`;
-}
+export const failureLevels = new TypedLevels<Failure | undefined>('failure', undefined);
 
 /**
  * Wraps a service's work queue so that the last error of a command that goes on failing is kept in the event store, and
@@ -41,7 +40,7 @@ export function keepFailures<Ports extends { store?: EventStore | undefined; tas
     const failure = { error: toDetail(outcome.reason), at: clock.now() };
     lastByQueue.set(delivery.queue, failure);
     if (!outcome.reason.startsWith('store-'))
-      await write(store, failureName(delivery.envelope.id), failure).catch((error: unknown) =>
+      await write(store, delivery.envelope.id, failure).catch((error: unknown) =>
         logger.debug({ cause: errorMessage(error) }, 'the last error of a command was not recorded'),
       );
     return outcome;
@@ -60,11 +59,10 @@ function isLasting({ attempt, envelope }: Delivery, outcome: DeliveryOutcome, no
   return !outcome.postponed && (attempt >= FROM_ATTEMPT || now - Date.parse(envelope.time) >= FROM_AGE_MS);
 }
 
-async function write(store: EventStore, name: string, failure: Failure): Promise<void> {
-  const [level] = await store.findLevels([name]);
-  const last = level?.data as Failure | undefined;
+async function write(store: EventStore, commandId: string, failure: Failure): Promise<void> {
+  const { revision, data: last } = await failureLevels.read(store, commandId);
   if (last?.error === failure.error && Math.abs(failure.at - last.at) < AGAIN_AFTER_MS) return;
-  await store.append([], { levels: [{ name, expected: level?.revision ?? 0, data: failure }] });
+  await failureLevels.write(store, revision, failure, commandId);
 }
 
 function registerLastFailures(registry: ServiceRuntime['metrics'], lastByQueue: Map<string, Failure>): void {

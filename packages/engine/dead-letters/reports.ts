@@ -1,10 +1,9 @@
-import type { EventStore } from '@tradewind/event-store/port.ts';
 import type { UndoAttributes } from '@tradewind/declaration/commands/engine-events.ts';
 import type { CommandReport } from '@tradewind/declaration/commands/report.ts';
-import { receiptName } from '../commands/receipt-store.ts';
-import type { Receipt } from '../commands/receipt.ts';
-import { failureName, type Failure } from './failures.ts';
 import type { SagaDirectory } from '@tradewind/declaration/runtime/saga-directory.ts';
+import type { EventStore } from '@tradewind/event-store/port.ts';
+import { receiptLevels } from '../commands/receipt-store.ts';
+import { failureLevels } from './failures.ts';
 
 type CommandName = { id: string } & Pick<UndoAttributes, 'undoes'>;
 
@@ -15,9 +14,11 @@ export async function reportOn(
   directory: SagaDirectory | undefined,
 ): Promise<CommandReport> {
   const { id, undoes = id } = command;
-  const levels = await store.findLevels([...new Set([failureName(id), receiptName(id), receiptName(undoes)])]);
+  const levels = await store.findLevels([
+    ...new Set([failureLevels.nameOf(id), receiptLevels.nameOf(id), receiptLevels.nameOf(undoes)]),
+  ]);
   const dataOf = (wanted: string) => levels.find(({ name }) => name === wanted)?.data;
-  const failure = dataOf(failureName(id)) as Failure | undefined;
+  const failure = failureLevels.pick(dataOf, id);
   const sent = await directory?.find(id);
   const superseded = supersededBy(command, dataOf) ?? (sent?.isAnswered && 'answered');
   return {
@@ -35,7 +36,7 @@ export function supersededBy(
   { id, undoes }: CommandName,
   dataOf: (level: string) => unknown,
 ): CommandReport['superseded'] {
-  const receiptOf = (commandId: string) => (dataOf(receiptName(commandId)) ?? {}) as Receipt;
+  const receiptOf = (commandId: string) => receiptLevels.pick(dataOf, commandId);
   const own = receiptOf(id);
   const answer = own.answer ?? (undoes === undefined ? undefined : receiptOf(undoes).undone?.[id]);
   if (answer) return answer.withdrawn ? 'withdrawn' : 'answered';

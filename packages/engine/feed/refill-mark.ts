@@ -1,7 +1,4 @@
-import type { EventStore } from '@tradewind/event-store/port.ts';
-
-/** The name under which the store keeps the refill mark. It is a level: a named value that needs no event. */
-const LEVEL = 'tradewind:refill';
+import { TypedLevels } from '@tradewind/event-store/levels/typed.ts';
 
 /** Says that a service's topic was filled again from its store, so that earlier offsets mean nothing in it. */
 export interface RefillMark {
@@ -18,14 +15,4 @@ export interface RefillMark {
   position?: number;
 }
 
-export async function readRefillMark(store: Pick<EventStore, 'findLevels'>): Promise<RefillMark | undefined> {
-  return (await store.findLevels([LEVEL]))[0]?.data as RefillMark | undefined;
-}
-
-export async function writeRefillMark(
-  store: Pick<EventStore, 'findLevels' | 'append'>,
-  mark: RefillMark,
-): Promise<void> {
-  const [before] = await store.findLevels([LEVEL]);
-  await store.append([], { levels: [{ name: LEVEL, expected: before?.revision ?? 0, data: mark }] });
-}
+export const refillLevel = new TypedLevels<RefillMark | undefined>('refill', undefined);

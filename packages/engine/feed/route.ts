@@ -1,17 +1,17 @@
 import { cursorProblems, type CursorCodec } from '@tradewind/chassis/http/cursor.ts';
 import { Problem, type ProblemKinds } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute } from '@tradewind/chassis/http/route.ts';
+import type { CreatedPart } from '@tradewind/declaration/part.ts';
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import { firstOf } from '@tradewind/declaration/tenants/tenants.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import { logErrors, type Log } from '@tradewind/log/port.ts';
 import { pascalCase, topicOf } from '@tradewind/messages/names.ts';
 import { z } from 'zod';
-import type { CreatedPart } from '@tradewind/declaration/part.ts';
-import type { DeclaredService } from '@tradewind/declaration/service.ts';
-import { firstOf } from '@tradewind/declaration/tenants/tenants.ts';
 import { createFeedCursor, type Offsets } from './cursor.ts';
 import { EMPTY_PAGE_CURSOR, FEED_ROLES, feedPath, MAX_PAGE_EVENTS, MAX_WAIT_SECONDS } from './protocol.ts';
 import { readPage } from './read-page.ts';
-import { readRefillMark } from './refill-mark.ts';
+import { refillLevel } from './refill-mark.ts';
 import { createSelection } from './selection.ts';
 
 export const feedProblems: ProblemKinds = {
@@ -90,7 +90,7 @@ export function createFeed(
     responses: { 200: { description: 'The page.', schema: page } },
     problems: Object.keys(feedProblems),
     async handle({ query: { cursor, from, type = [], upcast, limit } }) {
-      const cursors = (known ??= createFeedCursor(name, store && (await readRefillMark(store))?.at));
+      const cursors = (known ??= createFeedCursor(name, store && (await refillLevel.read(store)).data?.at));
       const types = [type].flat().flatMap((each) => each.split(','));
       const { events, next, more } = await readPage(log, {
         topic,

@@ -1,13 +1,15 @@
 import { createHmac } from 'node:crypto';
+import type { PartContext } from '@tradewind/declaration/part.ts';
+import { tenantOfReservation } from '@tradewind/declaration/unique/keys.ts';
+import type { ByField } from '@tradewind/declaration/unique/rule.ts';
+import { TypedLevels } from '@tradewind/event-store/levels/typed.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import type { SystemKeys } from '@tradewind/privacy/system-keys.ts';
-import type { PartContext } from '@tradewind/declaration/part.ts';
-import { tenantOfClaim } from '@tradewind/declaration/unique/keys.ts';
-import { UNIQUE_NOTES } from './levels.ts';
-import type { ByField } from '@tradewind/declaration/unique/rule.ts';
+
+type KeyName = { key?: string };
 
 /** The level that names the service's secret, since two processes may each add one to the key store. */
-const KEY_LEVEL = `${UNIQUE_NOTES}key`;
+const keyLevel = new TypedLevels<KeyName>('uniqueKey', {});
 /** 132 bits in base64url. */
 const DIGEST_LENGTH = 22;
 
@@ -29,7 +31,7 @@ export class Digests {
     const entries = Object.entries(values);
     const secret = this.#keys && entries.length > 0 ? await this.#secret(this.#keys) : '';
     const id = stream.slice(this.#prefix.length);
-    const scopeOf = (key: string) => [this.#context.contract.service, this.#prefix, tenantOfClaim(key, id)];
+    const scopeOf = (key: string) => [this.#context.contract.service, this.#prefix, tenantOfReservation(key, id)];
     const digest = (entry: [string, string]) =>
       createHmac('sha256', secret).update(JSON.stringify([scopeOf(entry[0]), entry]));
     return Object.fromEntries(
@@ -42,9 +44,9 @@ export class Digests {
     const epoch = store.epoch?.();
     if (this.#cached && this.#cached.epoch === epoch) return this.#cached.secret;
     const secret = retryOnConflict(runtime, async () => {
-      const [level] = await store.findLevels([KEY_LEVEL]);
-      const found = await keys.secret((level?.data as { key: string } | undefined)?.key);
-      if (!level) await store.append([], { levels: [{ name: KEY_LEVEL, expected: 0, data: { key: found.key } }] });
+      const { revision, data } = await keyLevel.read(store);
+      const found = await keys.secret(data.key);
+      if (revision === 0) await keyLevel.write(store, 0, { key: found.key });
       return found.secret;
     });
     secret.catch(() => (this.#cached = undefined));

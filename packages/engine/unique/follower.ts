@@ -1,19 +1,20 @@
 import { pollingClock } from '@tradewind/chassis/clock.ts';
 import type { Stoppable } from '@tradewind/chassis/service.ts';
+import type { PartContext } from '@tradewind/declaration/part.ts';
+import { TypedLevels } from '@tradewind/event-store/levels/typed.ts';
 import { storeErrors, type EventStore } from '@tradewind/event-store/port.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import { wireType } from '@tradewind/messages/codec.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { SubjectErased } from '@tradewind/privacy/erasure-journal.ts';
 import type { Erasure } from '@tradewind/privacy/keys/port.ts';
-import type { PartContext } from '@tradewind/declaration/part.ts';
-import { claimStored, type Outcome } from './claim-stored.ts';
-import type { Claims } from './claims.ts';
-import { digestsIn, NO_HOLDING, UNIQUE_NOTES, type Duplicate, type Stored } from './levels.ts';
+import { reserveStored, type Outcome } from './reserve-stored.ts';
+import type { Reservations } from './reservations.ts';
+import { digestsIn, holdingLevels, type Duplicate } from './levels.ts';
 
 /** A process rests after a second without work, so a shorter pause lets it see the last write first. */
 const POLL_MS = 800;
-/** A value is given away only if all events that are older than this have their claims. */
+/** A value is given away only if all events that are older than this have their reservations. */
 const MAX_LAG_MS = 5_000;
 const PAGE = 1_000;
 const MAX_LISTED = 1_000;
@@ -26,24 +27,26 @@ interface Progress {
   unreadable: string[];
 }
 
+const progressLevels = new TypedLevels<Progress>('uniqueProgress', { position: 0, duplicated: [], unreadable: [] });
+
 /**
- * Reads a store's events in their order, and claims the values of those that came without claims: events from before
+ * Reads a store's events in their order, and reserves the values of those that came without reservations: events from before
  * the rule, from a process that does not have it, or from a recovery. Every process does so, and they share their progress.
  */
 export class Follower {
-  readonly #claims: Claims;
+  readonly #reservations: Reservations;
   readonly #context: PartContext;
   /** The store without decryption, since only the streams and versions of events matter here. */
   readonly #store: EventStore;
-  readonly #level: string;
+  readonly #key: string;
   #caughtUp: { at: number; epoch?: number | undefined } = { at: -Infinity };
   #running: Promise<unknown> | undefined;
 
-  constructor(claims: Claims, context: PartContext) {
-    this.#claims = claims;
+  constructor(reservations: Reservations, context: PartContext) {
+    this.#reservations = reservations;
     this.#context = context;
     this.#store = context.personal?.leaveSealed(context.store) ?? context.store;
-    this.#level = `${UNIQUE_NOTES}${claims.prefix}${claims.rule}`;
+    this.#key = reservations.prefix + reservations.rule;
   }
 
   /**
@@ -55,15 +58,20 @@ export class Follower {
     const duplicates: Duplicate[] = [];
     for (let isDue = reviews; ; isDue = false) {
       const began = { at: clock.elapsed(), epoch: this.#store.epoch?.() };
-      const { data: progress } = await this.#readProgress();
+      const { data: progress } = await progressLevels.read(this.#store, this.#key);
       const page = await this.#store.readAll(progress.position, PAGE, { inBackground: true });
       const events = page.map(({ event }) => event);
       const { position } = page.at(-1) ?? progress;
-      const outcome = await claimStored(await this.#select(events, progress, isDue), this.#claims, this.#context);
+      const outcome = await reserveStored(
+        await this.#select(events, progress, isDue),
+        this.#reservations,
+        this.#context,
+      );
       if (page.length + outcome.streams.length > 0) await this.#saveProgress(position, outcome, began.epoch);
       duplicates.push(...outcome.duplicates);
       if (page.length < PAGE) return ((this.#caughtUp = began), duplicates);
-      if (reviews) logger.info({ streams: this.#claims.prefix, position }, 'stored unique values are being claimed');
+      if (reviews)
+        logger.info({ streams: this.#reservations.prefix, position }, 'stored unique values are being reserved');
     }
   }
 
@@ -90,12 +98,12 @@ export class Follower {
 
   /** Selects the streams whose holdings lack one of these events, or may have a value that one of them erases. */
   async #select(events: Envelope[], progress: Progress, reviews: boolean): Promise<string[]> {
-    const { prefix, rule } = this.#claims;
+    const { prefix, rule } = this.#reservations;
     const own = events.filter(({ subject }) => subject.startsWith(prefix));
     const versions = new Map(own.map(({ subject, streamversion = 0 }) => [subject, streamversion]));
-    const holdings = await this.#claims.holdings([...versions.keys()]);
+    const holdings = await this.#reservations.holdings([...versions.keys()]);
     const behind = [...versions].flatMap(([stream, version], at) =>
-      digestsIn((holdings[at] ?? NO_HOLDING).data, rule, version) ? [] : stream,
+      digestsIn((holdings[at] ?? holdingLevels.absent).data, rule, version) ? [] : stream,
     );
     const erasure = wireType(SubjectErased.definition);
     const erased = events.flatMap(({ type, data }) => (type === erasure ? prefix + (data as Erasure).subject : []));
@@ -104,18 +112,12 @@ export class Follower {
     return [...new Set([...behind, ...erased, ...listed])];
   }
 
-  async #readProgress(): Promise<Stored<Progress>> {
-    const [level] = await this.#store.findLevels([this.#level]);
-    return (level ?? { revision: 0, data: { position: 0, duplicated: [], unreadable: [] } }) as Stored<Progress>;
-  }
-
   async #saveProgress(position: number, outcome: Outcome, epoch: number | undefined): Promise<void> {
     await retryOnConflict(this.#context.runtime, async () => {
-      const { revision, data: before } = await this.#readProgress();
+      const { revision, data: before } = await progressLevels.read(this.#store, this.#key);
       // A restored database may have other events at these positions.
       if (this.#store.epoch?.() !== epoch) throw storeErrors.error('store-unchecked');
-      const data = advance(before, position, outcome);
-      await this.#store.append([], { levels: [{ name: this.#level, expected: revision, data }] });
+      await progressLevels.write(this.#store, revision, advance(before, position, outcome), this.#key);
     });
   }
 }

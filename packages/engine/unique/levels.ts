@@ -1,16 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { LevelChange } from '@tradewind/event-store/port.ts';
 import { fieldOf, keyAcrossTenants } from '@tradewind/declaration/unique/keys.ts';
 import type { ByField } from '@tradewind/declaration/unique/rule.ts';
+import { TypedLevels, type Stored } from '@tradewind/event-store/levels/typed.ts';
+import type { LevelChange } from '@tradewind/event-store/port.ts';
 import { withoutFields } from './stored-values.ts';
-
-/** The prefix of holdings and claims. */
-export const UNIQUE = 'unique:';
-/** The prefix of the notes that processes keep. A move does not count levels under `store:` as data. */
-export const UNIQUE_NOTES = 'store:unique:';
-
-export const holdingName = (stream: string) => `${UNIQUE}of:${stream}`;
-export const claimName = (digest: string) => `${UNIQUE}value:${digest}`;
 
 /** The digests of the values that an aggregate has at a version, by each rule that has seen that version. */
 export interface Holding {
@@ -19,17 +12,12 @@ export interface Holding {
 }
 
 /** The streams whose holdings have a digest. Only a write without the rule can give two of them the value. */
-export interface Claim {
+export interface Reservation {
   streams: string[];
 }
 
-export interface Stored<Data> {
-  revision: number;
-  data: Data;
-}
-
-export const NO_HOLDING: Stored<Holding> = { revision: 0, data: { version: 0, rules: [] } };
-export const NO_CLAIM: Stored<Claim> = { revision: 0, data: { streams: [] } };
+export const holdingLevels = new TypedLevels<Holding>('uniqueHolding', { version: 0, rules: [] });
+export const reservationLevels = new TypedLevels<Reservation>('uniqueReservation', { streams: [] });
 
 /** The values of an aggregate by one rule, with the holding that they replace. */
 export interface Reading {
@@ -55,13 +43,13 @@ function toHolding({ version, rule, digests, erased, stored: { data: before } }:
   return { version, rules: [...kept, { rule, digests }] };
 }
 
-/** Returns the digests that a reading claims for the first time by its rule, and those that it frees. */
-export function differenceOf(reading: Reading): { claimed: string[]; freed: string[] } {
+/** Returns the digests that a reading reserves for the first time by its rule, and those that it frees. */
+export function differenceOf(reading: Reading): { reserved: string[]; freed: string[] } {
   const allOf = ({ rules }: Holding) => rules.flatMap(({ digests }) => Object.values(digests));
   const { data: before } = reading.stored;
   const [had, has] = [Object.values(digestsIn(before, reading.rule, 0) ?? {}), allOf(toHolding(reading))];
   return {
-    claimed: Object.values(reading.digests).filter((digest) => !had.includes(digest)),
+    reserved: Object.values(reading.digests).filter((digest) => !had.includes(digest)),
     freed: allOf(before).filter((digest) => !has.includes(digest)),
   };
 }
@@ -69,21 +57,21 @@ export function differenceOf(reading: Reading): { claimed: string[]; freed: stri
 /**
  * Returns the changes that store these readings. Each expects the revision that was read, so only one of two commits
  * gets a value.
- * @param claims has each digest that the readings claim or free.
+ * @param reservations has each digest that the readings reserve or free.
  */
-export function toChanges(readings: Reading[], claims: ReadonlyMap<string, Stored<Claim>>): LevelChange[] {
-  const changed = new Map<string, LevelChange & { data: Claim }>();
+export function toChanges(readings: Reading[], reservations: ReadonlyMap<string, Stored<Reservation>>): LevelChange[] {
+  const changed = new Map<string, LevelChange & { data: Reservation }>();
   const change = (digest: string, stream: string, added: string[]) => {
-    const { revision, data } = claims.get(digest) ?? NO_CLAIM;
+    const { revision, data } = reservations.get(digest) ?? reservationLevels.absent;
     const others = (changed.get(digest)?.data ?? data).streams.filter((each) => each !== stream);
-    changed.set(digest, { name: claimName(digest), expected: revision, data: { streams: [...others, ...added] } });
+    changed.set(digest, reservationLevels.toChange(revision, { streams: [...others, ...added] }, digest));
   };
   const holdings: LevelChange[] = [];
   for (const reading of readings) {
-    const [{ stream, stored }, { claimed, freed }, data] = [reading, differenceOf(reading), toHolding(reading)];
-    for (const digest of claimed) change(digest, stream, [stream]);
+    const [{ stream, stored }, { reserved, freed }, data] = [reading, differenceOf(reading), toHolding(reading)];
+    for (const digest of reserved) change(digest, stream, [stream]);
     for (const digest of freed) change(digest, stream, []);
-    if (data !== stored.data) holdings.push({ name: holdingName(stream), expected: stored.revision, data });
+    if (data !== stored.data) holdings.push(holdingLevels.toChange(stored.revision, data, stream));
   }
   return [...holdings, ...changed.values()];
 }

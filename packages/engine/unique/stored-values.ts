@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
+import { fieldOf } from '@tradewind/declaration/unique/keys.ts';
+import { computableValuesOf, valuesOf, type ByField, type UniqueRules } from '@tradewind/declaration/unique/rule.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import type { Contract, Named } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { mapEntries, type Replace } from '@tradewind/messages/personal.ts';
 import { PersonalMessages } from '@tradewind/privacy/personal-messages.ts';
-import { fieldOf } from '@tradewind/declaration/unique/keys.ts';
-import { computableValuesOf, valuesOf, type ByField, type UniqueRules } from '@tradewind/declaration/unique/rule.ts';
 
 export interface Fold {
   initial: unknown;

@@ -1,12 +1,6 @@
 import type { Stoppable } from '@tradewind/chassis/service.ts';
-import type { VersionedState } from '@tradewind/event-store/aggregates.ts';
-import type { LevelChange } from '@tradewind/event-store/port.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
 import type { Review } from '@tradewind/declaration/recovery.ts';
-import { describeDuplicate } from './claim-stored.ts';
-import { Claims } from './claims.ts';
-import { Follower } from './follower.ts';
-import { digestsIn, NO_HOLDING } from './levels.ts';
 import {
   computableValuesOf,
   valuesOf,
@@ -14,6 +8,12 @@ import {
   type ByField,
   type UniqueRules,
 } from '@tradewind/declaration/unique/rule.ts';
+import type { VersionedState } from '@tradewind/event-store/aggregates.ts';
+import type { LevelChange } from '@tradewind/event-store/port.ts';
+import { describeDuplicate } from './reserve-stored.ts';
+import { Reservations } from './reservations.ts';
+import { Follower } from './follower.ts';
+import { digestsIn, holdingLevels } from './levels.ts';
 import { withoutFields, type Fold } from './stored-values.ts';
 
 type State = VersionedState<unknown>;
@@ -21,13 +21,13 @@ type State = VersionedState<unknown>;
 /** Keeps the unique values of one kind of aggregate in one process. */
 export class UniqueValues {
   readonly #rules: UniqueRules;
-  readonly #claims: Claims;
+  readonly #reservations: Reservations;
   readonly #follower: Follower;
 
   constructor(rules: UniqueRules, fold: Fold, context: PartContext) {
     this.#rules = rules;
-    this.#claims = new Claims(rules, fold, context);
-    this.#follower = new Follower(this.#claims, context);
+    this.#reservations = new Reservations(rules, fold, context);
+    this.#follower = new Follower(this.#reservations, context);
   }
 
   /**
@@ -35,29 +35,29 @@ export class UniqueValues {
    * so duplicates from before the rule go on working.
    * @throws ValueTaken
    */
-  async claim(before: State, { stream, version, state }: State): Promise<LevelChange[]> {
+  async reserve(before: State, { stream, version, state }: State): Promise<LevelChange[]> {
     if (version === before.version) return [];
-    const claims = this.#claims;
+    const reservations = this.#reservations;
     const had = before.version > 0 ? computableValuesOf(this.#rules, before.state) : {};
     const values = valuesOf(this.#rules, state);
     const unchanged = Object.keys(values).filter((field) => values[field] === had[field]);
-    const gained = await claims.digests.of(stream, withoutFields(values, unchanged));
+    const gained = await reservations.digests.of(stream, withoutFields(values, unchanged));
     if (Object.keys(gained).length > 0) await this.#follower.ensureRecent();
     const { stored, kept } = await this.#keep(before, unchanged);
-    const reading = { stream, version, rule: claims.rule, digests: { ...kept, ...gained }, erased: [], stored };
-    const { levels, duplicates } = await claims.plan([reading], Object.values(gained));
+    const reading = { stream, version, rule: reservations.rule, digests: { ...kept, ...gained }, erased: [], stored };
+    const { levels, duplicates } = await reservations.plan([reading], Object.values(gained));
     const taken = duplicates.find(({ field, streams }) => field in gained && streams.includes(stream));
     if (taken) throw new ValueTaken(this.#rules.name, taken.field);
     return levels;
   }
 
-  /** Claims the values of the stored aggregates, and only then lets commands in. */
+  /** Reserves the values of the stored aggregates, and only then lets commands in. */
   async start(consume: () => Promise<Stoppable[]>): Promise<Stoppable[]> {
     await this.#follower.catchUp({ reviews: true });
     return [...(await consume()), this.#follower.follow()];
   }
 
-  /** Claims the values of recovered aggregates. The log may have lost the event that freed a value, and kept its next claim. */
+  /** Reserves the values of recovered aggregates. The log may have lost the event that freed a value, and kept its next reservation. */
   async review({ dryRun, disagrees }: Review): Promise<void> {
     if (dryRun) return;
     for (const each of await this.#follower.catchUp()) disagrees(each.streams.join(' '), `${describeDuplicate(each)}.`);
@@ -65,10 +65,11 @@ export class UniqueValues {
 
   /** Reads the digests of the values that stay. The state cannot give them, since it does not show which are erased. */
   async #keep({ stream, version }: State, fields: string[]) {
-    const claims = this.#claims;
-    const [stored = NO_HOLDING] = version > 0 ? await claims.holdings([stream]) : [];
+    const reservations = this.#reservations;
+    const [stored = holdingLevels.absent] = version > 0 ? await reservations.holdings([stream]) : [];
     if (fields.length === 0) return { stored, kept: {} };
-    const held = digestsIn(stored.data, claims.rule, version) ?? (await claims.read([stream]))[0]?.digests ?? {};
+    const held =
+      digestsIn(stored.data, reservations.rule, version) ?? (await reservations.read([stream]))[0]?.digests ?? {};
     const kept: ByField = Object.fromEntries(Object.entries(held).filter(([field]) => fields.includes(field)));
     return { stored, kept };
   }

@@ -1,13 +1,13 @@
-import type { Lineage } from '@tradewind/messages/envelope.ts';
 import { messageFields } from '@tradewind/chassis/log-fields.ts';
-import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
-import { Gauge } from 'prom-client';
 import type { PartContext } from '@tradewind/declaration/part.ts';
+import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
+import type { Lineage } from '@tradewind/messages/envelope.ts';
+import { Gauge } from 'prom-client';
 import { workerErrors } from './errors.ts';
-import { isRecent, joinByWorker, readSlowCalls, SLOW_CALLS, type OverdueWorker } from './slow-calls.ts';
+import { isRecent, joinByWorker, slowCallsLevel, type OverdueWorker } from './slow-calls.ts';
 
-/** How often a process with slow calls gives a sign of life. */
-const SIGN_EVERY_MS = 5_000;
+/** How often a process with slow calls sends a heartbeat. */
+const HEARTBEAT_EVERY_MS = 5_000;
 /** A call without a deadline is overdue after this time, or sooner if its saga sends the command again. */
 const OVERDUE_AFTER_MS = 30_000;
 /** A process that stops waits for a call until the call is this old. */
@@ -42,8 +42,8 @@ export class WorkerCalls {
   readonly #workers = new Set<string>();
   readonly #calls = new Map<string, Set<Call>>();
   #process: string | undefined;
-  #cancelSign: (() => void) | undefined;
-  #hasSigned = false;
+  #cancelHeartbeat: (() => void) | undefined;
+  #hasHeartbeat = false;
   #isStopping = false;
 
   constructor(context: Pick<PartContext, 'runtime' | 'store'>) {
@@ -81,7 +81,7 @@ export class WorkerCalls {
     if (deadlineMs !== undefined) call.timers.push(clock.after(deadlineMs, passDeadline));
     this.#calls.set(lineage.causationid, (this.#calls.get(lineage.causationid) ?? new Set()).add(call));
     if (this.#isStopping) this.#giveUpSoon(call);
-    else this.#cancelSign ??= clock.after(SIGN_EVERY_MS, () => void this.#sign());
+    else this.#cancelHeartbeat ??= clock.after(HEARTBEAT_EVERY_MS, () => void this.#heartbeat());
     const end = () => this.#end(call, controller.signal.aborted);
     work(controller.signal).then(
       (result) => (end(), resolve(result)),
@@ -109,8 +109,8 @@ export class WorkerCalls {
     const others = Object.entries(runners).filter(([process, at]) => process !== this.#process && at > since);
     if (others.some(([, at]) => isRecent(at, runtime.clock.now()))) return true;
     if (others.length === 0) return false;
-    const { signs } = await readSlowCalls(store);
-    return others.some(([process]) => isRecent(signs[process]?.at, runtime.clock.now()));
+    const { data: heartbeats } = await slowCallsLevel.read(store);
+    return others.some(([process]) => isRecent(heartbeats[process]?.at, runtime.clock.now()));
   }
 
   /** Notes that a saga has stopped waiting for a command, and has sent it again. */
@@ -126,8 +126,8 @@ export class WorkerCalls {
   stop(): void {
     if (this.#isStopping) return;
     this.#isStopping = true;
-    this.#cancelSign?.();
-    this.#cancelSign = undefined;
+    this.#cancelHeartbeat?.();
+    this.#cancelHeartbeat = undefined;
     for (const call of this.#all()) this.#giveUpSoon(call);
   }
 
@@ -163,29 +163,31 @@ export class WorkerCalls {
   }
 
   /** Tells the other processes and the console of the slow calls, for as long as there are any. */
-  async #sign(): Promise<void> {
+  async #heartbeat(): Promise<void> {
     const { clock, logger } = this.#context.runtime;
     const ageOf = (call: Call) => clock.elapsed() - call.began;
     for (const call of this.#all())
       if (call.deadlineMs === undefined && ageOf(call) >= OVERDUE_AFTER_MS) this.#markOverdue(call);
-    const hasSlow = this.#all().some((call) => call.isOverdue || ageOf(call) >= SIGN_EVERY_MS / 2);
+    const hasSlow = this.#all().some((call) => call.isOverdue || ageOf(call) >= HEARTBEAT_EVERY_MS / 2);
     const goesOn = this.#calls.size > 0;
-    this.#cancelSign = goesOn ? clock.after(SIGN_EVERY_MS, () => void this.#sign()) : undefined;
-    if (!hasSlow && !this.#hasSigned) return;
-    this.#hasSigned = hasSlow;
-    await retryOnConflict(this.#context.runtime, () => this.#writeSign(hasSlow)).catch((err: unknown) =>
+    this.#cancelHeartbeat = goesOn ? clock.after(HEARTBEAT_EVERY_MS, () => void this.#heartbeat()) : undefined;
+    if (!hasSlow && !this.#hasHeartbeat) return;
+    this.#hasHeartbeat = hasSlow;
+    await retryOnConflict(this.#context.runtime, () => this.#writeHeartbeat(hasSlow)).catch((err: unknown) =>
       logger.info({ err }, 'the slow calls of workers were not recorded'),
     );
   }
 
-  async #writeSign(hasSlow: boolean): Promise<void> {
+  async #writeHeartbeat(hasSlow: boolean): Promise<void> {
     const { runtime, store } = this.#context;
-    const { revision, signs } = await readSlowCalls(store);
+    const { revision, data: heartbeats } = await slowCallsLevel.read(store);
     const now = runtime.clock.now();
-    const others = Object.entries(signs).filter(([process, { at }]) => process !== this.process && isRecent(at, now));
+    const others = Object.entries(heartbeats).filter(
+      ([process, { at }]) => process !== this.process && isRecent(at, now),
+    );
     const own = hasSlow ? { [this.process]: { at: now, overdue: this.#overdue() } } : {};
     const data = { ...Object.fromEntries(others), ...own };
-    await store.append([], { levels: [{ name: SLOW_CALLS, expected: revision, data }] });
+    await slowCallsLevel.write(store, revision, data);
   }
 
   #overdue(): OverdueWorker[] {

@@ -1,9 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { PartContext } from '@tradewind/declaration/part.ts';
+import { TypedLevels } from '@tradewind/event-store/levels/typed.ts';
 import type { Line } from './lines.ts';
-import { SIGN_HOLDS_MS } from './slow-calls.ts';
+import { HEARTBEAT_LASTS_MS } from './slow-calls.ts';
 
-/** How often a process that has a share gives a sign of life. */
+/** How often a process that has a share sends a heartbeat. */
 export const RENEW_EVERY_MS = 2_000;
 /** A share of this age is dropped at first sight, since no two clocks differ by that much. */
 const LONG_DEAD_MS = 300_000;
@@ -30,10 +31,8 @@ interface Reading {
   save(own: Line[]): Promise<void>;
 }
 
-/** Returns the name of the level in which the processes of a service share a worker's limits. */
-export function sharesLevel(worker: string): string {
-  return `limits:${worker}`;
-}
+/** The levels in which the processes of a service share the limits of its workers, by the workers' queues. */
+export const shareLevels = new TypedLevels<Share[]>('workerShares', []);
 
 /**
  * Keeps the shares that the processes have of one worker's limits, in a level. A process counts as dead once this one
@@ -41,23 +40,21 @@ export function sharesLevel(worker: string): string {
  */
 export class Shares {
   readonly #context: Pick<PartContext, 'runtime' | 'store'>;
-  readonly #name: string;
+  readonly #worker: string;
   #process: string | undefined;
   /** When each share was first seen as it is now, on the monotonic clock. */
   #seen = new Map<string, number>();
 
   constructor(context: Pick<PartContext, 'runtime' | 'store'>, worker: string) {
     this.#context = context;
-    this.#name = sharesLevel(worker);
+    this.#worker = worker;
   }
 
   async read(): Promise<Reading> {
     const { store, runtime } = this.#context;
     const process = (this.#process ??= runtime.random.id());
     const askedAt = runtime.clock.elapsed();
-    const [level] = await store.findLevels([this.#name]);
-    const { revision = 0, data = [] } = level ?? {};
-    const stored = data as Share[];
+    const { revision, data: stored } = await shareLevels.read(store, this.#worker);
     const before = stored.find((share) => share.process === process);
     const others = this.#living(
       stored.filter((share) => share !== before),
@@ -68,7 +65,7 @@ export class Shares {
       const isFresh = !before || Math.abs(at - before.at) < RENEW_EVERY_MS / 2;
       if (isFresh && isDeepStrictEqual(before?.lines ?? [], lines)) return;
       const shares = lines.length > 0 ? [...others, { process, at, lines }] : others;
-      await store.append([], { levels: [{ name: this.#name, expected: revision, data: shares }] });
+      await shareLevels.write(store, revision, shares, this.#worker);
     };
     const joinedWith = (own: Line[]) =>
       [...others, { process, lines: own }]
@@ -89,7 +86,7 @@ export class Shares {
     return shares.filter(({ process, at }) => {
       const since = before.get(`${process} ${at}`) ?? clock.elapsed();
       this.#seen.set(`${process} ${at}`, since);
-      return askedAt - since < SIGN_HOLDS_MS && clock.now() - at < LONG_DEAD_MS;
+      return askedAt - since < HEARTBEAT_LASTS_MS && clock.now() - at < LONG_DEAD_MS;
     });
   }
 }

@@ -1,10 +1,7 @@
-import type { EventStore } from '@tradewind/event-store/port.ts';
+import { TypedLevels } from '@tradewind/event-store/levels/typed.ts';
 
-/** The name of the level in which the processes of a service tell of their slow calls. */
-export const SLOW_CALLS = 'slow-calls';
-
-/** A process that has given no sign for this long counts as dead, and so do its calls. */
-export const SIGN_HOLDS_MS = 15_000;
+/** A process that has given no heartbeat for this long counts as dead, and so do its calls. */
+export const HEARTBEAT_LASTS_MS = 15_000;
 
 /** The calls of one worker that should have returned by now. */
 export interface OverdueWorker {
@@ -17,24 +14,19 @@ export interface OverdueWorker {
   oldest: string;
 }
 
-/** The last sign of each process that has slow calls, by the process's id. */
+/** The last heartbeat of each process that has slow calls, by the process's id. */
 export type SlowCalls = Record<string, { at: number; overdue: OverdueWorker[] }>;
 
 /** Whether a process was alive a moment ago. A time far ahead comes from a wrong clock, and must not hold for ever. */
 export function isRecent(at: number | undefined, now: number): boolean {
-  return at !== undefined && Math.abs(now - at) < SIGN_HOLDS_MS;
+  return at !== undefined && Math.abs(now - at) < HEARTBEAT_LASTS_MS;
 }
 
-export async function readSlowCalls(
-  store: Pick<EventStore, 'findLevels'>,
-): Promise<{ revision: number; signs: SlowCalls }> {
-  const [level] = await store.findLevels([SLOW_CALLS]);
-  return { revision: level?.revision ?? 0, signs: (level?.data ?? {}) as SlowCalls };
-}
+export const slowCallsLevel = new TypedLevels<SlowCalls>('slowCalls', {});
 
 /** Lists the workers that have overdue calls in any living process of a service. */
-export function overdueIn(signs: SlowCalls, now: number): OverdueWorker[] {
-  return joinByWorker(Object.values(signs).flatMap(({ at, overdue }) => (isRecent(at, now) ? overdue : [])));
+export function overdueIn(heartbeats: SlowCalls, now: number): OverdueWorker[] {
+  return joinByWorker(Object.values(heartbeats).flatMap(({ at, overdue }) => (isRecent(at, now) ? overdue : [])));
 }
 
 export function joinByWorker(all: OverdueWorker[]): OverdueWorker[] {

@@ -1,3 +1,4 @@
+import { TypedLevels } from '../levels/typed.ts';
 import type { EventStore } from '../port.ts';
 
 /** The last record of a partition that has been compared with the store. */
@@ -29,13 +30,13 @@ export interface StoredCheckpoint {
   revision: number;
 }
 
-const LEVEL = 'log:checkpoint';
+const checkpointLevel = new TypedLevels<Checkpoint>('checkpoint', {});
 
 export const NO_CHECKPOINT: StoredCheckpoint = { checkpoint: {}, revision: 0 };
 
 export async function readCheckpoint(store: Pick<EventStore, 'findLevels'>): Promise<StoredCheckpoint> {
-  const [level] = await store.findLevels([LEVEL]);
-  return level ? { checkpoint: level.data as Checkpoint, revision: level.revision } : NO_CHECKPOINT;
+  const { revision, data } = await checkpointLevel.read(store);
+  return { checkpoint: data, revision };
 }
 
 /** @throws CodedError `stream-conflict` if another process has written the checkpoint since `revision`. */
@@ -43,5 +44,5 @@ export async function writeCheckpoint(
   store: Pick<EventStore, 'append'>,
   { checkpoint, revision }: StoredCheckpoint,
 ): Promise<void> {
-  await store.append([], { levels: [{ name: LEVEL, expected: revision, data: checkpoint }] });
+  await checkpointLevel.write(store, revision, checkpoint);
 }

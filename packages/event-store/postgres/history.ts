@@ -1,7 +1,8 @@
 import type { Connection } from '@tradewind/chassis/postgres/connection.ts';
+import { LEVEL_KINDS } from '../levels/kinds.ts';
 
 /** The history is a row of the store's own tables, so a restore takes it back together with the events. */
-const LEVEL = 'store:declaration';
+const LEVEL = LEVEL_KINDS.history.name;
 
 const READ = `select data from levels where name = '${LEVEL}'`;
 const WRITE = `

@@ -1,8 +1,11 @@
 import type { Connection } from '@tradewind/chassis/postgres/connection.ts';
 import { sourceOf } from '@tradewind/messages/names.ts';
+import { LEVEL_KINDS } from '../levels/kinds.ts';
 
 /** The mark is a row of the store's own tables, so a dump or a move takes it along. Earlier releases ignore the row. */
-const LEVEL = 'store:owner';
+const LEVEL = LEVEL_KINDS.owner.name;
+
+type Owner = { service: string };
 
 const TABLES = `select to_regclass('events') is not null as "hasEvents", to_regclass('levels') is not null as "hasLevels"`;
 const MARK = `select data ->> 'service' as service from levels where name = '${LEVEL}'`;
@@ -25,7 +28,7 @@ export async function findOtherOwner(connection: Connection, service: string): P
   const [tables] = (await connection.query<{ hasEvents: boolean; hasLevels: boolean }>(TABLES)).rows;
   if (!tables?.hasEvents) return undefined;
   const list = async (text: string, ...values: string[]) =>
-    (await connection.query<{ service: string }>({ text, values })).rows.map((row) => row.service);
+    (await connection.query<Owner>({ text, values })).rows.map((row) => row.service);
   const marked = tables.hasLevels ? await list(MARK) : [];
   const owners = marked.length > 0 ? marked : await list(AUTHORS, sourceOf(''));
   return owners.includes(service) ? undefined : owners[0];

@@ -1,5 +1,5 @@
-import { ARCHIVES } from '@tradewind/engine/dead-letters/archive.ts';
 import type { ArchivedLetter } from '@tradewind/engine/dead-letters/schemas.ts';
+import { LEVEL_KINDS } from '@tradewind/event-store/levels/kinds.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
@@ -16,7 +16,7 @@ const endings = new Decoder<EventType>([engine.SagaStepDone, engine.SagaStepTole
  * service has an event of such an effect, so an invariant may report a breach. That breach stays one, and names the action.
  */
 export class ActionsByHand {
-  readonly levels = [ARCHIVES.byHand];
+  readonly levels = [LEVEL_KINDS.archivedLetter.name];
   /** The actions by the correlation id. Each check reads all levels, so only the steps are kept for the next one. */
   readonly #steps: KeptTable<HandAction[]>;
   readonly #letters: StateTable<HandAction[]>;

@@ -1,11 +1,11 @@
 import { isAggregate } from '@tradewind/declaration/parts/aggregate.ts';
-import { decodeState, encodeState } from '@tradewind/declaration/state/snapshot.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { foldOf } from '@tradewind/declaration/state/fold.ts';
+import { decodeState, encodeState } from '@tradewind/declaration/state/snapshot.ts';
 import { storedNameOf } from '@tradewind/declaration/stored-names.ts';
-import { tenantOfClaim } from '@tradewind/declaration/unique/keys.ts';
-import { claimName, holdingName, UNIQUE, type Claim, type Holding } from '@tradewind/engine/unique/levels.ts';
+import { tenantOfReservation } from '@tradewind/declaration/unique/keys.ts';
 import { computableValuesOf, entriesOf, ruleIdOf, type ByField } from '@tradewind/declaration/unique/rule.ts';
+import { holdingLevels, reservationLevels, type Holding } from '@tradewind/engine/unique/levels.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
 import { valuesOf } from '@tradewind/privacy/personal-messages.ts';
 import type { AuditContext, AuditRun, Finding } from '../audit.ts';
@@ -24,7 +24,7 @@ type Kind = ReturnType<typeof kindsOf>[number];
 
 /**
  * Checks that no two aggregates have the same unique value, in a tenant or across tenants as its rule says, and that each
- * value is claimed. The ledger computes the values from the events.
+ * value is reserved. The ledger computes the values from the events.
  * It has no keys, so for a stream with personal data it compares the stored digests.
  */
 export function valuesAreUnique(context: AuditContext): AuditRun & { levels?: string[] } {
@@ -32,7 +32,7 @@ export function valuesAreUnique(context: AuditContext): AuditRun & { levels?: st
   if (kinds.length === 0) return { findings: () => [] };
   const levels = context.table<unknown>();
   return {
-    levels: [UNIQUE],
+    levels: [holdingLevels.nameOf(), reservationLevels.nameOf()],
     on: {
       level: ({ service, level }) => levels.set(`${service} ${level.name}`, level.data),
       event({ service, envelope, event }) {
@@ -47,7 +47,7 @@ export function valuesAreUnique(context: AuditContext): AuditRun & { levels?: st
     findings() {
       const finding: Finding = {
         name: VALUES_ARE_UNIQUE,
-        says: 'each unique value belongs to one aggregate, which has claimed it',
+        says: 'each unique value belongs to one aggregate, which has reserved it',
         kind: 'always',
         judged: 0,
         of: 'aggregates',
@@ -91,18 +91,18 @@ function judge(
   { levels, owners }: { levels: StateTable<unknown>; owners: StateTable<string> },
   finding: Finding,
 ): void {
-  const find = <Data>(name: string) => levels.get(`${kind.service} ${name}`) as Data | undefined;
-  const isClaimed = (stream: string, digest = '') => find<Claim>(claimName(digest))?.streams.includes(stream);
+  const find = (name: string) => levels.get(`${kind.service} ${name}`);
+  const isReserved = (stream: string, digest = '') => reservationLevels.pick(find, digest).streams.includes(stream);
   for (const [stream, { version, folded }] of kind.seen.entries()) {
-    const digests = digestsOf(kind, find<Holding>(holdingName(stream)), version);
+    const digests = digestsOf(kind, holdingLevels.pick(find, stream), version);
     const values = folded ? computableValuesOf(kind.rules, decodeState(folded.json)) : {};
     const findFault = (field: string, key: string) => {
-      const tenant = tenantOfClaim(key, stream.slice(kind.prefix.length));
+      const tenant = tenantOfReservation(key, stream.slice(kind.prefix.length));
       const names = [values[key], digests?.[key]].flatMap((text) => (text ? JSON.stringify([tenant, key, text]) : []));
       const owner = names.map((name) => owners.get(name)).find((each) => each !== undefined);
       for (const name of names) owners.set(name, owner ?? stream);
       if (owner) return `has the same ${field} as ${owner}`;
-      return names.length > 0 && digests && !isClaimed(stream, digests[key]) ? `has not claimed its ${field}` : [];
+      return names.length > 0 && digests && !isReserved(stream, digests[key]) ? `has not reserved its ${field}` : [];
     };
     const faults = kind.entries.flatMap(({ field, keys }) => keys.flatMap((key) => findFault(field, key)).slice(0, 1));
     for (const fault of faults) finding.breaches.add(stream, fault);
@@ -114,8 +114,8 @@ function judge(
  * A service that runs from a bundle has another source text, and so another rule id. The newest digests count then,
  * unless they are from a release in which a value did not hold across tenants yet.
  */
-function digestsOf(kind: Kind, holding: Holding | undefined, version: number): ByField | undefined {
-  if (holding?.version !== version) return undefined;
+function digestsOf(kind: Kind, holding: Holding, version: number): ByField | undefined {
+  if (holding.version !== version) return undefined;
   const hasAllKeys = ({ digests }: { digests: ByField }) =>
     kind.entries.every(({ field, keys }) => !digests[field] || keys.every((key) => digests[key]));
   return (holding.rules.findLast(({ rule }) => rule.startsWith(kind.rule)) ?? holding.rules.findLast(hasAllKeys))

@@ -1,4 +1,5 @@
 import { Problem } from '@tradewind/chassis/http/problem.ts';
+import { kindOfLevel } from '@tradewind/event-store/levels/kinds.ts';
 import type {
   AppendEffects,
   EventStore,
@@ -13,9 +14,6 @@ import type { Replace } from '@tradewind/messages/personal.ts';
 import { isSealed, isSealedBox } from '../cipher.ts';
 import { valuesOf, type PersonalMessages } from '../personal-messages.ts';
 import type { Sealer } from '../sealer.ts';
-
-/** The levels with this prefix are the runtime's receipts, which embed commands and their answers. */
-const RECEIPTS = 'receipt:';
 
 interface Append {
   writes: StreamWrite[];
@@ -78,7 +76,7 @@ function inLevel<Level extends { name: string; data?: unknown }>(
   level: Level,
   replace: Replace,
 ): Level {
-  const data = level.name.startsWith(RECEIPTS) ? messages.replaceEmbedded(level.data, replace) : level.data;
+  const data = kindOfLevel(level.name)?.needsSealing ? messages.replaceEmbedded(level.data, replace) : level.data;
   return data === level.data ? level : { ...level, data };
 }
 

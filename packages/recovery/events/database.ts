@@ -1,10 +1,10 @@
+import type { Implied } from '@tradewind/declaration/recovery.ts';
 import { beginRecovery } from '@tradewind/event-store/continuity/recovery.ts';
 import { recoveredResponse } from '@tradewind/event-store/key-digest.ts';
 import type { RecoveredBatch } from '@tradewind/event-store/port.ts';
-import type { Implied } from '@tradewind/declaration/recovery.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
-import { markLevel, readMark, type Mark, type StoredMark } from '../mark.ts';
+import { markLevel, type Mark } from '../mark.ts';
 import type { DatabaseReport, Loss } from '../report.ts';
 import type { Run, StoringService } from '../run.ts';
 import { askParts, mergeImplied } from './implied.ts';
@@ -37,7 +37,7 @@ export class DatabaseRecovery {
   readonly #impliedBy: (event: Envelope) => Implied;
   readonly #astray: PlanState['astray'] = new Map();
   readonly #damaged = new Map<string, Damage>();
-  #stored: StoredMark = { mark: {}, revision: 0 };
+  #stored = markLevel.absent;
   #since: number | undefined;
   #knownUntil: number | undefined;
   #isHeld = false;
@@ -55,8 +55,8 @@ export class DatabaseRecovery {
    */
   async storeLostEvents(): Promise<void> {
     const { store, name } = this.#service;
-    this.#stored = await readMark(store);
-    const { underway, reported } = this.#stored.mark;
+    this.#stored = await markLevel.read(store);
+    const { underway, reported } = this.#stored.data;
     this.#run.findings.recall(reported);
     this.#since = underway ? underway.since : await findNewestTime(store);
     const partitions = await openTopic(this.#service);
@@ -74,7 +74,7 @@ export class DatabaseRecovery {
 
   /** Marks the recovery of this database as finished, unless it has lost events and no person has accepted that. */
   async finish(): Promise<void> {
-    const { mark } = this.#stored;
+    const { data: mark } = this.#stored;
     if (!mark.underway || this.#isHeld) return;
     const { acceptLoss, runtime } = this.#run.options;
     const acceptedUntil = acceptLoss ? runtime.clock.now() : mark.acceptedUntil;
@@ -84,7 +84,7 @@ export class DatabaseRecovery {
 
   /** When the recovery of this database began, in this run or an interrupted one; undefined if it needed none. */
   get begunAt(): number | undefined {
-    return this.#stored.mark.underway?.begunAt;
+    return this.#stored.data.underway?.begunAt;
   }
 
   get isHeld(): boolean {
@@ -141,7 +141,7 @@ export class DatabaseRecovery {
   }
 
   async #loadLevels(lanes: Lane[]): Promise<Levels> {
-    const { debts = {} } = this.#stored.mark;
+    const { debts = {} } = this.#stored.data;
     const changes = lanes.flatMap(({ candidates }) => candidates).flatMap(({ implied }) => implied.levels ?? []);
     const names = [...new Set([...Object.keys(debts), ...changes.map(({ name }) => name)])];
     return new Levels(names.length > 0 ? await this.#service.store.findLevels(names) : [], debts);
@@ -167,17 +167,18 @@ export class DatabaseRecovery {
 
   #underway(taken: Candidate[] = []): Mark {
     const begunAt = this.begunAt ?? this.#run.options.runtime.clock.now();
-    const lostWrites = addLostWrites(this.#stored.mark.underway?.lostWrites, taken);
-    return { ...this.#stored.mark, underway: { begunAt, since: this.#since, lostWrites } };
+    const lostWrites = addLostWrites(this.#stored.data.underway?.lostWrites, taken);
+    return { ...this.#stored.data, underway: { begunAt, since: this.#since, lostWrites } };
   }
 
   async #write(mark: Mark, batch: Partial<RecoveredBatch> = {}): Promise<void> {
     const { store } = this.#service;
     if (!this.#hasBegun) await beginRecovery(store);
     this.#hasBegun = true;
-    const level = markLevel(this.#stored, mark);
+    const { revision } = this.#stored;
+    const level = { ...markLevel.toChange(revision, mark), revision: revision + 1, free: 0, held: 0, spent: 0 };
     await store.takeBack({ ...batch, levels: [...(batch.levels ?? []), level] });
-    this.#stored = { mark, revision: level.revision };
+    this.#stored = { data: mark, revision: level.revision };
   }
 
   #noteDamage({ event: { subject, streamversion: version = 0, time }, why }: LeftOut): void {
@@ -186,7 +187,7 @@ export class DatabaseRecovery {
   }
 
   #nameLosses(): void {
-    const { debts = {}, underway } = this.#stored.mark;
+    const { debts = {}, underway } = this.#stored.data;
     for (const [writer, lost] of Object.entries(underway?.lostWrites ?? {}))
       this.#lose('outside', writer, describeLostWrites(lost));
     for (const [stream, damage] of this.#damaged) this.#lose(damage.why, stream, describeDamage(damage));
@@ -200,7 +201,7 @@ export class DatabaseRecovery {
    * `acceptLoss` is set.
    */
   async #holdIfCut(partitions: PartitionReader[]): Promise<void> {
-    const { acceptedUntil = -Infinity } = this.#stored.mark;
+    const { acceptedUntil = -Infinity } = this.#stored.data;
     const hasGap = [...this.#damaged.values()].some(({ why, time }) => why === 'gap' && time > acceptedUntil);
     const isCut = (hasGap || this.begunAt !== undefined) && (await this.#nameCuts(partitions, acceptedUntil));
     if (!hasGap && !isCut) return;

@@ -1,4 +1,4 @@
-import { readRefillMark, writeRefillMark, type RefillMark } from '@tradewind/engine/feed/refill-mark.ts';
+import { refillLevel, type RefillMark } from '@tradewind/engine/feed/refill-mark.ts';
 import type { EventParts } from '@tradewind/event-store/outbox.ts';
 import type { PartsOf } from '@tradewind/event-store/relay/publish.ts';
 import { partitionForKey } from '@tradewind/log/partition.ts';
@@ -13,14 +13,15 @@ const LOOK_AHEAD = 200;
 
 /** Notes in a store that the offsets of its topic are about to change. It does nothing if a refill has begun already. */
 export async function beginRefill({ store }: Publisher, now: number): Promise<void> {
-  if ((await readRefillMark(store))?.done !== false) await writeRefillMark(store, { at: Math.floor(now), done: false });
+  if ((await refillLevel.read(store)).data?.done !== false)
+    await refillLevel.replace(store, { at: Math.floor(now), done: false });
 }
 
 /** Notes in a store that its topic is complete again, and that the consumers' offsets have been corrected. */
 export async function endRefill({ store }: Publisher, now: number): Promise<void> {
   // The refill time changes again, which invalidates log cursors that readers got while the refill was unfinished.
-  if ((await readRefillMark(store))?.done === false)
-    await writeRefillMark(store, { at: Math.floor(now) + 1, done: true });
+  if ((await refillLevel.read(store)).data?.done === false)
+    await refillLevel.replace(store, { at: Math.floor(now) + 1, done: true });
 }
 
 /**
@@ -55,7 +56,7 @@ export async function fillTopic(
     if (messages.length > 0) await log.publish(topic, messages, { partitions });
     published += messages.length;
     before = page;
-    await writeRefillMark(store, { ...mark, position });
+    await refillLevel.replace(store, { ...mark, position });
   }
   return published;
 }
@@ -75,12 +76,18 @@ async function prepare(
     throw logErrors.error('topic-differs', detail);
   }
   const replaced = damaged.filter((each) => each.mustBeReplaced).map(({ partition }) => partition);
-  const earlier = { at: 0, done: false, emptied: [], position: newest.position, ...(await readRefillMark(store)) };
+  const earlier = {
+    at: 0,
+    done: false,
+    emptied: [],
+    position: newest.position,
+    ...(await refillLevel.read(store)).data,
+  };
   // An interrupted refill resumes at its recorded position, even if no stored event is missing there: events that the
   // relay derives from them may be.
   const position = Math.min(earlier.position, ...damaged.map(({ start }) => start - 1));
   const mark = { ...earlier, emptied: [...new Set([...earlier.emptied, ...replaced])], position };
-  await writeRefillMark(store, mark);
+  await refillLevel.replace(store, mark);
   for (const { partition, next } of ends) if (replaced.includes(partition)) await log.truncate(topic, partition, next);
   return mark;
 }

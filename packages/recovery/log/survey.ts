@@ -1,4 +1,4 @@
-import { readRefillMark } from '@tradewind/engine/feed/refill-mark.ts';
+import { refillLevel } from '@tradewind/engine/feed/refill-mark.ts';
 import type { Outbox } from '@tradewind/event-store/outbox.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import { partitionForKey } from '@tradewind/log/partition.ts';
@@ -48,7 +48,7 @@ export async function surveyTopic(publisher: Publisher, watch: Watch, maxStreams
   const topic = topicOf(service);
   const until = await lastPosition(store);
   const { length: actual } = await endsOf(log, topic);
-  const mark = await readRefillMark(store);
+  const mark = (await refillLevel.read(store)).data;
   const partitions = until > 0 ? await store.pinPartitions(actual || PARTITIONS) : actual || PARTITIONS;
   const comparison: Comparison = {
     until,

@@ -1,5 +1,6 @@
 import { pollingClock } from '@tradewind/chassis/clock.ts';
 import type { ServiceRuntime, Stoppable } from '@tradewind/chassis/service.ts';
+import { TypedLevels } from '@tradewind/event-store/levels/typed.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
@@ -19,7 +20,7 @@ import {
 import { sagaErrors } from '../errors.ts';
 import { findStranded, type LoadSaga } from './stranded.ts';
 
-const LEVEL = 'sagas:roster';
+const rosterLevel = new TypedLevels<Roster>('roster', {});
 const READ_INTERVAL_MS = 2_000;
 const RENEW_AFTER_MS = 4_000;
 /** How long a starting process waits for others to finish the sagas that it could not continue. */
@@ -142,18 +143,18 @@ export class Presence {
     await retryOnConflict(this.#runtime, async () => {
       const { revision, ownAt } = await this.#read();
       const data = next(ownAt);
-      if (data) await this.#store.append([], { levels: [{ name: LEVEL, expected: revision, data }] });
+      if (data) await rosterLevel.write(this.#store, revision, data);
     });
   }
 
   async #read(): Promise<{ revision: number; ownAt: number }> {
-    const [level] = await this.#store.findLevels([LEVEL]);
-    const { [this.#self.id]: own, ...others } = withoutEnded((level?.data ?? {}) as Roster, this.#runtime.clock.now());
+    const { revision, data } = await rosterLevel.read(this.#store);
+    const { [this.#self.id]: own, ...others } = withoutEnded(data, this.#runtime.clock.now());
     this.#others = others;
     const roster = { [this.#self.id]: this.#entry(), ...others };
     for (const [saga, { inputVersion, writtenInput = inputVersion }] of Object.entries(this.#sagas))
       this.#plans.set(saga, isInputKnown(roster, saga, writtenInput) ? choosePlan(roster, saga) : undefined);
-    return { revision: level?.revision ?? 0, ownAt: own?.at ?? -Infinity };
+    return { revision, ownAt: own?.at ?? -Infinity };
   }
 
   #entry(): Roster[string] {

@@ -1,8 +1,8 @@
 import type { ServicePorts } from '@tradewind/declaration/runtime/service-ports.ts';
 import type { Bounds, WatchCall } from '@tradewind/declaration/workers/limits.ts';
 import { WINDOW_MS } from '@tradewind/engine/workers/lines.ts';
-import { sharesLevel } from '@tradewind/engine/workers/shares.ts';
-import { SIGN_HOLDS_MS } from '@tradewind/engine/workers/slow-calls.ts';
+import { shareLevels } from '@tradewind/engine/workers/shares.ts';
+import { HEARTBEAT_LASTS_MS } from '@tradewind/engine/workers/slow-calls.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { SimulatedProcess } from '../runtime/process.ts';
@@ -40,22 +40,22 @@ export class LimitWatch {
     const { clock, plan } = this.#simulation;
     const { store } = ports;
     if (!store || plan.restorable) return ports;
-    const signs = new Map<string, { at: number; lapses: number }>();
+    const heartbeats = new Map<string, { at: number; lapses: number }>();
     const lapsesOf = (level: string) => {
-      const { at = clock.now(), lapses = 0 } = signs.get(level) ?? {};
-      return { past: lapses, all: lapses + Number(clock.now() - at >= SIGN_HOLDS_MS) };
+      const { at = clock.now(), lapses = 0 } = heartbeats.get(level) ?? {};
+      return { past: lapses, all: lapses + Number(clock.now() - at >= HEARTBEAT_LASTS_MS) };
     };
     const append: EventStore['append'] = (writes, effects) => {
       const [level = '', at] = [effects?.levels?.[0]?.name, clock.now()];
       const appending = store.append(writes, effects);
-      if (!level.startsWith(sharesLevel(''))) return appending;
-      return appending.then((versions) => (signs.set(level, { at, lapses: lapsesOf(level).all }), versions));
+      if (!level.startsWith(shareLevels.nameOf())) return appending;
+      return appending.then((versions) => (heartbeats.set(level, { at, lapses: lapsesOf(level).all }), versions));
     };
     const watchCall: WatchCall = ({ worker, limits, key }) => {
-      const { past } = lapsesOf(sharesLevel(worker));
+      const { past } = lapsesOf(shareLevels.nameOf(worker));
       let hasEnded = false;
       const isRunning = () => !hasEnded && !process.dead;
-      const hasLapsed = () => lapsesOf(sharesLevel(worker)).all > past;
+      const hasLapsed = () => lapsesOf(shareLevels.nameOf(worker)).all > past;
       this.#calls = this.#calls.filter((call) => call.isRunning() || this.#isRecent(call));
       this.#calls.push({ worker, key, at: clock.now(), isRunning, hasLapsed });
       const calls = this.#calls.filter((call) => call.worker === worker && !call.hasLapsed());

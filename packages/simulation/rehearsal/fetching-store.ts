@@ -1,9 +1,11 @@
-import { receiptName } from '@tradewind/engine/commands/receipt-store.ts';
-import { UNIQUE, UNIQUE_NOTES } from '@tradewind/engine/unique/levels.ts';
+import { LEVEL_KINDS, kindOfLevel } from '@tradewind/event-store/levels/kinds.ts';
 import { takeBack } from '@tradewind/event-store/memory/take-back.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 import type { RealData } from './real-data.ts';
+
+const { uniqueHolding, uniqueReservation, uniqueKey, uniqueProgress } = LEVEL_KINDS;
+const OF_UNIQUE = [uniqueHolding, uniqueReservation, uniqueKey, uniqueProgress];
 
 /** Copies each real stream and level into a simulation when a service first touches it. Virtual time stands still meanwhile. */
 export class Fetching {
@@ -42,9 +44,11 @@ export class Fetching {
     const fresh = (kind: string, names: string[]) =>
       names.filter((name) => this.#asked.size < this.#asked.add(`${service} ${kind} ${name}`).size);
     const ofStreams = fresh('stream', streams);
-    // A rehearsal lacks the secret of the real claims, so it claims the unique values of the copied streams anew.
-    const copied = levels.filter((name) => !name.startsWith(UNIQUE) && !name.startsWith(UNIQUE_NOTES));
-    const ofLevels = fresh('level', copied).filter((name) => !this.isStarting || name.startsWith(receiptName('')));
+    // A rehearsal lacks the secret of the real reservations, so it reserves the unique values of the copied streams anew.
+    const copied = levels.filter((name) => !OF_UNIQUE.some((kind) => kind === kindOfLevel(name)));
+    const ofLevels = fresh('level', copied).filter(
+      (name) => !this.isStarting || kindOfLevel(name) === LEVEL_KINDS.receipt,
+    );
     const real = this.#data.get(service);
     if (!real || ofStreams.length + ofLevels.length === 0) return this.#last;
     this.#last = this.#last.then(async () => {

@@ -1,7 +1,7 @@
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { isOutage } from '@tradewind/log/parking/redelivery.ts';
 import { IN_FLIGHT_MS } from '@tradewind/recovery/databases.ts';
-import { readMark } from '@tradewind/recovery/mark.ts';
+import { markLevel } from '@tradewind/recovery/mark.ts';
 import type { RecoveryOptions } from '@tradewind/recovery/options.ts';
 import { recoverSystem } from '@tradewind/recovery/system/recover.ts';
 import type { SystemReport } from '@tradewind/recovery/system/report.ts';
@@ -63,7 +63,7 @@ async function noteRepaired({ restores, durable }: Simulation): Promise<void> {
     const lacks = restores.removed.some(
       (each) => each.service === service && each.wasPublished && !stored.has(each.event.id),
     );
-    const { mark } = await readMark({ findLevels: async (names) => names.flatMap((name) => levels.get(name) ?? []) });
+    const mark = markLevel.pick((name) => levels.get(name)?.data);
     if (!lacks && !mark.underway) restores.behind.delete(service);
   }
 }

@@ -41,7 +41,7 @@ export function postgresContents(ask: Ask, schema: string, own: string): Content
   const sqlOf = (table: string) => `"${schema}".${pg.escapeIdentifier(table)}`;
   const list = () => ask<Table>(TABLES, schema);
   return {
-    async findUnfit(tables, claimed) {
+    async findUnfit(tables, adopted) {
       const all = await list();
       for (const name of tables) {
         const table = all.find((each) => each.name === name);
@@ -49,7 +49,7 @@ export function postgresContents(ask: Ask, schema: string, own: string): Content
           return `${name}, but the schema ${schema} has only these tables: ${all.map((each) => each.name).join(', ') || 'none'}`;
         const outside = table.referrers.find((each) => !tables.includes(each));
         if (outside) return `${name}, which a rebuild empties, so ${outside} can have no foreign key to it`;
-        if (!claimed.includes(name) && (await ask(`select from ${sqlOf(name)} limit 1`)).length > 0)
+        if (!adopted.includes(name) && (await ask(`select from ${sqlOf(name)} limit 1`)).length > 0)
           return `${name}, which has rows already that a rebuild would delete: empty the table, or fill another`;
       }
       return undefined;

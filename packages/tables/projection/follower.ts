@@ -48,7 +48,7 @@ export class Follower {
 
   async start(): Promise<Stoppable> {
     const { projection, log, parking, runtime } = this.#running;
-    await this.#warnOfGaps(await this.#claim());
+    await this.#warnOfGaps(await this.#adopt());
     await parking.join();
     const subscription = await log.subscribe(
       {
@@ -98,7 +98,7 @@ export class Follower {
     }
   }
 
-  #claim(): Promise<string[]> {
+  #adopt(): Promise<string[]> {
     const { projection, log, runtime } = this.#running;
     return adoptTables(
       this.#running,
@@ -193,7 +193,7 @@ export class Follower {
       this.#cut = cut;
       return false;
     }
-    if (!isOwner) return this.#claim().then(() => false);
+    if (!isOwner) return this.#adopt().then(() => false);
     await writer.change(async (state) => ({ state: askRebuild(state, projection.version, runtime.clock.now()) }));
     return true;
   }
@@ -219,7 +219,7 @@ export class Follower {
   async #load(): Promise<StoredState> {
     const { store, projection } = this.#running;
     const stored = await store.progressOf(projection.name).read();
-    return stored ?? this.#claim().then(() => this.#load());
+    return stored ?? this.#adopt().then(() => this.#load());
   }
 
   #inSpans(records: LogRecord[], work: () => Promise<void>): Promise<void> {

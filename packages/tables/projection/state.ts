@@ -14,7 +14,7 @@ export interface ProjectionState {
   version: number;
   /** How often the tables were emptied. */
   build: number;
-  /** The tables that any release of the projection has filled, and that no other projection has claimed since. */
+  /** The tables that any release of the projection has filled, and that no other projection has adopted since. */
   tables: readonly string[];
   /** The events that had a handler when the tables were last emptied, by their wire types. */
   handled?: readonly string[];

@@ -19,7 +19,7 @@ const MAX_ROUNDS = 10;
 
 type Change = (to: (is: Generations) => Generations) => Promise<Generations>;
 
-/** Brings a view's candidate generation up to date and makes it live, for the process that holds the claim. */
+/** Brings a view's candidate generation up to date and makes it live, for the process that holds the lease. */
 export class Build {
   readonly #running: RunningView;
   readonly #attempt: Attempt<Comparison>;
@@ -96,7 +96,7 @@ export class Build {
       await this.#replay(writer, live.positions);
       const candidate = await store.snapshot(names.candidate);
       try {
-        // A builder that has lost its claim may have moved the candidate further.
+        // A builder that has lost its lease may have moved the candidate further.
         if (candidate.positions.some((each) => each.next !== writer.positionOf(each))) throw new BuildInterrupted();
         return await compareRows(live.rows(), candidate.rows(), () => this.#attempt.reportIfDue(), view.fold.blank);
       } finally {

@@ -29,7 +29,7 @@ export interface Generations {
   published?: true | undefined;
   rebuild: RebuildState<Comparison>;
   /**
-   * The process that holds the build lease (the claim). While `sealed` is true, the live generation takes no writes, so
+   * The process that holds the build lease. While `sealed` is true, the live generation takes no writes, so
    * that it can be switched, and consumers wait.
    */
   builder?: { holder: string; until: number; sealed: boolean } | undefined;
@@ -39,7 +39,7 @@ export interface Generations {
 
 export const noGenerations: Generations = { garbage: [], begun: 0, by: [], rebuild: neverRebuilt, usedAt: 0 };
 
-/** How long the claim of a builder lasts without being renewed. */
+/** How long the lease of a builder lasts without being renewed. */
 export const LEASE_MS = 10_000;
 const USE_NOTED_EVERY_MS = 60_000;
 /** A version that has not been seen for this long counts as having no process left. */
@@ -54,7 +54,7 @@ export function isEmpty({ live, candidate, retired }: Generations): boolean {
 }
 
 /**
- * Whether a builder has work to do. That includes taking over a leftover claim, which may be blocking writes to the
+ * Whether a builder has work to do. That includes taking over a leftover lease, which may be blocking writes to the
  * live generation.
  */
 export function hasWork({ rebuild, builder }: Generations): boolean {
@@ -71,7 +71,7 @@ export function noteUse(is: Generations, now: number): Generations {
 }
 
 /**
- * Takes the claim to build, unless another process has it. A claim that ends too far ahead comes from a wrong clock.
+ * Takes the lease to build, unless another process has it. A lease that ends too far ahead comes from a wrong clock.
  */
 export function claim(is: Generations, holder: string, now: number): Generations {
   const left = (is.builder?.until ?? now) - now;

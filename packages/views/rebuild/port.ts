@@ -19,7 +19,7 @@ export interface Rebuildable<C extends Verdict> {
   reconcile(work: () => Promise<void>, signal: AbortSignal): Promise<Pace>;
   /**
    * Claims the right to build, until it is released or its holder dies.
-   * @returns undefined while another process has the claim
+   * @returns undefined while another process has the lease
    */
   claim(): Promise<RebuildLease<C> | undefined>;
 }
@@ -30,7 +30,7 @@ export interface RebuildLease<C extends Verdict> {
   state: RebuildState['state'];
   /** Set if no generation is live yet. Such a build waits for no redrive, and no error ends it. */
   isFirst?: boolean;
-  /** Replaces the stored state of the rebuild, and renews the claim if it is a lease. */
+  /** Replaces the stored state of the rebuild, and renews the lease if it can expire. */
   change(to: (is: RebuildState<C>) => RebuildState<C>): Promise<unknown>;
   /**
    * Prepares the candidate that the stored state asks for, lets it follow the live generation, compares the two, and

@@ -40,7 +40,7 @@ export class RebuildWorker<C extends Verdict> {
     this.#parts = parts;
   }
 
-  /** Whether this process has the claim to build. */
+  /** Whether this process has the lease to build. */
   get builds(): boolean {
     return this.#builds;
   }
@@ -93,42 +93,42 @@ export class RebuildWorker<C extends Verdict> {
     }
   }
 
-  /** Carries out the requested build or discard, unless another process has the claim. */
+  /** Carries out the requested build or discard, unless another process has the lease. */
   async #work(): Promise<void> {
-    const claim = await this.#generations.claim();
-    if (!claim) return;
+    const lease = await this.#generations.claim();
+    if (!lease) return;
     this.#builds = true;
     try {
-      if (claim.state === 'discarding') await claim.discard(this.#parts.clock.now());
-      if (claim.state === 'running') await this.#build(claim);
+      if (lease.state === 'discarding') await lease.discard(this.#parts.clock.now());
+      if (lease.state === 'running') await this.#build(lease);
     } catch (error) {
       if (error instanceof BuildInterrupted) this.#wake.abort();
-      else if (!this.#stopping.signal.aborted) await this.#recordFailure(claim, error);
+      else if (!this.#stopping.signal.aborted) await this.#recordFailure(lease, error);
     } finally {
       this.#builds = false;
-      await claim.release();
+      await lease.release();
     }
   }
 
-  async #build(claim: RebuildLease<C>): Promise<void> {
+  async #build(lease: RebuildLease<C>): Promise<void> {
     const { log, lot, group, clock, logger } = this.#parts;
-    const parts = { log, clock, change: claim.change.bind(claim), signal: this.#stopping.signal };
-    if (claim.isFirst) return void (await claim.build(new Attempt(parts)));
+    const parts = { log, clock, change: lease.change.bind(lease), signal: this.#stopping.signal };
+    if (lease.isFirst) return void (await lease.build(new Attempt(parts)));
     const { departed, wanted } = await lot.standing(group);
     if (wanted) return; // A pending redrive goes first, since the candidate would lack its records.
-    await claim.change((is) => restartIfOutdated(is, departed));
+    await lease.change((is) => restartIfOutdated(is, departed));
     const hasRedriven = () => lot.standing(group).then((now) => now.wanted || now.departed !== departed);
-    const { state, comparison } = await claim.build(new Attempt({ ...parts, hasRedriven }));
+    const { state, comparison } = await lease.build(new Attempt({ ...parts, hasRedriven }));
     if (state === 'differs')
       logger.warn({ group, differing: comparison?.differing }, 'rebuilt read model differs, not switched');
   }
 
   /** A first build never gives up, because nothing can be read without it. */
-  async #recordFailure(claim: RebuildLease<C>, error: unknown): Promise<void> {
+  async #recordFailure(lease: RebuildLease<C>, error: unknown): Promise<void> {
     const { group, clock, logger } = this.#parts;
     const code = error instanceof CodedError ? error.code : 'internal';
-    const canRetry = claim.isFirst === true || isOutage(error);
+    const canRetry = lease.isFirst === true || isOutage(error);
     logger.warn({ err: error, group }, canRetry ? 'rebuild waits' : 'rebuild failed');
-    await claim.change((is) => recordFailure(is, { code, detail: errorMessage(error), canRetry }, clock.now()));
+    await lease.change((is) => recordFailure(is, { code, detail: errorMessage(error), canRetry }, clock.now()));
   }
 }

@@ -1,3 +1,4 @@
+import { sqlOfKinds } from '@tradewind/event-store/levels/kinds.ts';
 import type { Session } from '../session.ts';
 import { readBookmarks, writtenSince } from './bookmarks.ts';
 import { hasEventStore, OWN_DATABASE, readCatalog, type Catalog, type Table } from './catalog.ts';
@@ -10,9 +11,9 @@ const OF_VIEWS = /^views\./;
 /** The tables of a store from which a service deletes old rows, and the one that it also keeps its own notes in. */
 const PRUNED = ['public.inbox', 'public.answers'];
 const LEVELS = 'public.levels';
-const IS_NO_NOTE = `name not in ('log:checkpoint', 'sagas:roster') and not starts_with(name, 'store:')`;
+const IS_NO_NOTE = `not ${sqlOfKinds((kind) => kind.isWrittenAtStart)}`;
 
-/** Finds a table with rows that no migration has written, in a database that no move has claimed. */
+/** Finds a table with rows that no migration has written, in a database that no move has reserved. */
 export async function findData(target: Session): Promise<string | undefined> {
   const catalog = await readCatalog(target, OWN_DATABASE);
   // A migration commits its rows together with its own record.

@@ -1,3 +1,4 @@
+import { LEVEL_KINDS } from '@tradewind/event-store/levels/kinds.ts';
 import { MOVE_STATE } from '@tradewind/service-runner/postgres/await-move.ts';
 import type { Session } from '../session.ts';
 import { BOOKMARKS, CREATE_BOOKMARKS } from './bookmarks.ts';
@@ -28,8 +29,8 @@ const READ = `
  * longer names a database, so that the restore check compares the new one without reporting a replacement.
  */
 const FORGET_OLD_PROCESSES = `
-  update public.levels set data = '{}' where name = 'sagas:roster';
-  update public.levels set data = (data::jsonb - 'identity' - 'run')::json where name = 'log:checkpoint'`;
+  update public.levels set data = '{}' where name = '${LEVEL_KINDS.roster.name}';
+  update public.levels set data = (data::jsonb - 'identity' - 'run')::json where name = '${LEVEL_KINDS.checkpoint.name}'`;
 
 /** Tries to become the only move into a database, until the session ends. */
 export async function tryLock(target: Session): Promise<boolean> {

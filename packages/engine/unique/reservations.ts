@@ -1,29 +1,27 @@
-import type { LevelChange } from '@tradewind/event-store/port.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
 import { storedNameOf } from '@tradewind/declaration/stored-names.ts';
+import { ruleIdOf, type UniqueRules } from '@tradewind/declaration/unique/rule.ts';
+import type { Stored } from '@tradewind/event-store/levels/typed.ts';
+import type { LevelChange } from '@tradewind/event-store/port.ts';
 import { Digests } from './digests.ts';
 import {
-  claimName,
   differenceOf,
   duplicatesIn,
-  holdingName,
-  NO_CLAIM,
-  NO_HOLDING,
   toChanges,
-  type Claim,
+  holdingLevels,
+  reservationLevels,
+  type Reservation,
   type Duplicate,
   type Holding,
   type Reading,
-  type Stored,
 } from './levels.ts';
-import { ruleIdOf, type UniqueRules } from '@tradewind/declaration/unique/rule.ts';
 import { StoredValues, type Fold } from './stored-values.ts';
 
-/** Stored data may have thousands of aggregates with one value, so a claim's streams are loaded a few at a time. */
+/** Stored data may have thousands of aggregates with one value, so a reservation's streams are loaded a few at a time. */
 const RIVALS_AT_ONCE = 10;
 
-/** Reads the holdings, claims and events of one kind of aggregate. */
-export class Claims {
+/** Reads the holdings, reservations and events of one kind of aggregate. */
+export class Reservations {
   /** The prefix of the aggregate's streams. */
   readonly prefix: string;
   readonly rule: string;
@@ -41,7 +39,7 @@ export class Claims {
   }
 
   holdings(streams: string[]): Promise<Stored<Holding>[]> {
-    return this.#find(streams.map(holdingName), NO_HOLDING);
+    return holdingLevels.readAll(this.#context.store, streams);
   }
 
   /** Computes the values of aggregates from their events. Streams without events are left out. */
@@ -53,44 +51,40 @@ export class Claims {
     const readings = loaded.map(async ({ stream, version, events }, at) => {
       const { values, erased } = this.#values.of(events);
       const digests = await this.digests.of(stream, values);
-      return { stream, version, rule: this.rule, digests, erased, stored: holdings[at] ?? NO_HOLDING };
+      return { stream, version, rule: this.rule, digests, erased, stored: holdings[at] ?? holdingLevels.absent };
     });
     return (await Promise.all(readings)).filter(({ version }) => version > 0);
   }
 
   /**
-   * Returns the changes that store readings, and the duplicates that would result. A claim only says where to look: an
+   * Returns the changes that store readings, and the duplicates that would result. A reservation only says where to look: an
    * erasure or a process without the rule may have taken its value away. So the aggregates that it lists are read too.
-   * @param watched digests to check for duplicates, besides those that the readings claim.
+   * @param watched digests to check for duplicates, besides those that the readings reserve.
    */
   async plan(given: Reading[], watched: string[]): Promise<{ levels: LevelChange[]; duplicates: Duplicate[] }> {
     const readings = [...given];
     const seen = new Set(given.map(({ stream }) => stream));
-    const claims = new Map<string, Stored<Claim>>();
+    const reservations = new Map<string, Stored<Reservation>>();
     const rivalsFor = (digest: string) =>
       readings.filter(({ digests }) => Object.values(digests).includes(digest)).length > 1
         ? []
-        : (claims.get(digest) ?? NO_CLAIM).data.streams.filter((each) => !seen.has(each)).slice(0, RIVALS_AT_ONCE);
+        : (reservations.get(digest) ?? reservationLevels.absent).data.streams
+            .filter((each) => !seen.has(each))
+            .slice(0, RIVALS_AT_ONCE);
     for (;;) {
       const differences = readings.map(differenceOf);
-      const wanted = [...watched, ...differences.flatMap(({ claimed }) => claimed)];
-      await this.#addClaims([...wanted, ...differences.flatMap(({ freed }) => freed)], claims);
+      const wanted = [...watched, ...differences.flatMap(({ reserved }) => reserved)];
+      await this.#addReservations([...wanted, ...differences.flatMap(({ freed }) => freed)], reservations);
       const rivals = [...new Set(wanted.flatMap(rivalsFor))];
-      if (rivals.length === 0) return { levels: toChanges(readings, claims), duplicates: duplicatesIn(readings) };
+      if (rivals.length === 0) return { levels: toChanges(readings, reservations), duplicates: duplicatesIn(readings) };
       for (const stream of rivals) seen.add(stream);
       readings.push(...(await this.read(rivals)));
     }
   }
 
-  async #addClaims(digests: string[], claims: Map<string, Stored<Claim>>): Promise<void> {
-    const unread = [...new Set(digests)].filter((digest) => !claims.has(digest));
-    const found = await this.#find(unread.map(claimName), NO_CLAIM);
-    for (const [at, digest] of unread.entries()) claims.set(digest, found[at] ?? NO_CLAIM);
-  }
-
-  async #find<Data>(names: string[], absent: Stored<Data>): Promise<Stored<Data>[]> {
-    const levels = names.length > 0 ? await this.#context.store.findLevels(names) : [];
-    const byName = new Map(levels.map((level) => [level.name, level as Stored<Data>]));
-    return names.map((name) => byName.get(name) ?? absent);
+  async #addReservations(digests: string[], reservations: Map<string, Stored<Reservation>>): Promise<void> {
+    const unread = [...new Set(digests)].filter((digest) => !reservations.has(digest));
+    const found = await reservationLevels.readAll(this.#context.store, unread);
+    for (const [at, digest] of unread.entries()) reservations.set(digest, found[at] ?? reservationLevels.absent);
   }
 }

@@ -1,7 +1,7 @@
+import type { PartContext } from '@tradewind/declaration/part.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
-import type { PartContext } from '@tradewind/declaration/part.ts';
-import type { Claims } from './claims.ts';
+import type { Reservations } from './reservations.ts';
 import type { Duplicate } from './levels.ts';
 
 /** Each level of a commit takes a lock in PostgreSQL, which has room for a few thousand. */
@@ -14,27 +14,27 @@ export interface Outcome {
   unreadable: string[];
 }
 
-/** Claims the values that stored aggregates have now, frees their former ones, and logs what a person must settle. */
-export async function claimStored(
+/** Reserves the values that stored aggregates have now, frees their former ones, and logs what a person must settle. */
+export async function reserveStored(
   streams: string[],
-  claims: Claims,
+  reservations: Reservations,
   { store, runtime }: PartContext,
 ): Promise<Outcome> {
   const outcome: Outcome = { streams, duplicates: [], unreadable: [] };
   const commit = async (some: string[]) => {
-    const readings = await claims.read(some);
+    const readings = await reservations.read(some);
     const all = readings.flatMap(({ digests }) => Object.values(digests));
-    const { levels, duplicates } = await claims.plan(readings, all);
+    const { levels, duplicates } = await reservations.plan(readings, all);
     if (levels.length > 0) await store.append([], { levels });
     outcome.duplicates.push(...duplicates);
   };
-  const claim = async (some: string[]): Promise<void> => {
+  const reservation = async (some: string[]): Promise<void> => {
     try {
       await retryOnConflict(runtime, () => commit(some));
     } catch (err) {
       if (isOutage(err)) throw err;
       if (some.length === 1) return skip(some, err);
-      for (const stream of some) await claim([stream]);
+      for (const stream of some) await reservation([stream]);
     }
   };
   const skip = ([stream = '']: string[], err: unknown) => {
@@ -42,7 +42,8 @@ export async function claimStored(
     const text = `the unique values of ${stream} cannot be computed, so others can take them; the next start tries again`;
     runtime.logger.warn({ code: 'unique-unreadable', stream, err }, text);
   };
-  for (let at = 0; at < streams.length; at += STREAMS_A_COMMIT) await claim(streams.slice(at, at + STREAMS_A_COMMIT));
+  for (let at = 0; at < streams.length; at += STREAMS_A_COMMIT)
+    await reservation(streams.slice(at, at + STREAMS_A_COMMIT));
   for (const each of outcome.duplicates)
     runtime.logger.warn({ code: 'unique-duplicate', ...each }, describeDuplicate(each));
   return outcome;
