@@ -4,13 +4,14 @@ import type { Part } from './part.ts';
 
 /** Says where a service leaves out a conversion because another function only seems to be the same, a sentence for each. */
 export function findGuessedConversions(contract: Contract, parts: readonly Part[]): string[] {
+  const needs = new Map(parts.map((part) => [part, part.needs?.(contract)]));
   const inputOf = (part: Part) => {
-    const { input } = part.needs?.(contract) ?? {};
+    const { input } = needs.get(part) ?? {};
     return input ? [{ name: `the input of the ${part.kind} ${part.name}`, schema: input.definition.schema }] : [];
   };
   const events = Object.values(contract.events).map(namedSchemaOf);
   const ofParts = parts.flatMap((part) => {
-    const { handles = [], reads = [], sends = [] } = part.needs?.(contract) ?? {};
+    const { handles = [], reads = [], sends = [] } = needs.get(part) ?? {};
     const [input, read] = [inputOf(part), reads.map(namedSchemaOf)];
     const made = [...sends.map(namedSchemaOf), ...input, ...(part.uses ?? []).flatMap(inputOf)];
     const forEvents = input.length > 0 ? [...input, ...read] : handles.map(namedSchemaOf);

@@ -1,3 +1,4 @@
+import { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
 import type { ServiceRuntime, Stoppable } from '@tradewind/chassis/service.ts';
 
 const RETRY_MS = 1_000;
@@ -12,7 +13,7 @@ export class Reopenable<Running extends Stoppable> {
   #running: Running | undefined;
   /** This controller is aborted whenever the resource should not run. */
   #wanted = new AbortController();
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #turns = new KeyedQueue();
 
   constructor(open: () => Promise<Running>, runtime: Pick<ServiceRuntime, 'clock' | 'logger'>) {
     this.#open = open;
@@ -30,7 +31,7 @@ export class Reopenable<Running extends Stoppable> {
    */
   open(): Promise<void> {
     this.#wanted = new AbortController();
-    return this.#inTurn(async () => void (this.#running ??= await this.#open()));
+    return this.#turns.run([''], async () => void (this.#running ??= await this.#open()));
   }
 
   /** Opens the resource in the background, and retries until that works or `stop` is called. */
@@ -38,7 +39,7 @@ export class Reopenable<Running extends Stoppable> {
     if (!this.#wanted.signal.aborted) return;
     const { clock, logger } = this.#runtime;
     const { signal } = (this.#wanted = new AbortController());
-    void this.#inTurn(async () => {
+    void this.#turns.run([''], async () => {
       while (!signal.aborted && !this.#running)
         this.#running = await this.#open().catch(async (err: unknown) => {
           logger.warn({ err }, 'a part of the service cannot start yet');
@@ -50,7 +51,7 @@ export class Reopenable<Running extends Stoppable> {
 
   stop(): Promise<void> {
     this.#wanted.abort();
-    return this.#inTurn(async () => {
+    return this.#turns.run([''], async () => {
       const running = this.#running;
       this.#running = undefined;
       await running?.stop();
@@ -62,11 +63,5 @@ export class Reopenable<Running extends Stoppable> {
     this.stop().catch((err: unknown) =>
       this.#runtime.logger.warn({ err }, 'a part of the service did not stop cleanly'),
     );
-  }
-
-  #inTurn(work: () => Promise<void>): Promise<void> {
-    const turn = this.#last.then(work);
-    this.#last = turn.catch(() => undefined);
-    return turn;
   }
 }

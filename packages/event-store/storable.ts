@@ -1,5 +1,5 @@
-import type { AppendEffects, StoredResponse, StreamWrite } from './port.ts';
-import { storeErrors } from './port.ts';
+import { isStorableText } from '@tradewind/messages/storable-text.ts';
+import { storeErrors, type AppendEffects, type StoredResponse, type StreamWrite } from './port.ts';
 
 /**
  * The largest event or task. It is below the log's own limit, leaving room for what its adapter adds, so every stored
@@ -63,7 +63,7 @@ function namesOf({ inbox, response, tasks = [], timers = {}, levels = [] }: Appe
 
 function checkName(name: string, what: string): void {
   if (name.length > MAX_NAME) throw invalid(`${what}: ${name.slice(0, 40)}… is over ${MAX_NAME} characters`);
-  if (name.includes('\0') || !name.isWellFormed()) throw invalid(`${what} has NUL or half a surrogate pair in it`);
+  if (!isStorableText(name)) throw invalid(`${what} has NUL or half a surrogate pair in it`);
 }
 
 function stringify(value: unknown, what: string): string {

@@ -4,11 +4,10 @@ import type { Logger } from '@tradewind/chassis/logger.ts';
 import { hideTexts, withoutTexts } from '@tradewind/chassis/private-texts.ts';
 import type { Keyring } from './keyring.ts';
 import { textsIn } from './mentions.ts';
+import { MIN_LENGTH, TextIndex } from './text-index.ts';
 
 /** At either limit a new epoch begins, so that no cache holds a value that is no longer known here. */
 const MOST = { values: 50_000, characters: 8_000_000 };
-/** A shorter value identifies nobody, and is part of most messages. */
-const MIN_LENGTH = 3;
 const MAX_CAUSES = 8;
 const LEVELS = ['trace', 'debug', 'info', 'warn', 'error', 'fatal'] as const;
 
@@ -18,10 +17,12 @@ const LEVELS = ['trace', 'debug', 'info', 'warn', 'error', 'fatal'] as const;
  */
 export class KnownValues {
   readonly #keyring: Pick<Keyring, 'epoch' | 'forget'>;
-  /** The values of this epoch of the keyring, each with its lower-case form. */
-  readonly #current = new Map<string, string>();
+  /** The values of this epoch of the keyring. */
+  readonly #current = new Set<string>();
   /** The latest values of earlier epochs, which work in flight may still hold. */
-  readonly #earlier = new Map<string, string>();
+  readonly #earlier = new Set<string>();
+  /** The index of all these values. It is built when the first error of an epoch is searched. */
+  #index: TextIndex | undefined;
   #characters = 0;
   #earlierCharacters = 0;
   #epoch = 0;
@@ -37,7 +38,8 @@ export class KnownValues {
     if (epoch !== this.#epoch) this.#begin(epoch);
     for (const text of textsIn(value)) {
       if (text.length < MIN_LENGTH || this.#current.has(text)) continue;
-      this.#current.set(text, text.toLowerCase());
+      this.#current.add(text);
+      this.#index?.add(text);
       this.#characters += text.length;
     }
   }
@@ -63,17 +65,17 @@ export class KnownValues {
   }
 
   #begin(epoch: number): void {
-    for (const [value, lower] of this.#current) {
+    for (const value of this.#current) {
       if (!this.#earlier.delete(value)) this.#earlierCharacters += value.length;
-      this.#earlier.set(value, lower);
+      this.#earlier.add(value);
     }
-    for (const value of this.#earlier.keys()) {
+    for (const value of this.#earlier) {
       if (this.#earlier.size <= MOST.values && this.#earlierCharacters <= MOST.characters) break;
       this.#earlier.delete(value);
       this.#earlierCharacters -= value.length;
     }
     this.#current.clear();
-    [this.#epoch, this.#characters] = [epoch, 0];
+    [this.#epoch, this.#characters, this.#index] = [epoch, 0, undefined];
   }
 
   #hideInFields(fields: unknown): unknown {
@@ -91,11 +93,9 @@ export class KnownValues {
   /** Lists the known values that a text may quote, each also in lower and in upper case. */
   #quotedIn(text: string): string[] {
     const decoded = [text, unescape(text), unescape(text.replaceAll('+', ' ')), withoutJsonEscapes(text)];
-    const searched = [...new Set(decoded)].join('\n').toLowerCase();
-    const found: string[] = [];
-    for (const known of [this.#current, this.#earlier])
-      known.forEach((lower, value) => searched.includes(lower) && found.push(value, lower, value.toUpperCase()));
-    return found;
+    this.#index ??= new TextIndex([...this.#current, ...this.#earlier]);
+    const found = this.#index.findIn([...new Set(decoded)].join('\n'));
+    return found.flatMap((value) => [value, value.toLowerCase(), value.toUpperCase()]);
   }
 }
 

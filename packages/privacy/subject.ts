@@ -1,4 +1,5 @@
 import { Problem } from '@tradewind/chassis/http/problem.ts';
+import { isStorableText } from '@tradewind/messages/storable-text.ts';
 import { z } from 'zod';
 
 const MAX_LENGTH = 256;
@@ -8,7 +9,7 @@ const RULE = `The id of a person may have at most ${MAX_LENGTH} characters, and 
 export const subjectSchema = z.string().min(1).max(MAX_LENGTH).refine(isSubject, RULE);
 
 function isSubject(id: string): boolean {
-  return id.length <= MAX_LENGTH && id.isWellFormed() && !id.includes('\0');
+  return id.length <= MAX_LENGTH && isStorableText(id);
 }
 
 /** Makes sure that no key is made for a person who could never be erased. @throws Problem `request-invalid` */

@@ -39,3 +39,12 @@ export function mapTransientErrors<Code extends string>(
     return errors.error(code, error instanceof Error ? error.message : String(error), { cause: error });
   };
 }
+
+/**
+ * Builds an SQL expression that is 0, or fails its statement with an error that quotes a reason. Plain SQL cannot raise
+ * an error, so the reason is cast to a number.
+ * @param reason an SQL expression of a text.
+ */
+export function toAssertion(condition: string, reason: string): string {
+  return `(case when ${condition} then '0' else ${reason} end)::int`;
+}

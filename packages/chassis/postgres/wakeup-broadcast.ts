@@ -1,5 +1,6 @@
 import pg from 'pg';
 import type { Clock } from '../clock.ts';
+import { KeyedQueue } from '../keyed-queue.ts';
 import { TIMED_OUT } from './connection.ts';
 import { isPermanent } from './errors.ts';
 import { Failover } from './failover.ts';
@@ -62,7 +63,8 @@ export class WakeupBroadcast {
   readonly #pending = new Set<string>();
   /** The client, while it is connected or connecting. */
   #client: pg.Client | undefined;
-  #last: Promise<unknown> = Promise.resolve();
+  /** The driver takes one statement at a time. */
+  readonly #turns = new KeyedQueue();
   #listening = false;
   #scheduled = false;
   #nextSendAt = 0;
@@ -126,7 +128,7 @@ export class WakeupBroadcast {
     const client = this.#client;
     if (!client || !this.#listening) throw new Error('the connection for notifications is not open');
     try {
-      return (await this.#inTurn(() => client.query<Row>(statement))).rows;
+      return (await this.#turns.run([''], () => client.query<Row>(statement))).rows;
     } catch (error) {
       if (!isPermanent(error)) this.#lost(client, error);
       throw error;
@@ -137,7 +139,8 @@ export class WakeupBroadcast {
   async close(): Promise<void> {
     const { clock, channel } = this.#options;
     const client = this.#client;
-    const farewell = client && this.#listening && this.#inTurn(() => client.query(NOTIFY, [channel, FAREWELL]));
+    const farewell =
+      client && this.#listening && this.#turns.run([''], () => client.query(NOTIFY, [channel, FAREWELL]));
     this.#closed = true;
     this.#listening = false;
     this.#client = undefined;
@@ -150,13 +153,6 @@ export class WakeupBroadcast {
         .then(cancel)
         .then(resolve);
     });
-  }
-
-  /** The driver takes one statement at a time. */
-  #inTurn<Result>(send: () => Promise<Result>): Promise<Result> {
-    const sent = this.#last.then(send);
-    this.#last = sent.catch(() => undefined);
-    return sent;
   }
 
   #schedule(): void {
@@ -173,7 +169,7 @@ export class WakeupBroadcast {
     const sentAt = clock.elapsed();
     try {
       const notify = { name: 'notify', text: NOTIFY, values: [channel, page] };
-      if (client) await this.#inTurn(() => client.query(notify));
+      if (client) await this.#turns.run([''], () => client.query(notify));
     } catch (error) {
       if (client) this.#lost(client, error);
     }

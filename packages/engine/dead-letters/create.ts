@@ -1,11 +1,12 @@
 import { pollingClock } from '@tradewind/chassis/clock.ts';
 import { mapInBatches } from '@tradewind/chassis/map-in-batches.ts';
 import type { ServiceRuntime, Stoppable } from '@tradewind/chassis/service.ts';
-import type { Tasks } from '@tradewind/tasks/port.ts';
 import { taskTopologyOf } from '@tradewind/declaration/access.ts';
 import type { CreatedPart } from '@tradewind/declaration/part.ts';
-import { hasOwnQueue, type DeclaredService } from '@tradewind/declaration/service.ts';
 import type { ServicePorts } from '@tradewind/declaration/runtime/service-ports.ts';
+import { hasOwnQueue, type DeclaredService } from '@tradewind/declaration/service.ts';
+import { isStorableText } from '@tradewind/messages/storable-text.ts';
+import type { Tasks } from '@tradewind/tasks/port.ts';
 import { Archive, type Archiving } from './archive.ts';
 import { SUPERSEDED } from './describe.ts';
 import { reportOn } from './reports.ts';
@@ -78,7 +79,8 @@ async function sweep(ports: DeadLetterPorts, queues: string[], signal: AbortSign
     if (!dead || !queues.includes(queue)) continue;
     const letters = await ports.tasks.deadLetters(queue, MAX_READ);
     const settled = await mapInBatches(letters, REPORTS_AT_ONCE, async (letter): Promise<Archiving[]> => {
-      if (signal.aborted || !isLookedUp(letter.envelope.id)) return [];
+      // A dead letter may be any message at all, even one whose id no store could look up.
+      if (signal.aborted || !isStorableText(letter.envelope.id)) return [];
       const { superseded, saga } = await ports.reportOn(letter.envelope);
       return superseded && saga?.hasEnded !== false ? [{ letter, by: 'system', reason: SUPERSEDED[superseded] }] : [];
     });
@@ -86,9 +88,4 @@ async function sweep(ports: DeadLetterPorts, queues: string[], signal: AbortSign
     read += letters.length;
   }
   return read;
-}
-
-/** A dead letter may be any message at all, even one whose id no store could look up. */
-function isLookedUp(id: unknown): boolean {
-  return typeof id === 'string' && id.isWellFormed() && !id.includes('\0');
 }

@@ -1,3 +1,4 @@
+import { toAssertion } from '@tradewind/chassis/postgres/errors.ts';
 import type { Database } from './database.ts';
 
 /** The number of parameters of `append_group`. Each store of a statement has that many. */
@@ -13,15 +14,15 @@ const WRITING = [7, 8, 9, 10, 11, 12, 13, 15];
 
 /**
  * Builds the statement that appends to one store or to several. Its row has `stores`, what each has done, and `claims`.
+ * Several stores are all checked before any is written. `stale` lists the appends that conflict, and nothing is written then.
  * @param claims an expression that may read `APPENDED`
- * @param checksFirst whether to check the versions in all stores before writing to any. `stale` then lists the appends that
- *   conflict, and nothing is written if there is one. Otherwise a conflict raises an error, which the server logs.
+ * @param checksFirst whether to check the versions once more under their locks, which also finds a concurrent commit.
  */
 export function toGroupText(stores: Database[], claims: string, checksFirst: boolean): string {
   const parts = stores.length === 1 ? toSingle() : toJoint(stores, checksFirst);
   return `
     with ${parts.join(',\n')}
-    select ${checksFirst ? '(select stale from checked)' : 'null'} as stale,
+    select ${stores.length > 1 ? '(select stale from checked)' : 'null'} as stale,
       json_build_array(${stores.map((_, at) => `(select store${at} from store${at})`).join(', ')}) as stores,
       (select ${claims} from ${APPENDED}) as claims`;
 }
@@ -53,23 +54,45 @@ function toJoint(stores: Database[], checksFirst: boolean): string[] {
     const parameters = parametersOf(at).map((each, place) => (WRITING.includes(place + 1) ? 'null' : each));
     return `check${at} as materialized (select own.failures from ${toCall(store, parameters, at === 0 ? 'opening' : `check${at - 1}`)})`;
   });
+  const stale = stores.flatMap((store, at) => [
+    ...(checksFirst ? [failed(`check${at}`)] : []),
+    ...selectStale(store, parametersOf(at)),
+  ]);
   const checked = `checked as materialized (
-    select failures, array(${stores.map((_, at) => failed(`check${at}`)).join(' union ')})::int[] as stale from check${last})`;
-  // Plain SQL cannot raise an error, so the reason is cast to a number.
+    select failures, array(${stale.join(' union all ')})::int[] as stale from ${checksFirst ? `check${last}` : 'opening'})`;
+  // Only an error can take back what an earlier store has written. That is left for a race which the checks cannot see.
+  const reasonOf = (from: string) => `'${REFUSED}' || array_to_string(array(${failed(from)}), ',')`;
   const appends = stores.flatMap((store, at) => [
     `store${at} as materialized (
       select own.failures, heads, ${store.entry?.schema}.places_after(${parametersOf(at)[2]}, heads) as places
       from ${toCall(store, parametersOf(at), `before${at}`)})`,
     `before${at + 1} as materialized (
       select failures from store${at}
-      where (case when failures is null then '0' else '${REFUSED}' || array_to_string(array(${failed(`store${at}`)}), ',') end)::int = 0)`,
+      where ${toAssertion('failures is null', reasonOf(`store${at}`))} = 0)`,
   ]);
   return [
     `opening as materialized (select null::text[] as failures, ${LOCK_TIMEOUT})`,
-    ...(checksFirst ? [...checks, checked] : []),
-    `before0 as materialized (select failures from ${checksFirst ? `checked where stale = '{}'` : 'opening'})`,
+    ...(checksFirst ? checks : []),
+    checked,
+    `before0 as materialized (select failures from checked where stale = '{}')`,
     ...appends,
     `${APPENDED} as (select failures from before${last + 1})`,
+  ];
+}
+
+/** Selects the appends that conflict with what was committed before the statement began. */
+function selectStale({ entry }: Database, parameters: string[]): string[] {
+  const [messages, replies, changes] = [10, 11, 15].map((place) => `json_to_recordset(${parameters[place - 1]}::json)`);
+  const [, , streams, versions, , owners] = parameters;
+  return [
+    `select owner from unnest(${streams}::text[], ${versions}::int[], ${owners}::int[]) as w(stream, expected, owner)
+      where (select true from ${entry?.schema}.events e where e.stream = w.stream and e.version = w.expected + 1)`,
+    `select owner from ${messages} as m(owner int, consumer text, id text)
+      where (select true from ${entry?.schema}.inbox i where i.consumer = m.consumer and i.message_id = m.id)`,
+    `select owner from ${replies} as r(owner int, scope text, key text)
+      where (select true from ${entry?.schema}.answers a where a.scope = r.scope and a.key = r.key)`,
+    `select owner from ${changes} as c(owner int, name text, expected int)
+      where expected < (select revision from ${entry?.schema}.levels l where l.name = c.name)`,
   ];
 }
 

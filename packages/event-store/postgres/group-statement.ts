@@ -15,7 +15,7 @@ export interface GroupRow {
 
 /** The most attempts for a group of appends that conflicts with another process's. */
 const ATTEMPTS = 5;
-/** After a conflict in a commit to several stores, the next ones check their versions first for this long. */
+/** After a conflict in a commit to several stores, the next ones check their versions under locks for this long. */
 const CAREFUL_MS = 60_000;
 
 /** The rows of the stores; or, if nothing was written, the indexes of the appends that a store has refused. */
@@ -71,7 +71,7 @@ export class GroupStatement {
 
   #refuse(places: number[]): Outcome {
     this.#carefulUntil = performance.now() + CAREFUL_MS;
-    return { refused: places.map((place) => place - 1) };
+    return { refused: [...new Set(places)].map((place) => place - 1) };
   }
 
   #statement(queues: boolean, checksFirst: boolean): Statement {

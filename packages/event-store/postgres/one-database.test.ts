@@ -237,6 +237,22 @@ describe('a commit to two stores', () => {
     ]);
   });
 
+  test.each([
+    ['version', 'taken', {}],
+    ['message', 'new', { inbox: { consumer: 'c', messageId: 'm' } }],
+    [
+      'idempotency key',
+      'new',
+      { response: { scope: 's', key: 'k', fingerprint: 'f', status: 200, headers: {}, body: {}, at: 1 } },
+    ],
+    ['level', 'new', { levels: [{ name: 'receipt:r', expected: 0, data: {} }] }],
+  ])('needs no error of the server to refuse a %s that is taken', async (_, stream, effects) => {
+    const { one, two } = await start();
+    await two.append(to(two, 'taken').writes, effects);
+    expect(await appendTogether([to(one, 'a'), { ...to(two, stream), effects }])).toBe(false);
+    expect(await select('select is_called from one.positions')).toEqual([false]);
+  });
+
   test('does not cross one that another process makes in the other direction', async () => {
     const [p, q] = [await start(), await start()];
     const repeat = async (first: EventStore, second: EventStore) => {

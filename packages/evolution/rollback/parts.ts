@@ -62,15 +62,16 @@ function judgeSteps({ before, after }: Release, saga: SagaDefinition): RollbackC
 function judgeUnknownStep({ plan, steps }: SagaDefinition, name: string): Omit<RollbackChange, 'subject'> {
   const stages = [...plan.steps, ...plan.afterwards];
   const { kind, undoes, within = name } = steps.get(name) ?? {};
-  const lastsUntil = (): [stages: string[][], until: string] => {
-    if (kind === 'child') return [stages, 'has ended'];
-    if (undoes !== undefined || Object.hasOwn(plan.undo, name)) return [plan.steps, 'is confirmed, or has undone it'];
-    return [stages.slice(0, stages.findIndex((stage) => stage.includes(within)) + 1), 'is past it'];
+  const findNeeding = (): [steps: string[], until: string] => {
+    if (kind === 'child') return [stages.flat(), 'has ended'];
+    if (undoes !== undefined || Object.hasOwn(plan.undo, name))
+      return [plan.steps.flat(), 'is confirmed, or has undone it'];
+    // A step that runs beside the new one does not keep that from being done.
+    const own = stages.findIndex((stage) => stage.includes(within));
+    return [[...stages.slice(0, Math.max(own, 0)).flat(), within], 'is past it'];
   };
-  const [needing, until] = lastsUntil();
-  // A step that runs beside the new one does not keep that from being done.
-  const others = until === 'is past it' ? [...needing.slice(0, -1).flat(), within] : needing.flat();
-  const wait = others.find((each) => {
+  const [needing, until] = findNeeding();
+  const wait = needing.find((each) => {
     const step = steps.get(each);
     return step?.kind === 'command' ? step.key !== undefined : step?.kind !== 'decision';
   });

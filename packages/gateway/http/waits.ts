@@ -2,6 +2,7 @@ import type { Clock } from '@tradewind/chassis/clock.ts';
 import { Expectation } from '@tradewind/chassis/hints/expectation.ts';
 import type { HttpResponse } from '@tradewind/chassis/http/client.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
+import { pollInterval } from './poll-interval.ts';
 import { Shares, type Party } from './shares.ts';
 import { Turns } from './turns.ts';
 
@@ -113,7 +114,7 @@ export class Waits {
     const waitedMs = clock.elapsed() - begun;
     const leftMs = wait.withinMs - waitedMs;
     if (!(leftMs > 0) || this.#isOver(wait)) return false;
-    const pollMs = Math.min(Math.max(POLL.share * waitedMs, POLL.minMs), POLL.maxMs);
+    const pollMs = pollInterval(waitedMs, POLL);
     // A repetition that has failed may have used up the only hint.
     const pauseMs = hasFailed ? pollMs : expectation.pauseMs(pollMs);
     await clock.sleep(Math.min(pauseMs, leftMs), signal);

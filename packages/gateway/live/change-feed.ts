@@ -1,10 +1,11 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { Expectation } from '@tradewind/chassis/hints/expectation.ts';
-import { sleepPolling } from '@tradewind/chassis/rest.ts';
 import type { HttpClient } from '@tradewind/chassis/http/client.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
+import { sleepPolling } from '@tradewind/chassis/rest.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import { changesPath, type ChangesPage, type Subject } from '@tradewind/declaration/runtime/live/protocol.ts';
+import { pollInterval } from '../http/poll-interval.ts';
 
 /**
  * Without hints, a pause between polls is a quarter of the time since the last change, within these bounds. The least pause
@@ -99,7 +100,7 @@ export class ChangeFeed {
 
   #pause(quietMs: number, expectation: Expectation): Promise<void> {
     const { clock } = this.#options;
-    const ms = Math.min(Math.max(PAUSE.share * quietMs, PAUSE.minMs), PAUSE.maxMs);
+    const ms = pollInterval(quietMs, PAUSE);
     return sleepPolling(clock, { usuallyMs: expectation.pauseMs(ms), atMostMs: RESTING_PAUSE_MS }, expectation.signal);
   }
 

@@ -79,7 +79,7 @@ export class DatabaseRecovery {
     const { acceptLoss, runtime } = this.#run.options;
     const acceptedUntil = acceptLoss ? runtime.clock.now() : mark.acceptedUntil;
     await this.#write({ ...mark, underway: undefined, acceptedUntil });
-    this.#stored = { ...this.#stored, mark };
+    this.#stored = { ...this.#stored, data: mark };
   }
 
   /** When the recovery of this database began, in this run or an interrupted one; undefined if it needed none. */

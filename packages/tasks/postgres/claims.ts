@@ -1,4 +1,4 @@
-import { sqlstate } from '@tradewind/chassis/postgres/errors.ts';
+import { sqlstate, toAssertion } from '@tradewind/chassis/postgres/errors.ts';
 import { renameSchemas } from '@tradewind/chassis/postgres/schema.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import { decodeTask } from '../message.ts';
@@ -70,7 +70,7 @@ export class Claims implements QueuesInCommit {
 
   toSql(failures: string, first: number): string {
     const [session, epoch, version, copies] = [0, 1, 2, 3].map((at) => `$${first + at}`);
-    // Plain SQL cannot raise an error, so the reason is cast to a number.
+    const published = toAssertion(`tasks.publish(${version}, queues, list)`, `'${TOPOLOGY_CHANGED}'`);
     return renameSchemas(this.#options.url, ['tasks'])(`(
       with sent as materialized (
         select copy.* from ${failures} f,
@@ -80,7 +80,7 @@ export class Claims implements QueuesInCommit {
       claimed as materialized (
         select case when queues is null then '{}' else array(select tasks.adopt(${session}, ${epoch}, queues, list)) end as ids
         from (select array_agg(queue order by k) as queues, json_agg(task order by k) as list from sent where claimed) as own)
-      select case when (case when tasks.publish(${version}, queues, list) then '0' else '${TOPOLOGY_CHANGED}' end)::int = 0 then ids end
+      select case when ${published} = 0 then ids end
       from claimed, (select array_agg(queue order by k) as queues, json_agg(task order by k) as list from sent where not claimed) as rest)`);
   }
 

@@ -5,6 +5,7 @@ import { messageErrors } from '@tradewind/messages/errors.ts';
 import { id } from '@tradewind/messages/id.ts';
 import { topicsOfEvents } from '@tradewind/messages/names.ts';
 import { formatPrincipal } from '@tradewind/messages/principal.ts';
+import { isStorableText } from '@tradewind/messages/storable-text.ts';
 import { z } from 'zod';
 import type { AnyDefinition } from '../definition.ts';
 import { viewErrors } from '../errors.ts';
@@ -119,5 +120,5 @@ function toTenant(subject: string, tenant: string | undefined): string | undefin
 }
 
 export function isKey(text: string): boolean {
-  return text.length > 0 && text.length <= MAX_KEY_LENGTH && text.isWellFormed() && !text.includes('\0');
+  return text.length > 0 && text.length <= MAX_KEY_LENGTH && isStorableText(text);
 }

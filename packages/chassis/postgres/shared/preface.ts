@@ -1,6 +1,6 @@
 import pg from 'pg';
 import type { SessionSettings } from '../client.ts';
-import { sqlstate } from '../errors.ts';
+import { sqlstate, toAssertion } from '../errors.ts';
 
 /** An SQL condition without which a transaction must not run. `reason` is a sentence that no other condition has. */
 export interface Precondition {
@@ -20,11 +20,9 @@ export function toPrefaceText(settings: SessionSettings, preconditions: Precondi
   return `select where ${toPrefaceExpression(settings, preconditions)} is null`;
 }
 
-/** Builds the expression in a preface. Plain SQL cannot raise an error, so it casts the reason to a number. */
+/** Builds the expression in a preface. */
 export function toPrefaceExpression(settings: SessionSettings, preconditions: Precondition[]): string {
-  const checks = preconditions.map(
-    ({ holds, reason }) => `(case when ${holds} then '0' else ${pg.escapeLiteral(reason)} end)::int`,
-  );
+  const checks = preconditions.map(({ holds, reason }) => toAssertion(holds, pg.escapeLiteral(reason)));
   // The timer of a transaction is running already, and takes another limit only after it has been stopped.
   const stops = 'transaction_timeout' in settings ? [['transaction_timeout', '0'] as const] : [];
   const changes = [...stops, ...Object.entries(settings)].map(
