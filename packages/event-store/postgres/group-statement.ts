@@ -74,14 +74,14 @@ export class GroupStatement {
     return { refused: [...new Set(places)].map((place) => place - 1) };
   }
 
-  #statement(queues: boolean, checksFirst: boolean): Statement {
-    const kind = `append${queues ? ' and queue' : ''}${checksFirst ? ' after a check' : ''}`;
+  #statement(queues: boolean, locksFirst: boolean): Statement {
+    const kind = `append${queues ? ' and queue' : ''}${locksFirst ? ' after locking' : ''}`;
     const known = this.#statements.get(kind);
     if (known) return known;
     const stores = this.#stores;
     const claims = queues ? `to_json(${this.#queues?.toSql(APPENDED, PARAMETERS * stores.length + 1)})` : 'null';
     const name = stores.length === 1 ? kind : `${kind} in ${stores.map(({ entry }) => entry?.id).join()}`;
-    const made = { name, text: toGroupText(stores, claims, checksFirst) };
+    const made = { name, text: toGroupText(stores, claims, locksFirst) };
     this.#statements.set(kind, made);
     return made;
   }

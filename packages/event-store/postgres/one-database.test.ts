@@ -246,7 +246,7 @@ describe('a commit to two stores', () => {
       { response: { scope: 's', key: 'k', fingerprint: 'f', status: 200, headers: {}, body: {}, at: 1 } },
     ],
     ['level', 'new', { levels: [{ name: 'receipt:r', expected: 0, data: {} }] }],
-  ])('needs no error of the server to refuse a %s that is taken', async (_, stream, effects) => {
+  ])('needs no error of the server to refuse the %s of an earlier commit', async (_, stream, effects) => {
     const { one, two } = await start();
     await two.append(to(two, 'taken').writes, effects);
     expect(await appendTogether([to(one, 'a'), { ...to(two, stream), effects }])).toBe(false);

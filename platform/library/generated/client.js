@@ -322,7 +322,7 @@ async function* reconnecting(connection, prepare) {
     const { request, markShown } = prepare();
     const headers = { ...request.headers, ...lastId && { "last-event-id": lastId } };
     const attempt = new Attempt(connection, { ...request, headers }, SILENCE_MS);
-    const guard = new SessionGuard(session, attempt);
+    const guard = new SessionWatch(session, attempt);
     try {
       const response = await attempt.send("text/event-stream");
       markShown();
@@ -341,7 +341,7 @@ async function* reconnecting(connection, prepare) {
     await sleep(pauseAfter(failures, attempt.retryAfterMs), request.signal);
   }
 }
-var SessionGuard = class {
+var SessionWatch = class {
   hasChanged = false;
   close;
   #session;

@@ -29,7 +29,7 @@ declare module 'tradewind' {
   export { port } from 'tradewind/declaration/parts/port.ts';
   export { settings } from 'tradewind/declaration/parts/settings.ts';
   export { Refusal } from 'tradewind/messages/decider.ts';
-  export { RetryAfter } from 'tradewind/internal/declaration/runtime/workers/retries.ts';
+  export { RetryAfter } from 'tradewind/internal/declaration/workers/retries.ts';
   export { invariant } from 'tradewind/ledger/invariant.ts';
   export { workload, type Visitor } from 'tradewind/declaration/workload.ts';
   export { part } from 'tradewind/declaration/parts/custom.ts';
@@ -790,6 +790,12 @@ declare module 'tradewind/chassis/postgres/errors.ts' {
    * @param code for a server that does not answer: a retry may help. Permanent errors stay as they are.
    */
   export function mapTransientErrors<Code extends string>(errors: ErrorCatalogue<Code>, code: Code): (error: unknown) => unknown;
+  /**
+   * Builds an SQL expression that is 0, or fails its statement with an error that quotes a reason. Plain SQL cannot raise
+   * an error, so the reason is cast to a number.
+   * @param reason an SQL expression of a text.
+   */
+  export function toAssertion(condition: string, reason: string): string;
 }
 
 declare module 'tradewind/chassis/postgres/migrate.ts' {
@@ -1189,7 +1195,12 @@ declare module 'tradewind/declaration/access.ts' {
 }
 
 declare module 'tradewind/declaration/commands/aggregate-executor.ts' {
-  export { AggregateExecutor, checkFoldable, foldOf, type AggregateExecution, type AggregateRules, } from 'tradewind/internal/declaration/runtime/commands/aggregate-executor.ts';
+  import { AggregateExecutor as Executor } from 'tradewind/internal/engine/aggregates/executor.ts';
+  import type { RunningAggregate } from 'tradewind/internal/declaration/commands/execution.ts';
+  export const AggregateExecutor: typeof Executor;
+  export type AggregateExecutor = RunningAggregate;
+  export { checkFoldable, foldOf, type AggregateRules } from 'tradewind/internal/declaration/state/fold.ts';
+  export type { AggregateExecution } from 'tradewind/internal/declaration/commands/execution.ts';
 }
 
 declare module 'tradewind/declaration/commands/engine-events.ts' {
@@ -1258,8 +1269,9 @@ declare module 'tradewind/declaration/commands/engine-events.ts' {
 }
 
 declare module 'tradewind/declaration/commands/guard.ts' {
-  export type { Execution, ExecutionContext, Executor } from 'tradewind/internal/declaration/runtime/commands/executor.ts';
-  export { Guard, guard } from 'tradewind/internal/declaration/runtime/commands/guard.ts';
+  export { CommandDispatcher as Guard, dispatcherPart as guard } from 'tradewind/internal/engine/commands/dispatcher.ts';
+  export type { Executor } from 'tradewind/internal/engine/commands/executor.ts';
+  export type { Execution, ExecutionContext } from 'tradewind/internal/declaration/commands/execution.ts';
 }
 
 declare module 'tradewind/declaration/commands/own-events.ts' {
@@ -1387,45 +1399,7 @@ declare module 'tradewind/declaration/handled-events.ts' {
 }
 
 declare module 'tradewind/declaration/manifest.ts' {
-  import type { Route } from 'tradewind/chassis/http/route.ts';
-  import type { Service } from 'tradewind/chassis/service.ts';
-  import { type ServiceAccess } from 'tradewind/declaration/access.ts';
-  import { type PublicRoute } from 'tradewind/declaration/public-route.ts';
-  import type { DeclaredService } from 'tradewind/declaration/service.ts';
-  import type { System } from 'tradewind/declaration/system.ts';
-  /** A system described as JSON, so that the gateway, the charts and tools can use it without loading its code. */
-  export interface Manifest extends Pick<System, 'name' | 'title' | 'version' | 'description' | 'counts' | 'roles' | 'platformRole'> {
-    /** Whether the system has tenants. */
-    tenants?: true;
-    services: ServiceManifest[];
-    routes: PublicRoute[];
-  }
-  export interface ServiceManifest extends ServiceAccess {
-    name: string;
-    /** The path parameter whose value is logged as a request's `correlation_id`. */
-    correlatedBy?: string;
-    /** Whether the service's database has an event store. */
-    store: boolean;
-    /** The names of the service's command queues. */
-    queues: string[];
-    groups: {
-      name: string;
-      parks: boolean;
-    }[];
-  }
-  export type { PublicRoute };
-  /**
-   * Builds a system's manifest.
-   * @throws CodedError `declaration-invalid` for routes that cannot all be served
-   */
-  export function manifestOf(system: System): Manifest;
-  /**
-   * Creates a service on simulated ports without starting it, to list its routes and problems, hand-written ones
-   * included.
-   */
-  export function inspect(declared: DeclaredService): Pick<Service, 'name' | 'routes' | 'problems'>;
-  /** Lists the public routes that the user has declared or written. */
-  export function listOwnRoutes(declared: DeclaredService): Route[];
+  export * from 'tradewind/internal/engine/manifest.ts';
 }
 
 declare module 'tradewind/declaration/objective.ts' {
@@ -1634,7 +1608,7 @@ declare module 'tradewind/declaration/part.ts' {
   import type { Personal } from 'tradewind/privacy/personal-data.ts';
   import type { Tasks } from 'tradewind/tasks/port.ts';
   import type { z } from 'zod';
-  import type { SagaDirectory } from 'tradewind/internal/declaration/runtime/dead-letters/saga-directory.ts';
+  import type { SagaDirectory } from 'tradewind/internal/declaration/runtime/saga-directory.ts';
   import type { ChangeSource } from 'tradewind/internal/declaration/runtime/live/change-source.ts';
   import type { SharedCommits } from 'tradewind/internal/declaration/runtime/shared-commits/shared-commits.ts';
   import type { PartOutline } from 'tradewind/declaration/outline-types.ts';
@@ -1642,7 +1616,7 @@ declare module 'tradewind/declaration/part.ts' {
   import type { Served } from 'tradewind/internal/declaration/routes/served.ts';
   import type { Renamable } from 'tradewind/internal/declaration/stored-names.ts';
   import type { Tenants } from 'tradewind/internal/declaration/tenants/tenants.ts';
-  import type { WatchCall } from 'tradewind/internal/declaration/runtime/workers/limits.ts';
+  import type { WatchCall } from 'tradewind/internal/declaration/workers/limits.ts';
   /**
    * The platform resources that a part needs, as data. Topics, queues, databases and permissions are derived from them,
    * and a service gets no port that none of its parts asks for.
@@ -1874,11 +1848,12 @@ declare module 'tradewind/declaration/part.ts' {
 
 declare module 'tradewind/declaration/parts/aggregate.ts' {
   import { type CommandType, type Contract, type DataOf, type EventIn } from 'tradewind/messages/contract.ts';
-  import { AggregateExecutor, type AggregateRules } from 'tradewind/internal/declaration/runtime/commands/aggregate-executor.ts';
+  import type { RunningAggregate } from 'tradewind/internal/declaration/commands/execution.ts';
   import type { Decided, NamesIn } from 'tradewind/declaration/commands/own-events.ts';
   import type { TextField } from 'tradewind/declaration/commands/stream-id.ts';
   import type { Part } from 'tradewind/declaration/part.ts';
   import type { Readable } from 'tradewind/declaration/routes/route.ts';
+  import type { AggregateRules } from 'tradewind/internal/declaration/state/fold.ts';
   import { type Renamable } from 'tradewind/internal/declaration/stored-names.ts';
   import { type Unique } from 'tradewind/internal/declaration/unique/rule.ts';
   type Decisions<C extends Contract, State> = {
@@ -1932,7 +1907,7 @@ declare module 'tradewind/declaration/parts/aggregate.ts' {
      */
     unique?: Unique<NoInfer<State>>;
   }
-  export interface Aggregate<Emits extends string = string, C extends Contract = Contract, State = unknown, Decides = string> extends Part<AggregateExecutor, Emits>, Readable<State> {
+  export interface Aggregate<Emits extends string = string, C extends Contract = Contract, State = unknown, Decides = string> extends Part<RunningAggregate, Emits>, Readable<State> {
     readonly kind: 'aggregate';
     readonly name: string;
     readonly contract: C;
@@ -1969,10 +1944,10 @@ declare module 'tradewind/declaration/parts/custom.ts' {
 declare module 'tradewind/declaration/parts/handler.ts' {
   import type { CommandType } from 'tradewind/messages/contract.ts';
   import type { Envelope, Lineage } from 'tradewind/messages/envelope.ts';
-  import type { Consumer } from 'tradewind/tasks/port.ts';
+  import type { Consumer, Delivery } from 'tradewind/tasks/port.ts';
   import type { ConvertedAttribute } from 'tradewind/declaration/commands/engine-events.ts';
+  import type { Withdrawal } from 'tradewind/internal/declaration/commands/withdrawal.ts';
   import type { Part, PartContext } from 'tradewind/declaration/part.ts';
-  import { Withdrawals } from 'tradewind/internal/declaration/runtime/commands/withdrawals.ts';
   export const commandSettings: import("tradewind/declaration/part.ts").Settings<{
     PREFETCH: import("zod").ZodDefault<import("zod").ZodCoercedNumber<unknown>>;
   }>;
@@ -1991,7 +1966,7 @@ declare module 'tradewind/declaration/parts/handler.ts' {
     /** The command may have been handled before, at least in part. */
     redelivered: boolean;
   }
-  type Handle<Command extends CommandType> = (command: ReturnType<Command>, context: CommandContext, envelope: Envelope) => Promise<unknown>;
+  export type Handle<Command extends CommandType> = (command: ReturnType<Command>, context: CommandContext, envelope: Envelope) => Promise<unknown>;
   /**
    * Declares a hand-written command handler. Unlike an aggregate or a worker, it must itself handle duplicate commands,
    * and commands that arrive after their compensation.
@@ -2000,16 +1975,15 @@ declare module 'tradewind/declaration/parts/handler.ts' {
     uses?: readonly Part[];
     create(context: PartContext): Handle<Command>;
   }): Part<undefined>;
-  /**
-   * Starts a consumer on the queue of each command. The calling part must list `commandSettings` in `uses`.
-   * @param withdrawals keeps the commands whose steps an operator has ended. A service without a store cannot keep them.
-   */
-  export function consumeCommands<Command extends CommandType>(context: PartContext, commands: readonly Command[], handle: Handle<Command>, withdrawals?: Partial<Pick<Withdrawals, 'record' | 'covers'>>): Promise<Consumer[]>;
+  /** Starts a consumer on the queue of each command. The calling part must list `commandSettings` in `uses`. */
+  export function consumeCommands<Command extends CommandType>(context: PartContext, commands: readonly Command[], handle: Handle<Command>, withdrawals?: {
+    record?(withdrawal: Withdrawal): Promise<void>;
+    covers?(delivery: Delivery): Promise<boolean>;
+  }): Promise<Consumer[]>;
   /** Creates the function that validates a delivered command, and converts its values unless the sender has. */
   export function commandDecoder<Command extends CommandType>(commands: readonly Command[]): (envelope: Envelope & ConvertedAttribute) => ReturnType<Command>;
   /** Returns the lineage of the events that a command produces. */
   export function lineageOf({ id, correlationid, traceparent, tenant }: Envelope): Lineage;
-  export {};
 }
 
 declare module 'tradewind/declaration/parts/port.ts' {
@@ -2037,11 +2011,12 @@ declare module 'tradewind/declaration/parts/settings.ts' {
 declare module 'tradewind/declaration/parts/worker.ts' {
   import type { CommandType, DataOf, Named } from 'tradewind/messages/contract.ts';
   import { type Duration } from 'tradewind/messages/duration.ts';
-  import { type Decided, type NamesIn } from 'tradewind/declaration/commands/own-events.ts';
+  import type { RetryPolicy } from 'tradewind/tasks/port.ts';
+  import type { Decided, NamesIn } from 'tradewind/declaration/commands/own-events.ts';
   import type { Part, PartContext } from 'tradewind/declaration/part.ts';
-  import { type Limits } from 'tradewind/internal/declaration/runtime/workers/limits.ts';
-  import { type Retries } from 'tradewind/internal/declaration/runtime/workers/retries.ts';
-  import { type Transactional } from 'tradewind/internal/declaration/runtime/workers/transactional.ts';
+  import { type Limits } from 'tradewind/internal/declaration/workers/limits.ts';
+  import { type Retries } from 'tradewind/internal/declaration/workers/retries.ts';
+  import type { Transactional } from 'tradewind/internal/declaration/workers/transactional.ts';
   export interface WorkContext extends Pick<PartContext, 'use' | 'runtime' | 'http'> {
     /** An idempotency key that is the same for every attempt at this command. Pass it to the external system. */
     key: string;
@@ -2052,8 +2027,8 @@ declare module 'tradewind/declaration/parts/worker.ts' {
     /** Aborts when the runtime stops waiting for this call: at its deadline, or when the process stops. */
     signal: AbortSignal;
   }
-  type Worked = Decided<Named> | void;
-  interface WorkerDefinition<Command extends CommandType, Result, Db = unknown, StandIn = unknown> {
+  export type Worked = Decided<Named> | void;
+  export interface WorkerDefinition<Command extends CommandType, Result, Db = unknown, StandIn = unknown> {
     /** Ports and settings that `run` gets from `use`. */
     uses?: readonly Part[];
     /** How long a call may take. After that its signal aborts, its outcome is unknown, and it is tried again. */
@@ -2076,12 +2051,21 @@ declare module 'tradewind/declaration/parts/worker.ts' {
       db: NoInfer<Db>;
     }): Result;
   }
+  /** A worker with its checked options. */
+  export interface DeclaredWorker<Command extends CommandType, Db, StandIn> {
+    name: string;
+    storedAs: string;
+    command: Command;
+    definition: WorkerDefinition<Command, Worked | Promise<Worked>, Db, StandIn>;
+    deadlineMs: number | undefined;
+    keyIn: ((data: DataOf<Command>) => string) | undefined;
+    retry: RetryPolicy | undefined;
+  }
   /**
    * Declares a worker: the handler of a command that has external effects through a port. Its events go to the stream
    * `COMMAND:SAGA-ID`.
    */
   export function worker<Command extends CommandType, Result extends Worked | Promise<Worked>, Db = undefined, StandIn = never>(command: Command, definition: WorkerDefinition<Command, Result, Db, StandIn>): Part<undefined, NamesIn<Awaited<Result>>>;
-  export {};
 }
 
 declare module 'tradewind/declaration/public-route.ts' {
@@ -2328,28 +2312,8 @@ declare module 'tradewind/declaration/routes/write-request.ts' {
 }
 
 declare module 'tradewind/declaration/runtime/create-service.ts' {
-  import { type Service, type ServiceRuntime } from 'tradewind/chassis/service.ts';
-  import { type RelayOptions } from 'tradewind/internal/event-store/relay/relay.ts';
-  import type { CreatedPart } from 'tradewind/declaration/part.ts';
-  import { type DeclaredService } from 'tradewind/declaration/service.ts';
-  import type { ServicePorts, SettingValues } from 'tradewind/internal/declaration/runtime/service-ports.ts';
-  export type { ServicePorts, SettingValues };
-  /**
-   * Parses a service's settings from environment variables.
-   * @throws CodedError `config-invalid`
-   */
-  export function readSettings(declared: DeclaredService, env: Record<string, string | undefined>): SettingValues;
-  /**
-   * Compiles a declaration into the `Service` that every topology runs. It does no I/O.
-   * @param settings as `readSettings` gives them. What is left out has its default.
-   */
-  export function createService(declared: DeclaredService, given: ServicePorts, runtime: ServiceRuntime, settings?: SettingValues): Service;
-  /** Joins the events that the parts of a service derive from a stored one, in the order of the parts. */
-  export function derivedEventsOf(parts: readonly (CreatedPart | undefined)[]): RelayOptions['partsOf'];
-  /** Returns the values of the settings that have a default. */
-  export function defaultsOf({ settings }: DeclaredService): SettingValues;
-  /** Creates the parts of a service, in the order of `declared.parts`, and starts none. No continuity check holds their calls back. */
-  export function createParts(declared: DeclaredService, unsealed: ServicePorts, runtime: ServiceRuntime, settings: SettingValues): CreatedPart[];
+  export { createParts, createService, derivedEventsOf, readSettings } from 'tradewind/internal/engine/create-service.ts';
+  export { defaultsOf, type ServicePorts, type SettingValues } from 'tradewind/internal/declaration/runtime/service-ports.ts';
 }
 
 declare module 'tradewind/declaration/runtime/memory-ports.ts' {
@@ -2361,7 +2325,7 @@ declare module 'tradewind/declaration/runtime/memory-ports.ts' {
   import { DurableTasks } from 'tradewind/tasks/memory/durable.ts';
   import type { Port } from 'tradewind/declaration/part.ts';
   import type { DeclaredService } from 'tradewind/declaration/service.ts';
-  import { type ServicePorts, type SettingValues } from 'tradewind/declaration/runtime/create-service.ts';
+  import { type ServicePorts, type SettingValues } from 'tradewind/internal/declaration/runtime/service-ports.ts';
   /** The in-memory storage of one service. */
   interface ServiceMemory {
     store: DurableState;
@@ -2974,7 +2938,7 @@ declare module 'tradewind/event-store/port.ts' {
     /** Timers whose ids follow `after`, in the order of ids. */
     listTimers(after: string, limit: number): Promise<Timer[]>;
     /** Groups all timers by the value at a path in their data, and counts each group. Timers without one are left out. */
-    countTimers(places: TimerPlaces): Promise<TimerCount[]>;
+    countTimers(places: TimerPaths): Promise<TimerCount[]>;
     /** Moves timers that are due after `latest` to `dueAt`: a clock that was ahead set them too late. */
     rescheduleTimersAfter(latest: number, dueAt: number): Promise<void>;
     /**
@@ -3135,7 +3099,7 @@ declare module 'tradewind/event-store/port.ts' {
    * Paths into a timer's data for `countTimers`, each a list of keys and indexes. Timers are grouped by the value at
    * `text`.
    */
-  export interface TimerPlaces {
+  export interface TimerPaths {
     text: string[];
     /** The path of a timestamp in epoch milliseconds. For a timer that has none there, `dueAt` is used. */
     since: string[];
@@ -3143,7 +3107,7 @@ declare module 'tradewind/event-store/port.ts' {
   export interface TimerCount {
     text: string;
     timers: number;
-    /** The earliest timestamp at the path `TimerPlaces.since` among this group's timers, in epoch milliseconds. */
+    /** The earliest timestamp at the path `TimerPaths.since` among this group's timers, in epoch milliseconds. */
     since: number;
   }
   export interface StreamRead {
@@ -3167,6 +3131,8 @@ declare module 'tradewind/event-store/port.ts' {
     state: unknown;
   }
   export const storeErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"stream-conflict" | "level-short" | "already-handled" | "key-used" | "event-invalid" | "store-unavailable" | "store-behind-log" | "log-behind-store" | "store-unchecked">;
+  /** Releases offer this type under its former name. */
+  export type { TimerPaths as TimerPlaces };
 }
 
 declare module 'tradewind/event-store/postgres/migrate.ts' {
@@ -3342,10 +3308,60 @@ declare module 'tradewind/internal/chassis/postgres/shared/preface.ts' {
   }
   /** Builds the statement that applies settings to its transaction, and fails unless the preconditions hold. */
   export function toPrefaceText(settings: SessionSettings, preconditions: Precondition[]): string;
-  /** Builds the expression in a preface. Plain SQL cannot raise an error, so it casts the reason to a number. */
+  /** Builds the expression in a preface. */
   export function toPrefaceExpression(settings: SessionSettings, preconditions: Precondition[]): string;
   /** Returns `PreconditionFailed` for the error of a preface's check, and any other error as it is. */
   export function explainPrefaceError(error: unknown, preconditions: Precondition[]): unknown;
+}
+
+declare module 'tradewind/internal/declaration/commands/execution.ts' {
+  import type { VersionedState } from 'tradewind/event-store/aggregates.ts';
+  import type { LevelChange, StreamWrite } from 'tradewind/event-store/port.ts';
+  import type { Named } from 'tradewind/messages/contract.ts';
+  import { Refusal } from 'tradewind/messages/decider.ts';
+  import type { Lineage } from 'tradewind/messages/envelope.ts';
+  import type { Draft } from 'tradewind/internal/declaration/runtime/shared-commits/draft.ts';
+  import type { OpenTransaction } from 'tradewind/internal/declaration/workers/transactional.ts';
+  export interface ExecutionContext {
+    /** The lineage for the resulting events. Its `causationid` is the id of the command. */
+    lineage: Lineage;
+    /** The id of the command that this one undoes. */
+    undoes?: string | undefined;
+    /** Whether to load the state from the store instead of using the cached one. */
+    fresh: boolean;
+    /** Whether the receipt promises that this call has no effect outside of its transaction. */
+    confined?: boolean;
+    /** For an executor that acts outside: called if the user's code ends after `execute` has stopped waiting for it. */
+    onLateEnd?(): void;
+  }
+  /**
+   * The result of a command, not committed yet. A write without events only checks that the stream is still at the
+   * version on which the command was decided.
+   */
+  export interface Execution {
+    write?: StreamWrite;
+    /** The reservations of unique values, which must be committed with the write. */
+    levels?: LevelChange[] | undefined;
+    refusal?: Refusal;
+    /** A worker's own writes, which commit with its answer. */
+    transaction?: OpenTransaction | undefined;
+    committed?(): void;
+  }
+  /** A decision of an aggregate, with the state that it was made on. */
+  export interface AggregateExecution extends Execution {
+    before?: VersionedState<unknown>;
+    after?: VersionedState<unknown>;
+    events: Named[];
+  }
+  /** What a part gets from `use(aggregate)`. */
+  export interface RunningAggregate {
+    readonly actsOutside: false;
+    /** Reads the state of an aggregate as the store holds it now, for the current tenant; version 0 if it has no events. */
+    load(id: string): Promise<VersionedState<unknown>>;
+    inTurn<T>(command: Named, lineage: Lineage, work: () => Promise<T>): Promise<T>;
+    execute(command: Named, context: ExecutionContext): Promise<AggregateExecution>;
+    executeIn(draft: Draft, command: Named, lineage: Lineage): Promise<Execution | undefined>;
+  }
 }
 
 declare module 'tradewind/internal/declaration/commands/withdrawal.ts' {
@@ -3579,195 +3595,6 @@ declare module 'tradewind/internal/declaration/routes/spec.ts' {
   }
 }
 
-declare module 'tradewind/internal/declaration/runtime/commands/aggregate-executor.ts' {
-  import { type VersionedState } from 'tradewind/event-store/aggregates.ts';
-  import type { Named } from 'tradewind/messages/contract.ts';
-  import type { Lineage } from 'tradewind/messages/envelope.ts';
-  import type { PartContext } from 'tradewind/declaration/part.ts';
-  import type { Draft } from 'tradewind/internal/declaration/runtime/shared-commits/draft.ts';
-  import { type Unique } from 'tradewind/internal/declaration/unique/rule.ts';
-  import type { UniqueValues } from 'tradewind/internal/declaration/unique/unique-values.ts';
-  import type { Execution, ExecutionContext, Executor } from 'tradewind/internal/declaration/runtime/commands/executor.ts';
-  import { type Decided } from 'tradewind/declaration/commands/own-events.ts';
-  /** The definition of an aggregate, without the types of its messages and its state. */
-  export interface AggregateRules {
-    name: string;
-    /** The name in the aggregate's streams and snapshots. Default: `name`. */
-    storedAs?: string;
-    id: string;
-    initial: unknown;
-    decide: Record<string, (command: unknown, state: unknown, world: {
-      now: number;
-    }) => Decided<Named>>;
-    evolve: Record<string, (state: unknown, event: unknown) => unknown>;
-    snapshots?: string;
-    unique?: Unique<unknown>;
-  }
-  /** A decision of an aggregate, with the state that it was made on. */
-  export interface AggregateExecution extends Execution {
-    before?: VersionedState<unknown>;
-    after?: VersionedState<unknown>;
-    events: Named[];
-  }
-  /** Loads aggregates and decides their commands. The user's code cannot change a cached state: see isolation.ts. */
-  export class AggregateExecutor implements Executor {
-    #private;
-    readonly actsOutside = false;
-    constructor(rules: AggregateRules, context: PartContext, unique?: UniqueValues);
-    /** Reads the state of an aggregate as the store holds it now, for the current tenant; version 0 if it has no events. */
-    load(id: string): Promise<VersionedState<unknown>>;
-    inTurn<T>(command: Named, lineage: Lineage, work: () => Promise<T>): Promise<T>;
-    execute(command: Named, { lineage, fresh }: ExecutionContext): Promise<AggregateExecution>;
-    executeIn(draft: Draft, command: Named, lineage: Lineage): Promise<Execution | undefined>;
-  }
-  /** Builds the fold that turns an aggregate's events into its state, and changes no state that it is given. */
-  export function foldOf(rules: AggregateRules): {
-    initial: unknown;
-    evolve: (state: unknown, { type, data }: Named) => unknown;
-  };
-  /** Runs `evolve` before events are stored. An event on which it throws would make its stream impossible to load. */
-  export function checkFoldable<State>(fold: () => State): State;
-}
-
-declare module 'tradewind/internal/declaration/runtime/commands/executor.ts' {
-  import type { CallerTransaction, LevelChange, StreamWrite } from 'tradewind/event-store/port.ts';
-  import type { CommandType, Named } from 'tradewind/messages/contract.ts';
-  import type { Refusal } from 'tradewind/messages/decider.ts';
-  import type { Lineage } from 'tradewind/messages/envelope.ts';
-  import type { RetryPolicy } from 'tradewind/tasks/port.ts';
-  import type { Draft } from 'tradewind/internal/declaration/runtime/shared-commits/draft.ts';
-  import type { Limited } from 'tradewind/internal/declaration/runtime/workers/limiter.ts';
-  /** Runs the user's code for the commands of one aggregate or worker. */
-  export interface Executor {
-    /** Whether `execute` has side effects that a rolled-back transaction does not undo. */
-    readonly actsOutside: boolean;
-    /** For a worker: whether its calls can be confined, so that they take effect only in the commit of their answers. */
-    isConfined?(): boolean;
-    /** For a worker with limits: its limiter, and the function that finds a command's key. */
-    readonly limited?: Limited | undefined;
-    /** For a worker: the retries that replace those of its queue. */
-    readonly retry?: RetryPolicy | undefined;
-    /**
-     * Runs `work` after earlier commands for the same stream have finished, so that they do not conflict in the store.
-     */
-    inTurn<T>(command: Named, lineage: Lineage, work: () => Promise<T>): Promise<T>;
-    execute(command: Named, context: ExecutionContext): Promise<Execution>;
-    /** For an aggregate: decides a command on the state that a draft leaves. @returns undefined if another command has the turn */
-    executeIn?(draft: Draft, command: Named, lineage: Lineage): Promise<Execution | undefined>;
-  }
-  export interface ExecutionContext {
-    /** The lineage for the resulting events. Its `causationid` is the id of the command. */
-    lineage: Lineage;
-    /** The id of the command that this one undoes. */
-    undoes?: string | undefined;
-    /** Whether to load the state from the store instead of using the cached one. */
-    fresh: boolean;
-    /** Whether the receipt promises that this call has no effect outside of its transaction. */
-    confined?: boolean;
-    /** For an executor that acts outside: called if the user's code ends after `execute` has stopped waiting for it. */
-    onLateEnd?(): void;
-  }
-  /**
-   * The result of a command, not committed yet. A write without events only checks that the stream is still at the
-   * version on which the command was decided.
-   */
-  export interface Execution {
-    write?: StreamWrite;
-    /** The claims of unique values, which must be committed with the write. */
-    levels?: LevelChange[] | undefined;
-    refusal?: Refusal;
-    /** A worker's own writes, which commit with its answer. */
-    transaction?: OpenTransaction | undefined;
-    committed?(): void;
-  }
-  export interface OpenTransaction extends CallerTransaction {
-    /** Rolls the transaction back, unless it is committed. It never rejects. */
-    end(): Promise<void>;
-  }
-  /** The commands of a service that have an executor, by their wire types. */
-  export type Executors = ReadonlyMap<string, {
-    command: CommandType;
-    executor: Executor;
-  }>;
-}
-
-declare module 'tradewind/internal/declaration/runtime/commands/guard.ts' {
-  import type { CommandType } from 'tradewind/messages/contract.ts';
-  import type { Envelope } from 'tradewind/messages/envelope.ts';
-  import type { Consumer } from 'tradewind/tasks/port.ts';
-  import type { Part, PartContext } from 'tradewind/declaration/part.ts';
-  import type { DoubtfulCommand, EventCause, Implied } from 'tradewind/declaration/recovery.ts';
-  import { WorkerCalls } from 'tradewind/internal/declaration/runtime/workers/calls.ts';
-  import type { Executor } from 'tradewind/internal/declaration/runtime/commands/executor.ts';
-  /**
-   * Deduplicates commands before they reach aggregates and workers. It answers a repeated command without a second
-   * effect, refuses a command whose compensation arrived first, and passes a compensation on only if there is something
-   * to undo, and no worker still does it. For that it commits a receipt, the record of a command's outcome, with the
-   * command's events.
-   */
-  export class Guard {
-    #private;
-    /** The calls that the service's workers run in this process. */
-    readonly calls: WorkerCalls;
-    constructor(context: PartContext);
-    /**
-     * Registers the executor of these commands.
-     * @returns a function that starts their consumers
-     */
-    register(commands: readonly CommandType[], executor: Executor): () => Promise<Consumer[]>;
-    /** See `ReceiptRecovery.impliedBy`. */
-    impliedBy(event: Envelope, cause: EventCause): Implied;
-    /** See `ReceiptRecovery.doubt`. */
-    doubt(command: DoubtfulCommand): Promise<boolean>;
-  }
-  /** The guard of a service, which all of its aggregates and workers share. */
-  export const guard: Part<Guard, never>;
-}
-
-declare module 'tradewind/internal/declaration/runtime/commands/withdrawals.ts' {
-  import type { Envelope } from 'tradewind/messages/envelope.ts';
-  import type { Delivery } from 'tradewind/tasks/port.ts';
-  import type { UndoAttributes } from 'tradewind/declaration/commands/engine-events.ts';
-  import type { Withdrawal } from 'tradewind/internal/declaration/commands/withdrawal.ts';
-  import type { PartContext } from 'tradewind/declaration/part.ts';
-  import type { Executors } from 'tradewind/internal/declaration/runtime/commands/executor.ts';
-  /** Records in the receipts that an operator has ended a command's step, so that no copy of the command begins any more. */
-  export class Withdrawals {
-    #private;
-    /** @param executors those of the guard. A hand-written handler has none. */
-    constructor(context: PartContext, executors?: Executors);
-    record({ commandId, commandType, effect, undoes }: Withdrawal): Promise<void>;
-    /** A compensation has a queue of its own, and may overtake the notice about its command. So it repeats that notice. */
-    recordCarriedBy({ undoes, undoestype, undoeseffect: effect }: Envelope & UndoAttributes): Promise<void>;
-    /** Whether a command of a hand-written handler is withdrawn. The guard needs no such look-up, since it reads receipts. */
-    covers({ envelope, attempt }: Delivery): Promise<boolean>;
-  }
-}
-
-declare module 'tradewind/internal/declaration/runtime/dead-letters/saga-directory.ts' {
-  /** What a saga knows of a command that it has sent. */
-  export interface SentCommand {
-    saga: {
-      name: string;
-      id: string;
-      hasEnded: boolean;
-    };
-    /**
-     * Whether the service has answered the command's step. A step that an operator has ended does not count: until the receipt
-     * has that, a redrive would run the command.
-     */
-    isAnswered: boolean;
-  }
-  type Finder = (commandId: string) => Promise<SentCommand | undefined>;
-  /** Lets the services of one process ask its sagas about their commands. Services that run apart have no directory. */
-  export class SagaDirectory {
-    #private;
-    add(finder: Finder): void;
-    find(commandId: string): Promise<SentCommand | undefined>;
-  }
-  export {};
-}
-
 declare module 'tradewind/internal/declaration/runtime/live/change-source.ts' {
   import type { Log, LogRecord } from 'tradewind/log/port.ts';
   /** How far the data of a source has followed the log. */
@@ -3795,6 +3622,30 @@ declare module 'tradewind/internal/declaration/runtime/live/change-source.ts' {
   export function streamsOf(log: Pick<Log, 'ends'>, topic: string): ChangeSource;
 }
 
+declare module 'tradewind/internal/declaration/runtime/saga-directory.ts' {
+  /** What a saga knows of a command that it has sent. */
+  export interface SentCommand {
+    saga: {
+      name: string;
+      id: string;
+      hasEnded: boolean;
+    };
+    /**
+     * Whether the service has answered the command's step. A step that an operator has ended does not count: until the receipt
+     * has that, a redrive would run the command.
+     */
+    isAnswered: boolean;
+  }
+  type Finder = (commandId: string) => Promise<SentCommand | undefined>;
+  /** Lets the services of one process ask its sagas about their commands. Services that run apart have no directory. */
+  export class SagaDirectory {
+    #private;
+    add(finder: Finder): void;
+    find(commandId: string): Promise<SentCommand | undefined>;
+  }
+  export {};
+}
+
 declare module 'tradewind/internal/declaration/runtime/service-ports.ts' {
   import type { HttpClient } from 'tradewind/chassis/http/client.ts';
   import type { Wakeup } from 'tradewind/chassis/wakeup.ts';
@@ -3806,6 +3657,7 @@ declare module 'tradewind/internal/declaration/runtime/service-ports.ts' {
   import type { KeyStore } from 'tradewind/privacy/keys/port.ts';
   import type { Tasks } from 'tradewind/tasks/port.ts';
   import type { PartContext, Port } from 'tradewind/declaration/part.ts';
+  import type { DeclaredService } from 'tradewind/declaration/service.ts';
   /** The adapters that a topology gives a service. `accessOf` and `needs` say which of them are required. */
   export interface ServicePorts {
     /** Set by a simulation, which checks the limits of workers. */
@@ -3847,6 +3699,8 @@ declare module 'tradewind/internal/declaration/runtime/service-ports.ts' {
   }
   /** Values of a service's settings, by the names of their variables. */
   export type SettingValues = Record<string, unknown>;
+  /** Returns the values of the settings that have a default. */
+  export function defaultsOf({ settings }: DeclaredService): SettingValues;
 }
 
 declare module 'tradewind/internal/declaration/runtime/shared-commits/draft.ts' {
@@ -3941,238 +3795,31 @@ declare module 'tradewind/internal/declaration/runtime/shared-commits/shared-com
   export {};
 }
 
-declare module 'tradewind/internal/declaration/runtime/workers/calls.ts' {
-  import type { Lineage } from 'tradewind/messages/envelope.ts';
-  import type { PartContext } from 'tradewind/declaration/part.ts';
-  export interface CallRequest {
-    /** The worker's queue. */
-    worker: string;
-    /** The lineage of the call's events. Its `causationid` is the id of the command. */
-    lineage: Lineage;
-    deadlineMs: number | undefined;
-    /** Called if the user's code returns after the runtime has stopped waiting for it. */
-    onLateEnd?: (() => void) | undefined;
-  }
-  /**
-   * Knows the calls that the workers of one service run in this process. It ends the wait for a call at its deadline and
-   * at a stop, names the calls that are overdue, and tells the other processes that slow calls still run.
-   */
-  export class WorkerCalls {
-    #private;
-    constructor(context: Pick<PartContext, 'runtime' | 'store'>);
-    /** The id by which a receipt names this process. */
-    get process(): string;
-    /** Adds a worker to the metrics. */
-    add(worker: string): void;
-    /**
-     * Runs the user's code for a command.
-     * @throws CodedError `worker-deadline-passed` · `worker-unavailable`, or what `work` throws
-     */
-    run<Result>(request: CallRequest, work: (signal: AbortSignal) => Promise<Result>): Promise<Result>;
-    /** Whether the user's code still runs for a command in this process, even past its deadline. */
-    isRunning(commandId: string): boolean;
-    /**
-     * Whether the user's code may still run for a command, here or elsewhere.
-     * @param runners when each process began its last call, as the command's receipt has it.
-     */
-    mayBeRunning(commandId: string, runners?: Record<string, number>): Promise<boolean>;
-    /** Whether another of these processes may still run a call that it began after `since`. */
-    mayRunElsewhere(runners?: Record<string, number>, since?: number): Promise<boolean>;
-    /** Notes that a saga has stopped waiting for a command, and has sent it again. */
-    noteResent(commandId: string): void;
-    start(): void;
-    /** Limits the wait for all calls, so that the consumers can stop. */
-    stop(): void;
-  }
-}
-
-declare module 'tradewind/internal/declaration/runtime/workers/limiter.ts' {
+declare module 'tradewind/internal/declaration/state/fold.ts' {
   import type { Named } from 'tradewind/messages/contract.ts';
-  import type { Lineage } from 'tradewind/messages/envelope.ts';
-  import type { PartContext } from 'tradewind/declaration/part.ts';
-  import { type AllBounds } from 'tradewind/internal/declaration/runtime/workers/limits.ts';
-  /** The right to make one call. */
-  export interface Permit {
-    /** Says that the call begins now. */
-    begin(): void;
-    /** Says that the call has ended, or will not be made. */
-    release(): void;
+  import type { Decided } from 'tradewind/declaration/commands/own-events.ts';
+  import type { Unique } from 'tradewind/internal/declaration/unique/rule.ts';
+  /** The definition of an aggregate, without the types of its messages and its state. */
+  export interface AggregateRules {
+    name: string;
+    /** The name in the aggregate's streams and snapshots. Default: `name`. */
+    storedAs?: string;
+    id: string;
+    initial: unknown;
+    decide: Record<string, (command: unknown, state: unknown, world: {
+      now: number;
+    }) => Decided<Named>>;
+    evolve: Record<string, (state: unknown, event: unknown) => unknown>;
+    snapshots?: string;
+    unique?: Unique<unknown>;
   }
-  export interface Limited {
-    limiter: Limiter;
-    keyOf(command: Named, lineage: Lineage): string;
-  }
-  interface LimiterOptions {
-    /** The worker's queue. */
-    worker: string;
-    limits: AllBounds;
-    /** How many deliveries of that queue a process handles at a time. */
-    prefetch: number;
-  }
-  /**
-   * Keeps the calls of one worker within its limits, together with the limiters of the other processes. A call holds one
-   * of `atOnce` until it ends, and one of `perSecond` until a second after it began. One round at a time reads the
-   * shares, and writes all that has changed here. No round runs while the worker is idle.
-   */
-  export class Limiter {
-    #private;
-    constructor(context: Pick<PartContext, 'runtime' | 'store'>, options: LimiterOptions);
-    /**
-     * Waits until a call for this key may begin.
-     * @returns undefined if the command must wait in its queue instead, so that those of other keys get through.
-     * @throws CodedError `worker-unavailable` when the process stops
-     */
-    acquire(clearKey: string): Promise<Permit | undefined>;
-    start(): void;
-    /** Sends the waiting commands back to their queue. */
-    stop(): void;
-    /** Gives the share of this process back after its last call, so that the others need not wait for its silence. */
-    leave(): Promise<void>;
-  }
-  export {};
-}
-
-declare module 'tradewind/internal/declaration/runtime/workers/limits.ts' {
-  /** Upper bounds on the calls of a worker, over all processes of its service. */
-  export interface Bounds {
-    /** How many calls may run at the same time. */
-    atOnce?: number;
-    /** How many calls may begin within any one second. */
-    perSecond?: number;
-  }
-  type KeyField<Data> = {
-    [Field in keyof Data]-?: Data[Field] extends string | number ? Field : never;
-  }[keyof Data];
-  /** The limits of a worker as they are declared. */
-  export interface Limits<Data> extends Bounds {
-    /** The bounds for each key of each tenant. `by` is a field of the command, or a function of its data. */
-    each?: Bounds & {
-      by: KeyField<Data> | 'tenant' | ((command: Data) => string | number);
-    };
-  }
-  /** The limits of a worker without the means to find a key. */
-  export interface AllBounds extends Bounds {
-    each?: Bounds;
-  }
-  /** Is told that a call of a worker with limits begins. The function that it returns is told of the call's end. */
-  export type WatchCall = (call: {
-    worker: string;
-    limits: AllBounds;
-    key: string;
-  }) => () => void;
-  /** The calls of one key in one process. A worker without keys has the key `''`. */
-  export interface Line {
-    key: string;
-    running: number;
-    /** The calls that began less than a second ago, or are about to begin. */
-    recent: number;
-    waiting: number;
-    /** Lines that wait are served in the order of this number. */
-    turn: number;
-  }
-  /** The span of `perSecond`. */
-  export const WINDOW_MS = 1000;
-  /**
-   * Checks declared limits.
-   * @returns the function that finds the key in a command's data.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function checkLimits<Data>(limits: Limits<Data>, worker: string): (command: Data, tenant?: string, hasTenants?: boolean) => string;
-  /**
-   * Deals the free capacity to the lines of all processes, one call for each line in turn. Every process computes this
-   * and takes only its own part, so the process that frees a slot has no advantage.
-   * @param lines in the same order for every process, since that decides between equal turns.
-   * @returns a line for each call that may begin.
-   */
-  export function deal(lines: readonly Line[], limits: AllBounds): Line[];
-  export function sum(lines: readonly Line[], field: 'running' | 'recent' | 'waiting'): number;
-  export {};
-}
-
-declare module 'tradewind/internal/declaration/runtime/workers/retries.ts' {
-  import type { Random } from 'tradewind/chassis/random.ts';
-  import { type Duration } from 'tradewind/messages/duration.ts';
-  import { OutcomeError } from 'tradewind/tasks/command-handler.ts';
-  import { type RetryPolicy } from 'tradewind/tasks/port.ts';
-  /** The retries of a worker as they are declared. */
-  export interface Retries {
-    /** How many calls may fail until the command is a dead letter. Default 8. */
-    attempts?: number;
-    /** The wait after the first failure. It doubles with each further one. Default `200ms`. */
-    wait?: Duration;
-    /** The longest wait. Default: `30s`, or `wait` if that is longer. */
-    maxWait?: Duration;
-  }
-  /** A worker throws this to have its command tried again later. That uses up no attempt. */
-  export class RetryAfter extends Error {
-    readonly name: string;
-    readonly wait: string | null | undefined;
-    /**
-     * @param wait a duration such as `30s`, or the value of a `Retry-After` header: seconds or a date. A time in epoch
-     * seconds or milliseconds is a date too. Anything else makes this an ordinary failure.
-     */
-    constructor(wait: string | null | undefined, options?: ErrorOptions);
-  }
-  /** The wait before the next call for a command. It is part of the receipt, so it holds for every copy of the command. */
-  export interface Backoff {
-    /** How many attempts have been used up. */
-    failed: number;
-    /** When the wait began, in epoch milliseconds. */
-    at: number;
-    waitMs: number;
-  }
-  /** @throws CodedError `declaration-invalid` */
-  export function toRetryPolicy({ attempts, wait, maxWait }: Retries, worker: string): {
-    attempts: number;
-    delayMs: number;
-    maxDelayMs: number;
-    factor: number;
+  /** Builds the fold that turns an aggregate's events into its state, and changes no state that it is given. */
+  export function foldOf(rules: AggregateRules): {
+    initial: unknown;
+    evolve: (state: unknown, { type, data }: Named) => unknown;
   };
-  /**
-   * Decides what follows a failed call. The retries are uncounted for the queue, whose policy cannot change once it exists.
-   * @returns the error to throw, and the receipt's next backoff; undefined if the policy of the queue applies.
-   */
-  export function afterFailure(cause: unknown, { failed: before }: Partial<Backoff>, { policy, now: at, random }: {
-    policy: RetryPolicy | undefined;
-    now: number;
-    random: Random;
-  }): {
-    error: OutcomeError;
-    backoff: Backoff | undefined;
-  } | undefined;
-  /** @throws OutcomeError that sends the command back to its queue, if its wait is not over */
-  export function checkWaitIsOver({ at, waitMs }: Backoff, now: number): void;
-  /**
-   * Returns the error that sends a command back to its queue, to wait for a limit. The wait grows with the command's age,
-   * so a long backlog comes by only a few times.
-   */
-  export function postponedForLimit(ageMs: number, random: Random): OutcomeError;
-}
-
-declare module 'tradewind/internal/declaration/runtime/workers/transactional.ts' {
-  import type { Part, PartContext } from 'tradewind/declaration/part.ts';
-  import type { PartRecovery } from 'tradewind/declaration/recovery.ts';
-  import type { OpenTransaction } from 'tradewind/internal/declaration/runtime/commands/executor.ts';
-  /** A worker's code for one command, in its real and in its simulated form. */
-  export interface StepWork<Db, StandIn, Result> {
-    tenant: string | undefined;
-    /** Rolls the transaction back when it aborts. */
-    signal: AbortSignal;
-    run(db: Db): Result | Promise<Result>;
-    simulate(standIn: StandIn): Result;
-  }
-  /** The result of a worker whose writes wait for the commit of its answer. */
-  export interface Uncommitted<Result> {
-    result: Result;
-    transaction?: OpenTransaction;
-  }
-  /** A part in which a worker can have a transaction. */
-  export interface Transactional<Db, StandIn> extends Part {
-    /** Runs a worker's code, and leaves its transaction open. If the code throws, the transaction is rolled back. */
-    begin<Result>(context: Pick<PartContext, 'use'>, work: StepWork<Db, StandIn, Result>): Promise<Uncommitted<Result>>;
-  }
-  /** Tells a recovery which events are the answers of a worker with a transaction, whose rows the log does not have. */
-  export function lostWritesOf(name: string, storedAs: string, handles: string): PartRecovery;
+  /** Runs `evolve` before events are stored. An event on which it throws would make its stream impossible to load. */
+  export function checkFoldable<State>(fold: () => State): State;
 }
 
 declare module 'tradewind/internal/declaration/stored-names.ts' {
@@ -4268,7 +3915,7 @@ declare module 'tradewind/internal/declaration/unique/rule.ts' {
   }
   /** @throws CodedError `declaration-invalid` */
   export function checkUnique(rules: UniqueRules): void;
-  /** Lists the entries of `unique`, each with the keys under which its value is claimed. */
+  /** Lists the entries of `unique`, each with the keys under which its value is reserved. */
   export function entriesOf({ unique }: UniqueRules): (UniqueEntry<unknown> & {
     field: string;
     keys: string[];
@@ -4284,62 +3931,7 @@ declare module 'tradewind/internal/declaration/unique/rule.ts' {
   export {};
 }
 
-declare module 'tradewind/internal/declaration/unique/stored-values.ts' {
-  import type { Contract, Named } from 'tradewind/messages/contract.ts';
-  import type { Envelope } from 'tradewind/messages/envelope.ts';
-  import { type ByField, type UniqueRules } from 'tradewind/internal/declaration/unique/rule.ts';
-  export interface Fold {
-    initial: unknown;
-    evolve(state: unknown, event: Named): unknown;
-  }
-  /**
-   * Computes the unique values of an aggregate from its opened events. All erased people have the same placeholder, so a
-   * value that is made from one is left out. The user's code may have changed the placeholder beyond recognition. Such a
-   * value is therefore found by a second fold with other placeholders, in which it comes out differently.
-   */
-  export class StoredValues {
-    #private;
-    /** Whether an event of the contract has a personal field. */
-    readonly mayBePersonal: boolean;
-    constructor(rules: UniqueRules, fold: Fold, contract: Contract);
-    /** @returns the values, and the fields that an erasure has emptied */
-    of(events: Envelope[]): {
-      values: ByField;
-      erased: string[];
-    };
-  }
-  export function withoutFields(all: ByField, fields: readonly string[]): ByField;
-}
-
-declare module 'tradewind/internal/declaration/unique/unique-values.ts' {
-  import type { Stoppable } from 'tradewind/chassis/service.ts';
-  import type { VersionedState } from 'tradewind/event-store/aggregates.ts';
-  import type { LevelChange } from 'tradewind/event-store/port.ts';
-  import type { PartContext } from 'tradewind/declaration/part.ts';
-  import type { Review } from 'tradewind/declaration/recovery.ts';
-  import { type UniqueRules } from 'tradewind/internal/declaration/unique/rule.ts';
-  import { type Fold } from 'tradewind/internal/declaration/unique/stored-values.ts';
-  type State = VersionedState<unknown>;
-  /** Keeps the unique values of one kind of aggregate in one process. */
-  export class UniqueValues {
-    #private;
-    constructor(rules: UniqueRules, fold: Fold, context: PartContext);
-    /**
-     * Returns the changes to commit with the events that lead from one state to the next. Only a new value can be refused,
-     * so duplicates from before the rule go on working.
-     * @throws ValueTaken
-     */
-    claim(before: State, { stream, version, state }: State): Promise<LevelChange[]>;
-    /** Claims the values of the stored aggregates, and only then lets commands in. */
-    start(consume: () => Promise<Stoppable[]>): Promise<Stoppable[]>;
-    /** Claims the values of recovered aggregates. The log may have lost the event that freed a value, and kept its next claim. */
-    review({ dryRun, disagrees }: Review): Promise<void>;
-  }
-  export {};
-}
-
-declare module 'tradewind/internal/declaration/webhooks/verifier.ts' {
-  import type { RouteRequest, RouteResponse } from 'tradewind/chassis/http/route.ts';
+declare module 'tradewind/internal/declaration/webhooks/verification.ts' {
   import type { PartContext } from 'tradewind/declaration/part.ts';
   /** A webhook's request, as its sender has sent it. */
   interface WebhookRequest<Header extends string> {
@@ -4347,13 +3939,6 @@ declare module 'tradewind/internal/declaration/webhooks/verifier.ts' {
     /** The headers that the webhook names, spelled as it names them. */
     headers: Record<Header, string>;
   }
-  interface VerifyContext extends Pick<PartContext, 'use' | 'runtime'> {
-    /** The time in epoch milliseconds, for checking the age of a signature. */
-    now: number;
-  }
-  type Unverified = false | null | undefined;
-  /** A text is sent as it is, and an object as JSON. The other values mean that the request is no challenge. */
-  type ChallengeAnswer = string | object | Unverified;
   /** The functions that answer a provider who tests a webhook's address before it sends deliveries. */
   interface Challenge<Delivery> {
     /** Gets the query of a request without a body, by `GET` or `POST`. Nothing has verified that request. */
@@ -4368,25 +3953,13 @@ declare module 'tradewind/internal/declaration/webhooks/verifier.ts' {
     verify(request: WebhookRequest<Header>, context: VerifyContext): Delivery | Unverified | Promise<Delivery | Unverified>;
     challenge?: Challenge<NoInfer<Delivery>>;
   }
-  /** Tells a provider's deliveries from its challenges, and from the requests of others. */
-  export class Verifier<Header extends string, Delivery> {
-    #private;
-    constructor(context: PartContext, name: string, definition: Verification<Header, Delivery>);
-    /**
-     * Returns the delivery of a `POST`, or the answer if it is a challenge.
-     * @throws Problem `webhook-unverified`
-     */
-    read(request: RouteRequest): Promise<{
-      delivery: Delivery;
-    } | {
-      answer: RouteResponse;
-    }>;
-    /**
-     * Answers a `GET`, which can only be a challenge.
-     * @throws Problem `webhook-unverified`
-     */
-    answerChallenge(request: RouteRequest): Promise<RouteResponse>;
+  export interface VerifyContext extends Pick<PartContext, 'use' | 'runtime'> {
+    /** The time in epoch milliseconds, for checking the age of a signature. */
+    now: number;
   }
+  export type Unverified = false | null | undefined;
+  /** A text is sent as it is, and an object as JSON. The other values mean that the request is no challenge. */
+  export type ChallengeAnswer = string | object | Unverified;
   export {};
 }
 
@@ -4395,12 +3968,12 @@ declare module 'tradewind/internal/declaration/webhooks/webhook.ts' {
   import type { Decided, NamesIn } from 'tradewind/declaration/commands/own-events.ts';
   import type { Part } from 'tradewind/declaration/part.ts';
   import { type Renamable } from 'tradewind/internal/declaration/stored-names.ts';
-  import { type Verification } from 'tradewind/internal/declaration/webhooks/verifier.ts';
+  import type { Verification } from 'tradewind/internal/declaration/webhooks/verification.ts';
   /** A command of a contract, or an event of it that has the field `Key`. */
   type WebhookMessage<C extends Contract, Key extends string> = ReturnType<C['commands'][keyof C['commands']]> | (EventIn<C> & {
     data: Record<Key, string>;
   });
-  interface WebhookDefinition<Header extends string, Delivery, Key, Result, Item> extends Renamable, Verification<Header, Delivery> {
+  export interface WebhookDefinition<Header extends string, Delivery, Key, Result, Item> extends Renamable, Verification<Header, Delivery> {
     /** The path of the `POST` route. It has no parameters. */
     path: string;
     /** Ports and settings that `verify` gets from `use`. */
@@ -4427,6 +4000,404 @@ declare module 'tradewind/internal/declaration/webhooks/webhook.ts' {
    * @throws CodedError `declaration-invalid`
    */
   export function webhook<C extends Contract, Header extends string, Delivery extends object, Result extends Decided<WebhookMessage<C, NoInfer<Key>>>, Key extends string = 'the field that the option key names', Item = Delivery>(contract: C, name: string, definition: WebhookDefinition<Header, Delivery, Key, Result, Item>): Part<undefined, NamesIn<Result> & keyof C['events']>;
+  export {};
+}
+
+declare module 'tradewind/internal/declaration/workers/limits.ts' {
+  /** Upper bounds on the calls of a worker, over all processes of its service. */
+  export interface Bounds {
+    /** How many calls may run at the same time. */
+    atOnce?: number;
+    /** How many calls may begin within any one second. */
+    perSecond?: number;
+  }
+  type KeyField<Data> = {
+    [Field in keyof Data]-?: Data[Field] extends string | number ? Field : never;
+  }[keyof Data];
+  /** The limits of a worker as they are declared. */
+  export interface Limits<Data> extends Bounds {
+    /** The bounds for each key of each tenant. `by` is a field of the command, or a function of its data. */
+    each?: Bounds & {
+      by: KeyField<Data> | 'tenant' | ((command: Data) => string | number);
+    };
+  }
+  /** The limits of a worker without the means to find a key. */
+  export interface AllBounds extends Bounds {
+    each?: Bounds;
+  }
+  /** Is told that a call of a worker with limits begins. The function that it returns is told of the call's end. */
+  export type WatchCall = (call: {
+    worker: string;
+    limits: AllBounds;
+    key: string;
+  }) => () => void;
+  /**
+   * Checks declared limits.
+   * @returns the function that finds the key in a command's data, if the limits have keys.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function checkLimits<Data>(limits: Limits<Data>, worker: string): ((command: Data) => string) | undefined;
+  export {};
+}
+
+declare module 'tradewind/internal/declaration/workers/retries.ts' {
+  import { type Duration } from 'tradewind/messages/duration.ts';
+  export const LONGEST_WAIT_MS = 86400000;
+  /** The retries of a worker as they are declared. */
+  export interface Retries {
+    /** How many calls may fail until the command is a dead letter. Default 8. */
+    attempts?: number;
+    /** The wait after the first failure. It doubles with each further one. Default `200ms`. */
+    wait?: Duration;
+    /** The longest wait. Default: `30s`, or `wait` if that is longer. */
+    maxWait?: Duration;
+  }
+  /** A worker throws this to have its command tried again later. That uses up no attempt. */
+  export class RetryAfter extends Error {
+    readonly name: string;
+    readonly wait: string | null | undefined;
+    /**
+     * @param wait a duration such as `30s`, or the value of a `Retry-After` header: seconds or a date. A time in epoch
+     * seconds or milliseconds is a date too. Anything else makes this an ordinary failure.
+     */
+    constructor(wait: string | null | undefined, options?: ErrorOptions);
+  }
+  /** @throws CodedError `declaration-invalid` */
+  export function toRetryPolicy({ attempts, wait, maxWait }: Retries, worker: string): {
+    attempts: number;
+    delayMs: number;
+    maxDelayMs: number;
+    factor: number;
+  };
+}
+
+declare module 'tradewind/internal/declaration/workers/transactional.ts' {
+  import type { CallerTransaction } from 'tradewind/event-store/port.ts';
+  import type { Part, PartContext } from 'tradewind/declaration/part.ts';
+  /** A worker's code for one command, in its real and in its simulated form. */
+  export interface StepWork<Db, StandIn, Result> {
+    tenant: string | undefined;
+    /** Rolls the transaction back when it aborts. */
+    signal: AbortSignal;
+    run(db: Db): Result | Promise<Result>;
+    simulate(standIn: StandIn): Result;
+  }
+  /** The result of a worker whose writes wait for the commit of its answer. */
+  export interface Uncommitted<Result> {
+    result: Result;
+    transaction?: OpenTransaction;
+  }
+  /** A part in which a worker can have a transaction. */
+  export interface Transactional<Db, StandIn> extends Part {
+    /** Runs a worker's code, and leaves its transaction open. If the code throws, the transaction is rolled back. */
+    begin<Result>(context: Pick<PartContext, 'use'>, work: StepWork<Db, StandIn, Result>): Promise<Uncommitted<Result>>;
+  }
+  export interface OpenTransaction extends CallerTransaction {
+    /** Rolls the transaction back, unless it is committed. It never rejects. */
+    end(): Promise<void>;
+  }
+}
+
+declare module 'tradewind/internal/engine/aggregates/executor.ts' {
+  import type { Execution, ExecutionContext, AggregateExecution, RunningAggregate } from 'tradewind/internal/declaration/commands/execution.ts';
+  import type { PartContext } from 'tradewind/declaration/part.ts';
+  import type { Draft } from 'tradewind/internal/declaration/runtime/shared-commits/draft.ts';
+  import { type AggregateRules } from 'tradewind/internal/declaration/state/fold.ts';
+  import { type VersionedState } from 'tradewind/event-store/aggregates.ts';
+  import type { Named } from 'tradewind/messages/contract.ts';
+  import { Refusal } from 'tradewind/messages/decider.ts';
+  import type { Lineage } from 'tradewind/messages/envelope.ts';
+  import type { Executor } from 'tradewind/internal/engine/commands/executor.ts';
+  import type { UniqueValues } from 'tradewind/internal/engine/unique/unique-values.ts';
+  /** The aggregate that a command is for, or the refusal of its id. */
+  type Loaded = {
+    id: string;
+    before: VersionedState<unknown>;
+  } | Refusal;
+  /** Loads aggregates and decides their commands. The user's code cannot change a cached state: see isolation.ts. */
+  export class AggregateExecutor implements Executor, RunningAggregate {
+    #private;
+    readonly actsOutside = false;
+    constructor(rules: AggregateRules, context: PartContext, unique?: UniqueValues);
+    load(id: string): Promise<VersionedState<unknown>>;
+    inTurn<T>(command: Named, lineage: Lineage, work: () => Promise<T>): Promise<T>;
+    execute(command: Named, context: ExecutionContext): Promise<AggregateExecution>;
+    executeIn(draft: Draft, command: Named, lineage: Lineage): Promise<Execution | undefined>;
+    /** @param uncommitted the state that an earlier step of the same commit leaves. */
+    loadFor({ data }: Named, { lineage, fresh }: ExecutionContext, uncommitted?: VersionedState<unknown>): Promise<Loaded>;
+    /** Calls the user's `decide`, and returns a write that expects the loaded version. */
+    decide({ type, data }: Named, loaded: Loaded, lineage: Lineage): Promise<AggregateExecution>;
+  }
+  export {};
+}
+
+declare module 'tradewind/internal/engine/commands/dispatcher.ts' {
+  import type { Part, PartContext, CreatedPart } from 'tradewind/declaration/part.ts';
+  import type { DoubtfulCommand, EventCause, Implied } from 'tradewind/declaration/recovery.ts';
+  import type { CommandType } from 'tradewind/messages/contract.ts';
+  import type { Envelope } from 'tradewind/messages/envelope.ts';
+  import type { Consumer } from 'tradewind/tasks/port.ts';
+  import { WorkerCalls } from 'tradewind/internal/engine/workers/calls.ts';
+  import type { Executor } from 'tradewind/internal/engine/commands/executor.ts';
+  /** Consumes the queues of a service's aggregates and workers, and sends each command on its way through handle-command.ts. */
+  export class CommandDispatcher {
+    #private;
+    /** The calls that the service's workers run in this process. */
+    readonly calls: WorkerCalls;
+    constructor(context: PartContext);
+    /**
+     * Registers the executor of these commands.
+     * @returns a function that starts their consumers
+     */
+    register(commands: readonly CommandType[], executor: Executor): () => Promise<Consumer[]>;
+    /** See `ReceiptRecovery.impliedBy`. */
+    impliedBy(event: Envelope, cause: EventCause): Implied;
+    /** See `ReceiptRecovery.doubt`. */
+    doubt(command: DoubtfulCommand): Promise<boolean>;
+  }
+  /** The declared part, with the type of its value. */
+  export const dispatcherPart: Part<CommandDispatcher, never>;
+  export function createDispatcher(context: PartContext): CreatedPart<CommandDispatcher>;
+}
+
+declare module 'tradewind/internal/engine/commands/executor.ts' {
+  import type { ExecutionContext, Execution } from 'tradewind/internal/declaration/commands/execution.ts';
+  import type { Draft } from 'tradewind/internal/declaration/runtime/shared-commits/draft.ts';
+  import type { CommandType, Named } from 'tradewind/messages/contract.ts';
+  import type { Lineage } from 'tradewind/messages/envelope.ts';
+  import type { RetryPolicy } from 'tradewind/tasks/port.ts';
+  import type { Limited } from 'tradewind/internal/engine/workers/limiter.ts';
+  /** Runs the user's code for the commands of one aggregate or worker. */
+  export interface Executor {
+    /** Whether `execute` has side effects that a rolled-back transaction does not undo. */
+    readonly actsOutside: boolean;
+    /** For a worker: whether its calls can be confined, so that they take effect only in the commit of their answers. */
+    isConfined?(): boolean;
+    /** For a worker with limits: its limiter, and the function that finds a command's key. */
+    readonly limited?: Limited | undefined;
+    /** For a worker: the retries that replace those of its queue. */
+    readonly retry?: RetryPolicy | undefined;
+    /**
+     * Runs `work` after earlier commands for the same stream have finished, so that they do not conflict in the store.
+     */
+    inTurn<T>(command: Named, lineage: Lineage, work: () => Promise<T>): Promise<T>;
+    execute(command: Named, context: ExecutionContext): Promise<Execution>;
+    /** For an aggregate: decides a command on the state that a draft leaves. @returns undefined if another command has the turn */
+    executeIn?(draft: Draft, command: Named, lineage: Lineage): Promise<Execution | undefined>;
+  }
+  /** The commands of a service that have an executor, by their wire types. */
+  export type Executors = ReadonlyMap<string, {
+    command: CommandType;
+    executor: Executor;
+  }>;
+}
+
+declare module 'tradewind/internal/engine/create-service.ts' {
+  import { type Service, type ServiceRuntime } from 'tradewind/chassis/service.ts';
+  import type { CreatedPart } from 'tradewind/declaration/part.ts';
+  import { type ServicePorts, type SettingValues } from 'tradewind/internal/declaration/runtime/service-ports.ts';
+  import { type DeclaredService } from 'tradewind/declaration/service.ts';
+  import { type RelayOptions } from 'tradewind/internal/event-store/relay/relay.ts';
+  /**
+   * Parses a service's settings from environment variables.
+   * @throws CodedError `config-invalid`
+   */
+  export function readSettings(declared: DeclaredService, env: Record<string, string | undefined>): SettingValues;
+  /**
+   * Compiles a declaration into the `Service` that every topology runs. It does no I/O.
+   * @param settings as `readSettings` gives them. What is left out has its default.
+   */
+  export function createService(declared: DeclaredService, given: ServicePorts, runtime: ServiceRuntime, settings?: SettingValues): Service;
+  /** Joins the events that the parts of a service derive from a stored one, in the order of the parts. */
+  export function derivedEventsOf(parts: readonly (CreatedPart | undefined)[]): RelayOptions['partsOf'];
+  /** Creates the parts of a service, in the order of `declared.parts`, and starts none. No continuity check holds their calls back. */
+  export function createParts(declared: DeclaredService, unsealed: ServicePorts, runtime: ServiceRuntime, settings: SettingValues): CreatedPart[];
+}
+
+declare module 'tradewind/internal/engine/manifest.ts' {
+  import type { Route } from 'tradewind/chassis/http/route.ts';
+  import type { Service } from 'tradewind/chassis/service.ts';
+  import { type ServiceAccess } from 'tradewind/declaration/access.ts';
+  import { type PublicRoute } from 'tradewind/declaration/public-route.ts';
+  import type { DeclaredService } from 'tradewind/declaration/service.ts';
+  import type { System } from 'tradewind/declaration/system.ts';
+  /** A system described as JSON, so that the gateway, the charts and tools can use it without loading its code. */
+  export interface Manifest extends Pick<System, 'name' | 'title' | 'version' | 'description' | 'counts' | 'roles' | 'platformRole'> {
+    /** Whether the system has tenants. */
+    tenants?: true;
+    services: ServiceManifest[];
+    routes: PublicRoute[];
+  }
+  export interface ServiceManifest extends ServiceAccess {
+    name: string;
+    /** The path parameter whose value is logged as a request's `correlation_id`. */
+    correlatedBy?: string;
+    /** Whether the service's database has an event store. */
+    store: boolean;
+    /** The names of the service's command queues. */
+    queues: string[];
+    groups: {
+      name: string;
+      parks: boolean;
+    }[];
+  }
+  export type { PublicRoute };
+  /**
+   * Builds a system's manifest.
+   * @throws CodedError `declaration-invalid` for routes that cannot all be served
+   */
+  export function manifestOf(system: System): Manifest;
+  /**
+   * Creates a service on simulated ports without starting it, to list its routes and problems, hand-written ones
+   * included.
+   */
+  export function inspect(declared: DeclaredService): Pick<Service, 'name' | 'routes' | 'problems'>;
+  /** Lists the public routes that the user has declared or written. */
+  export function listOwnRoutes(declared: DeclaredService): Route[];
+}
+
+declare module 'tradewind/internal/engine/unique/stored-values.ts' {
+  import { type ByField, type UniqueRules } from 'tradewind/internal/declaration/unique/rule.ts';
+  import type { Contract, Named } from 'tradewind/messages/contract.ts';
+  import type { Envelope } from 'tradewind/messages/envelope.ts';
+  export interface Fold {
+    initial: unknown;
+    evolve(state: unknown, event: Named): unknown;
+  }
+  /**
+   * Computes the unique values of an aggregate from its opened events. All erased people have the same placeholder, so a
+   * value that is made from one is left out. The user's code may have changed the placeholder beyond recognition. Such a
+   * value is therefore found by a second fold with other placeholders, in which it comes out differently.
+   */
+  export class StoredValues {
+    #private;
+    /** Whether an event of the contract has a personal field. */
+    readonly mayBePersonal: boolean;
+    constructor(rules: UniqueRules, fold: Fold, contract: Contract);
+    /** @returns the values, and the fields that an erasure has emptied */
+    of(events: Envelope[]): {
+      values: ByField;
+      erased: string[];
+    };
+  }
+  export function withoutFields(all: ByField, fields: readonly string[]): ByField;
+}
+
+declare module 'tradewind/internal/engine/unique/unique-values.ts' {
+  import type { Stoppable } from 'tradewind/chassis/service.ts';
+  import type { PartContext } from 'tradewind/declaration/part.ts';
+  import type { Review } from 'tradewind/declaration/recovery.ts';
+  import { type UniqueRules } from 'tradewind/internal/declaration/unique/rule.ts';
+  import type { VersionedState } from 'tradewind/event-store/aggregates.ts';
+  import type { LevelChange } from 'tradewind/event-store/port.ts';
+  import { type Fold } from 'tradewind/internal/engine/unique/stored-values.ts';
+  type State = VersionedState<unknown>;
+  /** Keeps the unique values of one kind of aggregate in one process. */
+  export class UniqueValues {
+    #private;
+    constructor(rules: UniqueRules, fold: Fold, context: PartContext);
+    /**
+     * Returns the changes to commit with the events that lead from one state to the next. Only a new value can be refused,
+     * so duplicates from before the rule go on working.
+     * @throws ValueTaken
+     */
+    reserve(before: State, { stream, version, state }: State): Promise<LevelChange[]>;
+    /** Reserves the values of the stored aggregates, and only then lets commands in. */
+    start(consume: () => Promise<Stoppable[]>): Promise<Stoppable[]>;
+    /** Reserves the values of recovered aggregates. The log may have lost the event that freed a value, and kept its next reservation. */
+    review({ dryRun, disagrees }: Review): Promise<void>;
+  }
+  export {};
+}
+
+declare module 'tradewind/internal/engine/workers/calls.ts' {
+  import type { PartContext } from 'tradewind/declaration/part.ts';
+  import type { Lineage } from 'tradewind/messages/envelope.ts';
+  export interface CallRequest {
+    /** The worker's queue. */
+    worker: string;
+    /** The lineage of the call's events. Its `causationid` is the id of the command. */
+    lineage: Lineage;
+    deadlineMs: number | undefined;
+    /** Called if the user's code returns after the runtime has stopped waiting for it. */
+    onLateEnd?: (() => void) | undefined;
+  }
+  /**
+   * Knows the calls that the workers of one service run in this process. It ends the wait for a call at its deadline and
+   * at a stop, names the calls that are overdue, and tells the other processes that slow calls still run.
+   */
+  export class WorkerCalls {
+    #private;
+    constructor(context: Pick<PartContext, 'runtime' | 'store'>);
+    /** The id by which a receipt names this process. */
+    get process(): string;
+    /** Adds a worker to the metrics. */
+    add(worker: string): void;
+    /**
+     * Runs the user's code for a command.
+     * @throws CodedError `worker-deadline-passed` · `worker-unavailable`, or what `work` throws
+     */
+    run<Result>(request: CallRequest, work: (signal: AbortSignal) => Promise<Result>): Promise<Result>;
+    /** Whether the user's code still runs for a command in this process, even past its deadline. */
+    isRunning(commandId: string): boolean;
+    /**
+     * Whether the user's code may still run for a command, here or elsewhere.
+     * @param runners when each process began its last call, as the command's receipt has it.
+     */
+    mayBeRunning(commandId: string, runners?: Record<string, number>): Promise<boolean>;
+    /** Whether another of these processes may still run a call that it began after `since`. */
+    mayRunElsewhere(runners?: Record<string, number>, since?: number): Promise<boolean>;
+    /** Notes that a saga has stopped waiting for a command, and has sent it again. */
+    noteResent(commandId: string): void;
+    start(): void;
+    /** Limits the wait for all calls, so that the consumers can stop. */
+    stop(): void;
+  }
+}
+
+declare module 'tradewind/internal/engine/workers/limiter.ts' {
+  import type { Named } from 'tradewind/messages/contract.ts';
+  import type { Lineage } from 'tradewind/messages/envelope.ts';
+  import type { PartContext } from 'tradewind/declaration/part.ts';
+  import type { AllBounds } from 'tradewind/internal/declaration/workers/limits.ts';
+  /** The right to make one call. */
+  export interface Permit {
+    /** Says that the call begins now. */
+    begin(): void;
+    /** Says that the call has ended, or will not be made. */
+    release(): void;
+  }
+  export interface Limited {
+    limiter: Limiter;
+    keyOf(command: Named, lineage: Lineage): string;
+  }
+  interface LimiterOptions {
+    /** The worker's queue. */
+    worker: string;
+    limits: AllBounds;
+    /** How many deliveries of that queue a process handles at a time. */
+    prefetch: number;
+  }
+  /**
+   * Keeps the calls of one worker within its limits, together with the limiters of the other processes. A call holds one
+   * of `atOnce` until it ends, and one of `perSecond` until a second after it began. One round at a time reads the
+   * shares, and writes all that has changed here. No round runs while the worker is idle.
+   */
+  export class Limiter {
+    #private;
+    constructor(context: Pick<PartContext, 'runtime' | 'store'>, options: LimiterOptions);
+    /**
+     * Waits until a call for this key may begin.
+     * @returns undefined if the command must wait in its queue instead, so that those of other keys get through.
+     * @throws CodedError `worker-unavailable` when the process stops
+     */
+    acquire(clearKey: string): Promise<Permit | undefined>;
+    start(): void;
+    /** Sends the waiting commands back to their queue. */
+    stop(): void;
+    /** Gives the share of this process back after its last call, so that the others need not wait for its silence. */
+    leave(): Promise<void>;
+  }
   export {};
 }
 
@@ -5325,6 +5296,13 @@ declare module 'tradewind/internal/privacy/known-values.ts' {
     /** Decorates a logger, so that the fields `err`, `reason` and `detail` of its lines are redacted. */
     hideInLog(logger: Logger): Logger;
   }
+}
+
+declare module 'tradewind/internal/privacy/settings.ts' {
+  import { z } from 'zod';
+  import type { PersonalMessages } from 'tradewind/privacy/personal-messages.ts';
+  /** Returns the environment variables of a service with these personal fields. */
+  export function personalSettings({ fields }: PersonalMessages): z.ZodRawShape;
 }
 
 declare module 'tradewind/internal/privacy/system-keys.ts' {
@@ -6357,7 +6335,7 @@ declare module 'tradewind/internal/sagas/step-options.ts' {
 }
 
 declare module 'tradewind/internal/simulation/checks/limits.ts' {
-  import type { ServicePorts } from 'tradewind/declaration/runtime/create-service.ts';
+  import type { ServicePorts } from 'tradewind/internal/declaration/runtime/service-ports.ts';
   import type { Plan } from 'tradewind/simulation/plan/plan.ts';
   import type { SimulatedProcess } from 'tradewind/simulation/runtime/process.ts';
   import type { Breach } from 'tradewind/simulation/checks/breach.ts';
@@ -6435,7 +6413,7 @@ declare module 'tradewind/internal/simulation/story/shared-stories.ts' {
 
 declare module 'tradewind/internal/tables/definition.ts' {
   import type { PartContext, Port } from 'tradewind/declaration/part.ts';
-  import type { Transactional } from 'tradewind/internal/declaration/runtime/workers/transactional.ts';
+  import type { Transactional } from 'tradewind/internal/declaration/workers/transactional.ts';
   import type pg from 'pg';
   import type { TableStore } from 'tradewind/internal/tables/port.ts';
   export interface TablesDefinition<Db = unknown, StandIn = unknown> {
@@ -6496,7 +6474,7 @@ declare module 'tradewind/internal/tables/orm-statements.ts' {
 
 declare module 'tradewind/internal/tables/port.ts' {
   import type { Connection } from 'tradewind/chassis/postgres/connection.ts';
-  import type { OpenTransaction } from 'tradewind/internal/declaration/runtime/commands/executor.ts';
+  import type { OpenTransaction } from 'tradewind/internal/declaration/workers/transactional.ts';
   import type { ProjectionState, StoredState } from 'tradewind/internal/tables/projection/state.ts';
   /** A `step` writes too, and its code may answer a conflict with another transaction itself. */
   export type Purpose = 'read' | 'write' | 'step';
@@ -6556,8 +6534,8 @@ declare module 'tradewind/internal/tables/port.ts' {
     namesPerson: boolean;
   }
   export interface Contents {
-    /** Says why a projection cannot fill these tables. @param claimed those of them that it has filled before. */
-    findUnfit(tables: readonly string[], claimed: readonly string[]): Promise<string | undefined>;
+    /** Says why a projection cannot fill these tables. @param adopted those of them that it has filled before. */
+    findUnfit(tables: readonly string[], adopted: readonly string[]): Promise<string | undefined>;
     /** Deletes the rows of all tenants. */
     empty(tables: readonly string[]): Promise<void>;
     /** Counts the rows of all tenants. The count of a large table is the server's estimate. */
@@ -6676,7 +6654,7 @@ declare module 'tradewind/internal/tables/projection/state.ts' {
     version: number;
     /** How often the tables were emptied. */
     build: number;
-    /** The tables that any release of the projection has filled, and that no other projection has claimed since. */
+    /** The tables that any release of the projection has filled, and that no other projection has adopted since. */
     tables: readonly string[];
     /** The events that had a handler when the tables were last emptied, by their wire types. */
     handled?: readonly string[];
@@ -7562,7 +7540,7 @@ declare module 'tradewind/log/group/store.ts' {
     topics: string[];
   }
   /** A partition as its group sees it. */
-  export interface PartitionClaim extends TopicPartition {
+  export interface PartitionHolder extends TopicPartition {
     /** The member that holds the partition; absent if none does, or the lease has expired. */
     holder?: string;
     /** A fencing token that grows with each new holder. */
@@ -7573,7 +7551,7 @@ declare module 'tradewind/log/group/store.ts' {
       member: string;
       topics: string[];
     }[];
-    claims: PartitionClaim[];
+    claims: PartitionHolder[];
   }
   /** A member's right to read a partition for its group. It ends when a new holder raises the epoch. */
   export interface Lease extends TopicPartition {
@@ -7613,10 +7591,12 @@ declare module 'tradewind/log/group/store.ts' {
     fetch(wanted: PartitionRead[]): Promise<FetchResult[]>;
   }
   export function partitionName({ topic, partition }: TopicPartition): string;
+  /** Releases offer this type under its former name. */
+  export type { PartitionHolder as PartitionClaim };
 }
 
 declare module 'tradewind/log/memory/durable.ts' {
-  import type { PartitionClaim } from 'tradewind/log/group/store.ts';
+  import type { PartitionHolder } from 'tradewind/log/group/store.ts';
   import { type TopicPartition } from 'tradewind/log/group/store.ts';
   import { type TopicSpec } from 'tradewind/log/port.ts';
   /**
@@ -7664,7 +7644,7 @@ declare module 'tradewind/log/memory/durable.ts' {
     /** Deletes records past the retention of the topic. */
     retain(now: number): void;
   }
-  interface MemoryLease extends PartitionClaim {
+  interface MemoryLease extends PartitionHolder {
     position: number;
     expiresAt: number;
   }
@@ -7680,7 +7660,7 @@ declare module 'tradewind/log/memory/durable.ts' {
       member: string;
       topics: string[];
     }[];
-    claims(now: number): PartitionClaim[];
+    claims(now: number): PartitionHolder[];
   }
   export {};
 }
@@ -8925,7 +8905,7 @@ declare module 'tradewind/platform/cli/pagination.ts' {
 }
 
 declare module 'tradewind/platform/cli/system-names.ts' {
-  import type { Manifest } from 'tradewind/declaration/manifest.ts';
+  import type { Manifest } from 'tradewind/internal/engine/manifest.ts';
   /** A route, as a manifest and the OpenAPI document both name it. */
   interface RouteName {
     method: string;
@@ -8973,7 +8953,7 @@ declare module 'tradewind/platform/cli/table.ts' {
 
 declare module 'tradewind/platform/cli/terminal.ts' {
   import type { Screen } from 'tradewind/platform/client/progress.ts';
-  import type { Manifest } from 'tradewind/declaration/manifest.ts';
+  import type { Manifest } from 'tradewind/internal/engine/manifest.ts';
   import type { SystemNames } from 'tradewind/platform/cli/system-names.ts';
   /** The output streams, environment and signals that a command uses. */
   export interface Terminal {
@@ -9260,10 +9240,10 @@ declare module 'tradewind/privacy/personal-data.ts' {
   import type { Contract, EventType } from 'tradewind/messages/contract.ts';
   import { type PersonalField } from 'tradewind/messages/personal.ts';
   import type { Tasks } from 'tradewind/tasks/port.ts';
-  import { z } from 'zod';
   import { type KeyStore } from 'tradewind/privacy/keys/port.ts';
   import type { PersonalMessages } from 'tradewind/privacy/personal-messages.ts';
   import { type SystemKeys } from 'tradewind/internal/privacy/system-keys.ts';
+  export { personalSettings } from 'tradewind/internal/privacy/settings.ts';
   /** The ports that may store personal data, and the key store. */
   interface Ports {
     store?: EventStore | undefined;
@@ -9304,8 +9284,6 @@ declare module 'tradewind/privacy/personal-data.ts' {
     /** For the runtime. It is absent if the service seals nothing, and has no key store. */
     readonly systemKeys?: SystemKeys;
   }
-  /** Returns the environment variables of a service with these personal fields. */
-  export function personalSettings({ fields }: PersonalMessages): z.ZodRawShape;
   interface PersonalDataOptions {
     contract: Contract;
     messages: PersonalMessages;
@@ -9328,12 +9306,11 @@ declare module 'tradewind/privacy/personal-data.ts' {
     known: import("tradewind/internal/privacy/known-values.ts").KnownValues;
     personal: Personal;
     part: {
-      routes: import("tradewind/chassis/http/route.ts").Route<z.ZodType<unknown, unknown, z.core.$ZodTypeInternals<unknown, unknown>>, z.ZodType<unknown, unknown, z.core.$ZodTypeInternals<unknown, unknown>>, z.ZodType<unknown, unknown, z.core.$ZodTypeInternals<unknown, unknown>>>[];
+      routes: import("tradewind/chassis/http/route.ts").Route<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>>, import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>>, import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>>>[];
       problems: import("tradewind/chassis/http/problem.ts").ProblemKinds;
       start(): Stoppable[];
     };
   };
-  export {};
 }
 
 declare module 'tradewind/privacy/personal-messages.ts' {
@@ -11440,7 +11417,7 @@ declare module 'tradewind/simulation/plan/plan.ts' {
 }
 
 declare module 'tradewind/simulation/plan/targets.ts' {
-  import type { Manifest } from 'tradewind/declaration/manifest.ts';
+  import type { Manifest } from 'tradewind/internal/engine/manifest.ts';
   import type { Port } from 'tradewind/declaration/part.ts';
   import type { System } from 'tradewind/declaration/system.ts';
   import type { OutboxLane } from 'tradewind/event-store/outbox.ts';
@@ -11713,10 +11690,10 @@ declare module 'tradewind/simulation/runtime/replica.ts' {
 declare module 'tradewind/simulation/runtime/simulation.ts' {
   import type { RouteMatch } from 'tradewind/chassis/http/router.ts';
   import type { Logger } from 'tradewind/chassis/logger.ts';
-  import type { Manifest, PublicRoute } from 'tradewind/declaration/manifest.ts';
-  import type { SettingValues } from 'tradewind/declaration/runtime/create-service.ts';
-  import { SystemMemory } from 'tradewind/declaration/runtime/memory-ports.ts';
+  import type { Manifest, PublicRoute } from 'tradewind/internal/engine/manifest.ts';
   import type { DeliverWebhook } from 'tradewind/declaration/part.ts';
+  import { SystemMemory } from 'tradewind/declaration/runtime/memory-ports.ts';
+  import type { SettingValues } from 'tradewind/internal/declaration/runtime/service-ports.ts';
   import type { DeclaredService } from 'tradewind/declaration/service.ts';
   import type { System } from 'tradewind/declaration/system.ts';
   import type { EventStore } from 'tradewind/event-store/port.ts';
@@ -12862,17 +12839,17 @@ declare module 'tradewind/views/rebuild/port.ts' {
     reconcile(work: () => Promise<void>, signal: AbortSignal): Promise<Pace>;
     /**
      * Claims the right to build, until it is released or its holder dies.
-     * @returns undefined while another process has the claim
+     * @returns undefined while another process has the lease
      */
-    claim(): Promise<Claim<C> | undefined>;
+    claim(): Promise<RebuildLease<C> | undefined>;
   }
   /** The operations of the one process that may build the candidate. */
-  export interface Claim<C extends Verdict> {
+  export interface RebuildLease<C extends Verdict> {
     /** The state of the rebuild when it was claimed. */
     state: RebuildState['state'];
     /** Set if no generation is live yet. Such a build waits for no redrive, and no error ends it. */
     isFirst?: boolean;
-    /** Replaces the stored state of the rebuild, and renews the claim if it is a lease. */
+    /** Replaces the stored state of the rebuild, and renews the lease if it can expire. */
     change(to: (is: RebuildState<C>) => RebuildState<C>): Promise<unknown>;
     /**
      * Prepares the candidate that the stored state asks for, lets it follow the live generation, compares the two, and
@@ -12884,6 +12861,8 @@ declare module 'tradewind/views/rebuild/port.ts' {
     discard(now: number): Promise<unknown>;
     release(): Promise<unknown>;
   }
+  /** Releases offer this type under its former name. */
+  export type { RebuildLease as Claim };
 }
 
 declare module 'tradewind/views/rebuild/routes.ts' {
@@ -13076,7 +13055,7 @@ declare module 'tradewind/views/rebuild/worker.ts' {
   export class RebuildWorker<C extends Verdict> {
     #private;
     constructor(generations: Rebuildable<C>, parts: WorkerParts);
-    /** Whether this process has the claim to build. */
+    /** Whether this process has the lease to build. */
     get builds(): boolean;
     start(): void;
     /** Interrupts a build. It continues in another replica, or after the next start. */
