@@ -1,4 +1,4 @@
-# Each target installs the npm packages that it needs. `make` alone lists the targets.
+# Each target installs the npm packages that it needs. `make` alone lists the common targets, and `make help-all` all.
 SHELL := /bin/sh
 .DEFAULT_GOAL := help
 NODE := node_modules/.bin/node
@@ -19,10 +19,13 @@ export CLUSTER CONTEXT NAMESPACE
 export DOCKER_BUILDKIT := 1
 export SYSTEM LOAD READS E2E_KEEP E2E_SHORT E2E_LOGS KAFKA_PORT RABBITMQ_PORT RABBITMQ_MANAGEMENT_PORT POSTGRES_PORT
 
-.PHONY: help site demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak e2e-failover e2e-serve e2e-live e2e-shares e2e-waits e2e-page e2e-tickets e2e-unique e2e-office test-orms e2e-releases e2e-restore e2e-move e2e-own-system e2e-from-git e2e-skaffold e2e-rate simulate explore packages test test-slow test-frameworks test-scenarios release release-check test-registry test-brokers test-packages test-insights compat compat-surface compat-planted compat-add compat-behaviour compat-rolling lint docs schemas bench figures clean
+.PHONY: help help-all site demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak e2e-failover e2e-serve e2e-live e2e-shares e2e-waits e2e-page e2e-tickets e2e-unique e2e-office test-orms e2e-releases e2e-restore e2e-move e2e-own-system e2e-from-git e2e-skaffold e2e-rate simulate explore packages test test-slow test-frameworks test-scenarios release release-check test-registry test-brokers test-packages test-insights compat compat-surface compat-planted compat-add compat-behaviour compat-rolling lint docs schemas bench figures clean
 
-help: ## print this list
-	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-17s %s\n", $$1, $$2 }' Makefile
+COMMON := demo|start|up|down|up-compose|simulate|test|lint|docs|e2e|bench|help-all
+LIST = awk -F ':.*\#\# ' '/^($(1)):.*\#\# / { printf "  make %-17s %s\n", $$1, $$2 }' Makefile
+
+help: ## list the common targets
+	@$(call LIST,$(COMMON))
 
 demo: ## play 2,000 orders through the example shop, check the ledger, and keep serving the console (ONCE=1 ORDERS=n REPLICAS=n SEED=n DATA=folder PORT=n TOPOLOGY=embedded|compose|kind)
 	@./scripts/install production
@@ -178,69 +181,37 @@ compat-rolling: ## under load, roll from the newest release to the current code 
 	@./scripts/install complete
 	@$(NODE) compat/behaviour/main.ts --runInBand compat/behaviour/rolling/
 
-e2e: ## make each server and service fail under load, then check the ledger: docs/evidence/e2e.md (needs Docker, or TOPOLOGY=kind and `make up VALUES=charts/platform/values-failures.yaml`; ONLY=kafka-killed SYSTEM=hotel LOAD=n E2E_SHORT=1 E2E_KEEP=1)
+e2e: CHOSEN = $(subst /, ,$(ONLY))
+e2e: EXPERIMENT = $(wildcard e2e/experiments/$(firstword $(CHOSEN)).ts)
+e2e: ## make each server and service fail under load, then check the ledger: docs/evidence/e2e.md (needs Docker, or TOPOLOGY=kind and `make up VALUES=charts/platform/values-failures.yaml`; ONLY=kafka-killed SYSTEM=hotel LOAD=n E2E_SHORT=1 E2E_KEEP=1); ONLY=name also runs an experiment: e2e/README.md
 	@./scripts/install complete
-	@npm run --silent test:$(if $(filter kind,$(TOPOLOGY)),kind,e2e)
+	@$(if $(EXPERIMENT),ONLY=$(word 2,$(CHOSEN)) $(NODE) $(EXPERIMENT),npm run --silent test:$(if $(filter kind,$(TOPOLOGY)),kind,e2e))
 
 e2e-soak: ## inject random faults under load, one after another (needs Docker; FAULTS=n SEED=n LOAD=n)
 	@./scripts/install complete
 	@ONLY=random-faults FAULTS=$(or $(FAULTS),200) npm run --silent test:e2e
 
-e2e-failover: ## fail over from PostgreSQL's primary under load, to a synchronous standby in eight ways, and to a lagging one: docs/operate/backups.md (ONLY=list-silent LOAD=n)
-	@./scripts/install complete
-	@$(NODE) e2e/postgres-failover/main.ts
-
+# These targets are older names of `make e2e ONLY=name`. A new experiment needs no target.
 e2e-serve: ## run the hotel from the tarball as two processes on one PostgreSQL, kill and roll them under load, and let them idle: docs/operate/serve.md (needs Linux, nginx and pgbouncer; ONLY=direct LOAD=n)
-	@./scripts/install complete
-	@$(NODE) e2e/serve/main.ts
-
 e2e-live: ## measure 2,000 event streams through NGINX, on two processes from the tarball: docs/build/frontends.md (needs Linux, nginx and pgbouncer; STREAMS=n)
-	@./scripts/install complete
-	@$(NODE) e2e/live/main.ts
-
 e2e-shares: ## measure what one caller's waits do to another tenant, on two processes from the tarball: docs/operate/gateway.md (needs Linux, nginx and pgbouncer; ONLY=reads ROUNDS=n, ALONE=1 for one process)
-	@./scripts/install complete
-	@$(NODE) e2e/shares/main.ts
-
 e2e-waits: ## measure how soon a waiting caller is told, and what waiting costs, on two processes from the tarball: docs/adr/0044-waiters-are-told.md (needs Linux, nginx and pgbouncer; SAMPLES=n)
-	@./scripts/install complete
-	@$(NODE) e2e/waits/main.ts
-
 e2e-page: ## open the page of examples/tickets in Chromium, and kill the process of its stream while seats are bought (needs Linux, nginx, pgbouncer and Chromium; SCREENSHOT=file)
-	@./scripts/install complete
-	@$(NODE) e2e/tickets/page.ts
-
 e2e-tickets: ## run examples/tickets from the tarball, kill it six times under load, and check the ledger (TOPOLOGY=embedded|compose LOAD=n)
-	@./scripts/install complete
-	@$(NODE) e2e/tickets/main.ts
-
 e2e-unique: ## race 200 sign-ups for 20 addresses over two processes of serve, kill one, roll the rule back and out, and check the ledger
-	@./scripts/install complete
-	@$(NODE) e2e/tickets/unique.ts
-
 e2e-office: ## rebuild and kill the tickets' back office under load, compare its rows with the log, and erase a customer (needs pg_dump 17; TOPOLOGY=serve|compose LOAD=n)
-	@./scripts/install complete
-	@$(NODE) e2e/tickets/office.ts
-
 e2e-releases: ## roll seven releases of examples/tickets out and back under load, with no operator, and check rows and ledger (TOPOLOGY=serve|compose LOAD=n)
-	@./scripts/install complete
-	@$(NODE) e2e/tickets/releases.ts
-
 e2e-restore: ## under load, restore each database and then all from backups, lose the log, and recover each time: docs/operate/backups.md (TOPOLOGY=embedded|compose|kind ONLY=orders,all LOAD=n)
-	@./scripts/install complete
-	@$(NODE) e2e/restore/main.ts
-
 e2e-move: ## make 20,000 bookings in the hotel from the tarball under `serve`, and move it to compose under load: docs/operate/move.md (needs Docker; BOOKINGS=n LOAD=n)
+e2e-own-system: ## deploy the hotel example from the tarball to a kind cluster with Strimzi, then test faults and changes under load: docs/operate/kubernetes.md (CLUSTER=name ONLY=pod-killed E2E_KEEP=1)
+e2e-failover: ## fail over from PostgreSQL's primary under load, to a synchronous standby in eight ways, and to a lagging one: docs/operate/backups.md (ONLY=list-silent LOAD=n)
+$(addprefix e2e-,serve live shares waits page tickets unique office releases restore move own-system failover):
 	@./scripts/install complete
-	@$(NODE) e2e/move/main.ts
+	@$(NODE) e2e/experiments/$(subst failover,postgres-failover,$(@:e2e-%=%)).ts
 
 e2e-from-git: ## install examples/tickets from its committed files as Argo CD would, hang a pod, and ask Prometheus for each panel (needs a kind cluster with addons; CLUSTER=name OTHER_HELM=path E2E_KEEP=1)
 	@./scripts/install complete
 	@$(NODE) e2e/kind/from-git/main.ts
-
-e2e-own-system: ## deploy the hotel example from the tarball to a kind cluster with Strimzi, then test faults and changes under load: docs/operate/kubernetes.md (CLUSTER=name ONLY=pod-killed E2E_KEEP=1)
-	@./scripts/install complete
-	@$(NODE) e2e/kind/own-system/main.ts
 
 e2e-skaffold: ## run examples/tickets from the tarball under `skaffold dev`, and time saved files: docs/operate/develop.md (needs skaffold, and a kind cluster without the shop; CLUSTER=name E2E_KEEP=1)
 	@./scripts/install complete
@@ -280,6 +251,9 @@ bench: ## run the benchmarks against comparable projects (ONLY=name; `brokers` n
 figures: ## plot the dashboards' queries while a replica and a gateway fail, into docs/images (needs prometheus)
 	@./scripts/install complete
 	@cd bench && npm ci --no-audit --no-fund --loglevel=error >/dev/null && ../$(NODE) figures/main.ts
+
+help-all: ## list all targets
+	@$(call LIST,[a-z0-9-]+)
 
 clean: ## remove installed packages, build output and the demo's data (run down-compose first: the containers' passwords are in that data)
 	rm -rf node_modules bench/node_modules site/node_modules dist site/dist site/.cache compat/node_modules scripts/package/tools/node_modules packages/*/dist .cache .packages .tradewind .sbom examples/insights/.venv

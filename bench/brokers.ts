@@ -1,5 +1,5 @@
-import { mkdirSync, rmSync } from 'node:fs';
-import { startPostgres } from '@tradewind/start/postgres/server.ts';
+import { withBed } from '../test/bed/bed.ts';
+import { startDatabaseServer } from '../test/bed/postgres.ts';
 import { startKafka, startRabbit } from '../test/brokers/containers.ts';
 import { versionOf } from '../test/brokers/images.ts';
 import type { Benchmark } from './benchmark.ts';
@@ -12,16 +12,11 @@ import type { BenchmarkRow } from './result.ts';
  * Measures our Kafka and RabbitMQ adapters against plain loops on their clients, and the outbox, with brokers in
  * containers.
  */
-export const brokers: Benchmark = async (options) => {
-  const runs = options.short ? 1 : 3;
-  const folder = `/var/tmp/tradewind-bench-${process.pid}`;
-  mkdirSync(folder, { mode: 0o755 });
-  const [postgres, kafka, rabbit] = await Promise.all([
-    startPostgres({ folder: `${folder}/postgres`, say: options.say }),
-    startKafka(),
-    startRabbit(),
-  ]);
-  try {
+export const brokers: Benchmark = (options) =>
+  withBed('brokers', async (bed) => {
+    const runs = options.short ? 1 : 3;
+    const [postgres, kafka, rabbit] = await Promise.all([startDatabaseServer(bed), startKafka(), startRabbit()]);
+    bed.defer(() => Promise.allSettled([kafka.remove(), rabbit.remove()]));
     await postgres.createDatabases(clients.map((client) => `outbox_${client}`));
     const rows: BenchmarkRow[] = [];
     for (const client of clients)
@@ -35,11 +30,7 @@ export const brokers: Benchmark = async (options) => {
     rows.push(...(await measureKafka(kafka.brokers, options, runs)), ...(await measureRabbit(rabbit, options, runs)));
     const method = describeMethod(await readRabbitVersion(rabbit.url));
     return { title: 'Kafka and RabbitMQ', method, runs, rows, limits };
-  } finally {
-    await Promise.allSettled([postgres.stop(), kafka.remove(), rabbit.remove()]);
-    rmSync(folder, { recursive: true, force: true });
-  }
-};
+  });
 
 const describeMethod = (rabbitVersion: string) =>
   `Kafka ${versionOf('kafka')} and RabbitMQ ${rabbitVersion}, one broker each in a container on the same machine, and one PostgreSQL with \`fsync\` on; events of about ` +

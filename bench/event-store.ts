@@ -1,5 +1,6 @@
-import { mkdirSync, rmSync } from 'node:fs';
-import { startPostgres, type PostgresServer } from '@tradewind/start/postgres/server.ts';
+import type { PostgresServer } from '@tradewind/start/postgres/server.ts';
+import { withBed } from '../test/bed/bed.ts';
+import { startDatabaseServer } from '../test/bed/postgres.ts';
 import type { Benchmark } from './benchmark.ts';
 import { measureAppends } from './event-store/appends.ts';
 import { measureFolding } from './event-store/folding.ts';
@@ -13,16 +14,10 @@ const SHORT = { slices: 1, relays: 1, folds: 1 };
  * Measures appends, relaying and rebuilding on one PostgreSQL, against single-row INSERTs and Emmett's PostgreSQL
  * store.
  */
-export const eventStore: Benchmark = async (options) => {
-  const runs = options.short ? SHORT : FULL;
-  const folder = `/var/tmp/tradewind-bench-${process.pid}`;
-  mkdirSync(folder, { mode: 0o755 });
-  const server = await startPostgres({
-    folder: `${folder}/postgres`,
-    say: options.say,
-    settings: { max_connections: '150' },
-  });
-  try {
+export const eventStore: Benchmark = (options) =>
+  withBed('event-store', async (bed) => {
+    const runs = options.short ? SHORT : FULL;
+    const server = await startDatabaseServer(bed, { settings: { max_connections: '150' } });
     await server.createDatabases(['ours', 'plain', 'emmett', 'relayed', 'consumed', 'log', 'model']);
     return {
       title: 'The event store',
@@ -32,15 +27,7 @@ export const eventStore: Benchmark = async (options) => {
       rows: await measure(server, options, runs),
       limits,
     };
-  } catch (error) {
-    // The error is printed now, since stopping the server below may throw another.
-    options.say(`  failed: ${error instanceof Error ? error.stack : String(error)}`);
-    throw error;
-  } finally {
-    await server.stop();
-    rmSync(folder, { recursive: true, force: true });
-  }
-};
+  });
 
 async function measure(
   { url, pid }: PostgresServer,

@@ -1,4 +1,4 @@
-import { mkdirSync, rmSync } from 'node:fs';
+import { withBed } from '../test/bed/bed.ts';
 import type { Benchmark } from './benchmark.ts';
 import { startSink } from './observability/sink.ts';
 import { measureRounds, type Round } from './observability/rounds.ts';
@@ -11,13 +11,12 @@ const FULL = { rounds: 20, products: 1_000, customers: 500, sliceMs: 3_000 };
 const SHORT = { rounds: 1, products: 100, customers: 30, sliceMs: 500 };
 
 /** Measures what tracing adds to an order's CPU time, against OpenTelemetry's automatic instrumentation. */
-export const observability: Benchmark = async ({ short, say }) => {
-  const options = short ? SHORT : FULL;
-  const folder = `/var/tmp/tradewind-bench-${process.pid}`;
-  mkdirSync(folder, { mode: 0o755 });
-  const sink = await startSink();
-  try {
-    const rounds = await measureRounds({ ...options, folder, sides: programs(sink.url), say });
+export const observability: Benchmark = ({ short, say }) =>
+  withBed('tracing', async (bed) => {
+    const options = short ? SHORT : FULL;
+    const sink = await startSink();
+    bed.defer(() => sink.stop());
+    const rounds = await measureRounds({ ...options, bed, sides: programs(sink.url), say });
     say(`  ${(sink.bytes / 1e6).toFixed(0)} MB of spans were sent`);
     return {
       title: 'What tracing costs an order',
@@ -39,11 +38,7 @@ export const observability: Benchmark = async ({ short, say }) => {
       ],
       limits,
     };
-  } finally {
-    sink.stop();
-    rmSync(folder, { recursive: true, force: true });
-  }
-};
+  });
 
 const names = ([first]: Round[]) => Object.keys(first ?? {}) as SideName[];
 

@@ -1,5 +1,4 @@
 import { once } from 'node:events';
-import { mkdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { activityPerOrder, readActivity, type DatabaseActivity } from './embedded/database-activity.ts';
 import { measureProgram } from './embedded/measure-program.ts';
@@ -10,7 +9,6 @@ import { profiledPhase } from './profile/phase.ts';
 import type { Profiled } from './profile/preload.ts';
 
 /** Prints what the embedded platform spends on an order: rows, statements and CPU. */
-const folder = `/var/tmp/tradewind-profile-${process.pid}`;
 const say = (line: string) => void process.stdout.write(`${line}\n`);
 let before: DatabaseActivity;
 
@@ -47,20 +45,14 @@ async function ended(subject: MeasuredProgram, settled: number): Promise<void> {
   table('CPU of Node by function, with what it calls', inclusive, 90);
 }
 
-mkdirSync(folder, { mode: 0o755 });
-try {
-  const measured = await measureProgram({
-    program: path.join(import.meta.dirname, 'embedded/tradewind.ts'),
-    folder: path.join(folder, 'ours'),
-    seed: 1,
-    products: 1_000,
-    customers: 500,
-    phases: [{ ...profiledPhase(process.env), counted: true }],
-    flags: ['--import', path.join(import.meta.dirname, 'profile/preload.ts')],
-    begun,
-    ended,
-  });
-  say(`\n${measured.map(describeMeasurement).join('')}`);
-} finally {
-  rmSync(folder, { recursive: true, force: true });
-}
+const measured = await measureProgram({
+  program: path.join(import.meta.dirname, 'embedded/tradewind.ts'),
+  seed: 1,
+  products: 1_000,
+  customers: 500,
+  phases: [{ ...profiledPhase(process.env), counted: true }],
+  flags: ['--import', path.join(import.meta.dirname, 'profile/preload.ts')],
+  begun,
+  ended,
+});
+say(`\n${measured.map(describeMeasurement).join('')}`);

@@ -17,14 +17,14 @@ beforeAll(async () => {
   testBed = await openTestBed('random', seed);
 });
 afterAll(async () => {
-  await testBed?.close();
+  await testBed?.bed.close();
 });
 
 test(
   `${faults} faults at random, some before the platform has recovered from the last (SEED=${seed}): no order is lost, none is done twice`,
   async () => {
     if (!testBed) throw new Error('the platform did not start');
-    testBed.failed = true; // The flag is reset at the end, if the test passes.
+    testBed.bed.isKept = true; // The flag is reset at the end, if the test passes.
     const victims = testBed.targets;
     const plan = planFaults(
       seededRandom(seed),
@@ -48,7 +48,7 @@ test(
       say(`${formatCheckResult(outcome.ledger)}\n${JSON.stringify({ ...counts, givenUp, delivered })}`);
       expect(findProblems(outcome)).toEqual([]);
     }
-    testBed.failed = false;
+    testBed.bed.isKept = false;
   },
   faults * 60_000 + 900_000,
 );

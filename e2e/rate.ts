@@ -53,7 +53,7 @@ try {
     );
   } finally {
     await client.close();
-    await testBed.close();
+    await testBed.bed.close();
   }
 } catch (error) {
   process.stderr.write(`e2e-rate: ${error instanceof Error ? error.message : String(error)}\n`);

@@ -19,7 +19,7 @@ beforeAll(async () => {
   testBed = await openTestBed('three-faults');
 });
 afterAll(async () => {
-  await testBed?.close();
+  await testBed?.bed.close();
   if (kept && rows.length === VICTIMS.length) saveResult(resultName(config, 'three-faults'), load, rows);
 });
 

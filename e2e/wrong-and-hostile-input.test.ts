@@ -24,7 +24,7 @@ beforeAll(async () => {
 afterAll(async () => {
   await client?.close();
   await users?.close();
-  await testBed?.close();
+  await testBed?.bed.close();
 });
 
 const wrong = () => 'not-the-password';

@@ -1,19 +1,18 @@
-import { spawnSync } from 'node:child_process';
-import { randomUUID } from 'node:crypto';
-import { mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { symlinkSync } from 'node:fs';
 import path from 'node:path';
-import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { Launched } from '@tradewind/host/launch.ts';
-import { findFreePorts } from '@tradewind/host/ports.ts';
+import { afterAll, expect, jest, test } from '@jest/globals';
+import { Bed } from './bed/bed.ts';
+import type { Client } from './bed/client.ts';
+import { launch } from './bed/launch.ts';
+import { Project } from './bed/project.ts';
+import type { ServingProcess } from './bed/serving-process.ts';
+import { ROOT, today } from './bed/versions.ts';
 import { testDatabase } from './database.ts';
-import { ROOT } from './packages/install-folder.ts';
 import { applyEdit, instructionsIn } from './packages/page.ts';
 import { waitUntil } from './wait-until.ts';
 
 jest.setTimeout(180_000);
 
-const COMMAND = path.join(ROOT, 'platform/cli/tradewind');
 const instructions = instructionsIn('docs/operate/correcting-data.md');
 /** The bank writes each call into a file, so that the test sees a second one too. */
 const BANK = `
@@ -24,61 +23,33 @@ const BANK = `
   const open = () => ({ charge: book(1), repay: book(-1) });
   export const bank = port('bank', { open, simulate: open });`;
 
-const folder = realpathSync(mkdtempSync(path.join(tmpdir(), 'tradewind-correction-')));
-const read = (file: string) => readFileSync(path.join(folder, file), 'utf8');
-const write = (file: string, text: string) => writeFileSync(path.join(folder, file), text);
-const bookings = () => read('bank.txt').split('\n').filter(Boolean).sort();
-let database: Awaited<ReturnType<typeof testDatabase>>;
-let env: Record<string, string | undefined>;
-let serving: Launched | undefined;
-let token = '';
-
-beforeAll(async () => {
-  database = await testDatabase();
-  const [port] = await findFreePorts(1);
-  env = { PATH: process.env.PATH, DATABASE_URL: database.url, HOST: '127.0.0.1', PORT: String(port) };
-  symlinkSync(path.join(ROOT, 'node_modules'), path.join(folder, 'node_modules'));
-  write('bank.ts', BANK);
-  write('bank.txt', '');
-});
-afterAll(async () => {
-  await serving?.stop('SIGTERM');
-  await database.drop();
-  rmSync(folder, { recursive: true });
-});
+const project = new Project(new Bed('correction'), 'bikes', { checkout: today });
+const bookings = () => project.read('bank.txt').split('\n').filter(Boolean).sort();
+let client: Client;
+afterAll(() => project.bed.close());
 
 function tradewind(line: string): string {
-  const { stdout, stderr } = spawnSync(COMMAND, line.split(' '), { cwd: folder, env, encoding: 'utf8' });
+  const { stdout, stderr } = project.spawn(project.command, line.split(' '));
   return stdout || stderr;
 }
 
-async function call(route: string, body?: object): Promise<{ status: number; body: unknown }> {
-  const headers = {
-    authorization: `Bearer ${token}`,
-    'content-type': 'application/json',
-    'idempotency-key': randomUUID(),
-  };
-  const init = { headers, ...(body && { method: 'POST', body: JSON.stringify(body) }) };
-  const answer = await fetch(`http://127.0.0.1:${env.PORT}${route}`, init);
-  return { status: answer.status, body: await answer.json() };
-}
+const call = (route: string, body?: object) => client.send(route, body);
 
-async function deploy(): Promise<void> {
-  await serving?.stop('SIGTERM');
-  serving = new Launched(COMMAND, ['serve'], { cwd: folder, env });
-  await serving.waitUntil('serve is ready', () =>
-    call('/health/ready').then(
-      ({ status }) => status === 200,
-      () => false,
-    ),
-  );
+async function serve(): Promise<ServingProcess> {
+  const { url, drop } = await testDatabase();
+  project.bed.defer(drop);
+  symlinkSync(path.join(ROOT, 'node_modules'), project.path('node_modules'));
+  project.write('bank.ts', BANK);
+  project.write('bank.txt', '');
+  const system = await launch(project, 'serve', { databaseUrl: url });
+  client = await system.connect({ token: tradewind('token --role operator --name import').trim(), retryForMs: 0 });
+  return system.processes[0]!;
 }
 
 /** Imports 200 wrong prices and a right one, rents four bikes, and sets one price by hand. */
 async function makeTheMistake(): Promise<void> {
-  token = tradewind('token --role operator --name import').trim();
   const wrong = Array.from({ length: 200 }, (_, at) => ({ bikeId: `b${at + 1}`, from: 15_000, to: 1_500 }));
-  write('prices.json', JSON.stringify(wrong));
+  project.write('prices.json', JSON.stringify(wrong));
   const bikeIds = [...wrong.map(({ bikeId }) => bikeId), 'tandem'];
   for (let at = 0; at < bikeIds.length; at += 20)
     await Promise.all(bikeIds.slice(at, at + 20).map((bikeId) => call('/bikes', { bikeId, price: 15_000 })));
@@ -98,14 +69,16 @@ async function run(command: string, prints: string[]): Promise<void> {
 }
 
 test('the page on correcting data corrects 200 prices, their view, and what was charged meanwhile', async () => {
-  for (const each of instructions) if (each.type === 'write' && each.file === 'system.ts') write(each.file, each.text);
-  await deploy();
+  for (const each of instructions)
+    if (each.type === 'write' && each.file === 'system.ts') project.write(each.file, each.text);
+  const serving = await serve();
   await makeTheMistake();
   for (const each of instructions) {
-    if (each.type === 'edit') write(each.file, applyEdit(read(each.file), each));
-    if (each.type === 'write') write(each.file, each.text);
+    if (each.type === 'edit') project.write(each.file, applyEdit(project.read(each.file), each));
+    if (each.type === 'write') project.write(each.file, each.text);
   }
-  await deploy();
+  await serving.stop();
+  await serving.start();
   for (const each of instructions) if (each.type === 'run') await run(each.command, each.prints);
 
   const prices = await Promise.all(['b1', 'b199', 'b200', 'tandem'].map((id) => call(`/aggregates/bikes.bike/${id}`)));

@@ -5,9 +5,10 @@ import { databaseOf, withDatabase } from '@tradewind/chassis/postgres/hosts.ts';
 import { PostgresPool } from '@tradewind/chassis/postgres/pool.ts';
 import type { RunningSystem } from '@tradewind/serve/run-system.ts';
 import pg from 'pg';
+import { sql } from './database.ts';
 import { OneDatabaseBed } from './one-database.ts';
 import { archiveSystem, paperOf, submitPaper, type Ask } from './sample-archive.ts';
-import { sql, SystemOnPostgres } from './system-on-postgres.ts';
+import { SystemOnPostgres } from './system-on-postgres.ts';
 import { waitUntil } from './wait-until.ts';
 
 jest.setTimeout(90_000);

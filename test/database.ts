@@ -6,14 +6,36 @@ export async function testDatabase(): Promise<{ url: string; drop(): Promise<voi
   const server = process.env.TRADEWIND_TEST_POSTGRES;
   if (!server) throw new Error('the tests run by `npm test`, which starts a PostgreSQL for them');
   const name = `test_${randomUUID().replaceAll('-', '')}`;
-  await run(server, `create database ${name}`);
+  await sql(server, `create database ${name}`);
   const url = new URL(server);
   url.pathname = `/${name}`;
-  return { url: url.href, drop: () => run(server, `drop database ${name} with (force)`) };
+  return { url: url.href, drop: async () => void (await sql(server, `drop database ${name} with (force)`)) };
 }
 
-async function run(server: string, statement: string): Promise<void> {
-  const client = new pg.Client({ connectionString: server });
+/** Opens a connection. Its server may end while it is open, which only its next statement reports. */
+export async function connectTo(url: string | undefined): Promise<pg.Client> {
+  const client = new pg.Client({ connectionString: url }).on('error', () => undefined);
   await client.connect();
-  await client.query(statement).finally(() => client.end());
+  return client;
+}
+
+/** Runs `work` on a connection of its own. */
+export async function withClient<T>(url: string | undefined, work: (client: pg.Client) => Promise<T>): Promise<T> {
+  const client = await connectTo(url);
+  return work(client).finally(() => client.end());
+}
+
+/** Runs one statement, or several that return no rows, on a connection of its own. */
+export function sql<Row extends pg.QueryResultRow>(
+  url: string | undefined,
+  text: string,
+  values?: unknown[],
+): Promise<Row[]> {
+  return withClient(url, async (client) => (await client.query<Row>(text, values)).rows);
+}
+
+/** Changes a setting of a running server. */
+export async function configure(url: string, name: string, value: string): Promise<void> {
+  await sql(url, `alter system set ${name} = '${value}'`);
+  await sql(url, 'select pg_reload_conf()');
 }

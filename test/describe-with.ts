@@ -21,7 +21,7 @@ export function describeWithImage(image: string, declare: () => void): void {
   describe.skip(titleForMissing(image), declare);
 }
 
-function isInstalled(program: Program): boolean {
+export function isInstalled(program: string): boolean {
   if (program === 'chromium') return browserProgram !== undefined;
   return spawnSync('sh', ['-c', `command -v ${program}`]).status === 0;
 }

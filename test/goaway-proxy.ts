@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { request as forward } from 'node:http';
 import {
   createSecureServer,
@@ -10,7 +10,7 @@ import {
 import type { AddressInfo, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { openAuthority, openServerCertificate } from '@tradewind/compose/servers/certificates.ts';
+import { certified } from './self-signed.ts';
 
 const HOP_BY_HOP = /^(:|connection$|keep-alive$|transfer-encoding$|host$|authorization$)/;
 
@@ -35,10 +35,8 @@ export class GoawayProxy {
    * @returns its URL
    */
   async start(upstream: string, host = '127.0.0.1'): Promise<string> {
-    const place = { folder: this.account, now: Date.now() };
-    const authority = await openAuthority(place);
-    const { certificate: cert, key } = await openServerCertificate(place, 'server', { authority, hosts: [host] });
-    copyFileSync(path.join(this.account, 'ca.pem'), path.join(this.account, 'ca.crt'));
+    const { ca, cert, key } = await certified(host);
+    writeFileSync(path.join(this.account, 'ca.crt'), ca);
     writeFileSync(path.join(this.account, 'token'), 'first\n');
     const server = createSecureServer({ cert, key, allowHTTP1: true }, (request, response) => {
       this.#pass(request, response, upstream);

@@ -3,9 +3,9 @@ import { openDatabaseIssuer } from '@tradewind/running-system/one-database/issue
 import { outcomeChannel } from '@tradewind/declaration/routes/prefer-wait.ts';
 import type { RunningSystem } from '@tradewind/serve/run-system.ts';
 import { contract, id, post, saga, service, z } from 'tradewind';
+import { sql } from './database.ts';
 import { OneDatabaseBed } from './one-database.ts';
 import { libraryOf } from './sample-library.ts';
-import { sql } from './system-on-postgres.ts';
 import { waitUntil } from './wait-until.ts';
 
 jest.setTimeout(90_000);

@@ -4,8 +4,9 @@ import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { embeddedDatabasesOf } from '@tradewind/running-system/databases.ts';
 import { recoverPlatform } from '@tradewind/running-system/recovery.ts';
 import { startPostgres } from '@tradewind/start/postgres/server.ts';
+import { sql } from './database.ts';
 import { libraryOf, lender, reporter } from './sample-library.ts';
-import { sql, SystemOnPostgres } from './system-on-postgres.ts';
+import { SystemOnPostgres } from './system-on-postgres.ts';
 import { waitUntil } from './wait-until.ts';
 
 jest.setTimeout(180_000);

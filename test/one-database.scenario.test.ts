@@ -7,10 +7,10 @@ import { assembleSystem } from '@tradewind/declaration/system.ts';
 import type { RunningSystem } from '@tradewind/serve/run-system.ts';
 import { contract, get, id, post, saga, service, system, z } from 'tradewind';
 import { startTcpProxy } from './brokers/tcp-proxy.ts';
+import { sql } from './database.ts';
 import { OneDatabaseBed } from './one-database.ts';
 import clinicDefinition, { patientsService, visitsService } from './sample-clinic.ts';
 import { lender, libraryOf, reporter } from './sample-library.ts';
-import { sql } from './system-on-postgres.ts';
 import { waitUntil } from './wait-until.ts';
 
 jest.setTimeout(90_000);

@@ -1,9 +1,10 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { recoverPlatform } from '@tradewind/running-system/recovery.ts';
 import type { System } from '@tradewind/declaration/system.ts';
+import { sql } from './database.ts';
 import { ALL_RENAMED, DOUBTFUL, HARMFUL, HARMFUL_BY_RECORD, HARMLESS } from './orphaning-changes.ts';
 import { depot } from './sample-depot.ts';
-import { sql, SystemOnPostgres } from './system-on-postgres.ts';
+import { SystemOnPostgres } from './system-on-postgres.ts';
 import { waitUntil } from './wait-until.ts';
 
 jest.setTimeout(90_000);

@@ -5,11 +5,12 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { Launched } from '@tradewind/host/launch.ts';
-import { findFreePorts } from '@tradewind/host/ports.ts';
-import { testDatabase } from './database.ts';
+import { withBed } from './bed/bed.ts';
+import { launch } from './bed/launch.ts';
+import { Project } from './bed/project.ts';
+import { today } from './bed/versions.ts';
+import { testDatabase, sql } from './database.ts';
 import { copyTickets, edit, releases } from './planted-bugs/releases.ts';
-import { sql } from './system-on-postgres.ts';
 import { waitUntil } from './wait-until.ts';
 
 jest.setTimeout(240_000);
@@ -88,26 +89,14 @@ describe('rehearse', () => {
 
   beforeAll(async () => {
     database = await testDatabase();
-    const env = { DATABASE_URL: database.url, ...KEYS, HOST: '127.0.0.1', PORT: String((await findFreePorts(1))[0]) };
-    const serving = new Launched(COMMAND, ['serve'], { cwd: folder, env: { PATH: process.env.PATH, ...env } });
-    try {
-      const origin = `http://127.0.0.1:${env.PORT}`;
-      await serving.waitUntil('serve is ready', () =>
-        fetch(`${origin}/health/ready`).then(
-          ({ ok }) => ok,
-          () => false,
-        ),
+    await withBed('rehearsal', async (bed) => {
+      const project = new Project(bed, folder, { checkout: today, env: KEYS });
+      const system = await launch(project, 'serve', { databaseUrl: database.url });
+      const token = await project.tradewind(
+        ...'token --tenant north --customer ada --roles organiser,customer'.split(' '),
       );
-      const { out: token } = await tradewind('token --tenant north --customer ada --roles organiser,customer', env);
-      const post = async (route: string, key: string, body: object) => {
-        const headers = {
-          authorization: `Bearer ${token.trim()}`,
-          'content-type': 'application/json',
-          'idempotency-key': key,
-        };
-        const answer = await fetch(origin + route, { method: 'POST', headers, body: JSON.stringify(body) });
-        if (!answer.ok) throw new Error(await answer.text());
-      };
+      const client = await system.connect({ token });
+      const post = (route: string, key: string, body: object) => client.call(route, body, { key });
       const startsAt = new Date(Date.now() + 5 * 86_400_000).toISOString();
       await post('/shows', 'opera', { showId: 'opera', title: 'Carmen', startsAt, price: 4_000 });
       for (const seat of [1, 2])
@@ -119,9 +108,7 @@ describe('rehearse', () => {
         });
       const waiting = `select from tradewind_sales.timers where data->>'saga' = 'reminder'`;
       await waitUntil('both reminders wait', async () => (await sql(database.url, waiting)).length === 2);
-    } finally {
-      await serving.stop('SIGTERM');
-    }
+    });
     // This role can only read, so a write would fail the rehearsal.
     const url = new URL(database.url);
     url.username = `reader_${url.pathname.slice(1)}`;

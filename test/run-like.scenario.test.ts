@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+import { sql } from './database.ts';
 import { lender, libraryOf, reporter } from './sample-library.ts';
-import { sql, SystemOnPostgres } from './system-on-postgres.ts';
+import { SystemOnPostgres } from './system-on-postgres.ts';
 import { waitUntil } from './wait-until.ts';
 
 jest.setTimeout(60_000);

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { chmodSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { Agent, request } from 'node:http';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -9,9 +9,10 @@ import type { Platform } from '@tradewind/running-system/platform.ts';
 import { startEmbedded, type EmbeddedOptions } from '@tradewind/start/start.ts';
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { waitUntilSettled } from '@tradewind/ledger/wait.ts';
-import pg from 'pg';
 import { shop } from '@tradewind/shop/loaded.ts';
+import { createFolder } from './bed/bed.ts';
 import { consoleHeaders } from './console/headers.ts';
+import { withClient } from './database.ts';
 import { waitUntil } from './wait-until.ts';
 
 const SETTLE_WITHIN_MS = 60_000;
@@ -76,8 +77,7 @@ export class RunningPlatform {
     replicas?: EmbeddedOptions['replicas'],
     more: Partial<Omit<EmbeddedOptions, 'system'>> = {},
   ): Promise<RunningPlatform> {
-    const folder = mkdtempSync('/var/tmp/tradewind-test-');
-    chmodSync(folder, 0o755);
+    const folder = createFolder('shop');
     return new RunningPlatform(
       await startEmbedded({
         system: shop,
@@ -275,10 +275,3 @@ const COUNT = `select table_schema || '.' || table_name as name,
     (xpath('/row/n/text()', query_to_xml(format('select count(*) n from %I.%I', table_schema, table_name), false, true, '')))[1]::text as n
   from information_schema.tables
   where table_type = 'BASE TABLE' and table_schema not in ('pg_catalog', 'information_schema')`;
-
-/** Runs `work` on a database connection separate from the platform's. */
-export async function withClient<T>(url: string, work: (client: pg.Client) => Promise<T>): Promise<T> {
-  const client = new pg.Client({ connectionString: url });
-  await client.connect();
-  return work(client).finally(() => client.end());
-}

@@ -3,9 +3,8 @@ import path from 'node:path';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { Launched } from '@tradewind/host/launch.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
-import { testDatabase } from './database.ts';
+import { testDatabase, sql } from './database.ts';
 import { runTradewind } from './run-tradewind.ts';
-import { sql } from './system-on-postgres.ts';
 import { waitUntil } from './wait-until.ts';
 
 jest.setTimeout(90_000);

@@ -9,7 +9,6 @@ import type { System } from '@tradewind/declaration/system.ts';
 import { startInOneProcess } from '@tradewind/start/one-process.ts';
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { waitUntilSettled } from '@tradewind/ledger/wait.ts';
-import pg from 'pg';
 import { testDatabase } from './database.ts';
 
 interface RequestOptions {
@@ -89,11 +88,4 @@ export class SystemOnPostgres {
   #readLog(): string {
     return readFileSync(path.join(this.#folder, 'platform.log'), { encoding: 'utf8', flag: 'a+' });
   }
-}
-
-/** Runs a statement on a connection of its own. */
-export async function sql<Row extends pg.QueryResultRow>(url: string | undefined, text: string): Promise<Row[]> {
-  const client = new pg.Client({ connectionString: url });
-  await client.connect();
-  return (await client.query<Row>(text).finally(() => client.end())).rows;
 }

@@ -1,11 +1,19 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** Resolves when a condition holds. If that takes too long, it rejects and says what was awaited. */
-export async function waitUntil(
+/** Asks until the answer is truthy, and returns it. If that takes too long, it rejects and says what was awaited. */
+export async function poll<Value>(
   what: string,
-  holds: () => boolean | Promise<boolean>,
+  ask: () => Value | Promise<Value>,
   { withinMs = 120_000, everyMs = 100 } = {},
-): Promise<void> {
-  for (const end = Date.now() + withinMs; !(await holds()); await sleep(everyMs))
+) {
+  for (const end = Date.now() + withinMs; ; await sleep(everyMs)) {
+    const answer = await ask();
+    if (answer) return answer;
     if (Date.now() > end) throw new Error(`${what}: not within ${withinMs / 1_000} s`);
+  }
+}
+
+/** Resolves when a condition holds. */
+export async function waitUntil(...condition: Parameters<typeof poll<boolean>>): Promise<void> {
+  await poll(...condition);
 }

@@ -1,10 +1,11 @@
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { openLocalIssuer, type LocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { installRelease, isInHistory } from '../../compat/checkout.ts';
 import { releases } from '../../compat/releases.ts';
+import { withBed } from '../../test/bed/bed.ts';
 import { startEnvoy } from './proxies/envoy.ts';
 import { startGateway } from './proxies/gateway.ts';
 import { startHaproxy } from './proxies/haproxy.ts';
@@ -41,14 +42,10 @@ export interface Scratch {
 }
 
 /** Runs `use` with a temporary folder that holds the issuer's keys. */
-export async function withScratch<T>(use: (scratch: Scratch) => Promise<T>): Promise<T> {
-  const folder = `/var/tmp/tradewind-balancing-${process.pid}`;
-  mkdirSync(folder, { recursive: true });
-  try {
+export function withScratch<T>(use: (scratch: Scratch) => Promise<T>): Promise<T> {
+  return withBed('balancing', async ({ folder }) => {
     const issuer = await openLocalIssuer({ folder, issuer: 'bench', audience: 'tradewind', clock });
     writeFileSync(path.join(folder, 'keys.json'), JSON.stringify(issuer.jwks));
-    return await use({ folder, issuer });
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+    return use({ folder, issuer });
+  });
 }

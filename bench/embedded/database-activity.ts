@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import pg from 'pg';
+import { sql } from '../../test/database.ts';
 
 /** A PostgreSQL server's cumulative activity. Counts of rows are up to a second old; the others are exact. */
 export interface DatabaseActivity {
@@ -85,14 +85,8 @@ export function rowsWritten({ inserted, updated, deleted }: TableActivity): numb
   return inserted + updated + deleted;
 }
 
-async function query<Row extends pg.QueryResultRow>(data: string, database: string, sql: string): Promise<Row[]> {
+function query<Row extends object>(data: string, database: string, text: string): Promise<Row[]> {
   const folder = path.join(data, 'postgres');
   const [, , , port, , address] = readFileSync(path.join(folder, 'postmaster.pid'), 'utf8').split('\n');
-  const client = new pg.Client({ host: address || folder, port: Number(port), user: 'tradewind', database });
-  await client.connect();
-  try {
-    return (await client.query<Row>(sql)).rows;
-  } finally {
-    await client.end();
-  }
+  return sql(`postgres://tradewind@localhost:${port}/${database}?host=${address || folder}`, text);
 }

@@ -1,6 +1,4 @@
-import { cpSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
+import { withBed } from '../../test/bed/bed.ts';
 import { loadShop, type ShopSize } from './closed-loop-load.ts';
 import type { Load, Pressure } from './load.ts';
 import { startCounting, type OrderCounts } from './counts.ts';
@@ -21,7 +19,6 @@ export interface Phase extends Pressure {
 export interface MeasureOptions extends Partial<ShopSize>, StartOptions {
   /** The program to measure. */
   program: string;
-  folder: string;
   seed: number;
   /** Makes the load. Default: the shop's orders. */
   openLoad?(subject: MeasuredProgram): Promise<Load>;
@@ -60,37 +57,22 @@ interface Running {
 }
 
 /** Starts a program without data, and measures it in the middle of each phase. @throws Error when its data is inconsistent */
-export async function measureProgram(options: MeasureOptions): Promise<ProgramMeasurement[]> {
-  const { program, folder, phases } = options;
-  const subject = await startMeasuredProgram(program, folder, options);
-  let load: Load | undefined;
-  try {
-    load = await (options.openLoad?.(subject) ?? loadShop(subject, options));
+export function measureProgram(options: MeasureOptions): Promise<ProgramMeasurement[]> {
+  const { program, phases } = options;
+  return withBed('bench', async (bed) => {
+    const subject = await startMeasuredProgram(program, bed.folder, options);
+    bed.defer(() => subject.stop());
+    const load = await (options.openLoad?.(subject) ?? loadShop(subject, options));
+    bed.defer(() => load.close());
     const running = { subject, load };
     if (options.ordersBefore) await fill(running, options.ordersBefore);
     const measured: ProgramMeasurement[] = [];
     for (const phase of phases) measured.push(await measure(running, phase, options));
     const breaches = await subject.check();
     if (breaches.length > 0) throw new Error(`${program}: ${breaches.join('; ')}`);
-    if (measured.some(({ stall }) => stall)) keepLogs(folder);
+    bed.isKept = measured.some(({ stall }) => stall);
     return measured;
-  } catch (error) {
-    keepLogs(folder);
-    throw error;
-  } finally {
-    await load?.close();
-    await subject.stop();
-    rmSync(folder, { recursive: true, force: true });
-  }
-}
-
-/** Copies the logs of a turn that stalled or failed, if its program writes any, since its folder is removed. */
-function keepLogs(folder: string): void {
-  const logs = ['logs', 'platform.log'].filter((name) => existsSync(path.join(folder, name)));
-  if (logs.length === 0) return;
-  const copy = mkdtempSync(path.join(tmpdir(), 'tradewind-logs-'));
-  for (const name of logs) cpSync(path.join(folder, name), path.join(copy, name), { recursive: true });
-  process.stderr.write(`  The program's logs are kept in ${copy}.\n`);
+  });
 }
 
 async function fill({ subject, load }: Running, orders: number): Promise<void> {

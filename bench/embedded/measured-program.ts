@@ -132,3 +132,6 @@ export async function serveMeasuredProgram(
   await acts.stop();
   if (process.connected) process.disconnect?.();
 }
+
+/** Turns the ledger's result into that of `check`. */
+export const listBreaches = (result: { holds: boolean }): string[] => (result.holds ? [] : [JSON.stringify(result)]);

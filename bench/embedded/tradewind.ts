@@ -1,6 +1,6 @@
 import { startEmbedded } from '@tradewind/start/start.ts';
 import { shop } from '@tradewind/shop/loaded.ts';
-import { serveMeasuredProgram } from './measured-program.ts';
+import { serveMeasuredProgram, listBreaches } from './measured-program.ts';
 
 /** The platform in this process, with the data folder given as argument. */
 const [, , data = ''] = process.argv;
@@ -14,11 +14,5 @@ const platform = await startEmbedded({
 });
 await serveMeasuredProgram(
   { origin: platform.origin, token: await platform.token({ operator: 'bench' }) },
-  {
-    async check() {
-      const verdict = await platform.checkLedger();
-      return verdict.holds ? [] : [JSON.stringify(verdict)];
-    },
-    stop: () => platform.stop(),
-  },
+  { check: () => platform.checkLedger().then(listBreaches), stop: () => platform.stop() },
 );

@@ -1,15 +1,13 @@
-import { mkdirSync, rmSync } from 'node:fs';
-import path from 'node:path';
 import { measureProgram, type ProgramMeasurement, type MeasureOptions } from './measure-program.ts';
 import { describeStall } from './stall.ts';
 
 /** A program to measure, with its own options. */
-export type Side = Pick<MeasureOptions, 'program'> & Partial<Omit<MeasureOptions, 'folder' | 'seed' | 'phases'>>;
+export type Side = Pick<MeasureOptions, 'program'> & Partial<Omit<MeasureOptions, 'seed' | 'phases'>>;
 
 /** The measurements of one phase by side, one for each turn. */
 export type PhaseResults = Map<string, ProgramMeasurement[]>;
 
-interface TurnsOptions extends Omit<MeasureOptions, 'program' | 'folder' | 'seed'> {
+interface TurnsOptions extends Omit<MeasureOptions, 'program' | 'seed'> {
   runs: number;
   /** The programs to measure, by name. */
   sides: Record<string, Side>;
@@ -18,27 +16,16 @@ interface TurnsOptions extends Omit<MeasureOptions, 'program' | 'folder' | 'seed
 
 /** Measures all sides in turns. Each turn has its own seed, the same for all. @returns the results of each phase */
 export async function measureInTurns({ runs, sides, say, ...options }: TurnsOptions): Promise<PhaseResults[]> {
-  const folder = `/var/tmp/tradewind-bench-${process.pid}`;
-  mkdirSync(folder, { mode: 0o755 });
   const found = options.phases.map((): PhaseResults => new Map(Object.keys(sides).map((name) => [name, []])));
-  try {
-    for (let run = 1; run <= runs; run += 1)
-      for (const [at, [name, side]] of Object.entries(sides).entries()) {
-        const phases = await measureProgram({
-          ...options,
-          ...side,
-          folder: path.join(folder, `${at}-${run}`),
-          seed: run,
-        });
-        phases.forEach((measured, phase) => {
-          say(`  ${name}, turn ${run} of ${runs}: ${describeMeasurement(measured)}`);
-          if (measured.stall) say(`  In that turn, ${describeStall(measured.stall)}.`);
-          found[phase]?.get(name)?.push(measured);
-        });
-      }
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  for (let run = 1; run <= runs; run += 1)
+    for (const [name, side] of Object.entries(sides)) {
+      const phases = await measureProgram({ ...options, ...side, seed: run });
+      phases.forEach((measured, phase) => {
+        say(`  ${name}, turn ${run} of ${runs}: ${describeMeasurement(measured)}`);
+        if (measured.stall) say(`  In that turn, ${describeStall(measured.stall)}.`);
+        found[phase]?.get(name)?.push(measured);
+      });
+    }
   return found;
 }
 

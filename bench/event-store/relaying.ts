@@ -4,9 +4,9 @@ import { systemRandom } from '@tradewind/chassis/system/random.ts';
 import { openPostgresEventStore } from '@tradewind/event-store/postgres/store.ts';
 import { startRelay } from '@tradewind/event-store/relay/relay.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
-import pg from 'pg';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
+import { connectTo } from '../../test/database.ts';
 import type { BenchmarkOptions } from '../benchmark.ts';
 import { row, type BenchmarkRow } from '../result.ts';
 import type { Databases } from './appends.ts';
@@ -137,8 +137,7 @@ async function measurePhase(subjects: RelayTarget[], ms: number, openMs: number)
 
 /** Keeps a transaction open for `ms`, after it has written to a table outside the event store. */
 async function holdOpen(url: string, ms: number): Promise<void> {
-  const client = new pg.Client({ connectionString: url });
-  await client.connect();
+  const client = await connectTo(url);
   await client.query('create table if not exists unrelated (n int)');
   await client.query('begin isolation level repeatable read');
   await client.query('insert into unrelated values (1)');

@@ -1,11 +1,11 @@
 import { spawn, spawnSync } from 'node:child_process';
-import { chmodSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { loadavg } from 'node:os';
-import path from 'node:path';
-import { findFreePorts } from '@tradewind/host/ports.ts';
-import { startPostgres } from '@tradewind/start/postgres/server.ts';
-import { packTradewind, UsersProject } from '../../e2e/harness/users-project.ts';
-import { ServingProcess } from '../../e2e/serve/process.ts';
+import { withBed } from '../../test/bed/bed.ts';
+import { installProject } from '../../test/bed/install.ts';
+import { launch } from '../../test/bed/launch.ts';
+import { startDatabaseServer } from '../../test/bed/postgres.ts';
+import type { Project } from '../../test/bed/project.ts';
+import type { ServingProcess } from '../../test/bed/serving-process.ts';
 import type { Benchmark, BenchmarkOptions } from '../benchmark.ts';
 import { row } from '../result.ts';
 import { valuesOf } from '../statistics.ts';
@@ -15,7 +15,7 @@ const SAMPLE_EVERY_MS = 20;
 
 interface Site {
   url: string;
-  project: UsersProject;
+  project: Project;
   server: ServingProcess;
 }
 
@@ -25,24 +25,14 @@ type Turn = Record<'seconds' | 'megabytes' | 'copySeconds', number>;
 /** Compares the CSV export of a query with that of ten times the rows, and both with PostgreSQL's `COPY`. */
 export const exporting: Benchmark = async (options) => {
   if (spawnSync('psql', ['--version']).status !== 0) return void options.say('Skipped: it needs psql.');
-  const top = mkdtempSync('/var/tmp/tradewind-bench-export-');
-  chmodSync(top, 0o755);
-  const postgres = await startPostgres({ folder: path.join(top, 'postgres'), say: options.say });
-  const [[port = 0], url] = [await findFreePorts(1), postgres.url('postgres')];
-  const project = new UsersProject(path.join(top, 'project'), { HOST: '127.0.0.1', DRAIN_MS: '0', DATABASE_URL: url });
-  const server = new ServingProcess(project, port);
-  try {
-    await project.install(await packTradewind(top));
-    project.write('system.ts', readFileSync(new URL('system.ts', import.meta.url), 'utf8'));
+  return withBed('export', async (bed) => {
+    const project = await installProject(bed, { system: new URL('system.ts', import.meta.url) });
+    const url = (await startDatabaseServer(bed)).url('postgres');
     // The first start creates the table.
-    await server.start();
+    const server = await (await launch(project, 'serve', { databaseUrl: url, processes: 0 })).add();
     await server.stop();
-    return await measure({ url, project, server }, options);
-  } finally {
-    await server.stop();
-    await postgres.stop();
-    rmSync(top, { recursive: true });
-  }
+    return measure({ url, project, server }, options);
+  });
 };
 
 async function measure(site: Site, { short, say }: BenchmarkOptions): ReturnType<Benchmark> {
@@ -105,8 +95,7 @@ async function takeTurn({ url, project, server }: Site, count: number, times = 1
   };
   let peak = server.residentBytes;
   const sampling = setInterval(() => (peak = Math.max(peak, server.residentBytes)), SAMPLE_EVERY_MS);
-  const download = async () =>
-    (await fetch(`http://127.0.0.1:${server.port}/orders?format=csv&count=${count}`, { headers })).body;
+  const download = async () => (await fetch(`${server.origin}/orders?format=csv&count=${count}`, { headers })).body;
   const seconds = await meanOf(download).finally(() => clearInterval(sampling));
   const copy = `copy (select * from ${TABLE} where id <= ${count} order by status) to stdout (format csv, header)`;
   const copySeconds = await meanOf(async () => spawn('psql', ['-X', url, '-c', copy]).stdout);

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { percentile } from '@tradewind/host/percentile.ts';
-import pg from 'pg';
+import { connectTo } from '../../test/database.ts';
 
 /** The time for which the proxy holds data in each direction. Its own work makes up the rest of 1 ms a round trip. */
 const HOLD_MS = 0.31;
@@ -45,8 +45,7 @@ function createDelay(): (act: () => void) => void {
 
 /** Measures the median time of a statement that does nothing, in ms. */
 export async function measureRoundTrip(url: string): Promise<number> {
-  const client = new pg.Client(url);
-  await client.connect();
+  const client = await connectTo(url);
   const times: number[] = [];
   while (times.length < PROBES) {
     const began = performance.now();

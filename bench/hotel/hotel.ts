@@ -1,7 +1,5 @@
-import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
-import { packTradewind, UsersProject } from '../../e2e/harness/users-project.ts';
+import { withBed } from '../../test/bed/bed.ts';
+import { installProject } from '../../test/bed/install.ts';
 import type { Benchmark } from '../benchmark.ts';
 import type { Phase } from '../embedded/measure-program.ts';
 import type { MeasuredProgram } from '../embedded/measured-program.ts';
@@ -9,8 +7,8 @@ import { side } from '../embedded/peers.ts';
 import { describeLimits, OURS, rows, type Shown } from '../embedded/rows.ts';
 import { measureInTurns, type PhaseResults } from '../embedded/turns.ts';
 import { row, type BenchmarkRow } from '../result.ts';
+import { BookingLoad } from './booking-load.ts';
 import { measureRoundTrip } from './far-database.ts';
-import { Guests } from './guests.ts';
 
 /** This phase is not shown. It warms the compilers up, and tells how many rooms the next one will need. */
 const WARM_UP: Phase = { window: 64, warmUpMs: 2_500, measureMs: 1_000 };
@@ -48,19 +46,20 @@ const HEADLINES = [
 export const hotel: Benchmark = async ({ short, say }) => {
   const runs = short ? 1 : 5;
   const roundTrips: number[] = [];
-  const [[, busy, crowded, alone, steady, hot], [, far]] = await withProject(async (PROJECT) => {
+  const [[, busy, crowded, alone, steady, hot], [, far]] = await withBed('hotel', async (bed) => {
+    const { folder: PROJECT } = await installProject(bed, { example: 'hotel' });
     const sides = {
       [OURS]: side('hotel/tradewind.ts'),
       DBOS: side('hotel/dbos.ts'),
       Restate: side('hotel/restate.ts'),
     };
-    const inTurns = (DATABASE: string, phases: Phase[], openLoad: (subject: MeasuredProgram) => Promise<Guests>) =>
+    const inTurns = (DATABASE: string, phases: Phase[], openLoad: (subject: MeasuredProgram) => Promise<BookingLoad>) =>
       measureInTurns({ runs, sides, say, phases, openLoad, env: { PROJECT, DATABASE } });
-    const near = await inTurns('near', NEAR, async (subject) => new Guests(subject));
+    const near = await inTurns('near', NEAR, async (subject) => new BookingLoad(subject));
     say('  With the database 1 ms away:');
     const behindProxy = await inTurns('far', FAR, async (subject) => {
       roundTrips.push(await measureRoundTrip(subject.site?.databaseUrl ?? ''));
-      return new Guests(subject);
+      return new BookingLoad(subject);
     });
     return [near, behindProxy];
   });
@@ -111,20 +110,6 @@ function rateKept(busy: PhaseResults | undefined, crowded: PhaseResults | undefi
     ours,
     goal: { atLeast: 0.95 },
   });
-}
-
-/** Installs the working copy's package and the hotel into a project outside of the checkout. */
-async function withProject<Result>(work: (folder: string) => Promise<Result>): Promise<Result> {
-  const folder = mkdtempSync(path.join(tmpdir(), 'tradewind-hotel-'));
-  chmodSync(folder, 0o755);
-  try {
-    const project = new UsersProject(folder);
-    await project.install(await packTradewind(folder));
-    project.copyExample('hotel');
-    return await work(folder);
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
 }
 
 const method = [

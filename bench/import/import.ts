@@ -1,16 +1,12 @@
-import { randomUUID } from 'node:crypto';
-import { chmodSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { once } from 'node:events';
-import { connect, createServer } from 'node:net';
 import { loadavg } from 'node:os';
-import path from 'node:path';
-import { pipeline } from 'node:stream';
-import { RetryingClient } from '@tradewind/client/client.ts';
 import { forEachConcurrently } from '@tradewind/client/for-each-concurrently.ts';
-import { findFreePorts } from '@tradewind/host/ports.ts';
-import { startPostgres } from '@tradewind/start/postgres/server.ts';
-import { packTradewind, UsersProject } from '../../e2e/harness/users-project.ts';
-import { ServingProcess } from '../../e2e/serve/process.ts';
+import { withBed } from '../../test/bed/bed.ts';
+import type { Client } from '../../test/bed/client.ts';
+import { installProject } from '../../test/bed/install.ts';
+import { launch } from '../../test/bed/launch.ts';
+import { startDatabaseServer } from '../../test/bed/postgres.ts';
+import type { Project } from '../../test/bed/project.ts';
+import { startTcpProxy } from '../../test/brokers/tcp-proxy.ts';
 import type { Benchmark, BenchmarkOptions } from '../benchmark.ts';
 import { row } from '../result.ts';
 import { makeCustomers, toCsv } from './customers.ts';
@@ -19,66 +15,38 @@ import { makeCustomers, toCsv } from './customers.ts';
 const IN_FLIGHT = 32;
 const TURN = ['direct', 'direct', 'import', 'direct', 'direct'] as const;
 /** A rate limit would hold both sides to the same rate. */
-const SETTINGS = {
-  HOST: '127.0.0.1',
-  DRAIN_MS: '0',
-  LOG_LEVEL: 'error',
-  RATE_PER_SECOND: '100000',
-  RATE_BURST: '100000',
-};
+const SETTINGS = { LOG_LEVEL: 'error', RATE_PER_SECOND: '100000', RATE_BURST: '100000' };
 
 /** Compares `tradewind import` with a program that sends the same commands. */
-export const importing: Benchmark = async (options) => {
-  const top = mkdtempSync('/var/tmp/tradewind-bench-import-');
-  chmodSync(top, 0o755);
-  const postgres = await startPostgres({ folder: path.join(top, 'postgres'), say: options.say });
-  const [front = 0, ...ports] = await findFreePorts(3);
-  const origin = `http://127.0.0.1:${front}`;
-  const env = { ...SETTINGS, DATABASE_URL: postgres.url('postgres'), GATEWAY_URL: origin, XDG_STATE_HOME: top };
-  const project = new UsersProject(path.join(top, 'project'), env);
-  const processes = ports.map((port) => new ServingProcess(project, port));
-  const balancer = createBalancer(ports);
-  try {
-    await once(balancer.listen(front, '127.0.0.1'), 'listening');
-    await project.install(await packTradewind(top));
-    project.write('system.ts', readFileSync(new URL('system.ts', import.meta.url), 'utf8'));
-    for (const each of processes) await each.start();
-    return await measure(project, origin, options);
-  } finally {
-    balancer.close();
-    await Promise.all(processes.map((each) => each.stop()));
-    await postgres.stop();
-    rmSync(top, { recursive: true });
-  }
-};
-
-/** Creates a server that hands its connections to the ports in turn. */
-function createBalancer(ports: number[]) {
-  let turn = 0;
-  return createServer({ noDelay: true }, (client) => {
-    const server = connect({ host: '127.0.0.1', port: ports[turn++ % ports.length] ?? 0, noDelay: true });
-    pipeline(client, server, client, () => undefined);
+export const importing: Benchmark = (options) =>
+  withBed('import', async (bed) => {
+    const env = { ...SETTINGS, XDG_STATE_HOME: bed.folder };
+    const project = await installProject(bed, { system: new URL('system.ts', import.meta.url), env });
+    const databaseUrl = (await startDatabaseServer(bed)).url('postgres');
+    const system = await launch(project, 'serve', { processes: 2, databaseUrl });
+    const balancer = await startTcpProxy(() => ({ host: '127.0.0.1', port: Number(new URL(system.origin()).port) }));
+    bed.defer(balancer.close);
+    const origin = `http://127.0.0.1:${balancer.port}`;
+    return measure(project.with({ GATEWAY_URL: origin }), await system.connect({ origin: () => origin }), options);
   });
-}
 
 async function measure(
-  project: UsersProject,
-  origin: string,
+  project: Project,
+  client: Client,
   { short, long, say }: BenchmarkOptions,
 ): ReturnType<Benchmark> {
   const [runs, count] = [long ? 3 : 1, short ? 2_000 : 100_000];
-  const token = await project.judge('token', '--role', 'operator');
   const sides = {
-    direct: (name: string) => sendDirectly(origin, token, makeCustomers(name, count / 10)),
+    direct: (name: string) => sendDirectly(client, makeCustomers(name, count / 10)),
     import: (name: string) => importFile(project, name, count),
   };
   await sides.direct('warm');
   const rates = { direct: new Array<number>(), import: new Array<number>() };
   const loads: string[] = [];
-  for (const [place, side] of Array.from({ length: runs }, () => TURN)
+  for (const [turn, side] of Array.from({ length: runs }, () => TURN)
     .flat()
     .entries()) {
-    rates[side].push(await sides[side](`${side}${place}`));
+    rates[side].push(await sides[side](`${side}${turn}`));
     loads.push(Number(loadavg()[0]).toFixed(1));
     say(`${side}: ${rates[side].at(-1)?.toFixed()} rows a second, at a load of ${loads.at(-1)}`);
   }
@@ -99,7 +67,7 @@ async function measure(
   };
 }
 
-async function importFile(project: UsersProject, name: string, count: number): Promise<number> {
+async function importFile(project: Project, name: string, count: number): Promise<number> {
   project.write(`${name}.csv`, toCsv(makeCustomers(name, count)));
   const begun = performance.now();
   const { code, out, err } = await project.start('import', `${name}.csv`, '/customers', '--json').ended;
@@ -107,12 +75,8 @@ async function importFile(project: UsersProject, name: string, count: number): P
   return (count * 1_000) / (performance.now() - begun);
 }
 
-async function sendDirectly(origin: string, token: string, bodies: unknown[]): Promise<number> {
-  const client = new RetryingClient({ origin: () => origin, token: async () => token, retryWindowMs: 60_000 });
+async function sendDirectly(client: Client, bodies: object[]): Promise<number> {
   const begun = performance.now();
-  await forEachConcurrently(bodies, IN_FLIGHT, async (body) => {
-    const reply = await client.send({ method: 'POST', path: '/customers', body, key: randomUUID() });
-    if (reply.status !== 200) throw new Error(JSON.stringify(reply.body));
-  }).finally(() => client.close());
+  await forEachConcurrently(bodies, IN_FLIGHT, (body) => client.call('/customers', body));
   return (bodies.length * 1_000) / (performance.now() - begun);
 }

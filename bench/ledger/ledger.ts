@@ -1,9 +1,9 @@
-import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { embeddedDatabasesOf } from '@tradewind/running-system/databases.ts';
 import { openHost } from '@tradewind/start/host.ts';
 import { shop } from '@tradewind/shop/loaded.ts';
+import { withBed } from '../../test/bed/bed.ts';
 import type { Benchmark } from '../benchmark.ts';
 import { row, type BenchmarkRow } from '../result.ts';
 import { Multiplier } from './multiply.ts';
@@ -24,14 +24,11 @@ type Runs = Record<'stateless' | 'small' | 'large' | 'continued', CheckRun> & { 
 /** Measures how the memory and the time of `ledger check` grow with the orders, and what a continued check costs. */
 export const ledger: Benchmark = async ({ short, say }) => {
   const sizes = short ? { placed: 20, small: 2, large: 4 } : { placed: 1_000, small: 10, large: 100 };
-  const folder = mkdtempSync(path.join(tmpdir(), 'tradewind-ledger-'));
-  try {
+  return withBed('ledger', async ({ folder }) => {
     say(`Placing ${count(sizes.placed)} orders`);
     await placeOrders(folder, sizes.placed);
     return describe(sizes, await measure(folder, sizes, say));
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  });
 };
 
 async function measure(folder: string, { placed, small, large }: Sizes, say: (line: string) => void): Promise<Runs> {

@@ -1,4 +1,5 @@
-import pg from 'pg';
+import type pg from 'pg';
+import { withClient } from '../../test/database.ts';
 import { COPY_MARK, ORDER_ID } from './place-orders.ts';
 
 /**
@@ -99,10 +100,8 @@ export class Multiplier {
     this.copies = copies;
   }
 
-  async execute(database: string, statement: string): Promise<pg.QueryResult> {
-    const client = new pg.Client({ connectionString: this.#url(database) });
-    await client.connect();
-    return client.query(statement).finally(() => client.end());
+  execute(database: string, statement: string): Promise<pg.QueryResult> {
+    return withClient(this.#url(database), (client) => client.query(statement));
   }
 }
 

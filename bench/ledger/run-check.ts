@@ -1,8 +1,6 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import path from 'node:path';
-import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { Launched } from '@tradewind/host/launch.ts';
 import type { ShopCheckResult } from '@tradewind/shop/ledger/summary.ts';
 import { processTreeUsage } from '../embedded/process-usage.ts';
 
@@ -32,8 +30,7 @@ export async function runCheck(folder: string, server: number, flags: string[] =
   const [began, serverBefore] = [performance.now(), processTreeUsage([server]).otherCpuMs];
   const args = [...NODE_FLAGS, COMMAND_LINE, 'ledger', 'check', '--json', '--data', folder, ...flags];
   const env = { ...process.env, NODE_COMPILE_CACHE: path.join(folder, 'compiled') };
-  const child = spawn(process.execPath, args, { env, stdio: ['ignore', 'pipe', 'pipe'] });
-  const [out, err] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'exit')]);
+  const { code, out, err } = await new Launched(process.execPath, args, { env }).ended;
   const seconds = (performance.now() - began) / 1_000;
   if (out === '') throw new Error(`the check failed: ${err}`);
   const used = JSON.parse(err.trim().split('\n').at(-1) ?? '') as NodeJS.ResourceUsage;
@@ -41,7 +38,7 @@ export async function runCheck(folder: string, server: number, flags: string[] =
   const serverSeconds = (processTreeUsage([server]).otherCpuMs - serverBefore) / 1_000;
   return {
     result: JSON.parse(out) as ShopCheckResult,
-    code: child.exitCode ?? -1,
+    code: code ?? -1,
     megabytes: used.maxRSS / 1_024,
     cpuSeconds: (used.userCPUTime + used.systemCPUTime) / 1e6 + serverSeconds,
     serverSeconds,

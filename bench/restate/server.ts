@@ -1,9 +1,8 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { Launched } from '@tradewind/host/launch.ts';
 import { Pool } from 'undici';
 
 export interface RestateConnection {
@@ -41,11 +40,15 @@ export async function startRestate(folder: string): Promise<RestateServer> {
   const program = fileURLToPath(
     import.meta.resolve(`@restatedev/restate-server-${process.platform}-${process.arch}/bin/restate-server`),
   );
-  const child = spawn(program, ['--listen-mode', 'unix', '--base-dir', folder, '--node-name', NODE, '--no-logo'], {
-    stdio: ['ignore', 'ignore', 'inherit'],
-    env: { ...process.env, ...SETTINGS },
-  });
-  const exited = once(child, 'exit');
+  const launched = new Launched(
+    program,
+    ['--listen-mode', 'unix', '--base-dir', folder, '--node-name', NODE, '--no-logo'],
+    {
+      env: { ...process.env, ...SETTINGS },
+    },
+  );
+  const { child } = launched;
+  child.stderr?.pipe(process.stderr);
   const kill = () => void child.kill('SIGKILL');
   process.once('exit', kill);
   const { admin, ...connection } = connectToRestate(folder);
@@ -54,14 +57,12 @@ export async function startRestate(folder: string): Promise<RestateServer> {
     pid: child.pid ?? 0,
     async stop() {
       process.removeListener('exit', kill);
-      child.kill('SIGTERM');
-      await Promise.race([exited, sleep(2_000, undefined, { ref: false })]);
-      child.kill('SIGKILL');
-      await exited;
+      await Promise.race([launched.stop(), sleep(2_000, undefined, { ref: false })]);
+      await launched.stop('SIGKILL');
       await Promise.all([connection.ingress.destroy(), admin.destroy()]);
     },
   };
-  await untilReady(admin, () => child.exitCode ?? child.signalCode);
+  await launched.waitUntil('the Restate server is ready', () => isHealthy(admin), START_TIMEOUT_MS);
   return server;
 }
 
@@ -90,18 +91,8 @@ async function answer(pool: Pool, where: string, body: object): Promise<unknown>
   return JSON.parse(text);
 }
 
-async function untilReady(admin: Pool, ended: () => number | string | null): Promise<void> {
-  for (const until = performance.now() + START_TIMEOUT_MS; ; await sleep(50)) {
-    if (ended() !== null) throw new Error(`the Restate server ended: ${ended()}`);
-    const status = await admin.request({ method: 'GET', path: '/health' }).then(
-      async ({ statusCode, body }) => {
-        await body.dump();
-        return statusCode;
-      },
-      () => 0,
-    );
-    if (status === 200) return;
-    if (performance.now() > until)
-      throw new Error(`the Restate server was not ready within ${START_TIMEOUT_MS / 1000} s`);
-  }
+async function isHealthy(admin: Pool): Promise<boolean> {
+  const health = await admin.request({ method: 'GET', path: '/health' }).catch(() => undefined);
+  await health?.body.dump();
+  return health?.statusCode === 200;
 }

@@ -1,15 +1,11 @@
-import { execFile } from 'node:child_process';
 import { once } from 'node:events';
-import path from 'node:path';
-import { promisify } from 'node:util';
 import { findFreePorts } from '@tradewind/host/ports.ts';
 import { kubectl, kubectlProcess, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import { Kafka, logLevel, type Admin, type Producer } from 'kafkajs';
 import { DeploymentSizes } from '../../e2e/kind/harness/deployment-sizes.ts';
-import { applyCrd } from '../../e2e/kind/harness/helm.ts';
+import { applyCrd, installOperatorWith } from '../../e2e/kind/harness/helm.ts';
 import { BROKER, GROUP_PREFIX, IMAGE_TAG, kafka, NAMESPACE, program, type ScalerName } from './objects.ts';
 
-const CHARTS = path.join(import.meta.dirname, '../../charts');
 const PARTITIONS = 32;
 const SCALERS: ScalerName[] = ['operator', 'keda', 'hpa'];
 
@@ -33,7 +29,7 @@ export class TestCluster {
     const [port = 0] = await findFreePorts(1);
     await apply(cluster, [...kafka(port), program()]);
     await kubectl(cluster, ['rollout', 'status', 'deployment/kafka', '--timeout=120s']);
-    await installOperator(cluster);
+    await installOperatorWith(cluster, { 'kafka.brokers': BROKER, 'global.image.tag': IMAGE_TAG });
     const opened = new TestCluster(
       cluster,
       new Kafka({ brokers: [`127.0.0.1:${port}`], logLevel: logLevel.NOTHING, retry: { retries: 20 } }),
@@ -105,20 +101,4 @@ export async function createNamespace(context: string | undefined): Promise<Clus
 
 export function apply(cluster: Cluster, items: object[]): Promise<string> {
   return kubectl(cluster, ['apply', '--filename', '-'], JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
-}
-
-async function installOperator({ context, namespace }: Cluster): Promise<void> {
-  await promisify(execFile)('helm', [
-    ...['upgrade', '--install', 'operator', path.join(CHARTS, 'operator'), '--namespace', namespace],
-    ...(context === undefined ? [] : ['--kube-context', context]),
-    ...[
-      '--set',
-      `kafka.brokers=${BROKER}`,
-      '--set-string',
-      `global.image.tag=${IMAGE_TAG}`,
-      '--wait',
-      '--timeout',
-      '3m',
-    ],
-  ]);
 }

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { RetryingClient } from '@tradewind/client/client.ts';
 import type { OrderView } from '@tradewind/shop/demo/outcomes.ts';
+import { Client } from '../../test/bed/client.ts';
+import { startLoad } from '../../test/bed/load.ts';
 import type { Benchmark } from '../benchmark.ts';
 import { barPicture, compare, describeLedgers, middle, toBars, toRow } from './comparison.ts';
 import { FAULTS, type Fault } from './shop/faults.ts';
@@ -88,26 +89,12 @@ async function measureFault(trial: Trial, { signal }: Fault): Promise<Record<str
 
 /** Sends each of `READS` at a fixed rate and without retries, and notes when each succeeded. */
 function startReading({ topology, token }: Trial) {
-  const client = new RetryingClient({
-    origin: () => topology.origin,
-    token: () => Promise.resolve(token),
-    retryWindowMs: 0,
-  });
+  const client = new Client({ origin: () => topology.origin, token, retryForMs: 0 });
   const successes: Record<string, number[]> = Object.fromEntries(Object.keys(READS).map((name) => [name, []]));
-  const timer = setInterval(() => {
-    for (const [name, path] of Object.entries(READS))
-      client.send({ method: 'GET', path }).then(
-        ({ status }) => status === 200 && successes[name]?.push(Date.now()),
-        () => undefined,
-      );
-  }, 1_000 / PER_SECOND);
-  return {
-    successes,
-    stop() {
-      clearInterval(timer);
-      return client.close();
-    },
-  };
+  const stops = Object.entries(READS).map(([name, path]) =>
+    startLoad({ perSecond: PER_SECOND }, async () => (await client.send(path)).ok && successes[name]?.push(Date.now())),
+  );
+  return { successes, stop: () => Promise.all([...stops.map((stop) => stop()), client.close()]) };
 }
 
 /** Returns the longest part of an interval that holds none of these times. */

@@ -1,11 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import { requireDatabaseUrl } from '@tradewind/running-system/brokers.ts';
-import type { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
 import { withStreamPosition } from '@tradewind/event-store/postgres/read.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { fold } from '@tradewind/order-history/domain/fold.ts';
 import { decodeOrderEvents } from '@tradewind/order-history/domain/recorded-event.ts';
+import type { Client } from 'pg';
+import { withClient } from '../../test/database.ts';
 import type { Benchmark } from '../benchmark.ts';
 import { row } from '../result.ts';
 import { summarize } from '../statistics.ts';
@@ -13,7 +14,7 @@ import { barPicture, middle } from './comparison.ts';
 import { tryRights } from './rights.ts';
 import { startAsServices } from './topology.ts';
 import { FULL_LOAD, inTurns, runTrial, turnsOf, type Trial } from './trial.ts';
-import { sum, withDatabase } from './usage.ts';
+import { sum } from './usage.ts';
 
 const LONG = { orders: 1_000, questions: 30 };
 const SHORT = { orders: 80, questions: 5 };
@@ -90,8 +91,8 @@ async function measureReads(trial: Trial) {
   while (load.settled < sizes.orders) await load.runFor(500, FULL_LOAD);
   await load.drain(60_000);
   const urlOf = (name: string) => requireDatabaseUrl(trial.topology.reach.databases, name);
-  return withDatabase(urlOf('order_history'), (history) =>
-    withDatabase(urlOf('orders'), async (store) => {
+  return withClient(urlOf('order_history'), (history) =>
+    withClient(urlOf('orders'), async (store) => {
       const readers = { view: fromView(history), replay: byReplay(store) };
       const sample = `select ${COLUMNS} from live.orders order by md5(order_id) limit ${sizes.questions}`;
       const asked = (await history.query<Order>(sample)).rows;
@@ -128,7 +129,7 @@ async function ask(readers: Record<'view' | 'replay', Reader>, question: keyof R
 
 const COLUMNS = 'order_id as "orderId", customer_id as "customerId", status, lines, amount, placed_at, settled_at';
 
-function fromView(client: PostgresClient): Reader {
+function fromView(client: Client): Reader {
   const select = async (column: string, value: string | undefined) =>
     (await client.query<Order>(`select ${COLUMNS} from live.orders where ${column} = $1`, [value])).rows;
   return {
@@ -137,7 +138,7 @@ function fromView(client: PostgresClient): Reader {
   };
 }
 
-function byReplay(client: PostgresClient): Reader {
+function byReplay(client: Client): Reader {
   const replay = async (operator: '=' | 'like', streams: string): Promise<Order[]> => {
     const { rows } = await client.query<{ stream: string; version: number; envelope: Envelope }>(
       `select stream, version, envelope from events where stream ${operator} $1 order by stream, version`,

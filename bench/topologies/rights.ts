@@ -5,8 +5,8 @@ import { topics } from '@tradewind/contracts/topology.ts';
 import { databaseName } from '@tradewind/declaration/access.ts';
 import { message } from '@tradewind/log/conformance/harness.ts';
 import { ServerUsers } from '../../e2e/harness/users.ts';
+import { withClient } from '../../test/database.ts';
 import { loadShop } from './shop/loaded.ts';
-import { withDatabase } from './usage.ts';
 
 const READER = 'order-history';
 /** The codes with which PostgreSQL and the log refuse a user. Any other error proves nothing, and ends the experiment. */
@@ -28,7 +28,7 @@ export async function tryRights(platform: ComposePlatform): Promise<Attempts[]> 
   const query = (service: string, sql: string) => {
     const url = new URL(requireDatabaseUrl(databases, databaseName(READER)));
     url.pathname = databaseName(service);
-    return withDatabase(url.href, (client) => client.query(sql));
+    return withClient(url.href, (client) => client.query(sql));
   };
   const stores = system.services.filter(({ needs }) => needs.store).map(({ name }) => name);
   const names = Object.values(topics);

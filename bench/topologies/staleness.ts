@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { percentile } from '@tradewind/host/percentile.ts';
+import { startLoad } from '../../test/bed/load.ts';
 import type { Benchmark } from '../benchmark.ts';
 import { barPicture, compare, describeLedgers, middle, toBars, toRow } from './comparison.ts';
 import { signalAndSupervise } from './supervise.ts';
@@ -90,16 +91,11 @@ async function measureRest(trial: Trial): Promise<Delays> {
 }
 
 async function measureFailure(trial: Trial): Promise<Delays> {
-  const watched: Promise<number>[] = [];
-  const placing = setInterval(() => watched.push(forLater(placeAndWatch(trial))), FAILURE_EVERY_MS);
-  try {
-    await sleep(1_000);
-    await signalAndSupervise(processOf(trial.topology, 'order-history'), 'SIGKILL');
-    await sleep(1_000);
-  } finally {
-    clearInterval(placing);
-  }
-  const times = await Promise.all(watched);
+  const stopLoad = startLoad({ perSecond: 1_000 / FAILURE_EVERY_MS }, () => placeAndWatch(trial));
+  await sleep(1_000);
+  await signalAndSupervise(processOf(trial.topology, 'order-history'), 'SIGKILL');
+  await sleep(1_000);
+  const times = await stopLoad();
   await trial.settle();
   return toDelays(times);
 }
@@ -114,7 +110,7 @@ async function placeAndWatch(trial: Trial): Promise<number> {
  */
 async function timeUntilShown({ orders }: Trial, orderId: string): Promise<number> {
   const begun = performance.now();
-  await orders.read(`/orders/${orderId}?minVersion=1`);
+  await orders.client.call(`/orders/${orderId}?minVersion=1`);
   return performance.now() - begun;
 }
 

@@ -10,11 +10,11 @@ import { openLocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { ServiceProcess } from '@tradewind/compose/fleet/service-process.ts';
 import { startCompose, type ComposePlatform } from '@tradewind/compose/platform.ts';
-import { docker } from '@tradewind/compose/servers/docker.ts';
-import { findFreeServerPorts } from '@tradewind/compose/servers/free-ports.ts';
 import { openHost } from '@tradewind/start/host.ts';
 import { findOrphan } from '@tradewind/start/postgres/pid-file.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
+import type { Bed } from '../../test/bed/bed.ts';
+import { findServerPids, prepareShopOnCompose } from '../../test/bed/shop.ts';
 import { loadShop } from './shop/loaded.ts';
 
 /** The shop in one topology. `ServiceProcess` supervises the processes of both, so they start and restart alike. */
@@ -26,20 +26,18 @@ export interface Topology extends Pick<Platform, 'origin' | 'token' | 'checkLedg
   servers: Record<string, number>;
 }
 
-/** Starts a topology in an empty folder. @param defer takes each step that stops it, in the order of starting */
-export type StartTopology<Started extends Topology = Topology> = (
-  folder: string,
-  defer: (close: () => Promise<void>) => void,
-) => Promise<Started>;
+/** Starts a topology on an empty bed. */
+export type StartTopology<Started extends Topology = Topology> = (bed: Bed) => Promise<Started>;
 
 export const MONOLITH = 'monolith';
 const quiet = () => undefined;
 
 /** Starts the embedded topology, with a PostgreSQL that goes on when the monolith dies, as that of the services does. */
-export const startMonolith: StartTopology = async (folder, defer) => {
+export const startMonolith: StartTopology = async (bed) => {
+  const { folder } = bed;
   const system = await loadShop();
   const host = await openHost({ data: folder, system: system.name, port: 0, say: quiet });
-  defer(() => host.close());
+  bed.defer(() => host.close());
   const databases = await host.openDatabases(embeddedDatabasesOf(system));
   const issuer = await openLocalIssuer({ folder, ...tokenIdentity, clock });
   const [port] = await findFreePorts(1);
@@ -54,12 +52,12 @@ export const startMonolith: StartTopology = async (folder, defer) => {
     program: [path.join(import.meta.dirname, 'shop/monolith.ts'), folder, String(port), JSON.stringify(databases)],
     say: quiet,
   });
-  defer(() => monolith.stop());
+  bed.defer(() => monolith.stop());
   monolith.start();
   await monolith.waitUntilReady(90_000);
   const reach: ConnectionInfo = { topology: 'embedded', databases, personalKeys: localKeysUrl(folder) };
   const ledger = await openLedger(system, reach);
-  defer(() => ledger.close());
+  bed.defer(() => ledger.close());
   return {
     origin,
     reach,
@@ -71,24 +69,14 @@ export const startMonolith: StartTopology = async (folder, defer) => {
 };
 
 /** Starts the compose topology. */
-export const startAsServices: StartTopology<Topology & ComposePlatform> = async (folder, defer) => {
-  const platform = await startCompose({
-    system: await loadShop(),
-    port: 0,
-    data: folder,
-    project: `tradewind-bench-${process.pid}`,
-    ports: await findFreeServerPorts(),
-    atEnd: 'remove-all',
-    say: quiet,
-    logLevel: 'error',
-  });
-  defer(() => platform.stop());
+export const startAsServices: StartTopology<Topology & ComposePlatform> = async (bed) => {
+  const { folder } = bed;
+  const options = await prepareShopOnCompose('bench', folder);
+  const platform = await startCompose({ ...options, system: await loadShop(), atEnd: 'remove-all', logLevel: 'error' });
+  bed.defer(() => platform.stop());
   const reach = readAnnouncement(platform.folder);
   if (!reach) throw new Error(`The platform in ${folder} has not announced its servers.`);
-  const servers: Topology['servers'] = {};
-  for (const { name, id } of platform.containers)
-    servers[name] = Number(await docker('inspect', '--format', '{{.State.Pid}}', id));
-  return { ...platform, reach, processes: platform.services, servers };
+  return { ...platform, reach, processes: platform.services, servers: await findServerPids(platform) };
 };
 
 /** Returns the process that runs a service. */

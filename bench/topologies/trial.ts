@@ -1,8 +1,7 @@
-import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import type { RetryingClient } from '@tradewind/client/client.ts';
-import { closeAll } from '@tradewind/assembly/close-all.ts';
 import { countSettledOrders } from '@tradewind/shop/demo/count-settled-orders.ts';
 import { Orders, type NewOrder } from '../../e2e/harness/orders.ts';
+import { withBed } from '../../test/bed/bed.ts';
 import { waitUntil } from '../../test/wait-until.ts';
 import type { BenchmarkOptions } from '../benchmark.ts';
 import { openClient, prepareLoad, type ClosedLoopLoad } from '../embedded/closed-loop-load.ts';
@@ -72,34 +71,20 @@ export async function onBoth<Value>(
  * Starts a topology without data, measures it, asks its ledger, and removes it.
  * @throws Error if the ledger has a breach. The data folder stays after any error, with the logs.
  */
-export async function runTrial<Started extends Topology, Value>(
+export function runTrial<Started extends Topology, Value>(
   start: StartTopology<Started>,
   options: BenchmarkOptions,
   measure: (trial: Trial<Started>) => Promise<Value>,
 ): Promise<Checked<Value>> {
-  const folder = mkdtempSync('/var/tmp/tradewind-bench-');
-  chmodSync(folder, 0o755);
-  const closing: (() => Promise<void> | void)[] = [];
-  let checked: Checked<Value>;
-  try {
-    const trial = await openTrial(await start(folder, (close) => closing.push(close)), options);
-    const givingUp = setTimeout(() => trial.orders.close(), GIVE_UP_MS);
-    closing.push(() => {
-      clearTimeout(givingUp);
-      trial.orders.close();
-      return trial.client.close();
-    });
+  return withBed('trial', async (bed) => {
+    const trial = await openTrial(await start(bed), options);
+    const givingUp = setTimeout(() => trial.orders.client.close(), GIVE_UP_MS);
+    bed.defer(() => clearTimeout(givingUp));
+    bed.defer(() => Promise.all([trial.orders.client.close(), trial.client.close()]));
     await trial.orders.addCustomer(SMALL_ORDER.customerId);
     await trial.orders.addProduct(SMALL_ORDER.productId, 100_000);
-    checked = { measured: await measure(trial), acknowledged: await askLedger(trial) };
-  } catch (error) {
-    options.say(`  The logs are in ${folder}.`);
-    throw error;
-  } finally {
-    await closeAll(closing.reverse());
-  }
-  rmSync(folder, { recursive: true, force: true });
-  return checked;
+    return { measured: await measure(trial), acknowledged: await askLedger(trial) };
+  });
 }
 
 async function openTrial<Started extends Topology>(

@@ -1,6 +1,6 @@
 import { openBrokers } from '@tradewind/running-system/brokers.ts';
-import { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
 import { topics } from '@tradewind/contracts/topology.ts';
+import { sql } from '../../test/database.ts';
 import { processTreeUsage } from '../embedded/process-usage.ts';
 import type { Topology } from './topology.ts';
 
@@ -47,7 +47,7 @@ const SIZES = `
 export async function readStored({ reach }: Topology): Promise<Record<string, number>> {
   const databases: { wal: number; size: number }[] = [];
   for (const url of Object.values(reach.databases))
-    databases.push(...(await withDatabase(url, async (client) => (await client.query(SIZES)).rows)));
+    databases.push(...(await sql<(typeof databases)[number]>(url, SIZES)));
   const brokers = await openBrokers(reach, 'ledger');
   const lengthOf = async (topic: string) => sum((await brokers.log.ends(topic)).map(({ next }) => next));
   const lengths = await Promise.all(Object.values(topics).map(lengthOf)).finally(() => brokers.close());
@@ -57,14 +57,4 @@ export async function readStored({ reach }: Topology): Promise<Record<string, nu
     events: sum(lengths),
     longestTopic: Math.max(...lengths),
   };
-}
-
-export async function withDatabase<Value>(
-  url: string,
-  use: (client: PostgresClient) => Promise<Value>,
-): Promise<Value> {
-  const client = new PostgresClient({ url, queryTimeoutMs: 30_000 });
-  client.on('error', () => undefined);
-  await client.connect();
-  return use(client).finally(() => client.end());
 }

@@ -1,5 +1,5 @@
-import { mkdirSync, rmSync } from 'node:fs';
-import { startPostgres } from '@tradewind/start/postgres/server.ts';
+import { withBed } from '../../test/bed/bed.ts';
+import { startDatabaseServer } from '../../test/bed/postgres.ts';
 import type { Benchmark } from '../benchmark.ts';
 import { row, type BenchmarkRow } from '../result.ts';
 import { HALLS, MAX_CENTS, openSales, SALES_OF_A_BUYER, wordOf, WORDS, type Sales } from './sales.ts';
@@ -32,19 +32,16 @@ const UNBOUNDED: typeof QUERIES = {
 };
 
 /** Measures each kind of query of a view, and again with ten times the rows. */
-export const viewQueries: Benchmark = async ({ short, say }) => {
-  const size = short ? SHORT : FULL;
-  const folder = `/var/tmp/tradewind-bench-${process.pid}`;
-  mkdirSync(folder, { mode: 0o755 });
-  const server = await startPostgres({ folder: `${folder}/postgres`, say });
-  const opened: Sales[] = [];
-  const open = async (database: string, rows: number) => {
-    say(`  folding ${describe({ rows })}`);
-    const sales = await openSales(server.url(database), rows);
-    opened.push(sales);
-    return sales;
-  };
-  try {
+export const viewQueries: Benchmark = ({ short, say }) =>
+  withBed('views', async (bed) => {
+    const size = short ? SHORT : FULL;
+    const server = await startDatabaseServer(bed);
+    const open = async (database: string, rows: number) => {
+      say(`  folding ${describe({ rows })}`);
+      const sales = await openSales(server.url(database), rows);
+      bed.defer(sales.close);
+      return sales;
+    };
     await server.createDatabases(['few', 'many']);
     const sides = [await open('few', size.rows), await open('many', 10 * size.rows)] as const;
     const rows: BenchmarkRow[] = [];
@@ -57,12 +54,7 @@ export const viewQueries: Benchmark = async ({ short, say }) => {
       row({ what: 'folding, with all indexes', unit: 'rows/s', better: 'higher', ours: [sides[1].foldedPerSecond] }),
     );
     return { title: `Queries of a view with ${describe(sides[1])}`, method, runs: size.runs, rows, limits };
-  } finally {
-    await Promise.all(opened.map(({ close }) => close()));
-    await server.stop();
-    rmSync(folder, { recursive: true, force: true });
-  }
-};
+  });
 
 /** Returns each side's median time of a query in each run. The sides take turns with each query; a first run warms up. */
 async function timeInTurns(

@@ -1,13 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
 import { afterAll, beforeAll, describe, test } from '@jest/globals';
+import { today, versionOf } from '../../test/bed/versions.ts';
 import { releases, type Release } from '../releases.ts';
 import type { Client } from './clients/client.ts';
 import { findClient } from './clients/find-client.ts';
 import { Shop } from './clients/shop.ts';
 import { say } from './harness/progress.ts';
-import { RunningVersion } from './harness/running-version.ts';
+import { startVersion, type RunningVersion } from './harness/running-version.ts';
 import { isShort } from './harness/scope.ts';
-import { today, versionOf } from './harness/version.ts';
 
 /** Whether a client makes all checks of another one, with the same settings. */
 function includes({ settings, checks }: Client, other: Client): boolean {
@@ -30,7 +30,7 @@ for (const [at, { release, client }] of clients.entries()) {
 
       beforeAll(async () => {
         say(`A client of ${release.version} runs on ${version.name}`);
-        running = await RunningVersion.start(version, version === today ? { settings } : {});
+        running = await startVersion(version, version === today ? { settings } : {});
         shop = await Shop.create(running);
       });
       afterAll(() => running?.stop());

@@ -1,14 +1,15 @@
 import { expect, test } from '@jest/globals';
 import { verifyLedger } from '@tradewind/shop/demo/crash/verify-ledger.ts';
+import { today, versionOf, type Version } from '../../test/bed/versions.ts';
+import { sql } from '../../test/database.ts';
 import { waitUntil } from '../../test/wait-until.ts';
 import type { Release } from '../releases.ts';
 import { header, Shop, type Order } from './clients/shop.ts';
+import { holdAppends } from './harness/hold-appends.ts';
 import { GROUPS, listDeadLetters, POISONED_QUEUE, publishPoison, waitForParked } from './harness/poison.ts';
 import { say } from './harness/progress.ts';
-import { RunningVersion } from './harness/running-version.ts';
+import { startVersion, type RunningVersion } from './harness/running-version.ts';
 import { startedReleases } from './harness/scope.ts';
-import { holdAppends, sql } from './harness/sql.ts';
-import { today, versionOf, type Version } from './harness/version.ts';
 
 const NOTIFICATIONS_QUEUE = 'notifications.orders';
 /**
@@ -40,7 +41,7 @@ async function upgradeDataFolder(release: Release): Promise<void> {
   say(`${release.version} writes a data folder`);
   const written = await writeDataFolder(await versionOf(release));
   say(`The data folder of ${release.version} opens on today's`);
-  const running = await RunningVersion.start(today, { folder: written.folder });
+  const running = await startVersion(today, { folder: written.folder });
   try {
     const shop = await Shop.enter(running);
     await expectSameHistory(shop, written, release);
@@ -63,7 +64,7 @@ async function upgradeDataFolder(release: Release): Promise<void> {
  * @returns the release's responses, to compare with today's
  */
 async function writeDataFolder(version: Version) {
-  const running = await RunningVersion.start(version);
+  const running = await startVersion(version);
   try {
     const shop = await Shop.create(running);
     const allowNotification = await refuseNotification(running, 'untold');

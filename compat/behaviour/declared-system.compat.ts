@@ -1,17 +1,17 @@
 import { cpSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, test } from '@jest/globals';
+import { Bed } from '../../test/bed/bed.ts';
+import { Project } from '../../test/bed/project.ts';
+import { today, versionOf, type Version } from '../../test/bed/versions.ts';
 import { releases } from '../releases.ts';
 import { Ferry } from './clients/ferry.ts';
 import type { Target } from './clients/session.ts';
 import { expectProblem } from './clients/shop.ts';
+import { holdAppends } from './harness/hold-appends.ts';
 import { say } from './harness/progress.ts';
-import { runProgram } from './harness/run-program.ts';
-import { RunningVersion } from './harness/running-version.ts';
+import { startVersion } from './harness/running-version.ts';
 import { startedReleases } from './harness/scope.ts';
-import { createDataFolder } from './harness/scratch.ts';
-import { holdAppends } from './harness/sql.ts';
-import { commandOf, today, versionOf, type Version } from './harness/version.ts';
 
 const FERRY = path.join(import.meta.dirname, 'ferry/system.ts');
 /** More events than an aggregate has before its first snapshot. */
@@ -24,11 +24,12 @@ const withDeclarations = releases.slice(releases.findIndex(({ version }) => vers
 describe.each(withDeclarations.filter((each) => startedReleases.includes(each)))('$version', (release) => {
   test("the release's hotel passes today's simulation, and today's check of the release's recorded contracts", async () => {
     const version = await versionOf(release);
-    const hotel = createDataFolder('hotel');
-    cpSync(path.join(version.root, 'examples/hotel'), hotel, { recursive: true });
-    expect(await runProgram(commandOf(version), ['contracts', 'record', hotel])).toMatchObject({ code: 0 });
-    expect(await runProgram(commandOf(today), ['contracts', 'check', hotel])).toMatchObject({ code: 0 });
-    expect(await runProgram(commandOf(today), ['simulate', hotel, '--seeds', '5'])).toMatchObject({ code: 0 });
+    const bed = new Bed('hotel');
+    const on = (checkout: Version) => new Project(bed, checkout.root, { checkout });
+    cpSync(path.join(version.root, 'examples/hotel'), bed.folder, { recursive: true });
+    await on(version).tradewind('contracts', 'record', bed.folder);
+    await on(today).tradewind('contracts', 'check', bed.folder);
+    await on(today).tradewind('simulate', bed.folder, '--seeds', '5');
   });
 
   test("a declared system goes on with the release's data folder on today's, and can go back to the newest release", async () => {
@@ -55,7 +56,7 @@ describe.each(withDeclarations.filter((each) => startedReleases.includes(each)))
 
 /** Runs the ferry on a release, and kills it with a saga at each kind of step. @returns the release's responses */
 async function writeDataFolder(version: Version) {
-  const running = await RunningVersion.start(version, { system: FERRY });
+  const running = await startVersion(version, { system: FERRY });
   try {
     const ferry = await Ferry.enter(running);
     const opened = await ferry.operator.post('/decks', { body: { deckId: 'upper', places: PLACES } });
@@ -84,7 +85,7 @@ async function writeDataFolder(version: Version) {
 /** Runs the ferry on a data folder for as long as `act` takes. */
 async function runOn(version: Version, folder: string, act: (ferry: Ferry, target: Target) => Promise<void>) {
   say(`The declared system opens its data folder on ${version.name}`);
-  const running = await RunningVersion.start(version, { system: FERRY, folder });
+  const running = await startVersion(version, { system: FERRY, folder });
   try {
     await act(await Ferry.enter(running), running);
   } finally {

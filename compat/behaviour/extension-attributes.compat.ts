@@ -1,14 +1,14 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { today, versionOf } from '../../test/bed/versions.ts';
+import { sql } from '../../test/database.ts';
 import { waitUntil } from '../../test/wait-until.ts';
 import { releases } from '../releases.ts';
 import { Shop } from './clients/shop.ts';
 import { GROUPS, listDeadLetters, publishPoison, waitForParked, type DeadLetter } from './harness/poison.ts';
 import { say } from './harness/progress.ts';
-import { RunningVersion } from './harness/running-version.ts';
+import { startVersion, type RunningVersion } from './harness/running-version.ts';
 import { isShort } from './harness/scope.ts';
-import { sql } from './harness/sql.ts';
-import { today, versionOf } from './harness/version.ts';
 
 const EXTENSION = { region: 'north' };
 
@@ -48,7 +48,7 @@ describe.each(versions)('messages with an attribute that $name does not know', (
     say(`Messages with a further attribute go to ${version.name}`);
     // From 0.4.0 on, the commands of one process pass through memory, where no trigger can extend them.
     const storesCommands = ['0.1.0', '0.2.0', '0.3.0'].includes(version.name);
-    running = await RunningVersion.start(version, storesCommands ? {} : { settings: { REPLICAS: '2' } });
+    running = await startVersion(version, storesCommands ? {} : { settings: { REPLICAS: '2' } });
     shop = await Shop.create(running);
   });
   afterAll(() => running.stop());

@@ -1,11 +1,12 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
+import { createFolder } from '../../test/bed/bed.ts';
+import { today } from '../../test/bed/versions.ts';
 import { installRelease, isInHistory } from '../checkout.ts';
 import { say } from './harness/progress.ts';
 import { startedReleases } from './harness/scope.ts';
-import { createScratch, readLogEnds, removeScratch, SCRATCH_VARIABLE } from './harness/scratch.ts';
-import { today } from './harness/version.ts';
+import { readLogEnds, removeScratch } from './harness/scratch.ts';
 
 /**
  * Runs the behaviour tests with jest, which gets the arguments. The exit code is 0 if compatible, 1 if not, 2 if they
@@ -32,7 +33,7 @@ async function installReleases(): Promise<void> {
 }
 
 async function runInScratch(patterns: string[]): Promise<number> {
-  const scratch = createScratch();
+  const scratch = createFolder('compat');
   try {
     const code = await runJest(patterns, scratch);
     if (code === 1) say(['', 'The last lines of the logs:', ...readLogEnds(scratch)].join('\n'));
@@ -52,7 +53,7 @@ async function runJest(args: string[], scratch: string): Promise<number> {
       env: {
         ...process.env,
         NODE_OPTIONS: '--experimental-vm-modules --disable-warning=ExperimentalWarning',
-        [SCRATCH_VARIABLE]: scratch,
+        TRADEWIND_TEST_FOLDER: scratch,
       },
       stdio: ['ignore', 'inherit', 'inherit'],
       detached: true,

@@ -1,14 +1,14 @@
 import path from 'node:path';
 import { expect, test } from '@jest/globals';
+import { createFolder } from '../../test/bed/bed.ts';
+import { today, versionOf, type Version } from '../../test/bed/versions.ts';
+import { sql } from '../../test/database.ts';
 import { findRelease, releases } from '../releases.ts';
 import { findFileOf } from './clients/find-client.ts';
 import { enterMarina, type Marina, type MarinaClient } from './clients/marina/marina.ts';
 import { say } from './harness/progress.ts';
-import { RunningVersion } from './harness/running-version.ts';
+import { startVersion, type RunningVersion } from './harness/running-version.ts';
 import { isShort, startedReleases } from './harness/scope.ts';
-import { createDataFolder } from './harness/scratch.ts';
-import { sql } from './harness/sql.ts';
-import { today, versionOf, type Version } from './harness/version.ts';
 
 const withTenants = releases.slice(releases.indexOf(findRelease('0.4.0')));
 
@@ -17,7 +17,7 @@ test.each(withTenants.filter((each) => startedReleases.includes(each)))(
   async (release) => {
     const fileIn = (folder: string) => findFileOf(release, path.join(import.meta.dirname, folder));
     const { client } = (await import(fileIn('clients/marina'))) as { client: MarinaClient };
-    const options = { system: fileIn('marina'), folder: createDataFolder('marina') };
+    const options = { system: fileIn('marina'), folder: createFolder('marina') };
     const version = await versionOf(release);
 
     const stored = await runOn(version, options, async (marina, running) => {
@@ -48,7 +48,7 @@ async function runOn<Result>(
   act: (marina: Marina, running: RunningVersion) => Promise<Result>,
 ): Promise<Result> {
   say(`The marina of ${path.basename(options.system, '.ts')} runs on ${version.name}`);
-  const running = await RunningVersion.start(version, options);
+  const running = await startVersion(version, options);
   try {
     return await act(await enterMarina(running), running);
   } finally {

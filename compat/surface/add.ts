@@ -7,7 +7,7 @@ import { hasHelm } from './read/alerts.ts';
 import { readSurface } from './read/surface.ts';
 import { writeRecorded } from './recorded.ts';
 import { runMain } from './run-main.ts';
-import { withTree } from './tree/with-tree.ts';
+import { withTree } from './tree/tree.ts';
 
 /**
  * The script of `make compat-add`, which records a release. Nothing is written before its whole surface has been read.

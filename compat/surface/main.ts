@@ -2,7 +2,7 @@ import { releases } from '../releases.ts';
 import { checkSurface, ROOT } from './check.ts';
 import { report } from './report.ts';
 import { runMain } from './run-main.ts';
-import { withTree } from './tree/with-tree.ts';
+import { withTree } from './tree/tree.ts';
 
 /** The script of `make compat-surface`, which compares today's interfaces with those of each release. */
 await runMain(async (say) => {

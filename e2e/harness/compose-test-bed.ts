@@ -1,25 +1,18 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import path from 'node:path';
+import { readAnnouncement } from '@tradewind/running-system/data-folder.ts';
 import { RetryingClient } from '@tradewind/client/client.ts';
 import { cacheToken } from '@tradewind/client/cache-token.ts';
-import { startCompose, type ComposeOptions, type ComposePlatform } from '@tradewind/compose/platform.ts';
-import { portVariables, type ServerPorts } from '@tradewind/compose/servers/docker.ts';
-import { findFreeServerPorts } from '@tradewind/compose/servers/free-ports.ts';
+import { startCompose, type ComposePlatform } from '@tradewind/compose/platform.ts';
 import { registerWorkload } from '@tradewind/shop/demo/register.ts';
 import type { Workload } from '@tradewind/shop/demo/workload.ts';
-import type { Announcement } from '@tradewind/running-system/connection-info.ts';
 import { findOrders } from '@tradewind/shop/load/find-orders.ts';
 import { createLongWorkload } from '@tradewind/shop/load/long-workload.ts';
 import { createLocalLoad } from '@tradewind/shop/load/load-run.ts';
-import { shop } from '@tradewind/shop/loaded.ts';
+import { Bed } from '../../test/bed/bed.ts';
+import { prepareShopOnCompose } from '../../test/bed/shop.ts';
 import { faultTargetsOf } from './faults.ts';
 import type { LocalTestBed } from './test-bed.ts';
 
 export const RETRY_WINDOW_MS = 180_000;
-/** Prefix of all names of containers, by which `containers.js` removes them. */
-const PROJECTS = 'tradewind-e2e-';
-/** The root of the data folders. It is not /tmp, which may be in memory. */
-const DATA_ROOT = '/var/tmp';
 
 /** A running platform with customers and products, for tests to inject faults into. */
 export interface ComposeTestBed extends LocalTestBed {
@@ -30,38 +23,15 @@ export interface ComposeTestBed extends LocalTestBed {
 }
 
 /**
- * Makes a data folder, and returns the options of a shop with a project and ports of its own.
- * @param name prefix for containers and data folder.
- */
-export async function prepareCompose(name: string): Promise<ComposeOptions> {
-  mkdirSync(DATA_ROOT, { recursive: true });
-  return {
-    system: shop,
-    data: mkdtempSync(path.join(DATA_ROOT, `tradewind-e2e-${name}-`)),
-    port: 0,
-    project: `${PROJECTS}${process.pid}-${name}`,
-    ports: await findFreeServerPorts(),
-    logLevel: 'warn',
-    say: () => undefined,
-  };
-}
-
-/** Returns the variables that give a command these ports for the servers. */
-export function toVariables(ports: ServerPorts): Record<string, string> {
-  return Object.fromEntries(
-    Object.entries(portVariables).map(([server, variable]) => [variable, String(ports[server as keyof ServerPorts])]),
-  );
-}
-
-/**
  * Starts a platform on compose for a test.
  * @param name prefix for containers and data folder.
  * @param seed decides what clients do
  */
 export async function openComposeTestBed(name: string, seed = 1): Promise<ComposeTestBed> {
-  const options = await prepareCompose(name);
-  const { data } = options;
-  const platform = await startCompose({ ...options, atEnd: 'remove-all' });
+  const bed = new Bed(name);
+  const platform = await startCompose({ ...(await prepareShopOnCompose(name, bed.folder)), atEnd: 'remove-all' });
+  bed.defer(() => platform.stop());
+  bed.isKept = process.env.E2E_LOGS === '1';
   const plan = createLongWorkload(seed);
   const token = cacheToken(() => platform.token({ operator: 'e2e' }));
   const testBed: ComposeTestBed = {
@@ -70,17 +40,12 @@ export async function openComposeTestBed(name: string, seed = 1): Promise<Compos
     plan,
     token,
     acknowledged: [],
-    failed: process.env.E2E_LOGS === '1',
+    bed,
     createLoad: (run, perSecond) =>
       createLocalLoad({ origin: () => platform.origin, token, plan, run, perSecond, persist: RETRY_WINDOW_MS }),
     checkLedger: () => platform.checkLedger(() => testBed.acknowledged),
-    findOrders: (run) => findOrders(databasesOf(platform.folder), run),
+    findOrders: (run) => findOrders(readAnnouncement(platform.folder)!.databases, run),
     describePending: () => describePending(platform),
-    async close() {
-      await platform.stop();
-      if (testBed.failed) process.stdout.write(`What the services said is in ${data}/logs\n`);
-      else rmSync(data, { recursive: true });
-    },
   };
   const client = new RetryingClient({
     origin: () => platform.origin,
@@ -115,12 +80,4 @@ async function describePending(platform: ComposePlatform): Promise<string> {
   } catch (error) {
     return `${services}; ${error instanceof Error ? error.message : String(error)}`;
   }
-}
-
-/**
- * Returns the database URLs of a running platform.
- * @param folder its data folder
- */
-function databasesOf(folder: string): Announcement['databases'] {
-  return (JSON.parse(readFileSync(path.join(folder, 'platform.json'), 'utf8')) as Announcement).databases;
 }

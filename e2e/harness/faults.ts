@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ServiceProcess } from '@tradewind/compose/fleet/service-process.ts';
 import type { ComposeContainer } from '@tradewind/compose/servers/containers.ts';
 import { docker } from '@tradewind/compose/servers/docker.ts';
+import type { SupervisedProcess } from '../../test/bed/topologies/compose.ts';
+import { waitUntil } from '../../test/wait-until.ts';
 
 export const faultModes = ['killed', 'stopped', 'restarted'] as const;
 /** The kind of fault: `kill -9`; SIGSTOP, which keeps connections open; or a graceful restart. */
@@ -22,12 +23,6 @@ export interface FaultTarget {
   /** Returns how often the target's supervisor restarted it. */
   deaths(): number;
 }
-
-/** The process of a service, which is started again when it ends. */
-export type SupervisedProcess = Pick<
-  ServiceProcess,
-  'name' | 'pid' | 'restarts' | 'kill' | 'restart' | 'waitUntilReady'
->;
 
 /** Returns every server and every service, by name. */
 export function faultTargetsOf({
@@ -91,16 +86,12 @@ function processTarget(child: SupervisedProcess): FaultTarget {
   return {
     name: child.name,
     inject: (how, ms) => strikes[how](ms),
-    waitUntilHealthy: (withinMs) => child.waitUntilReady(withinMs),
+    waitUntilHealthy: async (withinMs) => void (await child.waitUntilReady(withinMs)),
     deaths: () => child.restarts,
   };
 }
 
-async function untilHealthy({ id, name }: ComposeContainer, withinMs: number): Promise<void> {
-  for (
-    const end = Date.now() + withinMs;
-    (await docker('inspect', '--format', '{{.State.Health.Status}}', id)) !== 'healthy';
-    await sleep(200)
-  )
-    if (Date.now() > end) throw new Error(`${name} is not healthy ${withinMs / 1_000} s after the fault`);
+function untilHealthy({ id, name }: ComposeContainer, withinMs: number): Promise<void> {
+  const isHealthy = async () => (await docker('inspect', '--format', '{{.State.Health.Status}}', id)) === 'healthy';
+  return waitUntil(`${name} is healthy after the fault`, isHealthy, { withinMs, everyMs: 200 });
 }

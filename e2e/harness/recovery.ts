@@ -34,7 +34,7 @@ export function testRecovery(name: string): void {
   afterAll(async () => {
     if (config.keep && rows.length === faultModes.length)
       saveResult(resultName(config, `${name}-down`), config.load, rows);
-    await testBed?.close();
+    await testBed?.bed.close();
   }, TEST_WITHIN_MS);
 
   for (const how of faultModes) {
@@ -75,7 +75,7 @@ export async function injectAndMeasure(testBed: LocalTestBed, fault: TargetedFau
       deaths: () => victim.deaths(),
     });
   } catch (error) {
-    testBed.failed = true;
+    testBed.bed.isKept = true;
     throw error;
   }
 }

@@ -1,6 +1,7 @@
 import type { StoredOrders } from '@tradewind/shop/load/attempts.ts';
 import type { LoadRun } from '@tradewind/shop/load/load-run.ts';
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';
+import type { Bed } from '../../test/bed/bed.ts';
 import type { FaultTarget } from './faults.ts';
 
 /** A platform to experiment on, in any topology. */
@@ -27,8 +28,6 @@ export interface TestBed {
 /** A platform on this machine, whose servers and services a test can make fail. */
 export interface LocalTestBed extends TestBed {
   targets: FaultTarget[];
-  /** Set when a test fails, to keep the logs of the services. */
-  failed: boolean;
-  /** Removes servers and data. */
-  close(): Promise<void>;
+  /** Closing it removes servers and data. A test that fails keeps its folder, with the logs of the services. */
+  bed: Bed;
 }

@@ -1,5 +1,7 @@
 import { postgresStore } from '@tradewind/ledger/postgres/store.ts';
 import type { StoredOrders } from '@tradewind/shop/load/attempts.ts';
+import type { Verdict } from '../../test/bed/experiment.ts';
+import type { Guests } from '../../test/bed/guests.ts';
 
 /**
  * Reads from the event store how often each booking was requested and charged, and how many timed out.
@@ -20,4 +22,13 @@ export async function readBookings(url: string, prefix = ''): Promise<StoredOrde
     if ((data as { reason?: string }).reason === 'step-timed-out') timedOut.add(id);
   }
   return { ...counts, timedOut: timedOut.size };
+}
+
+/** Asks the event store whether each accepted booking exists, and none was requested or charged twice. */
+export async function judgeBookings(url: string, { bookings }: Guests): Promise<Verdict> {
+  const { placed, charged, timedOut } = await readBookings(url, 'booking-');
+  const lost = [...bookings.keys()].filter((id) => !placed.has(id)).length;
+  const doubled = [...placed.values(), ...charged.values()].filter((times) => times > 1).length;
+  const says = `${bookings.size} accepted, ${lost} lost, ${doubled} doubled, ${timedOut} timed out`;
+  return { holds: lost + doubled === 0, says };
 }

@@ -1,15 +1,10 @@
-import { rmSync } from 'node:fs';
-import path from 'node:path';
-import { readAnnouncement } from '@tradewind/running-system/data-folder.ts';
-import { findContainers } from '@tradewind/compose/servers/containers.ts';
-import { composeDown, defaultPorts } from '@tradewind/compose/servers/docker.ts';
-import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { createLocalLoad } from '@tradewind/shop/load/load-run.ts';
-import { prepareCompose, RETRY_WINDOW_MS, toVariables } from '../harness/compose-test-bed.ts';
+import { Bed } from '../../test/bed/bed.ts';
+import { installProject } from '../../test/bed/install.ts';
+import { launch } from '../../test/bed/launch.ts';
+import { RETRY_WINDOW_MS } from '../harness/compose-test-bed.ts';
 import { faultTargetsOf } from '../harness/faults.ts';
 import type { LocalTestBed } from '../harness/test-bed.ts';
-import { packTradewind, UsersProject } from '../harness/users-project.ts';
-import { Deployment } from './deployment.ts';
 import { createHotelPlan, hotelApi } from './load.ts';
 import { readBookings } from './stored-bookings.ts';
 
@@ -19,46 +14,27 @@ import { readBookings } from './stored-bookings.ts';
  * @param seed decides what clients do
  */
 export async function openHotelTestBed(name: string, seed = 1): Promise<LocalTestBed> {
-  const { data: folder, project: containers = '', ports = defaultPorts } = await prepareCompose(`hotel-${name}`);
-  const data = path.join(folder, 'hotel/.tradewind');
-  const servers = { name: containers, folder: path.join(data, 'compose'), ports };
-  const env = { ...toVariables(ports), PROJECT: containers, DATA: data, PORT: '0', TOPOLOGY: 'compose' };
-  const project = new UsersProject(path.join(folder, 'hotel'), env);
-  await project.install(await packTradewind(folder));
-  project.copyExample('hotel');
-  const deployment = new Deployment(project);
-  const stop = () => deployment.stop().then(() => composeDown(servers, { volumes: true }));
+  const bed = new Bed(name);
+  bed.isKept = process.env.E2E_LOGS === '1';
   try {
-    const services = await deployment.waitUntilUp();
-    const { gateway = '', databases = {} } = readAnnouncement(data) ?? {};
+    const project = await installProject(bed, { example: 'hotel' });
+    const system = await launch(project, 'compose');
     const token = await project.tradewind('token', '--role', 'operator', '--ttl', '24h');
-    const access = { origin: () => gateway, token: () => Promise.resolve(token), persist: RETRY_WINDOW_MS };
+    const access = { origin: () => system.origin(), token: () => Promise.resolve(token), persist: RETRY_WINDOW_MS };
     const testBed: LocalTestBed = {
-      targets: faultTargetsOf({ services, containers: await findContainers(servers) }),
+      targets: faultTargetsOf(system),
       acknowledged: [],
-      failed: process.env.E2E_LOGS === '1',
+      bed,
       createLoad: (run, perSecond) =>
         createLocalLoad({ ...access, api: hotelApi, plan: createHotelPlan(seed, run), run, perSecond }),
-      checkLedger: () => checkLedger(project, testBed.acknowledged),
-      findOrders: (run) => readBookings(databases.bookings ?? '', `${run}-`),
-      countTimedOut: async () => (await readBookings(databases.bookings ?? '')).timedOut,
-      describePending: async () => `${deployment.said}\n${await project.judge('status').catch(String)}`,
-      async close() {
-        await stop();
-        if (testBed.failed) process.stdout.write(`What the services said is in ${data}/logs\n`);
-        else rmSync(folder, { recursive: true });
-      },
+      checkLedger: () => project.checkLedger(testBed.acknowledged, '0s'),
+      findOrders: (run) => readBookings(system.databaseUrl('bookings'), `${run}-`),
+      countTimedOut: async () => (await readBookings(system.databaseUrl('bookings'))).timedOut,
+      describePending: async () => `${system.launched.err}\n${await project.judge('status').catch(String)}`,
     };
     return testBed;
   } catch (error) {
-    await stop().catch(() => undefined);
+    await bed.close().catch(() => undefined);
     throw error;
   }
-}
-
-async function checkLedger(project: UsersProject, acknowledged: string[]): Promise<CheckResult> {
-  project.write('acknowledged.txt', acknowledged.join('\n'));
-  return JSON.parse(
-    await project.judge('ledger', 'check', '--json', '--acknowledged', 'acknowledged.txt'),
-  ) as CheckResult;
 }

@@ -6,7 +6,7 @@ import { takeBaseBackup } from '@tradewind/start/postgres/base-backup.ts';
 import { postgresAccount } from '@tradewind/start/postgres/binaries.ts';
 import { startPostgres, type PostgresServer } from '@tradewind/start/postgres/server.ts';
 import { isProcessAlive } from '@tradewind/host/process-alive.ts';
-import { withClient } from '../../test/running-platform.ts';
+import { withClient, configure } from '../../test/database.ts';
 import { waitUntil } from '../../test/wait-until.ts';
 
 export type Server = PostgresServer & { folder: string };
@@ -41,17 +41,12 @@ export async function startStandby(primary: Server, folder: string, port: number
 
 /** Returns once the primary acknowledges no commit that its standby lacks. */
 export async function makeSynchronous(primary: Server): Promise<void> {
-  await configure(primary, 'synchronous_standby_names', '*');
+  await configure(primary.url('postgres'), 'synchronous_standby_names', '*');
   await waitUntil(
     'the standby to be synchronous',
     async () => (await query(primary, `select from pg_stat_replication where sync_state = 'sync'`)) === 1,
     { withinMs: 60_000 },
   );
-}
-
-export async function configure(server: Server, name: string, value: string): Promise<void> {
-  await query(server, `alter system set ${name} = '${value}'`);
-  await query(server, 'select pg_reload_conf()');
 }
 
 /**

@@ -1,14 +1,11 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { text } from 'node:stream/consumers';
-import { fileURLToPath } from 'node:url';
 import type { PlatformSummary } from '@tradewind/cli/platform-summary.ts';
+import { Launched } from '@tradewind/host/launch.ts';
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';
+import { commandOf, today } from '../../test/bed/versions.ts';
 import { runTradewind } from '../../test/run-tradewind.ts';
 
-const TRADEWIND = fileURLToPath(new URL('../../platform/cli/tradewind', import.meta.url));
 const RECOVER_WITHIN_MS = 300_000;
 
 export interface Ended {
@@ -53,13 +50,14 @@ export class CommandLine {
 
   recover(...flags: string[]): { ended: Promise<Ended>; kill(signal: NodeJS.Signals): void } {
     const env = { ...process.env, ...this.#env };
-    const child = spawn(TRADEWIND, ['recover', '--json', ...flags], { env, timeout: RECOVER_WITHIN_MS });
-    const ended = Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]).then(([out, err]) => ({
-      end: child.exitCode ?? child.signalCode!,
-      out,
-      err: err.trim(),
-    }));
-    return { ended, kill: (signal) => void child.kill(signal) };
+    const { child, ended } = new Launched(commandOf(today), ['recover', '--json', ...flags], {
+      env,
+      timeout: RECOVER_WITHIN_MS,
+    });
+    return {
+      ended: ended.then(({ code, out, err }) => ({ end: code ?? child.signalCode!, out, err: err.trim() })),
+      kill: (signal) => void child.kill(signal),
+    };
   }
 
   async #json<Result>(...args: string[]): Promise<Result> {

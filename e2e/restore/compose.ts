@@ -4,9 +4,9 @@ import { startCompose, type ComposePlatform } from '@tradewind/compose/platform.
 import type { ComposeContainer } from '@tradewind/compose/servers/containers.ts';
 import { composeDown, docker } from '@tradewind/compose/servers/docker.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
+import type { Bed } from '../../test/bed/bed.ts';
+import { prepareShopOnCompose } from '../../test/bed/shop.ts';
 import { waitUntil } from '../../test/wait-until.ts';
-import { prepareCompose } from '../harness/compose-test-bed.ts';
-import removeContainersAtExit from '../harness/containers.js';
 import { dumpCommands, replaceCommands } from './dumps.ts';
 import type { Site } from './site.ts';
 
@@ -25,12 +25,12 @@ export interface ComposeSite extends Site {
 }
 
 /** Starts the shop on servers in containers, as `make up-compose` does. */
-export async function openComposeSite(): Promise<ComposeSite> {
-  removeContainersAtExit();
+export async function openComposeSite(bed: Bed): Promise<ComposeSite> {
   const [port = 0] = await findFreePorts(1);
-  const options = { ...(await prepareCompose('restore')), port };
+  const options = { ...(await prepareShopOnCompose('restore', bed.folder)), port };
+  bed.defer(() => composeDown({ name: options.project! }, { volumes: true }));
   let running: ComposePlatform | undefined = await startCompose(options);
-  const { folder, containers, project } = running;
+  const { folder, containers } = running;
   const [kafka, postgres] = ['kafka', 'postgres'].map((name) => containers.find((each) => each.name === name)!);
   const restartKafka = (command: string) => restartAfter(kafka!, command).then(() => waitForBrokers(folder));
   const site: ComposeSite = {
@@ -59,8 +59,8 @@ export async function openComposeSite(): Promise<ComposeSite> {
       await running?.stop();
       running = undefined;
     },
-    close: () => site.stopServices().finally(() => composeDown(project, { volumes: true })),
   };
+  bed.defer(site.stopServices);
   return site;
 }
 

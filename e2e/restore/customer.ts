@@ -21,7 +21,7 @@ export class Customer {
   }
 
   /** Registers customer and products, and starts ordering. @returns a function that ends the load */
-  async start(perSecond: number): Promise<() => Promise<void>> {
+  async start(perSecond: number): Promise<() => Promise<unknown>> {
     await Promise.all([
       this.#orders.addCustomer(this.#id),
       this.#orders.addProduct(this.#scarce, UNITS),
@@ -90,7 +90,7 @@ export class Customer {
   }
 
   #readScarce(): Promise<Evidence['scarce']> {
-    return this.#orders.read(`/products/${this.#scarce}`);
+    return this.#orders.client.call(`/products/${this.#scarce}`);
   }
 
   #waitUntilSold(units: number): Promise<void> {

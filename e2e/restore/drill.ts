@@ -35,7 +35,7 @@ export async function drill<Site extends { folder: string; reach?: Reach }>(
 ): Promise<Outcome> {
   const reach = site.reach ?? reachFolder(site.folder);
   const orders = new Orders(reach.gateway, await reach.tradewind.token());
-  const late = setTimeout(() => orders.close(), CASE_WITHIN_MS);
+  const late = setTimeout(() => orders.client.close(), CASE_WITHIN_MS);
   const run = new Drill(site, reach, played, orders);
   try {
     await run.play({ perSecond, say });
@@ -43,7 +43,7 @@ export async function drill<Site extends { folder: string; reach?: Reach }>(
     run.outcome.problems.push(error instanceof Error ? error.message : String(error));
   } finally {
     clearTimeout(late);
-    orders.close();
+    await orders.client.close();
   }
   return { ...run.outcome, orders: orders.accepted.size };
 }

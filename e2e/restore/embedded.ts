@@ -1,21 +1,20 @@
-import { chmodSync, mkdtempSync } from 'node:fs';
 import { embeddedDatabasesOf } from '@tradewind/running-system/databases.ts';
 import type { RunningServices } from '@tradewind/running-system/platform.ts';
 import { openHost } from '@tradewind/start/host.ts';
 import { startServices, toAnnouncement } from '@tradewind/start/services.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
 import { shop } from '@tradewind/shop/loaded.ts';
-import pg from 'pg';
+import type { Bed } from '../../test/bed/bed.ts';
+import { connectTo } from '../../test/database.ts';
 import type { Site } from './site.ts';
 import { backUpAsTemplates } from './templates.ts';
 
 /** Starts the shop in one process, as `tradewind start` does. */
-export async function openEmbeddedSite(): Promise<Site> {
-  const data = mkdtempSync('/var/tmp/tradewind-restore-');
-  chmodSync(data, 0o755);
+export async function openEmbeddedSite(bed: Bed): Promise<Site> {
   const [port = 0] = await findFreePorts(1);
   const say = () => undefined;
-  const host = await openHost({ data, system: shop.name, port, say });
+  const host = await openHost({ data: bed.folder, system: shop.name, port, say });
+  bed.defer(() => host.close());
   const { folder } = host;
   const databases = await host.openDatabases(embeddedDatabasesOf(shop));
   let running: RunningServices | undefined;
@@ -31,8 +30,8 @@ export async function openEmbeddedSite(): Promise<Site> {
       await running?.stop();
       running = undefined;
     },
-    close: () => site.stopServices().finally(() => host.close()),
   };
+  bed.defer(site.stopServices);
   await site.startServices();
   return site;
 }
@@ -42,8 +41,7 @@ export async function openEmbeddedSite(): Promise<Site> {
  * released, as after a broken connection.
  */
 async function blockLog(url: string): Promise<() => Promise<void>> {
-  const client = new pg.Client({ connectionString: url });
-  await client.connect();
+  const client = await connectTo(url);
   await client.query('set idle_in_transaction_session_timeout = 0; begin; lock log.partitions in exclusive mode');
   return async () => {
     await client.query(

@@ -1,6 +1,6 @@
 import { readAnnouncement } from '@tradewind/running-system/data-folder.ts';
 import { STATUS_PATH, type ProcessReport } from '@tradewind/chassis/http/status.ts';
-import { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
+import { sql } from '../../test/database.ts';
 import { CommandLine } from './command-line.ts';
 
 /** The ways by which a drill reaches a running shop. */
@@ -22,11 +22,7 @@ export function reachFolder(folder: string): Reach {
     // TOPOLOGY is cleared: here it only selects the test cases, and the commands learn the topology from the folder.
     tradewind: new CommandLine(folder, { TOPOLOGY: '' }),
     databases: Object.keys(platform().databases),
-    async select(database, query) {
-      const client = new PostgresClient({ url: platform().databases[database]!, queryTimeoutMs: 60_000 });
-      await client.connect();
-      return (await client.query<Record<string, string>>(query).finally(() => client.end())).rows;
-    },
+    select: (database, query) => sql(platform().databases[database], query),
     readReports: async () => (await Promise.all(Object.values(platform().admin ?? {}).map(fetchReports))).flat(),
   };
 }

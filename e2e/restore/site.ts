@@ -9,5 +9,4 @@ export interface Site {
   /** Stops the services, and starts them again on the same port. */
   stopServices(): Promise<void>;
   startServices(): Promise<void>;
-  close(): Promise<void>;
 }

@@ -1,6 +1,7 @@
-import { RetryingClient } from '@tradewind/client/client.ts';
+import { describeFailures, type Answer, type Client } from '../../test/bed/client.ts';
+import type { Verdict } from '../../test/bed/experiment.ts';
+import { startLoad } from '../../test/bed/load.ts';
 import { waitUntil } from '../../test/wait-until.ts';
-import { RETRY_WINDOW_MS } from '../harness/compose-test-bed.ts';
 
 /** A show begins a day and this long after it is announced, so that its reminders are due while processes are killed. */
 const REMINDED_AFTER_MS = 10_000;
@@ -18,61 +19,47 @@ const VENUES = ['north', 'south'];
 export class Buyers {
   /** The ids of the accepted orders. */
   readonly orders: string[] = [];
-  readonly #client: RetryingClient;
-  readonly #failures: string[] = [];
+  readonly #client: Client;
+  readonly #failures: Answer[] = [];
   #members = 0;
 
-  constructor(origin: () => string, token: string) {
-    this.#client = new RetryingClient({
-      origin,
-      token: () => Promise.resolve(token),
-      retryWindowMs: RETRY_WINDOW_MS,
-    });
+  constructor(client: Client) {
+    this.#client = client;
   }
 
   /** Starts visits at a steady rate. @returns what ends that */
-  start(perSecond: number): () => Promise<void> {
-    const visits: Promise<void>[] = [];
-    const timer = setInterval(() => visits.push(this.#visit(visits.length)), 1_000 / perSecond);
-    return async () => {
-      clearInterval(timer);
-      await Promise.all(visits);
-    };
+  start(perSecond: number): () => Promise<unknown> {
+    return startLoad({ perSecond }, (turn) => this.#visit(turn));
   }
 
   /** Waits until all sagas have ended, and compares their numbers with the requests that were accepted. */
-  async judge(): Promise<{ holds: boolean; says: string }> {
-    const list = async (saga: string) =>
-      (await this.#client.send({ method: 'GET', path: `/sagas/${saga}?limit=0&countEnded=true` })).body as SagaList;
+  async judge(): Promise<Verdict> {
+    const list = (saga: string) => this.#client.call<SagaList>(`/sagas/${saga}?limit=0&countEnded=true`);
     const read = () => Promise.all([list('order'), list('reminder'), list('renewal')]);
     const haveEnded = async () =>
       (await read()).every(({ counts }) => Object.values(counts).every((open) => open === 0));
     await waitUntil('all sagas have ended', haveEnded, { withinMs: 240_000, everyMs: 2_000 });
     const [{ ended: orders }, { ended: reminders }, { ended: renewals }] = await read();
-    const late = await this.#client.send({
-      method: 'GET',
-      path: '/sagas/order?state=cancelled&reason=step-timed-out&limit=200',
-    });
+    const late = await this.#client.call<SagaList>('/sagas/order?state=cancelled&reason=step-timed-out&limit=200');
     const expected = [this.orders.length, 2 * orders.confirmed, this.#members, 0];
     const found = [orders.confirmed + orders.cancelled, reminders.confirmed, renewals.confirmed, this.#failures.length];
     return {
       holds: expected.join() === found.join(),
       says:
         `${this.orders.length} orders accepted, ${orders.confirmed} confirmed and ${orders.cancelled} cancelled, ` +
-        `${(late.body as SagaList).sagas.length} of them by a timeout; ` +
+        `${late.sagas.length} of them by a timeout; ` +
         `${reminders.confirmed} reminders for two shows each; ${renewals.confirmed} first fees of ${this.#members} members; ` +
-        `${this.#failures.length} requests failed. ${this.#failures.slice(0, 3).join(' ')}`,
+        `failed requests: ${describeFailures(this.#failures)}`,
     };
   }
 
   /** Compares each order's row, and the seats of its shows, with what follows from its number. */
-  async judgeRows(): Promise<{ holds: boolean; says: string }> {
+  async judgeRows(): Promise<Verdict> {
     const wrong: string[] = [];
     for (const order of this.orders) {
       const [venue, orderId = ''] = order.split('/');
       const number = Number(orderId.slice('order-'.length));
-      const read = async (path: string) =>
-        (await this.#client.send({ method: 'GET', path: `${path}tenant=${venue}` })).body;
+      const read = (path: string) => this.#client.call(`${path}tenant=${venue}`);
       const { items } = (await read(`/orders?customerId=customer-${number}&`)) as { items: { status: string }[] };
       const { taken, last } = (await read(`/shows/opera-${number}/seats?`)) as { taken: number[]; last?: string };
       const isDeclined = CARDS[number % CARDS.length] === 'expired' && number % 6 !== 0;
@@ -88,10 +75,6 @@ export class Buyers {
     }
     const says = `${wrong.length} of ${this.orders.length} orders have a wrong row. ${wrong.slice(0, 3).join(' ')}`;
     return { holds: wrong.length === 0, says };
-  }
-
-  close(): Promise<void> {
-    return this.#client.close();
   }
 
   /** Announces two shows, and orders three seats in them. Each fifth order asks for a seat twice, and each third buyer subscribes. */
@@ -115,9 +98,8 @@ export class Buyers {
   }
 
   async #post(path: string, key: string, body: object): Promise<boolean> {
-    const reply = await this.#client.send({ method: 'POST', path, key, body }).catch((error: Error) => error);
-    if ('status' in reply && reply.status < 300) return true;
-    this.#failures.push(`POST ${path} ${key}: ${'status' in reply ? JSON.stringify(reply.body) : reply.message}`);
-    return false;
+    const answer = await this.#client.send(path, body, { key });
+    if (!answer.ok) this.#failures.push(answer);
+    return answer.ok;
   }
 }

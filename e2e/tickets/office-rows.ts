@@ -1,5 +1,5 @@
-import type { RetryingClient } from '@tradewind/client/client.ts';
-import type { Envelope } from '@tradewind/messages/envelope.ts';
+import type { Client } from '../../test/bed/client.ts';
+import { readLog } from '../harness/read-log.ts';
 
 interface Fields {
   orderId: string;
@@ -13,14 +13,9 @@ interface Fields {
  * Works out the lines of a venue's back-office list from the start of the log, without the projection's code.
  * @param nameOf gives a customer's last name, since the log has it sealed.
  */
-export async function foldOfficeRows(
-  client: RetryingClient,
-  venue: string,
-  nameOf: (id: string) => string,
-): Promise<string[]> {
-  const events = [...(await readLog(client, 'shows')), ...(await readLog(client, 'sales'))].filter(
-    ({ tenant }) => tenant === venue,
-  );
+export async function foldOfficeRows(client: Client, venue: string, nameOf: (id: string) => string): Promise<string[]> {
+  const logged = [await readLog(client, 'shows'), await readLog(client, 'sales')].flatMap(({ events }) => events);
+  const events = [...new Map(logged.map((each) => [each.id, each])).values()].filter(({ tenant }) => tenant === venue);
   const dataOf = (type: string) =>
     events.flatMap((each) => (each.type === `tradewind.${type}.v1` ? (each.data as Fields) : []));
   const titles = new Map(dataOf('shows.announced').map(({ showId, title }) => [showId, title]));
@@ -39,15 +34,4 @@ export async function foldOfficeRows(
     ),
   );
   return rows.sort();
-}
-
-async function readLog(client: RetryingClient, service: string): Promise<Envelope[]> {
-  const all = new Map<string, Envelope>();
-  for (let cursor = '', more = true; more;) {
-    const { body } = await client.send({ method: 'GET', path: `/log/${service}?limit=500${cursor}` });
-    const page = body as { events: Envelope[]; nextCursor: string; more: boolean };
-    for (const event of page.events) all.set(event.id, event);
-    [cursor, more] = [`&cursor=${page.nextCursor}`, page.more];
-  }
-  return [...all.values()];
 }

@@ -1,16 +1,15 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
+import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Launched } from '@tradewind/host/launch.ts';
 import { kubectl } from '@tradewind/kubernetes/kubectl.ts';
 import { resolveCluster } from '@tradewind/kubernetes/kubectl/cluster.ts';
+import { Bed } from '../../test/bed/bed.ts';
+import { Client } from '../../test/bed/client.ts';
+import { installProject } from '../../test/bed/install.ts';
 import { waitUntil } from '../../test/wait-until.ts';
-import { packTradewind, UsersProject } from '../harness/users-project.ts';
 import { hangPod } from '../kind/from-git/hang-pod.ts';
 import { untilReady } from '../kind/harness/pods.ts';
-import { callerOf, type Call } from '../kind/own-system/guests.ts';
 import { Buyers } from './buyers.ts';
 
 // The script of `make e2e-skaffold`: it installs examples/tickets from the tarball, runs the real `skaffold dev` on the
@@ -21,15 +20,14 @@ const DEPLOYED_WITHIN_MS = 1_200_000;
 const PAUSE_MS = 8_000;
 
 const cluster = resolveCluster('kind', { CLUSTER: process.env.CLUSTER });
-const scratch = mkdtempSync(path.join(tmpdir(), 'tradewind-skaffold-'));
-const tickets = new UsersProject(path.join(scratch, 'tickets'), { TOPOLOGY: 'kind', CONTEXT: cluster.context });
+const bed = new Bed('skaffold');
+bed.isKept = process.env.E2E_KEEP === '1';
+const tickets = await installProject(bed, { example: 'tickets', env: { TOPOLOGY: 'kind', CONTEXT: cluster.context } });
 const listPods = () =>
   kubectl(cluster, ['get', 'pods', '--selector', 'app.kubernetes.io/component=service', '--output', 'name']);
 let skaffold: Launched | undefined;
 
 try {
-  await tickets.install(await packTradewind(scratch));
-  tickets.copyExample('tickets');
   tickets.write('deploy/small.yaml', readFileSync(new URL('../kind/from-git/values.yaml', import.meta.url), 'utf8'));
   const moreValues = [
     'deploy/chart/values-scaling.yaml',
@@ -40,12 +38,12 @@ try {
   await tickets.tradewind('cluster', 'up');
   const origin = await startSkaffold();
   const token = await tickets.tradewind('token', '--tenant', 'north', '--customer', 'olga', '--roles', 'organiser');
-  const call = callerOf(origin, token);
+  const client = new Client({ origin: () => origin, token, retryForMs: 0 });
   await untilReady(cluster, 'shows', { count: 2, withinMs: 180_000 });
   const pods = await listPods();
-  for (const word of ['first', 'second', 'third']) await saveRule(call, word);
+  for (const word of ['first', 'second', 'third']) await saveRule(client, word);
   assert.deepEqual(await listRestarted(pods), ['console', 'shows']);
-  await saveRoute(call);
+  await saveRoute(client);
   await saveMigration();
   const remaining = await listPods();
   assert.deepEqual(
@@ -57,8 +55,7 @@ try {
   console.log('ok the ledger holds');
 } finally {
   await skaffold?.stop('SIGINT');
-  if (process.env.E2E_KEEP === '1') console.log(`The project stays in ${scratch}, and its release stays too.`);
-  else rmSync(scratch, { recursive: true });
+  await bed.close();
 }
 
 async function startSkaffold(): Promise<string> {
@@ -78,11 +75,12 @@ async function startSkaffold(): Promise<string> {
 }
 
 async function hangUnderLoad(origin: string): Promise<void> {
-  const buyers = new Buyers(() => origin, await tickets.tradewind('token', '--role', 'operator'));
+  const token = await tickets.tradewind('token', '--role', 'operator');
+  const buyers = new Buyers(new Client({ origin: () => origin, token }));
   const stopLoad = buyers.start(0.5);
   await sleep(PAUSE_MS);
   console.log(`ok ${await hangPod(cluster, 'shows').finally(stopLoad)}`);
-  const { holds, says } = await buyers.judge().finally(() => buyers.close());
+  const { holds, says } = await buyers.judge();
   assert.ok(holds, says);
   console.log(`ok ${says}`);
 }
@@ -96,19 +94,19 @@ async function timeSave(what: string, [file, text]: [string, string], runs: () =
   console.log(`ok ${what} runs ${((Date.now() - savedAt) / 1_000).toFixed(1)} s after the save`);
 }
 
-function saveRule(call: Call, word: string): Promise<void> {
+function saveRule(client: Client, word: string): Promise<void> {
   const text = tickets
     .read('shows.ts')
     .replace(/shows\.Announced\(.*?\)/, `shows.Announced({ ...announced, title: '${word}' })`);
   return timeSave(`the ${word} rule`, ['shows.ts', text], async () => {
     const show = { showId: `show-${Date.now()}`, title: 'Carmen', startsAt: '2099-05-01T19:00:00Z', price: 1 };
-    return (await call('POST', '/shows', show)).text.includes(`"${word}"`);
+    return JSON.stringify((await client.send('/shows', show)).body).includes(`"${word}"`);
   });
 }
 
-function saveRoute(call: Call): Promise<void> {
+function saveRoute(client: Client): Promise<void> {
   const text = tickets.read('shows.ts').replace("get('/shows',", "get('/programme',");
-  return timeSave('a new route', ['shows.ts', text], async () => (await call('GET', '/programme')).status === 200);
+  return timeSave('a new route', ['shows.ts', text], async () => (await client.send('/programme')).status === 200);
 }
 
 function saveMigration(): Promise<void> {

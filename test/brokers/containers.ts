@@ -2,6 +2,7 @@ import { execFile } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { controlContainer, type ComposeContainer } from '@tradewind/compose/servers/containers.ts';
 import { docker } from '@tradewind/compose/servers/docker.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
 import { imageOf } from './images.ts';
@@ -13,25 +14,11 @@ const READY_WITHIN_MS = 90_000;
 const proxiedByNobody = 1;
 
 /** A server in a container of ours. Its ports stay the same when it is started again. */
-export interface ServerContainer {
-  id: string;
-  /**
-   * Runs `docker kill` on the container.
-   * @param signal default KILL
-   */
-  kill(signal?: string): Promise<void>;
+export interface ServerContainer extends Omit<ComposeContainer, 'name'> {
   /** Starts the container, and resolves when the server answers. */
   start(): Promise<void>;
   /** Kills and restarts the container, and resolves when the server answers. */
   restart(): Promise<void>;
-  /** Freezes all processes of the container. Their connections stay open. */
-  pause(): Promise<void>;
-  unpause(): Promise<void>;
-  /**
-   * Runs a command in the container.
-   * @returns its output.
-   */
-  exec(...command: string[]): Promise<string>;
   remove(): Promise<void>;
 }
 
@@ -218,10 +205,7 @@ async function run(
     await docker('start', id);
     await untilReady(since);
   };
-  const kill = async (signal = 'KILL'): Promise<void> => {
-    await docker('kill', '--signal', signal, id);
-    if (signal === 'KILL') await docker('wait', id);
-  };
+  const container = controlContainer(id);
   const remove = async (): Promise<void> => void (await docker('rm', '-f', '-v', id));
   try {
     await untilReady(began);
@@ -229,17 +213,5 @@ async function run(
     await remove();
     throw error;
   }
-  return {
-    id,
-    kill,
-    start,
-    remove,
-    async restart() {
-      await kill();
-      await start();
-    },
-    pause: async () => void (await docker('pause', id)),
-    unpause: async () => void (await docker('unpause', id)),
-    exec: (...words) => docker('exec', id, ...words),
-  };
+  return { ...container, start, remove, restart: () => container.kill().then(start) };
 }

@@ -21,8 +21,8 @@ export interface TcpProxy {
 export async function startTcpProxy(target: () => NetConnectOpts, port = 0): Promise<TcpProxy> {
   const sockets = new Set<Socket>();
   let partitioned = false;
-  const server = createServer((client) => {
-    const upstream = connect(target());
+  const server = createServer({ noDelay: true }, (client) => {
+    const upstream = connect(target()).setNoDelay();
     const pair = [client, upstream];
     client.pipe(upstream);
     upstream.pipe(client);

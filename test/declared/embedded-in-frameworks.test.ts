@@ -16,8 +16,7 @@ import {
   z,
   type Embedded,
 } from 'tradewind';
-import { testDatabase } from '../database.ts';
-import { sql } from '../system-on-postgres.ts';
+import { testDatabase, sql } from '../database.ts';
 import { waitUntil } from '../wait-until.ts';
 
 const sale = z.object({ saleId: z.string(), note: z.string() });

@@ -2,8 +2,8 @@ import { expect, test } from '@jest/globals';
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { forEachConcurrently } from '@tradewind/client/for-each-concurrently.ts';
 import fc from 'fast-check';
+import { isInstalled } from '../describe-with.ts';
 import { SEARCH_TIMEOUT_MS, searchRuns } from './runs.ts';
-import { hasPgBouncer } from './silence/pgbouncer.ts';
 import { listStatements, play, type Case } from './silence/play.ts';
 
 const LEVELS = ['read committed', 'repeatable read', 'serializable'];
@@ -28,7 +28,7 @@ async function listCases(isPooled: boolean): Promise<Case[]> {
 test(
   'when a process falls silent at a statement, its locks end and a second process goes on',
   async () => {
-    const all = [...(await listCases(false)), ...(IS_LONG && hasPgBouncer() ? await listCases(true) : [])];
+    const all = [...(await listCases(false)), ...(IS_LONG && isInstalled('pgbouncer') ? await listCases(true) : [])];
     const { numRuns, seed } = searchRuns({ quick: 1, long: all.length });
     const size = Math.min(numRuns, all.length);
     const [drawn = []] = fc.sample(fc.shuffledSubarray(all, { minLength: size, maxLength: size }), {

@@ -1,3 +1,4 @@
+import { globSync } from 'node:fs';
 import base from '../../jest.config.js';
 
 const { ONLY: only = '', E2E_SHORT: short, SYSTEM: system } = process.env;
@@ -5,6 +6,11 @@ const { ONLY: only = '', E2E_SHORT: short, SYSTEM: system } = process.env;
 const file = only.replace(/-(killed|stopped|restarted)$/, '-down');
 /** The files that know the shop: its services, its orders or its users. Some need no system at all. */
 const OF_THE_SHOP = '/e2e/(customers|inventory|notifications|order|payments|wrong-|disk-full|rabbitmq-killed-often)';
+
+if (globSync(`e2e/{,hotel/}${file}*.test.ts`, { cwd: base.rootDir }).length === 0) {
+  console.error(`ONLY=${only} names no file of e2e/experiments, and no test of e2e/. e2e/README.md lists both.`);
+  process.exit(2);
+}
 
 /** Runs the failure tests of the whole platform in containers and processes, one file after another. */
 export default {

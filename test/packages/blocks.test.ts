@@ -2,7 +2,8 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { InstallFolder, ROOT } from './install-folder.ts';
+import { ROOT } from '../bed/versions.ts';
+import { InstallFolder } from './install-folder.ts';
 
 const blocks = ['log', 'tasks', 'event-store', 'chassis', 'resilience'];
 const read = (...names: string[]) => readFileSync(path.join(ROOT, ...names), 'utf8');
@@ -30,7 +31,7 @@ function exampleIn(folder: string): string {
 function expectToPrintItsComments(file: string, program: string): void {
   const said = [...program.matchAll(/(?:^|; )\/\/ (.*)$/gm)].map(([, line]) => line);
   expect(said).not.toEqual([]);
-  expect(elsewhere.run(process.execPath, file).trimEnd().split('\n')).toEqual(said);
+  expect(elsewhere.runSync(process.execPath, file).trimEnd().split('\n')).toEqual(said);
 }
 
 test('a program of release 0.2.0 runs on the six tarballs that it names', () => {
@@ -58,6 +59,6 @@ describe('with all tarballs', () => {
         const [old, now] = await Promise.all(['events', 'messages'].map((each) => import(\`@tradewind/\${each}/\${file}.js\`)));
         console.log(old[name] === now[name] && now[name].name);
       }`;
-    expect(elsewhere.run(process.execPath, '--input-type=module', '--eval', program)).toBe('CodedError\nRefusal\n');
+    expect(elsewhere.runSync(process.execPath, '--input-type=module', '--eval', program)).toBe('CodedError\nRefusal\n');
   });
 });

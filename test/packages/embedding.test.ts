@@ -2,9 +2,10 @@ import { once } from 'node:events';
 import { cpSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
-import { startPostgres, type PostgresServer } from '@tradewind/start/postgres/server.ts';
-import pg from 'pg';
-import { Launched } from '@tradewind/host/launch.ts';
+import type { PostgresServer } from '@tradewind/start/postgres/server.ts';
+import type { Launched } from '@tradewind/host/launch.ts';
+import { startDatabaseServer } from '../bed/postgres.ts';
+import { sql } from '../database.ts';
 import { waitUntil } from '../wait-until.ts';
 import { InstallFolder } from './install-folder.ts';
 
@@ -13,14 +14,12 @@ let server: PostgresServer | undefined;
 let app: Launched | undefined;
 afterAll(async () => {
   await app?.stop('SIGKILL');
-  await server?.stop();
-  project.remove();
+  await project.remove();
 });
 
 /** Starts the example by a plain `node`, and returns its origin. */
 async function startApp(databaseUrl: string): Promise<string> {
-  const env = { ...project.env, DATABASE_URL: databaseUrl, PORT: '0' };
-  const started = (app = new Launched(process.execPath, ['app.ts'], { cwd: project.folder, env }));
+  const started = (app = project.with({ DATABASE_URL: databaseUrl, PORT: '0' }).launch(process.execPath, 'app.ts'));
   await started.waitUntil('the application listens', () => started.out.endsWith('}\n'));
   return `http://127.0.0.1:${(JSON.parse(started.out) as { port: number }).port}`;
 }
@@ -29,13 +28,9 @@ test('an Express application of 30 lines books a room; rolled back, its transact
   cpSync(path.join(project.folder, 'node_modules/tradewind/examples/express-app'), project.folder, { recursive: true });
   expect(project.read('app.ts').trimEnd().split('\n')).toHaveLength(30);
   expect(project.read('node_modules/tradewind/docs/build/embedding.md')).toContain(project.read('app.ts'));
-  server = await startPostgres({ folder: path.join(project.folder, 'postgres'), say: () => undefined });
+  server = await startDatabaseServer(project.bed);
   const origin = await startApp(server.url('postgres'));
-  const database = new pg.Client({ connectionString: server.url('postgres') });
-  await database.connect();
-  await database
-    .query("insert into guests values ('ada', 'of-ada', 1), ('bob', 'of-bob', 0)")
-    .finally(() => database.end());
+  await sql(server.url('postgres'), "insert into guests values ('ada', 'of-ada', 1), ('bob', 'of-bob', 0)");
   const book = (session: string) => fetch(`${origin}/book/101`, { method: 'POST', headers: { session } });
   const bookingsOf = async (session: string) =>
     (
@@ -75,8 +70,8 @@ test('a second embed runs an edited file, and a bundle names the line that it ne
       if (roomId === 'b') await hotel.stop();
     }`,
   );
-  server ??= await startPostgres({ folder: path.join(project.folder, 'postgres'), say: () => undefined });
-  expect(project.run(process.execPath, 'reload.ts', server.url('postgres'))).toBe(
+  server ??= await startDatabaseServer(project.bed);
+  expect(project.runSync(process.execPath, 'reload.ts', server.url('postgres'))).toBe(
     'not yet\n{"roomId":"a"}\n{"roomId":"edited"}\n',
   );
   const bundling = [
@@ -87,6 +82,6 @@ test('a second embed runs an edited file, and a bundle names the line that it ne
     '--outfile=bundle.mjs',
     '--log-level=error',
   ];
-  project.run('node_modules/.bin/esbuild', ...bundling);
+  project.runSync('node_modules/.bin/esbuild', ...bundling);
   expect(project.spawn(process.execPath, ['bundle.mjs']).stderr).toContain("external: ['tradewind']");
 });

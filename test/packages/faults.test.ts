@@ -1,7 +1,8 @@
 import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
+import type { Client } from '../bed/client.ts';
+import type { EmbeddedSystem } from '../bed/topologies/embedded.ts';
 import { waitUntil } from '../wait-until.ts';
 import { InstallFolder } from './install-folder.ts';
-import { InstalledSystem } from './installed-system.ts';
 
 /** The mistakes of the system below, one a line, so that each has a line number of its own. */
 const MISTAKES = `export const mistakes: Record<string, (card: string) => void> = {
@@ -34,7 +35,8 @@ const CARD = 'private-card';
 const FORGOTTEN = 'mistakes.ts:8: the bank is down (nothing handles this rejection: is an await missing?)';
 
 let project: InstallFolder;
-let system: InstalledSystem | undefined;
+let system: EmbeddedSystem | undefined;
+let client: Client;
 beforeAll(() => {
   project = new InstallFolder().useSharedInstall();
   project.write('mistakes.ts', MISTAKES);
@@ -52,16 +54,18 @@ function tradewind(...args: string[]) {
   return { code: status, said: (stdout + stderr).trim() };
 }
 
-async function start(...flags: string[]): Promise<InstalledSystem> {
-  system = new InstalledSystem(project, 'system.ts');
-  await system.start(...flags);
+async function start(...flags: string[]): Promise<EmbeddedSystem> {
+  system = await project.launchFile('system.ts', ...flags);
+  // The issuer's key stays in the data folder, so one token serves all tests.
+  client = await system.connect({ retryForMs: 0, token: client?.options.token });
   return system;
 }
 
-async function expectLine(running: InstalledSystem, line: RegExp | string): Promise<void> {
-  const has = () => running.said.split('\n').some((each) => (line instanceof RegExp ? line.test(each) : each === line));
-  await waitUntil(String(line), has).catch(() => expect(running.said).toBe(line));
-  expect(running.said).not.toMatch(/^\s+at |\[object Object\]|private-card/m);
+async function expectLine(running: EmbeddedSystem, line: RegExp | string): Promise<void> {
+  const has = () =>
+    running.launched.err.split('\n').some((each) => (line instanceof RegExp ? line.test(each) : each === line));
+  await waitUntil(String(line), has).catch(() => expect(running.launched.err).toBe(line));
+  expect(running.launched.err).not.toMatch(/^\s+at |\[object Object\]|private-card/m);
 }
 
 test.each([
@@ -93,16 +97,16 @@ test.each([
 
 test('what an aggregate, a worker or a view throws is one line with its place, and a dead letter shows it', async () => {
   const running = await start();
-  expect(await running.call('/jobs', { jobId: 'decide-nothing', card: CARD })).toMatchObject({ status: 500 });
+  expect(await client.send('/jobs', { jobId: 'decide-nothing', card: CARD })).toMatchObject({ status: 500 });
   await expectLine(running, 'jobs: a request failed with 500: mistakes.ts:3: throws undefined');
-  await running.call('/jobs', { jobId: 'view-text', card: CARD });
+  await client.send('/jobs', { jobId: 'view-text', card: CARD });
   await expectLine(running, /^jobs: .* failed on an event: mistakes.ts:4: .*no bell$/);
-  await running.call('/runs', { jobId: 'work-object', card: CARD });
+  await client.send('/runs', { jobId: 'work-object', card: CARD });
   await expectLine(
     running,
     /^jobs: a task of jobs.work failed.*: mistakes.ts:2: throws \{"code":"declined","card":"\[hidden\]"\}$/,
   );
-  const list = () => running.tradewind('dead-letters', 'list');
+  const list = () => running.project.runSync(project.command, 'dead-letters', 'list');
   await waitUntil('a dead letter', () => list().includes('jobs.work'), { everyMs: 2_000, withinMs: 120_000 });
   expect(list()).toContain('{"code":"declined"');
   expect(project.read('data-of-system/platform.log')).not.toMatch(/\[object Object\]|private-card/);
@@ -115,9 +119,9 @@ test.each([
   'an uncaught error (%s) ends the system with one line and exit code 1, and the log has its stack',
   async (kind, line) => {
     const running = await start();
-    await running.call('/jobs', { jobId: `decide-${kind}`, card: CARD }).catch(() => undefined);
+    await client.send('/jobs', { jobId: `decide-${kind}`, card: CARD });
     await expectLine(running, `tradewind: ${line}`);
-    await waitUntil('the end', () => running.exitCode === 1);
+    await waitUntil('the end', () => running.launched.child.exitCode === 1);
     expect(project.read('data-of-system/platform.log')).toMatch(
       /"stack":"[^"]*mistakes\.ts:\d[^\n]*an error was not caught/,
     );
@@ -126,7 +130,7 @@ test.each([
 
 test('--watch tells a forgotten await, and waits for a save', async () => {
   const running = await start('--watch');
-  await running.call('/jobs', { jobId: 'decide-await', card: CARD }).catch(() => undefined);
+  await client.send('/jobs', { jobId: 'decide-await', card: CARD });
   await expectLine(running, `tradewind: ${FORGOTTEN}`);
   await expectLine(running, 'Nothing serves until a file is saved.');
 });
@@ -134,7 +138,7 @@ test('--watch tells a forgotten await, and waits for a save', async () => {
 test("a service's own process tells a forgotten await, and is started again", async () => {
   project.env['REPLICAS'] = '2';
   const running = await start();
-  await running.call('/jobs', { jobId: 'decide-await', card: CARD });
+  await client.send('/jobs', { jobId: 'decide-await', card: CARD });
   await expectLine(running, `jobs: ${FORGOTTEN}`);
   await expectLine(running, /^jobs(-2)? ended \(code 1\): starting it again/);
 });

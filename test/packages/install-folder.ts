@@ -1,21 +1,18 @@
-import { spawnSync } from 'node:child_process';
-import { chmodSync, globSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { globSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
-
-export const ROOT = path.resolve(import.meta.dirname, '../..');
+import { Bed } from '../bed/bed.ts';
+import { launch } from '../bed/launch.ts';
+import { Project } from '../bed/project.ts';
+import type { EmbeddedSystem } from '../bed/topologies/embedded.ts';
+import { ROOT } from '../bed/versions.ts';
 
 /** The project that `global-setup.js` has installed. Tests read it, and write elsewhere. */
 const SHARED = String(process.env['TRADEWIND_TEST_PROJECT']);
 
-/** A project outside of this repository that packages are installed in. */
-export class InstallFolder {
-  readonly #top = mkdtempSync('/var/tmp/tradewind-elsewhere-');
-  /** The folder in which commands run and files are written. */
-  folder = this.#top;
-  readonly env: NodeJS.ProcessEnv = { ...process.env, NODE_OPTIONS: '' };
-
+/** A project on a bed of its own, which can use the installation that these tests share. */
+export class InstallFolder extends Project {
   constructor() {
-    chmodSync(this.folder, 0o755);
+    super(new Bed('elsewhere'), '.');
     this.write('package.json', JSON.stringify({ type: 'module' }));
   }
 
@@ -30,7 +27,7 @@ export class InstallFolder {
    * @returns what the command printed
    */
   createProject(name: string): string {
-    const printed = this.run(path.join(SHARED, 'node_modules/.bin/tradewind'), 'new', name);
+    const printed = this.runSync(path.join(SHARED, 'node_modules/.bin/tradewind'), 'new', name);
     this.enter(name);
     return printed;
   }
@@ -39,33 +36,9 @@ export class InstallFolder {
     this.folder = path.join(this.folder, name);
   }
 
-  read(file: string): string {
-    return readFileSync(path.join(this.folder, file), 'utf8');
-  }
-
-  write(file: string, text: string): void {
-    writeFileSync(path.join(this.folder, file), text);
-  }
-
   /** Returns the tarballs in the folder whose names match, as `install` takes them. */
   tarballs(pattern: string): string[] {
     return globSync(`${pattern}.tgz`, { cwd: this.folder }).map((file) => `./${file}`);
-  }
-
-  install(...args: string[]): void {
-    this.run('npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', '--loglevel=error', ...args);
-  }
-
-  /**
-   * Runs a program in the project.
-   * @returns its output.
-   * @throws Error with that output if the exit code is not 0
-   */
-  run(program: string, ...args: string[]): string {
-    const { status, stdout, stderr, error } = this.spawn(program, args);
-    if (status !== 0)
-      throw error ?? new Error(`${[program, ...args].join(' ')} ended with ${status}:\n${stdout}${stderr}`);
-    return stdout;
   }
 
   /** Returns the first line of each error that the compiler finds. */
@@ -76,11 +49,18 @@ export class InstallFolder {
     return stdout.split('\n').filter((line) => /^\S/.test(line));
   }
 
-  remove(): void {
-    rmSync(this.#top, { recursive: true });
+  /** Starts a file's system, on a data folder of its own. */
+  launchFile(file: string, ...flags: string[]): Promise<EmbeddedSystem> {
+    return launch(this.with(), 'embedded', { args: [file, ...flags], data: `data-of-${path.parse(file).name}` });
   }
 
-  spawn(program: string, args: string[]) {
-    return spawnSync(program, args, { cwd: this.folder, encoding: 'utf8', env: this.env });
+  /** Runs `npm start` until it serves. @returns a function that stops it, as Ctrl-C in its terminal does */
+  async npmStart(manager = 'npm'): Promise<() => Promise<void>> {
+    const system = await launch(this.with(), 'embedded', { command: [manager, 'start'], isWrapped: true });
+    return () => system.close();
+  }
+
+  remove(): Promise<void> {
+    return this.bed.close();
   }
 }

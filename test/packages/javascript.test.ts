@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
-import { InstallFolder, ROOT } from './install-folder.ts';
+import { ROOT } from '../bed/versions.ts';
+import { InstallFolder } from './install-folder.ts';
 
 const project = new InstallFolder().useSharedInstall();
 afterAll(() => project.remove());

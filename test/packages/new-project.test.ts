@@ -21,7 +21,7 @@ test('a new project has the tarball that Tradewind came from, and the pages that
   expect([...links, `vendor/${tarball}`].filter((file) => !existsSync(path.join(project.folder, file)))).toEqual([]);
 });
 
-test('its tests pass', () => expect(project.run('npm', 'test')).toMatch(/^ℹ pass 5$/m));
+test('its tests pass', () => expect(project.runSync('npm', 'test')).toMatch(/^ℹ pass 5$/m));
 
 test('tradewind test ends with 1 after a failure, which names its line, and with 2 if there is no test', () => {
   project.write('accounts.test.ts', project.read('accounts.test.ts').replace('balance: 70', 'balance: 71'));

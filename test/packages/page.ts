@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { ROOT, type InstallFolder } from './install-folder.ts';
+import { ROOT } from '../bed/versions.ts';
+import type { InstallFolder } from './install-folder.ts';
 
 /** A step that a page of the manual asks its reader to take. */
 export type Instruction =

@@ -30,7 +30,7 @@ test('it says in one line what it leaves out', () => {
     status: 2,
     stderr: 'tradewind: tradewind-runtime has no command simulate: install the package tradewind for it\n',
   });
-  expect(project.run(tradewind, '--help')).toMatch(/^Commands:\n +serve /m);
+  expect(project.runSync(tradewind, '--help')).toMatch(/^Commands:\n +serve /m);
   expect(
     project.spawn('env', ['CONSOLE=on', 'DATABASE_URL=postgres://127.0.0.1/none', tradewind, 'serve']),
   ).toMatchObject({

@@ -2,15 +2,15 @@ import { cpSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';
-import { copyHotel, expectHotelToSurviveKill, typeErrorsWithHotel } from './hotel.ts';
-import { InstallFolder, ROOT } from './install-folder.ts';
-import { InstalledSystem } from './installed-system.ts';
+import { ROOT } from '../bed/versions.ts';
+import { expectHotelToSurviveKill, typeErrorsWithHotel } from './hotel.ts';
+import { InstallFolder } from './install-folder.ts';
 import { writeFilesOf } from './page.ts';
 
 let elsewhere: InstallFolder;
 beforeAll(() => {
   elsewhere = new InstallFolder().useSharedInstall();
-  copyHotel(elsewhere);
+  elsewhere.copyExample('hotel');
   cpSync(path.join(ROOT, 'examples/express-app'), path.join(elsewhere.folder, 'express-app'), { recursive: true });
   writeFilesOf('docs/build/parts.md', elsewhere);
   elsewhere.write('by-hand.ts', BY_HAND);
@@ -51,7 +51,7 @@ void (() => api.get('/rooms'));
 `;
 
 test('the demo runs where the package was installed, and the ledger holds', () => {
-  const report = elsewhere.run('npx', 'tradewind', 'demo', '--once', '--orders', '200', '--port', '0', '--json');
+  const report = elsewhere.runSync('npx', 'tradewind', 'demo', '--once', '--orders', '200', '--port', '0', '--json');
   const { verdict, outcomes } = JSON.parse(report) as {
     verdict: CheckResult;
     outcomes: { byKind: Record<string, number> };
@@ -94,33 +94,33 @@ test('a plain node runs a test that imports tradewind and tradewind/testing', ()
      import rooms from './rooms.ts';
      test('rooms', () => assert.throws(() => given(rooms), /takes an aggregate/));`,
   );
-  expect(elsewhere.run(process.execPath, '--test', '--test-reporter=tap', 'own.test.ts')).toContain('# pass 1');
-  expect(elsewhere.run(process.execPath, '--import', 'tradewind', 'by-hand.ts')).toBe('');
+  expect(elsewhere.runSync(process.execPath, '--test', '--test-reporter=tap', 'own.test.ts')).toContain('# pass 1');
+  expect(elsewhere.runSync(process.execPath, '--import', 'tradewind', 'by-hand.ts')).toBe('');
 });
 
 test('the typed client books a room under a plain node, and its bundle for a browser has no code of a server', async () => {
-  const hotel = new InstalledSystem(elsewhere, 'system.ts');
+  const hotel = await elsewhere.launchFile('system.ts');
   try {
-    await hotel.start();
-    expect(elsewhere.run(process.execPath, 'guest.ts', JSON.stringify(hotel.access))).toBe('cancelled\n');
+    const access = { url: hotel.origin(), token: await hotel.project.tradewind('token', '--role', 'operator') };
+    expect(elsewhere.runSync(process.execPath, 'guest.ts', JSON.stringify(access))).toBe('cancelled\n');
   } finally {
     await hotel.close();
     rmSync(path.join(elsewhere.folder, 'data-of-system'), { recursive: true, force: true });
   }
-  const bundle = elsewhere.run('npx', 'esbuild', 'guest.ts', '--bundle', '--format=esm', '--minify');
+  const bundle = elsewhere.runSync('npx', 'esbuild', 'guest.ts', '--bundle', '--format=esm', '--minify');
   expect(bundle.length).toBeLessThan(15_000);
 });
 
 test('the hotel is killed under load, starts again, and its ledger holds', () => expectHotelToSurviveKill(elsewhere));
 
 test('parts by hand answer through the gateway, and their Problem is the one that the command knows', async () => {
-  const office = new InstalledSystem(elsewhere, 'by-hand.ts');
+  const office = await elsewhere.launchFile('by-hand.ts');
   try {
-    await office.start();
-    expect((await office.call('/reports/mine/2026')).body).toMatchObject({ year: '2026', for: { role: 'operator' } });
-    expect((await office.call('/greetings/ada')).body).toEqual({ text: 'Welcome, ada' });
-    expect(await office.call('/greetings/mallory')).toMatchObject({ status: 403, body: { code: 'guest-banned' } });
-    expect(await office.call('/closed')).toMatchObject({ status: 403, body: { detail: 'Closed today.' } });
+    const client = await office.connect();
+    expect((await client.send('/reports/mine/2026')).body).toMatchObject({ year: '2026', for: { role: 'operator' } });
+    expect((await client.send('/greetings/ada')).body).toEqual({ text: 'Welcome, ada' });
+    expect(await client.send('/greetings/mallory')).toMatchObject({ status: 403, body: { code: 'guest-banned' } });
+    expect(await client.send('/closed')).toMatchObject({ status: 403, body: { detail: 'Closed today.' } });
   } finally {
     await office.close();
   }

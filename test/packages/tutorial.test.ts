@@ -1,7 +1,6 @@
 import { afterAll, expect, test } from '@jest/globals';
 import { waitUntil } from '../wait-until.ts';
 import { InstallFolder } from './install-folder.ts';
-import { npmStart } from './npm-start.ts';
 import { applyEdit, instructionsIn, writeFilesOf, type Instruction } from './page.ts';
 
 const BROKEN = 'only confirmed bookings are paid';
@@ -11,7 +10,7 @@ let isFixed = false;
 let failedSeed: string | undefined;
 afterAll(async () => {
   await stop?.();
-  project.remove();
+  await project.remove();
 });
 
 /** Masks the numbers, times and column widths in a line, which differ from run to run. */
@@ -38,14 +37,14 @@ async function run(command: string, shown: string[]): Promise<void> {
   if (/^npx --package .* new hotel$/.test(command)) return void project.createProject('hotel');
   if (command === 'cd hotel') return;
   if (command === 'npm install') return void project.useSharedInstall();
-  if (command === 'npm start') return void (stop = await npmStart(project));
+  if (command === 'npm start') return void (stop = await project.npmStart());
   if (command.includes(' simulate ')) {
     await stop?.();
     if (!isFixed) return expectBreach(command, shown);
   }
   // After the fix, it is enough to play the seed that had the breach, and some more.
   const shortened = command.replace('--seeds 200', `--seeds 5 --from ${failedSeed}`);
-  const missing = () => missingIn(project.run('sh', '-c', shortened), shown);
+  const missing = () => missingIn(project.runSync('sh', '-c', shortened), shown);
   // The test waits here, as a reader would, who types more slowly than a saga runs.
   if (/ (GET|show) /.test(command))
     await waitUntil(command, () => missing().length === 0).catch(() => expect(missing()).toEqual([]));
@@ -67,6 +66,6 @@ test('the tutorial leads from an empty folder to a bug that a seed finds, and fi
 
 test('the examples of the page about testing pass on that hotel, and all of it fits the types', () => {
   const files = writeFilesOf('docs/build/testing.md', project);
-  expect(project.run('npx', 'tradewind', 'test', ...files)).toMatch(/^ℹ pass 5$/m);
-  project.run('npm', 'run', 'check');
+  expect(project.runSync('npx', 'tradewind', 'test', ...files)).toMatch(/^ℹ pass 5$/m);
+  project.runSync('npm', 'run', 'check');
 });

@@ -1,5 +1,6 @@
 import { expect, jest, test } from '@jest/globals';
-import { sql, SystemOnPostgres } from '../system-on-postgres.ts';
+import { sql } from '../database.ts';
+import { SystemOnPostgres } from '../system-on-postgres.ts';
 import { bookshop, type Variant } from './bookshop.ts';
 import { ShopBed } from './shop-bed.ts';
 

@@ -1,11 +1,9 @@
 import path from 'node:path';
-import { expect } from '@jest/globals';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { nodeOf } from '../../../test/bed/versions.ts';
 import type { Shop } from '../clients/shop.ts';
 import type { Publication } from './publish-program.ts';
-import { runProgram } from './run-program.ts';
 import type { RunningVersion } from './running-version.ts';
-import { nodeOf } from './version.ts';
 
 export const GROUPS = ['order-history', 'orders.saga'];
 export const POISONED_QUEUE = 'payments.take-payment';
@@ -55,7 +53,7 @@ export async function publishPoison(running: RunningVersion, orderId: string, at
     ],
   };
   const args = [path.join(import.meta.dirname, 'publish-program.ts'), JSON.stringify(publication)];
-  expect(await runProgram(nodeOf(running.version), args)).toMatchObject({ code: 0 });
+  await running.shell.run(nodeOf(running.version), ...args);
 }
 
 /** Polls a group's parked records until `fits` accepts them, and returns them. */

@@ -1,5 +1,3 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
-import path from 'node:path';
 import type { Tree } from '../../surface/tree/tree.ts';
 
 const newFiles = {
@@ -35,13 +33,10 @@ const insertions = [
 
 /** Adds a service to a copy of the shop, and its check as a step between stock and payment. */
 export function addFraudCheck(tree: Tree): void {
-  for (const [file, text] of Object.entries(newFiles)) {
-    mkdirSync(path.dirname(tree.path(file)), { recursive: true });
-    writeFileSync(tree.path(file), text);
-  }
+  for (const [file, text] of Object.entries(newFiles)) tree.write(file, text);
   for (const [file, line, before] of insertions) {
     const source = tree.read(file);
     if (!source.includes(before)) throw new Error(`${file} no longer has ${before}`);
-    writeFileSync(tree.path(file), source.replace(before, `${line}\n${before}`));
+    tree.write(file, source.replace(before, `${line}\n${before}`));
   }
 }

@@ -5,10 +5,10 @@ import { serviceEnvironment, type FleetSettings } from '@tradewind/compose/fleet
 import { ServiceProcess } from '@tradewind/compose/fleet/service-process.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
 import { shop } from '@tradewind/shop/loaded.ts';
+import type { Version } from '../../../test/bed/versions.ts';
+import { compileCache } from '../../../test/compile-cache.ts';
 import { serviceNames } from '../../../test/shop-processes.ts';
 import { say } from '../harness/progress.ts';
-import { compileCacheFolder } from '../harness/scratch.ts';
-import type { Version } from '../harness/version.ts';
 import { markedAs } from './work.ts';
 
 const READY_WITHIN_MS = 180_000;
@@ -122,7 +122,7 @@ function createProcess(
       ...serviceEnvironment(service, ports, { ...shared, servers }),
       ...settings,
       DRAIN_MS,
-      NODE_COMPILE_CACHE: compileCacheFolder(),
+      ...compileCache,
     },
     say,
   });

@@ -1,68 +1,39 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { afterAll, expect, test } from '@jest/globals';
 import { embeddedDatabasesOf } from '@tradewind/running-system/databases.ts';
-import { tokenIdentity } from '@tradewind/running-system/token-identity.ts';
-import { openLocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
-import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
-import { cacheToken } from '@tradewind/client/cache-token.ts';
-import { RetryingClient } from '@tradewind/client/client.ts';
 import { ServiceProcess } from '@tradewind/compose/fleet/service-process.ts';
-import { startPostgres, type PostgresServer } from '@tradewind/start/postgres/server.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
-import { readWholeNumber } from '@tradewind/host/read-whole-number.ts';
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { formatCheckResult } from '@tradewind/ledger/format.ts';
-import { registerWorkload } from '@tradewind/shop/demo/register.ts';
-import { acknowledgedOrders, createLocalLoad, type LoadRun } from '@tradewind/shop/load/load-run.ts';
-import { createLongWorkload } from '@tradewind/shop/load/long-workload.ts';
+import { acknowledgedOrders } from '@tradewind/shop/load/load-run.ts';
 import { shop } from '@tradewind/shop/loaded.ts';
-import { serviceNames } from '../../../test/shop-processes.ts';
+import { Bed } from '../../../test/bed/bed.ts';
+import { today } from '../../../test/bed/versions.ts';
+import { sql } from '../../../test/database.ts';
 import { waitUntil } from '../../../test/wait-until.ts';
 import { Tree } from '../../surface/tree/tree.ts';
 import { say } from '../harness/progress.ts';
-import { createDataFolder } from '../harness/scratch.ts';
-import { sql } from '../harness/sql.ts';
-import { today } from '../harness/version.ts';
 import { addFraudCheck } from './fraud-check.ts';
-import { MixedFleet } from './mixed-fleet.ts';
+import { PATIENCE_MS, prepareShop } from './shop-under-load.ts';
 
 const RUN = 'new-step';
-const PATIENCE_MS = 180_000;
 const ORDERS_A_PHASE = 60;
 
-const perSecond = readWholeNumber(process.env, 'LOAD', { fallback: 20, low: 1, high: 10_000 });
-const tree = new Tree(today.root);
-const withStep = { name: 'with-fraud-check', root: tree.root };
+const bed = new Bed(RUN);
+const tree = new Tree(bed, today.root);
+addFraudCheck(tree);
+const withStep = { name: 'with-fraud-check', root: tree.folder };
 const databases = [...embeddedDatabasesOf(shop), 'fraud'];
-const databaseUrl = (name: string) => postgres.url(name);
-let postgres: PostgresServer;
-let fleet: MixedFleet;
-let fraud: ServiceProcess;
-let client: RetryingClient;
-let load: LoadRun;
-
-beforeAll(async () => {
-  addFraudCheck(tree);
-  const folder = createDataFolder(RUN);
-  postgres = await startPostgres({ folder: path.join(folder, 'postgres'), say });
-  await postgres.createDatabases(databases);
-  const issuer = await openLocalIssuer({ folder, ...tokenIdentity, clock });
-  const settings = { STEP_TIMEOUT_MS: '30000' };
-  fleet = await MixedFleet.create({ versions: [today, withStep], folder, databaseUrl, jwks: issuer.jwks, settings });
-  fraud = await createFraudProcess(folder);
-  await Promise.all(serviceNames.map((service) => fleet.start(service, today)));
-  const access = { origin: () => fleet.nextOrigin(), token: cacheToken(() => issuer.issue({ operator: RUN })) };
-  client = new RetryingClient({ ...access, retryWindowMs: PATIENCE_MS });
-  const plan = createLongWorkload(1);
-  await registerWorkload(client, plan, RUN, () => undefined);
-  load = createLocalLoad({ ...access, plan, run: RUN, perSecond, readsPerSecond: 5, persist: PATIENCE_MS });
+const settings = { STEP_TIMEOUT_MS: '30000' };
+const { fleet, load, databaseUrl } = await prepareShop(bed, {
+  run: RUN,
+  versions: [today, withStep],
+  databases,
+  settings,
 });
-
-afterAll(async () => {
-  await Promise.all([fleet.stopAll(), fraud.stop()]);
-  await Promise.all([postgres.stop(), client.close(), tree.remove()]);
-});
+const fraud = await createFraudProcess(bed.folder);
+afterAll(() => fraud.stop().then(() => bed.close()));
 
 test('a step is added to the order saga under load, with old sagas in flight, and taken out again', async () => {
   await load.start();
@@ -138,7 +109,7 @@ async function checkLedger(): Promise<CheckResult> {
     topology: 'embedded',
     databases: Object.fromEntries(databases.map((name) => [name, databaseUrl(name)])),
   };
-  const ids = path.join(tree.scratch, 'acknowledged.json');
+  const ids = path.join(bed.folder, 'acknowledged.json');
   writeFileSync(ids, JSON.stringify([...acknowledgedOrders(load)]));
   const program = `
     import { readFileSync } from 'node:fs';
@@ -151,6 +122,6 @@ async function checkLedger(): Promise<CheckResult> {
     console.log(JSON.stringify(await waitUntilSettled(check, { clock, waitMs: ${PATIENCE_MS} })));
     await ledger.close();`;
   return JSON.parse(
-    await tree.run(tree.node, ['--input-type=module', '--eval', program, JSON.stringify(reach), ids]),
+    await tree.run(tree.node, '--input-type=module', '--eval', program, JSON.stringify(reach), ids),
   ) as CheckResult;
 }

@@ -1,101 +1,52 @@
-import { randomUUID } from 'node:crypto';
 import path from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
-import { startPostgres } from '@tradewind/start/postgres/server.ts';
-import { Launched } from '@tradewind/host/launch.ts';
-import { findFreePorts } from '@tradewind/host/ports.ts';
-import { withConnection } from '@tradewind/service-runner/postgres/with-connection.ts';
+import { Bed } from '../../../test/bed/bed.ts';
+import { Guests } from '../../../test/bed/guests.ts';
+import { launch } from '../../../test/bed/launch.ts';
+import { startLoad } from '../../../test/bed/load.ts';
+import { Project } from '../../../test/bed/project.ts';
+import { today, versionOf, type Version } from '../../../test/bed/versions.ts';
+import { sql } from '../../../test/database.ts';
 import { waitUntil } from '../../../test/wait-until.ts';
 import { releases } from '../../releases.ts';
 import { say } from '../harness/progress.ts';
-import { cleanEnvironment } from '../harness/run-program.ts';
-import { createDataFolder } from '../harness/scratch.ts';
-import { commandOf, today, versionOf, type Version } from '../harness/version.ts';
 
 const GUESTS = 8;
 const BOOKINGS_A_PHASE = 150;
 
 const release = await versionOf(releases.at(-1)!);
-const postgres = await startPostgres({ folder: path.join(createDataFolder('serve'), 'postgres'), say });
-await postgres.createDatabases(['hotel']);
-const variables = { DATABASE_URL: postgres.url('hotel'), HOST: '127.0.0.1', DRAIN_MS: '0', RATE_PER_SECOND: '10000' };
-const serving = new Map<Version, { process: Launched; origin: string }>();
-const acknowledged: string[] = [];
+const bed = new Bed('serve');
+afterAll(() => bed.close());
 
-afterAll(async () => {
-  await Promise.all([...serving.keys()].map((version) => stop(version, 'SIGKILL')));
-  await postgres.stop();
-});
-
-const hotelOf = ({ root }: Version) => path.join(root, 'examples/hotel');
-const tradewind = (version: Version, ...args: string[]) =>
-  new Launched(commandOf(version), args, { cwd: hotelOf(version), env: cleanEnvironment(variables) }).ended;
-const count = async (rows: string) =>
-  (await withConnection(variables.DATABASE_URL, (connection) => connection.query(`select from ${rows}`))).rowCount;
-
-async function serve(version: Version): Promise<void> {
-  const [port] = await findFreePorts(1);
-  const origin = `http://127.0.0.1:${port}`;
-  const env = cleanEnvironment({ ...variables, PORT: String(port) });
-  const process = new Launched(commandOf(version), ['serve', hotelOf(version)], { env });
-  await process.waitUntil('it is ready', async () => (await fetch(`${origin}/health/ready`).catch(() => {}))?.ok);
-  serving.set(version, { process, origin });
-}
-
-async function stop(version: Version, signal: NodeJS.Signals): Promise<void> {
-  const stopping = serving.get(version)?.process.stop(signal);
-  serving.delete(version);
-  await stopping;
-}
-
-/** Sends a write to any process that serves, and again under the same key until one has answered it. */
-async function post(token: string, route: string, body: object): Promise<void> {
-  const headers = {
-    authorization: `Bearer ${token}`,
-    'content-type': 'application/json',
-    'idempotency-key': randomUUID(),
-  };
-  await waitUntil(`${route} is answered`, async () => {
-    const { origin } = [...serving.values()][Math.floor(Math.random() * serving.size)]!;
-    const answer = await fetch(origin + route, { method: 'POST', headers, body: JSON.stringify(body) }).catch(() => {});
-    await answer?.body?.cancel().catch(() => {});
-    return answer?.ok === true;
-  });
-}
+const hotelOf = (checkout: Version, env: NodeJS.ProcessEnv) =>
+  new Project(bed, path.join(checkout.root, 'examples/hotel'), { checkout, env });
 
 test(`the hotel runs on ${release.name} and today's side by side under \`serve\`, and each takes over from the other`, async () => {
-  await serve(release);
-  const issued = await tradewind(release, 'token', '--role', 'operator');
-  expect(issued).toMatchObject({ code: 0 });
-  const token = issued.out.trim();
-  let isOpen = true;
-  const guests = Array.from({ length: GUESTS }, async () => {
-    while (isOpen) {
-      const id = randomUUID();
-      await post(token, '/rooms', { roomId: id });
-      await post(token, '/bookings', { bookingId: id, roomId: id, card: id < '2' ? 'expired' : 'visa' });
-      acknowledged.push(id);
-    }
-  });
-  const phase = async (what: string, change: () => Promise<void>) => {
+  const released = hotelOf(release, { RATE_PER_SECOND: '10000' });
+  const system = await launch(released, 'serve');
+  const current = hotelOf(today, released.env);
+  const count = async (rows: string) => (await sql(released.env.DATABASE_URL, `select from ${rows}`)).length;
+  const guests = new Guests(await system.connect());
+  const stopLoad = startLoad({ inFlight: GUESTS }, guests.visit);
+  const phase = async (what: string, change: () => Promise<unknown>) => {
     say(what);
     await change();
-    const until = acknowledged.length + BOOKINGS_A_PHASE;
-    await waitUntil('the bookings go on', () => acknowledged.length >= until);
+    const until = guests.bookings.size + BOOKINGS_A_PHASE;
+    await waitUntil('the bookings go on', () => guests.bookings.size >= until);
   };
-  await phase("Today's process joins", () => serve(today));
-  await phase("Today's process is killed", () => stop(today, 'SIGKILL'));
-  await phase("Today's process joins again", () => serve(today));
-  await phase(`${release.name} is killed`, () => stop(release, 'SIGKILL'));
-  await phase(`${release.name} joins again`, () => serve(release));
-  await phase("Today's process is stopped", () => stop(today, 'SIGTERM'));
-  isOpen = false;
-  await Promise.all(guests);
+  await phase("Today's process joins", () => system.add(current));
+  const [ofRelease, ofToday] = [system.processes[0]!, system.processes[1]!];
+  await phase("Today's process is killed", () => ofToday.stop('SIGKILL'));
+  await phase("Today's process joins again", () => ofToday.start());
+  await phase(`${release.name} is killed`, () => ofRelease.stop('SIGKILL'));
+  await phase(`${release.name} joins again`, () => ofRelease.start());
+  await phase("Today's process is stopped", () => ofToday.stop('SIGTERM'));
+  await stopLoad();
 
-  for (const version of [release, today])
-    expect(await tradewind(version, 'ledger', 'check', '--wait', '120s')).toMatchObject({ code: 0 });
+  expect(guests.client.failures).toEqual([]);
+  for (const hotel of [released, current]) await hotel.tradewind('ledger', 'check', '--wait', '120s');
   const ended = `tradewind_bookings.events where envelope ->> 'type' ~ 'bookings.(confirmed|cancelled)'`;
-  expect(await count(ended)).toBe(acknowledged.length);
+  expect(await count(ended)).toBe(guests.bookings.size);
   const held = `tradewind_rooms.events where envelope ->> 'type' ~ 'held' and envelope ->> 'taken' is`;
   expect(Math.min(...(await Promise.all([`${held} null`, `${held} not null`].map(count))).map(Number))).toBeGreaterThan(
     50,

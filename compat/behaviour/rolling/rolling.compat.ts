@@ -1,34 +1,24 @@
-import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { openLedger } from '@tradewind/running-system/ledger.ts';
 import { shop } from '@tradewind/shop/loaded.ts';
-import { tokenIdentity } from '@tradewind/running-system/token-identity.ts';
-import { openLocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
-import { cacheToken } from '@tradewind/client/cache-token.ts';
-import { RetryingClient } from '@tradewind/client/client.ts';
-import { registerWorkload } from '@tradewind/shop/demo/register.ts';
 import { embeddedDatabasesOf } from '@tradewind/running-system/databases.ts';
-import { startPostgres, type PostgresServer } from '@tradewind/start/postgres/server.ts';
-import { readWholeNumber } from '@tradewind/host/read-whole-number.ts';
 import { formatCheckResult } from '@tradewind/ledger/format.ts';
 import { waitUntilSettled } from '@tradewind/ledger/wait.ts';
 import { countAttempts } from '@tradewind/shop/load/attempts.ts';
 import { findOrders } from '@tradewind/shop/load/find-orders.ts';
-import { acknowledgedOrders, createLocalLoad, type LoadRun } from '@tradewind/shop/load/load-run.ts';
-import { createLongWorkload } from '@tradewind/shop/load/long-workload.ts';
+import { acknowledgedOrders } from '@tradewind/shop/load/load-run.ts';
+import { Bed } from '../../../test/bed/bed.ts';
+import { today, versionOf, type Version } from '../../../test/bed/versions.ts';
 import { serviceNames } from '../../../test/shop-processes.ts';
 import { waitUntil } from '../../../test/wait-until.ts';
 import { releases } from '../../releases.ts';
 import { say } from '../harness/progress.ts';
-import { createDataFolder } from '../harness/scratch.ts';
-import { today, versionOf, type Version } from '../harness/version.ts';
 import { followLocations } from './location-follower.ts';
-import { MixedFleet } from './mixed-fleet.ts';
+import { PATIENCE_MS, prepareShop } from './shop-under-load.ts';
 import { countWork, startNotingAppends, workOf } from './work.ts';
 
 const RUN = 'rolling';
-const PATIENCE_MS = 180_000;
 /** The units of work (see `workOf`) that each of two concurrent versions must do before the replaced one is stopped. */
 const WORK_SIDE_BY_SIDE = 20;
 /** This many orders must settle on one version alone. */
@@ -36,36 +26,16 @@ const ORDERS_ALONE = 100;
 /** The settings that the changelog asks for while processes of a release still run, by its version. */
 const UPGRADE_SETTINGS: Record<string, Record<string, string>> = {};
 
-const perSecond = readWholeNumber(process.env, 'LOAD', { fallback: 20, low: 1, high: 10_000 });
 const release = await versionOf(releases.at(-1)!);
-const plan = createLongWorkload(1);
-const databaseUrl = (name: string) => postgres.url(name);
-let postgres: PostgresServer;
-let fleet: MixedFleet;
-let client: RetryingClient;
-let load: LoadRun;
-
-beforeAll(async () => {
-  say(`${release.name} starts alone, and gets ${perSecond} orders a second`);
-  const folder = createDataFolder(RUN);
-  postgres = await startPostgres({ folder: path.join(folder, 'postgres'), say });
-  await postgres.createDatabases(embeddedDatabasesOf(shop));
-  const issuer = await openLocalIssuer({ folder, ...tokenIdentity, clock });
-  const settings = UPGRADE_SETTINGS[release.name] ?? {};
-  fleet = await MixedFleet.create({ versions: [release, today], folder, databaseUrl, jwks: issuer.jwks, settings });
-  await Promise.all(serviceNames.map((service) => fleet.start(service, release)));
-  await startNotingAppends(databaseUrl);
-  const access = { origin: () => fleet.nextOrigin(), token: cacheToken(() => issuer.issue({ operator: RUN })) };
-  client = new RetryingClient({ ...access, retryWindowMs: PATIENCE_MS });
-  await registerWorkload(client, plan, RUN, () => undefined);
-  load = createLocalLoad({ ...access, plan, run: RUN, perSecond, readsPerSecond: 5, persist: PATIENCE_MS });
+const bed = new Bed(RUN);
+const { fleet, client, load, plan, databaseUrl } = await prepareShop(bed, {
+  run: RUN,
+  versions: [release, today],
+  databases: embeddedDatabasesOf(shop),
+  settings: UPGRADE_SETTINGS[release.name] ?? {},
 });
-
-afterAll(async () => {
-  await fleet.stopAll();
-  await postgres.stop();
-  await client.close();
-});
+beforeAll(() => startNotingAppends(databaseUrl));
+afterAll(() => bed.close());
 
 test(`${release.name} is upgraded to today's service by service under load, and rolled back`, async () => {
   await load.start();

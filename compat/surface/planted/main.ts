@@ -4,8 +4,7 @@ import { describeBreak } from '../compare/exceptions.ts';
 import { hasHelm } from '../read/alerts.ts';
 import { report } from '../report.ts';
 import { runMain } from '../run-main.ts';
-import type { Tree } from '../tree/tree.ts';
-import { withTree } from '../tree/with-tree.ts';
+import { withTree, type Tree } from '../tree/tree.ts';
 import { plantedAdditions, plantedBreaks, type Edit } from './edits.ts';
 import { findMisjudgedChanges, schemaChangeCount } from './schema-changes.ts';
 

@@ -17,9 +17,9 @@ export function hasHelm(): boolean {
  * labels.
  */
 export async function readAlerts(tree: Tree): Promise<Part> {
-  await tree.run('helm', ['dependency', 'build', '--skip-refresh', 'charts/platform']);
+  await tree.run('helm', 'dependency', 'build', '--skip-refresh', 'charts/platform');
   const flags = ['--namespace=tradewind', '--kube-version=1.34.0'];
-  const rendered = await tree.run('helm', ['template', 'tradewind', 'charts/platform', ...flags]);
+  const rendered = await tree.run('helm', 'template', 'tradewind', 'charts/platform', ...flags);
   const rules = parseAllDocuments(rendered, { merge: true })
     .map((document) => document.toJS() as Manifest | null)
     .flatMap((manifest) => (manifest?.kind === 'PrometheusRule' ? manifest.spec.groups : []))

@@ -14,8 +14,8 @@ export function findCommandLine(tree: Tree): string {
 
 /** Commands, arguments and flags as the command line declares them, and the exit codes that each help names. */
 export async function readCommands(tree: Tree): Promise<Facts> {
-  const output = path.join(tree.scratch, 'commands.json');
-  await tree.run(findCommandLine(tree), [], withProbe('commander', output));
+  const output = path.join(tree.bed.folder, 'commands.json');
+  await tree.with(withProbe('commander', output)).run(findCommandLine(tree));
   return describeCommand(JSON.parse(readFileSync(output, 'utf8')) as ProbedCommand, []);
 }
 

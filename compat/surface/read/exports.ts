@@ -23,17 +23,17 @@ export async function readExports(tree: Tree): Promise<Part> {
   for (const command of Object.keys(bin)) facts[`${name} command ${command}`] = {};
   if (!/^packages:/m.test(tree.read('Makefile'))) return { facts };
 
-  const project = path.join(tree.scratch, 'project');
+  const project = path.join(tree.bed.folder, 'project');
   const files = new Map((await installPackages(tree, project)).flatMap((each) => findImportPaths(project, each)));
   return { facts: { ...facts, ...describeModules(files) } };
 }
 
 /** Unpacks the packages into the node_modules of an empty project. @returns their manifests */
 async function installPackages(tree: Tree, project: string): Promise<Manifest[]> {
-  await tree.run('make', ['packages', `INTO=${project}`]);
+  await tree.run('make', 'packages', `INTO=${project}`);
   const manifests: Manifest[] = [];
   for (const archive of globSync(path.join(project, '*.tgz'))) {
-    await tree.run('tar', ['-xzf', archive, '-C', project]);
+    await tree.run('tar', '-xzf', archive, '-C', project);
     const manifest = JSON.parse(readFileSync(path.join(project, 'package/package.json'), 'utf8')) as Manifest;
     const folder = path.join(project, 'node_modules', manifest.name);
     mkdirSync(path.dirname(folder), { recursive: true });

@@ -5,10 +5,10 @@ import type { Tree } from '../tree/tree.ts';
  * forgotten. Of that target only the steps in Node.js are run: the others write READMEs, and need helm-docs.
  */
 export async function generateDocuments(tree: Tree): Promise<void> {
-  const steps = (await tree.run('make', ['--dry-run', 'docs'])).split('\n');
+  const steps = (await tree.run('make', '--dry-run', 'docs')).split('\n');
   const generators = steps.filter((step) => step.startsWith('node_modules/.bin/node '));
   if (generators.length === 0) throw new Error('`make docs` runs no generator with node_modules/.bin/node.');
-  for (const generator of generators) await tree.run('sh', ['-c', generator]);
+  for (const generator of generators) await tree.run('sh', '-c', generator);
 }
 
 /** Reads a generated page of the reference. Releases up to 0.3.0 have it directly in docs/. */

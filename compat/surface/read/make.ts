@@ -1,10 +1,11 @@
 import type { Facts, Part } from '../surface.ts';
 import type { Tree } from '../tree/tree.ts';
 
-/** Reads the targets that `make` lists, the variables that it names for each, and the Makefile's defaults. */
+/** Reads the targets that `make help-all` lists, the variables that it names for each, and the Makefile's defaults. */
 export async function readMake(tree: Tree): Promise<Part> {
   const facts: Facts = {};
-  for (const [, target, help = ''] of (await tree.run('make', [])).matchAll(/^ +make (\S+) +(.*)$/gm)) {
+  const listing = /^help-all:/m.test(tree.read('Makefile')) ? 'help-all' : 'help';
+  for (const [, target, help = ''] of (await tree.run('make', listing)).matchAll(/^ *make (\S+) +(.*)$/gm)) {
     facts[`make ${target}`] = {};
     for (const [, variable] of help.matchAll(/\b([A-Z][A-Z0-9_]+)=/g)) facts[`make ${target} ${variable}`] = {};
   }

@@ -1,9 +1,9 @@
 import type { JsonObject } from '@tradewind/evolution/json.ts';
 import { withoutProse } from '@tradewind/evolution/schema/prose.ts';
+import { poll } from '../../../test/wait-until.ts';
 import type { RunningPlatform } from '../running/platform.ts';
 import type { RunningProcess } from '../running/processes.ts';
 import { objectsIn, type Fact, type Part } from '../surface.ts';
-import { poll } from '../tree/poll.ts';
 
 /** Reads the public OpenAPI document from the gateway, and from each service the operations that are not public. */
 export async function readOpenApi(platform: RunningPlatform, processes: RunningProcess[]): Promise<Part> {

@@ -86,6 +86,6 @@ async function readRunning(tree: Tree, read: Read): Promise<void> {
 async function runCommands(session: CommandSession): Promise<Facts> {
   await tourCommands(session);
   // The demo plays one order, since with more its outcomes would depend on whether a cancellation comes in time.
-  await session.run('demo', '--once --orders 1 --port 0', { DATA: path.join(session.tree.scratch, 'demo') });
+  await session.run('demo', '--once --orders 1 --port 0', { DATA: path.join(session.tree.bed.folder, 'demo') });
   return session.facts;
 }

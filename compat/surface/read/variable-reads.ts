@@ -15,6 +15,8 @@ const READS = [
   String.raw`\benv, '${NAME}'(?:, \{\s*fallback: ${LITERAL})?`,
   // This matches `number('SEEDS', 1000)` and `value('OTEL_SERVICE_NAME')`, by a function that has the environment.
   String.raw`\b(?:number|value)\('${NAME}'(?:, (?<number>\d[\d_]*))?[,)]`,
+  // This matches `readNumber('LOAD', 5)` and `readChoice('TOPOLOGY', 'serve', 'compose')` in an experiment.
+  String.raw`\bread(?:Number|Choice)\('${NAME}'(?:, ${LITERAL})?`,
   // This matches `kafka: 'KAFKA_PORT'` in a table of names.
   String.raw`\w: '(?<name>[A-Z][A-Z0-9]*_[A-Z0-9_]+)'`,
   // This matches `RUN: z.string()` in a schema.

@@ -45,7 +45,7 @@ function describeValue(service: string, cell = ''): Fact {
 
 async function readOperatorVariables(tree: Tree): Promise<Facts> {
   const { properties, required = [] } = JSON.parse(
-    await tree.run(tree.node, ['--input-type=module', '--eval', PRINT_OPERATOR_SCHEMA]),
+    await tree.run(tree.node, '--input-type=module', '--eval', PRINT_OPERATOR_SCHEMA),
   ) as { properties: Record<string, { default?: string | number; enum?: string[] }>; required?: string[] };
   const facts: Facts = { operator: {} };
   for (const [variable, { default: fallback, enum: choices }] of Object.entries(properties))

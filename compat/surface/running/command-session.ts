@@ -1,5 +1,6 @@
 import type { Json } from '@tradewind/evolution/json.ts';
 import type { Ended } from '@tradewind/host/launch.ts';
+import { endOf } from '../../../test/bed/project.ts';
 import { findCommandLine } from '../read/commands.ts';
 import { describeShape } from '../read/json-shape.ts';
 import type { Facts } from '../surface.ts';
@@ -35,7 +36,8 @@ export class CommandSession {
     const [command = ''] = situation.split(' (');
     if (!this.has(command)) return '';
     const args = `${command} ${rest} --json`.split(/ +/);
-    const ended = await this.tree.start(findCommandLine(this.tree), args, { DATA: this.platform.folder, ...env }).ended;
+    const shell = this.tree.with({ DATA: this.platform.folder, ...env });
+    const ended = await endOf(shell.launch(findCommandLine(this.tree), ...args));
     this.note(situation, ended);
     return ended.out;
   }

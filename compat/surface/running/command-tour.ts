@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
-import { poll } from '../tree/poll.ts';
-import { createAsk, type Ask } from './ask.ts';
+import type { Client } from '../../../test/bed/client.ts';
+import { poll } from '../../../test/wait-until.ts';
 import type { CommandSession } from './command-session.ts';
 import { POISONED_QUEUE, publishUnknownEvent, sendUnknownCommand, whileProviderHangs } from './trouble.ts';
 
@@ -23,13 +23,13 @@ interface ParkedList {
 export async function tourCommands(session: CommandSession): Promise<void> {
   const [printed] = await Promise.all([session.run('token', '--role operator --ttl 1h'), register(session)]);
   const { token } = JSON.parse(printed) as { token: string };
-  const ask = createAsk(session.platform.gateway, token);
+  const client = await session.platform.system.connect({ token });
   await placeOrders(session);
   await lookAround(session);
   await rebuild(session);
-  await cancelInFlight(session, ask);
-  await resumeParkedSaga(session, ask);
-  await handlePoison(session, ask);
+  await cancelInFlight(session, client);
+  await resumeParkedSaga(session, client);
+  await handlePoison(session, client);
 }
 
 async function register(session: CommandSession): Promise<void> {
@@ -99,17 +99,17 @@ async function rebuild(session: CommandSession): Promise<void> {
   await session.run('projections discard', 'order-history');
 }
 
-function waitForSaga(ask: Ask, orderId: string, ...states: string[]): Promise<string> {
+function waitForSaga(client: Client, orderId: string, ...states: string[]): Promise<string> {
   return poll(`the saga of ${orderId} to be ${states.join(' or ')}`, async () => {
-    const { saga } = await ask<{ saga?: string }>(`/orders/${orderId}`);
+    const { saga } = (await client.send<{ saga?: string }>(`/orders/${orderId}`)).body;
     return states.find((state) => state === saga);
   });
 }
 
-async function cancelInFlight(session: CommandSession, ask: Ask): Promise<void> {
+async function cancelInFlight(session: CommandSession, client: Client): Promise<void> {
   await whileProviderHangs(session.platform, async () => {
     await session.run('orders place', `${ORDER} --id o-3`);
-    await waitForSaga(ask, 'o-3', 'taking-payment');
+    await waitForSaga(client, 'o-3', 'taking-payment');
     await Promise.all([
       session.run('orders watch (not ended in time)', 'o-3 --wait 500ms'),
       session.run('ledger check (in flight)'),
@@ -118,9 +118,9 @@ async function cancelInFlight(session: CommandSession, ask: Ask): Promise<void> 
   });
 }
 
-async function resumeParkedSaga(session: CommandSession, ask: Ask): Promise<void> {
+async function resumeParkedSaga(session: CommandSession, client: Client): Promise<void> {
   let attempt = 0;
-  const orderId = await poll('a saga to be parked', () => tryToParkSaga(session, ask, `o-refused-${attempt++}`));
+  const orderId = await poll('a saga to be parked', () => tryToParkSaga(session, client, `o-refused-${attempt++}`));
   await Promise.all([session.run('sagas list'), session.run('sagas show', orderId)]);
   await session.run('sagas resume', orderId);
 }
@@ -129,19 +129,23 @@ async function resumeParkedSaga(session: CommandSession, ask: Ask): Promise<void
  * Cancels an order while its payment is on the way; the provider then refuses the refund.
  * @returns the id, or nothing if the refund overtook the charge, so that the saga ended
  */
-async function tryToParkSaga({ platform }: CommandSession, ask: Ask, orderId: string): Promise<string | undefined> {
+async function tryToParkSaga(
+  { platform }: CommandSession,
+  client: Client,
+  orderId: string,
+): Promise<string | undefined> {
   await whileProviderHangs(platform, async () => {
     const lines = [{ productId: 'p-1', quantity: 1 }];
-    await ask('/orders', { orderId, customerId: 'c-1', paymentMethod: 'card-refund-fails', lines });
-    await waitForSaga(ask, orderId, 'taking-payment');
-    await ask(`/orders/${orderId}/cancel`, null);
+    await client.call('/orders', { orderId, customerId: 'c-1', paymentMethod: 'card-refund-fails', lines });
+    await waitForSaga(client, orderId, 'taking-payment');
+    await client.call(`/orders/${orderId}/cancel`, null);
   });
-  return (await waitForSaga(ask, orderId, 'compensation-failed', 'ended')) === 'ended' ? undefined : orderId;
+  return (await waitForSaga(client, orderId, 'compensation-failed', 'ended')) === 'ended' ? undefined : orderId;
 }
 
-async function handlePoison(session: CommandSession, ask: Ask): Promise<void> {
+async function handlePoison(session: CommandSession, client: Client): Promise<void> {
   await Promise.all([sendUnknownCommand(session.platform), publishUnknownEvent(session.platform)]);
-  await Promise.all([handleDeadLetter(session), handleParkedRecord(session, ask)]);
+  await Promise.all([handleDeadLetter(session), handleParkedRecord(session, client)]);
 }
 
 async function handleDeadLetter(session: CommandSession): Promise<void> {
@@ -153,9 +157,9 @@ async function handleDeadLetter(session: CommandSession): Promise<void> {
   await session.run('dead-letters redrive (one of two is there)', `${POISONED_QUEUE} ${id} 999999`);
 }
 
-async function handleParkedRecord(session: CommandSession, ask: Ask): Promise<void> {
+async function handleParkedRecord(session: CommandSession, client: Client): Promise<void> {
   const findParked = (group: string) =>
-    poll(`${group} to park a record`, async () => (await ask<ParkedList>(`/parked/${group}`)).records[0]);
+    poll(`${group} to park a record`, async () => (await client.call<ParkedList>(`/parked/${group}`)).records[0]);
   const [{ id }] = await Promise.all([findParked('orders.saga'), findParked('order-history')]);
   await Promise.all([session.run('parked list'), session.run('parked show', `orders.saga ${id}`)]);
   await Promise.all([

@@ -43,10 +43,10 @@ export async function withProcesses<Result>(
     ...Object.fromEntries(planned.map(({ name, port }) => [`${upperSnake(name)}_URL`, originOf(port)])),
   };
   const started = planned.map(({ entry, name, port, adminPort }) => {
-    const probed = path.join(tree.scratch, `${name}.metrics`);
+    const probed = path.join(tree.bed.folder, `${name}.metrics`);
     const database = platform.databases[name.replaceAll('-', '_')] ?? '';
     const own = { PORT: String(port), ADMIN_PORT: String(adminPort), DATABASE_URL: database };
-    const running = tree.start(tree.node, [entry], { ...shared, ...own, ...withProbe('prom-client', probed) });
+    const running = tree.with({ ...shared, ...own, ...withProbe('prom-client', probed) }).launch(tree.node, entry);
     return { running, name, probed, admin: originOf(adminPort), ...(name !== 'operator' && { api: originOf(port) }) };
   });
   try {

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import pg from 'pg';
+import { sql, withClient } from '../../../test/database.ts';
 import type { RunningPlatform } from './platform.ts';
 
 // No API can produce these states, so they are made in SQL. The tables and functions used are stored data, which every
@@ -9,7 +9,7 @@ export const POISONED_QUEUE = 'customers.reserve-credit';
 
 /** Runs `work` while the payment provider cannot write, so that sagas wait for their payments. */
 export function whileProviderHangs<Result>(platform: RunningPlatform, work: () => Promise<Result>): Promise<Result> {
-  return withDatabase(platform, 'provider', async (client) => {
+  return withClient(platform.databases.provider, async (client) => {
     await client.query('begin; lock table entries in exclusive mode');
     return work();
   });
@@ -19,23 +19,18 @@ export function whileProviderHangs<Result>(platform: RunningPlatform, work: () =
 export async function sendUnknownCommand(platform: RunningPlatform): Promise<void> {
   const envelope = createEnvelope('tradewind.credit.reserve.v99', 'o-dead');
   const task = { exchange: 'tradewind.commands', routingKey: POISONED_QUEUE, envelope };
-  await withDatabase(platform, 'brokers', (client) =>
-    client.query('insert into tasks.messages (queue, task) select id, $2 from tasks.queues where name = $1', [
-      POISONED_QUEUE,
-      task,
-    ]),
-  );
+  const insert = 'insert into tasks.messages (queue, task) select id, $2 from tasks.queues where name = $1';
+  await sql(platform.databases.brokers, insert, [POISONED_QUEUE, task]);
 }
 
 /** Publishes an event of a version that no release knows, which its consumers park. */
 export async function publishUnknownEvent(platform: RunningPlatform): Promise<void> {
   const record = { key: 'o-parked', envelope: createEnvelope('tradewind.credit.reserved.v99', 'o-parked') };
-  await withDatabase(platform, 'brokers', (client) =>
-    client.query(
-      `select log.publish(array[partition_id], '{1}', $1, '{1}', '{0}')
+  await sql(
+    platform.databases.brokers,
+    `select log.publish(array[partition_id], '{1}', $1, '{1}', '{0}')
        from log.partitions join log.topics using (topic_id) where name = 'tradewind.customers' and partition = 0`,
-      [JSON.stringify(record)],
-    ),
+    [JSON.stringify(record)],
   );
 }
 
@@ -53,14 +48,4 @@ function createEnvelope(type: string, orderId: string): object {
     causationid: 'compat',
     data: {},
   };
-}
-
-async function withDatabase<Result>(
-  { databases }: RunningPlatform,
-  name: string,
-  work: (client: pg.Client) => Promise<Result>,
-): Promise<Result> {
-  const client = new pg.Client({ connectionString: databases[name] });
-  await client.connect();
-  return work(client).finally(() => client.end());
 }

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ensureNamespace, loadImages } from '@tradewind/deploy/rollout/cluster.ts';
@@ -8,11 +7,13 @@ import { resolveCluster } from '@tradewind/kubernetes/kubectl/cluster.ts';
 import { openPortForward, type PortForward } from '@tradewind/kubernetes/kubectl/port-forward.ts';
 import { hookPhasesOf } from '../../../charts/test/argo.ts';
 import { KUBERNETES, parseManifests } from '../../../charts/test/helm.ts';
-import { packTradewind, UsersProject } from '../../harness/users-project.ts';
+import { Bed } from '../../../test/bed/bed.ts';
+import { Client } from '../../../test/bed/client.ts';
+import { installProject } from '../../../test/bed/install.ts';
+import { Project } from '../../../test/bed/project.ts';
 import { Buyers } from '../../tickets/buyers.ts';
 import { untilReady } from '../harness/pods.ts';
 import { removeNamespace } from '../harness/remove-namespace.ts';
-import { callerOf } from '../own-system/guests.ts';
 import { hangPod } from './hang-pod.ts';
 import { askPanels } from './panels.ts';
 import { onResources, sync } from './sync.ts';
@@ -28,19 +29,14 @@ const VALUES = ['chart/values-scaling.yaml', 'values.yaml', 'images.yaml', 'own-
 ]);
 
 const cluster = resolveCluster('kind', { CLUSTER: process.env.CLUSTER, NAMESPACE: 'tickets' });
-const scratch = mkdtempSync(path.join(tmpdir(), 'tradewind-from-git-'));
-const project = new UsersProject(path.join(scratch, 'tickets'), {
-  TOPOLOGY: 'kind',
-  CONTEXT: cluster.context,
-  NAMESPACE: cluster.namespace,
-});
-const clone = new UsersProject(path.join(scratch, 'clone'));
+const bed = new Bed('from-git');
+const env = { TOPOLOGY: 'kind', CONTEXT: cluster.context, NAMESPACE: cluster.namespace };
+const project = await installProject(bed, { example: 'tickets', env });
+const clone = new Project(bed, 'clone');
 const forwards: PortForward[] = [];
 const report = (seen: string) => console.log(`ok at ${Math.round(process.uptime())} s: ${seen}`);
 
 async function commitAndClone(): Promise<void> {
-  await project.install(await packTradewind(scratch));
-  project.copyExample('tickets');
   project.write('sales.ts', withPausingSaga(project.read('sales.ts')));
   project.write('.gitignore', 'node_modules\n');
   project.write('deploy/values.yaml', readFileSync(path.join(import.meta.dirname, 'values.yaml'), 'utf8'));
@@ -111,24 +107,24 @@ async function playLoad(prometheus: string): Promise<void> {
   await untilReady(cluster, 'shows', { count: 2, withinMs: 180_000 });
   const [gateway, consoleOrigin] = [await forward('gateway', 8080), await forward('console', 8080)];
   const token = await project.tradewind('token', '--role', 'operator');
-  const buyers = new Buyers(() => gateway, token);
+  const buyers = new Buyers(new Client({ origin: () => gateway, token }));
   const stopLoad = buyers.start(0.5);
   try {
     await sleep(LOAD_MS);
     for (const histogram of HISTOGRAMS) report(await checkExemplars(histogram, prometheus, consoleOrigin));
-    report(await checkUnsettledTraces(callerOf(gateway, token), consoleOrigin));
+    report(await checkUnsettledTraces(new Client({ origin: () => gateway, token, retryForMs: 0 }), consoleOrigin));
     report(await hangPod(cluster, 'shows'));
   } finally {
     await stopLoad();
   }
-  const { holds, says } = await buyers.judge().finally(() => buyers.close());
+  const { holds, says } = await buyers.judge();
   assert.ok(holds, says);
   report(says);
 }
 
 async function checkPanels(prometheus: string): Promise<void> {
   const answers = await askPanels(cluster, prometheus);
-  writeFileSync(path.join(scratch, 'panels.json'), JSON.stringify(answers));
+  writeFileSync(path.join(bed.folder, 'panels.json'), JSON.stringify(answers));
   const silent = answers.filter(({ series }) => series.length === 0);
   // No release is tried on a canary here.
   assert.deepEqual(
@@ -149,9 +145,9 @@ try {
 } finally {
   await Promise.all(forwards.map((each) => each.close()));
   if (process.env.E2E_KEEP === '1')
-    console.log(`The project and panels.json stay in ${scratch}, and the namespace stays too.`);
+    console.log(`The project and panels.json stay in ${bed.folder}, and the namespace stays too.`);
   else {
-    rmSync(scratch, { recursive: true });
+    await bed.close();
     await removeNamespace(cluster);
   }
 }

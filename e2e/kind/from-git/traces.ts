@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import type { TraceSummary, TraceView } from '@tradewind/console/traces/store.ts';
 import { findTraces } from '../../../charts/test/prometheus.ts';
+import type { Client } from '../../../test/bed/client.ts';
 import { waitUntil } from '../../../test/wait-until.ts';
-import type { Call } from '../own-system/guests.ts';
 
 const SAGAS = 8;
 /** This pause is longer than the collector waits before it decides on a trace. */
@@ -17,11 +17,11 @@ export function withPausingSaga(sales: string): string {
 }
 
 /** Checks that the console gets the trace of each unsettled saga, but not that of each quick request. */
-export async function checkUnsettledTraces(call: Call, consoleOrigin: string): Promise<string> {
+export async function checkUnsettledTraces(client: Client, consoleOrigin: string): Promise<string> {
   for (let number = 0; number < SAGAS; number += 1) {
-    assert.equal((await call('GET', '/orders?tenant=north&customerId=olga')).status, 200);
+    assert.equal((await client.send('/orders?tenant=north&customerId=olga')).status, 200);
     const pause = { pauseId: `pause-${number}`, until: Date.now() + PAUSE_MS };
-    assert.equal((await call('POST', '/pauses?tenant=north', pause)).status, 202);
+    assert.equal((await client.send('/pauses?tenant=north', pause)).status, 202);
   }
   const countOf = async (request: string) => {
     const { traces } = (await (await fetch(`${consoleOrigin}/console/api/traces`)).json()) as {

@@ -63,7 +63,10 @@ export async function applyCrd(cluster: Cluster): Promise<void> {
 /** Installs the operator by itself, in a namespace of its own. @param image that the nodes have */
 export async function installOperator(cluster: Cluster, image: string): Promise<void> {
   const [, repository = '', tag = ''] = /^(.*):([^:/]*)$/.exec(image) ?? [];
-  const values = { 'image.repository': repository, 'image.tag': tag };
+  await installOperatorWith(cluster, { 'image.repository': repository, 'image.tag': tag });
+}
+
+export async function installOperatorWith(cluster: Cluster, values: Record<string, string>): Promise<void> {
   const set = Object.entries(values).flatMap(([name, value]) => ['--set-string', `${name}=${value}`]);
   await helm(cluster, ['install', 'operator', path.join(CHARTS, 'operator'), ...set, ...WAIT]);
 }

@@ -1,6 +1,5 @@
 import { execFile } from 'node:child_process';
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
@@ -8,9 +7,10 @@ import { applyPatch } from '@tradewind/simulator/mutants/apply-patch.ts';
 import type { Patch } from '@tradewind/simulator/mutants/mutant.ts';
 import { exportRelease } from '../../../compat/checkout.ts';
 import type { Release } from '../../../compat/releases.ts';
+import { withBed } from '../../../test/bed/bed.ts';
+import { ROOT } from '../../../test/bed/versions.ts';
 import { workersOf } from './nodes.ts';
 
-const ROOT = path.join(import.meta.dirname, '../../..');
 const run = promisify(execFile);
 
 /** Builds an image from the text of a Dockerfile. @throws Error with docker's message */
@@ -21,14 +21,11 @@ export async function buildImage(tag: string, dockerfile: string): Promise<void>
 }
 
 /** Builds a service's image in a temporary folder, which `fill` gives the source. */
-async function buildService(image: string, service: string, fill: (folder: string) => Promise<void>): Promise<void> {
-  const cwd = mkdtempSync(path.join(tmpdir(), 'tradewind-image-'));
-  try {
+function buildService(image: string, service: string, fill: (folder: string) => Promise<void>): Promise<void> {
+  return withBed('image', async ({ folder: cwd }) => {
     await fill(cwd);
     await run('docker', ['build', '--quiet', '--tag', image, '--file', `services/${service}/Dockerfile`, '.'], { cwd });
-  } finally {
-    rmSync(cwd, { recursive: true, force: true });
-  }
+  });
 }
 
 /** Builds a service as it was released. @returns the image, whose tag is the release's commit */

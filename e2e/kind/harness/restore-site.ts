@@ -1,11 +1,9 @@
-import { mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
 import { databasesOf } from '@tradewind/running-system/databases.ts';
 import { kubectl, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import { resolveCluster } from '@tradewind/kubernetes/kubectl/cluster.ts';
 import { openPortForward } from '@tradewind/kubernetes/kubectl/port-forward.ts';
 import { shop } from '@tradewind/shop/loaded.ts';
+import type { Bed } from '../../../test/bed/bed.ts';
 import { CommandLine } from '../../restore/command-line.ts';
 import { dumpCommands, replaceCommands } from '../../restore/dumps.ts';
 import { fetchReports, type Reach } from '../../restore/reach.ts';
@@ -26,11 +24,12 @@ export interface KindSite extends Omit<Site, 'blockLog'> {
   backUpForNewVolume(): Promise<() => Promise<void>>;
 }
 
-/** Reaches the shop that is installed in the kind cluster. Closing the site leaves the shop running. */
-export async function openKindSite(): Promise<KindSite> {
+/** Reaches the shop that is installed in the kind cluster. Closing the bed leaves the shop running. */
+export async function openKindSite(bed: Bed): Promise<KindSite> {
   const cluster = resolveCluster('kind', process.env);
-  const folder = mkdtempSync(path.join(tmpdir(), 'tradewind-restore-'));
+  const { folder } = bed;
   const gateway = await openPortForward(cluster, 'gateway', 8080);
+  bed.defer(() => gateway.close());
   const run = (commands: string[]) =>
     inPostgres(cluster, ['sh', '-ec', ['export PGUSER=postgres', ...commands].join('\n')]);
   let sizes: string[][] = [];
@@ -66,8 +65,8 @@ export async function openKindSite(): Promise<KindSite> {
       for (const [name = '', replicas] of sizes.splice(0).reverse())
         await kubectl(cluster, ['scale', 'deployment', name, `--replicas=${replicas}`]);
     },
-    close: () => site.startServices().finally(() => gateway.close()),
   };
+  bed.defer(site.startServices);
   return site;
 }
 

@@ -1,47 +1,48 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { kubectl, kubectlJson, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import { openPortForward } from '@tradewind/kubernetes/kubectl/port-forward.ts';
-import { PodProcess, podsOf, readyPodOf, untilReady, untilRestarted, type Pod } from '../harness/pods.ts';
-import { underLoad, type Call, type LoadResult } from './guests.ts';
-import type { UsersProject } from '../../harness/users-project.ts';
+import { describeFailures, type Client } from '../../../test/bed/client.ts';
+import { judgeLedger } from '../../../test/bed/experiment.ts';
+import { Guests } from '../../../test/bed/guests.ts';
+import { installProject } from '../../../test/bed/install.ts';
+import { startLoad } from '../../../test/bed/load.ts';
+import type { Project } from '../../../test/bed/project.ts';
+import type { KindSystem } from '../../../test/bed/topologies/kind.ts';
+import { podsOf, readyPodOf, untilReady, type Pod } from '../harness/pods.ts';
 
-export interface Stage {
+interface Stage {
+  system: KindSystem;
   cluster: Cluster;
-  hotel: UsersProject;
-  call: Call;
-  /** Makes a further project, with Tradewind installed. */
-  newProject(name: string): Promise<UsersProject>;
+  hotel: Project;
+  /** Sends each request once. */
+  client: Client;
 }
+
+type LoadResult = Awaited<ReturnType<typeof underLoad>>;
 
 const WITHIN_MS = 120_000;
 
 /** Each scene gets the deployed hotel, and returns what it has seen. */
 export const scenes: Record<string, (stage: Stage) => Promise<string>> = {
-  async 'pod-killed'({ cluster, hotel, call }) {
-    const load = await underLoad(call, async () => {
-      const pod = await readyPodOf(cluster, 'bookings');
-      await (await PodProcess.of(pod)).signal('KILL');
-      await untilRestarted(cluster, 'bookings', { pod, withinMs: WITHIN_MS });
-      await untilReady(cluster, 'bookings', { count: 1, withinMs: WITHIN_MS });
-    });
+  async 'pod-killed'({ system, hotel, client }) {
+    const load = await underLoad(client, () => system.kill('bookings'));
     return `${describeLoad(load)}; ${await checkLedger(hotel, load)}`;
   },
 
-  async 'line-changed'({ cluster, hotel, call }) {
+  async 'line-changed'({ system, cluster, hotel, client }) {
     const before = await podsByUid(cluster);
     hotel.write('rooms.ts', `${hotel.read('rooms.ts')}console.error('The rooms have changed.');\n`);
     const old = await readyPodOf(cluster, 'rooms');
-    const load = await underLoad(call, async () => {
-      const deployed = await hotel.deploy();
+    const load = await underLoad(client, async () => {
+      const deployed = await system.deploy();
       // Helm returns when the new pod is ready, which is before the old one has drained.
       await kubectl(cluster, ['wait', '--for=delete', `pod/${old.metadata.name}`, '--timeout=120s']);
       return deployed;
     });
     const replaced = await replacedSince(cluster, before);
     assert.deepEqual(
-      { images: load.result.images.length, replaced, failures: load.failures },
+      { images: load.result.length, replaced, failures: load.failures },
       { images: 1, replaced: ['rooms'], failures: [] },
     );
     assert.match(
@@ -51,33 +52,33 @@ export const scenes: Record<string, (stage: Stage) => Promise<string>> = {
     return `1 image; ${before.size - 1} of ${before.size} pods keep their UID; ${describeLoad(load)}; ${await checkLedger(hotel, load)}`;
   },
 
-  async 'own-release'({ cluster, hotel, call, newProject }) {
-    const loyalty = await newProject('loyalty');
+  async 'own-release'({ cluster, hotel, client }) {
+    const system = new URL('loyalty.ts.txt', import.meta.url);
+    const loyalty = await installProject(hotel.bed, { name: 'loyalty', system, env: hotel.env });
     loyalty.write('contracts.ts', hotel.read('contracts.ts'));
-    loyalty.write('system.ts', readFileSync(new URL('loyalty.ts.txt', import.meta.url), 'utf8'));
     const before = await podsByUid(cluster);
-    await loyalty.deploy();
-    await untilAnswered(call, '/stays/b1', /"roomId":"101"/);
-    assert.equal((await call('POST', '/suites', { roomId: 'suite' })).status, 202);
-    await untilAnswered(call, '/sagas/opening/suite', /confirmed/);
-    await untilAnswered(call, '/openapi.json', /\/suites/);
+    await loyalty.tradewind('deploy');
+    await untilAnswered(client, '/stays/b1', /"roomId":"101"/);
+    assert.equal((await client.send('/suites', { roomId: 'suite' })).status, 202);
+    await untilAnswered(client, '/sagas/opening/suite', /confirmed/);
+    await untilAnswered(client, '/openapi.json', /\/suites/);
     assert.deepEqual(await replacedSince(cluster, before), []);
     await kubectl(cluster, ['delete', 'pod', 'rabbitmq-0', 'postgres-0']);
     for (const server of ['rabbitmq', 'postgres', 'loyalty'])
       await untilReady(cluster, server, { count: 1, withinMs: WITHIN_MS });
-    await untilAnswered((_, path) => call('POST', path, { roomId: 'second' }), '/suites', /second/);
-    await untilAnswered(call, '/sagas/opening/second', /confirmed/);
+    await untilAnswered(client, '/suites', /second/, { roomId: 'second' });
+    await untilAnswered(client, '/sagas/opening/second', /confirmed/);
     return `loyalty reads events, sends a command and has routes, also after a restart of RabbitMQ and PostgreSQL; its deployment replaced none of ${before.size} pods; ${await checkLedger(hotel)}`;
   },
 
-  async 'six-pods'({ cluster, hotel, call }) {
+  async 'six-pods'({ system, cluster, hotel, client }) {
     hotel.write('deploy/values.yaml', `${hotel.read('deploy/values.yaml')}bookings: { replicas: 6 }\n`);
-    assert.deepEqual((await hotel.deploy()).images, []);
+    assert.deepEqual(await system.deploy(), []);
     await sleep(20_000); // The wait lets the consumer group rebalance its partitions.
     const pods = await podsOf(cluster, 'bookings');
     const read = () => Promise.all(pods.map((pod) => readSagaMetrics(cluster, pod)));
     const before = await read();
-    const load = await underLoad(call, () => sleep(30_000));
+    const load = await underLoad(client, () => sleep(30_000));
     const verdict = await checkLedger(hotel, load);
     const after = await read();
     const sagas = after.map((each, at) => each.sagas - (before[at]?.sagas ?? 0));
@@ -86,14 +87,23 @@ export const scenes: Record<string, (stage: Stage) => Promise<string>> = {
   },
 };
 
+/** Runs `act` while four guests a second add rooms and book them. */
+async function underLoad<Result>(client: Client, act: () => Promise<Result>) {
+  const [guests, sent, failed] = [new Guests(client), client.requests, client.failures.length];
+  const stopLoad = startLoad({ perSecond: 4 }, guests.visit);
+  const result = await sleep(3_000).then(act).finally(stopLoad);
+  const acknowledged = [...guests.bookings.keys()];
+  return { result, acknowledged, requests: client.requests - sent, failures: client.failures.slice(failed) };
+}
+
 function describeLoad({ requests, failures, acknowledged }: LoadResult): string {
   return `${failures.length} of ${requests} requests failed, ${acknowledged.length} bookings were accepted`;
 }
 
-async function checkLedger(hotel: UsersProject, { acknowledged } = { acknowledged: ['b1'] }): Promise<string> {
+async function checkLedger(hotel: Project, { acknowledged } = { acknowledged: ['b1'] }): Promise<string> {
   assert.notEqual(acknowledged.length, 0);
-  hotel.write('.acknowledged', acknowledged.join('\n'));
-  await hotel.tradewind('ledger', 'check', '--wait', '90s', '--acknowledged', '.acknowledged');
+  const { holds, says } = await judgeLedger(hotel, acknowledged);
+  assert.ok(holds, says);
   return 'the ledger holds';
 }
 
@@ -116,11 +126,11 @@ async function replacedSince(cluster: Cluster, before: Map<string, string>): Pro
   return [...before].flatMap(([uid, name]) => (now.has(uid) ? [] : [name]));
 }
 
-export async function untilAnswered(call: Call, path: string, wanted: RegExp): Promise<void> {
+export async function untilAnswered(client: Client, path: string, wanted: RegExp, posted?: object): Promise<void> {
   for (const end = Date.now() + WITHIN_MS; ; await sleep(500)) {
-    const { status, text } = await call('GET', path);
-    if (status < 300 && wanted.test(text)) return;
-    assert.ok(Date.now() < end, `${path} answers ${status} ${text}`);
+    const answer = await client.send(path, posted);
+    if (answer.ok && wanted.test(JSON.stringify(answer.body))) return;
+    assert.ok(Date.now() < end, describeFailures([answer]));
   }
 }
 

@@ -1,45 +1,25 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import type { Delivery, DeliveryOutcome } from '@tradewind/tasks/port.ts';
 import { openPostgresTasks } from '@tradewind/tasks/postgres/tasks.ts';
-import pg from 'pg';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import { testDatabase } from '../../../test/database.ts';
 import { waitUntil } from '../../../test/wait-until.ts';
 import { newEvent, task, TOPIC } from '../conformance/harness.ts';
+import { DONE, numberOf, TOPOLOGY, useDatabase } from '../conformance/work-queue.ts';
 import { outboxChannel } from '../outbox.ts';
 import { publishToTasks } from '../relay/publish.ts';
 import { startRelay } from '../relay/relay.ts';
 import { openPostgresEventStore } from './store.ts';
 
-const DONE: DeliveryOutcome = { type: 'done' };
 const NEVER = 3_600_000;
-const TOPOLOGY = {
-  exchanges: [{ name: 'commands', kind: 'topic' as const }],
-  queues: [{ name: 'work', retry: { attempts: 2, delayMs: 1, factor: 1, maxDelayMs: 1 } }],
-  bindings: [{ exchange: 'commands', queue: 'work', pattern: '#' }],
-};
+const database = useDatabase();
 
-let url: string;
-let admin: pg.Client;
-let closing: (() => Promise<unknown>)[];
-
-beforeEach(async () => {
-  const database = await testDatabase();
-  [url, admin] = [database.url, new pg.Client(database.url)];
-  await admin.connect();
-  closing = [database.drop, () => admin.end()];
-});
-afterEach(async () => {
-  for (const close of closing.reverse()) await close();
-});
-
-const numberOf = ({ envelope }: Delivery) => (envelope.data as { n: number }).n;
-const hasHadRows = async () => (await admin.query('select is_called from tasks.messages_id_seq')).rows[0].is_called;
+const hasHadRows = async () =>
+  (await database.admin.query('select is_called from tasks.messages_id_seq')).rows[0].is_called;
 
 /** Starts a sender and a consumer in one process. Its relay polls only if `pollMs` is given. */
 async function start(
@@ -48,7 +28,7 @@ async function start(
 ) {
   const [wakeup, holder] = [localWakeup(), random.id()];
   const tasks = await openPostgresTasks({
-    url,
+    url: database.url,
     clock: { ...clock, elapsed: () => clock.elapsed() + ahead.ms },
     random,
     wakeup,
@@ -58,7 +38,14 @@ async function start(
   await tasks.declare(TOPOLOGY);
   const got: Delivery[] = [];
   await tasks.consume('work', { prefetch }, (delivery) => (got.push(delivery), handle(delivery)));
-  const store = await openPostgresEventStore({ url, topic: TOPIC, name: 'test', clock, wakeup, offer: tasks.offer });
+  const store = await openPostgresEventStore({
+    url: database.url,
+    topic: TOPIC,
+    name: 'test',
+    clock,
+    wakeup,
+    offer: tasks.offer,
+  });
   let hasScanned = false;
   const outbox = { ...store };
   outbox.scan = (lane, ...more) => store.scan(lane, ...more).finally(() => (hasScanned ||= lane === 'tasks'));
@@ -66,7 +53,7 @@ async function start(
     ...{ name: 'test', outbox, tasks, wakeup, clock, random, holder, log: { publish: async () => [] } },
     ...{ logger: pino({ level: 'silent' }), metrics: new Registry(), settings: { pollMs, ttlMs: NEVER } },
   });
-  closing.push(tasks.close, store.close, relay.stop);
+  database.closing.push(tasks.close, store.close, relay.stop);
   await waitUntil('the relay leads', () => hasScanned);
   const send = (n: number, expected: 0 | 'any' = 'any') =>
     store.append([{ stream: 'sender', expected, events: [newEvent()] }], { tasks: [task(n)] });
@@ -181,11 +168,11 @@ test('each command of two processes is handled once', async () => {
   const handle = async (delivery: Delivery) => clock.sleep(numberOf(delivery) % 17 ? 0 : 150).then(() => DONE);
   const leader = await start(handle, { pollMs: 50 });
   const wakeup = localWakeup();
-  const tasks = await openPostgresTasks({ url, clock, random, wakeup });
+  const tasks = await openPostgresTasks({ url: database.url, clock, random, wakeup });
   const ofOther: Delivery[] = [];
   await tasks.consume('work', { prefetch: 5 }, (delivery) => (ofOther.push(delivery), handle(delivery)));
-  const store = await openPostgresEventStore({ url, topic: TOPIC, name: 'test', clock, wakeup });
-  closing.push(tasks.close, store.close);
+  const store = await openPostgresEventStore({ url: database.url, topic: TOPIC, name: 'test', clock, wakeup });
+  database.closing.push(tasks.close, store.close);
   const numbers = Array.from({ length: 200 }, (_, n) => n);
   for (const n of numbers) await (n % 3 ? leader.send(n) : store.append([], { tasks: [task(n)] }));
   await waitUntil('nothing is left', async () => {

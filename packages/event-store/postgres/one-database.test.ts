@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { SharedPool } from '@tradewind/chassis/postgres/shared/pool.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
@@ -6,38 +6,17 @@ import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import type { Delivery, DeliveryOutcome } from '@tradewind/tasks/port.ts';
 import type { QueueEntry } from '@tradewind/tasks/postgres/claims.ts';
 import { openPostgresTasks } from '@tradewind/tasks/postgres/tasks.ts';
-import pg from 'pg';
-import { testDatabase } from '../../../test/database.ts';
 import { waitUntil } from '../../../test/wait-until.ts';
 import { newEvent, task, TOPIC } from '../conformance/harness.ts';
+import { DONE, numberOf, TOPOLOGY, useDatabase } from '../conformance/work-queue.ts';
 import { appendTogether } from '../joint-append.ts';
 import type { EventStore, OutgoingTask } from '../port.ts';
 import { migrate } from './migrate.ts';
 import { openPostgresEventStore } from './store.ts';
 
-const DONE: DeliveryOutcome = { type: 'done' };
-const TOPOLOGY = {
-  exchanges: [{ name: 'commands', kind: 'topic' as const }],
-  queues: [{ name: 'work', retry: { attempts: 2, delayMs: 1, factor: 1, maxDelayMs: 1 } }],
-  bindings: [{ exchange: 'commands', queue: 'work', pattern: '#' }],
-};
+const database = useDatabase();
 
-let url: string;
-let admin: pg.Client;
-let closing: (() => unknown)[];
-
-beforeEach(async () => {
-  const database = await testDatabase();
-  [url, admin] = [database.url, new pg.Client(database.url)];
-  await admin.connect();
-  closing = [database.drop, () => admin.end()];
-});
-afterEach(async () => {
-  for (const close of closing.reverse()) await close();
-});
-
-const numberOf = ({ envelope }: Delivery) => (envelope.data as { n: number }).n;
-const select = async (text: string) => (await admin.query({ text, rowMode: 'array' })).rows.flat();
+const select = async (text: string) => (await database.admin.query({ text, rowMode: 'array' })).rows.flat();
 const emptied = () =>
   waitUntil('the queue is empty', async () => (await select('select id from b__tasks.messages')).length === 0);
 
@@ -45,15 +24,15 @@ const emptied = () =>
 function gate() {
   const { promise, resolve } = Promise.withResolvers<DeliveryOutcome>();
   const open = () => resolve(DONE);
-  return Object.assign(() => (closing.push(open), promise), { open });
+  return Object.assign(() => (database.closing.push(open), promise), { open });
 }
 
 /** Opens a process with the stores `one` and `two`, and a consumer if there is a handler. No relay runs. */
 async function start(handle?: (delivery: Delivery) => Promise<DeliveryOutcome>, { prefetch = 5 } = {}) {
-  const pool = new SharedPool({ url, sessionUrl: url, connections: 4 });
+  const pool = new SharedPool({ url: database.url, sessionUrl: database.url, connections: 4 });
   const wakeup = localWakeup();
   const tasks = await openPostgresTasks({ url: pool.urlOf('b'), clock, random, wakeup, pollMs: 20, notify: false });
-  closing.push(() => pool.close(), tasks.close);
+  database.closing.push(() => pool.close(), tasks.close);
   await tasks.declare(TOPOLOGY);
   const got: Delivery[] = [];
   const consumer = handle && (await tasks.consume('work', { prefetch }, (each) => (got.push(each), handle(each))));
@@ -266,9 +245,9 @@ describe('a commit to two stores', () => {
 
   test('is refused if a restore has replaced the second store, or somebody keeps it locked', async () => {
     const { one, two, pool } = await start();
-    await admin.query('begin; lock table two.events');
+    await database.admin.query('begin; lock table two.events');
     expect(await appendTogether([to(one, 'a'), to(two, 'a')])).toBe(false);
-    await admin.query('drop schema two cascade; commit');
+    await database.admin.query('drop schema two cascade; commit');
     await clock.sleep(150);
     await migrate(pool.urlOf('two'));
     expect(await appendTogether([to(one, 'a'), to(two, 'a')])).toBe(false);

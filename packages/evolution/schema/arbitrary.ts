@@ -8,9 +8,10 @@ import { resolve, variantsOf } from './variants.ts';
 const MAX_DEPTH = 4;
 const MAX_ITEMS = 20;
 
-const FORMATS: Record<string, fc.Arbitrary<string>> = {
-  uri: fc.webUrl({ validSchemes: ['https'] }),
-  email: fc.emailAddress(),
+/** These are made on demand, since the first `webUrl` takes a second to index all of Unicode. */
+const FORMATS: Record<string, () => fc.Arbitrary<string>> = {
+  uri: () => fc.webUrl({ validSchemes: ['https'] }),
+  email: () => fc.emailAddress(),
 };
 
 /**
@@ -82,7 +83,7 @@ function text(schema: Schema): fc.Arbitrary<string> {
   const [pattern] = patternsOf(schema);
   const [minLength, maxLength] = [Number(schema.minLength ?? 0), Number(schema.maxLength ?? 100)];
   const ofFormat = FORMATS[String(schema.format)];
-  if (ofFormat) return ofFormat;
+  if (ofFormat) return ofFormat();
   if (pattern) return fc.stringMatching(new RegExp(pattern));
   const short = fc.string({ unit: 'grapheme', minLength, maxLength: Math.max(minLength, Math.floor(maxLength / 4)) });
   return fc.oneof(

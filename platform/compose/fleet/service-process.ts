@@ -96,25 +96,22 @@ export class ServiceProcess {
     return serves && standsBy;
   }
 
-  async needsRecovery(): Promise<boolean> {
-    return (await fetchHealth(this.url))?.text.includes('tradewind recover') === true;
-  }
-
   /**
    * Waits until the process is ready. If it reports that it needs `tradewind recover`, this prints that and returns.
    * @throws Error in one line when it cannot start, or not in time.
    */
-  async waitUntilReady(withinMs: number): Promise<void> {
+  async waitUntilReady(withinMs: number): Promise<'ready' | 'needs-recovery'> {
     for (const end = Date.now() + withinMs; !(await this.isReady()); await sleep(READY_EVERY_MS)) {
-      if (await this.needsRecovery()) {
+      if ((await fetchHealth(this.url))?.text.includes('tradewind recover')) {
         this.#options.say(
           `${this.name} takes no write, since its database and the log disagree: run \`tradewind recover\``,
         );
-        return;
+        return 'needs-recovery';
       }
       if (this.#wanted && !this.#gaveUp && Date.now() < end) continue;
       throw new Error(readLastMessage(this.log) || `${this.name} is not ready; see ${this.log}`);
     }
+    return 'ready';
   }
 
   /**

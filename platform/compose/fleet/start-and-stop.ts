@@ -11,9 +11,8 @@ export async function startAll(processes: ServiceProcess[], meanwhile?: () => Pr
   await meanwhile?.();
   const services = processes.filter(({ service }) => service !== 'gateway');
   const waitFor = (some: ServiceProcess[]) => Promise.all(some.map((each) => each.waitUntilReady(READY_WITHIN_MS)));
-  await waitFor(services);
-  const needRecovery = await Promise.all(services.map((each) => each.needsRecovery()));
-  if (needRecovery.includes(false)) await waitFor(processes.filter((each) => !services.includes(each)));
+  const outcomes = await waitFor(services);
+  if (outcomes.includes('ready')) await waitFor(processes.filter((each) => !services.includes(each)));
 }
 
 /** Stops the gateway before the services that it calls. */

@@ -27,17 +27,20 @@ export async function findContainers(project: ComposeProject): Promise<ComposeCo
   return serverNames.map((name) => {
     const id = ids.get(name);
     if (id === undefined) throw new Error(`${name} does not run; see docker logs of project ${project.name}`);
-    return {
-      name,
-      id,
-      async kill(signal = 'KILL') {
-        await docker('kill', '--signal', signal, id);
-        if (signal === 'KILL') await docker('wait', id);
-      },
-      start: async () => void (await docker('start', id)),
-      pause: async () => void (await docker('pause', id)),
-      unpause: async () => void (await docker('unpause', id)),
-      exec: (...command) => docker('exec', id, ...command),
-    };
+    return { name, ...controlContainer(id) };
   });
+}
+
+export function controlContainer(id: string): Omit<ComposeContainer, 'name'> {
+  return {
+    id,
+    async kill(signal = 'KILL') {
+      await docker('kill', '--signal', signal, id);
+      if (signal === 'KILL') await docker('wait', id);
+    },
+    start: async () => void (await docker('start', id)),
+    pause: async () => void (await docker('pause', id)),
+    unpause: async () => void (await docker('unpause', id)),
+    exec: (...command) => docker('exec', id, ...command),
+  };
 }

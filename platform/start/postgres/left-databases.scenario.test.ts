@@ -1,7 +1,7 @@
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import { afterAll, expect, jest, test } from '@jest/globals';
+import { sql } from '../../../test/database.ts';
 import { depot, type DepotRelease } from '../../../test/sample-depot.ts';
-import { sql } from '../../../test/system-on-postgres.ts';
 import { openHost } from '../host.ts';
 import { startEmbedded } from '../start.ts';
 

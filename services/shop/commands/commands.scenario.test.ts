@@ -12,7 +12,8 @@ import { readAnnouncement } from '@tradewind/running-system/data-folder.ts';
 import { exchanges, commandQueues } from '@tradewind/contracts/topology.ts';
 import { paymentKey } from '@tradewind/payments/provider/port.ts';
 import { openPostgresChargeStore } from '@tradewind/payments/provider/postgres/charge-store.ts';
-import { RunningPlatform, withClient } from '../../../test/running-platform.ts';
+import { withClient } from '../../../test/database.ts';
+import { RunningPlatform } from '../../../test/running-platform.ts';
 import { runTradewind as onFolder, type CommandResult } from '../../../test/run-tradewind.ts';
 
 jest.setTimeout(120_000);

@@ -10,8 +10,8 @@ import { openPasswords } from '@tradewind/compose/servers/accounts.ts';
 import { findFreeServerPorts } from '@tradewind/compose/servers/free-ports.ts';
 import { commandQueues, topics } from '@tradewind/contracts/topology.ts';
 import { startEmbedded } from '@tradewind/start/start.ts';
+import { withClient } from '../../../test/database.ts';
 import { runTradewind } from '../../../test/run-tradewind.ts';
-import { withClient } from '../../../test/running-platform.ts';
 import { shop } from '../loaded.ts';
 import { consoleHeaders } from '../../../test/console/headers.ts';
 

@@ -14,13 +14,11 @@ const simulated = toSimulated(shop, driver);
 const { createPlan, run: runSimulation } = platformScenario(simulated);
 
 const FIXED = [1, 2, 3, 4, 5, 6, 7, 8];
-const OF_THE_DAY = 8;
+/** `make release-check` asks for seeds of the day. Without them, the same code always gets the same result. */
+const OF_THE_DAY = Number(process.env.DAILY_SEEDS ?? 0);
 /** The first seed, which changes each day. A failure names the seed that replays it. */
 const today = Math.floor(Date.now() / 86_400_000) * 1_000;
 const daily = Array.from({ length: OF_THE_DAY }, (_, n) => today + n);
-process.stderr.write(
-  `simulation: seeds ${FIXED.join(' ')} and, of today, ${daily.join(' ')} (make simulate SEED=n replays one)\n`,
-);
 
 const faultsOf = ({ faults }: Pick<SeedOutcome, 'faults'>) =>
   Object.values(faults).reduce((sum, times) => sum + times, 0);

@@ -1,12 +1,15 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { databaseOf } from '@tradewind/chassis/postgres/hosts.ts';
 import type { RunningSystem } from '@tradewind/serve/run-system.ts';
+import { Bed } from '../../bed/bed.ts';
+import { startPgBouncer } from '../../bed/proxies.ts';
+import { sql } from '../../database.ts';
 import { OneDatabaseBed } from '../../one-database.ts';
 import { archiveSystem, submitPaper } from '../../sample-archive.ts';
-import { sql } from '../../system-on-postgres.ts';
 import { waitUntil } from '../../wait-until.ts';
-import { startPgBouncer } from './pgbouncer.ts';
 import { SilencingProxy, type Cut } from './proxy.ts';
+
+const POOLER = { auth_type: 'any', default_pool_size: 6 };
 
 export interface Setting {
   isolation: string;
@@ -82,23 +85,24 @@ async function onStage<Result>({ isolation, isPooled }: Setting, cut: Cut, act: 
   const bed = await OneDatabaseBed.open();
   await sql(bed.url, `alter database ${databaseOf(bed.url)} set default_transaction_isolation = '${isolation}'`);
   const [proxy, relay] = [new SilencingProxy(cut), new SilencingProxy(() => undefined)];
-  const pooler = isPooled ? await startPgBouncer(await relay.before(bed.url)) : undefined;
+  const programs = new Bed('pooler');
+  const pooled = isPooled ? await startPgBouncer(programs, await relay.before(bed.url), POOLER) : undefined;
   const serve = (url: string, direct: string) =>
-    bed.serve(archiveSystem, { ...ENV, DATABASE_URL: url, ...(pooler && { DATABASE_DIRECT_URL: direct }) });
-  const started = [serve(await proxy.before(pooler?.url ?? bed.url), await proxy.before(bed.url))] as const;
+    bed.serve(archiveSystem, { ...ENV, DATABASE_URL: url, ...(pooled && { DATABASE_DIRECT_URL: direct }) });
+  const started = [serve(await proxy.before(pooled ?? bed.url), await proxy.before(bed.url))] as const;
   const others: Promise<RunningSystem>[] = [];
   const work = started[0].then(async (running) => {
     await submitPaper(askAt(bed, running), 'first', 2 * GOES_ON_WITHIN_MS);
     await running.health.unreadyReasons();
   });
-  const serveOther = () => (others[0] = serve(pooler?.url ?? bed.url, bed.url));
+  const serveOther = () => (others[0] = serve(pooled ?? bed.url, bed.url));
   try {
     return await act({ bed, proxy, work, serveOther });
   } finally {
     proxy.heal();
     await Promise.allSettled([work, ...others]);
     await Promise.allSettled([...started, ...others].map(async (each) => (await each).stop()));
-    await pooler?.stop();
+    await programs.close();
     await bed.close();
     for (const each of [proxy, relay]) each.close();
   }

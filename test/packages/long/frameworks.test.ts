@@ -4,9 +4,10 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { Launched } from '@tradewind/host/launch.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
 import { startPostgres, type PostgresServer } from '@tradewind/start/postgres/server.ts';
-import { sql } from '../../system-on-postgres.ts';
+import { ROOT } from '../../bed/versions.ts';
+import { sql } from '../../database.ts';
 import { waitUntil } from '../../wait-until.ts';
-import { InstallFolder, ROOT } from '../install-folder.ts';
+import { InstallFolder } from '../install-folder.ts';
 
 // The applications of docs/build/frameworks.md, each installed and built as its framework does it.
 
@@ -33,7 +34,7 @@ beforeEach(async () => {
 afterEach(async () => {
   await app?.stop('SIGKILL');
   await server?.stop();
-  project?.remove();
+  await project?.remove();
 });
 
 function create(name: string, files: Record<string, string | object>, packages: string[]): InstallFolder {
@@ -86,7 +87,7 @@ test('Hono, compiled by tsc', async () => {
     'package.json': { type: 'module' },
     'tsconfig.json': { compilerOptions: COMPILER },
   };
-  create('hono', files, ['hono@5.0.6', '@hono/node-server@2.2.0']).run('node_modules/.bin/tsc');
+  create('hono', files, ['hono@5.0.6', '@hono/node-server@2.2.0']).runSync('node_modules/.bin/tsc');
   expect(await book(await start('dist/app.js'), 'ada')).toBe('confirmed');
   expect(await app!.stop()).toBe(0);
 });
@@ -95,7 +96,7 @@ test('NestJS, built as CommonJS', async () => {
   const compilerOptions = { ...COMPILER, rootDir: 'src', experimentalDecorators: true, emitDecoratorMetadata: true };
   const files = { 'src/system.ts': SYSTEM, 'package.json': {}, 'tsconfig.json': { compilerOptions } };
   const nest = ['common', 'core', 'platform-express'].map((each) => `@nestjs/${each}@12.6.3`);
-  create('nest', files, [...nest, '@nestjs/cli@12.0.15', 'reflect-metadata@0.2.2', 'rxjs@7.8.2']).run(
+  create('nest', files, [...nest, '@nestjs/cli@12.0.15', 'reflect-metadata@0.2.2', 'rxjs@7.8.2']).runSync(
     'node_modules/.bin/nest',
     'build',
   );
@@ -105,7 +106,7 @@ test('NestJS, built as CommonJS', async () => {
 
 test('Next.js, built for production, and reloaded in development', async () => {
   const react = ['react@19.3.1', 'react-dom@19.3.1', '@types/react@19'];
-  create('next', { 'system.ts': SYSTEM, 'package.json': {} }, ['next@16.5.3', ...react]).run(
+  create('next', { 'system.ts': SYSTEM, 'package.json': {} }, ['next@16.5.3', ...react]).runSync(
     'node_modules/.bin/next',
     'build',
   );

@@ -1,6 +1,7 @@
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from '@jest/globals';
 import path from 'node:path';
-import { InstallFolder, ROOT } from '../install-folder.ts';
+import { ROOT } from '../../bed/versions.ts';
+import { InstallFolder } from '../install-folder.ts';
 import { expectJestToPass, expectProjectToWork, prepareForJest } from '../new-project.ts';
 
 let tools: InstallFolder;
@@ -27,7 +28,7 @@ function useTools(...folders: string[]): void {
 }
 
 function createByNpx(...source: string[]): string {
-  project.run('npx', '--yes', '--prefer-offline', ...source, 'tradewind', 'new', 'points');
+  project.runSync('npx', '--yes', '--prefer-offline', ...source, 'tradewind', 'new', 'points');
   project.enter('points');
   project.install();
   return (JSON.parse(project.read('package.json')) as { dependencies: { tradewind: string } }).dependencies.tradewind;
@@ -35,12 +36,12 @@ function createByNpx(...source: string[]): string {
 
 test('by npx from a tarball, with npm 10 on Node.js 20, Jest too', async () => {
   useTools('old', '.');
-  expect([project.run('node', '--version'), project.run('npm', '--version')].join()).toMatch(/^v20\..*\n,10\./);
+  expect([project.runSync('node', '--version'), project.runSync('npm', '--version')].join()).toMatch(/^v20\..*\n,10\./);
   expect(createByNpx(`--package=${process.env['TRADEWIND_TEST_TARBALL']}`)).toMatch(/^file:vendor\//);
   await expectProjectToWork(project);
   prepareForJest(project);
   expectJestToPass(project);
-  project.run('npm', 'pkg', 'set', 'jest.extensionsToTreatAsEsm[]=.ts');
+  project.runSync('npm', 'pkg', 'set', 'jest.extensionsToTreatAsEsm[]=.ts');
   expectJestToPass(project, '--experimental-vm-modules');
 });
 
@@ -50,8 +51,8 @@ test('by npx from a git URL, with npm 12', async () => {
   const repository = path.join(project.folder, 'tradewind.git');
   const author = ['-c', 'user.name=test', '-c', 'user.email=test@example.com', '-c', 'commit.gpgsign=false'];
   const git = (...args: string[]) =>
-    project.run('git', ...author, '--git-dir', repository, '--work-tree', ROOT, ...args);
-  project.run('git', 'init', '--quiet', '--bare', repository);
+    project.runSync('git', ...author, '--git-dir', repository, '--work-tree', ROOT, ...args);
+  project.runSync('git', 'init', '--quiet', '--bare', repository);
   git('add', '--all');
   git('commit', '--quiet', '--message', 'Tradewind');
   const commit = git('rev-parse', 'HEAD').trim();
@@ -63,7 +64,7 @@ test('by npx from a git URL, with npm 12', async () => {
 
 test('from a clone, with npm 12', async () => {
   useTools('new');
-  project.run(path.join(ROOT, 'platform/cli/tradewind'), 'new', 'points');
+  project.runSync(path.join(ROOT, 'platform/cli/tradewind'), 'new', 'points');
   project.enter('points');
   project.install();
   expect(project.read('package.json')).toContain(`"file:${ROOT}"`);

@@ -88,13 +88,13 @@ beforeAll(async () => {
   project.write('schema.prisma', PRISMA_SCHEMA);
   // Prisma would download its engine for migrations, which `generate` does not need, and look for updates.
   Object.assign(project.env, { PRISMA_SCHEMA_ENGINE_BINARY: '/usr/bin/true', CHECKPOINT_DISABLE: '1' });
-  project.run('node_modules/.bin/prisma', 'generate');
+  project.runSync('node_modules/.bin/prisma', 'generate');
   postgres = await startPostgres({ folder: path.join(project.folder, 'postgres'), say: () => undefined });
   await postgres.createDatabases(Object.keys(LIBRARIES));
 }, 600_000);
 afterAll(async () => {
   await postgres?.stop();
-  project.remove();
+  await project.remove();
 });
 
 test.each(Object.entries(LIBRARIES))(
@@ -102,7 +102,7 @@ test.each(Object.entries(LIBRARIES))(
   (name, code) => {
     project.write('orm.ts', COMMON + code);
     project.env['DATABASE_URL'] = postgres.url(name);
-    expect(project.run(process.execPath, 'app.ts')).toBe('done\n');
+    expect(project.runSync(process.execPath, 'app.ts')).toBe('done\n');
     expect(
       project.typeErrors(...'--strict --skipLibCheck --module nodenext --allowImportingTsExtensions app.ts'.split(' ')),
     ).toEqual([]);

@@ -3,9 +3,9 @@ import path from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from '@jest/globals';
 import { measureInstallation } from '../../../scripts/package/measure.ts';
 import { packRelease } from '../../../scripts/package/pack-release.ts';
-import { InstallFolder, ROOT } from '../install-folder.ts';
+import { ROOT } from '../../bed/versions.ts';
+import { InstallFolder } from '../install-folder.ts';
 import { expectTransferToWork } from '../new-project.ts';
-import { npmStart } from '../npm-start.ts';
 import { expectRuntimeToServe } from '../served-project.ts';
 import { startVerdaccio, TOOLS, type Registry } from './verdaccio.ts';
 
@@ -18,10 +18,7 @@ beforeAll(async () => {
   registry = await startVerdaccio(shared);
   for (const tarball of Object.values(packRelease(shared.folder))) registry.publish(tarball);
 });
-afterAll(async () => {
-  await registry.stop();
-  shared.remove();
-});
+afterAll(() => shared.remove());
 beforeEach(() => {
   project = new InstallFolder();
   for (const name of Object.keys(project.env)) if (/^npm_/i.test(name)) Reflect.deleteProperty(project.env, name);
@@ -53,11 +50,11 @@ async function expectToWorkWith(manager: string, ...exec: string[]): Promise<voi
   project.enter('points');
   expect(JSON.parse(project.read('package.json'))).toMatchObject({ dependencies: { tradewind: version } });
   expect(existsSync(path.join(project.folder, 'vendor'))).toBe(false);
-  project.run(manager, 'install');
-  expect(project.run(manager, 'test')).toMatch(/^ℹ pass 5$/m);
-  project.run(manager, 'run', 'check');
-  project.run(manager, ...exec, 'tradewind', 'simulate', '--seeds', '3');
-  const stop = await npmStart(project, manager);
+  project.runSync(manager, 'install');
+  expect(project.runSync(manager, 'test')).toMatch(/^ℹ pass 5$/m);
+  project.runSync(manager, 'run', 'check');
+  project.runSync(manager, ...exec, 'tradewind', 'simulate', '--seeds', '3');
+  const stop = await project.npmStart(manager);
   try {
     expectTransferToWork(project, 'node_modules/.bin/tradewind');
   } finally {
@@ -66,10 +63,10 @@ async function expectToWorkWith(manager: string, ...exec: string[]): Promise<voi
 }
 
 test('with npm, and then the lean way', async () => {
-  project.run('npx', '--yes', 'tradewind', 'new', 'points');
+  project.runSync('npx', '--yes', 'tradewind', 'new', 'points');
   await expectToWorkWith('npm', 'exec', '--');
-  project.run('rm', '-r', 'node_modules', '.tradewind');
-  project.run('npm', 'install', '--omit=dev', '--no-save', `tradewind@npm:tradewind-runtime@${version}`);
+  project.runSync('rm', '-r', 'node_modules', '.tradewind');
+  project.runSync('npm', 'install', '--omit=dev', '--no-save', `tradewind@npm:tradewind-runtime@${version}`);
   const { megabytes, packages } = measureInstallation(project.folder);
   // npm keeps 3 MB of types from the lock file, as optional peers of node-pg-migrate.
   expect(megabytes).toBeLessThanOrEqual(44);
@@ -79,14 +76,14 @@ test('with npm, and then the lean way', async () => {
 
 test('with pnpm', async () => {
   offer('pnpm', '.bin/pnpm');
-  expect(project.run('pnpm', 'dlx', 'tradewind', 'new', 'points')).toContain('  pnpm install\n');
+  expect(project.runSync('pnpm', 'dlx', 'tradewind', 'new', 'points')).toContain('  pnpm install\n');
   await expectToWorkWith('pnpm', 'exec');
 });
 
 test('with Yarn 4', async () => {
   offer('yarn', '@yarnpkg/cli-dist/bin/yarn.js');
   Reflect.deleteProperty(project.env, 'YARN_REGISTRY');
-  project.run('rm', 'package.json');
+  project.runSync('rm', 'package.json');
   Object.assign(project.env, {
     YARN_NPM_REGISTRY_SERVER: registry.url,
     YARN_UNSAFE_HTTP_WHITELIST: '127.0.0.1',
@@ -94,13 +91,13 @@ test('with Yarn 4', async () => {
     YARN_ENABLE_IMMUTABLE_INSTALLS: 'false',
     YARN_ENABLE_TELEMETRY: 'false',
   });
-  const printed = project.run('env', 'YARN_NODE_LINKER=node-modules', 'yarn', 'dlx', 'tradewind', 'new', 'points');
+  const printed = project.runSync('env', 'YARN_NODE_LINKER=node-modules', 'yarn', 'dlx', 'tradewind', 'new', 'points');
   expect(printed).toContain('  yarn install\n');
   await expectToWorkWith('yarn', 'run');
 });
 
 test('with Yarn 1, which has no dlx', async () => {
   offer('yarn', 'yarn/bin/yarn.js');
-  project.run('npx', '--yes', 'tradewind', 'new', 'points');
+  project.runSync('npx', '--yes', 'tradewind', 'new', 'points');
   await expectToWorkWith('yarn', 'run');
 });

@@ -1,11 +1,9 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { expect, test } from '@jest/globals';
-import { Registry } from 'prom-client';
 import { systemClock } from '../../system/clock.ts';
 import { withHealth } from '../health.ts';
 import type { Handler, RawRequest } from '../raw.ts';
-import { serveAdmin } from './admin.ts';
 import { listen, type ListenOptions } from './listen.ts';
 
 const options: ListenOptions = { port: 0, clock: systemClock };
@@ -163,64 +161,6 @@ test('while it drains, it accepts new connections, and closes each after its res
   await server.stop();
 });
 
-test('stop finishes requests in flight, closes idle connections and refuses new ones', async () => {
-  let release: () => void = () => undefined;
-  let arrived: () => void = () => undefined;
-  const inHand = new Promise<void>((resolve) => {
-    arrived = resolve;
-  });
-  const slow: Handler = async ({ path }) => {
-    if (path === '/slow')
-      await new Promise<void>((resolve) => {
-        release = resolve;
-        arrived();
-      });
-    return { status: 200, headers: {}, body: 'done' };
-  };
-  const server = await listen(slow, options);
-  expect(await (await fetch(server.url)).text()).toBe('done');
-  const answer = fetch(`${server.url}/slow`);
-  await inHand;
-  const stopped = server.stop();
-  await expect(fetch(server.url)).rejects.toThrow();
-  release();
-  expect(await (await answer).text()).toBe('done');
-  expect((await answer).headers.get('connection')).toBe('close');
-  await stopped;
-});
-
-test('stop waits for the response of a mounted page, and not for its connection', async () => {
-  const page = Promise.withResolvers<void>();
-  const arrived = Promise.withResolvers<void>();
-  const server = await listen(keep, {
-    ...options,
-    graceMs: 60_000,
-    mounts: (app) => {
-      app.get('/page', async (_, response) => {
-        response.write('begun, ');
-        arrived.resolve();
-        await page.promise;
-        response.end('done');
-      });
-    },
-  });
-  const answer = fetch(`${server.url}/page`);
-  await arrived.promise;
-  const stopped = server.stop();
-  page.resolve();
-  expect(await (await answer).text()).toBe('begun, done');
-  await stopped;
-});
-
-test('a request that hangs is cut off after the grace period', async () => {
-  const arrived = Promise.withResolvers<void>();
-  const server = await listen(() => new Promise(() => arrived.resolve()), { ...options, graceMs: 30 });
-  const answer = fetch(server.url);
-  await arrived.promise;
-  await server.stop();
-  await expect(answer).rejects.toThrow();
-});
-
 test('a port that is in use has an error of its own', async () => {
   await serving(keep, async (_, port) => {
     await expect(listen(keep, { ...options, port })).rejects.toMatchObject({
@@ -293,19 +233,6 @@ test('health says live always, ready with reasons why not', async () => {
     expect(await get('/health/ready')).toEqual([200, { status: 'ready' }]);
     expect((await fetch(`${url}/else`)).status).toBe(201);
   });
-});
-
-test('the admin port serves metrics and health, and nothing else', async () => {
-  const metrics = new Registry();
-  const admin = await serveAdmin({ unreadyReasons: () => Promise.reject(new Error('broken')) }, metrics, options);
-  const status = async (path: string) => (await fetch(admin.url + path)).status;
-  expect([
-    await status('/metrics'),
-    await status('/health/live'),
-    await status('/health/ready'),
-    await status('/orders'),
-  ]).toEqual([200, 200, 503, 404]);
-  await admin.stop();
 });
 
 test('at the limit for unfinished bodies the oldest get 503, and a body that arrives in pieces gets through', async () => {

@@ -1,0 +1,64 @@
+import { expect, test } from '@jest/globals';
+import { systemClock } from '../../system/clock.ts';
+import type { Handler } from '../raw.ts';
+import { listen, type ListenOptions } from './listen.ts';
+
+const options: ListenOptions = { port: 0, clock: systemClock };
+
+test('stop finishes requests in flight, closes idle connections and refuses new ones', async () => {
+  let release: () => void = () => undefined;
+  let arrived: () => void = () => undefined;
+  const inHand = new Promise<void>((resolve) => {
+    arrived = resolve;
+  });
+  const slow: Handler = async ({ path }) => {
+    if (path === '/slow')
+      await new Promise<void>((resolve) => {
+        release = resolve;
+        arrived();
+      });
+    return { status: 200, headers: {}, body: 'done' };
+  };
+  const server = await listen(slow, options);
+  expect(await (await fetch(server.url)).text()).toBe('done');
+  const answer = fetch(`${server.url}/slow`);
+  await inHand;
+  const stopped = server.stop();
+  await expect(fetch(server.url)).rejects.toThrow();
+  release();
+  expect(await (await answer).text()).toBe('done');
+  expect((await answer).headers.get('connection')).toBe('close');
+  await stopped;
+});
+
+test('stop waits for the response of a mounted page, and not for its connection', async () => {
+  const page = Promise.withResolvers<void>();
+  const arrived = Promise.withResolvers<void>();
+  const server = await listen(() => Promise.resolve({ status: 404, headers: {}, body: '' }), {
+    ...options,
+    graceMs: 60_000,
+    mounts: (app) => {
+      app.get('/page', async (_, response) => {
+        response.write('begun, ');
+        arrived.resolve();
+        await page.promise;
+        response.end('done');
+      });
+    },
+  });
+  const answer = fetch(`${server.url}/page`);
+  await arrived.promise;
+  const stopped = server.stop();
+  page.resolve();
+  expect(await (await answer).text()).toBe('begun, done');
+  await stopped;
+});
+
+test('a request that hangs is cut off after the grace period', async () => {
+  const arrived = Promise.withResolvers<void>();
+  const server = await listen(() => new Promise(() => arrived.resolve()), { ...options, graceMs: 30 });
+  const answer = fetch(server.url);
+  await arrived.promise;
+  await server.stop();
+  await expect(answer).rejects.toThrow();
+});
