@@ -2,7 +2,7 @@ import type { LocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { tokenIdentity } from '@tradewind/running-system/token-identity.ts';
 import { readGatewayUrl } from '@tradewind/kubernetes/gateway-url.ts';
-import { withOneDatabase } from './one-database.ts';
+import { findPlatformUrl } from './one-database.ts';
 import type { PlatformTarget } from './target.ts';
 import type { CommandContext } from './terminal.ts';
 
@@ -41,7 +41,7 @@ export async function openIssuer(place: PlatformTarget, context: CommandContext)
       return (await import('@tradewind/kubernetes/token-issuer.ts')).openIssuerFromFile(context.env);
     case 'database': {
       const { openDatabaseIssuer } = await import('@tradewind/running-system/one-database/issuer.ts');
-      return withOneDatabase(context, ({ url }) => openDatabaseIssuer(url));
+      return openDatabaseIssuer(await findPlatformUrl(context));
     }
     case 'kubernetes':
       return (await import('@tradewind/kubernetes/kubectl/token-issuer.ts')).openIssuerFromSecret(place.cluster);

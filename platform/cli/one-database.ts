@@ -1,5 +1,5 @@
 import type { OneDatabase } from '@tradewind/running-system/one-database/open.ts';
-import { loadSystemOf } from './system-file.ts';
+import { loadSystemOf, loadSystemAt, systemFileOf } from './system-file.ts';
 import type { CommandContext } from './terminal.ts';
 
 interface Use {
@@ -36,4 +36,11 @@ async function open(context: CommandContext): Promise<OneDatabase> {
   // This module is slow to load, so it is imported lazily to keep `--help` fast.
   const { openOneDatabase } = await import('@tradewind/running-system/one-database/open.ts');
   return openOneDatabase(await loadSystemOf({ type: 'database' }, context), context.env);
+}
+
+/** Returns the URL of the platform's own tables, for a command that needs neither a pool nor the engine. */
+export async function findPlatformUrl({ edition, env }: CommandContext): Promise<string> {
+  const { findServedSystem } = await import('@tradewind/running-system/one-database/served-system.ts');
+  const system = await loadSystemAt(systemFileOf(undefined, edition), edition, { checksRoutes: false });
+  return (await findServedSystem(system, env)).url;
 }

@@ -77,10 +77,14 @@ export function loadSystemOf(place: PlatformTarget, { edition }: CommandContext)
  * Loads the system that a file declares.
  * @throws Error in one line
  */
-export async function loadSystemAt(file: string, edition: CommandContext['edition']): Promise<LoadedSystem> {
+export async function loadSystemAt(
+  file: string,
+  edition: CommandContext['edition'],
+  options?: { checksRoutes: boolean },
+): Promise<LoadedSystem> {
   // Both modules are imported lazily to keep `--help` fast. Only a user's files need the module hooks of
   // `loadSystemFile`.
   return file === edition.system.file
     ? (await import('@tradewind/declaration/system/load.ts')).loadSystem(file)
-    : (await import('@tradewind/loader/load-system.ts')).loadSystemFile(file);
+    : (await import('@tradewind/loader/load-system.ts')).loadSystemFile(file, options);
 }

@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import module from 'node:module';
 import path from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { root, toBuilt } from './locations.js';
+import { built, root, toBuilt } from './locations.js';
 
 const ROOT = path.resolve(import.meta.dirname, '../..');
 /** @param {string[]} names */
@@ -60,6 +60,9 @@ if (!module.registerHooks)
   throw new Error(`To import tradewind, Node.js 22.22 or 24.6 or newer is needed, and this is ${process.version}`);
 module.registerHooks({
   resolve(specifier, context, nextResolve) {
+    // Node.js asks the file system at each of some thousand imports between our modules. The build has checked them all.
+    if (isBuilt && specifier.startsWith('.') && specifier.endsWith('.js') && context.parentURL?.startsWith(built))
+      return { url: new URL(specifier, context.parentURL).href, format: 'module', shortCircuit: true };
     const wanted = redirect(specifier, context.parentURL);
     return nextResolve(isBuilt ? toBuilt(wanted) : wanted, context);
   },

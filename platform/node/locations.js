@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 
 /** The URL of the package's folder. */
 export const root = import.meta.url.replace(/platform\/node\/locations\.js$/, '');
-const built = `${root}dist/`;
+export const built = `${root}dist/`;
 
 /**
  * Returns the URL of the JavaScript for one of our sources, and any other URL unchanged.

@@ -50,6 +50,18 @@ test("a plain node loads the shop's services, which a system names by their sour
   expect(evaluate('shop.mjs', program)).toBe(6);
 });
 
+test("the import loads no engine, and a part's create loads it when it is called", () => {
+  const program = `
+    const loaded = [];
+    require('node:module').registerHooks({ load: (url, context, next) => (loaded.push(url), next(url, context)) });
+    const hasEngine = () => loaded.some((url) => /packages.(engine|declaration.runtime|sagas.runtime.sagas|views.rebuild)/.test(url));
+    const { answer, contract, z } = require('tradewind');
+    const { Price } = contract('shows', { questions: { Price: { question: z.object({}), answer: z.int() } } });
+    const part = answer(Price, { run: () => 1 });
+    console.log(JSON.stringify([hasEngine(), part.create({}).routes[0].path, hasEngine()]));`;
+  expect(evaluate('create.cjs', program)).toEqual([false, '/questions/shows.Price', true]);
+});
+
 test.each([
   ['dist/packages/messages/contract.js', []],
   ['packages/messages/contract.ts', ['--enable-source-maps']],
@@ -64,7 +76,7 @@ test.each([
 });
 
 test.each([
-  ['the import', ['--eval', "import('tradewind')"], ['croner', 'prom-client', 'zod']],
+  ['the import', ['--eval', "import('tradewind')"], ['croner', 'zod']],
   ['--help', ['--help'], ['commander']],
 ])('%s loads no package that it does not use', (what, args, used) => {
   project.write('system.ts', "import 'tradewind';");

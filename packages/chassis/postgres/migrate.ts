@@ -1,3 +1,4 @@
+import { readdir } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import type { PostgresClient } from './client.ts';
 import { schemaOf } from './schema.ts';
@@ -41,8 +42,6 @@ const silent = { info: () => undefined, warn: () => undefined, error: () => unde
  * @throws the driver's error
  */
 export async function migrate({ url, folder, table, schemas }: Migrations): Promise<void> {
-  // The library is an ES module only, which Jest cannot load for a user's test that only imports a view.
-  const { runner } = await import('node-pg-migrate');
   const dbClient = new StandardClient({ url, queryTimeoutMs: 0, schemas });
   try {
     const own = schemaOf(url);
@@ -50,7 +49,10 @@ export async function migrate({ url, folder, table, schemas }: Migrations): Prom
     // The migrations of a port may convert times, which must go by the zone that its other statements have.
     await dbClient.query('reset timezone');
     const migrationsSchema = own ?? (await findSchemaOfTable(dbClient, table, schemas));
-    await advanceOwnSequence(dbClient, [migrationsSchema, table]);
+    const history = [migrationsSchema, table].map((part) => dbClient.escapeIdentifier(part)).join('.');
+    if (await isUpToDate(dbClient, history, folder)) return;
+    // The library is slow to load, and Jest cannot load it for a user's test that only imports a view.
+    const { runner } = await import('node-pg-migrate');
     await runner({
       dbClient,
       migrationsSchema,
@@ -81,9 +83,11 @@ async function hasSchema(client: PostgresClient): Promise<boolean> {
   return (await client.query('select where current_schema() is not null')).rowCount === 1;
 }
 
-/** The table of migrations numbers its rows. After a move that copied no sequences, the next row would collide. */
-async function advanceOwnSequence(client: PostgresClient, table: [string, string]): Promise<void> {
-  const name = table.map((part) => client.escapeIdentifier(part)).join('.');
-  const { rowCount } = await client.query('select where to_regclass($1) is not null', [name]);
-  if (rowCount === 1) await advanceSequences(client, [{ table: name, column: 'id' }]);
+/** Whether all files have run, in their order. */
+async function isUpToDate(client: PostgresClient, history: string, folder: URL): Promise<boolean> {
+  if ((await client.query('select where to_regclass($1) is not null', [history])).rowCount !== 1) return false;
+  // The table numbers its rows. After a move that copied no sequences, the next row would collide.
+  await advanceSequences(client, [{ table: history, column: 'id' }]);
+  const { rows } = await client.query<{ name: string }>(`select name from ${history} order by run_on, id`);
+  return (await readdir(folder)).sort().every((file, at) => file === `${rows[at]?.name}.sql`);
 }

@@ -19,6 +19,7 @@ export interface LevelKind {
 
 /** All kinds of Tradewind's own levels. A level with any other name belongs to a hand-written part. */
 export const LEVEL_KINDS = {
+  // The id of a reaction's command names no tenant, but an event that has one.
   receipt: { name: 'receipt:', schema: 'Receipt', tenant: 'in-key', lives: 'with-command', needsSealing: true },
   failure: { name: 'failure:', schema: 'Failure', tenant: 'in-key', lives: 'with-command' },
   archivedLetter: { name: 'archived-letter:', schema: 'ArchivedLetter', tenant: 'in-data', lives: 'for-good' },

@@ -1,14 +1,11 @@
-import { configErrors } from '@tradewind/chassis/config.ts';
-import { databaseOf } from '@tradewind/chassis/postgres/hosts.ts';
 import { SharedPool, type SharedPoolOptions } from '@tradewind/chassis/postgres/shared/pool.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { KEYS_VARIABLE, PERSONAL_KEYS } from '@tradewind/privacy/keys/port.ts';
 import type { ConnectionInfo } from '../connection-info.ts';
 import { embeddedDatabasesOf } from '../databases.ts';
 import type { Environment } from '../local-config.ts';
-import { checkServer } from './check-server.ts';
-import { readServedSystem } from './served-system.ts';
-import { platformUrlOf, readOneDatabaseConfig, schemaFor, type OneDatabaseConfig } from './config.ts';
+import { platformUrlOf, schemaFor, type OneDatabaseConfig } from './config.ts';
+import { findServedSystem } from './served-system.ts';
 import { PlatformSession } from './session.ts';
 
 /** A process's connections to the one database of a system. */
@@ -34,14 +31,7 @@ export type KeysLocation = 'in-database' | { url: string | undefined };
  * @throws CodedError `config-invalid` · `database-taken` · `server-refused` · `server-unreachable`
  */
 export async function openOneDatabase(system: System, env: Environment): Promise<OneDatabase> {
-  const config = readOneDatabaseConfig(system, env);
-  await checkServer(config);
-  const served = await readServedSystem(system, config);
-  if (!served)
-    throw configErrors.error(
-      'config-invalid',
-      `DATABASE_URL: ${databaseOf(config.DATABASE_URL)} has no system in the schema ${config.DATABASE_SCHEMA}; \`tradewind serve\` creates one`,
-    );
+  const { config, served } = await findServedSystem(system, env);
   return connect(system, { config, keys: served.hasKeys ? 'in-database' : { url: env[KEYS_VARIABLE] } });
 }
 

@@ -1,3 +1,4 @@
+import { configErrors } from '@tradewind/chassis/config.ts';
 import { mapTransientErrors } from '@tradewind/chassis/postgres/errors.ts';
 import { databaseOf } from '@tradewind/chassis/postgres/hosts.ts';
 import { migrate } from '@tradewind/chassis/postgres/migrate.ts';
@@ -5,7 +6,9 @@ import type { System } from '@tradewind/declaration/system.ts';
 import { PERSONAL_KEYS } from '@tradewind/privacy/keys/port.ts';
 import { startupErrors } from '@tradewind/service-runner/errors.ts';
 import { withConnection } from '@tradewind/service-runner/postgres/with-connection.ts';
-import { platformUrlOf, schemaFor, type OneDatabaseConfig } from './config.ts';
+import type { Environment } from '../local-config.ts';
+import { checkServer } from './check-server.ts';
+import { platformUrlOf, readOneDatabaseConfig, schemaFor, type OneDatabaseConfig } from './config.ts';
 
 /** What the platform's schema says about the system that has been served there. */
 export interface ServedSystem {
@@ -55,4 +58,20 @@ export async function adoptDatabase(system: System, config: OneDatabaseConfig): 
     }),
   );
   await readServedSystem(system, config);
+}
+
+/**
+ * Checks that the environment names a database on which this system has been served.
+ * @throws CodedError `config-invalid`, or as `readServedSystem`
+ */
+export async function findServedSystem(system: System, env: Environment) {
+  const config = readOneDatabaseConfig(system, env);
+  await checkServer(config);
+  const served = await readServedSystem(system, config);
+  if (!served)
+    throw configErrors.error(
+      'config-invalid',
+      `DATABASE_URL: ${databaseOf(config.DATABASE_URL)} has no system in the schema ${config.DATABASE_SCHEMA}; \`tradewind serve\` creates one`,
+    );
+  return { config, served, url: platformUrlOf(config) };
 }
