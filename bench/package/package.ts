@@ -9,11 +9,11 @@ import { row, type BenchmarkRow } from '../result.ts';
 import { installProjects, TSC, type Projects } from './projects.ts';
 import { COMMAND, timeProgram, timeServe, type Timing } from './timing.ts';
 
-type Side = Record<'load' | 'help' | 'serve' | 'call' | 'types', Timing>;
+type Side = Record<'load' | 'help' | 'serve' | 'call' | 'types' | 'hotel' | 'tickets', Timing>;
 type Turn = { ours: Side; released: Side; dbos: Timing };
 
-/** The newest release whose package strips its types as it loads. */
-const RELEASE = '0.4.0';
+const RELEASE = '0.5.0';
+const SEEDS = 40;
 const LEAN_GOALS = { megabytes: 40, packages: 80 };
 
 /** Measures how soon the installed package has loaded, and how large it is. */
@@ -21,7 +21,7 @@ export const installed: Benchmark = async ({ short, say }) => {
   const release = releases.find(({ version }) => version === RELEASE);
   if (!release || !isInHistory(release) || process.platform !== 'linux')
     return void say('The package is left out: it needs Linux and the git history.');
-  const runs = short ? 1 : 3;
+  const runs = short ? 1 : 5;
   const top = mkdtempSync('/var/tmp/tradewind-bench-package-');
   chmodSync(top, 0o755);
   const postgres = await startPostgres({ folder: path.join(top, 'postgres'), say });
@@ -34,12 +34,13 @@ export const installed: Benchmark = async ({ short, say }) => {
       title: 'The installed package',
       method:
         `Each side is installed from its tarball into a project with the system that \`tradewind new\` of ${RELEASE} writes, and the \`tsconfig.json\` that its own \`new\` writes. ` +
+        'Both simulate the examples of that release, on one thread. ' +
         'The sides take turns, after one turn that migrates the database and fills the caches. Each time includes the start of Node.js. ' +
         'A size is the space that `node_modules` takes on the disk, as `du -m` counts it.',
       runs,
       rows: [...timeRows(turns.slice(1)), ...sizes],
       limits:
-        'Node.js loads each module by itself, and a declaration imports the code that runs it. ' +
+        'Node.js loads each module by itself. The import loads about 150 of ours and 95 of zod. A call adds those of pg, jose and undici, and `serve` the engine. ' +
         '`tsc` spends about half of its time on itself and on the types of Node.js. ' +
         'Other work on the machine lengthens the wall time more than the CPU time.',
     };
@@ -57,7 +58,16 @@ async function takeTurn(projects: Projects, DATABASE_URL: string): Promise<Turn>
     const shell = { cwd: projects[name], env: { ...env, DATABASE_SCHEMA: name } };
     const load = timeImport(shell.cwd, 'tradewind');
     const types = timeProgram(shell, process.execPath, ...TSC);
-    return { load, types, help: timeProgram(shell, COMMAND, '--help'), ...(await timeServe(shell)) };
+    const simulate = (example: string) =>
+      timeProgram(shell, COMMAND, 'simulate', `.examples/${example}`, '--seeds', String(SEEDS), '--threads', '1');
+    return {
+      load,
+      types,
+      hotel: simulate('hotel'),
+      tickets: simulate('tickets'),
+      help: timeProgram(shell, COMMAND, '--help'),
+      ...(await timeServe(shell)),
+    };
   };
   const dbos = timeImport(projects.dbos, '@dbos-inc/dbos-sdk');
   return { dbos, ours: await timeSide('ours'), released: await timeSide('released') };
@@ -78,10 +88,12 @@ function timeRows(turns: Turn[]): BenchmarkRow[] {
   return [
     ...compare('the import', 'load', 'DBOS', 0.67),
     ...compare('the import', 'load', RELEASE),
-    ...compare('`--help`', 'help', RELEASE, 5),
-    ...compare('a command that calls a route', 'call', RELEASE, 3),
-    ...compare('`serve` until ready', 'serve', RELEASE, 2),
-    ...compare('`tsc`', 'types', RELEASE, 2),
+    ...compare('`--help`', 'help', RELEASE),
+    ...compare('a command that calls a route', 'call', RELEASE, 2),
+    ...compare('`serve` until ready', 'serve', RELEASE, 1.5),
+    ...compare('`tsc`', 'types', RELEASE),
+    ...compare(`${SEEDS} seeds of the hotel`, 'hotel', RELEASE, 1),
+    ...compare(`${SEEDS} seeds of the tickets`, 'tickets', RELEASE, 1),
   ];
 }
 

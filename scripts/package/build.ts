@@ -53,3 +53,6 @@ function build(source: string): void {
 
 rmSync(DIST, { recursive: true, force: true });
 find('{packages,services,platform}/**/*.ts').forEach(build);
+
+// Node.js parses the nearest package.json for each import, and that of the root is large.
+writeFileSync(path.join(DIST, 'packages/package.json'), '{ "type": "module" }\n');

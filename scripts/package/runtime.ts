@@ -7,6 +7,7 @@ const CODE = 'dist/{packages,platform}/**/*.js';
 const OF_TOOLS = ['dist/platform/{compose,deploy,move,simulator,start,new-project}'];
 const OTHER_FILES = [
   'LICENSE',
+  'dist/packages/package.json',
   '{packages,platform}/**/migrations/*',
   'packages/gateway/express/docs/*',
   'platform/cli/{tradewind,package.json}',
