@@ -14,7 +14,6 @@ export interface KafkaAcl {
 
 /** The user as which the broker connects to itself. Like `admin`, it is a superuser and bypasses the ACLs. */
 const BROKER = 'broker';
-export const superUsers = [BROKER, 'admin'];
 
 /** Builds the environment file of Kafka's container, with the broker settings that hold passwords. */
 export function kafkaEnvironment(system: ServedSystem, passwords: Passwords): string {

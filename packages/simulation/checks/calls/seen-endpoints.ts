@@ -86,15 +86,6 @@ export class SeenEndpoints {
     return gone || (leftAt !== undefined && now - leftAt <= TIMER_MS) || this.#silenceMs(origin, now) >= JUST_MS;
   }
 
-  /**
-   * Whether the replica has just refused or broken a connection. The caller then retries the replica's pending requests
-   * elsewhere, and their connections may have broken as well.
-   */
-  justWent(origin: string, now: number): boolean {
-    const { goneAt } = this.#endpoints.get(origin) ?? {};
-    return goneAt !== undefined && now - goneAt <= TIMER_MS;
-  }
-
   #silenceMs(origin: string, now: number): number {
     const endpoint = this.#endpoints.get(origin);
     return endpoint && endpoint.waiting > 0 ? now - endpoint.waitingSince : 0;
