@@ -5,8 +5,6 @@ interface SeenEndpoint {
   failedAt: number | undefined;
   /** Whether a request was refused or interrupted since the replica's last answer. */
   gone: boolean;
-  /** When the replica last became `gone`. */
-  goneAt: number | undefined;
   /** The number of requests that wait for an answer from the replica, and since when none of them got one. */
   waiting: number;
   waitingSince: number;
@@ -34,7 +32,6 @@ export class SeenEndpoints {
           answeredAt: -Infinity,
           failedAt: undefined,
           gone: false,
-          goneAt: undefined,
           waiting: 0,
           waitingSince: 0,
           leftAt: undefined,
@@ -63,7 +60,6 @@ export class SeenEndpoints {
     if (!endpoint) return;
     endpoint.waiting -= 1;
     endpoint.failedAt = now;
-    if (gone && !endpoint.gone) endpoint.goneAt = now;
     endpoint.gone ||= gone;
   }
 
