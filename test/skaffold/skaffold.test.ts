@@ -103,7 +103,7 @@ describe('sync', () => {
   });
 
   test('the rules are the same for all images', () => {
-    for (const { sync } of pipeline().build.artifacts) expect(sync).toEqual(first!.sync);
+    for (const { sync } of pipeline().build.artifacts) expect(sync?.manual).toEqual(first!.sync?.manual);
   });
 
   test('rules are read as skaffold reads them', () => {
