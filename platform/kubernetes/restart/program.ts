@@ -5,6 +5,10 @@ import { openReadFiles } from './read-files.ts';
 
 /** A program that has not stopped this long after the signal is killed. */
 const STOP_WITHIN_MS = 10_000;
+/** The delay before a crashed program starts again. It doubles with each crash since the last saved file. */
+const RETRY_MS = { first: 5_000, longest: 60_000 };
+/** The exit codes after which only a change helps: the program is done, or its code or settings are wrong. */
+const FINAL_CODES: unknown[] = [0, 2];
 
 /** A Node.js program in a child process, which can be restarted while this process keeps running. */
 export interface Program {
@@ -20,7 +24,7 @@ export interface Program {
 type State = { is: 'up' | 'ending' | 'restarting'; child: ChildProcess } | { is: 'down' };
 
 /**
- * Starts a program with this process's Node.js options. If it ends by itself, it stays down until the next restart.
+ * Starts a program with this process's Node.js options. After a crash it starts again, since the kubelet sees none.
  * The first start is from its bundle in TRADEWIND_BUNDLES, if there is one, and each later start from the source.
  * @param say prints a message for the user
  */
@@ -29,8 +33,11 @@ export function runProgram(file: string, programArgs: string[], say: (line: stri
   let state: State = { is: 'down' };
   /** Whether a file that the program had not read has changed. It may be the file for whose lack the program ends. */
   let hasSkippedChange = false;
+  let crashes = 0;
+  let retry: NodeJS.Timeout | undefined;
 
   function start({ entry, sources }: Runnable = { entry: file, sources: [] }): void {
+    clearTimeout(retry);
     read.reset(sources);
     hasSkippedChange = false;
     const args = [...process.execArgv, ...read.nodeArgs, entry, ...programArgs];
@@ -40,13 +47,23 @@ export function runProgram(file: string, programArgs: string[], say: (line: stri
       const was = state.is;
       state = { is: 'down' };
       if (was === 'restarting' || (was === 'up' && hasSkippedChange)) start();
-      else if (was === 'up') say(`${file} ended with ${code ?? signal}; it begins again when a file changes`);
+      else if (was === 'up') noteEnd(code ?? signal);
     });
+  }
+
+  function noteEnd(cause: number | string | null): void {
+    const line = `${file} ended with ${cause}; it begins again when a file changes`;
+    if (FINAL_CODES.includes(cause)) return say(line);
+    const delayMs = Math.min(RETRY_MS.first * 2 ** crashes, RETRY_MS.longest);
+    crashes += 1;
+    retry = setTimeout(start, delayMs);
+    say(`${line}, or in ${delayMs / 1_000} s`);
   }
 
   start(findBundled(file, process.env.TRADEWIND_BUNDLES));
   return {
     noteChange(paths) {
+      crashes = 0;
       if (state.is === 'down') return start();
       if (state.is !== 'up') return;
       const changed = read.findAmong(paths);
@@ -57,6 +74,7 @@ export function runProgram(file: string, programArgs: string[], say: (line: stri
       state = { is: 'restarting', child: state.child };
     },
     async end(signal) {
+      clearTimeout(retry);
       if (state.is === 'down') return 0;
       const { child } = state;
       state = { is: 'ending', child };

@@ -138,12 +138,21 @@ test('a line that does not run is waited out, and the process stays', async () =
   replace('library/word.ts', 'export const word: string = (');
   expect([await said(), await said()]).toEqual([
     'told to end',
-    expect.stringMatching(/main\.ts ended with 1; it begins again when a file changes$/),
+    expect.stringMatching(/main\.ts ended with 1; it begins again when a file changes, or in 5 s$/),
   ]);
   expect(restarting.exitCode).toBeNull();
   replace('library/word.ts', word('mended'));
   expect(await said()).toBe('mended');
 });
+
+test('a program that crashed begins again without a change, as when its database was not there yet', async () => {
+  expect(await said()).toBe('first');
+  const server = path.join(folder, 'server');
+  replace('library/word.ts', `process.getBuiltinModule('fs').statSync(${JSON.stringify(server)});\n${word('served')}`);
+  expect([await said(), await said()]).toEqual(['told to end', expect.stringContaining('ended with 1')]);
+  writeFileSync(server, '');
+  expect(await said()).toBe('served');
+}, 60_000);
 
 test('told to end, it hands that on and ends with the code of its program', async () => {
   expect(await said()).toBe('first');
