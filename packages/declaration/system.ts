@@ -5,6 +5,7 @@ import { accessOf } from './access.ts';
 import type { Objective } from './objective.ts';
 import { checkPlatformRole } from './routes/roles.ts';
 import { hasOwnQueue, type DeclaredService } from './service.ts';
+import type { StandIn } from './stand-in.ts';
 import { checkAbandoned } from './stored-names.ts';
 import { checkSameTenants, type Tenants } from './tenants/tenants.ts';
 import type { Workload } from './workload.ts';
@@ -56,6 +57,11 @@ export interface SystemDefinition {
    */
   external?: readonly Contract[];
   /**
+   * What takes the place of external services in a simulation, and under `start` with `STAND_INS=on`: `standIn(…)`, a
+   * service, or the path or package that default-exports one. Default: a service that is derived from the sagas' steps.
+   */
+  standIns?: readonly (string | DeclaredService | StandIn)[];
+  /**
    * The name of another system whose servers and gateway this one shares in a cluster. Its chart then has only its own
    * services.
    */
@@ -80,6 +86,8 @@ export interface SystemDeclaration extends SystemDefinition {
 export interface System extends Omit<SystemDeclaration, 'services'> {
   /** The services in start order: where possible, each comes after those that it sends commands to. */
   services: readonly DeclaredService[];
+  /** The names of the services that are stand-ins. Their contracts are not in `external` any more. */
+  stoodInFor?: readonly string[];
 }
 
 const OPTIONS: KnownOptions<SystemDefinition> = {
@@ -96,6 +104,7 @@ const OPTIONS: KnownOptions<SystemDefinition> = {
   counts: 'plain',
   console: 'plain',
   external: 'plain',
+  standIns: 'plain',
   partOf: 'plain',
   objectives: 'plain',
   replicated: 'plain',
@@ -155,7 +164,7 @@ export function assembleSystem(declaration: SystemDeclaration, services: readonl
   const byName = new Map(services.map((each) => [each.name, each]));
   const external = externalContracts(declaration, names);
   for (const each of services) checkPartners(each, byName, external);
-  checkInvariants(declaration, byName);
+  checkInvariants(declaration, [...names, ...external.keys()]);
   return { ...declaration, services: inStartOrder(byName) };
 }
 
@@ -201,10 +210,12 @@ function checkPartners(
   if (absent) refuseDeclaration(`${name} calls ${absent.service}, which is not in the system`);
 }
 
-function checkInvariants({ name, invariants = [] }: SystemDeclaration, all: Map<string, DeclaredService>): void {
+function checkInvariants({ name, invariants = [] }: SystemDeclaration, known: string[]): void {
   if (!Array.isArray(invariants) || invariants.some((each: SystemInvariant) => !Array.isArray(each?.from)))
     refuseDeclaration(`the invariants of ${name} must be a list, each made by invariant(…) or audit(…)`);
-  const absent = invariants.flatMap(({ from }: SystemInvariant) => from).find(({ service }) => !all.has(service));
+  const absent = invariants
+    .flatMap(({ from }: SystemInvariant) => from)
+    .find(({ service }) => !known.includes(service));
   if (absent) refuseDeclaration(`an invariant of ${name} reads ${absent.service}, which is not in the system`);
 }
 

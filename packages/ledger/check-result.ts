@@ -19,6 +19,8 @@ export interface CheckResult {
   acknowledgedBreaches?: number;
   /** The steps that operators have ended by hand, and the dead letters that they have archived, if there are any. */
   byHand?: { count: number; latest: HandAction[] };
+  /** The external services, if there are any, and the number of invariants that were left out since they read one. */
+  unchecked?: { services: string[]; invariants: number };
   /** Whether the check read all data or continued from an earlier check. It is set only with a state file. */
   reading?: Reading;
 }

@@ -50,7 +50,7 @@ export interface CheckOptions extends Continuing {
  */
 export async function check(system: System, sources: LedgerSources, options: CheckOptions): Promise<CheckResult> {
   const { now, states = new States(), onProgress = () => undefined } = options;
-  const audits = auditsOf(system);
+  const { audits, unchecked } = splitAudits(system);
   const services = inReadingOrder(system, audits);
   const { last, next, reading } = states.file
     ? await begin({ system, audits, file: states.file }, sources, options)
@@ -112,7 +112,7 @@ export async function check(system: System, sources: LedgerSources, options: Che
     await conclude([...general, ...declared.map(({ run }) => run)], context, log, options),
   );
   if (next) states.commit(JSON.stringify(next));
-  return { ...result, ...(reading && { reading }) };
+  return { ...result, ...unchecked, ...(reading && { reading }) };
 }
 
 function listenersOf(general: Partial<Listener>[], declared: (Audit & { run: AuditRun })[]): Listener[] {
@@ -128,6 +128,16 @@ function listenersOf(general: Partial<Listener>[], declared: (Audit & { run: Aud
 
 function showAcknowledged(options: CheckOptions, listeners: Listener[]): void {
   for (const id of options.acknowledged?.() ?? []) for (const { on } of listeners) on.acknowledged?.(id);
+}
+
+/** The ledger reads only the system's own stores, so it leaves out the invariants that read an external service. */
+function splitAudits(system: System): { audits: Audit[]; unchecked: Pick<CheckResult, 'unchecked'> } {
+  const [all, services] = [auditsOf(system), system.external?.map(({ service }) => service) ?? []];
+  const audits = all.filter(({ from }) => !from.some(({ service }) => services.includes(service)));
+  return {
+    audits,
+    unchecked: services.length > 0 ? { unchecked: { services, invariants: all.length - audits.length } } : {},
+  };
 }
 
 function auditsOf({ name, invariants = [] }: System): Audit[] {

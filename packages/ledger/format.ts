@@ -34,8 +34,12 @@ function actionsByHand({ byHand: { count, latest } = { count: 0, latest: [] } }:
   return count > SHOWN ? [...new Set(lines), `By hand: ${formatCount(count, 'actions')} in all.`] : [...new Set(lines)];
 }
 
-function notes({ acknowledgedBreaches: count, reading }: CheckResult): string[] {
+function notes({ acknowledgedBreaches: count, reading, unchecked }: CheckResult): string[] {
   const lines = count ? [`Acknowledged: ${formatBreaches(count)} (tradewind ledger acknowledgements).`] : [];
+  if (unchecked)
+    lines.push(
+      `Not checked, since they are external: ${unchecked.services.join(', ')}. That leaves out ${formatCount(unchecked.invariants, 'invariants')} of yours.`,
+    );
   if (reading?.kind === 'full') lines.push(`Everything was read, since ${reading.why}.`);
   if (reading?.kind === 'continued')
     lines.push(

@@ -58,7 +58,12 @@ export async function runSimulation(
   try {
     const outcome = await runPlan(simulation, system.driver);
     const unplayed = new Set(system.services.flatMap(({ parts }) => parts.flatMap((each) => each.unplayed ?? [])));
-    return { ...outcome, unplayed: [...unplayed], ...(traced && { log: await readFinalLog(simulation) }) };
+    return {
+      ...outcome,
+      unplayed: [...unplayed],
+      stoodInFor: system.stoodInFor,
+      ...(traced && { log: await readFinalLog(simulation) }),
+    };
   } catch (error) {
     const detail = errorStack(error);
     simulation.trace.tell(() => ({ kind: 'error', who: 'simulation', error }));

@@ -17,6 +17,8 @@ export interface SeedOutcome {
   warnings?: string[];
   /** The code that the run has left out, since it needs a database. */
   unplayed?: string[];
+  /** The external services whose place a stand-in has taken. */
+  stoodInFor?: readonly string[] | undefined;
   /** With the trace: the log at the end of the run. */
   log?: LogRecord[];
   /** Hash of the trace: equal runs have equal hashes. */

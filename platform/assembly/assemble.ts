@@ -1,4 +1,3 @@
-import type { Environment } from '@tradewind/running-system/local-config.ts';
 import type { TokenVerifier } from '@tradewind/chassis/auth/token-verifier.ts';
 import { readConfig } from '@tradewind/chassis/config.ts';
 import type { Handler } from '@tradewind/chassis/http/raw.ts';
@@ -6,12 +5,14 @@ import { startAll } from '@tradewind/chassis/lifecycle.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { Rest } from '@tradewind/chassis/rest.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
-import { manifestOf } from '@tradewind/engine/manifest.ts';
 import { SagaDirectory } from '@tradewind/declaration/runtime/saga-directory.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
+import { describePartners, partnersOf } from '@tradewind/declaration/system/partners.ts';
+import { manifestOf } from '@tradewind/engine/manifest.ts';
 import { admissionConfig, toGatewaySettings } from '@tradewind/gateway/config.ts';
 import { gateway } from '@tradewind/gateway/service.ts';
+import type { Environment } from '@tradewind/running-system/local-config.ts';
 import type { StorageOptions } from '@tradewind/service-runner/open-storage.ts';
 import type { TracerOptions } from '@tradewind/tracing/open-tracer.ts';
 import type { Registry } from 'prom-client';
@@ -62,7 +63,8 @@ export function assemble(options: AssemblyOptions) {
     };
     const clock = rest?.clock ?? systemClock;
     const stir = () => (amongOthers ?? rest)?.stir();
-    for (const warning of system.warnings ?? []) logger.warn({ code: 'declaration-doubtful' }, warning);
+    for (const warning of [...(system.warnings ?? []), ...(amongOthers ? describePartners(partnersOf(system)) : [])])
+      logger.warn({ code: 'declaration-doubtful' }, warning);
     const runtimes = createRuntimes(
       { clock, logger, env, holder: amongOthers?.holder, ...(collect && { collect }) },
       closing,

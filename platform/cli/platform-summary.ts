@@ -1,4 +1,5 @@
 import { shortenQueueName } from '@tradewind/console/queue-name.ts';
+import { describePartners, type Partners } from '@tradewind/declaration/system/partners.ts';
 import type { QueueDepth } from '@tradewind/tasks/port.ts';
 import { formatNeed } from './commands/sagas/format.ts';
 import { formatNumber } from './number-format.ts';
@@ -9,7 +10,7 @@ import { formatFields, formatTable } from './table.ts';
 const OUTBOX_LATE_SECONDS = 60;
 
 /** The data that `tradewind status` prints. The fields of a component that does not answer are missing. */
-export interface PlatformSummary {
+export interface PlatformSummary extends Partners {
   gateway?: string;
   /** The process id, if the platform runs on this machine. */
   pid?: number;
@@ -46,6 +47,7 @@ export function formatPlatformSummary(summary: PlatformSummary, now: number): st
     ...(queues ? [formatQueues(queues)] : []),
     ...(groups ? [formatGroups(groups)] : []),
     ...(processes ? [formatProcessReports(processes, now)] : []),
+    ...describePartners({ stoodInFor: summary.stoodInFor }),
     ...(services ? [formatVerdict(summary)] : []),
   ]
     .filter(Boolean)
@@ -94,7 +96,10 @@ function formatCounts(counts: Record<string, number> | null | undefined, none: s
 }
 
 function formatVerdict(summary: PlatformSummary): string {
-  const [unready, troubles] = [findUnready(summary), listTroubles(summary)];
+  const [unready, troubles] = [
+    findUnready(summary),
+    [...describePartners({ missing: summary.missing }), ...listTroubles(summary)],
+  ];
   if (unready.length > 0) return [`Not ready: ${unready.join(', ')}.`, ...troubles].join('\n');
   return troubles.length > 0 ? troubles.join('\n') : 'Every service is ready.';
 }

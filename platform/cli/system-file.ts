@@ -70,7 +70,8 @@ export function systemFileOf(
 
 /** Loads the system that a platform runs. @throws Error in one line */
 export function loadSystemOf(place: PlatformTarget, { edition }: CommandContext): Promise<LoadedSystem> {
-  return loadSystemAt(systemFileOf(place.type === 'folder' ? place.platform : undefined, edition), edition);
+  const running = place.type === 'folder' ? place.platform : undefined;
+  return loadSystemAt(systemFileOf(running, edition), edition, { withStandIns: running?.stoodInFor !== undefined });
 }
 
 /**
@@ -80,7 +81,7 @@ export function loadSystemOf(place: PlatformTarget, { edition }: CommandContext)
 export async function loadSystemAt(
   file: string,
   edition: CommandContext['edition'],
-  options?: { checksRoutes: boolean },
+  options?: { checksRoutes?: boolean; withStandIns?: boolean },
 ): Promise<LoadedSystem> {
   // Both modules are imported lazily to keep `--help` fast. Only a user's files need the module hooks of
   // `loadSystemFile`.

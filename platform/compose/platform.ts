@@ -1,14 +1,15 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import path from 'node:path';
+import type { LoadedSystem } from '@tradewind/declaration/system/load.ts';
+import { partnersOf } from '@tradewind/declaration/system/partners.ts';
 import { lockDataFolder } from '@tradewind/running-system/data-folder.ts';
 import { assertGatewayPortAvailable } from '@tradewind/running-system/gateway-port.ts';
 import type { Platform } from '@tradewind/running-system/platform.ts';
-import type { LoadedSystem } from '@tradewind/declaration/system/load.ts';
 import { readPartitions } from '@tradewind/service-runner/config.ts';
 import type { KafkaClient } from './config.ts';
-import type { ServiceProcess } from './fleet/service-process.ts';
 import { startFleet, type FleetOptions } from './fleet/fleet.ts';
+import type { ServiceProcess } from './fleet/service-process.ts';
 import { createServerAccess, toConnectionInfo, toServerConnections } from './servers/access.ts';
 import type { Listener } from './servers/accounts.ts';
 import { findContainers, type ComposeContainer } from './servers/containers.ts';
@@ -168,6 +169,7 @@ async function start(given: StartOptions): Promise<ComposePlatform> {
     system: system.file,
     systemName: system.name,
     counts: system.counts,
+    ...partnersOf(system),
     gateway: fleet.origin,
     admin: fleet.admin,
     personalKeys: fleet.personalKeys,

@@ -1,7 +1,8 @@
-import { consoleLink } from '@tradewind/running-system/console-secret.ts';
-import { loadSystemFile } from '@tradewind/loader/load-system.ts';
-import type { Environment } from '@tradewind/running-system/local-config.ts';
+import { describePartners, partnersOf } from '@tradewind/declaration/system/partners.ts';
 import type { ServingTerminal } from '@tradewind/host/serve-until-signal.ts';
+import { loadSystemFile } from '@tradewind/loader/load-system.ts';
+import { consoleLink } from '@tradewind/running-system/console-secret.ts';
+import type { Environment } from '@tradewind/running-system/local-config.ts';
 import { composeConfig } from './config.ts';
 import { StartCancelled } from './fleet/fleet.ts';
 import { startCompose, type ComposePlatform } from './platform.ts';
@@ -12,6 +13,7 @@ import { startCompose, type ComposePlatform } from './platform.ts';
  */
 export async function serveCompose(file: string, env: Environment, terminal: ServingTerminal): Promise<void> {
   const system = await loadSystemFile(file);
+  for (const line of describePartners(partnersOf(system))) terminal.say(line);
   try {
     await serveUntilStopped(await startCompose({ ...composeConfig(system, env), system, ...terminal }), terminal);
   } catch (error) {

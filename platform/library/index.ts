@@ -18,6 +18,7 @@ export type { Duration } from '@tradewind/messages/duration.ts';
 
 // These exports declare a system, its services, and their parts.
 export { system } from '@tradewind/declaration/system.ts';
+export { standIn } from '@tradewind/declaration/stand-in.ts';
 export { service } from '@tradewind/declaration/service.ts';
 export { aggregate } from '@tradewind/declaration/parts/aggregate.ts';
 export { worker } from '@tradewind/declaration/parts/worker.ts';

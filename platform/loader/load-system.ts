@@ -7,12 +7,20 @@ import { noteImport } from './user-modules.ts';
  * Loads the system that a user's file declares, and checks all that can be checked without I/O. A process calls
  * `acceptUserModules` first.
  * @param options.checksRoutes whether to create the parts too, which loads the engine.
+ * @param options.withStandIns whether stand-ins take the place of external services. Production must never set it.
  * @throws Error in one line, with file and line where they are known.
  */
-export async function loadSystemFile(file: string, { checksRoutes = true } = {}): Promise<LoadedSystem> {
+export async function loadSystemFile(
+  file: string,
+  { checksRoutes = true, withStandIns = false } = {},
+): Promise<LoadedSystem> {
   noteImport(path.resolve(file));
   try {
-    const system = await loadSystem(file);
+    const own = await loadSystem(file);
+    const system =
+      withStandIns && (own.external ?? own.standIns)
+        ? await (await import('./stand-ins/add.ts')).addStandIns(own)
+        : own;
     if (checksRoutes) (await import('@tradewind/engine/manifest.ts')).manifestOf(system);
     return system;
   } catch (cause) {

@@ -1,3 +1,5 @@
+import type { Partners } from '@tradewind/declaration/system/partners.ts';
+
 /** How to connect to a platform's storage: each database by its name, the log and the work queue. */
 export type ConnectionInfo = ServerAddresses & {
   /** The file with the breaches of the ledger that people have acknowledged. */
@@ -52,20 +54,21 @@ export type PasswordCredentials = BrokerCredentials & { kafka: { username: strin
  * The details that a running platform publishes for other programs. `gateway` is its origin, such as
  * `http://127.0.0.1:8080`.
  */
-export type Announcement = ConnectionInfo & {
-  pid: number;
-  gateway: string;
-  /**
-   * The absolute path of the file that declares the platform's system. Releases up to 0.2.0 run only the shop, and omit
-   * it.
-   */
-  system?: string;
-  /** The name of the platform's system. */
-  systemName?: string;
-  /** The system's route that counts things by state. */
-  counts?: string | undefined;
-  /** The services that have a topic. */
-  publishers?: string[];
-  /** Origin of each process's admin port. */
-  admin?: Record<string, string>;
-};
+export type Announcement = ConnectionInfo &
+  Partners & {
+    pid: number;
+    gateway: string;
+    /**
+     * The absolute path of the file that declares the platform's system. Releases up to 0.2.0 run only the shop, and omit
+     * it.
+     */
+    system?: string;
+    /** The name of the platform's system. */
+    systemName?: string;
+    /** The system's route that counts things by state. */
+    counts?: string | undefined;
+    /** The services that have a topic. */
+    publishers?: string[];
+    /** Origin of each process's admin port. */
+    admin?: Record<string, string>;
+  };

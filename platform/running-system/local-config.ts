@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { readConfig } from '@tradewind/chassis/config.ts';
-import { readSettings } from '@tradewind/engine/create-service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
+import { readSettings } from '@tradewind/engine/create-service.ts';
 import { admissionConfig } from '@tradewind/gateway/config.ts';
 import { readWholeNumber } from '@tradewind/host/read-whole-number.ts';
 import { readPartitions } from '@tradewind/service-runner/config.ts';
@@ -15,7 +15,13 @@ export type Replicas = Record<string, number>;
 /** The variables of the one process that `tradewind start` runs, besides those of the gateway and the services. */
 export const startConfig = {
   RUN_LIKE: z.enum(['services', 'serve'], 'must be services or serve').default('services'),
+  STAND_INS: z.enum(['on', 'off'], 'must be on or off').default('off'),
 };
+
+/** Reads how `tradewind start` loads its system. */
+export function readLoadOptions(env: Environment): { withStandIns: boolean } {
+  return { withStandIns: readConfig(z.object(startConfig), env).STAND_INS === 'on' };
+}
 
 /** The configuration of a platform on this machine, read from the environment. */
 export interface LocalConfig {

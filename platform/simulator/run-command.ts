@@ -2,6 +2,7 @@ import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { describePartners } from '@tradewind/declaration/system/partners.ts';
 import { escapeControls } from '@tradewind/loader/escape-controls.ts';
 import type { OutlastedOutage } from '@tradewind/sagas/outages.ts';
 import { formatBreach, toBreachStory } from './report/breach-story.ts';
@@ -40,6 +41,8 @@ export interface SimulationReport {
   warnings: string[];
   /** The projections, queries and workers whose SQL was not run; absent if there are none. */
   unplayed?: string[];
+  /** The external services whose place a stand-in has taken; absent if the system has none. */
+  stoodInFor?: readonly string[] | undefined;
   /** How long an outage each saga outlasts, by its declaration. */
   outages: OutlastedOutage[];
   /** The failure report as the terminal shows it, if a seed has a breach. */
@@ -53,7 +56,7 @@ export interface SimulationReport {
  */
 export async function runCommand(options: CommandOptions): Promise<{ report: SimulationReport; lines: string[] }> {
   const { seeds } = options;
-  const { verdict, seen, warnings, unplayed, outages, count, before, clean } = await ('seed' in seeds
+  const { verdict, seen, warnings, unplayed, stoodInFor, outages, count, before, clean } = await ('seed' in seeds
     ? playOne(seeds, options)
     : playMany(seeds, options));
   const { story, breach } = tell(verdict, options);
@@ -61,16 +64,20 @@ export async function runCommand(options: CommandOptions): Promise<{ report: Sim
   const told = !holds && { story: story.map(escapeControls).join('\n') };
   const left = unplayed.length > 0 && { unplayed };
   const ofSql = left ? [`not played, since a simulation runs no SQL: ${unplayed.join(', ')}`] : [];
-  const lines = [...before, ...ofSql, ...warnings.map((each) => `warning: ${each}`), ...(holds ? [clean] : story)].map(
-    escapeControls,
-  );
+  const lines = [
+    ...before,
+    ...describePartners({ stoodInFor }),
+    ...ofSql,
+    ...warnings.map((each) => `warning: ${each}`),
+    ...(holds ? [clean] : story),
+  ].map(escapeControls);
   return {
-    report: { holds, seeds: count, seen, warnings, outages, ...left, ...told, ...(breach && { breach }) },
+    report: { holds, seeds: count, seen, warnings, outages, stoodInFor, ...left, ...told, ...(breach && { breach }) },
     lines,
   };
 }
 
-interface Played extends Pick<SimulationReport, 'seen' | 'warnings' | 'outages'> {
+interface Played extends Pick<SimulationReport, 'seen' | 'warnings' | 'outages' | 'stoodInFor'> {
   verdict: Verdict;
   unplayed: string[];
   count: number;
@@ -82,13 +89,14 @@ interface Played extends Pick<SimulationReport, 'seen' | 'warnings' | 'outages'>
 
 async function playOne(one: OneSeed, options: CommandOptions): Promise<Played> {
   const { verdict, examined } = await simulateSeed(one.seed, options);
-  const { seen = {}, warnings = [], unplayed = [], log = [] } = examined[0]?.outcome ?? {};
+  const { seen = {}, warnings = [], unplayed = [], log = [], stoodInFor } = examined[0]?.outcome ?? {};
   if (one.log !== undefined) writeFileSync(one.log, log.map((record) => `${JSON.stringify(record)}\n`).join(''));
   return {
     verdict,
     seen,
     warnings: [...new Set(warnings)],
     unplayed,
+    stoodInFor,
     outages: outagesIn(examined),
     count: 1,
     before: describeSeed(examined, one),
@@ -106,6 +114,7 @@ async function playMany(seeds: { from: number; count: number }, options: Command
     seen: Object.fromEntries(seen),
     warnings: [...summary.warnings],
     unplayed: [...summary.unplayed],
+    stoodInFor: summary.stoodInFor,
     outages: summary.outages,
     count,
     before,

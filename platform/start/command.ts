@@ -1,10 +1,10 @@
-import { DescribedFault } from '@tradewind/loader/faults/describe-fault.ts';
-import { loadSystemFile } from '@tradewind/loader/load-system.ts';
-import { readLocalConfig, type Environment } from '@tradewind/running-system/local-config.ts';
 import { nextTicksOf } from '@tradewind/console/next-ticks.ts';
 import { manifestOf } from '@tradewind/engine/manifest.ts';
 import { outlineOf } from '@tradewind/engine/outline.ts';
 import type { ServingTerminal } from '@tradewind/host/serve-until-signal.ts';
+import { DescribedFault } from '@tradewind/loader/faults/describe-fault.ts';
+import { loadSystemFile } from '@tradewind/loader/load-system.ts';
+import { readLocalConfig, readLoadOptions, type Environment } from '@tradewind/running-system/local-config.ts';
 import { ensureEnding } from './ensure-ending.ts';
 import { startEmbedded } from './start.ts';
 import { formatUp, type Serving } from './welcome.ts';
@@ -25,7 +25,7 @@ export async function servePlatform(
   env: Environment,
   { say, stopRequested, onReady, saysFaults }: ServeOptions,
 ): Promise<void> {
-  const system = await loadSystemFile(file);
+  const system = await loadSystemFile(file, readLoadOptions(env));
   const config = readLocalConfig(system, env);
   // Replicas are processes of their own, and their supervisor limits their stop.
   if (saysFaults && !config.replicas) ensureEnding({ say, stopRequested });

@@ -1,8 +1,9 @@
+import type { LoadedSystem } from '@tradewind/declaration/system/load.ts';
+import { describePartners, partnersOf } from '@tradewind/declaration/system/partners.ts';
 import { requireDatabaseUrl } from '@tradewind/running-system/brokers.ts';
 import type { Announcement } from '@tradewind/running-system/connection-info.ts';
-import type { RunningServices } from '@tradewind/running-system/platform.ts';
 import type { Replicas } from '@tradewind/running-system/local-config.ts';
-import type { LoadedSystem } from '@tradewind/declaration/system/load.ts';
+import type { RunningServices } from '@tradewind/running-system/platform.ts';
 import type { OneProcessOptions } from './one-process.ts';
 
 export interface ServicesOptions extends OneProcessOptions {
@@ -20,6 +21,7 @@ export async function startServices({
   logLevel = 'warn',
   ...options
 }: ServicesOptions): Promise<RunningServices> {
+  for (const line of describePartners(partnersOf(options.system))) options.say(line);
   if (!replicas) return (await import('./pausable.ts')).startPausable({ ...options, logLevel }, options.say);
   const { startFleet } = await import('@tradewind/compose/fleet/fleet.ts');
   const { databases } = options;
@@ -34,16 +36,18 @@ export async function startServices({
 
 /** Builds the announcement that tells the command line how to reach the services of this process. */
 export function toAnnouncement(
-  { file, name, counts, services }: LoadedSystem,
+  system: LoadedSystem,
   { origin, admin, personalKeys }: RunningServices,
   databases: Record<string, string>,
 ): Announcement {
+  const { file, name, counts, services } = system;
   return {
     topology: 'embedded',
     pid: process.pid,
     system: file,
     systemName: name,
     counts,
+    ...partnersOf(system),
     publishers: services.filter(({ needs }) => needs.store).map((each) => each.name),
     gateway: origin,
     admin,

@@ -1,16 +1,18 @@
-import { totalLag } from '@tradewind/log/total-lag.ts';
+import { partnersOf, type Partners } from '@tradewind/declaration/system/partners.ts';
 import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import type { Log } from '@tradewind/log/port.ts';
+import { totalLag } from '@tradewind/log/total-lag.ts';
 import type { SagaList } from '@tradewind/sagas/inspection/schemas.ts';
 import type { Command } from 'commander';
 import { withApi, type OperatorApi } from '../api.ts';
 import { withBrokers } from '../brokers.ts';
-import { addCommand } from '../command-help.ts';
 import { colourStates } from '../colour-states.ts';
+import { addCommand } from '../command-help.ts';
 import { findUnready, formatPlatformSummary, type PlatformSummary } from '../platform-summary.ts';
 import { readProcessReports, type ServiceProcessReport } from '../process-reports.ts';
 import { runCommandInCluster } from '../run-command-in-cluster.ts';
 import { fetchRoutes } from '../served-routes.ts';
+import { loadSystemOf } from '../system-file.ts';
 import { partsIn } from '../system-names.ts';
 import { resolveTarget, type PlatformTarget } from '../target.ts';
 import { firstLine, UserError, writeResult, type CommandContext } from '../terminal.ts';
@@ -67,11 +69,18 @@ async function askGateway(command: Command, context: CommandContext, place: Plat
         ...(place.type === 'folder' && { pid: place.platform.pid }),
         services,
         ...counts,
+        ...(await findPartners(place, context)),
         ...(needOperator.length > 0 && { needOperator }),
       };
     },
     { retryWindowMs: 0 },
   );
+}
+
+/** In a cluster, other releases may run the external services. Everywhere else a system runs alone. */
+async function findPartners(place: PlatformTarget, context: CommandContext): Promise<Partners> {
+  if (place.type === 'folder') return { stoodInFor: place.platform.stoodInFor, missing: place.platform.missing };
+  return place.type === 'database' ? partnersOf(await loadSystemOf(place, context)) : {};
 }
 
 async function askBrokers(command: Command, context: CommandContext): Promise<PlatformSummary> {

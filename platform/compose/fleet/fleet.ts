@@ -233,8 +233,13 @@ async function createProcesses(
 /**
  * Returns the file that a process loads: the manifest for the gateway, and for a service its own file or the system's.
  */
-function sourceOf(service: string, { file, serviceFiles }: LoadedSystem, folder: string): [kind: string, file: string] {
+function sourceOf(
+  service: string,
+  { file, serviceFiles, stoodInFor }: LoadedSystem,
+  folder: string,
+): [kind: string, file: string] {
   if (service === 'gateway') return ['manifest', path.join(folder, MANIFEST)];
+  if (stoodInFor?.includes(service)) return ['stand-in', file];
   const own = serviceFiles.get(service);
   return own === undefined ? ['system', file] : ['service', own];
 }

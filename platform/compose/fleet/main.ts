@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
+import { loadNamedService, loadSystem } from '@tradewind/declaration/system/load.ts';
+import type { Manifest } from '@tradewind/engine/manifest.ts';
 import { locate } from '@tradewind/loader/faults/describe-fault.ts';
 import { loadOrExit } from '@tradewind/loader/faults/load-or-exit.ts';
-import type { Manifest } from '@tradewind/engine/manifest.ts';
-import { loadNamedService } from '@tradewind/declaration/system/load.ts';
 import { readTracingSettings } from '@tradewind/tracing/settings.ts';
 import { sendSpansToParent } from './span-channel.ts';
 
-// The entry point of a service's child process: `main.ts NAME manifest|service|system FILE`. It loads only what it
+// The entry point of a service's child process: `main.ts NAME manifest|service|system|stand-in FILE`. It loads only what it
 // runs.
 const [, , name = '', kind, file = ''] = process.argv;
 // The OpenTelemetry SDK is loaded only if tracing is turned on.
@@ -18,6 +18,13 @@ if (kind === 'manifest') {
   await runGateway(JSON.parse(readFileSync(file, 'utf8')) as Manifest, process.env, options);
 } else {
   const { runDeclared } = await import('@tradewind/service-runner/run-declared.ts');
-  const declared = await loadOrExit(name, () => loadNamedService(file, name));
+  const declared = await loadOrExit(name, () => (kind === 'stand-in' ? loadStandIn() : loadNamedService(file, name)));
   await runDeclared(declared, process.env, { ...options, locate });
+}
+
+async function loadStandIn() {
+  const { addStandIns } = await import('@tradewind/loader/stand-ins/add.ts');
+  const found = (await addStandIns(await loadSystem(file))).services.find((each) => each.name === name);
+  if (!found) throw new Error(`${file} has no external service ${name} any more`);
+  return found;
 }

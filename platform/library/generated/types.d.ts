@@ -10,6 +10,7 @@ declare module 'tradewind' {
   export { money, type Money } from 'tradewind/messages/money.ts';
   export type { Duration } from 'tradewind/messages/duration.ts';
   export { system } from 'tradewind/declaration/system.ts';
+  export { standIn } from 'tradewind/internal/declaration/stand-in.ts';
   export { service } from 'tradewind/declaration/service.ts';
   export { aggregate } from 'tradewind/declaration/parts/aggregate.ts';
   export { worker } from 'tradewind/declaration/parts/worker.ts';
@@ -2415,6 +2416,7 @@ declare module 'tradewind/declaration/system.ts' {
   import { type Contract } from 'tradewind/messages/contract.ts';
   import type { Objective } from 'tradewind/declaration/objective.ts';
   import { type DeclaredService } from 'tradewind/declaration/service.ts';
+  import type { StandIn } from 'tradewind/internal/declaration/stand-in.ts';
   import { type Tenants } from 'tradewind/internal/declaration/tenants/tenants.ts';
   import type { Workload } from 'tradewind/declaration/workload.ts';
   /** An invariant that must hold for a whole system. The ledger package defines and checks invariants. */
@@ -2463,6 +2465,11 @@ declare module 'tradewind/declaration/system.ts' {
      */
     external?: readonly Contract[];
     /**
+     * What takes the place of external services in a simulation, and under `start` with `STAND_INS=on`: `standIn(…)`, a
+     * service, or the path or package that default-exports one. Default: a service that is derived from the sagas' steps.
+     */
+    standIns?: readonly (string | DeclaredService | StandIn)[];
+    /**
      * The name of another system whose servers and gateway this one shares in a cluster. Its chart then has only its own
      * services.
      */
@@ -2485,6 +2492,8 @@ declare module 'tradewind/declaration/system.ts' {
   export interface System extends Omit<SystemDeclaration, 'services'> {
     /** The services in start order: where possible, each comes after those that it sends commands to. */
     services: readonly DeclaredService[];
+    /** The names of the services that are stand-ins. Their contracts are not in `external` any more. */
+    stoodInFor?: readonly string[];
   }
   /** Declares a system: a list of services. */
   export function system(name: string, definition: SystemDefinition): SystemDeclaration;
@@ -3792,6 +3801,33 @@ declare module 'tradewind/internal/declaration/runtime/shared-commits/shared-com
     commit(first: Step, draft?: Draft): Promise<void>;
   }
   export function commitAlone({ store, writes, effects, committed }: Step): Promise<void>;
+  export {};
+}
+
+declare module 'tradewind/internal/declaration/stand-in.ts' {
+  import type { Contract, DataOf } from 'tradewind/messages/contract.ts';
+  import type { QuestionType } from 'tradewind/internal/messages/question.ts';
+  type AnyCommand<C extends Contract> = DataOf<C['commands'][keyof C['commands']]>;
+  /** The fields that all commands have, and as optional ones those that only some have. */
+  type CommandFields<Data> = Data & Partial<(Data extends unknown ? (data: Data) => void : never) extends (data: infer All) => void ? All : never>;
+  type Functions<C extends Contract> = {
+    [Name in keyof C['events']]?: (command: CommandFields<AnyCommand<C>>) => Partial<DataOf<C['events'][Name]>>;
+  } & {
+    [Name in keyof C['questions']]?: C['questions'][Name] extends QuestionType<infer Question, infer Answer> ? (question: Question) => Answer : never;
+  };
+  /** What the derived stand-in of an external service cannot take from the commands. */
+  export interface StandIn {
+    readonly kind: 'stand-in';
+    /** The name of the external service. */
+    readonly name: string;
+    readonly functions: Readonly<Record<string, ((given: unknown) => unknown) | undefined>>;
+  }
+  /**
+   * Completes the stand-in of an external service, for the option `standIns` of a system.
+   * @param functions for an event, one that returns the fields which its command lacks; for a question, one that answers it.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function standIn<C extends Contract>(contract: C, functions: NoInfer<Functions<C>>): StandIn;
   export {};
 }
 
@@ -7221,6 +7257,11 @@ declare module 'tradewind/ledger/check-result.ts' {
     byHand?: {
       count: number;
       latest: HandAction[];
+    };
+    /** The external services, if there are any, and the number of invariants that were left out since they read one. */
+    unchecked?: {
+      services: string[];
+      invariants: number;
     };
     /** Whether the check read all data or continued from an earlier check. It is set only with a state file. */
     reading?: Reading;

@@ -21,7 +21,7 @@ try {
   // From here on this thread refuses every further connection, so the user's code calls nobody.
   const world = new RealWorld();
   acceptUserModules();
-  const versions = await loadVersions(file, old);
+  const versions = await loadVersions(file, old, { withStandIns: false });
   const accepted = acceptedFile === undefined ? [] : await loadAccepted(acceptedFile);
   world.isLoading = false;
   // The saga that such an error belongs to does not end, and is reported for that.

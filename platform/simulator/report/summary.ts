@@ -11,6 +11,7 @@ export class SeedSummary {
   /** In how many seeds each thing happened that must happen sometimes. */
   readonly sometimes = new Map<string, number>();
   readonly warnings = new Set<string>();
+  stoodInFor: readonly string[] | undefined;
   readonly unplayed = new Set<string>();
   outages: OutlastedOutage[] = [];
   readonly #threads: number;
@@ -34,6 +35,7 @@ export class SeedSummary {
     for (const { scenario, outcome, cpuMs } of results) {
       const { counts, faults, simulatedMs, drainedMs, hash } = outcome;
       outcome.warnings?.forEach((warning) => this.warnings.add(warning));
+      this.stoodInFor ??= outcome.stoodInFor;
       outcome.unplayed?.forEach((code) => this.unplayed.add(code));
       if (scenario !== 'calls') this.#cpuMs += cpuMs;
       for (const [what, count] of Object.entries({ ...counts, [`${scenario} faults`]: sum(Object.values(faults)) }))

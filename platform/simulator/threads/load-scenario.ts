@@ -30,19 +30,23 @@ export async function loadScenario(name: ScenarioName, file: string, release?: R
 }
 
 /** Loads both versions of a release. @throws as `loadScenario` */
-export async function loadVersions(file: string, old: OldVersion): Promise<Record<'old' | 'new', SimulatedSystem>> {
+export async function loadVersions(
+  file: string,
+  old: OldVersion,
+  options?: { withStandIns: boolean },
+): Promise<Record<'old' | 'new', SimulatedSystem>> {
   acceptOldVersion(old);
-  const next = await loadSimulated(file);
-  const before = await loadSimulated(old.file).catch((cause: unknown) => {
+  const next = await loadSimulated(file, options);
+  const before = await loadSimulated(old.file, options).catch((cause: unknown) => {
     throw new DescribedFault(new Error(`the old version: ${withNewPaths(describeFault(cause), old)}`));
   });
   return { old: before, new: next };
 }
 
-async function loadSimulated(file: string): Promise<SimulatedSystem> {
+async function loadSimulated(file: string, options = { withStandIns: true }): Promise<SimulatedSystem> {
   const { loadSystemFile } = await import('@tradewind/loader/load-system.ts');
   const { withWorkload } = await import('@tradewind/simulation/system/load.ts');
-  return withWorkload(await loadSystemFile(file)).catch((cause: unknown) => {
+  return withWorkload(await loadSystemFile(file, options)).catch((cause: unknown) => {
     throw new DescribedFault(cause);
   });
 }

@@ -1,13 +1,13 @@
 import { once } from 'node:events';
-import { embeddedDatabasesOf } from '@tradewind/running-system/databases.ts';
+import { manifestOf } from '@tradewind/engine/manifest.ts';
 import { describeFault } from '@tradewind/loader/faults/describe-fault.ts';
 import { onUncaught } from '@tradewind/loader/faults/uncaught.ts';
 import { loadSystemFile } from '@tradewind/loader/load-system.ts';
-import { readLocalConfig } from '@tradewind/running-system/local-config.ts';
-import type { RunningServices } from '@tradewind/running-system/platform.ts';
 import { acceptUserModules, importedFiles, noteImport } from '@tradewind/loader/user-modules.ts';
-import { manifestOf } from '@tradewind/engine/manifest.ts';
+import { embeddedDatabasesOf } from '@tradewind/running-system/databases.ts';
 import { abandonedDatabasesOf } from '@tradewind/running-system/left-databases.ts';
+import { readLocalConfig, readLoadOptions } from '@tradewind/running-system/local-config.ts';
+import type { RunningServices } from '@tradewind/running-system/platform.ts';
 import { isTables } from '@tradewind/tables/definition.ts';
 import { pathsOfMigrations } from '@tradewind/tables/postgres/migrating/files.ts';
 import { startServices, toAnnouncement } from '../services.ts';
@@ -36,7 +36,7 @@ process.once('disconnect', end);
 if (!process.connected) end();
 acceptUserModules();
 try {
-  const system = await loadSystemFile(file);
+  const system = await loadSystemFile(file, readLoadOptions(process.env));
   const tables = system.services.flatMap(({ ports }) => ports.filter(isTables));
   tables.flatMap(({ definition }) => pathsOfMigrations(definition)).forEach(noteImport);
   const config = readLocalConfig(system, process.env);

@@ -98,7 +98,9 @@ async function openStopped(
 ): Promise<Site> {
   const owner = systemOf(folder);
   if (owner === undefined) throw new UserError(`${folder} has no data of a platform; name its folder with --data`);
-  const system = await loadSystemAt(chooseSystemFile(file) ?? edition.system.file, edition);
+  const system = await loadSystemAt(chooseSystemFile(file) ?? edition.system.file, edition, {
+    withStandIns: env.STAND_INS === 'on',
+  });
   if (owner !== system.name)
     throw new UserError(
       `${folder} has the data of the system ${owner}, not of ${system.name}; name its file: tradewind recover FILE`,

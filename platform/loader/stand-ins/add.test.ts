@@ -1,0 +1,60 @@
+import { expect, test } from '@jest/globals';
+import { part } from '@tradewind/declaration/parts/custom.ts';
+import { ask } from '@tradewind/declaration/questions/ask.ts';
+import { service, warningsIn } from '@tradewind/declaration/service.ts';
+import { standIn } from '@tradewind/declaration/stand-in.ts';
+import { assembleSystem, system, type SystemDefinition } from '@tradewind/declaration/system.ts';
+import { contract } from '@tradewind/messages/contract.ts';
+import { saga } from '@tradewind/sagas/saga.ts';
+import { z } from 'zod';
+import { addStandIns } from './add.ts';
+
+const order = z.object({ orderId: z.string() });
+const bank = contract('bank', {
+  commands: { Pay: order.extend({ note: z.string().optional(), cents: z.int().default(1) }), Close: order },
+  events: { Paid: order.extend({ note: z.string(), cents: z.int(), code: z.string() }), Closed: order },
+  questions: { Rate: { question: order, answer: z.int() } },
+});
+const desk = contract('desk');
+const services = [
+  service(desk, [
+    saga(desk, 'sale', { input: order, id: 'orderId' }).step(bank.Pay, {
+      done: bank.Paid,
+      data: (input) => ({ ...input, cents: 2 }),
+    }),
+    ask(bank.Rate),
+    part({ reads: [bank.Closed], create: () => ({}) }),
+  ]),
+];
+const Paid = () => ({ note: '', code: '' });
+const whole = standIn(bank, { Paid, Rate: () => 1 });
+
+function load(...standIns: NonNullable<SystemDefinition['standIns']>) {
+  const declared = system('shop', { services, external: [bank], standIns });
+  return addStandIns({ ...assembleSystem(declared, services), file: import.meta.filename, serviceFiles: new Map() });
+}
+
+test('a derived stand-in handles only what it is sent, and warns of the events that it never publishes', async () => {
+  const {
+    services: [derived],
+    external,
+    stoodInFor,
+  } = await load(whole);
+  expect([external, stoodInFor, derived!.needs.handles]).toEqual([[], ['bank'], [bank.Pay]]);
+  expect(warningsIn(derived!)).toEqual([expect.stringContaining('never publishes Closed:')]);
+});
+
+test.each([
+  [
+    'cannot take note, code from bank.Pay for the event Paid: give the system standIns: [standIn(bank, { Paid:',
+    () => load(),
+  ],
+  ['cannot answer the question Rate', () => load(standIn(bank, { Paid }))],
+  ['names Pay, which is neither an event nor a question', async () => standIn(bank, { Pay: Paid } as object)],
+  ['has two stand-ins for bank', () => load(whole, whole)],
+  ['a stand-in for desk, which it does not list as external', () => load(whole, ...services)],
+  ['may list only standIn(…)', () => load(bank as never)],
+  ['there is no file', () => load('./absent.ts')],
+])('refuses: %s', async (text, run) => {
+  await expect(run()).rejects.toThrow(text);
+});

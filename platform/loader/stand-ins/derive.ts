@@ -1,0 +1,123 @@
+import type { Part } from '@tradewind/declaration/part.ts';
+import { worker } from '@tradewind/declaration/parts/worker.ts';
+import { answer } from '@tradewind/declaration/questions/answer.ts';
+import { hasOwnQueue, service, type DeclaredService } from '@tradewind/declaration/service.ts';
+import type { StandIn } from '@tradewind/declaration/stand-in.ts';
+import type { System } from '@tradewind/declaration/system.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
+import { nameOf, type CommandType, type Contract, type EventType } from '@tradewind/messages/contract.ts';
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import type { CommandStep } from '@tradewind/sagas/definition.ts';
+import { baseOf } from '@tradewind/sagas/domain/instance.ts';
+import { answersTo, qualifiedName } from '@tradewind/sagas/needs.ts';
+import { parseCommandId } from '@tradewind/sagas/runtime/commands.ts';
+import { isSaga } from '@tradewind/sagas/saga.ts';
+import { z } from 'zod';
+import { behaviourOf, type Choices } from './behaviour.ts';
+
+type Functions = StandIn['functions'];
+
+/**
+ * Derives a service of an external contract from what the given services send it and ask it.
+ * @throws CodedError `declaration-invalid` if an answer needs a function
+ */
+export function deriveStandIn(
+  contract: Contract,
+  functions: Functions,
+  { services, tenants }: Pick<System, 'services' | 'tenants'>,
+): DeclaredService {
+  const byType = <Message extends { service: string; type: string }>(all: Message[]) =>
+    Object.fromEntries(all.filter((each) => each.service === contract.service).map((each) => [each.type, each]));
+  const commands = byType(services.flatMap(({ needs }) => needs.sends).filter(hasOwnQueue));
+  const questions = byType(services.flatMap(({ needs }) => needs.asks ?? []));
+  const steps = stepsSentTo(contract, services);
+  for (const step of steps.values()) checkFields(step, functions);
+  const behaviour = behaviourOf(contract.service, (key) => {
+    const { saga, step = '' } = parseCommandId(key) ?? {};
+    return choicesOf(steps.get(`${saga} ${baseOf(step)}`));
+  });
+  const parts: Part[] = [
+    ...Object.values(commands).map((command) =>
+      worker(command, {
+        uses: [behaviour],
+        async run(data: unknown, { use, key }) {
+          const type = await use(behaviour).answer(key);
+          const event = contract.events[type ?? ''];
+          return event?.({ ...fieldsFor(event, data), ...asRecord(await functions[event.type]?.(data)) });
+        },
+      }),
+    ),
+    ...Object.values(questions).map((asked) =>
+      answer(asked, {
+        run: functions[asked.type] ?? askForFunction(asked, 'cannot answer the question', '(question) => …'),
+      }),
+    ),
+  ];
+  const derived = service<Contract, Part[]>({ ...contract, commands, questions }, parts, tenants && { tenants });
+  const answers = byType([...steps.values()].flatMap(answersTo));
+  const unsent = Object.keys(byType(services.flatMap(({ needs }) => needs.reads))).filter((type) => !answers[type]);
+  const warning = `the stand-in for ${contract.service} only answers steps, and never publishes ${unsent.join(', ')}: list a service that does in standIns`;
+  return { ...derived, warnings: unsent.length > 0 ? [warning] : [] };
+}
+
+/** Finds the steps and compensations that send a command of the contract, each under `SERVICE.SAGA STEP`. */
+function stepsSentTo({ service: name }: Contract, services: System['services']): Map<string, CommandStep> {
+  const found = new Map<string, CommandStep>();
+  for (const { definition } of services.flatMap(({ parts }) => parts.filter(isSaga)))
+    for (const step of definition.steps.values())
+      if (step.kind === 'command' && step.send.service === name)
+        found.set(`${qualifiedName(definition)} ${step.name}`, step);
+  return found;
+}
+
+/** @param step undefined for the command of a reaction or a schedule, which is accepted without an event. */
+function choicesOf(step: CommandStep | undefined): Choices {
+  if (!step) return { done: [], rejected: [] };
+  const { done, rejected, tolerated = [] } = step;
+  // A saga whose compensation or last steps are rejected waits for a person.
+  const mustSucceed = step.undoes !== undefined || step.afterwards;
+  return {
+    done: done.map(({ type }) => type),
+    rejected: [...(mustSucceed ? [] : rejected), ...tolerated].map(({ type }) => type),
+  };
+}
+
+function checkFields(step: CommandStep, functions: Functions): void {
+  const { done, rejected } = choicesOf(step);
+  const given = shapeOf(step.send);
+  for (const event of answersTo(step).filter(({ type }) => [...done, ...rejected].includes(type) && !functions[type])) {
+    const missing = Object.entries(shapeOf(event) ?? {}).flatMap(([field, schema]) =>
+      given && !z.safeParse(schema, undefined).success && mayBeAbsent(given[field]) ? field : [],
+    );
+    const example = `(command) => ({ ${missing.map((field) => `${field}: …`).join(', ')} })`;
+    if (missing.length > 0)
+      askForFunction(event, `cannot take ${missing.join(', ')} from ${nameOf(step.send)} for the event`, example);
+  }
+}
+
+/** Leaves out the fields of a command that the event does not have, which a strict schema would refuse. */
+function fieldsFor(event: EventType, command: unknown): object {
+  const shape = shapeOf(event);
+  return Object.fromEntries(
+    Object.entries(asRecord(command)).filter(([field]) => !shape || Object.hasOwn(shape, field)),
+  );
+}
+
+function shapeOf({ definition: { schema } }: EventType | CommandType): z.ZodRawShape | undefined {
+  return asRecord(schema)['shape'] as z.ZodRawShape | undefined;
+}
+
+function mayBeAbsent(schema: z.ZodRawShape[string] | undefined): boolean {
+  const parsed = schema && z.safeParse(schema, undefined);
+  return !parsed || (parsed.success && parsed.data === undefined);
+}
+
+function askForFunction(
+  { service: name, type }: { service: string; type: string },
+  fault: string,
+  example: string,
+): never {
+  return refuseDeclaration(
+    `the stand-in for ${name} ${fault} ${type}: give the system standIns: [standIn(${name}, { ${type}: ${example} })]`,
+  );
+}
