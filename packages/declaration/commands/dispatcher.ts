@@ -16,7 +16,7 @@ export const receiptSettings = settings({
 
 /** The part that all aggregates, workers and webhooks of a service share. It gives each command one effect. */
 export const dispatcher: Part<unknown, never> = {
-  kind: 'dispatcher',
+  kind: 'guard', // Releases have this name.
   uses: [commandSettings, receiptSettings],
   needs: () => ({ store: true, publishes: [CommandAnswered] }),
   create: (context) => engine().createDispatcher(context),

@@ -1,3 +1,4 @@
+import { dispatcher } from '@tradewind/declaration/commands/dispatcher.ts';
 import { abandonPart, storedNameOf } from '@tradewind/declaration/stored-names.ts';
 import { parseWireType } from '@tradewind/messages/codec.ts';
 import { kebabCase, pascalCase } from '@tradewind/messages/names.ts';
@@ -42,7 +43,7 @@ function judgeCommands({ declared, last, current, events }: Evidence): Orphan[] 
   // A webhook names its streams as a worker does.
   const webhooks = declared.parts.flatMap(({ kind, storedAs }) => (kind === 'webhook' && storedAs ? [storedAs] : []));
   const kept = [...commandsIn(current), ...webhooks, ...(declared.abandoned ?? [])].map(kebabCase);
-  const hasReceipts = declared.parts.some(({ kind }) => kind === 'dispatcher');
+  const hasReceipts = declared.parts.some(({ kind }) => kind === dispatcher.kind);
   const gone = new Map([...(hasReceipts ? ofWorkers : []), ...commandsIn(last)].map((name) => [kebabCase(name), name]));
   return [...gone]
     .filter(([stored]) => !kept.includes(stored))
