@@ -35,6 +35,8 @@ export default {
   globalTeardown: '<rootDir>/test/global-teardown.js',
   reporters: ['default', '<rootDir>/test/not-tested-reporter.js'],
   testTimeout: 120_000,
+  // A worker's heap grows to a gigabyte with the modules of its files, and its end takes longer than Jest's half second.
+  workerGracefulExitTimeout: 10_000,
   // Many tests wait for a server or a timer, so two workers for each CPU finish sooner than one. Each worker has its
   // own databases on a shared server.
   maxWorkers: Math.min(4, 2 * availableParallelism()),

@@ -2,8 +2,13 @@
 # Runs checks one after another, and continues after a failure. A script sources this file, calls `step` for each check, and ends with
 # `verdict`.
 scratch=$(mktemp -d -p /var/tmp) && chmod 755 "$scratch"
-passed=0 failed=0 follower='' lane=''
-trap 'kill -- $follower ${lane:+-$lane} 2>/dev/null; exit 130' INT TERM
+passed=0 failed=0 follower='' lanes=()
+trap 'kill -- $follower ${lanes[@]+"${lanes[@]/#/-}"} 2>/dev/null; exit 130' INT TERM
+times=$scratch/times
+
+note_time() { # start, name
+  printf '%5d s to %4d s: %4d s  %s\n' "$1" "$SECONDS" $((SECONDS - $1)) "$2" >>"$times"
+}
 
 step() { # name, command…
   local name=$1 started=$SECONDS outcome=0
@@ -16,6 +21,7 @@ step() { # name, command…
   "$@" >>"$scratch/said" 2>&1 </dev/null || outcome=$?
   sleep 0.3
   kill "$follower" && wait "$follower" 2>/dev/null
+  note_time "$started" "$name"
   if [ "$outcome" = 0 ]; then
     passed=$((passed + 1))
     echo "── ok: $name ($((SECONDS - started)) s)"
@@ -26,33 +32,39 @@ step() { # name, command…
   fi
 }
 
-# Starts a lane: runs a function that calls `step` in the background, while the following steps run. `rejoin` waits for the lane and
-# prints its output. Only one lane can run at a time.
+# Starts a lane: runs a function that calls `step` in the background, while the following steps run. `rejoin` waits for all lanes and
+# prints their output.
 meanwhile() { # function
-  mkdir "$scratch/lane"
+  local folder=$scratch/lane-${#lanes[@]}
+  mkdir "$folder"
   set -m # The lane gets a process group of its own, which the trap can end.
   (
-    scratch=$scratch/lane passed=0 failed=0
+    scratch=$folder passed=0 failed=0
     "$1"
     echo "$passed $failed" >"$scratch/counts"
-  ) >"$scratch/lane/output" 2>&1 </dev/null &
-  lane=$!
+  ) >"$folder/output" 2>&1 </dev/null &
+  lanes+=($!)
   set +m
 }
 
 rejoin() {
-  local lane_passed=0 lane_failed=1 # A lane that dies writes no counts, and counts as one failure.
-  wait "$lane"
-  lane=
-  cat "$scratch/lane/output"
-  [ ! -e "$scratch/lane/counts" ] || read -r lane_passed lane_failed <"$scratch/lane/counts"
-  [ ! -e "$scratch/lane/failed" ] || cat "$scratch/lane/failed" >>"$scratch/failed"
-  passed=$((passed + lane_passed)) failed=$((failed + lane_failed))
-  rm -r "$scratch/lane"
+  local at folder lane_passed lane_failed started=$SECONDS
+  for at in "${!lanes[@]}"; do
+    folder=$scratch/lane-$at lane_passed=0 lane_failed=1 # A lane that dies writes no counts, and counts as one failure.
+    wait "${lanes[at]}"
+    cat "$folder/output"
+    [ ! -e "$folder/counts" ] || read -r lane_passed lane_failed <"$folder/counts"
+    [ ! -e "$folder/failed" ] || cat "$folder/failed" >>"$scratch/failed"
+    passed=$((passed + lane_passed)) failed=$((failed + lane_failed))
+    rm -r "$folder"
+  done
+  lanes=()
+  note_time "$started" 'waiting for the lanes'
 }
 
-# Repeats the most telling lines of each step that failed, and ends with `N passed, N failed`.
+# Lists when each step ran, repeats the most telling lines of each step that failed, and ends with `N passed, N failed`.
 verdict() {
+  sort -n "$times"
   [ ! -e "$scratch/failed" ] || cat "$scratch/failed"
   rm -rf "$scratch"
   echo "$((SECONDS / 60)) min $((SECONDS % 60)) s"

@@ -6,7 +6,7 @@ export async function testDatabase(): Promise<{ url: string; drop(): Promise<voi
   const server = process.env.TRADEWIND_TEST_POSTGRES;
   if (!server) throw new Error('the tests run by `npm test`, which starts a PostgreSQL for them');
   const name = `test_${randomUUID().replaceAll('-', '')}`;
-  await sql(server, `create database ${name}`);
+  await sql(server, `create database ${name} strategy ${process.env.TRADEWIND_TEST_STRATEGY}`);
   const url = new URL(server);
   url.pathname = `/${name}`;
   return { url: url.href, drop: async () => void (await sql(server, `drop database ${name} with (force)`)) };

@@ -1,7 +1,3 @@
-import { rmSync } from 'node:fs';
-
-export default async function tearDown() {
-  const { server, folder } = globalThis.tradewindTestServer;
-  await server.stop();
-  rmSync(folder, { recursive: true, force: true });
+export default function tearDown() {
+  return globalThis.tradewindTestServer.stop();
 }

@@ -6,12 +6,11 @@ const INTERRUPTED = 130;
 const inUse = new Set<Bed>();
 
 /**
- * Creates a temporary folder that PostgreSQL's own user can enter. It lies in the folder of the test run if there is one,
- * and never in /tmp, which may be in memory.
+ * Creates a temporary folder that PostgreSQL's own user can enter. By default it lies in the folder of the test run, or
+ * else in /var/tmp, since /tmp may be in memory.
  */
-export function createFolder(name: string): string {
-  const run = process.env.TRADEWIND_TEST_FOLDER;
-  const folder = mkdtempSync(run ? `${run}/${name}-` : `/var/tmp/tradewind-${name}-`);
+export function createFolder(name: string, parent = process.env.TRADEWIND_TEST_FOLDER ?? '/var/tmp'): string {
+  const folder = mkdtempSync(`${parent}/tradewind-${name}-`);
   chmodSync(folder, 0o755);
   return folder;
 }

@@ -226,6 +226,8 @@ async function createDatabases(url: string, names: string[]): Promise<void> {
   try {
     const { rows } = await client.query<{ datname: string }>('select datname from pg_database');
     const there = new Set(rows.map((row) => row.datname));
+    // A new database passes through the WAL as a whole, and compressing it there would double its cost.
+    await client.query('set wal_compression = off');
     for (const name of names.filter((each) => !there.has(each)))
       await client.query(`create database ${client.escapeIdentifier(name)}`);
   } finally {
