@@ -1,5 +1,6 @@
 import {
   copyFileSync,
+  cpSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -111,8 +112,12 @@ export async function packToolkit({ root, imagePerService }: Project): Promise<v
   if (imagePerService) return;
   const folder = mkdtempSync(path.join(tmpdir(), 'tradewind-pack-'));
   try {
-    await runProgram('npm', ['pack', TOOLKIT, '--ignore-scripts', '--loglevel=error'], { cwd: folder });
-    const [packed, target] = [path.join(folder, readdirSync(folder)[0] ?? ''), path.join(root, TOOLKIT_ARCHIVE)];
+    // npm crashes on a package among the links of pnpm, so it gets a copy of that.
+    const source = TOOLKIT.includes('/.pnpm/') ? path.join(folder, 'copy') : TOOLKIT;
+    if (source !== TOOLKIT) cpSync(TOOLKIT, source, { recursive: true });
+    await runProgram('npm', ['pack', source, '--ignore-scripts', '--loglevel=error'], { cwd: folder });
+    const archive = readdirSync(folder).find((name) => name.endsWith('.tgz')) ?? '';
+    const [packed, target] = [path.join(folder, archive), path.join(root, TOOLKIT_ARCHIVE)];
     // A running `skaffold dev` would build a new image if the same archive were written again.
     if (!existsSync(target) || !readFileSync(target).equals(readFileSync(packed))) copyFileSync(packed, target);
   } finally {
