@@ -29,9 +29,12 @@ let skaffold: Launched | undefined;
 
 try {
   tickets.write('deploy/small.yaml', readFileSync(new URL('../kind/from-git/values.yaml', import.meta.url), 'utf8'));
+  // Traces are off, as they are in a new project.
+  tickets.write('deploy/untraced.yaml', 'global: { traces: { enabled: false } }\n');
   const moreValues = [
     'deploy/chart/values-scaling.yaml',
     'deploy/small.yaml',
+    'deploy/untraced.yaml',
     ...(process.env.VALUES ?? '').split(',').filter(Boolean),
   ];
   tickets.write('deploy.config.ts', `export default ${JSON.stringify({ development: { moreValues } })};\n`);

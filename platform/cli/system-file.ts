@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import type { LoadedSystem } from '@tradewind/declaration/system/load.ts';
+import type { LoadOptions } from '@tradewind/loader/load-system.ts';
 import type { PlatformTarget } from './target.ts';
 import { UserError, type CommandContext } from './terminal.ts';
 
@@ -81,7 +82,7 @@ export function loadSystemOf(place: PlatformTarget, { edition }: CommandContext)
 export async function loadSystemAt(
   file: string,
   edition: CommandContext['edition'],
-  options?: { checksRoutes?: boolean; withStandIns?: boolean },
+  options?: LoadOptions,
 ): Promise<LoadedSystem> {
   // Both modules are imported lazily to keep `--help` fast. Only a user's files need the module hooks of
   // `loadSystemFile`.

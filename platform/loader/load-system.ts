@@ -3,23 +3,30 @@ import { loadSystem, type LoadedSystem } from '@tradewind/declaration/system/loa
 import { DescribedFault } from './faults/describe-fault.ts';
 import { noteImport } from './user-modules.ts';
 
+export interface LoadOptions {
+  /** Whether to create the parts too, which loads the engine. */
+  checksRoutes?: boolean;
+  /** Whether stand-ins take the place of external services. Production must never set it. */
+  withStandIns?: boolean;
+  /** See `addStandIns`. */
+  newer?: LoadedSystem;
+}
+
 /**
  * Loads the system that a user's file declares, and checks all that can be checked without I/O. A process calls
  * `acceptUserModules` first.
- * @param options.checksRoutes whether to create the parts too, which loads the engine.
- * @param options.withStandIns whether stand-ins take the place of external services. Production must never set it.
  * @throws Error in one line, with file and line where they are known.
  */
 export async function loadSystemFile(
   file: string,
-  { checksRoutes = true, withStandIns = false } = {},
+  { checksRoutes = true, withStandIns = false, newer }: LoadOptions = {},
 ): Promise<LoadedSystem> {
   noteImport(path.resolve(file));
   try {
     const own = await loadSystem(file);
     const system =
       withStandIns && (own.external ?? own.standIns)
-        ? await (await import('./stand-ins/add.ts')).addStandIns(own)
+        ? await (await import('./stand-ins/add.ts')).addStandIns(own, newer)
         : own;
     if (checksRoutes) (await import('@tradewind/engine/manifest.ts')).manifestOf(system);
     return system;

@@ -312,8 +312,8 @@ describe('a rule over stored data', () => {
     await setEmail(own, 'cy', 'a@example.com');
     const twice = 'user-cy has the same email as user-ada';
     expect(await askLedger(users)).toEqual([
-      'user-ada has not reserved its email',
-      'user-bob has not reserved its email',
+      'user-ada has not claimed its email',
+      'user-bob has not claimed its email',
       twice,
     ]);
     await own.stop();

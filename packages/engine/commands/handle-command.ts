@@ -15,11 +15,12 @@ import { decideCommand, decideCompensation, type ReceiptDecision } from './recei
 
 // This file is the way of a command from its queue to its answer, from top to bottom:
 // 1. receive, 2. look for a receipt, 3. load, 4. decide, 5. commit, 6. answer.
-// A compensation goes the same way, with the receipt of the command that it undoes.
+// A compensation goes the same way, with the receipt of the command that it undoes. docs/start/glossary.md has the terms.
 
 /** A compensation that has to wait goes back to its queue until it is this old. Its saga has sent another by then. */
 const WAITS_IN_QUEUE_MS = 300_000;
 
+/** On one database, `early` has the calls whose beginning the sender's commit has already put into their receipts. */
 type Service = DispatchContext & { slots: Slots; early: EarlyBegins | undefined };
 
 /** Why a compensation cannot be handled yet: its command may still run, or has begun and must be finished. */
@@ -82,17 +83,20 @@ async function withReceipt(
   } finally {
     delivered.limit?.release();
     rollBackUnanswered(delivered);
-    // A record that was made during this attempt must not let a later delivery skip the receipt.
+    // An early beginning that was recorded during this attempt must not let a later delivery skip the receipt.
     if (!delivered.compensation) early?.forget(delivered.receiptId);
   }
 }
 
-/** A repeated command is recognised here. It gets the answer that its receipt has, and has no second effect. */
+/**
+ * A repeated command is recognised here, and has no second effect. Its sender may have missed the first answer, so the
+ * answer in its receipt is committed once more.
+ */
 async function attempt(
   service: Service,
   delivered: Delivered,
   stored: StoredReceipt,
-  fresh: boolean,
+  reloads: boolean,
 ): Promise<UnfinishedCommand | undefined> {
   const { compensation, receiptId } = delivered;
   const { calls } = service;
@@ -104,20 +108,20 @@ async function attempt(
   // A call that was running when its command was withdrawn may have had its effect. Its result is recorded then.
   if (decision.type === 'answer' && !(decision.answer.withdrawn && hasActedOutside(delivered)))
     return void (await commit(service, await toRecordedStep(service, delivered, stored, decision.answer)));
-  return execute(service, delivered, stored, fresh);
+  return execute(service, delivered, stored, reloads);
 }
 
-/** Runs the user's code for a new command. */
+/** Runs the user's code for a command that is taken to be new. `decide` is pure, so running it for a repeat does no harm. */
 async function execute(
   service: Service,
   delivered: Delivered,
   stored: StoredReceipt,
-  fresh: boolean,
+  reloads: boolean,
 ): Promise<UnfinishedCommand | undefined> {
   const { command, executor, lineage, limit, executed, receiptId } = delivered;
   if (executor instanceof AggregateExecutor) {
     // 3. Load the aggregate's state: from the cache, or from the store after a conflict.
-    const loaded = await executor.loadFor(command, { lineage, fresh });
+    const loaded = await executor.loadFor(command, { lineage, fresh: reloads });
     // 4. Decide: the user's `decide` returns events, or refuses.
     const execution = await executor.decide(command, loaded, lineage);
     return void (await commit(service, toExecutedStep(service, delivered, stored, execution)));
@@ -127,8 +131,9 @@ async function execute(
   if (backoff && !executed) checkWaitIsOver(backoff, service.context.runtime.clock.now());
   // After a wait the receipt is read again, since a compensation may have come, with nothing to undo.
   if (limit && !executed && (await limit.admit(stored.receipt)) === 'waited')
-    return attempt(service, delivered, await service.receipts.find(receiptId), fresh);
-  const called = await callWorker(service, delivered, stored, fresh);
+    return attempt(service, delivered, await service.receipts.find(receiptId), reloads);
+  // A call is noted in the receipt before it begins. For a repeated command that note conflicts, so no call is made.
+  const called = await callWorker(service, delivered, stored, reloads);
   return void (await commit(service, toExecutedStep(service, delivered, called.stored, called.execution)));
 }
 

@@ -34,7 +34,7 @@ export async function reserveStored(
     } catch (err) {
       if (isOutage(err)) throw err;
       if (some.length === 1) return skip(some, err);
-      for (const stream of some) await reservation([stream]);
+      for (const stream of some) await reserve([stream]);
     }
   };
   const skip = ([stream = '']: string[], err: unknown) => {
@@ -42,8 +42,7 @@ export async function reserveStored(
     const text = `the unique values of ${stream} cannot be computed, so others can take them; the next start tries again`;
     runtime.logger.warn({ code: 'unique-unreadable', stream, err }, text);
   };
-  for (let at = 0; at < streams.length; at += STREAMS_A_COMMIT)
-    await reservation(streams.slice(at, at + STREAMS_A_COMMIT));
+  for (let at = 0; at < streams.length; at += STREAMS_A_COMMIT) await reserve(streams.slice(at, at + STREAMS_A_COMMIT));
   for (const each of outcome.duplicates)
     runtime.logger.warn({ code: 'unique-duplicate', ...each }, describeDuplicate(each));
   return outcome;

@@ -102,7 +102,8 @@ function judge(
       const owner = names.map((name) => owners.get(name)).find((each) => each !== undefined);
       for (const name of names) owners.set(name, owner ?? stream);
       if (owner) return `has the same ${field} as ${owner}`;
-      return names.length > 0 && digests && !isReserved(stream, digests[key]) ? `has not reserved its ${field}` : [];
+      // Stored acknowledgements know a breach by this text, so it keeps its released words.
+      return names.length > 0 && digests && !isReserved(stream, digests[key]) ? `has not claimed its ${field}` : [];
     };
     const faults = kind.entries.flatMap(({ field, keys }) => keys.flatMap((key) => findFault(field, key)).slice(0, 1));
     for (const fault of faults) finding.breaches.add(stream, fault);

@@ -11,8 +11,14 @@ import { addStandIns } from './add.ts';
 
 const order = z.object({ orderId: z.string() });
 const bank = contract('bank', {
-  commands: { Pay: order.extend({ note: z.string().optional(), cents: z.int().default(1) }), Close: order },
-  events: { Paid: order.extend({ note: z.string(), cents: z.int(), code: z.string() }), Closed: order },
+  commands: {
+    Pay: order.extend({ note: z.string().optional(), cents: z.int().default(1), tax: z.int() }),
+    Close: order,
+  },
+  events: {
+    Paid: order.extend({ note: z.string(), cents: z.int(), code: z.string(), tax: z.string() }),
+    Closed: order,
+  },
   questions: { Rate: { question: order, answer: z.int() } },
 });
 const desk = contract('desk');
@@ -20,18 +26,20 @@ const services = [
   service(desk, [
     saga(desk, 'sale', { input: order, id: 'orderId' }).step(bank.Pay, {
       done: bank.Paid,
-      data: (input) => ({ ...input, cents: 2 }),
+      data: (input) => ({ ...input, cents: 2, tax: 0 }),
     }),
     ask(bank.Rate),
     part({ reads: [bank.Closed], create: () => ({}) }),
   ]),
 ];
-const Paid = () => ({ note: '', code: '' });
+const Paid = () => ({ note: '', code: '', tax: '' });
 const whole = standIn(bank, { Paid, Rate: () => 1 });
 
-function load(...standIns: NonNullable<SystemDefinition['standIns']>) {
+const load = (...standIns: Parameters<typeof declare>) => addStandIns(declare(...standIns));
+
+function declare(...standIns: NonNullable<SystemDefinition['standIns']>) {
   const declared = system('shop', { services, external: [bank], standIns });
-  return addStandIns({ ...assembleSystem(declared, services), file: import.meta.filename, serviceFiles: new Map() });
+  return { ...assembleSystem(declared, services), file: import.meta.filename, serviceFiles: new Map() };
 }
 
 test('a derived stand-in handles only what it is sent, and warns of the events that it never publishes', async () => {
@@ -44,9 +52,15 @@ test('a derived stand-in handles only what it is sent, and warns of the events t
   expect(warningsIn(derived!)).toEqual([expect.stringContaining('never publishes Closed:')]);
 });
 
+test('an old release takes the stand-in of the new one, and an abandoned service can have one', async () => {
+  expect(await addStandIns({ ...declare(), abandoned: ['bank'] }, declare(whole))).toMatchObject({
+    stoodInFor: ['bank'],
+  });
+});
+
 test.each([
   [
-    'cannot take note, code from bank.Pay for the event Paid: give the system standIns: [standIn(bank, { Paid:',
+    'cannot take note, code, tax from bank.Pay for the event Paid: give the system standIns: [standIn(bank, { Paid:',
     () => load(),
   ],
   ['cannot answer the question Rate', () => load(standIn(bank, { Paid }))],

@@ -10,21 +10,26 @@ import { deriveStandIn } from './derive.ts';
 
 /**
  * Returns the system with a stand-in in the place of each external service.
+ * @param newer for an old release, which cannot be edited: the new one, whose stand-ins it takes where it lists none.
  * @throws CodedError `declaration-invalid`, or what a stand-in's file throws
  */
-export async function addStandIns(system: LoadedSystem): Promise<LoadedSystem> {
+export async function addStandIns(system: LoadedSystem, newer?: LoadedSystem): Promise<LoadedSystem> {
   const listed = await loadListed(system);
   const external = new Map(system.external?.map((contract) => [contract.service, contract]));
   const stray = listed.find(({ name }) => !external.has(name));
   if (stray) refuseDeclaration(`${system.name} has a stand-in for ${stray.name}, which it does not list as external`);
   const repeated = findRepeated(listed.map(({ name }) => name));
   if (repeated) refuseDeclaration(`${system.name} has two stand-ins for ${repeated}`);
+  const isWanted = ({ name }: { name: string }) => external.has(name) && !listed.some((each) => each.name === name);
+  if (newer) listed.push(...(await loadListed(newer)).filter(isWanted));
   const services = [...system.services, ...listed.filter((each) => each.kind === 'service')];
   const derived = [...external].flatMap(([name, contract]) => {
     const given = listed.find((each) => each.name === name);
     return given?.kind === 'service' ? [] : deriveStandIn(contract, given?.functions ?? {}, { ...system, services });
   });
-  const whole = assembleSystem({ ...system, external: [] }, [...services, ...derived]);
+  // A team that has handed a service to another has abandoned its data, and lists it as external.
+  const abandoned = system.abandoned?.filter((name) => !external.has(name));
+  const whole = assembleSystem({ ...system, external: [], abandoned }, [...services, ...derived]);
   return { ...system, ...whole, stoodInFor: [...external.keys()] };
 }
 

@@ -14,16 +14,16 @@ export interface Choices {
 
 /** Chooses the answer to a command. A key always gets the same answer. */
 interface Behaviour {
-  answer(key: string): Promise<string | undefined>;
+  answer(command: string, key: string): Promise<string | undefined>;
 }
 
 /**
  * Declares the port by which a derived stand-in chooses its answers. A simulation draws them by its seed, and puts faults
  * on the port. Elsewhere every step succeeds at once.
  */
-export function behaviourOf(service: string, choicesFor: (key: string) => Choices) {
+export function behaviourOf(service: string, choicesFor: (command: string, key: string) => Choices) {
   return port<Behaviour>(service, {
-    open: () => ({ answer: async (key) => choicesFor(key).done[0] }),
+    open: () => ({ answer: async (command, key) => choicesFor(command, key).done[0] }),
     simulate({ durable, runtime: { clock, random } }) {
       const { drawn, until } = durable(() => ({
         drawn: new Map<string, { type: string | undefined; at: number }>(),
@@ -35,8 +35,8 @@ export function behaviourOf(service: string, choicesFor: (key: string) => Choice
         return { type: types[Math.floor(random.next() * types.length)], at: Math.min(clock.now() + delayMs, until) };
       };
       return {
-        async answer(key) {
-          const chosen = drawn.get(key) ?? draw(choicesFor(key));
+        async answer(command, key) {
+          const chosen = drawn.get(key) ?? draw(choicesFor(command, key));
           drawn.set(key, chosen);
           if (chosen.at > clock.now()) await clock.sleep(Math.min(chosen.at - clock.now(), MAX_DELAY_MS));
           return chosen.type;

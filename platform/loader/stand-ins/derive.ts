@@ -15,6 +15,8 @@ import { isSaga } from '@tradewind/sagas/saga.ts';
 import { z } from 'zod';
 import { behaviourOf, type Choices } from './behaviour.ts';
 
+const PLAIN_TYPES = ['string', 'number', 'boolean', 'array', 'object'];
+
 type Functions = StandIn['functions'];
 
 /**
@@ -32,16 +34,19 @@ export function deriveStandIn(
   const questions = byType(services.flatMap(({ needs }) => needs.asks ?? []));
   const steps = stepsSentTo(contract, services);
   for (const step of steps.values()) checkFields(step, functions);
-  const behaviour = behaviourOf(contract.service, (key) => {
+  const behaviour = behaviourOf(contract.service, (command, key) => {
     const { saga, step = '' } = parseCommandId(key) ?? {};
-    return choicesOf(steps.get(`${saga} ${baseOf(step)}`));
+    // The id of a reaction's command names no step, and neither does that of a saga with a `format`.
+    return choicesOf(
+      steps.get(`${saga} ${baseOf(step)}`) ?? [...steps.values()].find(({ send }) => send.type === command),
+    );
   });
   const parts: Part[] = [
     ...Object.values(commands).map((command) =>
       worker(command, {
         uses: [behaviour],
         async run(data: unknown, { use, key }) {
-          const type = await use(behaviour).answer(key);
+          const type = await use(behaviour).answer(command.type, key);
           const event = contract.events[type ?? ''];
           return event?.({ ...fieldsFor(event, data), ...asRecord(await functions[event.type]?.(data)) });
         },
@@ -70,7 +75,7 @@ function stepsSentTo({ service: name }: Contract, services: System['services']):
   return found;
 }
 
-/** @param step undefined for the command of a reaction or a schedule, which is accepted without an event. */
+/** @param step undefined for a command that no saga sends, which is accepted without an event. */
 function choicesOf(step: CommandStep | undefined): Choices {
   if (!step) return { done: [], rejected: [] };
   const { done, rejected, tolerated = [] } = step;
@@ -87,7 +92,7 @@ function checkFields(step: CommandStep, functions: Functions): void {
   const given = shapeOf(step.send);
   for (const event of answersTo(step).filter(({ type }) => [...done, ...rejected].includes(type) && !functions[type])) {
     const missing = Object.entries(shapeOf(event) ?? {}).flatMap(([field, schema]) =>
-      given && !z.safeParse(schema, undefined).success && mayBeAbsent(given[field]) ? field : [],
+      given && !canFill(given[field], schema) ? field : [],
     );
     const example = `(command) => ({ ${missing.map((field) => `${field}: …`).join(', ')} })`;
     if (missing.length > 0)
@@ -107,9 +112,13 @@ function shapeOf({ definition: { schema } }: EventType | CommandType): z.ZodRawS
   return asRecord(schema)['shape'] as z.ZodRawShape | undefined;
 }
 
-function mayBeAbsent(schema: z.ZodRawShape[string] | undefined): boolean {
-  const parsed = schema && z.safeParse(schema, undefined);
-  return !parsed || (parsed.success && parsed.data === undefined);
+/** Whether a command's field has a value for that of an event, as far as their plain types tell. */
+function canFill(given: z.core.$ZodType | undefined, wanted: z.core.$ZodType): boolean {
+  const types = [given, wanted].map((each) => each?._zod.def.type ?? '');
+  if (types.every((type) => PLAIN_TYPES.includes(type))) return types[0] === types[1];
+  const absent = given && z.safeParse(given, undefined);
+  const mayBeAbsent = !absent || (absent.success && absent.data === undefined);
+  return !mayBeAbsent || z.safeParse(wanted, undefined).success;
 }
 
 function askForFunction(

@@ -1,4 +1,5 @@
 import { describeFault, DescribedFault } from '@tradewind/loader/faults/describe-fault.ts';
+import type { LoadOptions } from '@tradewind/loader/load-system.ts';
 import type { Scenario, ScenarioName } from '@tradewind/simulation/scenario.ts';
 import type { SimulatedSystem } from '@tradewind/simulation/simulated-system.ts';
 import { acceptOldVersion, withNewPaths, type OldVersion } from '../old-version.ts';
@@ -33,17 +34,18 @@ export async function loadScenario(name: ScenarioName, file: string, release?: R
 export async function loadVersions(
   file: string,
   old: OldVersion,
-  options?: { withStandIns: boolean },
+  options = { withStandIns: true },
 ): Promise<Record<'old' | 'new', SimulatedSystem>> {
   acceptOldVersion(old);
   const next = await loadSimulated(file, options);
-  const before = await loadSimulated(old.file, options).catch((cause: unknown) => {
+  const newer = await (await import('@tradewind/declaration/system/load.ts')).loadSystem(file);
+  const before = await loadSimulated(old.file, { ...options, newer }).catch((cause: unknown) => {
     throw new DescribedFault(new Error(`the old version: ${withNewPaths(describeFault(cause), old)}`));
   });
   return { old: before, new: next };
 }
 
-async function loadSimulated(file: string, options = { withStandIns: true }): Promise<SimulatedSystem> {
+async function loadSimulated(file: string, options: LoadOptions = { withStandIns: true }): Promise<SimulatedSystem> {
   const { loadSystemFile } = await import('@tradewind/loader/load-system.ts');
   const { withWorkload } = await import('@tradewind/simulation/system/load.ts');
   return withWorkload(await loadSystemFile(file, options)).catch((cause: unknown) => {
