@@ -40,9 +40,10 @@ test("the other team's package stands in, though it has only an ES module", () =
     export default service(routing, [worker(routing.Route, { run: routing.Unreachable })]);`,
   );
   const { seen } = JSON.parse(project.runSync(project.command, 'simulate', 'team', '--seeds', '2', '--json')) as {
-    seen: object;
+    seen: Record<string, number>;
   };
-  expect(Object.keys(seen).filter((name) => name.startsWith('routing.'))).toEqual(['routing.Unreachable']);
+  expect(seen['routing.Routed']).toBe(0);
+  expect(seen['routing.Unreachable']).toBeGreaterThan(0);
 });
 
 test('`start` ships a parcel with stand-ins, and without them names who is missing', async () => {
@@ -51,7 +52,7 @@ test('`start` ships a parcel with stand-ins, and without them names who is missi
   const first = await start('on');
   const client = await first.connect();
   await client.send('/parcels', { parcelId: 'p-1', cents: 490, town: 'Bergen' });
-  expect(await first.project.tradewind('ledger', 'check', '--wait', '30s')).toContain('✓ a parcel is paid if');
+  expect(await first.project.tradewind('ledger', 'check', '--wait', '30s')).toContain('✓ a-parcel-is-paid-if');
   expect((await client.send('/parcels/p-1')).body).toMatchObject({ outcome: 'confirmed' });
   expect(await first.project.tradewind('status')).toContain(STOOD_IN);
   await first.stop();

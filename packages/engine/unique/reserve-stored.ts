@@ -28,7 +28,7 @@ export async function reserveStored(
     if (levels.length > 0) await store.append([], { levels });
     outcome.duplicates.push(...duplicates);
   };
-  const reservation = async (some: string[]): Promise<void> => {
+  const reserve = async (some: string[]): Promise<void> => {
     try {
       await retryOnConflict(runtime, () => commit(some));
     } catch (err) {

@@ -35,7 +35,7 @@ const services = [
 const Paid = () => ({ note: '', code: '', tax: '' });
 const whole = standIn(bank, { Paid, Rate: () => 1 });
 
-const load = (...standIns: Parameters<typeof declare>) => addStandIns(declare(...standIns));
+const load = (...standIns: NonNullable<SystemDefinition['standIns']>) => addStandIns(declare(...standIns));
 
 function declare(...standIns: NonNullable<SystemDefinition['standIns']>) {
   const declared = system('shop', { services, external: [bank], standIns });
