@@ -39,7 +39,7 @@ export class BookingLoad implements Load {
   constructor({ origin, site, token }: MeasuredProgram) {
     this.#origins = site?.origins ?? [origin];
     // A request that was shed is sent again. Its wait counts for its time.
-    this.#client = new Client({ origin: () => origin, token, retryOn: [429, 503], pauseMs: 100 });
+    this.#client = new Client({ origin: () => origin, token, retryOn: [429, 503], pauseMs: 100, connections: null });
   }
 
   get settled(): number {

@@ -30,7 +30,7 @@ export class Orders {
 
   /** @param token an operator's */
   constructor(origin: string, token: string) {
-    this.client = new Client({ origin: () => origin, token, ...UNTIL_SUCCESS });
+    this.client = new Client({ origin: () => origin, token, connections: null, ...UNTIL_SUCCESS });
   }
 
   async addCustomer(customerId: string): Promise<void> {

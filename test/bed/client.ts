@@ -13,6 +13,8 @@ export interface ClientOptions {
   pauseMs?: number;
   /** How long an attempt waits for its answer to begin. */
   timeoutMs?: number;
+  /** The most connections to one origin, or null for no limit. A limit keeps retries from swamping a slow system. */
+  connections?: number | null;
 }
 
 export interface RequestOptions {
@@ -38,7 +40,7 @@ export interface Answer<Body = unknown> {
   at: number;
 }
 
-const DEFAULTS = { retryForMs: 180_000, retryOn: [0, 429, 503, 504], pauseMs: 500, timeoutMs: 60_000 };
+const DEFAULTS = { retryForMs: 180_000, retryOn: [0, 429, 503, 504], pauseMs: 500, timeoutMs: 60_000, connections: 64 };
 
 /** Sends the requests of a load, and keeps a record of those that fail. */
 export class Client {
@@ -52,7 +54,7 @@ export class Client {
 
   constructor(options: ClientOptions) {
     this.options = { ...DEFAULTS, ...options };
-    this.#agent = new Agent({ headersTimeout: this.options.timeoutMs });
+    this.#agent = new Agent({ headersTimeout: this.options.timeoutMs, connections: this.options.connections });
   }
 
   /** Sends a GET, or a POST if there is a body. `null` stands for a POST without one. This never rejects. */

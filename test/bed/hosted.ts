@@ -20,7 +20,7 @@ export async function launchHosted(project: Project, pooler: Record<string, numb
   const system = await launch(project, 'serve', { processes: 2, databaseUrl });
   const origin = await startNginx(project.bed, system.processes);
   const token = await provider.issue({ operator: 'host' });
-  const client = await system.connect({ origin: () => origin, token, retryForMs: 0 });
+  const client = await system.connect({ origin: () => origin, token, retryForMs: 0, connections: null });
   return { system, processes: system.processes, origin, postgres, provider, client };
 }
 

@@ -61,12 +61,9 @@ export async function applyCrd(cluster: Cluster): Promise<void> {
 }
 
 /** Installs the operator by itself, in a namespace of its own. @param image that the nodes have */
-export async function installOperator(cluster: Cluster, image: string): Promise<void> {
+export async function installOperator(cluster: Cluster, image: string, more = {}): Promise<void> {
   const [, repository = '', tag = ''] = /^(.*):([^:/]*)$/.exec(image) ?? [];
-  await installOperatorWith(cluster, { 'image.repository': repository, 'image.tag': tag });
-}
-
-export async function installOperatorWith(cluster: Cluster, values: Record<string, string>): Promise<void> {
+  const values = { 'image.repository': repository, 'image.tag': tag, ...more };
   const set = Object.entries(values).flatMap(([name, value]) => ['--set-string', `${name}=${value}`]);
   await helm(cluster, ['install', 'operator', path.join(CHARTS, 'operator'), ...set, ...WAIT]);
 }
