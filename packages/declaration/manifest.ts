@@ -1,2 +1,9 @@
 // Releases offer these names of the engine under this import path.
-export * from '@tradewind/engine/manifest.ts';
+export {
+  inspect,
+  listOwnRoutes,
+  manifestOf,
+  type Manifest,
+  type PublicRoute,
+  type ServiceManifest,
+} from '@tradewind/engine/manifest.ts';

@@ -63,8 +63,7 @@ export function assemble(options: AssemblyOptions) {
     };
     const clock = rest?.clock ?? systemClock;
     const stir = () => (amongOthers ?? rest)?.stir();
-    for (const warning of [...(system.warnings ?? []), ...(amongOthers ? describePartners(partnersOf(system)) : [])])
-      logger.warn({ code: 'declaration-doubtful' }, warning);
+    for (const warning of listWarnings(options)) logger.warn({ code: 'declaration-doubtful' }, warning);
     const runtimes = createRuntimes(
       { clock, logger, env, holder: amongOthers?.holder, ...(collect && { collect }) },
       closing,
@@ -93,6 +92,11 @@ export function assemble(options: AssemblyOptions) {
       readMetrics: joinMetrics(served, options.metrics),
     };
   });
+}
+
+/** `start` names the missing services in the terminal, so only the processes of one database log them. */
+function listWarnings({ system, amongOthers }: AssemblyOptions): string[] {
+  return [...(system.warnings ?? []), ...(amongOthers ? describePartners(partnersOf(system)) : [])];
 }
 
 async function composeAll(

@@ -1,7 +1,7 @@
 import type { VersionedState } from '@tradewind/event-store/aggregates.ts';
 import type { LevelChange, StreamWrite } from '@tradewind/event-store/port.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
-import { Refusal } from '@tradewind/messages/decider.ts';
+import type { Refusal } from '@tradewind/messages/decider.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
 import type { Draft } from '../runtime/shared-commits/draft.ts';
 import type { OpenTransaction } from '../workers/transactional.ts';

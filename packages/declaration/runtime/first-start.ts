@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
-import { z } from 'zod';
+import type { z } from 'zod';
 import { EventWriter } from '../commands/own-events.ts';
 import type { PartContext } from '../part.ts';
 import { added, PartAdded, type Reading } from '../reactions/part-added.ts';

@@ -9,7 +9,7 @@ import { checkShown, shownSchema, toShown } from '@tradewind/declaration/routes/
 import {
   answerRefusals,
   checkAllowed,
-  idParam,
+  type idParam,
   isAllowed,
   isOwnedBy,
   toLineage,

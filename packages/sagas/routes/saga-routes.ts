@@ -11,7 +11,7 @@ import {
   idParam,
   isVisible,
   toLineage,
-  WriteRequest,
+  type WriteRequest,
   writtenSchema,
 } from '@tradewind/declaration/routes/write-request.ts';
 import { dependOn, toLiveRoute } from '@tradewind/declaration/runtime/live/live-route.ts';

@@ -65,8 +65,9 @@ export function faultyTasks(
 /** Creates the function by which a commit on one database queues its commands, and claims those of its own process. */
 export function enqueueInCommit({ durable, wakeups, oneDatabase }: Simulation, process: SimulatedProcess) {
   return (messages: Task[]): boolean => {
-    const routed = oneDatabase ? messages.map((message) => queuesOf(durable.tasks, message)) : [];
-    if (!oneDatabase || routed.includes(undefined)) return false;
+    if (!oneDatabase) return false;
+    const routed = messages.map((message) => queuesOf(durable.tasks, message));
+    if (routed.includes(undefined)) return false;
     for (const [at, message] of messages.entries())
       for (const queue of routed[at] ?? []) {
         durable.tasks.enqueue(queue, encodeTask(message));

@@ -1400,7 +1400,7 @@ declare module 'tradewind/declaration/handled-events.ts' {
 }
 
 declare module 'tradewind/declaration/manifest.ts' {
-  export * from 'tradewind/internal/engine/manifest.ts';
+  export { inspect, listOwnRoutes, manifestOf, type Manifest, type PublicRoute, type ServiceManifest, } from 'tradewind/internal/engine/manifest.ts';
 }
 
 declare module 'tradewind/declaration/objective.ts' {
@@ -3327,7 +3327,7 @@ declare module 'tradewind/internal/declaration/commands/execution.ts' {
   import type { VersionedState } from 'tradewind/event-store/aggregates.ts';
   import type { LevelChange, StreamWrite } from 'tradewind/event-store/port.ts';
   import type { Named } from 'tradewind/messages/contract.ts';
-  import { Refusal } from 'tradewind/messages/decider.ts';
+  import type { Refusal } from 'tradewind/messages/decider.ts';
   import type { Lineage } from 'tradewind/messages/envelope.ts';
   import type { Draft } from 'tradewind/internal/declaration/runtime/shared-commits/draft.ts';
   import type { OpenTransaction } from 'tradewind/internal/declaration/workers/transactional.ts';
