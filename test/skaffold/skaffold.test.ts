@@ -165,9 +165,9 @@ describe('profiles', () => {
 
   test.each(serviceNames)('%s builds that one, and sets nothing else', (name) => {
     const config = pipeline(name);
-    expect(config.build.artifacts).toEqual(
-      pipeline().build.artifacts.filter(({ image }) => image === `tradewind/${name}`),
-    );
+    const find = (wanted: string) => pipeline().build.artifacts.find(({ image }) => image === `tradewind/${wanted}`);
+    // The profile's only image takes over the hook of the tools' image.
+    expect(config.build.artifacts).toEqual([{ ...find(name), sync: find('platform')!.sync }]);
     const args = helmArgs(config.deploy.helm.releases[0]!, 'upgrade', {
       flags: config.deploy.helm.flags,
       tags: built(config),
