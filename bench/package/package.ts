@@ -13,7 +13,7 @@ type Side = Record<'load' | 'help' | 'serve' | 'call' | 'types' | 'hotel' | 'tic
 type Turn = { ours: Side; released: Side; dbos: Timing };
 
 const RELEASE = '0.5.0';
-const SEEDS = 40;
+const SEEDS = 20;
 const LEAN_GOALS = { megabytes: 40, packages: 80 };
 
 /** Measures how soon the installed package has loaded, and how large it is. */
@@ -21,7 +21,7 @@ export const installed: Benchmark = async ({ short, say }) => {
   const release = releases.find(({ version }) => version === RELEASE);
   if (!release || !isInHistory(release) || process.platform !== 'linux')
     return void say('The package is left out: it needs Linux and the git history.');
-  const runs = short ? 1 : 5;
+  const runs = short ? 1 : 3;
   const top = mkdtempSync('/var/tmp/tradewind-bench-package-');
   chmodSync(top, 0o755);
   const postgres = await startPostgres({ folder: path.join(top, 'postgres'), say });
