@@ -31,17 +31,18 @@ export function toExecutedStep(
   execution: Execution,
 ): Step {
   const { write, levels, committed, transaction } = execution;
+  const complete = (step: Step): Step => ({
+    ...step,
+    ...(transaction && { effects: { ...step.effects, transaction } }),
+    committed,
+  });
+  if (write?.events.length) {
+    const step = toStep(service, answered, stored, { answer: service.receipts.toRecorded(write), writes: [write] });
+    return complete(withLevels(step, levels));
+  }
   const answer = toEventlessAnswer(execution, answered.executor);
-  const step = write?.events.length
-    ? withLevels(
-        toStep(service, answered, stored, { answer: service.receipts.toRecorded(write), writes: [write] }),
-        levels,
-      )
-    : toStep(service, answered, stored, {
-        answer,
-        writes: [...(write ? [write] : []), answerWrite(service, answered, answer)],
-      });
-  return { ...step, ...(transaction && { effects: { ...step.effects, transaction } }), committed };
+  const writes = [...(write ? [write] : []), answerWrite(service, answered, answer)];
+  return complete(toStep(service, answered, stored, { answer, writes }));
 }
 
 function toStep(
