@@ -12,13 +12,9 @@ const TABLES = `
     from pg_tables where $1::text is null or schemaname = $1 or starts_with(schemaname, $1 || '__')) as tables
   where schema not in ('pg_catalog', 'information_schema', 'parking') and name not like '%migrations'`;
 
-/** Lists the databases whose data a system or one of its services gives up. That of an external service was its stand-in's. */
-export function abandonedDatabasesOf({ abandoned = [], external = [], services }: System): string[] {
-  return [
-    ...abandoned,
-    ...external.map(({ service }) => service),
-    ...services.flatMap((each) => each.abandoned ?? []),
-  ].map(databaseName);
+/** Lists the databases whose data a system or one of its services gives up. */
+export function abandonedDatabasesOf({ abandoned = [], services }: System): string[] {
+  return [...abandoned, ...services.flatMap((each) => each.abandoned ?? [])].map(databaseName);
 }
 
 /**

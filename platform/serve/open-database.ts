@@ -67,8 +67,7 @@ async function checkLeftSchemas(system: System, config: OneDatabaseConfig, logge
   const names = {
     existing: rows.map(({ name }) => name).filter((name) => name !== PERSONAL_KEYS),
     wanted: embeddedDatabasesOf(system),
-    // No stand-in has run here, so the data of an external service is real.
-    abandoned: abandonedDatabasesOf({ ...system, external: [] }),
+    abandoned: abandonedDatabasesOf(system),
   };
   const urlOf = (name: string) => inSchema(config.DATABASE_DIRECT_URL ?? config.DATABASE_URL, schemaFor(config, name));
   for (const warning of await judgeLeftDatabases(names, urlOf)) logger.warn({ code: 'declaration-doubtful' }, warning);

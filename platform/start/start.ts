@@ -1,8 +1,8 @@
 import { embeddedDatabasesOf } from '@tradewind/running-system/databases.ts';
 import type { Platform } from '@tradewind/running-system/platform.ts';
 import { closeAll } from '@tradewind/assembly/close-all.ts';
+import { disposableDatabasesOf } from './disposable-databases.ts';
 import { openHost } from './host.ts';
-import { abandonedDatabasesOf } from '@tradewind/running-system/left-databases.ts';
 import { startServices, toAnnouncement, type ServicesOptions } from './services.ts';
 
 export interface EmbeddedOptions extends Omit<ServicesOptions, 'folder' | 'databases'> {
@@ -16,7 +16,7 @@ export async function startEmbedded({ data, ...options }: EmbeddedOptions): Prom
   const host = await openHost({ ...options, data, system: system.name });
   const { folder } = host;
   try {
-    const databases = await host.openDatabases(embeddedDatabasesOf(system), abandonedDatabasesOf(system));
+    const databases = await host.openDatabases(embeddedDatabasesOf(system), disposableDatabasesOf(system));
     const running = await startServices({ ...options, folder, databases });
     host.announce(toAnnouncement(system, running, databases));
     return { ...running, folder, stop: () => closeAll([() => running.stop(), () => host.close()]) };

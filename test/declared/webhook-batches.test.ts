@@ -157,7 +157,8 @@ test('the gateway counts each refusal, whoever makes it, and logs the first of e
     'mail-unopened',
     'rate-limited',
   ];
-  expect(logged).toMatchObject(codes.map((code) => ({ webhook: 'mail', code })));
+  const unloggedByService = codes.filter((code) => code !== 'webhook-unverified');
+  expect(logged).toMatchObject(unloggedByService.map((code) => ({ webhook: 'mail', code })));
   expect((await runtime.metrics.getSingleMetric('webhook_refusals_total')?.get())?.values).toEqual(
     codes.map((code) => ({ labels: { webhook: 'mail', code }, value: code === 'webhook-unverified' ? 2 : 1 })),
   );

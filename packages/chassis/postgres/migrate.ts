@@ -16,8 +16,8 @@ export interface Migrations {
   schemas?: readonly string[];
 }
 
-/** A process that hangs between two statements loses the lock that all starting processes wait for. */
-const SETTINGS = { synchronous_commit: 'on', idle_session_timeout: String(SILENCE_LIMIT_MS) };
+/** The session may be idle while it holds no lock, since a starved process takes long to load the library. */
+const SETTINGS = { synchronous_commit: 'on', idle_session_timeout: '0' };
 /**
  * In a database that others use too, a migration must not change the database's settings, which `tradewind.guest` tells it.
  */
@@ -50,9 +50,15 @@ export async function migrate({ url, folder, table, schemas }: Migrations): Prom
     await dbClient.query('reset timezone');
     const migrationsSchema = own ?? (await findSchemaOfTable(dbClient, table, schemas));
     const history = [migrationsSchema, table].map((part) => dbClient.escapeIdentifier(part)).join('.');
-    if (await isUpToDate(dbClient, history, folder)) return;
+    if (await hasTable(dbClient, history)) {
+      // The table numbers its rows. After a move that copied no sequences, the next row would collide.
+      await advanceSequences(dbClient, [{ table: history, column: 'id' }]);
+      if (await isUpToDate(dbClient, history, folder)) return;
+    }
     // The library is slow to load, and Jest cannot load it for a user's test that only imports a view.
     const { runner } = await import('node-pg-migrate');
+    // A process that hangs between two statements loses the lock that all starting processes wait for.
+    await dbClient.query(`set idle_session_timeout = ${SILENCE_LIMIT_MS}`);
     await runner({
       dbClient,
       migrationsSchema,
@@ -83,11 +89,12 @@ async function hasSchema(client: PostgresClient): Promise<boolean> {
   return (await client.query('select where current_schema() is not null')).rowCount === 1;
 }
 
+async function hasTable(client: PostgresClient, table: string): Promise<boolean> {
+  return (await client.query('select where to_regclass($1) is not null', [table])).rowCount === 1;
+}
+
 /** Whether all files have run, in their order. */
 async function isUpToDate(client: PostgresClient, history: string, folder: URL): Promise<boolean> {
-  if ((await client.query('select where to_regclass($1) is not null', [history])).rowCount !== 1) return false;
-  // The table numbers its rows. After a move that copied no sequences, the next row would collide.
-  await advanceSequences(client, [{ table: history, column: 'id' }]);
   const { rows } = await client.query<{ name: string }>(`select name from ${history} order by run_on, id`);
   return (await readdir(folder)).sort().every((file, at) => file === `${rows[at]?.name}.sql`);
 }

@@ -42,11 +42,12 @@ export function handler<Command extends CommandType>(
   commands: readonly Command[],
   { uses = [], create, ...others }: { uses?: readonly Part[]; create(context: PartContext): Handle<Command> },
 ): Part<undefined> {
+  const doubts = reviewOptions('a handler', others, { uses: 'plain', create: 'plain' });
   return {
     kind: 'handler',
     uses: [commandSettings, ...uses],
     needs: () => ({ handles: commands }),
-    warnings: () => reviewOptions('a handler', others, { uses: 'plain', create: 'plain' }),
+    warnings: () => doubts,
     create(context) {
       const handle = create(context);
       return {

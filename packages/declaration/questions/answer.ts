@@ -44,11 +44,12 @@ export function answer(
     ...others
   } = source && 'kind' in source ? fromAggregate(asked, source, fromState) : { ...source };
   if (typeof run !== 'function') refuseSource(asked);
+  const doubts = reviewOptions(`the answer to ${nameOf(asked)}`, others, { uses: 'plain', run: 'plain' });
   return {
     kind: 'answer',
     uses,
     needs: () => ({ answers: [asked] }),
-    warnings: () => reviewOptions(`the answer to ${nameOf(asked)}`, others, { uses: 'plain', run: 'plain' }),
+    warnings: () => doubts,
     create: ({ use, runtime }) => ({
       routes: [engine().createAnswerRoute(asked, (question) => run(question, { use, runtime }))],
     }),

@@ -19,6 +19,7 @@ export function ask<Question, Answer>(
 ): Part<(question: Question) => Promise<Answer>, never> {
   if (asked?.kind !== 'question') refuseDeclaration('ask needs a question of a contract, as in ask(shows.Price)');
   const timeoutMs = toMilliseconds(timeout, `the timeout of the question ${nameOf(asked)}`);
+  const doubts = reviewOptions(`the question ${nameOf(asked)}`, others, { timeout: 'plain' });
   return {
     kind: 'question',
     needs({ service }) {
@@ -26,7 +27,7 @@ export function ask<Question, Answer>(
         refuseDeclaration(`${service} asks its own ${asked.type}: use the part that answers this question directly`);
       return { asks: [asked], calls: [{ service: asked.service }] };
     },
-    warnings: () => reviewOptions(`the question ${nameOf(asked)}`, others, { timeout: 'plain' }),
+    warnings: () => doubts,
     create: (context) => ({ value: (question) => engine().sendQuestion(context, asked, question, timeoutMs) }),
   };
 }

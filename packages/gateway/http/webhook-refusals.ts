@@ -48,6 +48,8 @@ export class WebhookRefusals {
 
   #note(webhook: string, { status, code, detail }: WebhookRefusal): void {
     this.#tallyOf({ webhook, code }).value += 1;
+    // The service logs this refusal, with a reason that the gateway does not learn.
+    if (code === 'webhook-unverified') return;
     const requests = this.#lines.count(`${webhook} ${code}`);
     if (requests === undefined) return;
     const fields = { webhook, status, code, detail, requests };

@@ -6,6 +6,7 @@ import { asRecord } from '@tradewind/messages/as-record.ts';
 import { nameOf, type CommandType, type DataOf, type EventType } from '@tradewind/messages/contract.ts';
 import { checkName, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
+import { shapeOf } from '@tradewind/messages/shape.ts';
 import { z } from 'zod';
 import { isSaga, type Saga } from '../saga.ts';
 import type { ScheduleDefinition, Tick } from './definition.ts';
@@ -138,8 +139,4 @@ function defaultData(subject: string, target: ScheduleDefinition['target'], star
     ) ?? [];
   if (missing) refuseDeclaration(`${subject} has no value for the field ${missing}: give it the option data`);
   return (tick: Tick, event: unknown) => ({ ...asRecord(event), ...tick, ...(id && { [id]: tick.runId }) }) as unknown;
-}
-
-function shapeOf({ definition: { schema } }: Pick<EventType, 'definition'>): z.ZodRawShape | undefined {
-  return schema instanceof z.ZodObject ? schema.shape : undefined;
 }

@@ -5,8 +5,9 @@ import { hasOwnQueue, service, type DeclaredService } from '@tradewind/declarati
 import type { StandIn } from '@tradewind/declaration/stand-in.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
-import { nameOf, type CommandType, type Contract, type EventType } from '@tradewind/messages/contract.ts';
+import { nameOf, type Contract, type EventType } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { shapeOf } from '@tradewind/messages/shape.ts';
 import type { CommandStep } from '@tradewind/sagas/definition.ts';
 import { baseOf } from '@tradewind/sagas/domain/instance.ts';
 import { answersTo, qualifiedName } from '@tradewind/sagas/needs.ts';
@@ -106,10 +107,6 @@ function fieldsFor(event: EventType, command: unknown): object {
   return Object.fromEntries(
     Object.entries(asRecord(command)).filter(([field]) => !shape || Object.hasOwn(shape, field)),
   );
-}
-
-function shapeOf({ definition: { schema } }: EventType | CommandType): z.ZodRawShape | undefined {
-  return asRecord(schema)['shape'] as z.ZodRawShape | undefined;
 }
 
 /** Whether a command's field has a value for that of an event, as far as their plain types tell. */

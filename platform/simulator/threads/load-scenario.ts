@@ -26,7 +26,7 @@ export async function loadScenario(name: ScenarioName, file: string, release?: R
     return { name, old, system: { ...versions.old, versions }, scenario: releaseScenario(versions, rules) };
   }
   const { platformScenario, restoresScenario } = await import('@tradewind/simulation/run-simulation.ts');
-  const system = await loadSimulated(file);
+  const { system } = await loadSimulated(file);
   return { name, system, scenario: name === 'restores' ? restoresScenario(system) : platformScenario(system) };
 }
 
@@ -37,18 +37,19 @@ export async function loadVersions(
   options = { withStandIns: true },
 ): Promise<Record<'old' | 'new', SimulatedSystem>> {
   acceptOldVersion(old);
-  const next = await loadSimulated(file, options);
-  const newer = await (await import('@tradewind/declaration/system/load.ts')).loadSystem(file);
+  const { declared: newer, system: next } = await loadSimulated(file, options);
   const before = await loadSimulated(old.file, { ...options, newer }).catch((cause: unknown) => {
     throw new DescribedFault(new Error(`the old version: ${withNewPaths(describeFault(cause), old)}`));
   });
-  return { old: before, new: next };
+  return { old: before.system, new: next };
 }
 
-async function loadSimulated(file: string, options: LoadOptions = { withStandIns: true }): Promise<SimulatedSystem> {
+async function loadSimulated(file: string, options: LoadOptions = { withStandIns: true }) {
   const { loadSystemFile } = await import('@tradewind/loader/load-system.ts');
   const { withWorkload } = await import('@tradewind/simulation/system/load.ts');
-  return withWorkload(await loadSystemFile(file, options)).catch((cause: unknown) => {
+  const declared = await loadSystemFile(file, options);
+  const system = await withWorkload(declared).catch((cause: unknown) => {
     throw new DescribedFault(cause);
   });
+  return { declared, system };
 }

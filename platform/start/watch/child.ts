@@ -5,11 +5,11 @@ import { onUncaught } from '@tradewind/loader/faults/uncaught.ts';
 import { loadSystemFile } from '@tradewind/loader/load-system.ts';
 import { acceptUserModules, importedFiles, noteImport } from '@tradewind/loader/user-modules.ts';
 import { embeddedDatabasesOf } from '@tradewind/running-system/databases.ts';
-import { abandonedDatabasesOf } from '@tradewind/running-system/left-databases.ts';
 import { readLocalConfig, readLoadOptions } from '@tradewind/running-system/local-config.ts';
 import type { RunningServices } from '@tradewind/running-system/platform.ts';
 import { isTables } from '@tradewind/tables/definition.ts';
 import { pathsOfMigrations } from '@tradewind/tables/postgres/migrating/files.ts';
+import { disposableDatabasesOf } from '../disposable-databases.ts';
 import { startServices, toAnnouncement } from '../services.ts';
 import type { ChildMessage, StartMessage } from './messages.ts';
 
@@ -46,7 +46,7 @@ try {
     type: 'loaded',
     manifest: manifestOf(system),
     databases,
-    abandoned: abandonedDatabasesOf(system),
+    abandoned: disposableDatabasesOf(system),
     port,
     data,
     inOneProcess: !replicas,

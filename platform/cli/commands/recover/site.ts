@@ -98,15 +98,16 @@ async function openStopped(
 ): Promise<Site> {
   const owner = systemOf(folder);
   if (owner === undefined) throw new UserError(`${folder} has no data of a platform; name its folder with --data`);
-  const system = await loadSystemAt(chooseSystemFile(file) ?? edition.system.file, edition, {
-    withStandIns: env.STAND_INS === 'on',
-  });
+  const has = (name: string) => existsSync(path.join(folder, name));
+  const isCompose = has('compose') && (topology === 'compose' || !has('postgres'));
+  const { readLoadOptions } = await import('@tradewind/running-system/local-config.ts');
+  const options = isCompose ? {} : readLoadOptions(env);
+  const system = await loadSystemAt(chooseSystemFile(file) ?? edition.system.file, edition, options);
   if (owner !== system.name)
     throw new UserError(
       `${folder} has the data of the system ${owner}, not of ${system.name}; name its file: tradewind recover FILE`,
     );
-  const isCompose = existsSync(path.join(folder, 'compose'));
-  if (isCompose && (topology === 'compose' || !existsSync(path.join(folder, 'postgres')))) {
+  if (isCompose) {
     const { composeOwnerAccess } = await import('@tradewind/compose/servers/owner-access.ts');
     const { composeConfig } = await import('@tradewind/compose/config.ts');
     const access = composeOwnerAccess(system, folder, composeConfig(system, env).ports);
@@ -115,10 +116,10 @@ async function openStopped(
   }
   const { openHost } = await import('@tradewind/start/host.ts');
   const { embeddedDatabasesOf } = await import('@tradewind/running-system/databases.ts');
-  const { abandonedDatabasesOf } = await import('@tradewind/running-system/left-databases.ts');
+  const { disposableDatabasesOf } = await import('@tradewind/start/disposable-databases.ts');
   const host = await openHost({ data: folder, system: system.name, port: 0, say: err });
   try {
-    const databases = await host.openDatabases(embeddedDatabasesOf(system), abandonedDatabasesOf(system));
+    const databases = await host.openDatabases(embeddedDatabasesOf(system), disposableDatabasesOf(system));
     return { system, access: () => ({ topology: 'embedded', databases }), close: () => host.close() };
   } catch (error) {
     await host.close();
