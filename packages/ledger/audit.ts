@@ -20,7 +20,7 @@ export interface Audit extends SystemInvariant, AuditDefinition<readonly Contrac
 }
 
 interface AuditDefinition<From extends readonly Contract[], Event> {
-  /** The services whose stores and topics the audit reads. */
+  /** The services whose stores and topics the audit reads. An external service shows only events and records. */
   readonly from: From;
   /** A service of `from` whose store must be read before the others. */
   readonly first?: From[number];
@@ -55,6 +55,11 @@ export interface AuditContext extends Omit<LedgerSources, 'store' | 'stamps'> {
    * before any store was read, so that every store shows all their effects. Call it only in `findings`.
    */
   sagaProgress(id: string): SagaProgress | undefined;
+  /**
+   * Whether the external ones among these services have published all that follows from an event of this time (epoch
+   * ms). Call it only in `findings`, for something that looks like a breach: the report gives the reason for each `false`.
+   */
+  haveCaughtUp(services: readonly string[], at: number): boolean;
   /** Lists the ids whose sagas have not ended, or whose reactions are under way. Call it only in `findings`. */
   unsettledSagas(): Iterable<[id: string, progress: SagaProgress]>;
 }

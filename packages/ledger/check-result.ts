@@ -19,8 +19,12 @@ export interface CheckResult {
   acknowledgedBreaches?: number;
   /** The steps that operators have ended by hand, and the dead letters that they have archived, if there are any. */
   byHand?: { count: number; latest: HandAction[] };
-  /** The external services, if there are any, and the number of invariants that were left out since they read one. */
-  unchecked?: { services: string[]; invariants: number };
+  /** The external services, whose stores are not read, and how many invariants over them were left out, and why. */
+  unchecked?: { services: string[]; invariants: number; reasons: string[] };
+  /** Why keys that do not hold count as in flight: an external service may still publish what they lack. */
+  notCaughtUp?: string[];
+  /** The services that run without being in the checked system, and the other system files that processes run. */
+  alsoRunning?: { services: string[]; files: string[] };
   /** Whether the check read all data or continued from an earlier check. It is set only with a state file. */
   reading?: Reading;
 }

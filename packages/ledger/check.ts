@@ -1,6 +1,7 @@
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { isViewGroup } from '@tradewind/log/view-groups.ts';
 import type { Acknowledgement, OpenBreach } from './acknowledgements/list.ts';
 import { BreachSieve } from './acknowledgements/sieve.ts';
 import type { Audit, AuditContext, AuditRun, Finding } from './audit.ts';
@@ -8,7 +9,7 @@ import { Breaches } from './breaches.ts';
 import type { CheckResult, InvariantResult } from './check-result.ts';
 import { begin, type Continuing } from './continuing/begin.ts';
 import { defaultSummary } from './format.ts';
-import { gatherStore, gatherTopic, type Listener } from './gather.ts';
+import { gatherPartner, gatherStore, gatherTopic, type Listener } from './gather.ts';
 import { acknowledged } from './general/acknowledged.ts';
 import { ActionsByHand } from './general/by-hand.ts';
 import { deferredStartsAreMade } from './general/deferred-starts.ts';
@@ -21,6 +22,8 @@ import { schedulesGoOn } from './general/schedules.ts';
 import { Streams } from './general/streams.ts';
 import { valuesAreUnique } from './general/unique-values.ts';
 import { viewsEqualFold } from './general/views/views.ts';
+import { PartnerProgress } from './partners/progress.ts';
+import { findScope } from './partners/scope.ts';
 import type { LedgerSources } from './sources.ts';
 import { States } from './states.ts';
 
@@ -50,8 +53,8 @@ export interface CheckOptions extends Continuing {
  */
 export async function check(system: System, sources: LedgerSources, options: CheckOptions): Promise<CheckResult> {
   const { now, states = new States(), onProgress = () => undefined } = options;
-  const { audits, unchecked } = splitAudits(system);
-  const services = inReadingOrder(system, audits);
+  const { audits, partners, ...unchecked } = await findScope(system, auditsOf(system), sources);
+  const readEach = inTurn(inReadingOrder(system, audits), onProgress);
   const { last, next, reading } = states.file
     ? await begin({ system, audits, file: states.file }, sources, options)
     : {};
@@ -66,6 +69,7 @@ export async function check(system: System, sources: LedgerSources, options: Che
     breaches: () => new Breaches(states.table()),
     predatesCheck: (at) => at < now - MARGIN_MS,
     sagaProgress: (id) => sagas.progressOf(id),
+    haveCaughtUp: (services, at) => progress.haveCaughtUp(services, at),
     *unsettledSagas() {
       yield* sagas.unsettled();
       yield* reactions.unsettled.entries();
@@ -74,6 +78,7 @@ export async function check(system: System, sources: LedgerSources, options: Che
   const context = contextOf('the ledger');
   const sagas: Sagas = new Sagas(context);
   const reactions: Reactions = new Reactions(context);
+  const progress: PartnerProgress = new PartnerProgress(partners, context);
   const streams = new Streams(context);
   const log = new LogHoldsEvents(streams, context);
   const declared = audits.map((each, index) => ({ ...each, run: each.begin(contextOf(`invariant ${index + 1}`)) }));
@@ -91,28 +96,39 @@ export async function check(system: System, sources: LedgerSources, options: Che
     await deferredStartsAreMade(context),
   ];
   const byHand = new ActionsByHand(context);
-  const listeners = [...listenersOf([streams, ...general], declared), byHand];
+  const listeners = [...listenersOf([streams, progress, ...general], declared), byHand];
   const gathering = { sources, listeners, last, next, responsesSince: continuedSince };
 
   showAcknowledged(options, listeners);
+  await progress.beforeStores();
   await reactions.beforeStores();
   await sagas.beforeStores(sources, last);
-  for (const each of services) {
-    onProgress(`reading the store of ${each.name}`);
-    await gatherStore(each, gathering);
+  await readEach('the store', (each) => gatherStore(each, gathering));
+  // A saga that had ended by now has got its answers from these topics, so they show all its effects.
+  for (const each of partners) {
+    onProgress(`reading the log of ${each.service}`);
+    const ofEvents = { ...gathering, listeners: listenersOf([sagas, reactions], declared) };
+    for (const type of await gatherPartner(each, ofEvents, context)) progress.noteUnreadable(each.service, type);
   }
   await sagas.afterStores(sources, last);
   await log.afterStores();
-  for (const each of services) {
-    onProgress(`reading the log of ${each.name}`);
-    await gatherTopic(each, gathering);
-  }
+  await readEach('the log', (each) => gatherTopic(each, gathering));
   onProgress('judging');
   const result = await byHand.addTo(
     await conclude([...general, ...declared.map(({ run }) => run)], context, log, options),
   );
   if (next) states.commit(JSON.stringify(next));
-  return { ...result, ...unchecked, ...(reading && { reading }) };
+  return { ...result, ...unchecked, ...progress.report(), ...(reading && { reading }) };
+}
+
+/** Returns a function that reads something of each service, one after the other, and says so. */
+function inTurn(services: DeclaredService[], onProgress: (doing: string) => void) {
+  return async (what: string, read: (service: DeclaredService) => Promise<void>) => {
+    for (const each of services) {
+      onProgress(`reading ${what} of ${each.name}`);
+      await read(each);
+    }
+  };
 }
 
 function listenersOf(general: Partial<Listener>[], declared: (Audit & { run: AuditRun })[]): Listener[] {
@@ -128,16 +144,6 @@ function listenersOf(general: Partial<Listener>[], declared: (Audit & { run: Aud
 
 function showAcknowledged(options: CheckOptions, listeners: Listener[]): void {
   for (const id of options.acknowledged?.() ?? []) for (const { on } of listeners) on.acknowledged?.(id);
-}
-
-/** The ledger reads only the system's own stores, so it leaves out the invariants that read an external service. */
-function splitAudits(system: System): { audits: Audit[]; unchecked: Pick<CheckResult, 'unchecked'> } {
-  const [all, services] = [auditsOf(system), system.external?.map(({ service }) => service) ?? []];
-  const audits = all.filter(({ from }) => !from.some(({ service }) => services.includes(service)));
-  return {
-    audits,
-    unchecked: services.length > 0 ? { unchecked: { services, invariants: all.length - audits.length } } : {},
-  };
 }
 
 function auditsOf({ name, invariants = [] }: System): Audit[] {
@@ -209,7 +215,7 @@ async function countParked(context: AuditContext): Promise<CheckResult['parkedRe
   const declared = context.system.services.flatMap(({ needs }) => needs.groups.map(({ name }) => name));
   for await (const { group, key, state } of context.setAside()) {
     // Nothing reads what a replaced version of a view has parked. The new version folds those events from the log.
-    if (state !== 'parked' || (/\.view\..+\.v\d+$/.test(group) && !declared.includes(group))) continue;
+    if (state !== 'parked' || (isViewGroup(group) && !declared.includes(group))) continue;
     const { keys, records } = groups.get(group) ?? { keys: 0, records: 0 };
     groups.set(group, { group, keys: keys + (seen.get(`${group} ${key}`) ? 0 : 1), records: records + 1 });
     seen.set(`${group} ${key}`, true);

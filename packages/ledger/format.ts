@@ -12,6 +12,7 @@ export function formatCheckResult(result: CheckResult): string {
     ...result.summary,
     ...actionsByHand(result),
     ...notes(result),
+    ...omissions(result),
     conclusion(result),
   ]
     .map(printable)
@@ -34,18 +35,30 @@ function actionsByHand({ byHand: { count, latest } = { count: 0, latest: [] } }:
   return count > SHOWN ? [...new Set(lines), `By hand: ${formatCount(count, 'actions')} in all.`] : [...new Set(lines)];
 }
 
-function notes({ acknowledgedBreaches: count, reading, unchecked }: CheckResult): string[] {
+function notes({ acknowledgedBreaches: count, reading }: CheckResult): string[] {
   const lines = count ? [`Acknowledged: ${formatBreaches(count)} (tradewind ledger acknowledgements).`] : [];
-  if (unchecked)
-    lines.push(
-      `Not checked, since they are external: ${unchecked.services.join(', ')}. That leaves out ${formatCount(unchecked.invariants, 'invariants')} of yours.`,
-    );
   if (reading?.kind === 'full') lines.push(`Everything was read, since ${reading.why}.`);
   if (reading?.kind === 'continued')
     lines.push(
       `Continued from the check of ${reading.since}. Older data that was changed in place shows only in a full check; the last was at ${reading.lastFull}.`,
     );
   return lines;
+}
+
+function omissions({ unchecked, notCaughtUp, alsoRunning }: CheckResult): string[] {
+  const about = (names: string[] | undefined, say: (listed: string) => string) =>
+    names?.length ? [say(names.join(', '))] : [];
+  const leftOut = formatCount(unchecked?.invariants ?? 0, 'invariants');
+  return [
+    ...about(unchecked?.services, (names) => `Not checked, since they are external: the stores of ${names}.`),
+    ...about(unchecked?.reasons, (why) => `Not checked: ${leftOut} of yours, since ${why}.`),
+    ...about(notCaughtUp, (why) => `Some keys do not hold yet. They count as in flight, since ${why}.`),
+    ...about(alsoRunning?.services, (names) => `Not checked, though they run here: ${names}.`),
+    ...about(
+      alsoRunning?.files,
+      (files) => `Not checked: ${files}, which processes run. To check it, set TRADEWIND_SYSTEM to its path.`,
+    ),
+  ];
 }
 
 /** Formats a count such as `1 breach` or `1,200 breaches`. */

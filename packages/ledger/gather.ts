@@ -1,13 +1,15 @@
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
-import type { Named } from '@tradewind/messages/contract.ts';
+import type { Contract, Named } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
+import { PersonalMessages } from '@tradewind/privacy/personal-messages.ts';
 import { partitionName } from '@tradewind/views/store/port.ts';
-import type { Handlers, Observation } from './audit.ts';
+import type { AuditContext, Handlers, Observation } from './audit.ts';
 import type { Checkpoint, LastRecord } from './continuing/checkpoint.ts';
+import { mergeByTime } from './partners/merge-by-time.ts';
 import { readPartition } from './read-partition.ts';
 import type { LedgerSources, StoreProgress } from './sources.ts';
 
@@ -58,20 +60,62 @@ function showLevel(seen: Extract<Observation, { type: 'level' }>, listeners: Lis
  * reading began, since a running system keeps writing.
  */
 export async function gatherTopic(declared: DeclaredService, gathering: Gathering): Promise<void> {
-  const { sources, listeners: all, last, next } = gathering;
   const { name: service } = declared;
-  const show = createDispatcher(listenersOf(service, all));
+  const show = createDispatcher(listenersOf(service, gathering.listeners));
   const decode = createDecode(declared);
+  for (const pages of await openPartitions(service, gathering))
+    for await (const page of pages)
+      for (const record of page) show({ type: 'record', service, record, event: decode(record.envelope) });
+}
+
+/**
+ * Passes an external service's topic to the listeners in the place of its store: each event once, in the order of their
+ * times.
+ * @returns the wire types that the contract lists, and cannot decode.
+ */
+export async function gatherPartner(
+  contract: Contract,
+  gathering: Gathering,
+  context: AuditContext,
+): Promise<string[]> {
+  const { service } = contract;
+  const messages = Object.values(contract.events);
+  const hasTenants = context.system.tenants !== undefined;
+  const decode = createDecode({
+    contract,
+    personal: new PersonalMessages({ messages, inputs: [], rows: [], hasTenants }),
+  });
+  const listed = new Decoder(messages);
+  const show = createDispatcher(listenersOf(service, gathering.listeners));
+  const versions = context.keep<number>(`versions of ${service}`);
+  const unreadable = context.keep<true>(`unreadable types of ${service}`);
+  for await (const record of mergeByTime(await openPartitions(service, gathering))) {
+    const { envelope } = record;
+    // A message without a version was derived from a stored event, so a store would not show it either.
+    const { subject: stream, streamversion: version = 0 } = envelope;
+    const event = decode(envelope);
+    if (!event && listed.find(envelope)) unreadable.set(envelope.type, true);
+    if (version > (versions.get(stream) ?? 0)) {
+      versions.set(stream, version);
+      show({ type: 'event', service, envelope, event });
+    }
+    show({ type: 'record', service, record, event });
+  }
+  return Array.from(unreadable.entries(), ([type]) => type);
+}
+
+/** Returns the new pages of each partition of a service's topic. Reading them advances the checkpoint. */
+async function openPartitions(service: string, { sources, last, next }: Gathering) {
   const topic = topicOf(service);
-  for (const ends of await sources.log.ends(topic)) {
+  return (await sources.log.ends(topic)).map(async function* (ends) {
     const name = partitionName({ topic, ...ends });
     const first = Math.max(ends.first, (last?.log[name]?.offset ?? -1) + 1);
     for await (const page of readPartition(sources.log, topic, { ...ends, first })) {
-      for (const record of page) show({ type: 'record', service, record, event: decode(record.envelope) });
+      yield page;
       const newest = page.at(-1);
       if (next && newest) next.log[name] = toLastRecord(newest);
     }
-  }
+  });
 }
 
 function toLastRecord({ topic, partition, offset, at, envelope }: LogRecord): LastRecord {
@@ -91,7 +135,10 @@ function createDispatcher(listeners: Listener[]): (seen: Observation) => void {
   };
 }
 
-function createDecode({ contract, personal }: DeclaredService): (envelope: Envelope) => Named | undefined {
+function createDecode({
+  contract,
+  personal,
+}: Pick<DeclaredService, 'contract' | 'personal'>): (envelope: Envelope) => Named | undefined {
   const decoder = new Decoder(Object.values(contract.events));
   return (envelope) => {
     if (!decoder.find(envelope)) return undefined;

@@ -49,6 +49,9 @@ export class KeyedRun implements AuditRun {
   readonly #correlations: Correlations;
   /** The events whose key could not be worked out, by their id. */
   readonly #keyless: StateTable<Breach>;
+  readonly #services: string[];
+  /** The time of each key's newest event. Only an invariant over an external service needs it. */
+  readonly #newest: StateTable<number> | undefined;
   #checked = 0;
 
   readonly on: Handlers = {
@@ -62,6 +65,7 @@ export class KeyedRun implements AuditRun {
       for (const own of this.#keysOf(event.data, facts, envelope.id)) {
         const key = scopedText(envelope.tenant, own, this.#context.system.tenants !== undefined);
         this.#apply(key, found.handle, event.data, { ...facts, key: own });
+        this.#noteTime(key, time);
         if (!this.#fold.always && id !== key) this.#correlations.add(id, key);
       }
     },
@@ -74,6 +78,9 @@ export class KeyedRun implements AuditRun {
     this.#entries = context.keep('states');
     this.#correlations = new Correlations(context.keep('correlations'));
     this.#keyless = context.keep('keyless events');
+    this.#services = fold.handled.map(({ event }) => event.service);
+    const readsPartner = context.system.external?.some(({ service }) => this.#services.includes(service));
+    this.#newest = readsPartner && !fold.always ? context.keep('times') : undefined;
   }
 
   async findings(): Promise<Finding[]> {
@@ -83,11 +90,21 @@ export class KeyedRun implements AuditRun {
     const unsettled = always ? undefined : this.#findUnsettled();
     const sums = await this.#entries.review((entry, key) => {
       const { progress, problem } = this.#judge(entry, unsettled?.get(key));
+      if (problem !== undefined && this.#awaitsPartner(key)) return { counts: { 'in-flight': 1 }, open: true };
       if (problem !== undefined) breaches.add(key, problem, identityOf(entry, problem));
       return { counts: { [progress]: 1 }, open: progress !== 'ended' || problem !== undefined };
     });
     const { ended: judged = 0, waiting = 0, 'in-flight': inFlight = 0 } = sums;
     return [{ name, says, kind: always ? 'always' : 'settled', judged, of, inFlight, waiting, breaches }];
+  }
+
+  #noteTime(key: string, time: string): void {
+    this.#newest?.set(key, Math.max(this.#newest.get(key) ?? 0, Date.parse(time)));
+  }
+
+  #awaitsPartner(key: string): boolean {
+    const newest = this.#newest?.get(key);
+    return newest !== undefined && !this.#context.haveCaughtUp(this.#services, newest);
   }
 
   #keysOf(data: unknown, facts: EventFacts, eventId: string): Iterable<string> {

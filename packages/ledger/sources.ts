@@ -8,7 +8,7 @@ import type { Tasks } from '@tradewind/tasks/port.ts';
 /** The data that the ledger reads. It is all stored data, never a response of a service. */
 export interface LedgerSources {
   store(service: string): StoreSource;
-  log: Pick<Log, 'read' | 'ends' | 'lag'>;
+  log: Pick<Log, 'read' | 'ends' | 'lag'> & Partial<Pick<Log, 'groups'>>;
   tasks: Pick<Tasks, 'depths' | 'deadLetters'> & Partial<Pick<Tasks, 'features'>>;
   /** Lists the records that the consumer groups of all services have parked or dropped. */
   setAside(): AsyncIterable<ExcludedRecord & { group: string }>;
