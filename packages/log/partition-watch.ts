@@ -67,6 +67,7 @@ export class PartitionWatch {
     const { log, written, logger } = this.#options;
     const writes = written?.topic === topic;
     const { length: partitions } = await log.ends(topic);
+    if (partitions === 0) return; // Another release has yet to create this topic.
     const expected = this.#expected.get(topic) ?? (writes ? await written.pin(partitions) : partitions);
     const isNews = partitions !== expected && partitions !== this.#actual.get(topic);
     this.#expected.set(topic, expected);

@@ -142,6 +142,10 @@ export const logConfig = {
   LOG_DATABASE_URL: databaseUrl.optional().describe('With `LOG=postgres`: the database of the log'),
   KAFKA_BROKERS: z.string().optional().describe('With `LOG=kafka`: `host:port`, several separated by commas'),
   KAFKA_CLIENT: z.enum(['kafkajs', 'platformatic']).default('kafkajs').describe('Client library'),
+  KAFKA_EXTERNAL_TOPICS: z
+    .string()
+    .optional()
+    .describe('Topics that other releases create, separated by commas. While one is missing, it counts as empty'),
   KAFKA_CA_FILE: file
     .optional()
     .describe("Certificate of the authority that signed the brokers' (PEM); TLS is used when it is set"),

@@ -34,6 +34,7 @@ export function openLog(
       logger,
       watch,
       mayOpenOffline,
+      externalTopics: config.KAFKA_EXTERNAL_TOPICS?.match(/[^\s,]+/g) ?? [],
       ...kafkaSecurityOf(config),
     }),
   );

@@ -88,7 +88,7 @@ export function assemble(options: AssemblyOptions) {
       gateway: { ...door, handler: stirOnWrites(door.handler, stir) },
       services,
       brokers,
-      admin: createAdminHandler(served, runtimes.levels),
+      admin: createAdminHandler(served, runtimes.levels, system),
       readMetrics: joinMetrics(served, options.metrics),
     };
   });

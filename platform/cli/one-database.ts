@@ -38,8 +38,10 @@ async function open(context: CommandContext): Promise<OneDatabase> {
   return openOneDatabase(await loadSystemOf({ type: 'database' }, context), context.env);
 }
 
-/** Returns the URL of the platform's own tables, for a command that needs neither a pool nor the engine. */
-export async function findPlatformUrl({ edition, env }: CommandContext): Promise<string> {
+/** Returns the URL of the platform's own tables. It opens no pool, and does not load the engine. */
+export async function findPlatformUrl(context: CommandContext): Promise<string> {
+  if (uses.has(context)) return withOneDatabase(context, async ({ url }) => url);
+  const { edition, env } = context;
   const { findServedSystem } = await import('@tradewind/running-system/one-database/served-system.ts');
   const system = await loadSystemAt(systemFileOf(undefined, edition), edition, { checksRoutes: false });
   return (await findServedSystem(system, env)).url;

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { formatPlatformSummary } from './platform-summary.ts';
+import { addProcesses, addReleases, formatPlatformSummary } from './platform-summary.ts';
 import type { ServiceProcessReport } from './process-reports.ts';
 
 const NOW = Date.parse('2026-03-01T03:00:00Z');
@@ -92,4 +92,21 @@ test('ready services with dead letters, parked records or stuck sagas end with t
     'jobs.void has 13 dead letters: tradewind dead-letters list',
     '2 sagas of job need an operator: tradewind sagas show j1 (void: answered 400)',
   ]);
+});
+
+test('the group of a version of a view that its running service does not read is left out', () => {
+  const groups = ['desk.view.list.v1', 'desk.view.list.v2', 'down.view.list.v1'].map((group) => ({ group, lag: 7 }));
+  const consumers = [{ name: 'desk.view.list.v1', behind: 7, parked: 0 }];
+  const summary = addProcesses({ groups }, [{ process: 'desk', service: 'desk', ...idle, consumers }]);
+  expect(summary.groups?.map(({ group }) => group)).toEqual(['desk.view.list.v1', 'down.view.list.v1']);
+});
+
+test("in a cluster all releases are shown, with another release's service that is down, and one that is missing", () => {
+  const summary = addReleases({ services: { shipping: 'ready' } }, [
+    { release: 'parcels', name: 'shipping', ready: 2, wanted: 2, needs: ['billing', 'customs'] },
+    { release: 'money', name: 'billing', ready: 0, wanted: 1, needs: ['shipping'] },
+  ]);
+  expect(formatPlatformSummary(summary, NOW)).toMatch(
+    /parcels +shipping 2\/2\nmoney +billing 0\/1\n.*Not ready: billing.\n.*work for them waits: customs.$/s,
+  );
 });

@@ -1,6 +1,8 @@
 import { shortenQueueName } from '@tradewind/console/queue-name.ts';
 import { describePartners, type Partners } from '@tradewind/declaration/system/partners.ts';
+import { describeMissing, findMissing, type ReleasedWorkload } from '@tradewind/kubernetes/releases.ts';
 import type { QueueDepth } from '@tradewind/tasks/port.ts';
+import { isRetiredGroup } from '@tradewind/log/view-groups.ts';
 import { formatNeed } from './commands/sagas/format.ts';
 import { formatNumber } from './number-format.ts';
 import { formatProcessReports, type ServiceProcessReport } from './process-reports.ts';
@@ -28,6 +30,30 @@ export interface PlatformSummary extends Partners {
   brokers?: { log: string; tasks: string };
   /** The report of each process, if the admin ports can be reached. */
   processes?: ServiceProcessReport[];
+  /** In a cluster, the Deployments of all releases in the namespace. */
+  releases?: ReleasedWorkload[];
+}
+
+/** Adds the process reports, and each consumer group's parked records. The groups of old versions of views are left out. */
+export function addProcesses(summary: PlatformSummary, processes: ServiceProcessReport[]): PlatformSummary {
+  const reports = processes.flatMap((each) => ('error' in each ? [] : [each]));
+  const [consumers, started] = [reports.flatMap((each) => each.consumers), reports.filter(({ ready }) => ready)];
+  const groups = summary.groups?.flatMap((each) => {
+    const parked = consumers.filter(({ name }) => name === each.group).map((told) => told.parked);
+    if (parked.length > 0) return { ...each, parked: Math.max(...parked) };
+    return isRetiredGroup(each.group, started) ? [] : each;
+  });
+  return { ...summary, ...(groups && { groups }), processes };
+}
+
+/** Adds the releases of a namespace, and the states of the services that the gateway does not report on. */
+export function addReleases(summary: PlatformSummary, releases: ReleasedWorkload[]): PlatformSummary {
+  if (releases.length === 0) return summary;
+  const services = { ...summary.services };
+  for (const { name, ready } of releases)
+    if (!['gateway', 'console', 'serve'].includes(name)) services[name] ??= ready > 0 ? 'ready' : 'unready';
+  const missing = findMissing(releases);
+  return { ...summary, ...(summary.services && { services }), releases, ...(missing.length > 0 && { missing }) };
 }
 
 /** Services that are not ready, as the gateway sees them. */
@@ -40,9 +66,10 @@ export function findUnready({ services = {} }: PlatformSummary): string[] {
  * @param now epoch milliseconds
  */
 export function formatPlatformSummary(summary: PlatformSummary, now: number): string {
-  const { services, queues, groups, processes } = summary;
+  const { services, queues, groups, processes, releases } = summary;
   return [
     formatHead(summary),
+    ...(releases ? [formatReleases(releases)] : []),
     ...(services ? [formatTable(['SERVICE', 'STATE'], Object.entries(services))] : []),
     ...(queues ? [formatQueues(queues)] : []),
     ...(groups ? [formatGroups(groups)] : []),
@@ -65,6 +92,14 @@ function formatHead({ gateway, pid, brokers, services, system, counts, openSagas
     brokers: brokers && `log on ${brokers.log}, tasks on ${brokers.tasks}`,
     ...(services && Object.fromEntries(counted)),
   });
+}
+
+function formatReleases(workloads: ReleasedWorkload[]): string {
+  const rows = [...Map.groupBy(workloads, ({ release }) => release)].map(([release, own]) => [
+    release,
+    own.map(({ name, ready, wanted }) => `${name} ${ready}/${wanted}`).join(', '),
+  ]);
+  return formatTable(['RELEASE', 'READY PODS'], rows);
 }
 
 function formatQueues(queues: QueueDepth[]): string {
@@ -96,9 +131,10 @@ function formatCounts(counts: Record<string, number> | null | undefined, none: s
 }
 
 function formatVerdict(summary: PlatformSummary): string {
+  const { releases, missing } = summary;
   const [unready, troubles] = [
     findUnready(summary),
-    [...describePartners({ missing: summary.missing }), ...listTroubles(summary)],
+    [...(releases ? describeMissing(missing) : describePartners({ missing })), ...listTroubles(summary)],
   ];
   if (unready.length > 0) return [`Not ready: ${unready.join(', ')}.`, ...troubles].join('\n');
   return troubles.length > 0 ? troubles.join('\n') : 'Every service is ready.';

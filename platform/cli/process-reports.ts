@@ -10,7 +10,8 @@ const ANSWER_WITHIN_MS = 5_000;
 
 /** A process's report on one of its services, or the error if the process does not answer. */
 export type ServiceProcessReport =
-  ({ process: string; service: string } & ServiceReport) | { process: string; error: string };
+  | ({ process: string; service: string } & ServiceReport & Pick<ProcessReport, 'systemFile'>)
+  | { process: string; error: string };
 
 /**
  * Fetches the status reports of all processes concurrently.
@@ -27,8 +28,8 @@ async function readProcessReport(process: string, ask: AskProcess): Promise<Serv
   try {
     const answer = await ask(STATUS_PATH, { signal: AbortSignal.timeout(ANSWER_WITHIN_MS) });
     if (!answer.ok) return [{ process, error: `answers ${answer.status}` }];
-    const { services } = (await answer.json()) as ProcessReport;
-    return Object.entries(services).map(([service, report]) => ({ process, service, ...report }));
+    const { services, systemFile } = (await answer.json()) as ProcessReport;
+    return Object.entries(services).map(([service, report]) => ({ process, service, systemFile, ...report }));
   } catch (error) {
     return [{ process, error: error instanceof Error && error.name === 'TimeoutError' ? 'hangs' : 'unreachable' }];
   }

@@ -8,9 +8,9 @@ const STDERR_MARK = 'stderr| ';
 const TARGET_OPTIONS = ['--data', '--topology', '--context', '--namespace'];
 
 /**
- * The command to run in the cluster: the current one, unless `args` gives another. `files` is as in `RunJobOptions`.
+ * The command to run in the cluster: the current one, unless `args` gives another. The rest is as in `RunJobOptions`.
  */
-type ClusterCommand = Pick<RunJobOptions, 'files'> & { cronJob: 'ledger' | 'operator' | 'recover'; args?: string[] };
+type ClusterCommand = Pick<RunJobOptions, 'cronJob' | 'files' | 'env'> & { args?: string[] };
 
 /**
  * Runs a command inside the cluster, as a Job made from a suspended CronJob, for commands that need direct access to
@@ -18,7 +18,7 @@ type ClusterCommand = Pick<RunJobOptions, 'files'> & { cronJob: 'ledger' | 'oper
  */
 export async function runCommandInCluster(
   cluster: Cluster,
-  { cronJob, args, files }: ClusterCommand,
+  { cronJob, args, files, env }: ClusterCommand,
   context: CommandContext,
 ): Promise<void> {
   const { runJob } = await import('@tradewind/kubernetes/job/run.ts');
@@ -27,7 +27,7 @@ export async function runCommandInCluster(
     const code = await runJob(cluster, {
       cronJob,
       args: ['platform/cli/main.ts', ...(args ?? withoutTargetOptions(context.args))],
-      env: { MARK_ERRORS: STDERR_MARK },
+      env: { ...env, MARK_ERRORS: STDERR_MARK },
       signal,
       ...(files && { files }),
       onLine: (text) =>

@@ -1,5 +1,6 @@
 import path from 'node:path';
 import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
+import { describeMissing, findMissing, readReleases } from '@tradewind/kubernetes/releases.ts';
 import { ensureKindCluster } from './cluster/kind.ts';
 import { prepareCluster } from './cluster/prepare.ts';
 import { packToolkit } from './generate.ts';
@@ -88,6 +89,7 @@ export async function deploy(project: Project, settings: DeploySettings): Promis
   // The user's values come last, so that an image tag of theirs wins.
   const upgrade = ['upgrade', '--install', project.release, chart, '--values', '-', ...values];
   await rollOut(cluster, upgrade, { ...settings, signal, input: JSON.stringify({ ...defaults, ...plan.pins }) });
+  for (const line of describeMissing(findMissing(await readReleases(cluster).catch(() => [])))) say(line);
   return {
     context: cluster.context,
     namespace: cluster.namespace,

@@ -11,6 +11,7 @@ import { findBlocked } from '../../charts/test/find-blocked.ts';
 import { KUBERNETES, parseManifests } from '../../charts/test/helm.ts';
 import { findManifest, podOf, type Manifest } from '../../charts/test/manifest.ts';
 import { readRecipes } from '../../charts/test/recipes.ts';
+import { billing, bookingService, roomService } from '../../packages/ledger/conformance/inn.ts';
 import { describeWith } from '../../test/describe-with.ts';
 import { sampleSystem } from '../../test/sample-system.ts';
 import { checkNames } from './chart/names.ts';
@@ -223,6 +224,45 @@ describeWith('helm', () => {
     );
     expect(podOf(findManifest(manifests, 'Deployment', 'rooms'))?.metadata?.labels).toMatchObject({
       'tradewind.dev/routes': 'announced',
+    });
+  });
+
+  test("a part has alerts, dashboards, a ledger and the operator's resources, under names that the first release leaves free", () => {
+    const first = render(sampleSystem('desk'), 'scaling');
+    const manifests = render({ ...one, partOf: 'hotel' }, 'scaling', 'production');
+    const isTaken = ({ kind, metadata }: Manifest) => namesOf(first, kind).includes(metadata.name);
+    expect(manifests.filter(isTaken)).toEqual([]);
+    expect(['CronJob', 'ResilientService'].map((kind) => namesOf(manifests, kind))).toEqual([
+      ['sample-ledger'],
+      ['rooms'],
+    ]);
+    const rules = JSON.stringify(findManifest(manifests, 'PrometheusRule', 'tradewind-sample'));
+    expect(rules.match(/(?<="alert":"Tradewind)\w+/g)).toEqual([
+      'ServiceDown',
+      'ServiceMissing',
+      'LedgerBreached',
+      'LedgerUnchecked',
+    ]);
+    const boards = JSON.stringify(findManifest(manifests, 'ConfigMap', 'sample-dashboard-requests'));
+    const selectors = (rules + boards).replaceAll('\\', '').match(/(?<=service=~?")[^"]*/g);
+    expect(new Set(selectors)).toEqual(new Set(['rooms']));
+  });
+
+  test('a release makes the queues of its commands to a partner, and leaves the topic to that', () => {
+    const services = [bookingService, roomService];
+    const manifests = render(assembleSystem(declareSystem('sample', { services, external: [billing] }), services));
+    expect(namesOf(manifests, 'KafkaTopic')).not.toContain('tradewind.billing');
+    expect(JSON.parse(findManifest(manifests, 'ConfigMap', 'rabbitmq').data?.['definitions.json'] ?? '')).toMatchObject(
+      {
+        queues: [{ name: 'billing.charge.dead' }, { name: 'billing.charge', vhost: 'tradewind' }],
+        bindings: [{ source: 'tradewind.commands', destination: 'billing.charge' }],
+      },
+    );
+    const bookings = findManifest(manifests, 'Deployment', 'bookings');
+    expect(bookings.metadata.annotations).toEqual({ 'tradewind.dev/needs': 'billing' });
+    expect(podOf(bookings)?.spec.containers[0]?.env).toContainEqual({
+      name: 'KAFKA_EXTERNAL_TOPICS',
+      value: 'tradewind.billing',
     });
   });
 });

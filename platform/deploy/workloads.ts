@@ -28,7 +28,8 @@ const TOOLS = {
 } as const;
 
 /**
- * Lists a system's workloads: the gateway, the services and the tools. A part of another system has only its services.
+ * Lists a system's workloads: the gateway, the services and the tools. A part of another system has only its services
+ * and its ledger.
  */
 export function workloadsOf(project: Project): Workload[] {
   const { system, release, imagePerService: own, descriptions } = project;
@@ -38,7 +39,7 @@ export function workloadsOf(project: Project): Workload[] {
   const names = system.services.map(({ name }) => name);
   const ordered = new Set([...Object.keys(descriptions).filter((name) => names.includes(name)), ...names]);
   const services = [...ordered].map((name): Workload => ({ name, kind: 'service', image: imageOf(name) }));
-  if (system.partOf !== undefined) return services;
+  if (system.partOf !== undefined) return [...services, { name: 'ledger', kind: 'job', image: own?.tools ?? shared }];
   return [
     { name: 'gateway', kind: 'gateway', image: imageOf('gateway') },
     ...services,
@@ -52,7 +53,7 @@ export function workloadsOf(project: Project): Workload[] {
  */
 export function oneDatabaseWorkloadsOf(project: Project): Workload[] {
   const image = workloadsOf(project).find(({ kind }) => kind === 'job')?.image;
-  if (!image) return [];
+  if (!image || project.system.partOf !== undefined) return [];
   return [
     { name: 'oneDatabase', kind: 'tool', image },
     { name: 'oneDatabaseLedger', kind: 'job', image },

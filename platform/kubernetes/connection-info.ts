@@ -9,6 +9,7 @@ import { z } from 'zod';
 const { DATABASE_URL: databaseUrl } = databaseConfig;
 const brokers = z.object({
   KAFKA_BROKERS: logConfig.KAFKA_BROKERS.unwrap(),
+  KAFKA_EXTERNAL_TOPICS: logConfig.KAFKA_EXTERNAL_TOPICS,
   KAFKA_CA_FILE: logConfig.KAFKA_CA_FILE,
   KAFKA_CERT_FILE: logConfig.KAFKA_CERT_FILE,
   KAFKA_KEY_FILE: logConfig.KAFKA_KEY_FILE,
@@ -93,6 +94,7 @@ function toBrokerCredentials(settings: z.infer<typeof brokers>): BrokerCredentia
   return {
     kafka: {
       brokers: settings.KAFKA_BROKERS.split(',').map((each) => each.trim()),
+      externalTopics: settings.KAFKA_EXTERNAL_TOPICS?.split(',').map((each) => each.trim()),
       mechanism: settings.KAFKA_MECHANISM,
       ...(needsPassword && {
         username: requireSetting(settings, 'KAFKA_USERNAME'),

@@ -54,7 +54,8 @@ async function openServerBrokers({ kafka, rabbitmq }: BrokerCredentials, name: s
     KAFKA_USERNAME: kafka.username,
     KAFKA_PASSWORD: kafka.password,
   });
-  const log = await openKafkaLog({ brokers: kafka.brokers, clientId: name, ...security, ...world });
+  const { brokers, externalTopics } = kafka;
+  const log = await openKafkaLog({ brokers, externalTopics, clientId: name, ...security, ...world });
   const tasks = await openRabbitTasks({
     url,
     ...(management !== '' && { management }),

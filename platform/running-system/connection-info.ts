@@ -31,6 +31,8 @@ export interface BrokerCredentials {
    */
   kafka: {
     brokers: string[];
+    /** The topics of other releases, which may be missing. */
+    externalTopics?: string[] | undefined;
     /** The SASL user; absent if a client certificate alone authenticates. */
     username?: string;
     password?: string;

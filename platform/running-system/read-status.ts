@@ -3,6 +3,7 @@ import type { ServiceNeeds } from '@tradewind/declaration/service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { overdueIn, type SlowCalls } from '@tradewind/engine/workers/slow-calls.ts';
 import { totalLag } from '@tradewind/log/total-lag.ts';
+import { isRetiredGroup } from '@tradewind/log/view-groups.ts';
 import type { BrokerConnections } from './brokers.ts';
 
 /** The sources from which the console's status is read. */
@@ -25,11 +26,13 @@ export async function readStatus(
     const [lag, parked] = await Promise.all([totalLag(log, group, topics), parkedRecords(group)]);
     return { group, lag, ...(parked !== undefined && { parked }) };
   };
+  const readers = system.services.map(({ name, needs }) => ({ service: name, consumers: needs.groups }));
+  const isRead = (group: string) => !isRetiredGroup(group, readers);
   const withWorkers = system.services.filter(({ parts }) => parts.some(({ kind }) => kind === 'worker'));
   const [counts, queues, groups, outboxes, heartbeats] = await Promise.all([
     fetchCounts(system, gateway),
     tasks.depths(),
-    log.groups().then((names) => Promise.all(names.sort().map(groupOf))),
+    log.groups().then((names) => Promise.all(names.filter(isRead).sort().map(groupOf))),
     readOutboxes(),
     Promise.all(withWorkers.map(({ name }) => slowCalls(name))),
   ]);

@@ -36,7 +36,7 @@ export const requests = dashboard({
     'All routes': [
       {
         title: 'Answers',
-        about: 'Answers of the gateway a second, by status.',
+        about: 'Answers a second, by status.',
         unit: 'reqps',
         queries: { '{{status}}': `sum by (status) (${rate('http_requests_total', gateway)})` },
       },

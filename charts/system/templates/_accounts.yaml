@@ -8,7 +8,7 @@ passwords, so that it runs again when they change.
 {{- if $pod }}
 {{- $name := printf "%s-accounts" .Release.Name }}
 {{- $passwords := list }}
-{{- range omit .Subcharts "system" }}{{ $passwords = append $passwords (include "service.credentials" .) }}{{ end }}
+{{- range omit .Subcharts "system" "ledger" }}{{ $passwords = append $passwords (include "service.credentials" .) }}{{ end }}
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -52,7 +52,7 @@ spec:
 {{- $_ := set $accounts "rabbitmq" (merge (pick $global.rabbitmq "host" "vhost") $access.rabbitmq) }}
 {{- end }}
 {{- if $accounts }}
-{{- $services := omit .Subcharts "system" }}
+{{- $services := omit .Subcharts "system" "ledger" }}
 {{ include "platform.podSecurity" . | replace ": 999" ": 1000" }}
 {{ include "service.scheduling" (list dict $global list) }}
 restartPolicy: Never

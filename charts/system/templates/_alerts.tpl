@@ -1,23 +1,7 @@
 {{/* All alerts. Each has its section in docs/reference/alerts.md. */}}
 {{- define "platform.alerts" -}}
 {{- $here := printf "namespace=%q" .Release.Namespace }}
-{{- $checker := .Subcharts.ledger | default .Subcharts.oneDatabaseLedger | include "service.name" }}
-{{- with include "platform.scraped" . }}
-- alert: TradewindServiceDown
-  expr: up{ {{- $here }}, service=~"{{ . }}"} == 0
-  for: 1m
-  labels: { severity: critical }
-  annotations: { summary: "{{ "{{ $labels.pod }}" }} does not answer" }
-# A service without pods has no `up` series, so TradewindServiceDown cannot fire for it.
-- alert: TradewindServiceMissing
-  expr: >-
-    {{- range $index, $service := splitList "|" . }}
-    {{ if $index }}or {{ end }}absent(up{ {{- $here }}, service={{ $service | quote }}})
-    {{- end }}
-  for: 1m
-  labels: { severity: critical }
-  annotations: { summary: "There is no pod of {{ "{{ $labels.service }}" }}" }
-{{- end }}
+{{- include "platform.podAlerts" . }}
 - alert: TradewindServiceInactive
   expr: sum by (service) (service_active{ {{- $here }}}) == 0
   for: 5m
@@ -118,24 +102,7 @@
   for: 10m
   labels: { severity: warning }
   annotations: { summary: "{{ "{{ $labels.service }}" }} cannot fetch the keys of {{ "{{ $labels.issuer }}" }}" }
-# Exit code 1, a breach, is the only failure of the Job for which kube-state-metrics reports an empty `reason`.
-- alert: TradewindLedgerBreached
-  expr: max by (job_name) (kube_job_status_failed{ {{- $here }}, job_name=~"{{ $checker }}-.+", reason=""}) > 0
-  for: 1m
-  keep_firing_for: 1h
-  labels: { severity: critical }
-  annotations: { summary: "The books do not agree: kubectl logs job/{{ "{{ $labels.job_name }}" }}" }
-{{- $ledger := printf "%s, cronjob=%q" $here $checker }}
-# A ledger check that is killed or cannot read reports no breach, so missing successes need their own alert. It does not fire for a
-# CronJob that was never scheduled.
-- alert: TradewindLedgerUnchecked
-  expr: >-
-    time() - max(kube_cronjob_status_last_successful_time{ {{- $ledger }}} or kube_cronjob_created{ {{- $ledger }}}) > {{ int .Values.alerts.ledgerCheckedWithinHours }} * 3600
-    and on () kube_cronjob_spec_suspend{ {{- $ledger }}} == 0
-    and on () kube_cronjob_status_last_schedule_time{ {{- $ledger }}}
-  for: 1h
-  labels: { severity: warning }
-  annotations: { summary: "No check of the ledger has ended well for {{ "{{ $value | humanizeDuration }}" }}" }
+{{- include "platform.ledgerAlerts" . }}
 - alert: TradewindDiskFills
   expr: min by (persistentvolumeclaim) (kubelet_volume_stats_available_bytes{ {{- $here }}} / kubelet_volume_stats_capacity_bytes{ {{- $here }}}) < 0.1
   for: 5m
@@ -154,6 +121,57 @@
   labels: { severity: warning, secret: {{ .secret }} }
   annotations: { summary: "The certificate in {{ .secret }} ends in {{ "{{ $value | humanizeDuration }}" }}: an upgrade renews it" }
 {{- end }}
+{{- end }}
+
+{{/* The alerts of a part. The other rules cover a whole namespace, so they would fire twice if each release had them. */}}
+{{- define "platform.partAlerts" -}}
+{{- include "platform.podAlerts" . }}
+{{- include "platform.budgetAlerts" . }}
+{{- include "platform.own.alerts" . }}
+{{- if .Subcharts.ledger }}{{ include "platform.ledgerAlerts" . }}{{ end }}
+{{- end }}
+
+{{- define "platform.podAlerts" -}}
+{{- $here := printf "namespace=%q" .Release.Namespace }}
+{{- with include "platform.scraped" . }}
+- alert: TradewindServiceDown
+  expr: up{ {{- $here }}, service=~"{{ . }}"} == 0
+  for: 1m
+  labels: { severity: critical }
+  annotations: { summary: "{{ "{{ $labels.pod }}" }} does not answer" }
+# A service without pods has no `up` series, so TradewindServiceDown cannot fire for it.
+- alert: TradewindServiceMissing
+  expr: >-
+    {{- range $index, $service := splitList "|" . }}
+    {{ if $index }}or {{ end }}absent(up{ {{- $here }}, service={{ $service | quote }}})
+    {{- end }}
+  for: 1m
+  labels: { severity: critical }
+  annotations: { summary: "There is no pod of {{ "{{ $labels.service }}" }}" }
+{{- end }}
+{{- end }}
+
+{{- define "platform.ledgerAlerts" -}}
+{{- $here := printf "namespace=%q" .Release.Namespace }}
+{{- $checker := .Subcharts.ledger | default .Subcharts.oneDatabaseLedger | include "service.name" }}
+# Exit code 1, a breach, is the only failure of the Job for which kube-state-metrics reports an empty `reason`.
+- alert: TradewindLedgerBreached
+  expr: max by (job_name) (kube_job_status_failed{ {{- $here }}, job_name=~"{{ $checker }}-.+", reason=""}) > 0
+  for: 1m
+  keep_firing_for: 1h
+  labels: { severity: critical }
+  annotations: { summary: "The books do not agree: kubectl logs job/{{ "{{ $labels.job_name }}" }}" }
+{{- $ledger := printf "%s, cronjob=%q" $here $checker }}
+# A ledger check that is killed or cannot read reports no breach, so missing successes need their own alert. It does not fire for a
+# CronJob that was never scheduled.
+- alert: TradewindLedgerUnchecked
+  expr: >-
+    time() - max(kube_cronjob_status_last_successful_time{ {{- $ledger }}} or kube_cronjob_created{ {{- $ledger }}}) > {{ int .Values.alerts.ledgerCheckedWithinHours }} * 3600
+    and on () kube_cronjob_spec_suspend{ {{- $ledger }}} == 0
+    and on () kube_cronjob_status_last_schedule_time{ {{- $ledger }}}
+  for: 1h
+  labels: { severity: warning }
+  annotations: { summary: "No check of the ledger has ended well for {{ "{{ $value | humanizeDuration }}" }}" }
 {{- end }}
 
 {{/*

@@ -1,5 +1,5 @@
 {{- define "platform.render.dashboards" }}
-{{- if and .Values.dashboards.enabled .Values.global.monitoring.enabled }}
+{{- if and (.Values.dashboards).enabled .Values.global.monitoring.enabled }}
 {{- /* A rate needs several scrapes of each service, so the dashboards use the longest scrape interval. */}}
 {{- $longest := dict "ms" 0 }}
 {{- range .Subcharts }}
@@ -20,6 +20,13 @@
 {{- $own := dig "perNamespace" true .Values.dashboards }}
 {{- $prefix := "" }}
 {{- if and $own (ne $namespace "tradewind") }}{{ $prefix = printf "%s." $namespace }}{{ end }}
+{{- /* A part gets the dashboards about services, narrowed to its own. Those of the first release show the whole namespace. */}}
+{{- $part := empty (include "platform.isPart" .) | ternary "" .Release.Name }}
+{{- $ofPart := printf "service=~%q" (include "platform.scraped" .) }}
+{{- if $part }}
+{{- $prefix = printf "%s.%s." $namespace $part }}
+{{- $dashboards = omit $dashboards "dashboards/failover.json" "dashboards/scaling.json" "dashboards/service-levels.json" "dashboards/load-balancing.json" }}
+{{- end }}
 {{- range $path, $text := $dashboards }}
 {{- $name := $path | base | trimSuffix ".json" }}
 {{- $dashboard := fromJson $text }}
@@ -30,7 +37,7 @@
 {{- if $prefix }}
 {{- $uid := $dashboard.uid | default $name }}
 {{- $_ := set $dashboard "uid" (printf "%s-%s" (trunc 31 $uid) (print $prefix $uid | sha256sum | trunc 8)) }}
-{{- $_ := set $dashboard "title" (printf "%s (%s)" $dashboard.title $namespace) }}
+{{- $_ := set $dashboard "title" (printf "%s (%s)" $dashboard.title (list $namespace $part | compact | join ", ")) }}
 {{- end }}
 {{- if and (not (include "platform.runsServices" $)) (has $name (list "failover" "service-levels")) }}
 {{- /* One Deployment has no balancer, and no console that reports the ledger's verdict. */}}
@@ -40,6 +47,7 @@
 {{- end }}
 {{- range $dashboard.panels }}
 {{- range $target := .targets }}
+{{- if and $part .expr (not ($.Files.Get $path)) }}{{ $_ := set . "expr" (.expr | replace `, service="gateway"` "" | replace `"$namespace"` (print `"$namespace", ` $ofPart)) }}{{ end }}
 {{- range $key, $value := pick $target "expr" "legendFormat" }}{{ $_ := set $target $key (include "platform.byService" (list $ $value)) }}{{ end }}
 {{- end }}
 {{- end }}
@@ -47,7 +55,7 @@
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: dashboard-{{ $name }}
+  name: {{ with $part }}{{ . }}-{{ end }}dashboard-{{ $name }}
   labels: {{- include "platform.labels" (list $ "dashboards") | nindent 4 }}
     {{- with $.Values.dashboards.labels }}
     {{- toYaml . | nindent 4 }}

@@ -101,6 +101,6 @@ annotations:
 {{- define "platform.scraped" -}}
 {{- $names := list -}}
 {{- range $name, $scope := .Subcharts }}{{ if and (eq $scope.Values.workload "Deployment") $scope.Values.monitor.enabled (or (include "service.autoscaled" $scope) (gt (int $scope.Values.replicas) 0)) }}{{ $names = append $names (include "service.name" $scope) }}{{ end }}{{ end -}}
-{{- if and .Values.rabbitmq.enabled (include "platform.runsServices" .) }}{{ $names = append $names "rabbitmq" }}{{ end -}}
+{{- if and .Values.rabbitmq.enabled (include "platform.runsServices" .) (not (include "platform.isPart" .)) }}{{ $names = append $names "rabbitmq" }}{{ end -}}
 {{ join "|" $names }}
 {{- end }}

@@ -10,31 +10,51 @@ NetworkPolicies are additive, so the other release needs no change.
 {{- end }}
 {{- $ours := list (dict "podSelector" (dict "matchLabels" (dict "app.kubernetes.io/instance" .Release.Name "app.kubernetes.io/component" "service"))) }}
 {{- $accounts := list (include "service.peer" (printf "%s-accounts" .Release.Name) | fromYaml) }}
+{{- $ledger := list }}
+{{- with .Subcharts.ledger }}{{ $ledger = list (include "service.peer" (include "service.name" .) | fromYaml) }}{{ end }}
+{{- $clients := list }}
+{{- range $name, $scope := .Subcharts }}
+{{- if has "gateway" ($scope.Values.asks | default list) }}{{ $clients = append $clients (include "service.peer" $name | fromYaml) }}{{ end }}
+{{- end }}
 {{- $users := dict }}
 {{- range list "databases" "rabbitmq" "kafka" }}{{ $_ := set $users . (include "platform.users" (list $ .) | fromYamlArray) }}{{ end }}
 {{- $ways := dict "gateway" (dict "Egress" (dict "8080" $ours)) }}
+{{- with $clients }}{{ $_ := set $ways.gateway "Ingress" (dict "8080" .) }}{{ end }}
 {{- $_ := set $ways "postgres" (dict "Ingress" (dict "5432" (concat $users.databases $accounts))) }}
-{{- $_ := set $ways "rabbitmq" (dict "Ingress" (dict "5671" $users.rabbitmq "15671" $accounts)) }}
+{{- $_ := set $ways "rabbitmq" (dict "Ingress" (dict "5671" $users.rabbitmq "15671" (concat $accounts $ledger))) }}
 {{- if $users.kafka }}{{ $_ := set $ways "kafka" (dict "Ingress" (dict "9093" $users.kafka)) }}{{ end }}
 {{- if include "platform.collects" . }}{{ $_ := set $ways "collector" (dict "Ingress" (dict "4318" $ours)) }}{{ end }}
+{{- include "platform.openWays" (list . $ways) }}
+{{- end }}
+{{- end }}
+
+{{/* Lets the services of this release reach the services of other releases that they ask. */}}
+{{- define "platform.render.partners" }}
+{{- $ways := dict }}
 {{- range $name, $scope := .Subcharts }}
 {{- range $scope.Values.asks }}
-{{- if not (hasKey $.Subcharts .) }}
+{{- if and (not (hasKey $.Subcharts .)) (ne . "gateway") (or (include "platform.isPart" $) (has . (include "platform.access" $ | fromJson).names)) }}
 {{- $callers := append (dig . "Ingress" "8080" list $ways) (include "service.peer" $name | fromYaml) }}
-{{- $_ := set $ways . (merge (dict "Ingress" (dict "8080" $callers)) (omit (get $ways . | default dict) "Ingress")) }}
+{{- $_ := set $ways . (dict "Ingress" (dict "8080" $callers)) }}
 {{- end }}
 {{- end }}
 {{- end }}
-{{- range $target, $directions := $ways }}
+{{- if .Values.global.networkPolicy.enabled }}{{ include "platform.openWays" (list . $ways) }}{{ end }}
+{{- end }}
+
+{{/* NetworkPolicies for pods that have others already. `(list scope ways)`, with the peers by target, direction and port. */}}
+{{- define "platform.openWays" }}
+{{- $scope := first . }}
+{{- range $target, $directions := last . }}
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
-  name: {{ $target }}-for-{{ $.Release.Name }}
-  labels: {{- include "platform.labels" (list $ $target) | nindent 4 }}
+  name: {{ $target }}-for-{{ $scope.Release.Name }}
+  labels: {{- include "platform.labels" (list $scope $target) | nindent 4 }}
 spec:
   {{- if eq $target "kafka" }}
-  podSelector: { matchLabels: { strimzi.io/name: {{ $.Values.global.kafka.cluster }}-kafka } }
+  podSelector: { matchLabels: { strimzi.io/name: {{ $scope.Values.global.kafka.cluster }}-kafka } }
   {{- else }}
   {{ include "service.peer" $target }}
   {{- end }}
@@ -48,7 +68,6 @@ spec:
     {{- end }}
     {{- end }}
   {{- end }}
-{{- end }}
 {{- end }}
 {{- end }}
 

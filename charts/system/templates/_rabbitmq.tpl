@@ -30,10 +30,9 @@
 {{- range $rights.users -}}
 {{- $users = append $users (dict "name" .name "tags" .tags "limits" dict "password_hash" (printf "@%s@" .name) "hashing_algorithm" "rabbit_password_hashing_sha256") -}}
 {{- end -}}
-{{- $permissions := list }}{{ range $rights.permissions }}{{ $permissions = append $permissions (set . "vhost" $vhost) }}{{ end -}}
-{{- $exchanges := list }}{{ range $rights.exchanges }}{{ $exchanges = append $exchanges (set . "vhost" $vhost) }}{{ end -}}
-{{- $topics := list }}{{ range $rights.topic_permissions }}{{ $topics = append $topics (set . "vhost" $vhost) }}{{ end -}}
-{{ dict "vhosts" (list (dict "name" $vhost)) "users" $users "permissions" $permissions "exchanges" $exchanges "topic_permissions" $topics | toJson }}
+{{- $definitions := omit $rights "users" -}}
+{{- range $definitions }}{{ range . }}{{ $_ := set . "vhost" $vhost }}{{ end }}{{ end -}}
+{{ set (set $definitions "users" $users) "vhosts" (list (dict "name" $vhost)) | toJson }}
 {{- end }}
 
 {{/* RabbitMQ's configuration files. Their text is part of the pods' checksum, so even a changed comment restarts RabbitMQ. */}}

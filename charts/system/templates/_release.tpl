@@ -2,14 +2,19 @@
 {{- define "platform.system" }}
 {{- include "platform.documents" (list . "formChecks") }}
 {{- if include "platform.runsServices" . }}
-{{- include "platform.documents" (list . "checks" "postgres" "rabbitmq" "kafka" "gateway" "listeners" "collector" "resilience") }}
+{{- include "platform.documents" (list . "checks" "postgres" "rabbitmq" "kafka" "gateway" "partners" "listeners" "collector" "resilience") }}
 {{- end }}
 {{- include "platform.documents" (list . "alerts" "dashboards") }}
 {{- end }}
 
 {{/* All resources of a release that is part of another system, and uses that system's servers and gateway. */}}
 {{- define "platform.part" }}
-{{- include "platform.documents" (list . "part" "accounts" "listeners") }}
+{{- include "platform.documents" (list . "part" "partners" "accounts" "listeners" "resilience" "alerts" "dashboards") }}
+{{- end }}
+
+{{/* Whether this release is part of another system. Its chart has no values for a gateway. */}}
+{{- define "platform.isPart" -}}
+{{- if not (hasKey .Values "gateway") }}yes{{ end -}}
 {{- end }}
 
 {{/* Renders the named templates as YAML documents, and skips empty ones. `(list scope name…)` */}}

@@ -1,9 +1,11 @@
 {{- define "platform.render.resilience" }}
-{{- if .Values.resilience.enabled }}
+{{- if (.Values.resilience).enabled }}
 {{- $services := deepCopy .Values.resilience.services }}
 {{- range $name, $scope := .Subcharts }}
 {{- if $scope.Values.activePassive }}{{ $_ := get $services $name | default dict | merge (dict "failover" dict) | set $services $name }}{{ end }}
 {{- end }}
+{{- /* A namespace has one operator, which also manages the services of the parts. */}}
+{{- $ofOperator := empty (include "platform.isPart" .) | ternary (print "app.kubernetes.io/instance: " .Release.Name) "app.kubernetes.io/part-of: tradewind" }}
 {{- $canaries := list }}
 {{- range $name, $spec := $services }}
 {{- $scope := get $.Subcharts $name }}
@@ -39,15 +41,15 @@ spec:
       app.kubernetes.io/instance: {{ $.Release.Name }}
   policyTypes: [Ingress]
   ingress:
-    - from: [{ podSelector: { matchLabels: { app.kubernetes.io/component: operator, app.kubernetes.io/instance: {{ $.Release.Name }} } } }]
+    - from: [{ podSelector: { matchLabels: { app.kubernetes.io/component: operator, {{ $ofOperator }} } } }]
       ports:
         {{- range uniq $ports }}
         - { port: {{ . }}, protocol: TCP }
         {{- end }}
 {{- end }}
 {{- end }}
-{{- with $canaries }}
 {{- $operator := get $.Subcharts "tradewind-operator" }}
+{{- with and $operator $canaries }}
 ---
 {{- include "operator.canaryRights" (list $operator (printf "%s-service-canaries" $operator.Values.name) .) }}
 {{- end }}

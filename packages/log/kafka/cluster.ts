@@ -26,6 +26,7 @@ interface ClusterOptions {
   bootstrap: BrokerAddress[];
   /** How long a failing call is retried. */
   tryMs: number;
+  externalTopics?: readonly string[] | undefined;
 }
 
 /** Caches the cluster's partition leaders and group coordinators, and routes requests to them. */
@@ -43,8 +44,13 @@ export class KafkaCluster {
     this.connections = options.connections;
   }
 
+  /** Whether another release creates this topic. */
+  isExternal(topic: string): boolean {
+    return this.#options.externalTopics?.includes(topic) ?? false;
+  }
+
   /**
-   * Returns a topic's number of partitions.
+   * Returns a topic's number of partitions. An external topic has none until it exists.
    * @throws CodedError `topic-unknown` · `log-forbidden` · `log-unavailable`
    */
   async partitionCount(topic: string): Promise<number> {
@@ -201,6 +207,7 @@ export class KafkaCluster {
       if (!this.#topics.has(name)) await this.#ask(name);
       const known = this.#topics.get(name);
       if (known) return known;
+      if (times >= MAX_TOPIC_LOOKUPS && this.isExternal(name)) return new Map();
       if (times >= MAX_TOPIC_LOOKUPS) throw logErrors.error('topic-unknown', `topic ${name} was never created`);
       await this.#options.clock.sleep(FIRST_DELAY_MS * 2 ** times);
     }

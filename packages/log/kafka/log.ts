@@ -54,6 +54,11 @@ export interface KafkaLogOptions {
   tryMs?: number;
   /** The replication factor of topics that this log creates. Default -1: the broker's default. */
   replicationFactor?: number;
+  /**
+   * The topics that other releases create. While such a topic is missing it has no partitions, and a running group takes
+   * them up once they are there.
+   */
+  externalTopics?: readonly string[] | undefined;
   watch?: WatchConnections | undefined;
   /**
    * Called if no broker answers at the start. If it returns true, the log opens anyway, and connects on later calls.
@@ -89,6 +94,7 @@ export async function openKafkaLog(options: KafkaLogOptions): Promise<KafkaLog> 
     connections,
     bootstrap: brokers.map(parseBrokerAddress),
     tryMs: options.tryMs ?? 5_000,
+    externalTopics: options.externalTopics,
   });
   try {
     await reachBrokers(cluster, options);

@@ -128,8 +128,7 @@ export function kafkaPositions(cluster: KafkaCluster): Pick<Log, 'ends' | 'lag' 
 async function withoutDeletedTopics(cluster: KafkaCluster, offsets: CommittedOffset[]): Promise<CommittedOffset[]> {
   const topics = groupPartitionsByTopic(offsets).map(async ([topic, own]) => {
     try {
-      await cluster.partitionCount(topic);
-      return own;
+      return (await cluster.partitionCount(topic)) > 0 ? own : [];
     } catch (error) {
       if (logErrors.is(error, 'topic-unknown')) return [];
       throw error;

@@ -42,3 +42,12 @@ test('when partitions are added, a pinned publisher keeps its keys, and a runnin
   const placed = read.toSorted((a, b) => messageNumber(a) - messageNumber(b)).map(({ partition }) => partition);
   expect(placed).toEqual(sent.map(({ key }, n) => partitionForKey(key, n < 60 ? 2 : 6)));
 });
+
+test('an external topic is left to its owner, and counts as empty until that creates it', async () => {
+  const topic = `external-${clock.now()}`;
+  const [reader, owner] = [await logs.open({ externalTopics: [topic] }), await logs.open()];
+  await reader.ensureTopics([{ name: topic, partitions: 4 }]);
+  expect(await reader.ends(topic)).toEqual([]);
+  await owner.ensureTopics([{ name: topic, partitions: 2 }]);
+  expect(await reader.ends(topic)).toHaveLength(2);
+});

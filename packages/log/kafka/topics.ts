@@ -17,12 +17,17 @@ interface EnsureTopicsOptions {
 const REJECTIONS: KafkaErrorCode[] = ['POLICY_VIOLATION', 'INVALID_CONFIG', 'INVALID_REQUEST'];
 
 /**
- * Creates what is missing, and corrects the settings of what exists.
+ * Creates what is missing, and corrects the settings of what exists. An external topic is left to its owner.
  * @throws CodedError `topic-differs` · `log-forbidden` · `log-unavailable`
  */
 export async function ensureTopics(options: EnsureTopicsOptions, specs: TopicSpec[]): Promise<void> {
-  const { cluster } = options;
+  const { cluster, logger } = options;
   for (const spec of specs) {
+    if (cluster.isExternal(spec.name)) {
+      if ((await cluster.partitionCount(spec.name)) === 0)
+        logger?.warn({ topic: spec.name }, 'an external service is missing: work for it waits until it is deployed');
+      continue;
+    }
     const configured = await cluster.retry(() => createIfMissing(options, spec));
     requireAcceptedCount(spec, await cluster.retry(() => countLedPartitions(cluster, spec.name)));
     if (!configured) await correctSettings(options, spec);

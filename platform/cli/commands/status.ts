@@ -1,5 +1,6 @@
 import { partnersOf, type Partners } from '@tradewind/declaration/system/partners.ts';
 import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
+import { readReleases } from '@tradewind/kubernetes/releases.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import { totalLag } from '@tradewind/log/total-lag.ts';
 import type { SagaList } from '@tradewind/sagas/inspection/schemas.ts';
@@ -8,11 +9,17 @@ import { withApi, type OperatorApi } from '../api.ts';
 import { withBrokers } from '../brokers.ts';
 import { colourStates } from '../colour-states.ts';
 import { addCommand } from '../command-help.ts';
-import { findUnready, formatPlatformSummary, type PlatformSummary } from '../platform-summary.ts';
-import { readProcessReports, type ServiceProcessReport } from '../process-reports.ts';
+import { withOneDatabase } from '../one-database.ts';
+import {
+  addProcesses,
+  addReleases,
+  findUnready,
+  formatPlatformSummary,
+  type PlatformSummary,
+} from '../platform-summary.ts';
+import { readProcessReports } from '../process-reports.ts';
 import { runCommandInCluster } from '../run-command-in-cluster.ts';
 import { fetchRoutes } from '../served-routes.ts';
-import { loadSystemOf } from '../system-file.ts';
 import { partsIn } from '../system-names.ts';
 import { resolveTarget, type PlatformTarget } from '../target.ts';
 import { firstLine, UserError, writeResult, type CommandContext } from '../terminal.ts';
@@ -24,34 +31,41 @@ export function status(program: Command, context: CommandContext): void {
   addCommand(program, 'status', {
     summary: 'show whether the services are ready, with queue depths and consumer lag',
     description:
-      'Shows whether each service is ready, the counts that the system declares (or else its open sagas), queue depths, consumer lag, and the state of each process. If the gateway or a broker does not answer, it shows the rest. The last lines name what needs attention.',
+      'Shows whether each service is ready, the counts that the system declares (or else its open sagas), queue depths, consumer lag, and the state of each process. In a cluster it shows all releases of the namespace. If the gateway or a broker does not answer, it shows the rest. The last lines name what needs attention.',
     examples: ['status', 'status --json | jq .services', 'status && echo all ready'],
     exits: { 0: 'every service is ready', 1: 'a service is not ready' },
-  }).action(async ({ json }: { json?: true }, command: Command) => {
+  }).action((_: object, command: Command) => {
     const place = resolveTarget(command, context);
-    const [processes, ...parts] = await Promise.allSettled([
-      readProcessReports(place, context),
-      ...(place.type === 'kubernetes'
-        ? [readSummaryInCluster(place.cluster, context)]
-        : [askGateway(command, context, place), askBrokers(command, context)]),
-    ]);
-    if (place.type === 'kubernetes' && context.interrupted().aborted) return;
-    const summary = parts.reduce<PlatformSummary>(
-      (all, part) => (part.status === 'fulfilled' ? { ...all, ...part.value } : all),
-      {},
-    );
-    // The process reports are optional, since not every user can reach the admin ports.
-    const all = processes.status === 'fulfilled' ? addProcesses(summary, processes.value) : summary;
-    // For a cluster, the Job has already set the exit code.
-    if (place.type !== 'kubernetes' && findUnready(all).length > 0) context.exit(1);
-    // Each entry of `counts` is repeated at the top level of the JSON, so that `jq .bookings` works.
-    if (Object.keys(all).length > 0)
-      writeResult(context, json, { ...all.counts, ...all }, () =>
-        colourStates(context, formatPlatformSummary(all, Date.now())),
-      );
-    const failures = parts.flatMap((part) => (part.status === 'rejected' ? [firstLine(part.reason)] : []));
-    if (failures.length > 0) throw new UserError(failures.join('; '));
+    const show = () => showStatus(place, command, context);
+    // All parts of the command share one connection, and the system that was loaded for it.
+    return place.type === 'database' ? withOneDatabase(context, show) : show();
   });
+}
+
+async function showStatus(place: PlatformTarget, command: Command, context: CommandContext): Promise<void> {
+  const { json } = command.opts<{ json?: true }>();
+  const [processes, ...parts] = await Promise.allSettled([
+    readProcessReports(place, context),
+    ...(place.type === 'kubernetes'
+      ? [readSummaryInCluster(place.cluster, context)]
+      : [askGateway(command, context, place), askBrokers(command, context)]),
+  ]);
+  if (place.type === 'kubernetes' && context.interrupted().aborted) return;
+  const summary = parts.reduce<PlatformSummary>(
+    (all, part) => (part.status === 'fulfilled' ? { ...all, ...part.value } : all),
+    {},
+  );
+  // The process reports are optional, since not every user can reach the admin ports.
+  const all = processes.status === 'fulfilled' ? addProcesses(summary, processes.value) : summary;
+  // For a cluster, the exit code is set already.
+  if (place.type !== 'kubernetes' && findUnready(all).length > 0) context.exit(1);
+  // Each entry of `counts` is repeated at the top level of the JSON, so that `jq .bookings` works.
+  if (Object.keys(all).length > 0)
+    writeResult(context, json, { ...all.counts, ...all }, () =>
+      colourStates(context, formatPlatformSummary(all, Date.now())),
+    );
+  const failures = parts.flatMap((part) => (part.status === 'rejected' ? [firstLine(part.reason)] : []));
+  if (failures.length > 0) throw new UserError(failures.join('; '));
 }
 
 async function askGateway(command: Command, context: CommandContext, place: PlatformTarget): Promise<PlatformSummary> {
@@ -80,7 +94,7 @@ async function askGateway(command: Command, context: CommandContext, place: Plat
 /** In a cluster, other releases may run the external services. Everywhere else a system runs alone. */
 async function findPartners(place: PlatformTarget, context: CommandContext): Promise<Partners> {
   if (place.type === 'folder') return { stoodInFor: place.platform.stoodInFor, missing: place.platform.missing };
-  return place.type === 'database' ? partnersOf(await loadSystemOf(place, context)) : {};
+  return place.type === 'database' ? withOneDatabase(context, async ({ system }) => partnersOf(system)) : {};
 }
 
 async function askBrokers(command: Command, context: CommandContext): Promise<PlatformSummary> {
@@ -98,22 +112,17 @@ async function askBrokers(command: Command, context: CommandContext): Promise<Pl
  */
 async function readSummaryInCluster(cluster: Cluster, context: CommandContext): Promise<PlatformSummary> {
   const lines: string[] = [];
+  let code = 0;
   await runCommandInCluster(
     cluster,
     { cronJob: 'operator', args: ['status', '--json'] },
-    { ...context, out: (text) => void lines.push(text) },
+    { ...context, out: (text) => void lines.push(text), exit: (value) => context.exit((code = value)) },
   );
-  return lines.length === 0 ? {} : (JSON.parse(lines.join('\n')) as PlatformSummary);
-}
-
-/** Adds the process reports to the summary, and the number of parked records to each consumer group. */
-function addProcesses(summary: PlatformSummary, processes: ServiceProcessReport[]): PlatformSummary {
-  const consumers = processes.flatMap((each) => ('error' in each ? [] : each.consumers));
-  const groups = summary.groups?.map((each) => {
-    const parked = consumers.filter(({ name }) => name === each.group).map((told) => told.parked);
-    return parked.length === 0 ? each : { ...each, parked: Math.max(...parked) };
-  });
-  return { ...summary, ...(groups && { groups }), processes };
+  const ofJob = lines.length === 0 ? {} : (JSON.parse(lines.join('\n')) as PlatformSummary);
+  // The releases are optional, since not every user may list Deployments.
+  const summary = addReleases(ofJob, await readReleases(cluster).catch(() => []));
+  if (code === 0 && findUnready(summary).length > 0) context.exit(1);
+  return summary;
 }
 
 /** Fetches each service's readiness from the gateway. A gateway that is starting or on standby reports no services. */
@@ -131,7 +140,9 @@ async function describeCounts(
   const { name: system, counts: path } =
     place.type === 'folder' && place.platform.systemName !== undefined
       ? { name: place.platform.systemName, counts: place.platform.counts }
-      : await context.system.manifest();
+      : await (place.type === 'database'
+          ? withOneDatabase(context, async (open) => open.system)
+          : context.system.manifest());
   if (path !== undefined) return { system, counts: await fetchCounts(api, path) };
   return { system, counts: {}, openSagas: await countOpenSagas(api).catch(() => undefined) };
 }

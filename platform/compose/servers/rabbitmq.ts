@@ -2,7 +2,8 @@ import { accessOf, queuesOf, taskTopologyOf } from '@tradewind/declaration/acces
 import { hasOwnQueue, type DeclaredService } from '@tradewind/declaration/service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import type { Exchange } from '@tradewind/messages/names.ts';
-import { deadQueue, exchangeOptions } from '@tradewind/tasks/rabbitmq/layout.ts';
+import { DEFAULT_RETRY } from '@tradewind/tasks/port.ts';
+import { deadQueue, deadQueueOptions, exchangeOptions, queueOptions } from '@tradewind/tasks/rabbitmq/layout.ts';
 import { hashRabbitPassword, type Passwords } from './accounts.ts';
 
 export const VHOST = 'tradewind';
@@ -15,6 +16,8 @@ interface RabbitPermissions {
 }
 
 const NOTHING = '^$';
+/** Matches the queues of every service, also in other releases, with their retry and dead-letter queues. */
+const ANY_QUEUE = '(?!amq\\.|tradewind\\.)[^.]+\\..*';
 
 /**
  * Builds the definitions that RabbitMQ loads at each start: users with password hashes, their permissions, and the
@@ -29,8 +32,6 @@ export function rabbitDefinitions(system: System, passwords: Passwords): object 
     hashing_algorithm: 'rabbit_password_hashing_sha256',
   });
   const services = system.services.filter((each) => accessOf(each).tasks);
-  // This matches the queues of every service, including their retry and dead-letter queues.
-  const anyQueue = `(${services.map(({ name }) => name).join('|')})\\..*`;
   const allowed = (name: string, permissions: RabbitPermissions) => ({ user: name, vhost: VHOST, ...permissions });
   return {
     vhosts: [{ name: VHOST }],
@@ -44,7 +45,7 @@ export function rabbitDefinitions(system: System, passwords: Passwords): object 
       ...services.map((each) => allowed(each.name, rabbitPermissions(each))),
       // `operator` reads queue depths from the management API, which its tag `monitoring` allows. Over AMQP, some
       // RabbitMQ versions tell a queue's depth only to a user who may delete the queue.
-      allowed('operator', { configure: NOTHING, write: only(`${anyQueue}\\.moves`), read: only(anyQueue) }),
+      allowed('operator', { configure: NOTHING, write: only(`${ANY_QUEUE}\\.moves`), read: only(ANY_QUEUE) }),
       // AMQP cannot browse, so reading dead letters means taking them and requeuing them. Counting ready messages needs
       // some permission on the queue: `write` is harmless, since binding a queue also needs `read` on an exchange.
       allowed('ledger', {
@@ -56,6 +57,30 @@ export function rabbitDefinitions(system: System, passwords: Passwords): object 
     ],
     exchanges: uniqueByName(services.flatMap((each) => taskTopologyOf(each).exchanges)).map(defineExchange),
     topic_permissions: services.flatMap((each) => topicPermissions(each, system)),
+  };
+}
+
+/**
+ * Defines the queues of the commands that a system sends to external services, as their owners will declare them. Without
+ * its queue, a command would stay in the sender's outbox, and slow down the others there.
+ */
+export function externalQueues({ services, external = [] }: System): { queues?: object[]; bindings?: object[] } {
+  const sent = services.flatMap(({ needs }) => needs.sends).filter(hasOwnQueue);
+  const theirs = sent.filter((command) => external.some(({ service }) => service === command.service));
+  const commands = uniqueByName(theirs.map(({ queue, exchange }) => ({ name: queue, source: exchange.name })));
+  if (commands.length === 0) return {};
+  return {
+    queues: commands.flatMap(({ name }) => [
+      { name: deadQueue(name), auto_delete: false, ...deadQueueOptions(false) },
+      { name, auto_delete: false, ...queueOptions(name, DEFAULT_RETRY, false) },
+    ]),
+    bindings: commands.map(({ name, source }) => ({
+      source,
+      destination: name,
+      destination_type: 'queue',
+      routing_key: name,
+      arguments: {},
+    })),
   };
 }
 

@@ -2,7 +2,7 @@ import path from 'node:path';
 import type { GeneratedFile } from '../files/decide.ts';
 import type { Project } from '../project.ts';
 import { readTemplate, toJsonFile, VERSION } from '../toolkit.ts';
-import { oneDatabaseWorkloadsOf, workloadsOf } from '../workloads.ts';
+import { oneDatabaseWorkloadsOf, workloadsOf, type Workload } from '../workloads.ts';
 import { chartRules, objectiveAlerts } from './objectives.ts';
 import { serverRights } from './rights.ts';
 import { scalingValues } from './scaling.ts';
@@ -34,6 +34,9 @@ export function chartFiles(project: Project): GeneratedFile[] {
     file('files/access.json', 'lost', toJsonFile({ ...serverRights(project), ...(!hasCopy && { paths }) })),
     ...(hasCopy ? [file('charts/system/files/paths.json', 'lost', toJsonFile(paths))] : []),
     ...subchartFiles(project),
+    file('values-scaling.yaml', 'kept', scalingValues(project.declared.services, system)),
+    file('files/service-levels.json', 'lost', toJsonFile(chartRules(system))),
+    file('files/objectives.json', 'lost', toJsonFile(objectiveAlerts(system))),
   ];
   if (system.partOf !== undefined)
     return [
@@ -44,10 +47,7 @@ export function chartFiles(project: Project): GeneratedFile[] {
     ];
   return [
     ...common,
-    file('values-scaling.yaml', 'kept', scalingValues(project.declared.services)),
     file('values-one-database.yaml', 'kept', readTemplate('one-database.yaml')),
-    file('files/service-levels.json', 'lost', toJsonFile(chartRules(system))),
-    file('files/objectives.json', 'lost', toJsonFile(objectiveAlerts(system))),
     include('system.yaml', 'system'),
     include('secrets.yaml', 'render.secrets', 'listenerSecrets'),
     include('NOTES.txt', 'render.notes'),
@@ -59,15 +59,20 @@ function takenPaths({ declared }: Project): string[] {
   return [...new Set([...declared.routes.map(({ path: each }) => each.split('/')[1] ?? ''), ...PATHS_OF_THE_GATEWAY])];
 }
 
+function conditionOf(kind: Workload['kind'], { system }: Project): string {
+  if (system.partOf === undefined) return 'condition: runAs.services, ';
+  // After `helm upgrade --reuse-values` from a chart without the ledger, that has no values, and must be left out.
+  return kind === 'job' ? 'condition: ledger.checksLedger, ' : '';
+}
+
 function chartDefinition(project: Project): string {
   const { chart, release, system } = project;
   const dependency = (name: string, more = '') =>
     `  - { name: ${name}, ${more}version: ">=0.1.0", repository: ${JSON.stringify(repositoryOf(project, name))} }`;
-  const separately = system.partOf === undefined ? 'condition: runAs.services, ' : '';
-  const workloads = workloadsOf(project).map(({ name }) =>
+  const workloads = workloadsOf(project).map(({ name, kind }) =>
     name === 'tradewind-operator'
       ? dependency('operator', `alias: ${name}, condition: resilience.enabled, `)
-      : dependency('service', `alias: ${name}, ${separately}`),
+      : dependency('service', `alias: ${name}, ${conditionOf(kind, project)}`),
   );
   const servers =
     system.partOf === undefined ? "on PostgreSQL, RabbitMQ and a Kafka of Strimzi's" : `as a part of ${system.partOf}`;

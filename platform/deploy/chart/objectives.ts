@@ -7,20 +7,27 @@ export function objectiveKey({ name }: Objective): string {
   return name.replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase());
 }
 
+/** Lists a release's objectives. The gateway's availability belongs to the release that has the gateway. */
+export function chartObjectives(system: System): readonly Objective[] {
+  return system.partOf === undefined ? objectivesOf(system) : (system.objectives ?? []);
+}
+
 /** Builds the Prometheus recording rules for the chart, with a reference to its values in place of each number. */
 export function chartRules(system: System): object[] {
   const value = (objective: Objective, field: string) =>
     `{{ .Values.alerts.objectives.${objectiveKey(objective)}.${field} }}`;
-  return serviceLevelRules(objectivesOf(system), '{{ .Release.Namespace }}', (objective) => ({
+  const rules = serviceLevelRules([...chartObjectives(system)], '{{ .Release.Namespace }}', (objective) => ({
     percent: value(objective, 'percent'),
     withinSeconds: value(objective, 'withinSeconds'),
   }));
+  // The release with the servers computes the burn rates of all objectives in its namespace.
+  return rules.filter(({ labels }) => system.partOf === undefined || 'objective' in labels);
 }
 
 /** Returns the data from which the chart renders each objective's alerts. */
 export function objectiveAlerts(system: System): object {
   return Object.fromEntries(
-    objectivesOf(system).map(({ name, alert, summary, measuresTime = false }) => [
+    chartObjectives(system).map(({ name, alert, summary, measuresTime = false }) => [
       name,
       { alert, summary, measuresTime },
     ]),
@@ -37,5 +44,5 @@ export function objectivesSchema(system: System): object {
         withinSeconds: within.choices ? { enum: within.choices } : { type: 'number', exclusiveMinimum: 0 },
       }),
     });
-  return closed(Object.fromEntries(objectivesOf(system).map((each) => [objectiveKey(each), schemaOf(each)])));
+  return closed(Object.fromEntries(chartObjectives(system).map((each) => [objectiveKey(each), schemaOf(each)])));
 }

@@ -1,7 +1,7 @@
 import { databasesOf } from '@tradewind/running-system/databases.ts';
 import { postgresRole } from '@tradewind/compose/servers/accounts.ts';
 import { kafkaAclsOf, type KafkaAcl } from '@tradewind/compose/servers/kafka.ts';
-import { rabbitDefinitions } from '@tradewind/compose/servers/rabbitmq.ts';
+import { externalQueues, rabbitDefinitions } from '@tradewind/compose/servers/rabbitmq.ts';
 import { accessOf } from '@tradewind/declaration/access.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { topicSettings } from '@tradewind/log/kafka/topic-settings.ts';
@@ -72,6 +72,8 @@ export interface RabbitRights {
   permissions: { user: string }[];
   exchanges: object[];
   topic_permissions: object[];
+  queues?: object[];
+  bindings?: object[];
 }
 
 function rabbitRights(system: System, isOwn: (user: string) => boolean): RabbitRights {
@@ -81,6 +83,7 @@ function rabbitRights(system: System, isOwn: (user: string) => boolean): RabbitR
     permissions: permissions.filter(({ user }) => isOwn(user)),
     exchanges,
     topic_permissions,
+    ...externalQueues(system),
   };
 }
 

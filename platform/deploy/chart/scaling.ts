@@ -16,7 +16,7 @@ type Consumer = Pick<ServiceManifest, 'name' | 'queues'> & { groups: readonly { 
  * Renders values-scaling.yaml. The operator heals the gateway and each service, and scales a service by each of its
  * queues and consumer groups.
  */
-export function scalingValues(services: readonly Consumer[]): string {
+export function scalingValues(services: readonly Consumer[], { partOf }: { partOf?: string } = {}): string {
   const scaled = services.filter((each) => signalsOf(each).length > 0);
   const specOf = (service: Consumer) => ({
     health,
@@ -32,7 +32,7 @@ export function scalingValues(services: readonly Consumer[]): string {
     '# It replaces a pod only if there are two, so give `replicas` to the gateway and to a service without signals. Kubernetes restarts a single pod.',
     ...scalingWarnings(services).map((line) => `# ${line}`),
     toYaml({
-      resilience: { enabled: true, services: { gateway: { health }, ...specs } },
+      resilience: { enabled: true, services: { ...(partOf === undefined && { gateway: { health } }), ...specs } },
       ...Object.fromEntries(scaled.map(({ name }) => [name, { replicas: null, scaledElsewhere: true }])),
     }),
   ].join('\n');

@@ -3,6 +3,7 @@ import { gatewayConfigOf } from '@tradewind/gateway/config.ts';
 import { connectionConfigOf, rabbitmqVariable } from '@tradewind/kubernetes/connection-info.ts';
 import { config as consoleConfig } from '@tradewind/kubernetes/console/config.ts';
 import { identityConfig } from '@tradewind/kubernetes/token-issuer.ts';
+import { KEYS_VARIABLE } from '@tradewind/privacy/keys/port.ts';
 import { configOf } from '@tradewind/service-runner/declared-config.ts';
 import { z } from 'zod';
 import type { Project } from '../project.ts';
@@ -48,9 +49,8 @@ export function valuesSchema(project: Project): object {
     additionalProperties: false,
     properties: {
       ...(Object.fromEntries(workloads) as object),
-      ...(project.system.partOf === undefined
-        ? { ...properties, alerts: { ...properties.alerts, properties: alerts } }
-        : partSchemas(properties)),
+      ...(project.system.partOf === undefined ? properties : partSchemas(properties)),
+      alerts: { ...properties.alerts, properties: alerts },
     },
     definitions,
   };
@@ -63,13 +63,15 @@ function partSchemas(all: ObjectSchema['properties']): object {
     server,
     { ...all[server], properties: pick(all[server]?.properties, names) },
   ]);
-  return { ...(Object.fromEntries(servers) as object), ...pick(all, ['global', 'listeners', 'system']) };
+  return {
+    ...(Object.fromEntries(servers) as object),
+    ...pick(all, ['dashboards', 'global', 'listeners', 'resilience', 'system']),
+  };
 }
 
 /** Returns the schema of the environment variables of each process, keyed by its name in the values. */
 function variablesOf({ system, declared }: Project): Record<string, z.ZodObject> {
   const services = Object.fromEntries(system.services.map((each) => [each.name, configOf(each)]));
-  if (system.partOf !== undefined) return services;
   const connections = connectionConfigOf(databasesOf(system)).shape;
   const job = z.object({
     ...identityConfig,
@@ -77,6 +79,7 @@ function variablesOf({ system, declared }: Project): Record<string, z.ZodObject>
     GATEWAY_URL: z.url().describe('Address at which the gateway listens'),
     TOPOLOGY: z.enum(['environment']).describe('Where its servers are told'),
   });
+  if (system.partOf !== undefined) return { ...services, ledger: job.extend({ [KEYS_VARIABLE]: z.string() }) };
   const console = consoleConfig.extend(connections);
   const recover = z.object({
     ...Object.assign({}, ...system.services.map(({ settings }) => settings)),

@@ -1,9 +1,8 @@
-import { objectivesOf } from '@tradewind/running-system/service-levels.ts';
 import type { Objective } from '@tradewind/declaration/objective.ts';
 import type { Project } from '../project.ts';
 import { readTemplate } from '../toolkit.ts';
 import { serves, workloadsOf, type Workload } from '../workloads.ts';
-import { objectiveKey } from './objectives.ts';
+import { chartObjectives, objectiveKey } from './objectives.ts';
 import { oneDatabaseDefaults } from './one-database.ts';
 import { workloadValues } from './workload-values.ts';
 import { toYaml, toYamlBlock } from './yaml.ts';
@@ -31,25 +30,32 @@ export function defaultValues(project: Project): string {
   const workloads = workloadsOf(project);
   const describe = (workload: Workload) => {
     const { name } = workload;
-    const about =
-      ABOUT[name] ?? project.descriptions[name] ?? `The service ${name}; it takes the values of charts/service`;
+    const about = describeWorkload(workload, project);
     return `# -- ${about}.\n# @default -- its dependencies\n${toYamlBlock(name, workloadValues(project, workload))}`;
   };
   const operator = workloads.find(({ name }) => name === OPERATOR);
   const servers = operator
     ? readTemplate('servers.yaml', {
-        objectives: objectivesOf(project.system).map(objectiveValues).join('').trimEnd().concat('\n'),
         operatorImage:
           operator.image.repository === OPERATOR_IMAGE ? '' : `  image: { repository: ${operator.image.repository} }\n`,
       })
     : readTemplate('part.yaml');
+  const objectives = chartObjectives(project.system).map(objectiveValues).join('');
+  const monitoring = readTemplate('monitoring.yaml', { objectives: objectives ? `\n${objectives}` : ' {}' });
   const services = workloads.filter((each) => each !== operator).map(describe);
   return [
     '',
     ...services,
     ...(operator ? [oneDatabaseDefaults(project)] : []),
-    servers.replaceAll(/\n{3,}/g, '\n\n') + readTemplate('shared.yaml'),
+    (readTemplate('resilience.yaml') + servers + monitoring).replaceAll(/\n{3,}/g, '\n\n') +
+      readTemplate('shared.yaml'),
   ].join('\n');
+}
+
+function describeWorkload({ name, kind }: Workload, { system, descriptions }: Project): string {
+  if (kind === 'job' && system.partOf !== undefined)
+    return "Checks the ledger from the stores of this release's services";
+  return ABOUT[name] ?? descriptions[name] ?? `The service ${name}; it takes the values of charts/service`;
 }
 
 function objectiveValues(objective: Objective): string {
@@ -75,7 +81,7 @@ export function productionValues(project: Project): string {
     ]);
   const { partOf, version } = project.system;
   const own = toYaml(Object.fromEntries(services) as object, { anchors: true });
-  if (partOf !== undefined) return `# A starting point for production.\n${own}`;
+  if (partOf !== undefined) return `# A starting point for production.\n${own}ledger: { schedule: "47 3 * * *" }\n`;
   return [
     "# A starting point for production: three brokers, three RabbitMQ nodes, replicas, and a gateway that hands out no operators' tokens.",
     '# docs/operate/kubernetes.md lists the values that you must set yourself.',

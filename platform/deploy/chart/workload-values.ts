@@ -3,6 +3,8 @@ import { tokenIdentity } from '@tradewind/running-system/token-identity.ts';
 import type { ServiceManifest } from '@tradewind/engine/manifest.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { databaseVariable, rabbitmqVariable } from '@tradewind/kubernetes/connection-info.ts';
+import { ledgerCronJobOf, NEEDS } from '@tradewind/kubernetes/releases.ts';
+import { topicOf } from '@tradewind/messages/names.ts';
 import { KEYS_VARIABLE, PERSONAL_KEYS } from '@tradewind/privacy/keys/port.ts';
 import { pathInProject, type Project } from '../project.ts';
 import { workloadsOf, type Workload } from '../workloads.ts';
@@ -21,7 +23,7 @@ const POD = 'platform/deploy/pod/main.ts';
 export function workloadValues(project: Project, workload: Workload): Values {
   const { name, kind, image } = workload;
   const manifest = project.declared.services.find((each) => each.name === name);
-  return {
+  const derived: Values = {
     ...(image.repository !== `tradewind/${name}` && { image: { repository: image.repository } }),
     ...(manifest
       ? serviceValues(project, manifest)
@@ -33,8 +35,15 @@ export function workloadValues(project: Project, workload: Workload): Values {
       image,
       project.system.services.filter((each) => each.name === name),
     ),
-    ...project.defaults[name],
   };
+  return withDefaults(derived, project.defaults[name]);
+}
+
+/** A project's own defaults replace the derived values, but add to the maps in which a service finds its partners. */
+function withDefaults(derived: Values, defaults: Values = {}): Values {
+  const maps = ['settings', 'secrets', 'deploymentAnnotations'].filter((key) => derived[key] && defaults[key]);
+  const merged = maps.map((key) => [key, { ...(derived[key] as Values), ...(defaults[key] as Values) }] as const);
+  return { ...derived, ...defaults, ...Object.fromEntries(merged) };
 }
 
 function gatewayValues(project: Project): Values {
@@ -68,6 +77,34 @@ function serviceValues(project: Project, { name, databases: own, log, tasks, cal
     ...(calls.length > 0 && { asks: calls, balances: true }),
     callers: ['gateway', ...callers],
     ...(system.partOf !== undefined && { podLabels: { 'tradewind.dev/routes': 'announced' } }),
+    ...partnerValues(project, name),
+  };
+}
+
+/** Names the external services that a service needs, so that it starts without them, and `status` can say who is missing. */
+function partnerValues({ system }: Project, name: string): Values {
+  const { sends = [], reads = [], calls = [] } = system.services.find((each) => each.name === name)?.needs ?? {};
+  const among = (used: readonly { service: string }[]) =>
+    (system.external ?? []).filter(({ service }) => used.some((each) => each.service === service));
+  const needed = among([...sends, ...reads, ...calls]).map(({ service }) => service);
+  return {
+    ...(among(reads).length > 0 && { settings: externalTopics(among(reads)) }),
+    ...(needed.length > 0 && { deploymentAnnotations: { [NEEDS]: needed.join() } }),
+  };
+}
+
+function externalTopics(external: readonly { service: string }[] = []): Values {
+  return external.length > 0 ? { KAFKA_EXTERNAL_TOPICS: external.map(({ service }) => topicOf(service)).join() } : {};
+}
+
+/** The ledger of a part has no users of its own. It reads each database as its owner, in read-only transactions. */
+function partLedgerValues({ system, declared }: Project): Values {
+  const ofDatabases = declared.services.flatMap(secretsOf).filter(([variable]) => variable.endsWith('_DATABASE_URL'));
+  return {
+    name: ledgerCronJobOf(system),
+    // On RabbitMQ, `ledger` may read the dead letters of the first release only.
+    users: { postgres: 'ledger', kafka: 'ledger', rabbitmq: 'operator' },
+    secrets: { ...Object.fromEntries(ofDatabases), ...keySecretOf(system.services) },
   };
 }
 
@@ -87,8 +124,9 @@ function keySecretOf(services: readonly DeclaredService[]): Values {
 }
 
 /** Builds the values of the console and the Jobs, which read from all servers. */
-function toolValues({ system, declared }: Project): Record<string, Values> {
-  const management = { RABBITMQ_MANAGEMENT_URL: 'https://rabbitmq:15671' };
+function toolValues(project: Project): Record<string, Values> {
+  const { system, declared } = project;
+  const brokers = { RABBITMQ_MANAGEMENT_URL: 'https://rabbitmq:15671', ...externalTopics(system.external) };
   const toRabbitmq = { podSelector: { matchLabels: { 'app.kubernetes.io/name': 'rabbitmq' } } };
   const reader = {
     databases: {
@@ -101,7 +139,7 @@ function toolValues({ system, declared }: Project): Record<string, Values> {
     network: { egress: [{ to: [toRabbitmq], ports: [{ port: 15671, protocol: 'TCP' }] }] },
   };
   const issuer = { asks: ['gateway'], files: { 'identity.pem': { secret: 'identity', key: 'private.pem' } } };
-  const settings = { IDENTITY_KEY_FILE: '/etc/tradewind/identity.pem', ...TOKENS, ...management };
+  const settings = { IDENTITY_KEY_FILE: '/etc/tradewind/identity.pem', ...TOKENS, ...brokers };
   return {
     console: {
       args: ['platform/kubernetes/console/main.ts'],
@@ -119,7 +157,8 @@ function toolValues({ system, declared }: Project): Record<string, Values> {
       scheduledArgs: ['--allow-in-flight'],
       checksLedger: true,
       ...reader,
-      settings: { TOPOLOGY: 'environment', ...management },
+      settings: { TOPOLOGY: 'environment', ...brokers },
+      ...(system.partOf !== undefined && partLedgerValues(project)),
     },
     operator: {
       workload: 'CronJob',
@@ -137,7 +176,7 @@ function toolValues({ system, declared }: Project): Record<string, Values> {
       kafka: true,
       rabbitmq: true,
       secrets: { ...Object.fromEntries(declared.services.flatMap(secretsOf)), ...keySecretOf(system.services) },
-      settings: { TOPOLOGY: 'environment', ...management },
+      settings: { TOPOLOGY: 'environment', ...brokers },
       resources: { limits: { memory: '1Gi' } },
     },
   };

@@ -20,14 +20,25 @@ export async function prepareCluster(
   if (!present.includes(STRIMZI) && runsServices(valueAt) && valueAt('kafka', 'enabled') !== false)
     await installStrimzi(cluster, say);
   await ensureNamespace(cluster);
-  // Helm installs a CRD with a new release only, and never upgrades it.
-  const crds = path.join(TOOLKIT, 'charts/operator/crds');
-  if (usesOperator(valueAt))
-    await kubectl(cluster, ['apply', '--server-side', '--force-conflicts', '--filename', crds]);
+  if (usesOperator(valueAt)) await prepareOperator(project, cluster, say);
   if (present.includes(MONITORING)) return {};
   const cure = cluster.kind === undefined ? '' : ': `tradewind cluster up` adds it';
   say(`The cluster has no Prometheus operator, so monitors, alerts and dashboards are left out${cure}`);
   return { global: { monitoring: { enabled: false } } };
+}
+
+/** Applies the operator's CRD, which Helm never upgrades. A part leaves that to the release that runs the operator. */
+async function prepareOperator({ system: { partOf } }: Project, cluster: TargetCluster, say: Say): Promise<void> {
+  const has = async (...query: string[]) =>
+    (await kubectl(cluster, ['get', ...query, '--ignore-not-found', '--output=name'])) !== '';
+  if (partOf !== undefined) {
+    if (await has('deployments', '--selector=app.kubernetes.io/component=operator,app.kubernetes.io/part-of=tradewind'))
+      return;
+    say(`No operator runs in this namespace yet, so nothing is scaled or healed: set resilience.enabled for ${partOf}`);
+    if (await has('crd', 'resilientservices.tradewind.dev')) return;
+  }
+  const crds = path.join(TOOLKIT, 'charts/operator/crds');
+  await kubectl(cluster, ['apply', '--server-side', '--force-conflicts', '--filename', crds]);
 }
 
 /** Installs Strimzi, but only into a kind cluster: any other cluster is not ours to change. */

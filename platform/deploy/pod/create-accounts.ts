@@ -52,7 +52,7 @@ export async function createPostgresAccounts(
 }
 
 /**
- * Adds users, permissions and exchanges to a running RabbitMQ server through its management API. They survive when the
+ * Adds users, permissions, exchanges and queues to a running RabbitMQ server through its management API. They survive when the
  * server loads its own definitions at a start.
  * @throws Error in one line
  */
@@ -61,7 +61,7 @@ export async function createRabbitAccounts(
   accounts: RabbitAccounts,
   passwordOf: PasswordOf,
 ): Promise<void> {
-  const inVhost = (all: object[]) => all.map((each) => ({ ...each, vhost: accounts.vhost }));
+  const inVhost = (all: object[] = []) => all.map((each) => ({ ...each, vhost: accounts.vhost }));
   const definitions = {
     users: accounts.users.map((user) => ({
       ...user,
@@ -71,6 +71,8 @@ export async function createRabbitAccounts(
     permissions: inVhost(accounts.permissions),
     exchanges: inVhost(accounts.exchanges),
     topic_permissions: inVhost(accounts.topic_permissions),
+    queues: inVhost(accounts.queues),
+    bindings: inVhost(accounts.bindings),
   };
   const answer = await fetch(`${origin}/api/definitions`, {
     method: 'POST',

@@ -1,11 +1,3 @@
-resilience:
-  # -- Whether an operator manages services: it scales them and replaces pods that do not answer (docs/operate/operator.md).
-  enabled: false
-  # -- Whether each service with signals gets `damping: {}`, unless it has its own: the operator then learns from changes of size that did no good.
-  damping: false
-  # -- The managed services, by name. Each has the `spec` of a ResilientService without `deployment`; a service with signals needs the value `replicas: null`.
-  services: {}
-
 # -- The operator's own pods: values of charts/operator.
 # @default -- the user `ledger` on Kafka and RabbitMQ
 tradewind-operator:
@@ -146,27 +138,4 @@ certificates:
   serverDays: 825
   # -- An upgrade replaces certificates that are older than this many days.
   renewAfterDays: 365
-
-alerts:
-  # -- Whether there is a PrometheusRule, provided that `global.monitoring.enabled` is set.
-  enabled: true
-  # -- Where docs/reference/alerts.md can be read, such as `https://git.example.org/shop/blob/main/docs/reference/alerts.md`: the `runbook_url` of each alert leads to its section.
-  runbooks: docs/alerts.md
-  # -- Minimum number of failed requests or other events before an alert fires, so that a few failures at night wake nobody.
-  minimumFailures: 10
-  # -- With a `ledger.schedule`: hours without a successful check after which an alert fires. Choose more than two intervals of the schedule.
-  ledgerCheckedWithinHours: 50
-  # Service level objectives over 30 days. Alerts fire when failures use up an objective's error budget too fast.
-  objectives:
-{{objectives}}
-
-dashboards:
-  # -- Whether there is a ConfigMap with each Grafana dashboard, provided that `global.monitoring.enabled` is set.
-  enabled: true
-  # -- Whether the dashboards open with this namespace, and outside the namespace `tradewind` have it in their files, ids and titles. Without that, two releases overwrite each other's.
-  perNamespace: true
-  # -- Labels by which Grafana's sidecar finds the ConfigMaps; the sidecar must also watch this namespace.
-  labels: { grafana_dashboard: "1" }
-  # -- Annotations of the ConfigMaps, such as the one that tells the sidecar their folder.
-  annotations: {}
 

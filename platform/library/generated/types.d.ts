@@ -7110,7 +7110,7 @@ declare module 'tradewind/ledger/audit.ts' {
     readonly text?: string;
   }
   interface AuditDefinition<From extends readonly Contract[], Event> {
-    /** The services whose stores and topics the audit reads. */
+    /** The services whose stores and topics the audit reads. An external service shows only events and records. */
     readonly from: From;
     /** A service of `from` whose store must be read before the others. */
     readonly first?: From[number];
@@ -7144,6 +7144,11 @@ declare module 'tradewind/ledger/audit.ts' {
      * before any store was read, so that every store shows all their effects. Call it only in `findings`.
      */
     sagaProgress(id: string): SagaProgress | undefined;
+    /**
+     * Whether the external ones among these services have published all that follows from an event of this time (epoch
+     * ms). Call it only in `findings`, for something that looks like a breach: the report gives the reason for each `false`.
+     */
+    haveCaughtUp(services: readonly string[], at: number): boolean;
     /** Lists the ids whose sagas have not ended, or whose reactions are under way. Call it only in `findings`. */
     unsettledSagas(): Iterable<[id: string, progress: SagaProgress]>;
   }
@@ -7258,10 +7263,18 @@ declare module 'tradewind/ledger/check-result.ts' {
       count: number;
       latest: HandAction[];
     };
-    /** The external services, if there are any, and the number of invariants that were left out since they read one. */
+    /** The external services, whose stores are not read, and how many invariants over them were left out, and why. */
     unchecked?: {
       services: string[];
       invariants: number;
+      reasons: string[];
+    };
+    /** Why keys that do not hold count as in flight: an external service may still publish what they lack. */
+    notCaughtUp?: string[];
+    /** The services that run without being in the checked system, and the other system files that processes run. */
+    alsoRunning?: {
+      services: string[];
+      files: string[];
     };
     /** Whether the check read all data or continued from an earlier check. It is set only with a state file. */
     reading?: Reading;
@@ -7412,7 +7425,7 @@ declare module 'tradewind/ledger/sources.ts' {
   /** The data that the ledger reads. It is all stored data, never a response of a service. */
   export interface LedgerSources {
     store(service: string): StoreSource;
-    log: Pick<Log, 'read' | 'ends' | 'lag'>;
+    log: Pick<Log, 'read' | 'ends' | 'lag'> & Partial<Pick<Log, 'groups'>>;
     tasks: Pick<Tasks, 'depths' | 'deadLetters'> & Partial<Pick<Tasks, 'features'>>;
     /** Lists the records that the consumer groups of all services have parked or dropped. */
     setAside(): AsyncIterable<ExcludedRecord & {

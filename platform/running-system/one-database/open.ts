@@ -10,6 +10,7 @@ import { PlatformSession } from './session.ts';
 
 /** A process's connections to the one database of a system. */
 export interface OneDatabase {
+  system: System;
   /** Each of the system's databases is a schema, and all their URLs share `pool`. */
   reach: ConnectionInfo & { topology: 'embedded' };
   /** The schema of the platform's own tables. The names of all other schemas begin with it. */
@@ -59,6 +60,7 @@ export async function connect(system: System, { config, keys, ...options }: Conn
   const databases = Object.fromEntries(embeddedDatabasesOf(system).map((name) => [name, urlOf(name)]));
   const personalKeys = keys === 'in-database' ? urlOf(PERSONAL_KEYS) : keys.url || undefined;
   return {
+    system,
     reach: { topology: 'embedded', databases, personalKeys, acknowledgementsUrl: url },
     schema,
     url,

@@ -12,6 +12,7 @@ import { resolveTarget, type PlatformTarget } from '../../target.ts';
 import { UserError, writeResult, type CommandContext } from '../../terminal.ts';
 import { toListed } from './acknowledgements.ts';
 import { acknowledgementsOf, withLedger } from './connect.ts';
+import { chooseLedgerCronJob } from './running.ts';
 import { byOption, reasonOption, sign, type SignatureOptions } from './signature.ts';
 
 interface Options extends Partial<SignatureOptions> {
@@ -105,7 +106,7 @@ async function findInCluster(
     out: (line: string) => void (/^(\[|\]|\{"invariant")/.test(line) ? lines.push(line) : context.err(line)),
     exit: (code: number) => context.exit((exitCode = code)),
   };
-  await runCommandInCluster(cluster, { cronJob: 'ledger', args }, capturing);
+  await runCommandInCluster(cluster, { cronJob: await chooseLedgerCronJob(context), args }, capturing);
   return exitCode === 0 ? (JSON.parse(lines.join('')) as OpenBreach[]) : undefined;
 }
 

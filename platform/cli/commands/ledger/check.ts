@@ -16,6 +16,7 @@ import { systemFileOf } from '../../system-file.ts';
 import { resolveTarget, type PlatformTarget } from '../../target.ts';
 import { UserError, writeResult, type CommandContext } from '../../terminal.ts';
 import { withLedger } from './connect.ts';
+import { chooseLedgerCronJob, describeRunning, findAlsoRunning } from './running.ts';
 
 const FULL_EVERY = '7d';
 
@@ -74,20 +75,23 @@ async function run(place: PlatformTarget, options: Options, context: CommandCont
   const ids = options.acknowledged?.flatMap(readIds);
   const state = stateOf(place, options, context);
   const flags = [json && '--json', allowInFlight && '--allow-in-flight'].filter((flag) => flag !== undefined);
-  if (place.type === 'kubernetes')
-    return runCommandInCluster(place.cluster, ledgerJob(ids, `${wait}ms`, ...flags), context);
+  if (place.type === 'kubernetes') {
+    const [cronJob, env] = await Promise.all([chooseLedgerCronJob(context), describeRunning(place.cluster)]);
+    return runCommandInCluster(place.cluster, { ...ledgerJob(ids, `${wait}ms`, ...flags), cronJob, env }, context);
+  }
   const shown = createProgress(context.screen);
   const onProgress = context.screen.isTTY ? (doing: string) => shown.show(doing) : undefined;
-  const verdict = await withLedger(place, context, (ledger) =>
-    waitUntilSettled(
+  const verdict = await withLedger(place, context, async (ledger, system) => {
+    const settled = await waitUntilSettled(
       async () => {
         const judged = await ledger.check(ids && (() => ids), { state, onProgress });
         if (wait > 0 || onProgress) shown.show(`in flight ${formatNumber(judged.inFlight)}`);
         return judged;
       },
       { clock: systemClock, waitMs: wait },
-    ),
-  );
+    );
+    return { ...settled, ...(await findAlsoRunning(system, place, context)) };
+  });
   shown.end();
   writeResult(context, json, verdict, () => formatCheckResult(verdict));
   context.exit(allowInFlight && verdict.holds ? 0 : exitCode(verdict));

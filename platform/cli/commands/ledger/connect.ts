@@ -1,4 +1,5 @@
 import path from 'node:path';
+import type { LoadedSystem } from '@tradewind/declaration/system/load.ts';
 import { ACKNOWLEDGEMENTS_FILE } from '@tradewind/running-system/data-folder.ts';
 import type { LedgerConnection } from '@tradewind/running-system/ledger.ts';
 import type { Acknowledgement } from '@tradewind/ledger/acknowledgements/list.ts';
@@ -22,14 +23,14 @@ interface AcknowledgementStore {
 export async function withLedger<Result>(
   place: Reachable,
   context: CommandContext,
-  use: (ledger: LedgerConnection) => Promise<Result>,
+  use: (ledger: LedgerConnection, system: LoadedSystem) => Promise<Result>,
 ): Promise<Result> {
   const { openLedger } = await import('@tradewind/running-system/ledger.ts');
   const { databasesOf } = await import('@tradewind/running-system/databases.ts');
   const system = await loadSystemOf(place, context);
   return withConnectionInfo(place, context, databasesOf(system), async (reach) => {
     const opened = await openLedger(system, { ...reach, acknowledgementsFile: await fileOf(place, context) });
-    return use(opened).finally(() => opened.close());
+    return use(opened, system).finally(() => opened.close());
   });
 }
 

@@ -1,8 +1,9 @@
 import { fetchLastErrors, type LastError } from '@tradewind/sagas/inspection/last-errors.ts';
 import type { SagaStory, SagaSummary } from '@tradewind/sagas/inspection/schemas.ts';
-import { scopedTarget } from '@tradewind/messages/tenant.ts';
+import { scopedId, scopedTarget, tenantOf, unscopedId } from '@tradewind/messages/tenant.ts';
 import { Option } from 'commander';
 import { Refused, type OperatorApi } from '../../api.ts';
+import { tenantOption } from '../../command-help.ts';
 import { suggest } from '../../completion/suggest.ts';
 import { unknownName, type ServedRoute } from '../../served-routes.ts';
 import { partsIn } from '../../system-names.ts';
@@ -13,6 +14,17 @@ export type WithErrors<Saga extends SagaSummary> = Saga & { lastErrors?: LastErr
 
 export const sagaOption = ({ system }: CommandContext) =>
   suggest(new Option('--saga <name>', 'only sagas with this name'), system.names.sagas);
+
+export const sagaTenantOption = () => tenantOption('the tenant of the saga; the same as writing its id as TENANT/ID');
+
+/** Returns a saga's id as `TENANT/ID`, if `--tenant` is given. @throws UserError */
+export function scopeId<Id extends string | undefined>(id: Id, { tenant }: { tenant?: string }): Id | string {
+  if (tenant === undefined) return id;
+  if (id === undefined) throw new UserError('--tenant needs the id of a saga: a filter applies to all tenants');
+  if ((tenantOf(id) ?? tenant) !== tenant)
+    throw new UserError(`${id} is not of the tenant ${tenant}: leave out --tenant`);
+  return scopedId(tenant, unscopedId(id));
+}
 
 export function kindsIn(routes: ServedRoute[], saga: string | undefined): string[] {
   const { sagas: names } = partsIn(routes);

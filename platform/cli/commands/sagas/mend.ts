@@ -7,13 +7,14 @@ import { addCommand } from '../../command-help.ts';
 import { toRequest } from '../../request-words.ts';
 import { fetchRoutes } from '../../served-routes.ts';
 import { UserError, writeResult, type CommandContext } from '../../terminal.ts';
-import { findStory, kindsIn, sagaOption } from './find.ts';
+import { findStory, kindsIn, sagaOption, sagaTenantOption, scopeId } from './find.ts';
 import { formatWaits } from './format.ts';
 
 const MAX_NAMED = 10;
 
 interface Options {
   saga?: string;
+  tenant?: string;
   step: string;
   item?: string;
   reason: string;
@@ -63,16 +64,18 @@ function addStepOptions(command: Command, context: CommandContext): Command {
     .requiredOption('--step <name>', 'the step or the undo, as `sagas show` names it')
     .requiredOption('--reason <text>', "why; it stays in the saga's history, with your name")
     .option('--item <key>', 'the item, if the step runs for several items of a list')
-    .addOption(sagaOption(context));
+    .addOption(sagaOption(context))
+    .addOption(sagaTenantOption());
 }
 
 async function mend(
-  id: string,
+  typedId: string,
   options: Options & { given?: object },
   command: Command,
   context: CommandContext,
 ): Promise<void> {
   const { given, reason, json } = options;
+  const id = scopeId(typedId, options);
   await withApi(command, context, async (api) => {
     const before = await findStory(api, kindsIn(await fetchRoutes(api), options.saga), id);
     const { name } = before;

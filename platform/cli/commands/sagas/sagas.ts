@@ -16,7 +16,7 @@ import { fetchRoutes } from '../../served-routes.ts';
 import { UserError, writeResult, type CommandContext } from '../../terminal.ts';
 import { wholeNumberParser } from '../../whole-number.ts';
 import { addFilterOptions, filterIn } from './filter-options.ts';
-import { findStory, kindsIn, sagaOption, withLastErrors } from './find.ts';
+import { findStory, kindsIn, sagaOption, sagaTenantOption, scopeId, withLastErrors } from './find.ts';
 import { formatInterventions, formatLists, formatStory } from './format.ts';
 import { answer, skip } from './mend.ts';
 
@@ -28,6 +28,7 @@ const DONE = { resume: 'resumed', cancel: 'cancelled' };
 
 interface Options extends SagaFilter {
   saga?: string;
+  tenant?: string;
   state?: string;
   limit?: number;
   cursor?: string;
@@ -118,8 +119,10 @@ function show(parent: Command, context: CommandContext, own: OwnSagas | undefine
     exits: { 0: 'shown' },
   })
     .addOption(sagaOption(context))
-    .action((id: string, options: Options, command: Command) =>
+    .addOption(sagaTenantOption())
+    .action((given: string, options: Options, command: Command) =>
       withApi(command, context, async (api) => {
+        const id = scopeId(given, options);
         const kinds = await chooseKinds(api, options, own);
         if (!Array.isArray(kinds)) return kinds.show(api, context, { id, ...options });
         const story = await withLastErrors(api, await findStory(api, kinds, id));
@@ -135,7 +138,8 @@ function resume(parent: Command, context: CommandContext, own: OwnSagas | undefi
     changes: true,
     exits: { 0: 'resumed; without an id, also if none matches' },
   });
-  addSelection(command, context).action((id: string | undefined, options: Options) => {
+  addSelection(command, context).action((given: string | undefined, options: Options) => {
+    const id = scopeId(given, options);
     if (id === undefined || options.dryRun || options.all || Object.keys(filterIn(options)).length > 0)
       return intervene('resume', { id, ...options }, command, context);
     return withApi(command, context, async (api) => {
@@ -156,12 +160,13 @@ function cancel(parent: Command, context: CommandContext): void {
     exits: { 0: 'cancelled; without an id, also if none matches or some are skipped' },
   });
   addSelection(command, context).action((id: string | undefined, options: Options) =>
-    intervene('cancel', { id, ...options }, command, context),
+    intervene('cancel', { id: scopeId(id, options), ...options }, command, context),
   );
 }
 
 function addSelection(command: Command, context: CommandContext): Command {
   return addFilterOptions(command.addOption(sagaOption(context)))
+    .addOption(sagaTenantOption())
     .addOption(new Option('--all', 'every saga to which this applies, without a filter'))
     .addOption(new Option('--dry-run', 'list the sagas, and change nothing'));
 }
