@@ -109,14 +109,22 @@ const gauges: Metric[] = [
   },
 ];
 
+/** The clients that report to each registry. A gateway has one for the services, and one for each upstream. */
+const reporting = new WeakMap<Registry, (() => Record<string, ServiceStatus>)[]>();
+
 /** Registers metrics that show how requests are spread over the replicas of other services, and their outcomes. */
 export function registerBalancerMetrics(registry: Registry, services: () => Record<string, ServiceStatus>): void {
+  const clients = reporting.get(registry) ?? [];
+  reporting.set(registry, clients);
+  if (clients.push(services) > 1) return;
   const samplesOf = ({ read }: Metric): [Record<string, string>, number][] =>
-    Object.entries(services()).flatMap(([service, status]) =>
-      read(service, status).flatMap(([labels, value]): [Record<string, string>, number][] =>
-        value === undefined ? [] : [[{ service, ...labels }, value]],
-      ),
-    );
+    clients
+      .flatMap((each) => Object.entries(each()))
+      .flatMap(([service, status]) =>
+        read(service, status).flatMap(([labels, value]): [Record<string, string>, number][] =>
+          value === undefined ? [] : [[{ service, ...labels }, value]],
+        ),
+      );
   const describe = ({ name, help, labels, aggregator }: Metric) => ({
     name,
     help,

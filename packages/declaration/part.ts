@@ -172,6 +172,8 @@ export interface PartContext {
   readonly store: EventStore;
   /** The event log. Its subscriptions are instrumented with metrics. */
   readonly log: Log;
+  /** Opens the Kafka cluster that the variables of a source name. A simulation has none. */
+  readonly openKafka?: ((source: string) => Promise<Log>) | undefined;
   readonly tasks: Tasks;
   readonly lot: ParkingLot;
   /** The client for calling other services. It is undefined only if all `calls` are optional and have no address. */

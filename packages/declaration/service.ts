@@ -2,6 +2,7 @@ import { continuityConfig } from '@tradewind/event-store/continuity/finding.ts';
 import { pruningConfig } from '@tradewind/event-store/pruning.ts';
 import { nameOf, type Contract, type EventIn } from '@tradewind/messages/contract.ts';
 import { findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import type { Duration } from '@tradewind/messages/duration.ts';
 import { commandExchange } from '@tradewind/messages/names.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import { SubjectErased } from '@tradewind/privacy/erasure-journal.ts';
@@ -12,9 +13,12 @@ import { findGuessedConversions } from './guessed-conversions.ts';
 import type { Needs, Part, Port } from './part.ts';
 import { isPort } from './parts/port.ts';
 import { isSettings } from './parts/settings.ts';
+import type { Program } from './programs/program.ts';
 import type { Endpoints } from './routes/endpoint.ts';
 import { checkAbandoned, orphansConfig, storedNameOf } from './stored-names.ts';
 import { checkTenants, type Tenants } from './tenants/tenants.ts';
+import type { Limits } from './workers/limits.ts';
+import type { Retries } from './workers/retries.ts';
 
 /** The needs of all parts of a service, merged without duplicates. */
 export type ServiceNeeds = Required<
@@ -31,6 +35,12 @@ export interface ServiceOptions {
   readonly tenants?: Tenants;
 }
 
+/** What `remote` adds to a service: its program, and the options that all its workers have. */
+export interface Remote {
+  program: Program;
+  calls: { deadline?: Duration; limits?: Limits<Record<string, string | number>>; retries?: Retries };
+}
+
 /** A service as data and pure functions. `createService` runs it on the ports of a topology. */
 export interface DeclaredService extends ServiceOptions {
   readonly kind: 'service';
@@ -40,6 +50,7 @@ export interface DeclaredService extends ServiceOptions {
   readonly parts: readonly Part[];
   readonly needs: ServiceNeeds;
   readonly ports: readonly Port[];
+  readonly remote?: Remote;
   /** The schemas of the environment variables that the service's parts declare. */
   readonly settings: z.ZodRawShape;
   /** Where the personal values are in what the service stores, sends and reads; absent if there are none. */

@@ -3,6 +3,7 @@ import { checkName, findRepeated, refuseDeclaration } from '@tradewind/messages/
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import { accessOf } from './access.ts';
 import type { Objective } from './objective.ts';
+import type { Upstream } from './programs/upstream.ts';
 import { checkPlatformRole } from './routes/roles.ts';
 import { hasOwnQueue, type DeclaredService } from './service.ts';
 import type { StandIn } from './stand-in.ts';
@@ -24,6 +25,8 @@ export interface SystemDefinition {
    * The services, each given directly or as the path of a file that default-exports it, relative to the system's file.
    */
   services: readonly (string | DeclaredService)[];
+  /** The existing HTTP services that stand behind the gateway, each made by `upstream(…)`. */
+  upstreams?: readonly Upstream[];
   invariants?: readonly SystemInvariant[];
   /** The roles that routes may name besides `customer` and `operator`, spelled as tokens spell them. */
   roles?: readonly string[];
@@ -57,7 +60,7 @@ export interface SystemDefinition {
    */
   external?: readonly Contract[];
   /**
-   * What takes the place of external services in a simulation, and under `start` with `STAND_INS=on`: `standIn(…)`, a
+   * What takes the place of external and remote services in a simulation, and of external ones under `start` with `STAND_INS=on`: `standIn(…)`, a
    * service, or the path or package that default-exports one. Default: a service that is derived from the sagas' steps.
    */
   standIns?: readonly (string | DeclaredService | StandIn)[];
@@ -92,6 +95,7 @@ export interface System extends Omit<SystemDeclaration, 'services'> {
 
 const OPTIONS: KnownOptions<SystemDefinition> = {
   services: 'plain',
+  upstreams: 'plain',
   invariants: 'guard',
   roles: 'plain',
   tenants: 'guard',
@@ -128,12 +132,12 @@ export function system(name: string, definition: SystemDefinition): SystemDeclar
   if (definition?.partOf !== undefined) checkName(`the system that ${name} is part of`, definition.partOf);
   if (!Array.isArray(definition?.services) || definition.services.length === 0)
     refuseDeclaration(`the system ${name} needs a list of services`);
-  const { invariants, objectives } = definition;
+  const { invariants, objectives, upstreams } = definition;
   const warnings = [
     ...reviewOptions(`the system ${name}`, definition, OPTIONS),
     ...reviewOptions(`tenants of the system ${name}`, definition.tenants, { first: 'plain' }),
     ...[objectives ?? []].flat().flatMap((each) => reviewOptions(`an objective of ${name}`, each, OBJECTIVE)),
-    ...[invariants ?? []].flat().flatMap((each) => each?.warnings ?? []),
+    ...[invariants, upstreams].flat().flatMap((each) => each?.warnings ?? []),
   ];
   checkPlatformRole(name, definition);
   return { ...definition, kind: 'system', name, warnings };
@@ -164,6 +168,7 @@ export function assembleSystem(declaration: SystemDeclaration, services: readonl
   const byName = new Map(services.map((each) => [each.name, each]));
   const external = externalContracts(declaration, names);
   for (const each of services) checkPartners(each, byName, external);
+  checkUpstreams(declaration, [...RESERVED, ...names, ...external.keys()]);
   checkInvariants(declaration, [...names, ...external.keys()]);
   return { ...declaration, services: inStartOrder(byName) };
 }
@@ -208,6 +213,18 @@ function checkPartners(
   if (open) refuseDeclaration(`${name} asks ${nameOf(open)}, which nobody answers: ${ADD_IT}`);
   const absent = needs.calls.find(({ service }) => !contractOf(service));
   if (absent) refuseDeclaration(`${name} calls ${absent.service}, which is not in the system`);
+}
+
+function checkUpstreams({ name, partOf, upstreams = [] }: SystemDeclaration, taken: string[]): void {
+  if (!Array.isArray(upstreams) || upstreams.some((each: Upstream) => each?.kind !== 'upstream'))
+    refuseDeclaration(`the upstreams of ${name} must be a list, each made by upstream(…)`);
+  if (partOf !== undefined && upstreams.length > 0)
+    refuseDeclaration(`${name} uses the gateway of ${partOf}: declare its upstreams in that system`);
+  const repeated = findRepeated([
+    ...new Set(taken),
+    ...upstreams.flatMap(({ program, path }: Upstream) => [program.name, path]),
+  ]);
+  if (repeated) refuseDeclaration(`an upstream of ${name} has the name or path ${repeated}, which is taken`);
 }
 
 function checkInvariants({ name, invariants = [] }: SystemDeclaration, known: string[]): void {

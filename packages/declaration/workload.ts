@@ -1,4 +1,5 @@
 import { asRecord } from '@tradewind/messages/as-record.ts';
+import type { EventType, DataOf } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { toMilliseconds, type Duration } from '@tradewind/messages/duration.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
@@ -46,6 +47,14 @@ export interface Visitor {
   send(method: 'PUT' | 'PATCH' | 'DELETE', path: string, body?: object, options?: RequestOptions): Promise<Answer>;
   /** Posts to a webhook as its provider does: these bytes and headers, without a token or an idempotency key. */
   deliver(path: string, body: string | Uint8Array, headers?: Record<string, string>): Promise<Answer>;
+  /** Writes a record to the topic of a source, sometimes twice. An object is written as JSON. */
+  feed(
+    source: string,
+    record: object | string,
+    options?: { key?: string; headers?: Record<string, string> },
+  ): Promise<void>;
+  /** Publishes an event as the program of its remote service does by itself. */
+  publish<Event extends EventType>(event: Event, data: DataOf<Event>): Promise<Answer>;
   /** Returns the virtual time in epoch milliseconds, as a signature may need it. */
   now(): number;
   /** Waits in virtual time. A number is milliseconds. */

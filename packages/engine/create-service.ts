@@ -217,6 +217,7 @@ function createPartsOn(
     runtime: sealing ? { ...runtime, logger: sealing.known.hideInLog(runtime.logger) } : runtime,
     parts,
     http: ports.http,
+    openKafka: ports.openKafka,
     personal: sealing?.personal,
     tenants: declared.tenants,
     watchCall: ports.watchCall,

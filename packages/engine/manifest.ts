@@ -4,27 +4,31 @@ import type { Route } from '@tradewind/chassis/http/route.ts';
 import { hasTail } from '@tradewind/chassis/http/router.ts';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import type { Service, ServiceRuntime } from '@tradewind/chassis/service.ts';
-import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
-import { pino } from 'pino';
-import { Registry } from 'prom-client';
 import { accessOf, taskTopologyOf, type ServiceAccess } from '@tradewind/declaration/access.ts';
+import { programsOf, type Program } from '@tradewind/declaration/programs/program.ts';
 import { toPublicRoute, type PublicRoute } from '@tradewind/declaration/public-route.ts';
 import { checkRoles } from '@tradewind/declaration/routes/roles.ts';
-import { createParts, createService } from './create-service.ts';
 import { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';
 import { defaultsOf, type ServicePorts } from '@tradewind/declaration/runtime/service-ports.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import { sourcesOf, type Source } from '@tradewind/declaration/sources/source.ts';
 import type { System } from '@tradewind/declaration/system.ts';
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { pino } from 'pino';
+import { Registry } from 'prom-client';
+import { createParts, createService } from './create-service.ts';
 
 /** A system described as JSON, so that the gateway, the charts and tools can use it without loading its code. */
 export interface Manifest extends Pick<
   System,
-  'name' | 'title' | 'version' | 'description' | 'counts' | 'roles' | 'platformRole'
+  'name' | 'title' | 'version' | 'description' | 'counts' | 'roles' | 'platformRole' | 'upstreams'
 > {
   /** Whether the system has tenants. */
   tenants?: true;
   services: ServiceManifest[];
   routes: PublicRoute[];
+  /** The programs of remote services and upstreams, if there are any. */
+  programs?: Program[];
 }
 
 export interface ServiceManifest extends ServiceAccess {
@@ -36,6 +40,8 @@ export interface ServiceManifest extends ServiceAccess {
   /** The names of the service's command queues. */
   queues: string[];
   groups: { name: string; parks: boolean }[];
+  /** The foreign topics that the service reads, if there are any. Their groups are among `groups`. */
+  sources?: Source[];
 }
 
 export type { PublicRoute };
@@ -70,7 +76,17 @@ export function manifestOf(system: System): Manifest {
     ...(tenants && tenantFieldsOf(system)),
     services: services.map(toServiceManifest),
     routes: offered,
+    ...programFieldsOf(system),
   };
+}
+
+function programFieldsOf(system: System): Pick<Manifest, 'programs' | 'upstreams'> {
+  const { name, roles = [], upstreams = [] } = system;
+  checkRoles(name, roles, upstreams);
+  const taken = upstreams.find(({ path }) => TAKEN_PATH.test(path));
+  if (taken) refuseDeclaration(`an upstream has the path ${taken.path}, which the platform needs for itself`);
+  const programs = programsOf(system);
+  return { ...(programs.length > 0 && { programs }), ...(upstreams.length > 0 && { upstreams }) };
 }
 
 /**
@@ -117,6 +133,7 @@ function tenantFieldsOf({ platformRole }: System): Pick<Manifest, 'tenants' | 'p
 
 function toServiceManifest(declared: DeclaredService): ServiceManifest {
   const { name, needs, correlatedBy } = declared;
+  const sources = sourcesOf(declared);
   return {
     name,
     ...(correlatedBy !== undefined && { correlatedBy }),
@@ -124,6 +141,7 @@ function toServiceManifest(declared: DeclaredService): ServiceManifest {
     ...accessOf(declared),
     queues: taskTopologyOf(declared).queues.map((queue) => queue.name),
     groups: needs.groups.map((group) => ({ name: group.name, parks: group.parks ?? false })),
+    ...(sources.length > 0 && { sources }),
   };
 }
 

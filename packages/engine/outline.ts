@@ -8,7 +8,18 @@ import type { System } from '@tradewind/declaration/system.ts';
 import { firstOf } from '@tradewind/declaration/tenants/tenants.ts';
 
 /** The kinds of parts that the outline lists by name. */
-const NAMED_KINDS = ['saga', 'aggregate', 'view', 'projection', 'worker', 'port', 'schedule', 'reaction', 'webhook'];
+const NAMED_KINDS = [
+  'saga',
+  'aggregate',
+  'view',
+  'projection',
+  'worker',
+  'port',
+  'schedule',
+  'reaction',
+  'webhook',
+  'source',
+];
 
 /** Describes a system for people, as JSON: the console draws it without the system's code. */
 export function outlineOf(system: System, { routes }: Pick<Manifest, 'routes'> = manifestOf(system)): Outline {

@@ -13,9 +13,12 @@ import { createAggregate } from './aggregates/create.ts';
 import { createStateRoute, createCommandRoute } from './aggregates/routes.ts';
 import { consumeCommands } from './commands/consume.ts';
 import { createDispatcher } from './commands/dispatcher.ts';
+import { readOwnEvent } from './programs/messages.ts';
+import { openRemote } from './programs/open.ts';
 import { createAnswerRoute } from './questions/answer.ts';
 import { sendQuestion } from './questions/ask.ts';
 import { createReaction } from './reactions/create.ts';
+import { createSource } from './sources/create.ts';
 import { createWebhook } from './webhooks/create.ts';
 import { createWorker } from './workers/create.ts';
 
@@ -29,6 +32,9 @@ export const partsEngine = {
   createWorker,
   createReaction,
   createWebhook,
+  createSource,
+  openRemote,
+  readOwnEvent,
   sendQuestion,
   createAnswerRoute,
   createSagaHost,

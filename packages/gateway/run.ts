@@ -1,8 +1,8 @@
 import { parseAddresses } from '@tradewind/balancer/discovery/address.ts';
-import { openPeers } from '@tradewind/service-runner/peers.ts';
 import { openPostgresRateLimit } from '@tradewind/resilience/postgres/rate-limiter.ts';
 import type { SharedRateLimit } from '@tradewind/resilience/rate-limiter.ts';
 import type { Rate } from '@tradewind/resilience/token-buckets.ts';
+import { openPeers } from '@tradewind/service-runner/peers.ts';
 import type { ServiceResources } from '@tradewind/service-runner/resources.ts';
 import { runService, type RunOptions } from '@tradewind/service-runner/run.ts';
 import type { z } from 'zod';
@@ -12,6 +12,7 @@ import { mountConsoleProxy, mountConsoleRedirect } from './express/console.ts';
 import { frontOf } from './express/front.ts';
 import { gateway, type GatewayManifest } from './service.ts';
 import { acceptsPlatformTokens, createTokenVerifier } from './tokens/system/open.ts';
+import { openUpstreams } from './upstreams/system/open.ts';
 
 type Settings = z.infer<ReturnType<typeof gatewayConfigOf>>;
 
@@ -31,6 +32,7 @@ export function runGateway(
         const ports = {
           http: await openPeers(settings, resources, locate),
           directory: await openDirectory(manifest.routes, settings, resources),
+          upstreams: await resources.open('upstreams', () => openUpstreams(manifest, env, resources.runtime)),
           tokens: createTokenVerifier(settings, resources.runtime, manifest),
           sharedRate: await openSharedRate(settings, limits.rate, resources),
         };

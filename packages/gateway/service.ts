@@ -1,17 +1,15 @@
 import { registerKeyMetrics } from '@tradewind/chassis/auth/metrics.ts';
 import type { TokenVerifier } from '@tradewind/chassis/auth/token-verifier.ts';
 import { createBaseHandler } from '@tradewind/chassis/http/base-handler.ts';
-import { bodyRulesOf, DEFAULT_BODY_LIMIT, type BodyRules } from '@tradewind/chassis/http/body-rules.ts';
+import { DEFAULT_BODY_LIMIT, type BodyRules } from '@tradewind/chassis/http/body-rules.ts';
 import { authorize } from '@tradewind/chassis/http/caller.ts';
-import { httpErrors, type HttpClient, type HttpRequest, type HttpResponse } from '@tradewind/chassis/http/client.ts';
+import type { HttpClient, HttpRequest, HttpResponse } from '@tradewind/chassis/http/client.ts';
 import { endToEndHeaders } from '@tradewind/chassis/http/end-to-end.ts';
 import { applyPreconditions } from '@tradewind/chassis/http/preconditions.ts';
 import type { Handler, RawRequest, RawResponse, RoutedRequest } from '@tradewind/chassis/http/raw.ts';
 import type { Caller } from '@tradewind/chassis/http/route.ts';
-import { answerUnrouted, createRouter, splitTarget } from '@tradewind/chassis/http/router.ts';
+import { answerUnrouted, splitTarget } from '@tradewind/chassis/http/router.ts';
 import type { TraceContext } from '@tradewind/chassis/http/trace-context.ts';
-import { traceFields } from '@tradewind/chassis/log-fields.ts';
-import { LogThrottle } from '@tradewind/chassis/log-throttle.ts';
 import type { Service, ServiceRuntime } from '@tradewind/chassis/service.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import type { Manifest, PublicRoute, ServiceManifest } from '@tradewind/engine/manifest.ts';
@@ -22,24 +20,30 @@ import { createAdmission } from './http/admission.ts';
 import { warnOfOmission, watchOmissions } from './http/all-tenants.ts';
 import { describeCalls } from './http/calls.ts';
 import { clientNetwork, createClientAddress } from './http/client-address.ts';
-import { createPublicDocument, withServer, type PublicApi } from './http/openapi.ts';
 import { toServiceHeaders } from './http/headers.ts';
 import { isLogRoute, LogReaders } from './http/log-readers.ts';
+import { createLoggedSend } from './http/logged-send.ts';
+import { createPublicDocument, withServer, type PublicApi } from './http/openapi.ts';
 import { isOutcomePending, OutcomeWaits } from './http/outcome-waits.ts';
 import { createPathPrefix, prefixLinks, type PathPrefix } from './http/path-prefix.ts';
-import { RequestsInFlight } from './http/requests-in-flight.ts';
 import { ReadWaits } from './http/read-waits.ts';
 import { createReadinessCheck } from './http/readiness.ts';
-import { partyOf } from './http/shares.ts';
+import { RequestsInFlight } from './http/requests-in-flight.ts';
+import { createChangingRouter, isServiceRoute } from './http/routing.ts';
+import { partyOf, type Party } from './http/shares.ts';
 import { createStartLines, type StartLimits } from './http/starts.ts';
 import { WebhookRefusals } from './http/webhook-refusals.ts';
 import { LiveStreams } from './live/live-streams.ts';
-import { prefersEventStream } from './live/request.ts';
 import type { StreamLimits } from './live/open-streams.ts';
+import { prefersEventStream } from './live/request.ts';
+import { createUpstreamForwarding, type Upstreams } from './upstreams/forward.ts';
+import type { Admitted } from './upstreams/request.ts';
 
 /** The parts of a system's manifest that the gateway reads. */
 export type GatewayManifest = PublicApi &
-  Pick<Manifest, 'roles' | 'tenants' | 'platformRole'> & { services: Pick<ServiceManifest, 'name' | 'correlatedBy'>[] };
+  Pick<Manifest, 'roles' | 'tenants' | 'platformRole' | 'upstreams'> & {
+    services: Pick<ServiceManifest, 'name' | 'correlatedBy'>[];
+  };
 
 export interface GatewayPorts {
   http: HttpClient;
@@ -48,6 +52,7 @@ export interface GatewayPorts {
   sharedRate?: SharedRateLimit | undefined;
   /** The source of routes that are discovered at run time. Without it, the routes are those of the manifest. */
   directory?: Directory | undefined;
+  upstreams?: Upstreams | undefined;
   /** The hints of the services, if those run in the gateway's process. Without it, whatever waits is polled for. */
   wakeup?: Wakeup | undefined;
 }
@@ -90,8 +95,6 @@ const DEFAULTS: GatewaySettings = {
   clientHeader: 'x-forwarded-for',
 };
 
-const LOG_INTERVAL_MS = 1_000;
-
 /** What is known of a request when it arrives. */
 interface Arrival {
   trace: TraceContext;
@@ -107,7 +110,7 @@ interface Arrival {
  */
 export function gateway(
   manifest: GatewayManifest,
-  { http, tokens, sharedRate, directory, wakeup }: GatewayPorts,
+  { http, tokens, sharedRate, directory, upstreams, wakeup }: GatewayPorts,
   runtime: ServiceRuntime,
   settings: Partial<GatewaySettings> = {},
 ): Gateway {
@@ -123,10 +126,14 @@ export function gateway(
   const document = createPublicDocument({ http, clock, api: publicApiOf(manifest, directory) });
   const readiness = createReadinessCheck([...correlators.keys()], http, clock);
   const routes = () => directory?.routes ?? manifest.routes;
-  const router = createChangingRouter(routes, bodyLimit);
+  const router = createChangingRouter(routes, bodyLimit, manifest.upstreams);
   const prefix = createPathPrefix({ configured: settings.pathPrefix ?? '', proxies, routes, logger: runtime.logger });
   registerKeyMetrics(tokens, runtime.metrics);
-  const { forward, interruptWaits } = createForwarding({ http, directory, wakeup, requests }, runtime, chosen);
+  const { forward, interruptWaits } = createForwarding(
+    { http, directory, upstreams, wakeup, requests },
+    runtime,
+    chosen,
+  );
   let id: string | undefined;
 
   const serve = async (entry: FoundRoute, raw: RawRequest, arrival: Arrival): Promise<RawResponse> => {
@@ -179,23 +186,33 @@ export function gateway(
 
 /** Creates the function that gets the answer to an admitted request. Whatever waits, waits here without a slot. */
 function createForwarding(
-  { http, directory, wakeup, requests }: Omit<GatewayPorts, 'tokens'> & { requests: RequestsInFlight },
+  { http, directory, upstreams, wakeup, requests }: Omit<GatewayPorts, 'tokens'> & { requests: RequestsInFlight },
   runtime: ServiceRuntime,
-  { timeoutMs, maxWaiting: limit, streams, starts }: GatewaySettings,
+  { timeoutMs, maxWaiting: limit, streams, starts, proxies, clientHeader }: GatewaySettings,
 ) {
   const { clock } = runtime;
-  const ask = createAsk(http, runtime);
-  const askListener = createAskListener(directory?.http ?? http, runtime);
+  const sendLogged = createLoggedSend(runtime);
+  const ask = (request: HttpRequest, caller: Caller) => sendLogged(http, request, caller);
+  const toUpstream = createUpstreamForwarding(upstreams, { clock, proxies, clientHeader });
   const logReaders = new LogReaders({ http, ask, clock, timeoutMs });
   const reads = new ReadWaits({ clock, wakeup, limit });
   const outcomes = new OutcomeWaits({ ask, clock, timeoutMs, wakeup, limit });
   const live = new LiveStreams({ http, ask, runtime, timeoutMs, reads, wakeup, limits: streams });
   const lineOf = createStartLines(starts, clock);
-  const forward = async (entry: FoundRoute, asked: Awaited<ReturnType<ReturnType<typeof createPrepare>>>) => {
+  /** A listener or an upstream checks no token, so its 401 is no sign of distrust. */
+  const forwardOutside = ({ listener, upstream }: FoundRoute, asked: Admitted, party: Party) => {
+    const send = (client: HttpClient, sent: HttpRequest) =>
+      requests.send(party, sent, (each) => sendLogged(client, each));
+    if (!listener) return upstream && toUpstream(upstream, asked, send);
+    authorize(asked.caller, listener);
+    return send(directory?.http ?? http, { ...asked.request, service: listener.origin });
+  };
+  const forward = async (entry: FoundRoute, asked: Admitted) => {
     const { raw, request, caller } = asked;
-    const { live: source, listener } = entry;
+    const { live: source } = entry;
     const party = partyOf(caller, request.client);
-    if (listener) return requests.send(party, request, (each) => askListener(each, caller, listener));
+    const outside = forwardOutside(entry, asked, party);
+    if (outside) return outside;
     if (isLogRoute(entry)) return logReaders.read(request, caller);
     const send = (sent: HttpRequest) => requests.send(party, sent, (each) => ask(each, caller));
     if (source !== undefined)
@@ -236,17 +253,6 @@ function untilReached(readiness: ReturnType<typeof createReadinessCheck>): () =>
   };
 }
 
-/** Creates a router that is rebuilt whenever `current` returns a different array. */
-function createChangingRouter(current: () => readonly FoundRoute[], bodyLimit: number) {
-  const compile = (routes: readonly FoundRoute[]) => ({
-    routes,
-    find: createRouter<RoutedOperation>([...routes, ...ownOperations]),
-    limitOf: bodyRulesOf(routes, bodyLimit).limitOf,
-  });
-  let router = compile(current());
-  return () => (router.routes === current() ? router : (router = compile(current())));
-}
-
 /** Returns the routes for the OpenAPI document. Those of listeners are left out, since they have no document. */
 function publicApiOf(manifest: PublicApi, directory: Directory | undefined): PublicApi {
   return {
@@ -255,62 +261,6 @@ function publicApiOf(manifest: PublicApi, directory: Directory | undefined): Pub
       return directory?.routes.filter(({ listener }) => !listener) ?? manifest.routes;
     },
   };
-}
-
-/**
- * Creates the function that forwards a request to a listener. It throws Problem `forbidden` for a caller without the
- * listener's roles.
- */
-function createAskListener(http: HttpClient, runtime: ServiceRuntime) {
-  const ask = createAsk(http, runtime);
-  return (request: HttpRequest, caller: Caller, { origin, roles }: NonNullable<FoundRoute['listener']>) => {
-    authorize(caller, { roles });
-    return ask({ ...request, service: origin }, caller);
-  };
-}
-
-/** Sends a request to its service, and logs a failure. */
-function createAsk(http: HttpClient, { clock, logger }: ServiceRuntime) {
-  const failures = new LogThrottle(clock, LOG_INTERVAL_MS);
-
-  /** Logs once a second for each service, so that an outage does not add a line for each request. */
-  const logFailure = ({ service, headers }: HttpRequest, error: unknown): void => {
-    if (!failures.count(service)) return;
-    logger.warn({ err: error, service, ...traceFields(headers['traceparent']) }, 'a service did not answer');
-  };
-
-  return async (request: HttpRequest, caller: Caller): Promise<HttpResponse> => {
-    try {
-      const answer = await http.send(request);
-      rejectDistrust(answer, caller);
-      return answer;
-    } catch (error) {
-      if (!httpErrors.is(error, 'http-aborted')) logFailure(request, error);
-      throw error;
-    }
-  };
-}
-
-/**
- * Throws if a service answers 401 to a caller whose token the gateway has verified. That means that the service does
- * not trust the gateway.
- */
-function rejectDistrust({ status, rest }: HttpResponse, { role }: Caller): void {
-  if (status !== 401 || role === 'anonymous') return;
-  rest?.destroy();
-  throw httpErrors.error('http-unreachable', 'it does not trust the gateway: check that CALLERS_SECRET is the same');
-}
-
-/** The operations that the gateway answers itself. */
-const ownOperations = [
-  { method: 'GET', path: '/openapi.json' },
-  { method: 'GET', path: '/calls' },
-] as const;
-
-type RoutedOperation = FoundRoute | (typeof ownOperations)[number];
-
-function isServiceRoute(entry: RoutedOperation): entry is FoundRoute {
-  return 'service' in entry;
 }
 
 function jsonResponse(body: string): RawResponse {

@@ -5,11 +5,33 @@ import { Gauge, type Registry } from 'prom-client';
 import type { GroupLag, Log, Subscription } from './port.ts';
 import { lagIn } from './total-lag.ts';
 
+/** A service with sources reads several logs, whose groups share the metrics. */
+const registered = new WeakMap<Registry, ReturnType<typeof register>>();
+
 /** Wraps the log's `subscribe` with metrics for each consumer group's lag, and this process's partitions and records. */
 export function measureConsumers(
   log: Pick<Log, 'subscribe' | 'lag'>,
   { clock, metrics }: { clock: Clock; metrics: Registry },
 ): Log['subscribe'] {
+  const { consumers, tallyOf } = registered.get(metrics) ?? register(metrics);
+  registered.set(metrics, { consumers, tallyOf });
+  return async (subscription, handle) => {
+    const { group } = subscription;
+    const [done, failed] = [tallyOf({ group, outcome: 'done' }), tallyOf({ group, outcome: 'failed' })];
+    const reading = await log.subscribe(subscription, (batch) => {
+      const handling = handle(batch);
+      handling.then(
+        () => (done.value += batch.length),
+        () => (failed.value += batch.length),
+      );
+      return handling;
+    });
+    consumers.push({ group, readLag: shareRead(clock, () => lagIn(log, group, subscription.topics)), reading });
+    return reading;
+  };
+}
+
+function register(metrics: Registry) {
   const consumers: { group: string; readLag: () => Promise<GroupLag[] | undefined>; reading: Subscription }[] = [];
   const labelNames = ['group', 'topic'];
   const registers = [metrics];
@@ -43,18 +65,5 @@ export function measureConsumers(
     { name: 'log_records_handled_total', help, labelNames: ['group', 'outcome'] },
     metrics,
   );
-  return async (subscription, handle) => {
-    const { group } = subscription;
-    const [done, failed] = [tallyOf({ group, outcome: 'done' }), tallyOf({ group, outcome: 'failed' })];
-    const reading = await log.subscribe(subscription, (batch) => {
-      const handling = handle(batch);
-      handling.then(
-        () => (done.value += batch.length),
-        () => (failed.value += batch.length),
-      );
-      return handling;
-    });
-    consumers.push({ group, readLag: shareRead(clock, () => lagIn(log, group, subscription.topics)), reading });
-    return reading;
-  };
+  return { consumers, tallyOf };
 }

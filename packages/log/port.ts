@@ -126,6 +126,8 @@ export interface SubscribeOptions {
    * such record, or with the next poll. Default: each record is.
    */
   isUrgent?: ((envelope: Envelope) => boolean) | undefined;
+  /** On Kafka: the topics hold no envelopes, so each record is put into one, by [wrapForeign](foreign.ts). */
+  isForeign?: boolean;
   /** Where a group without a position starts. Default `beginning`. */
   from?: 'beginning' | 'end';
   /**

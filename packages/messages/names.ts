@@ -37,3 +37,8 @@ export function pascalCase(name: string): string {
 export function topicsOfEvents(events: readonly { service: string }[]): string[] {
   return [...new Set(events.map(({ service }) => topicOf(service)))];
 }
+
+/** Returns the name of an environment variable, such as `ORDER_HISTORY_URL` for `order-history` and `URL`. */
+export function toVariable(name: string, suffix: string): string {
+  return `${name.replaceAll('-', '_').toUpperCase()}_${suffix}`;
+}

@@ -1,9 +1,10 @@
+import { parseAddresses } from '@tradewind/balancer/discovery/address.ts';
+import { strategyNames } from '@tradewind/balancer/strategies/strategy.ts';
 import { configErrors, count, readConfig } from '@tradewind/chassis/config.ts';
 import { KEEP_ALIVE_TIMEOUT_MS } from '@tradewind/chassis/http/express/listen.ts';
 import { isPostgresUrl } from '@tradewind/chassis/postgres/hosts.ts';
-import { parseAddresses } from '@tradewind/balancer/discovery/address.ts';
-import { strategyNames } from '@tradewind/balancer/strategies/strategy.ts';
-import { PARTITIONS } from '@tradewind/messages/names.ts';
+import { kafkaConfig } from '@tradewind/log/kafka/config.ts';
+import { PARTITIONS, toVariable } from '@tradewind/messages/names.ts';
 import { z } from 'zod';
 
 // Settings that several services share, by the names of their environment variables.
@@ -140,31 +141,11 @@ export const databaseConfig = {
 export const logConfig = {
   LOG: z.enum(['kafka', 'postgres']).default('kafka').describe('Backend of the log'),
   LOG_DATABASE_URL: databaseUrl.optional().describe('With `LOG=postgres`: the database of the log'),
-  KAFKA_BROKERS: z.string().optional().describe('With `LOG=kafka`: `host:port`, several separated by commas'),
-  KAFKA_CLIENT: z.enum(['kafkajs', 'platformatic']).default('kafkajs').describe('Client library'),
+  ...kafkaConfig,
   KAFKA_EXTERNAL_TOPICS: z
     .string()
     .optional()
     .describe('Topics that other releases create, separated by commas. While one is missing, it counts as empty'),
-  KAFKA_CA_FILE: file
-    .optional()
-    .describe("Certificate of the authority that signed the brokers' (PEM); TLS is used when it is set"),
-  KAFKA_TLS: z
-    .enum(['true', 'false'])
-    .default('false')
-    .describe('Use TLS without `KAFKA_CA_FILE`, and trust the authorities that Node.js knows'),
-  KAFKA_CERT_FILE: file
-    .optional()
-    .describe(
-      'Client certificate (PEM), for brokers that ask for one; TLS is used when it is set. A renewed file counts from the next connection',
-    ),
-  KAFKA_KEY_FILE: file.optional().describe('Private key of `KAFKA_CERT_FILE` (PEM, not encrypted)'),
-  KAFKA_MECHANISM: z
-    .enum(['plain', 'scram-sha-256', 'scram-sha-512'])
-    .default('scram-sha-512')
-    .describe('SASL mechanism'),
-  KAFKA_USERNAME: z.string().optional().describe('SASL user; if unset, SASL is not used'),
-  KAFKA_PASSWORD: z.string().optional().describe('Password of `KAFKA_USERNAME`'),
 };
 
 /** The settings of every process that creates topics. */
@@ -218,7 +199,7 @@ type Settings<Shape extends z.ZodRawShape> = z.infer<z.ZodObject<Shape>>;
 
 /** Returns the variable that says where another service listens: `INVENTORY_URL` for `inventory`. */
 export function peerVariable(service: string): string {
-  return `${service.replaceAll('-', '_').toUpperCase()}_URL`;
+  return toVariable(service, 'URL');
 }
 
 /**

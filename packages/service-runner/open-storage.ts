@@ -30,7 +30,7 @@ export interface StorageOptions {
 
 export type Storage = Pick<
   ServicePorts,
-  'store' | 'lot' | 'keys' | 'adapters' | 'continuity' | 'restorable' | 'placeLog'
+  'store' | 'lot' | 'keys' | 'adapters' | 'continuity' | 'restorable' | 'placeLog' | 'openKafka'
 > & {
   hasPendingWork?: ((soon: number) => Promise<boolean>) | undefined;
   pendingWork: { store: PendingWork | undefined; lot: PendingWork | undefined };
@@ -114,6 +114,7 @@ async function openAdapters(
     lot,
     keys,
     adapters,
+    openKafka: async (source) => (await import('./open-log.ts')).openKafkaOf(source, settings, resources),
   };
 }
 

@@ -1,10 +1,12 @@
 import { createRouter } from '@tradewind/chassis/http/router.ts';
-import { manifestOf } from '@tradewind/engine/manifest.ts';
 import { defaultsOf, type SettingValues } from '@tradewind/declaration/runtime/service-ports.ts';
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import type { Workload } from '@tradewind/declaration/workload.ts';
+import { manifestOf } from '@tradewind/engine/manifest.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { z } from 'zod';
+import { PROGRAM_SECRET } from './client/outsiders.ts';
 import type { Driver } from './driver.ts';
 import { faultTargetsOf } from './plan/targets.ts';
 import type { PreparedSystem } from './runtime/simulation.ts';
@@ -30,7 +32,10 @@ export function toSimulated(system: System, given: Workload | Driver | undefined
 }
 
 function readSettings({ services }: System, given: Record<string, string>): Map<string, SettingValues> {
-  const values = new Map(services.map((each) => [each.name, defaultsOf(each)]));
+  const secretOf = ({ remote }: DeclaredService) => remote && { [remote.program.secretVariable]: PROGRAM_SECRET };
+  const values = new Map<string, SettingValues>(
+    services.map((each) => [each.name, { ...defaultsOf(each), ...secretOf(each) }]),
+  );
   for (const [name, text] of Object.entries(given)) {
     const schemas = services.flatMap((each) =>
       each.settings[name] ? [[each.name, each.settings[name]] as const] : [],

@@ -12,6 +12,7 @@ import { describePartners, partnersOf } from '@tradewind/declaration/system/part
 import { manifestOf } from '@tradewind/engine/manifest.ts';
 import { admissionConfig, toGatewaySettings } from '@tradewind/gateway/config.ts';
 import { gateway } from '@tradewind/gateway/service.ts';
+import { openUpstreams } from '@tradewind/gateway/upstreams/system/open.ts';
 import type { Environment } from '@tradewind/running-system/local-config.ts';
 import type { StorageOptions } from '@tradewind/service-runner/open-storage.ts';
 import type { TracerOptions } from '@tradewind/tracing/open-tracer.ts';
@@ -76,7 +77,9 @@ export function assemble(options: AssemblyOptions) {
     const services = await composeAll(options, compose);
 
     const runtime = await runtimes.open('gateway');
-    const ports = { http: calls.openClient(runtime), tokens, wakeup: brokers.wakeup };
+    const upstreams = await openUpstreams(system, env, runtime);
+    closing.push(upstreams.close);
+    const ports = { http: calls.openClient(runtime), tokens, upstreams, wakeup: brokers.wakeup };
     const door = gateway(manifestOf(system), ports, runtime, limits);
     await amongOthers?.untilAwake();
     const running = await startAll([...services.map(({ component }) => component), door], logger);

@@ -32,6 +32,7 @@ const LOADERS = new Map<string, () => Promise<AddBuiltIn>>([
   ['recover', async () => (await import('./commands/recover/recover.ts')).recover],
   ['personal-data', async () => (await import('./commands/personal-data/personal-data.ts')).personalData],
   ['contracts', async () => (await import('./commands/contracts/contracts.ts')).contracts],
+  ['programs', async () => (await import('./commands/programs.ts')).programs],
   ['log-level', async () => (await import('./commands/log-level.ts')).logLevel],
   ['token', async () => (await import('./commands/token.ts')).token],
   ['asyncapi', async () => (await import('./commands/asyncapi.ts')).asyncApi],

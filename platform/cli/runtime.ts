@@ -26,6 +26,7 @@ await runCommandLine({
     'test',
     'simulate',
     'rehearse',
+    'programs',
     'generate',
     'cluster',
     'deploy',

@@ -47,7 +47,11 @@ export function partsIn(routes: readonly RouteName[]) {
   const personal = find('POST', /^\/personal-data\/([^/{]+)\/erasures$/);
   const archives = find('POST', /^\/dead-letters\/([^/{]+)\/archive$/);
   const aggregates = find('GET', /^\/aggregates\/([^/{]+\.[^/{]+)\/\{id\}$/);
+  const sources = groups.some((name) => name.includes('.source.'))
+    ? find('POST', /^\/sources\/([^/{]+)\/records$/)
+    : [];
   const roots = [
+    ...sources.map((name) => `/sources/${name}/`),
     ...aggregates.map((name) => `/aggregates/${name}/`),
     ...personal.map((name) => `/personal-data/${name}/`),
     ...find('GET', /^(\/log\/[^/{]+)$/).map((path) => `${path}/`),
@@ -57,5 +61,5 @@ export function partsIn(routes: readonly RouteName[]) {
     ...groups.map((name) => `/parked/${name}/`),
   ];
   const isGenerated = ({ path }: RouteName): boolean => roots.some((root) => `${path}/`.startsWith(root));
-  return { sagas, aggregates, views, projections, withTables, groups, personal, archives, isGenerated };
+  return { sagas, aggregates, views, projections, withTables, groups, sources, personal, archives, isGenerated };
 }

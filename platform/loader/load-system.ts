@@ -1,15 +1,12 @@
 import path from 'node:path';
 import { loadSystem, type LoadedSystem } from '@tradewind/declaration/system/load.ts';
 import { DescribedFault } from './faults/describe-fault.ts';
+import type { StandInOptions } from './stand-ins/add.ts';
 import { noteImport } from './user-modules.ts';
 
-export interface LoadOptions {
+export interface LoadOptions extends StandInOptions {
   /** Whether to create the parts too, which loads the engine. */
   checksRoutes?: boolean;
-  /** Whether stand-ins take the place of external services. Production must never set it. */
-  withStandIns?: boolean;
-  /** See `addStandIns`. */
-  newer?: LoadedSystem;
 }
 
 /**
@@ -19,14 +16,15 @@ export interface LoadOptions {
  */
 export async function loadSystemFile(
   file: string,
-  { checksRoutes = true, withStandIns = false, newer }: LoadOptions = {},
+  { checksRoutes = true, withStandIns = false, ...others }: LoadOptions = {},
 ): Promise<LoadedSystem> {
   noteImport(path.resolve(file));
   try {
     const own = await loadSystem(file);
+    const hasRemotes = own.services.some(({ remote }) => remote);
     const system =
-      withStandIns && (own.external ?? own.standIns)
-        ? await (await import('./stand-ins/add.ts')).addStandIns(own, newer)
+      (withStandIns && (own.external ?? own.standIns)) || (others.withoutPrograms && hasRemotes)
+        ? await (await import('./stand-ins/add.ts')).addStandIns(own, { withStandIns, ...others })
         : own;
     if (checksRoutes) (await import('@tradewind/engine/manifest.ts')).manifestOf(system);
     return system;

@@ -1,7 +1,8 @@
 import path from 'node:path';
 import { readConfig } from '@tradewind/chassis/config.ts';
+import { programsOf, type Program } from '@tradewind/declaration/programs/program.ts';
+import { upstreamSettings } from '@tradewind/declaration/programs/upstream.ts';
 import type { System } from '@tradewind/declaration/system.ts';
-import { readSettings } from '@tradewind/engine/create-service.ts';
 import { admissionConfig } from '@tradewind/gateway/config.ts';
 import { readWholeNumber } from '@tradewind/host/read-whole-number.ts';
 import { readPartitions } from '@tradewind/service-runner/config.ts';
@@ -40,7 +41,13 @@ export function readLocalConfig(system: System, env: Environment): LocalConfig {
   const port = readWholeNumber(env, 'PORT', { fallback: 8080, low: 0, high: 65_535 });
   readConfig(z.object({ ...admissionConfig, ...startConfig }), env);
   readPartitions(env);
-  for (const each of system.services) readSettings(each, env);
+  const started = programsOf(system).filter((each) => isStartedHere(each, env));
+  const chosenLater = started.flatMap((each) => [each.urlVariable, each.secretVariable]).filter((name) => !env[name]);
+  for (const settings of [...system.services.map((each) => each.settings), upstreamSettings(system)])
+    readConfig(
+      z.object(Object.fromEntries(Object.entries(settings).filter(([name]) => !chosenLater.includes(name)))),
+      env,
+    );
   const count = readWholeNumber(env, 'REPLICAS', { fallback: 1, low: 1, high: 5 });
   const { replicated = system.services.map(({ name }) => name) } = system;
   return {
@@ -49,6 +56,11 @@ export function readLocalConfig(system: System, env: Environment): LocalConfig {
     ...(count > 1 && { replicas: { ...Object.fromEntries(replicated.map((name) => [name, count])), gateway: 2 } }),
     env,
   };
+}
+
+/** Whether a platform on this machine runs a program's command. An address in the environment takes its place. */
+export function isStartedHere({ start, urlVariable }: Program, env: Environment): boolean {
+  return start !== undefined && !env[urlVariable];
 }
 
 /** Returns the environment variables that are set and whose names pass `wanted`. */

@@ -4,6 +4,7 @@ import { requireDatabaseUrl } from '@tradewind/running-system/brokers.ts';
 import type { Announcement } from '@tradewind/running-system/connection-info.ts';
 import type { Replicas } from '@tradewind/running-system/local-config.ts';
 import type { RunningServices } from '@tradewind/running-system/platform.ts';
+import { withPrograms } from '@tradewind/running-system/programs/run.ts';
 import type { OneProcessOptions } from './one-process.ts';
 
 export interface ServicesOptions extends OneProcessOptions {
@@ -22,7 +23,10 @@ export async function startServices({
   ...options
 }: ServicesOptions): Promise<RunningServices> {
   for (const line of describePartners(partnersOf(options.system))) options.say(line);
-  if (!replicas) return (await import('./pausable.ts')).startPausable({ ...options, logLevel }, options.say);
+  if (!replicas)
+    return withPrograms({ ...options, logLevel }, async (all) =>
+      (await import('./pausable.ts')).startPausable(all, all.say),
+    );
   const { startFleet } = await import('@tradewind/compose/fleet/fleet.ts');
   const { databases } = options;
   return startFleet({

@@ -9,7 +9,7 @@ const project = new InstallFolder().useSharedInstall();
 beforeEach(() => cpSync(path.join(ROOT, 'examples/parcels/shipping'), project.folder, { recursive: true }));
 afterAll(() => project.remove());
 
-const STOOD_IN = 'Stand-ins take the place of these external services: billing, routing.';
+const STOOD_IN = 'Stand-ins take the place of these services: billing, routing.';
 const MISSING = 'are missing, so nothing answers for them: billing, routing.';
 const edit = (file: string, find: string | RegExp, replace: string) =>
   project.write(file, project.read(file).replace(find, replace));

@@ -1,21 +1,27 @@
-import { invariant, standIn, system } from 'tradewind';
+import { invariant, standIn, system, upstream } from 'tradewind';
 import { billing, routing, shipping } from './contracts.ts';
 
-const paidIfShipped = invariant('a parcel is paid if, and only if, it is shipped', {
-  from: [shipping, billing],
+const paidIfShipped = invariant('a parcel is paid and routed if, and only if, it is shipped', {
+  from: [shipping, billing, routing],
   key: 'parcelId',
-  initial: { paid: false, shipped: false },
+  initial: { charges: 0, slots: 0, shipments: 0 },
   on: {
-    Charged: (state) => ({ ...state, paid: true }),
-    Refunded: (state) => ({ ...state, paid: false }),
-    Shipped: (state) => ({ ...state, shipped: true }),
+    Charged: (state) => ({ ...state, charges: state.charges + 1 }),
+    Refunded: (state) => ({ ...state, charges: state.charges - 1 }),
+    Routed: (state) => ({ ...state, slots: state.slots + 1 }),
+    Released: (state) => ({ ...state, slots: state.slots - 1 }),
+    Shipped: (state) => ({ ...state, shipments: state.shipments + 1 }),
   },
-  holds: ({ paid, shipped }) => paid === shipped,
+  holds: ({ charges, slots, shipments }) => charges === shipments && slots === shipments,
 });
 
+const claims = upstream('claims', { roles: ['customer'], start: 'node claims/app.js', build: './claims' });
+
 export default system('parcels', {
-  services: ['./shipping.ts'],
-  external: [billing, routing],
-  standIns: [standIn(routing, { Routed: ({ town }) => ({ depot: `${town} Central` }) })],
+  services: ['./shipping.ts', './routing.ts'],
+  upstreams: [claims],
+  external: [billing],
+  standIns: [standIn(routing, { Routed: () => ({ slot: 1 }) })],
   invariants: [paidIfShipped],
+  workload: './workload.ts',
 });

@@ -1,3 +1,4 @@
+import type { HttpClient } from '@tradewind/chassis/http/client.ts';
 import { createUndiciHttpClient } from '@tradewind/chassis/http/undici/client.ts';
 import { createServicesClient, type ServicesClient, type ServicesClientOptions } from '../services-client.ts';
 
@@ -7,13 +8,19 @@ import { createServicesClient, type ServicesClient, type ServicesClientOptions }
  */
 const MAX_CONNECTIONS = 10_000;
 
-/** Opens an HTTP client for the replicas of services, with keep-alive connections. */
-export function openServicesClient(options: ServicesClientOptions): ServicesClient {
+/**
+ * Opens an HTTP client for the replicas of services, with keep-alive connections.
+ * @param adaptProbes for replicas that tell their health in another way than by `/health/ready`.
+ */
+export function openServicesClient(
+  options: ServicesClientOptions,
+  adaptProbes = (probes: HttpClient) => probes,
+): ServicesClient {
   const { clock } = options;
   const onHangUp = (origin: string): void => client.observeHangUp(origin);
   const http = createUndiciHttpClient({ clock, connections: MAX_CONNECTIONS, onHangUp });
   const probes = createUndiciHttpClient({ clock, connections: 2, onHangUp });
-  const client = createServicesClient({ ...options, http, probes, lightSignals: true });
+  const client = createServicesClient({ ...options, http, probes: adaptProbes(probes), lightSignals: true });
   return {
     ...client,
     async close() {

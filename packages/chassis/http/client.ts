@@ -35,6 +35,8 @@ export interface HttpRequest {
   isWithinShare?: boolean;
   /** Whether a large response may be streamed as `rest`. The caller must then read or cancel that stream. */
   acceptsRest?: boolean;
+  /** With `acceptsRest`: a successful response of unknown length is streamed from its first byte. */
+  streamsAtOnce?: boolean;
   /** The `again` of the response that this same request got before. An adapter that uses sockets ignores it. */
   again?: RawResponse['again'] | undefined;
 }

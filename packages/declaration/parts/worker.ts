@@ -1,6 +1,7 @@
 import type { CommandType, DataOf, Named } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { toMilliseconds, type Duration } from '@tradewind/messages/duration.ts';
+import type { Lineage } from '@tradewind/messages/envelope.ts';
 import { kebabCase } from '@tradewind/messages/names.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import type { RetryPolicy } from '@tradewind/tasks/port.ts';
@@ -22,6 +23,8 @@ export interface WorkContext extends Pick<PartContext, 'use' | 'runtime' | 'http
   undoes: string | undefined;
   /** Aborts when the runtime stops waiting for this call: at its deadline, or when the process stops. */
   signal: AbortSignal;
+  /** The command's correlation id and trace context, to pass on to the external system. */
+  lineage?: Pick<Lineage, 'correlationid' | 'traceparent'>;
 }
 
 export type Worked = Decided<Named> | void;

@@ -15,7 +15,11 @@ export const BUILT_IN_ROLES: readonly string[] = [
  * Checks the roles that a system declares, and that its routes name no others.
  * @throws CodedError `declaration-invalid`
  */
-export function checkRoles(system: string, own: readonly string[], routes: readonly Route[]): void {
+export function checkRoles(
+  system: string,
+  own: readonly string[],
+  routes: readonly Pick<Route, 'path' | 'roles'>[],
+): void {
   if (!Array.isArray(own) || own.some((role: unknown) => typeof role !== 'string' || !ROLE_NAME.test(role)))
     refuseDeclaration(`the roles of ${system} must be a list of names, each of up to 64 letters, digits and _ . : / -`);
   const taken = own.find((role: string) => BUILT_IN_ROLES.includes(role));

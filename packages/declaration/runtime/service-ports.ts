@@ -33,6 +33,7 @@ export interface ServicePorts {
    * @returns whether it does
    */
   placeLog?: ((service: { derivesEvents: boolean; agreesWithLog: boolean }) => Promise<boolean>) | undefined;
+  openKafka?: PartContext['openKafka'];
   tasks?: Tasks | undefined;
   /** The parking lot for records that cannot be handled. It is stored in the service's own database. */
   lot?: ParkingLot | undefined;

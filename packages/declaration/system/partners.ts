@@ -14,7 +14,7 @@ export function partnersOf({ stoodInFor = [], external = [] }: System): Partners
 
 export function describePartners({ stoodInFor, missing }: Partners): string[] {
   return [
-    ...(stoodInFor?.length ? [`Stand-ins take the place of these external services: ${stoodInFor.join(', ')}.`] : []),
+    ...(stoodInFor?.length ? [`Stand-ins take the place of these services: ${stoodInFor.join(', ')}.`] : []),
     ...(missing?.length
       ? [
           `These external services are missing, so nothing answers for them: ${missing.join(', ')}. In development, STAND_INS=on gives \`start\` stand-ins.`,

@@ -10,7 +10,7 @@ import { toStoredName, type Renamable } from '../stored-names.ts';
 import type { Verification } from './verification.ts';
 
 /** A command of a contract, or an event of it that has the field `Key`. */
-type WebhookMessage<C extends Contract, Key extends string> =
+export type WebhookMessage<C extends Contract, Key extends string> =
   ReturnType<C['commands'][keyof C['commands']]> | (EventIn<C> & { data: Record<Key, string> });
 
 export interface WebhookDefinition<Header extends string, Delivery, Key, Result, Item>

@@ -78,7 +78,7 @@ export function createCommandRoute(
   route: RouteSpec,
   context: PartContext,
 ): CreatedPart<undefined> {
-  const aggregate = findAggregate(context, command, route);
+  const aggregate = findAggregate(context, command, `POST ${route.path}`);
   const reader = new WriteRequest(command.definition.schema, route, aggregate.rules.id);
   checkOwner(route, ...ownedFieldsOf(aggregate.rules));
   checkShown(route, eventFieldsOf(context), `an event of ${context.contract.service}`);
@@ -179,11 +179,11 @@ function eventFieldsOf({ contract }: PartContext): string[] {
   );
 }
 
-export function findAggregate({ parts }: PartContext, command: CommandType, { path }: RouteSpec): AggregatePart {
+export function findAggregate({ parts }: PartContext, command: CommandType, taker: string): AggregatePart {
   const aggregates = parts.filter((part): part is AggregatePart => part.kind === 'aggregate');
   return (
     aggregates.find(({ commands }) => commands.some((each) => nameOf(each) === nameOf(command))) ??
-    refuseDeclaration(`POST ${path} takes ${nameOf(command)}, which no aggregate of its service decides: use a saga`)
+    refuseDeclaration(`${taker} takes ${nameOf(command)}, which no aggregate of its service decides: use a saga`)
   );
 }
 

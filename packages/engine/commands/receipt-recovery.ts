@@ -41,7 +41,7 @@ export class ReceiptRecovery {
   #hasWritten(stream: string): boolean {
     const owns = ({ kind, storedAs: name }: Part) =>
       (kind === 'aggregate' && stream.startsWith(`${name}-`)) ||
-      ((kind === 'worker' || kind === 'webhook') && stream.startsWith(`${name}:`));
+      (['worker', 'webhook', 'source'].includes(kind) && stream.startsWith(`${name}:`));
     return stream.startsWith('answers:') || this.#parts.context.parts.some(owns);
   }
 }

@@ -1,15 +1,12 @@
 import { actAs } from '@tradewind/chassis/acting.ts';
-import { subjectToId } from '@tradewind/chassis/auth/subject.ts';
 import { defineRoute, type Route, type RouteRequest } from '@tradewind/chassis/http/route.ts';
 import type { Decided } from '@tradewind/declaration/commands/own-events.ts';
 import type { PartContext, CreatedPart } from '@tradewind/declaration/part.ts';
 import { describeRoute } from '@tradewind/declaration/routes/describe-route.ts';
 import { toRouteSpec, type RouteSpec } from '@tradewind/declaration/routes/route.ts';
 import { answerRefusals } from '@tradewind/declaration/routes/write-request.ts';
-import { toStoredTenant } from '@tradewind/declaration/tenants/tenants.ts';
 import type { WebhookDefinition } from '@tradewind/declaration/webhooks/webhook.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
-import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { z } from 'zod';
 import { Deliveries, OUTCOMES, type Entry } from './deliveries.ts';
 import { Verifier } from './verifier.ts';
@@ -21,21 +18,22 @@ export function createWebhook<Header extends string, Delivery extends object, It
   context: PartContext,
 ): CreatedPart<undefined> {
   const { headers, key, bodyLimit, summary = `The webhook ${name}.` } = definition;
-  if (context.tenants && !definition.tenant)
-    refuseDeclaration(`the webhook ${name} needs the function tenant, since ${context.contract.service} has tenants`);
-  const deliveries = new Deliveries(context, { name, storedAs, key, route });
+  const deliveries = new Deliveries(context, { kind: 'webhook', name, storedAs, key, tenant: definition.tenant });
   const verifier = new Verifier(context, name, definition);
   const toEntry = (item: Item): Entry => ({
     id: () => definition.id(item),
-    tenant: () => context.tenants && toStoredTenant(context.tenants, readTenant(name, definition.tenant?.(item))),
-    messages: () => [definition.handle(item) || []].flat(),
+    tenant: () => definition.tenant?.(item),
+    messages: () => definition.handle(item),
   });
   const take = async (request: RouteRequest) => {
     const read = await verifier.read(request);
     if ('answer' in read) return read.answer;
     const entries = splitDelivery<Item>(name, read.delivery, definition).map(toEntry);
     const principal = { authtype: 'service_account', authid: name } as const;
-    return { status: 200, body: { outcome: await actAs(principal, () => deliveries.take(entries, request)) } };
+    return {
+      status: 200,
+      body: { outcome: await actAs(principal, () => deliveries.take(entries, request.traceparent)) },
+    };
   };
   const post = defineRoute({
     ...describeRoute(context, route, summary),
@@ -80,10 +78,4 @@ function splitDelivery<Item>(
   const items = definition.split ? definition.split(delivery) : [delivery];
   if (!Array.isArray(items)) throw new TypeError(`the function split of the webhook ${webhook} must return a list`);
   return items as Item[];
-}
-
-/** Reads a tenant as that of a token is read. */
-function readTenant(webhook: string, tenant: unknown): string {
-  if (typeof tenant === 'string' && tenant !== '' && tenant.isWellFormed()) return subjectToId(tenant);
-  throw new TypeError(`the function tenant of the webhook ${webhook} must return a text that is not empty`);
 }

@@ -1,17 +1,17 @@
 import { hash } from 'node:crypto';
-import type { RouteRequest } from '@tradewind/chassis/http/route.ts';
+import { subjectToId } from '@tradewind/chassis/auth/subject.ts';
 import { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
 import { mapInBatches } from '@tradewind/chassis/map-in-batches.ts';
 import { receiptSettings } from '@tradewind/declaration/commands/dispatcher.ts';
-import { checkEvents, checkMadeData, EventWriter } from '@tradewind/declaration/commands/own-events.ts';
+import { checkEvents, checkMadeData, EventWriter, type Decided } from '@tradewind/declaration/commands/own-events.ts';
 import { isStreamId, readStreamId } from '@tradewind/declaration/commands/stream-id.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
-import type { RouteSpec } from '@tradewind/declaration/routes/spec.ts';
-import { toLineage } from '@tradewind/declaration/routes/write-request.ts';
+import { toStoredTenant } from '@tradewind/declaration/tenants/tenants.ts';
 import { withLevels } from '@tradewind/event-store/joint-append.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 import { scopedId, tenantField } from '@tradewind/messages/tenant.ts';
@@ -29,17 +29,20 @@ const ENTRIES_AT_ONCE = 32;
 /** A delivery, or one item of a batch. Each function calls the user's code. */
 export interface Entry {
   id(): string;
-  tenant(): string | undefined;
-  messages(): Named[];
+  tenant(): unknown;
+  messages(): Decided<Named>;
 }
 
-interface Source {
+/** The webhook or source that entries come through. */
+interface Inlet {
+  kind: 'webhook' | 'source';
   name: string;
-  /** The webhook's name in receipts and streams. */
+  /** The inlet's name in receipts and streams. */
   storedAs: string;
-  /** The field by which the webhook's events are ordered. */
-  key: string | undefined;
-  route: RouteSpec;
+  /** The field by which the inlet's events are ordered. */
+  key?: string | undefined;
+  /** The declared function `tenant`, if there is one. */
+  tenant?: unknown;
 }
 
 /** A checked message, the id of the thing that it is about, and the executor that turns it into a write. */
@@ -50,18 +53,22 @@ interface Addressed {
 }
 
 /**
- * Gives each message of a webhook's deliveries one effect. A message leaves a receipt, as a saga's command does: unlike the
+ * Gives each message of a webhook or a source one effect. A message leaves a receipt, as a saga's command does: unlike the
  * response under an idempotency key, a receipt is never pruned. The events name the receipt as their cause, so a
  * recovery writes it again.
  */
 export class Deliveries {
   readonly #context: PartContext;
-  readonly #source: Source;
+  readonly #inlet: Inlet;
+  readonly #subject: string;
   readonly #receipts: ReceiptStore;
 
-  constructor(context: PartContext, source: Source) {
+  constructor(context: PartContext, inlet: Inlet) {
     this.#context = context;
-    this.#source = source;
+    this.#inlet = inlet;
+    this.#subject = `the ${inlet.kind} ${inlet.name}`;
+    if (context.tenants && !inlet.tenant)
+      refuseDeclaration(`${this.#subject} needs the function tenant, since ${context.contract.service} has tenants`);
     this.#receipts = new ReceiptStore(context, context.use(receiptSettings).RECEIPTS);
   }
 
@@ -70,12 +77,12 @@ export class Deliveries {
    * since a provider may put it into every further batch.
    * @throws the error of an entry that has failed, so that the provider sends the request again
    */
-  async take(entries: Entry[], request: RouteRequest): Promise<Outcome> {
+  async take(entries: Entry[], traceparent: string | undefined): Promise<Outcome> {
     const turns = new KeyedQueue();
     const failures: unknown[] = [];
     const outcomes = await mapInBatches(entries, ENTRIES_AT_ONCE, async (entry) => {
       try {
-        return await this.#takeEntry(entry, request, turns);
+        return await this.#takeEntry(entry, traceparent, turns);
       } catch (error) {
         // While the store is away, each further entry would only wait for its own timeout.
         if (error instanceof CodedError && error.canRetry) throw error;
@@ -90,13 +97,13 @@ export class Deliveries {
   }
 
   /** Checks all messages of an entry, and then commits them in their order. A refusal ends that. */
-  async #takeEntry(entry: Entry, request: RouteRequest, turns: KeyedQueue): Promise<Outcome> {
-    const messages = entry.messages();
+  async #takeEntry(entry: Entry, traceparent: string | undefined, turns: KeyedQueue): Promise<Outcome> {
+    const messages = [entry.messages() || []].flat();
     if (messages.length === 0) return 'ignored';
-    const tenant = entry.tenant();
+    const tenant = this.#tenantOf(entry);
     const receiptId = this.#receiptIdOf(entry.id(), tenant);
     const all = messages.map((message) => this.#address(message, tenant));
-    const scoped = { ...request, ...tenantField(tenant) };
+    const scoped = { ...(traceparent !== undefined && { traceparent }), ...tenantField(tenant) };
     return turns.run([receiptId, ...all.map(({ id }) => id)], async () => {
       let outcome: Outcome = 'repeated';
       // No id has a slash before a number, so the receipts of further messages are those of no other entry.
@@ -112,9 +119,13 @@ export class Deliveries {
    * @returns whether the message was new
    * @throws Refusal of the aggregate. It leaves no receipt, so the provider's retry is decided again.
    */
-  async #takeOnce(causationid: string, { message, id, executor }: Addressed, request: RouteRequest): Promise<boolean> {
+  async #takeOnce(
+    causationid: string,
+    { message, id, executor }: Addressed,
+    scoped: Partial<Lineage>,
+  ): Promise<boolean> {
     const isTaken = async () => (await this.#receipts.find(causationid)).revision > 0;
-    const lineage: Lineage = { ...toLineage(id, request), causationid };
+    const lineage: Lineage = { correlationid: id, causationid, ...scoped };
     const attempt = async () => {
       if (await isTaken()) return false;
       const { write, levels, refusal, committed } = await executor.execute(message, { lineage, fresh: true });
@@ -133,25 +144,35 @@ export class Deliveries {
 
   /** The refusal's text is left out, since it may quote the delivery. */
   #logRefusal(entry: Entry, { code }: Refusal): void {
-    const { name } = this.#source;
-    const fields = { code, webhook: name, delivery: readId(entry) };
-    this.#context.runtime.logger.warn(fields, `a delivery of the webhook ${name} was refused with ${code}`);
+    const { kind, name } = this.#inlet;
+    const fields = { code, [kind]: name, delivery: readId(entry) };
+    this.#context.runtime.logger.warn(fields, `a delivery of ${this.#subject} was refused with ${code}`);
+  }
+
+  /** Reads a tenant as that of a token is read. */
+  #tenantOf(entry: Entry): string | undefined {
+    const { tenants } = this.#context;
+    if (!tenants) return undefined;
+    const tenant = entry.tenant();
+    if (typeof tenant === 'string' && tenant !== '' && tenant.isWellFormed())
+      return toStoredTenant(tenants, subjectToId(tenant));
+    throw new TypeError(`the function tenant of ${this.#subject} must return a text that is not empty`);
   }
 
   /** An id that does not fit into a name is hashed. The slash keeps its digest apart from the ids that fit. */
   #receiptIdOf(deliveryId: string, tenant: string | undefined): string {
-    const { storedAs, route } = this.#source;
+    const { kind, storedAs } = this.#inlet;
     if (typeof deliveryId !== 'string' || deliveryId === '')
-      throw new TypeError(`the function id of the webhook ${route.path} must return a text that is not empty`);
+      throw new TypeError(`the function id of ${this.#subject} must return a text that is not empty`);
     const digest = () => `sha256/${hash('sha256', deliveryId, 'base64url')}`;
-    return `webhook:${scopedId(tenant, storedAs)}:${isStreamId(deliveryId) ? deliveryId : digest()}`;
+    return `${kind}:${scopedId(tenant, storedAs)}:${isStreamId(deliveryId) ? deliveryId : digest()}`;
   }
 
   #address(made: Named, tenant: string | undefined): Addressed {
     const { commands } = this.#context.contract;
     const command = Object.hasOwn(commands, made.type) ? commands[made.type] : undefined;
     if (!command) return this.#addressEvent(made, tenant);
-    const aggregate = findAggregate(this.#context, command, this.#source.route);
+    const aggregate = findAggregate(this.#context, command, this.#subject);
     const message = { type: command.type, data: checkMadeData(command, made.data, []) };
     return {
       message,
@@ -161,9 +182,9 @@ export class Deliveries {
   }
 
   #addressEvent(made: Named, tenant: string | undefined): Addressed {
-    const { storedAs, key, route } = this.#source;
+    const { storedAs, key } = this.#inlet;
     const [message = made] = checkEvents(this.#context.contract, made);
-    if (key === undefined) throw new TypeError(`the webhook ${route.path} returns an event, so it needs a key`);
+    if (key === undefined) throw new TypeError(`${this.#subject} returns an event, so it needs a key`);
     const id = readStreamId(message.data, key, tenant);
     const executor: Addressed['executor'] = {
       inTurn: (_message, _lineage, work) => work(),

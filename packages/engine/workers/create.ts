@@ -45,7 +45,7 @@ export function createWorker<Command extends CommandType, Db, StandIn>(
       try {
         worked = await calls.run({ worker: command.queue, lineage, deadlineMs, onLateEnd }, (signal) => {
           const call = (reach = { use, http }) =>
-            perform(definition, data, { key, tenant, undoes, signal, runtime, ...reach });
+            perform(definition, data, { key, tenant, undoes, signal, lineage, runtime, ...reach });
           return inTenant(lineage.tenant, () => (confined ? confinement.run(call) : call()));
         });
         const events = new EventWriter(context, correlationid, lineage).events(

@@ -46,6 +46,13 @@ export const LEVEL_KINDS = {
     lives: 'for-good',
     isWrittenAtStart: true,
   },
+  sourcePosition: {
+    name: 'source:position:',
+    schema: 'SourcePosition',
+    tenant: 'none',
+    lives: 'for-good',
+    isWrittenAtStart: true,
+  },
   refill: { name: 'tradewind:refill', schema: 'RefillMark', tenant: 'none', lives: 'for-good' },
   recovery: { name: 'recovery:mark', schema: 'Mark', tenant: 'in-data', lives: 'for-good' },
   replacement: { name: 'recovery:replacement', schema: 'Replacement', tenant: 'none', lives: 'for-good' },

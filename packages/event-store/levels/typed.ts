@@ -60,7 +60,7 @@ export class TypedLevels<Data> {
   }
 
   /** Replaces a level's data, whatever it was. */
-  async replace(store: Pick<EventStore, 'findLevels' | 'append'>, data: Data): Promise<void> {
-    await this.write(store, (await this.read(store)).revision, data);
+  async replace(store: Pick<EventStore, 'findLevels' | 'append'>, data: Data, key?: string): Promise<void> {
+    await this.write(store, (await this.read(store, key)).revision, data, key);
   }
 }

@@ -40,8 +40,10 @@ function judgeCommands({ declared, last, current, events }: Evidence): Orphan[] 
       kind === 'command' && owner === declared.name ? [formerly] : [],
     );
   const ofWorkers = events.flatMap((event) => (isOfEngine(event) ? [] : (ownerOf(event, ':') ?? []))).map(pascalCase);
-  // A webhook names its streams as a worker does.
-  const webhooks = declared.parts.flatMap(({ kind, storedAs }) => (kind === 'webhook' && storedAs ? [storedAs] : []));
+  // A webhook or a source names its streams as a worker does.
+  const webhooks = declared.parts.flatMap(({ kind, storedAs }) =>
+    ['webhook', 'source'].includes(kind) && storedAs ? [storedAs] : [],
+  );
   const kept = [...commandsIn(current), ...webhooks, ...(declared.abandoned ?? [])].map(kebabCase);
   const hasReceipts = declared.parts.some(({ kind }) => kind === dispatcher.kind);
   const gone = new Map([...(hasReceipts ? ofWorkers : []), ...commandsIn(last)].map((name) => [kebabCase(name), name]));

@@ -2,6 +2,7 @@ import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { HttpClient } from '@tradewind/chassis/http/client.ts';
 import type { Role } from '@tradewind/chassis/http/route.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
+import type { Upstream } from '@tradewind/declaration/programs/upstream.ts';
 import type { PublicRoute } from '@tradewind/declaration/public-route.ts';
 
 /** A route that the gateway has discovered at run time. */
@@ -11,6 +12,8 @@ export interface FoundRoute extends PublicRoute {
    * checks no caller, so the gateway checks the role.
    */
   listener?: { origin: string; roles: Role[] };
+  /** Set if the request is for an existing HTTP service. The gateway checks the role for that too. */
+  upstream?: Upstream;
 }
 
 /** Returns the routes that a source currently knows. If it rejects, its previous routes stay. */

@@ -4,9 +4,9 @@ import { encodeCaller } from '@tradewind/chassis/http/caller.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { RawRequest } from '@tradewind/chassis/http/raw.ts';
 import type { Caller } from '@tradewind/chassis/http/route.ts';
-import type { PublicRoute } from '@tradewind/engine/manifest.ts';
 import type { RateLimiter } from '@tradewind/resilience/rate-limiter.ts';
 import type { Rate } from '@tradewind/resilience/token-buckets.ts';
+import type { FoundRoute } from '../directory/route-directory.ts';
 import { authenticate } from './authenticate.ts';
 import { isLogRoute } from './log-readers.ts';
 import { createRateLimitHeaders } from './rate-limit-headers.ts';
@@ -33,8 +33,8 @@ interface Arrival {
  */
 export function createAdmission({ tokens, limiter, rate, bodyLimit }: AdmissionOptions) {
   const describeLimit = createRateLimitHeaders(rate);
-  return async (entry: PublicRoute, { headers, body }: RawRequest, { client, limits }: Arrival): Promise<Caller> => {
-    const caller = await authenticate(headers['authorization'], tokens);
+  return async (entry: FoundRoute, { headers, body }: RawRequest, { client, limits }: Arrival): Promise<Caller> => {
+    const caller = await identify(entry, headers['authorization'], tokens);
     if (caller.role === 'anonymous' && !entry.tokenOptional)
       throw new Problem('token-missing', 'This needs a bearer token.');
     const state = await limiter.take(encodeCaller(caller) ?? `anonymous:${client}`);
@@ -49,4 +49,13 @@ export function createAdmission({ tokens, limiter, rate, bodyLimit }: AdmissionO
     if (body.length > limit) throw bodyTooLarge(limit);
     return caller;
   };
+}
+
+/** An upstream that is open to all may have a login of its own, so a credential that is not ours counts as none. */
+function identify({ upstream }: FoundRoute, header: string | undefined, tokens: TokenVerifier): Promise<Caller> {
+  const identifying = authenticate(header, tokens);
+  if (upstream?.roles.length !== 0) return identifying;
+  return identifying.catch((error: unknown) =>
+    error instanceof Problem && error.code === 'token-invalid' ? { role: 'anonymous' } : Promise.reject(error),
+  );
 }

@@ -50,11 +50,11 @@ export class AssignedPartitions {
       channel,
       session,
       handle,
-      subscription: { loadPosition, gatherMs = 0, maxBatchSize = DEFAULT_BATCH_SIZE },
+      subscription: { loadPosition, isForeign, gatherMs = 0, maxBatchSize = DEFAULT_BATCH_SIZE },
     } = options;
     this.#options = options;
     this.#commits = createCommitBatcher(cluster, session, (lease) => this.#holds(lease));
-    this.#prefetcher = new Prefetcher({ cluster, clock, logger, channel, batch: maxBatchSize, gatherMs });
+    this.#prefetcher = new Prefetcher({ cluster, clock, logger, channel, batch: maxBatchSize, gatherMs, isForeign });
     this.#context = {
       clock,
       logger,

@@ -126,6 +126,8 @@ export interface RawKafkaRecord {
   at: number;
   key: Buffer | null;
   value: Buffer | null;
+  /** The record's headers as its batch encodes them, if it has any. */
+  headers?: Buffer;
   /** Why the record's batch cannot be decoded. If set, this record is a placeholder for the whole batch. */
   fault?: string;
 }

@@ -8,7 +8,7 @@ import type { KafkaCluster } from './cluster.ts';
 import { toLogError, BrokerError } from './failure.ts';
 import { EARLIEST, LATEST, type FetchedPartition, type BrokerNode } from './broker-connection.ts';
 import { listOffsets } from './positions.ts';
-import { decodeRecord } from './record.ts';
+import { decodeForeign, decodeRecord } from './record.ts';
 
 interface PrefetcherOptions {
   cluster: KafkaCluster;
@@ -20,6 +20,8 @@ interface PrefetcherOptions {
   batch: number;
   /** Under steady traffic, the least time between the starts of two batches, so that each has more records. */
   gatherMs: number;
+  /** See `SubscribeOptions`. */
+  isForeign?: boolean | undefined;
 }
 
 /** The longest time that a broker holds a fetch while there are no records (long polling). */
@@ -70,12 +72,14 @@ export class Prefetcher {
   /** When fetches were last merged, by broker. */
   readonly #mergedAt = new Map<number, number>();
   readonly #gathering: Gathering;
+  readonly #decode: typeof decodeRecord;
   #cancelGathering: () => void = () => undefined;
   #scheduled = false;
   #stopped = false;
 
   constructor(options: PrefetcherOptions) {
     this.#options = options;
+    this.#decode = options.isForeign ? decodeForeign : decodeRecord;
     this.#gathering = new Gathering(options.gatherMs);
   }
 
@@ -225,7 +229,7 @@ export class Prefetcher {
     }
     const from = buffer.next ?? 0;
     // Brokers send whole batches, which may begin before the requested offset.
-    for (const record of records) if (record.offset >= from) buffer.waiting.push(decodeRecord(buffer, record));
+    for (const record of records) if (record.offset >= from) buffer.waiting.push(this.#decode(buffer, record));
     if (records.length > 0) this.#gathering.recordArrival(this.#options.clock.elapsed());
     buffer.next = Math.max(from, next ?? 0);
     buffer.fetching = false;

@@ -100,7 +100,9 @@ function decodeRecord(batch: ProtocolReader, { first, begin, appended }: BatchTi
   const at = begin + reader.varint();
   const offset = first + reader.varint();
   const key = reader.bytes(reader.varint()) ?? null;
-  return { offset, at: appended ?? at, key, value: reader.bytes(reader.varint()) ?? null };
+  const record: RawKafkaRecord = { offset, at: appended ?? at, key, value: reader.bytes(reader.varint()) ?? null };
+  if (reader.remaining > 1) record.headers = reader.take(reader.remaining);
+  return record;
 }
 
 function unreadable(last: number, fault: string, at = 0): { last: number; records: RawKafkaRecord[] } {

@@ -1,8 +1,10 @@
 import { CONTENT_TYPE, type Envelope } from '@tradewind/messages/envelope.ts';
+import { wrapForeign, type ForeignRecord } from '../foreign.ts';
 import type { TopicPartition } from '../group/store.ts';
 import { logErrors, MAX_MESSAGE_BYTES, type LogRecord, type Message } from '../port.ts';
 import { unreadableRecord } from '../unreadable.ts';
 import type { RawKafkaRecord } from './broker-connection.ts';
+import { ProtocolReader } from './protocol-reader.ts';
 
 /** The record headers that the Kafka binding of CloudEvents requires in structured mode. */
 export const RECORD_HEADERS = { 'content-type': CONTENT_TYPE };
@@ -51,6 +53,22 @@ export function decodeRecord(
   } catch (error) {
     return unreadable(error instanceof Error ? error.message : String(error));
   }
+}
+
+/** Decodes a record of a topic that holds no envelopes. */
+export function decodeForeign({ topic, partition }: TopicPartition, raw: RawKafkaRecord): LogRecord {
+  const { offset, key, value, fault } = raw;
+  // A producer may give any timestamp, such as nanoseconds.
+  const at = raw.at >= 0 && raw.at < Date.UTC(9999, 0) ? raw.at : 0;
+  const place = { topic, partition, offset, at };
+  if (fault !== undefined) return decodeRecord(place, { ...raw, at });
+  const headers = raw.headers ? decodeHeaders(new ProtocolReader(raw.headers)) : [];
+  return { ...place, ...wrapForeign(`${topic}/${partition}@${offset}`, { key, value, headers, at }) };
+}
+
+function decodeHeaders(reader: ProtocolReader): ForeignRecord['headers'] {
+  const read = () => reader.bytes(reader.varint()) ?? Buffer.alloc(0);
+  return Array.from({ length: reader.varint() }, () => [read().toString(), read()]);
 }
 
 /** Whether a value looks like an envelope. Only the type is checked, since consumers validate the data themselves. */

@@ -1,6 +1,7 @@
 import type { StoredPositions } from '@tradewind/declaration/part.ts';
 import type { ServicePorts } from '@tradewind/declaration/runtime/service-ports.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import { sourcesOf } from '@tradewind/declaration/sources/source.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import type { ParkingLot } from '@tradewind/log/parking/port.ts';
 import type { Log } from '@tradewind/log/port.ts';
@@ -40,8 +41,11 @@ export function consumersOf(
   stored: StoredPositions[],
 ): GroupConsumer[] {
   if (!log) return [];
-  const byOffsets = needs.groups.filter(({ name }) => !stored.some(({ group }) => group === name));
+  const withPositions = [...stored, ...sourcesOf({ parts })];
+  const byOffsets = needs.groups.filter(({ name }) => !withPositions.some(({ group }) => group === name));
   return parts.flatMap((part) => {
+    // A source reads no topic of the log, and finds its own position after a restore.
+    if (part.kind === 'source') return [];
     const { groups = [], reads = needs.reads, sends = [] } = part.needs?.(contract) ?? {};
     const topics = [...new Set(reads.map((event) => topicOf(event.service)))];
     const effectsIn = { reaction: sends.map((command) => command.service), schedule: [service] }[part.kind] ?? [];

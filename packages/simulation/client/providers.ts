@@ -8,7 +8,7 @@ import { toRawContent, type GatewayReply } from './gateway-client.ts';
 
 /** The waits before a provider sends a refused delivery again. */
 const RETRY_AFTER_MS = [1_000, 5_000, 30_000, 300_000];
-const DUPLICATE_CHANCE = 0.2;
+export const DUPLICATE_CHANCE = 0.2;
 
 /**
  * Sends the webhooks of simulated ports as their providers would. A provider is outside the system, so its delivery

@@ -1,3 +1,4 @@
+import { sourcesOf } from '@tradewind/declaration/sources/source.ts';
 import type { StoredEvent } from '@tradewind/event-store/memory/durable.ts';
 import { decodeMessage } from '@tradewind/log/message.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
@@ -99,7 +100,9 @@ function noteRemoved({ durable, restores }: Simulation, service: string, removed
 /** Empties the log while its clients keep running, like a broker that restarts on an empty volume. */
 function loseLog(simulation: Simulation, disaster: Fault & Disaster): void {
   const { topics, groups } = simulation.durable.log;
-  for (const partition of [...topics.values()].flatMap(({ partitions }) => partitions)) {
+  // The topic of a source is not the system's to recover.
+  const foreign = simulation.system.services.flatMap(sourcesOf).map(({ topic }) => topic);
+  for (const partition of [...topics].flatMap(([name, { partitions }]) => (foreign.includes(name) ? [] : partitions))) {
     partition.records.length = 0;
     partition.first = 0;
   }

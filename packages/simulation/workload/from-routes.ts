@@ -1,7 +1,8 @@
 import type { Route } from '@tradewind/chassis/http/route.ts';
-import { inspect } from '@tradewind/engine/manifest.ts';
+import { sourcesOf } from '@tradewind/declaration/sources/source.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import type { Answer, Visitor } from '@tradewind/declaration/workload.ts';
+import { inspect } from '@tradewind/engine/manifest.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { z } from 'zod';
@@ -19,9 +20,11 @@ const FEW = 3;
  * @throws CodedError `declaration-invalid` if the system has no write
  */
 export function workloadFromRoutes({ name, services }: System): PlayedWorkload {
+  const ofSources = services.flatMap(sourcesOf).map((source) => `/sources/${source.name}`);
   const requests = services
     .flatMap((each) => inspect(each).routes)
     .filter(({ audience, raw, path }) => audience === 'public' && !raw && !OF_THE_RUNTIME.test(path))
+    .filter(({ path }) => !ofSources.includes(path.replace(/\/records$/, '')))
     .map((route) => new GuessedRequest(route));
   const writes = requests.filter(({ route }) => route.method !== 'GET');
   if (writes.length === 0) refuseDeclaration(`${name} has no route that changes anything: give it a workload`);

@@ -10,9 +10,11 @@ import type { Breach } from '../checks/breach.ts';
 import { playedTenants, TenantWatch } from '../checks/tenants.ts';
 import { OPERATOR, type Clients } from '../client/clients.ts';
 import { toRawContent, type GatewayReply, type GatewayRequest } from '../client/gateway-client.ts';
+import { feed, publishPathOf, toPublished } from '../client/outsiders.ts';
+import { DUPLICATE_CHANCE } from '../client/providers.ts';
 import type { Driver } from '../driver.ts';
 import { drawLatenessMs } from '../faults/deadlines.ts';
-import { between, drawInstant, swarm, weighted } from '../plan/draw.ts';
+import { between, drawInstant, swarm, weighted, chance } from '../plan/draw.ts';
 import type { Step } from '../plan/plan.ts';
 import { plainAdapters } from '../ports/own-ports.ts';
 import type { DriverRun } from '../runtime/driver-run.ts';
@@ -209,6 +211,16 @@ class WorkloadRun implements DriverRun<Visit> {
       post: (path, body, options) => send('POST', path, body, options),
       send,
       deliver: (path, body, headers = {}) => ask('POST', path, () => ({ raw: toRawContent(body, headers) })),
+      feed: async (...record) => {
+        const name = scopedId(tenant, `${id}.${(sent += 1)}`);
+        if (this.#clients.omits(name)) return id === SET_UP ? undefined : Promise.reject(OMITTED);
+        const copies = chance(seededRandom(`${this.#simulation.plan.seed}:${name}`), DUPLICATE_CHANCE) ? 2 : 1;
+        await feed(this.#simulation, { who: scopedId(tenant, id), id: name, copies }, record);
+      },
+      publish: (event, data) =>
+        ask('POST', publishPathOf(this.#simulation, event), (name) => ({
+          raw: toPublished(event, data, { id: name, tenant }),
+        })),
       now: () => this.#simulation.clock.now(),
       sleep: async (time) => {
         const ms = typeof time === 'number' ? time : toMilliseconds(time, 'a sleep');

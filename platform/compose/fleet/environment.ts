@@ -1,8 +1,9 @@
-import { pickVariables, type Environment } from '@tradewind/running-system/local-config.ts';
-import { tokenIdentity } from '@tradewind/running-system/token-identity.ts';
 import { accessOf, type ServiceAccess } from '@tradewind/declaration/access.ts';
+import { upstreamSettings } from '@tradewind/declaration/programs/upstream.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { admissionConfig } from '@tradewind/gateway/config.ts';
+import { pickVariables, type Environment } from '@tradewind/running-system/local-config.ts';
+import { tokenIdentity } from '@tradewind/running-system/token-identity.ts';
 import { peerVariable, topicsConfig } from '@tradewind/service-runner/config.ts';
 import { tracingVariables } from './traces.ts';
 
@@ -69,11 +70,15 @@ export function serviceEnvironment(
 }
 
 /** Returns the resources that a service or the gateway may reach, and the settings that it reads. */
-export function describeProcess({ services }: System, name: string): ServiceAccess & { settings: object } {
+export function describeProcess({ services, upstreams }: System, name: string): ServiceAccess & { settings: object } {
   const declared = services.find((each) => each.name === name);
   return declared
     ? { ...accessOf(declared), settings: declared.settings }
-    : { databases: {}, calls: services.map((each) => each.name), settings: admissionConfig };
+    : {
+        databases: {},
+        calls: services.map((each) => each.name),
+        settings: { ...admissionConfig, ...upstreamSettings({ upstreams }) },
+      };
 }
 
 function databaseUrl(servers: ServerConnections, name: string, service: string): string {

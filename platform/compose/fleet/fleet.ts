@@ -1,8 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { openConsoleSecret } from '@tradewind/running-system/console-secret.ts';
-import { localKeysUrl } from '@tradewind/running-system/personal-keys.ts';
 import { serveAdmin } from '@tradewind/chassis/http/express/admin.ts';
 import { listen } from '@tradewind/chassis/http/express/listen.ts';
 import { openLocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
@@ -11,29 +9,32 @@ import { bundle } from '@tradewind/console/bundle.ts';
 import { mountConsole, type ConsoleSources } from '@tradewind/console/mount.ts';
 import type { ReplicaAction } from '@tradewind/console/status.ts';
 import { TraceStore } from '@tradewind/console/traces/store.ts';
-import { openBrokers } from '@tradewind/running-system/brokers.ts';
-import type { Environment, Replicas } from '@tradewind/running-system/local-config.ts';
-import { grantPauses, type Pausable } from '@tradewind/running-system/pause.ts';
-import type { RunningServices } from '@tradewind/running-system/platform.ts';
-import { openStatusReader } from '@tradewind/running-system/status-reader.ts';
+import type { LoadedSystem } from '@tradewind/declaration/system/load.ts';
 import { manifestOf } from '@tradewind/engine/manifest.ts';
 import { outlineOf } from '@tradewind/engine/outline.ts';
-import type { LoadedSystem } from '@tradewind/declaration/system/load.ts';
-import type { ConnectionInfo } from '@tradewind/running-system/connection-info.ts';
 import { operatorName } from '@tradewind/host/operator-name.ts';
-import { tokenIdentity } from '@tradewind/running-system/token-identity.ts';
+import { findFreePorts } from '@tradewind/host/ports.ts';
+import { openBrokers } from '@tradewind/running-system/brokers.ts';
+import type { ConnectionInfo } from '@tradewind/running-system/connection-info.ts';
+import { openConsoleSecret } from '@tradewind/running-system/console-secret.ts';
 import { ACKNOWLEDGEMENTS_FILE } from '@tradewind/running-system/data-folder.ts';
-import { openLedger } from '@tradewind/running-system/ledger.ts';
-import { writeScrapeTargets } from '@tradewind/running-system/scrape-targets.ts';
 import { toLedgerReport } from '@tradewind/running-system/ledger-check.ts';
 import { recordVerdicts } from '@tradewind/running-system/ledger-metrics.ts';
+import { openLedger } from '@tradewind/running-system/ledger.ts';
+import type { Environment, Replicas } from '@tradewind/running-system/local-config.ts';
+import { grantPauses, type Pausable } from '@tradewind/running-system/pause.ts';
+import { localKeysUrl } from '@tradewind/running-system/personal-keys.ts';
+import type { RunningServices } from '@tradewind/running-system/platform.ts';
+import { withPrograms } from '@tradewind/running-system/programs/run.ts';
+import { writeScrapeTargets } from '@tradewind/running-system/scrape-targets.ts';
+import { openStatusReader } from '@tradewind/running-system/status-reader.ts';
+import { tokenIdentity } from '@tradewind/running-system/token-identity.ts';
 import { Registry } from 'prom-client';
-import { ServiceProcess } from './service-process.ts';
-import { startAll, stopAll } from './start-and-stop.ts';
-import { readSpans } from './span-channel.ts';
-import { readReplicas } from './replicas.ts';
 import { serviceEnvironment, type ServerConnections } from './environment.ts';
-import { findFreePorts } from '@tradewind/host/ports.ts';
+import { readReplicas } from './replicas.ts';
+import { ServiceProcess } from './service-process.ts';
+import { readSpans } from './span-channel.ts';
+import { startAll, stopAll } from './start-and-stop.ts';
 
 const ANSWER_MS = 50;
 /** The name of the manifest file, which the gateway reads from the data folder. */
@@ -74,7 +75,11 @@ export interface Fleet extends RunningServices {
  * Starts each service and the gateway as a child process.
  * @throws Error in one line for a user when a service does not start.
  */
-export async function startFleet(options: FleetOptions): Promise<Fleet> {
+export function startFleet(options: FleetOptions): Promise<Fleet> {
+  return withPrograms(options, startProcesses);
+}
+
+async function startProcesses(options: FleetOptions): Promise<Fleet> {
   const { system, folder, reach } = options;
   const manifest = manifestOf(system);
   const personalKeys = localKeysUrl(folder, options.env);

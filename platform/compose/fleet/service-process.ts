@@ -2,7 +2,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, existsSync, fstatSync, openSync, readSync, renameSync, statSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { backoffMs, deathsInARow } from './backoff.ts';
+import { backoffMs, deathsInARow } from '@tradewind/host/backoff.ts';
 import { readHolder } from '@tradewind/service-runner/active-passive/holder.ts';
 import type { ErrorInjection } from '@tradewind/service-runner/injected-errors.ts';
 import type { ReplicaAction, ReplicaCondition } from '@tradewind/console/status.ts';

@@ -1,5 +1,6 @@
 import { accessOf } from '@tradewind/declaration/access.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import { sourcesOf } from '@tradewind/declaration/sources/source.ts';
 import { userNamesOf, type Listener, type Passwords, type ServedSystem } from './accounts.ts';
 
 /** A Kafka permission of one user on the topics or groups with this name, or with this name prefix. */
@@ -72,7 +73,7 @@ function serviceAcls(declared: DeclaredService): KafkaAcl[] {
       name,
       operations: ['write', 'read', 'describe', 'describe-configs'],
     })),
-    ...log.reads.map((name): KafkaAcl => ({
+    ...[...log.reads, ...sourcesOf(declared).map(({ topic }) => topic)].map((name): KafkaAcl => ({
       user: service,
       resource: 'topic',
       name,

@@ -53,7 +53,7 @@ test('a derived stand-in handles only what it is sent, and warns of the events t
 });
 
 test('an old release takes the stand-in of the new one, and an abandoned service can have one', async () => {
-  expect(await addStandIns({ ...declare(), abandoned: ['bank'] }, declare(whole))).toMatchObject({
+  expect(await addStandIns({ ...declare(), abandoned: ['bank'] }, { newer: declare(whole) })).toMatchObject({
     stoodInFor: ['bank'],
   });
 });

@@ -5,32 +5,57 @@ import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { StandIn } from '@tradewind/declaration/stand-in.ts';
 import { assembleSystem } from '@tradewind/declaration/system.ts';
 import { loadDefault, type LoadedSystem } from '@tradewind/declaration/system/load.ts';
+import type { Contract } from '@tradewind/messages/contract.ts';
 import { findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { deriveStandIn } from './derive.ts';
 
+export interface StandInOptions {
+  /** Whether stand-ins take the place of external services. Production must never set it. */
+  withStandIns?: boolean;
+  /** Whether stand-ins take the place of remote services, as a simulation needs it. */
+  withoutPrograms?: boolean;
+  /** For an old release, which cannot be edited: the new one, whose stand-ins it takes where it lists none. */
+  newer?: LoadedSystem;
+}
+
 /**
- * Returns the system with a stand-in in the place of each external service.
- * @param newer for an old release, which cannot be edited: the new one, whose stand-ins it takes where it lists none.
+ * Returns the system with stand-ins in the place of its external services, its remote ones, or both.
  * @throws CodedError `declaration-invalid`, or what a stand-in's file throws
  */
-export async function addStandIns(system: LoadedSystem, newer?: LoadedSystem): Promise<LoadedSystem> {
-  const listed = await loadListed(system);
-  const external = new Map(system.external?.map((contract) => [contract.service, contract]));
-  const stray = listed.find(({ name }) => !external.has(name));
-  if (stray) refuseDeclaration(`${system.name} has a stand-in for ${stray.name}, which it does not list as external`);
-  const repeated = findRepeated(listed.map(({ name }) => name));
-  if (repeated) refuseDeclaration(`${system.name} has two stand-ins for ${repeated}`);
-  const isWanted = ({ name }: { name: string }) => external.has(name) && !listed.some((each) => each.name === name);
-  if (newer) listed.push(...(await loadListed(newer)).filter(isWanted));
-  const services = [...system.services, ...listed.filter((each) => each.kind === 'service')];
-  const derived = [...external].flatMap(([name, contract]) => {
-    const given = listed.find((each) => each.name === name);
-    return given?.kind === 'service' ? [] : deriveStandIn(contract, given?.functions ?? {}, { ...system, services });
+export async function addStandIns(
+  system: LoadedSystem,
+  { withStandIns = true, withoutPrograms, newer }: StandInOptions = {},
+): Promise<LoadedSystem> {
+  const { external = [] } = system;
+  const remotes = system.services.flatMap(({ remote, contract }) => (remote ? [contract] : []));
+  const own = await loadListed(system);
+  checkListed(system.name, own, [...external, ...remotes]);
+  const listed = [...own, ...(newer ? await loadListed(newer) : [])];
+  const replaced = [...(withStandIns ? external : []), ...(withoutPrograms ? remotes : [])];
+  const stoodInFor = [...new Set(replaced.map(({ service }) => service))];
+  const chosen = stoodInFor.flatMap((name) => listed.find((each) => each.name === name) ?? []);
+  const whole = chosen.filter((each) => each.kind === 'service');
+  const context = { ...system, services: [...system.services, ...whole] };
+  const derived = [...new Set(replaced)].flatMap((contract) => {
+    const given = chosen.find(({ name }) => name === contract.service);
+    return given?.kind === 'service' ? [] : deriveStandIn(contract, given?.functions ?? {}, context);
   });
+  const stays = (name: string) => !stoodInFor.includes(name);
   // A team that has handed a service to another has abandoned its data, and lists it as external.
-  const abandoned = system.abandoned?.filter((name) => !external.has(name));
-  const whole = assembleSystem({ ...system, external: [], abandoned }, [...services, ...derived]);
-  return { ...system, ...whole, stoodInFor: [...external.keys()] };
+  const rest = {
+    external: external.filter(({ service }) => stays(service)),
+    abandoned: system.abandoned?.filter(stays),
+  };
+  const services = [...system.services.filter(({ name }) => stays(name)), ...whole, ...derived];
+  return { ...system, ...assembleSystem({ ...system, ...rest }, services), stoodInFor };
+}
+
+function checkListed(system: string, listed: { name: string }[], replaceable: Contract[]): void {
+  const stray = listed.find(({ name }) => !replaceable.some(({ service }) => service === name));
+  if (stray)
+    refuseDeclaration(`${system} has a stand-in for ${stray.name}, which it does not list as external or remote`);
+  const repeated = findRepeated(listed.map(({ name }) => name));
+  if (repeated) refuseDeclaration(`${system} has two stand-ins for ${repeated}`);
 }
 
 async function loadListed({ name, file, standIns = [] }: LoadedSystem): Promise<(DeclaredService | StandIn)[]> {

@@ -21,7 +21,8 @@ const PLAIN_TYPES = ['string', 'number', 'boolean', 'array', 'object'];
 type Functions = StandIn['functions'];
 
 /**
- * Derives a service of an external contract from what the given services send it and ask it.
+ * Derives a service of a contract from what the given services send it and ask it. That of a remote service keeps the
+ * options of its workers, and the webhook for its own events.
  * @throws CodedError `declaration-invalid` if an answer needs a function
  */
 export function deriveStandIn(
@@ -31,20 +32,20 @@ export function deriveStandIn(
 ): DeclaredService {
   const byType = <Message extends { service: string; type: string }>(all: Message[]) =>
     Object.fromEntries(all.filter((each) => each.service === contract.service).map((each) => [each.type, each]));
-  const commands = byType(services.flatMap(({ needs }) => needs.sends).filter(hasOwnQueue));
+  const { remote, parts: real = [], abandoned } = { ...services.find(({ name }) => name === contract.service) };
+  const webhooks = real.filter(({ kind }) => kind === 'webhook');
+  const commands = remote
+    ? contract.commands
+    : byType(services.flatMap(({ needs }) => needs.sends).filter(hasOwnQueue));
   const questions = byType(services.flatMap(({ needs }) => needs.asks ?? []));
   const steps = stepsSentTo(contract, services);
   for (const step of steps.values()) checkFields(step, functions);
-  const behaviour = behaviourOf(contract.service, (command, key) => {
-    const { saga, step = '' } = parseCommandId(key) ?? {};
-    // The id of a reaction's command names no step, and neither does that of a saga with a `format`.
-    return choicesOf(
-      steps.get(`${saga} ${baseOf(step)}`) ?? [...steps.values()].find(({ send }) => send.type === command),
-    );
-  });
+  const behaviour = behaviourOf(contract.service, (command, key) => choicesOf(findStep(steps, command, key)));
   const parts: Part[] = [
+    ...webhooks,
     ...Object.values(commands).map((command) =>
       worker(command, {
+        ...remote?.calls,
         uses: [behaviour],
         async run(data: unknown, { use, key }) {
           const type = await use(behaviour).answer(command.type, key);
@@ -59,21 +60,27 @@ export function deriveStandIn(
       }),
     ),
   ];
-  const derived = service<Contract, Part[]>({ ...contract, commands, questions }, parts, tenants && { tenants });
+  const derived = service<Contract, Part[]>({ ...contract, commands, questions }, parts, { tenants, abandoned });
   const answers = byType([...steps.values()].flatMap(answersTo));
   const unsent = Object.keys(byType(services.flatMap(({ needs }) => needs.reads))).filter((type) => !answers[type]);
   const warning = `the stand-in for ${contract.service} only answers steps, and never publishes ${unsent.join(', ')}: list a service that does in standIns`;
-  return { ...derived, warnings: unsent.length > 0 ? [warning] : [] };
+  return { ...derived, remote, warnings: unsent.length > 0 && webhooks.length === 0 ? [warning] : [] };
 }
 
 /** Finds the steps and compensations that send a command of the contract, each under `SERVICE.SAGA STEP`. */
-function stepsSentTo({ service: name }: Contract, services: System['services']): Map<string, CommandStep> {
+export function stepsSentTo({ service: name }: Contract, services: System['services']): Map<string, CommandStep> {
   const found = new Map<string, CommandStep>();
   for (const { definition } of services.flatMap(({ parts }) => parts.filter(isSaga)))
     for (const step of definition.steps.values())
       if (step.kind === 'command' && step.send.service === name)
         found.set(`${qualifiedName(definition)} ${step.name}`, step);
   return found;
+}
+
+/** Finds the step that has sent a command. The id of a reaction's command names none, nor does that of a saga with a `format`. */
+export function findStep(steps: Map<string, CommandStep>, command: string, key: string): CommandStep | undefined {
+  const { saga, step = '' } = parseCommandId(key) ?? {};
+  return steps.get(`${saga} ${baseOf(step)}`) ?? [...steps.values()].find(({ send }) => send.type === command);
 }
 
 /** @param step undefined for a command that no saga sends, which is accepted without an event. */

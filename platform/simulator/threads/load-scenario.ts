@@ -47,7 +47,7 @@ export async function loadVersions(
 async function loadSimulated(file: string, options: LoadOptions = { withStandIns: true }) {
   const { loadSystemFile } = await import('@tradewind/loader/load-system.ts');
   const { withWorkload } = await import('@tradewind/simulation/system/load.ts');
-  const declared = await loadSystemFile(file, options);
+  const declared = await loadSystemFile(file, { ...options, withoutPrograms: true });
   const system = await withWorkload(declared).catch((cause: unknown) => {
     throw new DescribedFault(cause);
   });

@@ -9,7 +9,7 @@ import { adoptEarlierData } from './adopt-earlier-data.ts';
 import { postgresAccount, locateBinaries, type SystemAccount, type PostgresBinaries } from './binaries.ts';
 import { USER } from './is-served.ts';
 import { stopOrphan } from './pid-file.ts';
-import { stopOnParentExit } from './stop-on-parent-exit.ts';
+import { stopOnParentExit } from '@tradewind/host/stop-on-parent-exit.ts';
 
 const READY_WITHIN_MS = 60_000;
 const LAUNCH_AGAIN_WITHIN_MS = 10_000;

@@ -63,7 +63,12 @@ export class HttpExchange implements Dispatcher.DispatchHandler {
       if (name === 'set-cookie') this.#cookies = [value].flat();
       else this.#headers[name] = typeof value === 'string' ? value : value.join(', ');
     }
-    if (/^text\/event-stream/i.test(this.#headers['content-type'] ?? '')) this.#continueInPieces();
+    if (this.#isStream) this.#continueInPieces();
+  }
+
+  get #isStream(): boolean {
+    if (/^text\/event-stream/i.test(this.#headers['content-type'] ?? '')) return true;
+    return this.#request.streamsAtOnce === true && this.#status < 204 && this.#headers['content-length'] === undefined;
   }
 
   onResponseData(controller: Controller, chunk: Buffer): void {

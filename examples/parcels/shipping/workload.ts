@@ -1,0 +1,22 @@
+import { workload } from 'tradewind';
+
+const PLACES = ['depot', 'van', 'door'];
+
+export default workload({
+  visits: {
+    async sender({ id: parcelId, post, random }) {
+      await post('/parcels', {
+        parcelId,
+        cents: random.int(100, 900),
+        town: random.pick(['Bergen', 'Tromsø', 'Atlantis']),
+      });
+    },
+    async courier({ id: parcelId, feed, get, sleep }) {
+      for (const place of PLACES)
+        await feed('scans', { scanId: `${parcelId}-${place}`, parcelId, place }, { key: parcelId });
+      await sleep('10m');
+      const { places } = (await get(`/parcels/${parcelId}/trail`)).body;
+      if (String(places) !== String(PLACES)) throw new Error(`${parcelId} was seen at: ${places}`);
+    },
+  },
+});

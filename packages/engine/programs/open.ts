@@ -1,0 +1,74 @@
+import { httpErrors } from '@tradewind/chassis/http/client.ts';
+import { LogThrottle } from '@tradewind/chassis/log-throttle.ts';
+import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
+import type { Program } from '@tradewind/declaration/programs/program.ts';
+import {
+  COMMANDS_PATH,
+  QUESTIONS_PATH,
+  toCommandEvent,
+  type RemoteClient,
+} from '@tradewind/declaration/programs/protocol.ts';
+import { LONGEST_WAIT_MS, RetryAfter } from '@tradewind/declaration/workers/retries.ts';
+import type { Contract } from '@tradewind/messages/contract.ts';
+import { CodedError } from '@tradewind/messages/errors.ts';
+import { programErrors } from './errors.ts';
+import { eventsIn, readAnswer, toRequest } from './messages.ts';
+
+const QUESTION_WITHIN_MS = 10_000;
+const LOG_INTERVAL_MS = 10_000;
+
+/** Opens the client for the program of a remote service. The program need not run yet. */
+export async function openRemote(
+  contract: Contract,
+  { name, health, urlVariable, secretVariable }: Program,
+  { [urlVariable]: url = '', [secretVariable]: secret = '' }: Record<string, string | undefined>,
+  runtime: ServiceRuntime,
+): Promise<RemoteClient> {
+  const { openProgramClient } = await import('@tradewind/balancer/undici/program-client.ts');
+  const { clock, logger } = runtime;
+  const http = openProgramClient({ url, health }, runtime);
+  const outages = new LogThrottle(clock, LOG_INTERVAL_MS);
+
+  const call = async (request: ReturnType<typeof toRequest>, withinMs: number, signal?: AbortSignal) => {
+    try {
+      const sent = {
+        ...request,
+        service: `${name}-program`,
+        deadline: clock.now() + withinMs,
+        repeatable: true,
+        signal,
+      };
+      return readAnswer(request, await http.send(sent), secret);
+    } catch (cause) {
+      if (!isOutage(cause)) throw cause;
+      const error = programErrors.error('program-unavailable', cause.message, { cause });
+      if (outages.count())
+        logger.warn({ code: error.code }, `the work of ${name} waits for its program: ${cause.message}`);
+      throw error;
+    }
+  };
+
+  return {
+    // The worker's deadline ends the call, by its signal.
+    perform: async (command, signal) =>
+      eventsIn(
+        contract,
+        await call(toRequest(COMMANDS_PATH, toCommandEvent(command), secret), LONGEST_WAIT_MS, signal),
+      ),
+    async ask(type, data, tenant) {
+      const question = { type, tenant, data };
+      try {
+        return (await call(toRequest(QUESTIONS_PATH, question, secret), QUESTION_WITHIN_MS)).answer;
+      } catch (cause) {
+        throw cause instanceof RetryAfter ? programErrors.error('program-unavailable', 'it is busy', { cause }) : cause;
+      }
+    },
+    close: () => http.close(),
+  };
+}
+
+/** An outage uses up no attempt. A broken connection does, since the command itself may crash the program. */
+function isOutage(error: unknown): error is CodedError {
+  if (!(error instanceof CodedError)) return false;
+  return ['program-unavailable', 'breaker-open'].includes(error.code) || httpErrors.is(error, 'http-unreachable');
+}

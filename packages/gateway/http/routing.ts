@@ -1,0 +1,42 @@
+import { bodyRulesOf, type BodyRules } from '@tradewind/chassis/http/body-rules.ts';
+import { createRouter, splitTarget } from '@tradewind/chassis/http/router.ts';
+import type { Upstream } from '@tradewind/declaration/programs/upstream.ts';
+import type { FoundRoute } from '../directory/route-directory.ts';
+import { createUpstreamRouter } from '../upstreams/routes.ts';
+
+/** Creates a router that is rebuilt whenever `current` returns a different array. Upstreams get what no route takes. */
+export function createChangingRouter(
+  current: () => readonly FoundRoute[],
+  bodyLimit: number,
+  upstreams?: readonly Upstream[],
+) {
+  const findUpstream = createUpstreamRouter(upstreams);
+  const compile = (routes: readonly FoundRoute[]) => {
+    const findRoute = createRouter<RoutedOperation>([...routes, ...ownOperations]);
+    if (!upstreams) return { routes, find: findRoute, limitOf: bodyRulesOf(routes, bodyLimit).limitOf };
+    const find: typeof findRoute = (method, path) => {
+      const match = findRoute(method, path);
+      const entry = match.type === 'found' ? undefined : findUpstream(method, path);
+      return entry ? { type: 'found', entry, params: {} } : match;
+    };
+    const limitOf: BodyRules['limitOf'] = ({ method, path }) => {
+      const match = find(method, splitTarget(path).path);
+      return (match.type === 'found' && isServiceRoute(match.entry) && match.entry.bodyLimit) || bodyLimit;
+    };
+    return { routes, find, limitOf };
+  };
+  let router = compile(current());
+  return () => (router.routes === current() ? router : (router = compile(current())));
+}
+
+/** The operations that the gateway answers itself. */
+const ownOperations = [
+  { method: 'GET', path: '/openapi.json' },
+  { method: 'GET', path: '/calls' },
+] as const;
+
+type RoutedOperation = FoundRoute | (typeof ownOperations)[number];
+
+export function isServiceRoute(entry: RoutedOperation): entry is FoundRoute {
+  return 'service' in entry;
+}
