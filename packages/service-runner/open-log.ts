@@ -21,7 +21,9 @@ export function openLog(
   if (config.LOG === 'postgres') return openLogInPostgres(config, resources);
   const { watch } = resources;
   const externalTopics = config.KAFKA_EXTERNAL_TOPICS?.match(/[^\s,]+/g) ?? [];
-  return resources.open('Kafka', () => openKafkaLog({ ...kafkaOptionsOf(config, resources), watch, mayOpenOffline, externalTopics }));
+  return resources.open('Kafka', () =>
+    openKafkaLog({ ...kafkaOptionsOf(config, resources), watch, mayOpenOffline, externalTopics }),
+  );
 }
 
 /**

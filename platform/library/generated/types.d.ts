@@ -27,6 +27,9 @@ declare module 'tradewind' {
   export { post } from 'tradewind/declaration/routes/post.ts';
   export { get } from 'tradewind/declaration/routes/route.ts';
   export { webhook } from 'tradewind/internal/declaration/webhooks/webhook.ts';
+  export { source } from 'tradewind/internal/declaration/sources/source.ts';
+  export { remote } from 'tradewind/internal/declaration/programs/remote.ts';
+  export { upstream } from 'tradewind/internal/declaration/programs/upstream.ts';
   export { port } from 'tradewind/declaration/parts/port.ts';
   export { settings } from 'tradewind/declaration/parts/settings.ts';
   export { Refusal } from 'tradewind/messages/decider.ts';
@@ -178,6 +181,8 @@ declare module 'tradewind/chassis/http/client.ts' {
     isWithinShare?: boolean;
     /** Whether a large response may be streamed as `rest`. The caller must then read or cancel that stream. */
     acceptsRest?: boolean;
+    /** With `acceptsRest`: a successful response of unknown length is streamed from its first byte. */
+    streamsAtOnce?: boolean;
     /** The `again` of the response that this same request got before. An adapter that uses sockets ignores it. */
     again?: RawResponse['again'] | undefined;
   }
@@ -1760,6 +1765,8 @@ declare module 'tradewind/declaration/part.ts' {
     readonly store: EventStore;
     /** The event log. Its subscriptions are instrumented with metrics. */
     readonly log: Log;
+    /** Opens the Kafka cluster that the variables of a source name. A simulation has none. */
+    readonly openKafka?: ((source: string) => Promise<Log>) | undefined;
     readonly tasks: Tasks;
     readonly lot: ParkingLot;
     /** The client for calling other services. It is undefined only if all `calls` are optional and have no address. */
@@ -2012,6 +2019,7 @@ declare module 'tradewind/declaration/parts/settings.ts' {
 declare module 'tradewind/declaration/parts/worker.ts' {
   import type { CommandType, DataOf, Named } from 'tradewind/messages/contract.ts';
   import { type Duration } from 'tradewind/messages/duration.ts';
+  import type { Lineage } from 'tradewind/messages/envelope.ts';
   import type { RetryPolicy } from 'tradewind/tasks/port.ts';
   import type { Decided, NamesIn } from 'tradewind/declaration/commands/own-events.ts';
   import type { Part, PartContext } from 'tradewind/declaration/part.ts';
@@ -2027,6 +2035,8 @@ declare module 'tradewind/declaration/parts/worker.ts' {
     undoes: string | undefined;
     /** Aborts when the runtime stops waiting for this call: at its deadline, or when the process stops. */
     signal: AbortSignal;
+    /** The command's correlation id and trace context, to pass on to the external system. */
+    lineage?: Pick<Lineage, 'correlationid' | 'traceparent'>;
   }
   export type Worked = Decided<Named> | void;
   export interface WorkerDefinition<Command extends CommandType, Result, Db = unknown, StandIn = unknown> {
@@ -2354,11 +2364,15 @@ declare module 'tradewind/declaration/runtime/memory-ports.ts' {
 
 declare module 'tradewind/declaration/service.ts' {
   import { type Contract, type EventIn } from 'tradewind/messages/contract.ts';
+  import type { Duration } from 'tradewind/messages/duration.ts';
   import { PersonalMessages } from 'tradewind/privacy/personal-messages.ts';
   import type { z } from 'zod';
   import type { Needs, Part, Port } from 'tradewind/declaration/part.ts';
+  import type { Program } from 'tradewind/internal/declaration/programs/program.ts';
   import type { Endpoints } from 'tradewind/internal/declaration/routes/endpoint.ts';
   import { type Tenants } from 'tradewind/internal/declaration/tenants/tenants.ts';
+  import type { Limits } from 'tradewind/internal/declaration/workers/limits.ts';
+  import type { Retries } from 'tradewind/internal/declaration/workers/retries.ts';
   /** The needs of all parts of a service, merged without duplicates. */
   export type ServiceNeeds = Required<Omit<Needs, 'storeMigration' | 'streams' | 'leavesSealed' | 'input' | 'personalRows' | 'asks' | 'answers'>> & Pick<Needs, 'storeMigration' | 'asks'>;
   export interface ServiceOptions {
@@ -2369,6 +2383,15 @@ declare module 'tradewind/declaration/service.ts' {
     /** The `tenants` of the service's system. */
     readonly tenants?: Tenants;
   }
+  /** What `remote` adds to a service: its program, and the options that all its workers have. */
+  export interface Remote {
+    program: Program;
+    calls: {
+      deadline?: Duration;
+      limits?: Limits<Record<string, string | number>>;
+      retries?: Retries;
+    };
+  }
   /** A service as data and pure functions. `createService` runs it on the ports of a topology. */
   export interface DeclaredService extends ServiceOptions {
     readonly kind: 'service';
@@ -2378,6 +2401,7 @@ declare module 'tradewind/declaration/service.ts' {
     readonly parts: readonly Part[];
     readonly needs: ServiceNeeds;
     readonly ports: readonly Port[];
+    readonly remote?: Remote;
     /** The schemas of the environment variables that the service's parts declare. */
     readonly settings: z.ZodRawShape;
     /** Where the personal values are in what the service stores, sends and reads; absent if there are none. */
@@ -2415,6 +2439,7 @@ declare module 'tradewind/declaration/service.ts' {
 declare module 'tradewind/declaration/system.ts' {
   import { type Contract } from 'tradewind/messages/contract.ts';
   import type { Objective } from 'tradewind/declaration/objective.ts';
+  import type { Upstream } from 'tradewind/internal/declaration/programs/upstream.ts';
   import { type DeclaredService } from 'tradewind/declaration/service.ts';
   import type { StandIn } from 'tradewind/internal/declaration/stand-in.ts';
   import { type Tenants } from 'tradewind/internal/declaration/tenants/tenants.ts';
@@ -2432,6 +2457,8 @@ declare module 'tradewind/declaration/system.ts' {
      * The services, each given directly or as the path of a file that default-exports it, relative to the system's file.
      */
     services: readonly (string | DeclaredService)[];
+    /** The existing HTTP services that stand behind the gateway, each made by `upstream(…)`. */
+    upstreams?: readonly Upstream[];
     invariants?: readonly SystemInvariant[];
     /** The roles that routes may name besides `customer` and `operator`, spelled as tokens spell them. */
     roles?: readonly string[];
@@ -2465,7 +2492,7 @@ declare module 'tradewind/declaration/system.ts' {
      */
     external?: readonly Contract[];
     /**
-     * What takes the place of external services in a simulation, and under `start` with `STAND_INS=on`: `standIn(…)`, a
+     * What takes the place of external and remote services in a simulation, and of external ones under `start` with `STAND_INS=on`: `standIn(…)`, a
      * service, or the path or package that default-exports one. Default: a service that is derived from the sagas' steps.
      */
     standIns?: readonly (string | DeclaredService | StandIn)[];
@@ -2505,6 +2532,7 @@ declare module 'tradewind/declaration/system.ts' {
 }
 
 declare module 'tradewind/declaration/workload.ts' {
+  import type { EventType, DataOf } from 'tradewind/messages/contract.ts';
   import { type Duration } from 'tradewind/messages/duration.ts';
   import type { Port } from 'tradewind/declaration/part.ts';
   /** An HTTP response from the gateway. */
@@ -2545,6 +2573,13 @@ declare module 'tradewind/declaration/workload.ts' {
     send(method: 'PUT' | 'PATCH' | 'DELETE', path: string, body?: object, options?: RequestOptions): Promise<Answer>;
     /** Posts to a webhook as its provider does: these bytes and headers, without a token or an idempotency key. */
     deliver(path: string, body: string | Uint8Array, headers?: Record<string, string>): Promise<Answer>;
+    /** Writes a record to the topic of a source, sometimes twice. An object is written as JSON. */
+    feed(source: string, record: object | string, options?: {
+      key?: string;
+      headers?: Record<string, string>;
+    }): Promise<void>;
+    /** Publishes an event as the program of its remote service does by itself. */
+    publish<Event extends EventType>(event: Event, data: DataOf<Event>): Promise<Answer>;
     /** Returns the virtual time in epoch milliseconds, as a signature may need it. */
     now(): number;
     /** Waits in virtual time. A number is milliseconds. */
@@ -3408,6 +3443,107 @@ declare module 'tradewind/internal/declaration/commands/withdrawal.ts' {
   export type Withdrawal = DataOf<typeof CommandWithdrawn>;
 }
 
+declare module 'tradewind/internal/declaration/programs/program.ts' {
+  import type { KnownOptions } from 'tradewind/internal/messages/options.ts';
+  import { z } from 'zod';
+  /** How a program is run. Paths and commands count from the folder of the system's file. */
+  export interface ProgramOptions {
+    /** The shell command by which `tradewind start` runs the program. It must listen on the port in `PORT`. */
+    start?: string;
+    /** The folder with the program's Dockerfile, for a cluster. */
+    build?: string;
+    /** The program's image, if something else builds it. */
+    image?: string;
+    /** A path that answers a `GET` with 2xx while the program can work. Without it, a program that answers at all is healthy. */
+    health?: string;
+  }
+  /** A program in any language that speaks HTTP: that of a remote service, or an upstream. */
+  export interface Program extends ProgramOptions {
+    name: string;
+    /** The service that calls the program, or `gateway`. */
+    caller: string;
+    /** The caller's variable with the program's addresses. */
+    urlVariable: string;
+    /** The caller's variable with the secret that it shares with this program alone. */
+    secretVariable: string;
+  }
+  export const PROGRAM_OPTIONS: KnownOptions<ProgramOptions>;
+  /** @throws CodedError `declaration-invalid` */
+  export function toProgram(name: string, caller: string, { start, build, image, health }: ProgramOptions): Program;
+  /** Lists the programs of a system's remote services and upstreams. */
+  export function programsOf(system: {
+    services: readonly {
+      remote?: {
+        program: Program;
+      };
+    }[];
+    upstreams?: readonly {
+      program: Program;
+    }[];
+  }): Program[];
+  /** Returns the schemas of the variables that a program's caller needs. An upstream can do without a secret. */
+  export function programSettings({ name, caller, urlVariable, secretVariable }: Program): {
+    [urlVariable]: z.ZodString;
+    [secretVariable]: z.ZodString | z.ZodOptional<z.ZodString>;
+  };
+}
+
+declare module 'tradewind/internal/declaration/programs/remote.ts' {
+  import { type Contract } from 'tradewind/messages/contract.ts';
+  import { type DeclaredService, type Remote, type ServiceOptions } from 'tradewind/declaration/service.ts';
+  import { type ProgramOptions } from 'tradewind/internal/declaration/programs/program.ts';
+  type RemoteOptions = ProgramOptions & Remote['calls'] & Pick<ServiceOptions, 'tenants' | 'abandoned'> & {
+    /** Lets the program publish events of its own: their field with the id of the thing that they are about. */
+    key?: string;
+  };
+  /**
+   * Declares a service whose commands and questions a program in any language answers over HTTP. It is a worker for each
+   * command, and a webhook for the program's own events.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function remote(contract: Contract, options?: RemoteOptions): DeclaredService;
+  export {};
+}
+
+declare module 'tradewind/internal/declaration/programs/upstream.ts' {
+  import { type Duration } from 'tradewind/messages/duration.ts';
+  import type { z } from 'zod';
+  import { type Program, type ProgramOptions } from 'tradewind/internal/declaration/programs/program.ts';
+  interface UpstreamOptions extends ProgramOptions {
+    /** The roles of which a caller needs one. With an empty list, everybody may call. */
+    roles: readonly string[];
+    /** The program gets the requests at this path and beneath it, unless a service has a route for them. Default `/NAME`. */
+    path?: string;
+    /** Removes `path` from each request, and puts it before the paths of redirects. */
+    strip?: boolean;
+    /** The largest request body in bytes, up to 16 MiB. Default 1 MiB. */
+    bodyLimit?: number;
+    /** How long the program may take until its answer begins. Default: the gateway's `DEADLINE_MS`. */
+    deadline?: Duration;
+    /** Says that the program applies each `Idempotency-Key` once, so that the gateway may repeat a write that has one. */
+    idempotent?: boolean;
+  }
+  /** An existing HTTP service behind the gateway, as JSON. */
+  export interface Upstream extends Required<Omit<UpstreamOptions, keyof ProgramOptions | 'deadline'>> {
+    roles: string[];
+    kind: 'upstream';
+    program: Program;
+    deadlineMs?: number;
+    /** What is probably a mistake in the upstream's options. */
+    warnings: string[];
+  }
+  /**
+   * Declares an existing HTTP service that stands behind the gateway, for the option `upstreams` of a system.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function upstream(name: string, options: UpstreamOptions): Upstream;
+  /** Returns the schemas of the gateway's variables for the upstreams of a system or a manifest. */
+  export function upstreamSettings({ upstreams }: {
+    upstreams?: readonly Upstream[];
+  }): z.ZodRawShape;
+  export {};
+}
+
 declare module 'tradewind/internal/declaration/questions/answer.ts' {
   import { type Contract } from 'tradewind/messages/contract.ts';
   import type { QuestionType } from 'tradewind/internal/messages/question.ts';
@@ -3692,6 +3828,7 @@ declare module 'tradewind/internal/declaration/runtime/service-ports.ts' {
       derivesEvents: boolean;
       agreesWithLog: boolean;
     }) => Promise<boolean>) | undefined;
+    openKafka?: PartContext['openKafka'];
     tasks?: Tasks | undefined;
     /** The parking lot for records that cannot be handled. It is stored in the service's own database. */
     lot?: ParkingLot | undefined;
@@ -3802,6 +3939,67 @@ declare module 'tradewind/internal/declaration/runtime/shared-commits/shared-com
   }
   export function commitAlone({ store, writes, effects, committed }: Step): Promise<void>;
   export {};
+}
+
+declare module 'tradewind/internal/declaration/sources/source.ts' {
+  import type { Contract } from 'tradewind/messages/contract.ts';
+  import type { z } from 'zod';
+  import type { Decided, NamesIn } from 'tradewind/declaration/commands/own-events.ts';
+  import type { Part, PartContext } from 'tradewind/declaration/part.ts';
+  import { type Renamable } from 'tradewind/internal/declaration/stored-names.ts';
+  import type { WebhookMessage } from 'tradewind/internal/declaration/webhooks/webhook.ts';
+  /** What Kafka has of a record besides its value. */
+  export interface RecordFacts {
+    /** The record's key as UTF-8. */
+    key: string | undefined;
+    /** The last value of each header, as UTF-8. */
+    headers: Record<string, string | undefined>;
+    /** The record's timestamp, in epoch milliseconds. */
+    time: number;
+    /** The topic, partition and offset, as `scans/0@17`. It can be the id of a record that has none. */
+    position: string;
+  }
+  export interface SourceDefinition<Item, Key, Result> extends Renamable {
+    /** The Kafka topic. Default: the source's name. */
+    topic?: string;
+    /** The schema of a decoded record. A record that does not fit is parked. */
+    record: z.ZodType<Item>;
+    /** Ports and settings that `decode` gets from `use`. */
+    uses?: readonly Part[];
+    /** Decodes a record's value. It returns `undefined` to skip the record, and throws `RetryAfter` during an outage. Default: JSON. */
+    decode?(value: Buffer, context: RecordFacts & Pick<PartContext, 'use'>): unknown;
+    /** Returns the record's id. Of several records with one id, only the first has an effect. */
+    id(record: NoInfer<Item>, facts: RecordFacts): string;
+    /** In a system with tenants: returns the tenant that a record is for. */
+    tenant?(record: NoInfer<Item>, facts: RecordFacts): string;
+    /** Returns a command of an aggregate, an event, a list of those, or `undefined` to ignore the record. It must be pure. */
+    handle(record: NoInfer<Item>, facts: RecordFacts): Result;
+    /** If `handle` returns events: their field with the id of the saga, or other thing, that they are about. */
+    key?: Key;
+    /** Where a new source begins to read. Default `beginning`. */
+    from?: 'beginning' | 'end';
+  }
+  /** A source as the manifest lists it. */
+  export interface Source {
+    name: string;
+    topic: string;
+    group: string;
+    /** The variable with the brokers of the topic's cluster. Without it, the topic is on the system's own Kafka. */
+    brokersVariable: string;
+  }
+  /**
+   * Declares a Kafka topic that others write. Each record becomes commands or events, once for its id.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function source<C extends Contract, Item, Result extends Decided<WebhookMessage<C, NoInfer<Key>>>, Key extends string = 'the field that the option key names'>(contract: C, name: string, definition: SourceDefinition<Item, Key, Result>): Part<undefined, NamesIn<Result> & keyof C['events']> & {
+    source: Source;
+  };
+  /** Lists the sources of a service. */
+  export function sourcesOf({ parts }: {
+    parts: readonly (Part & {
+      source?: Source;
+    })[];
+  }): Source[];
 }
 
 declare module 'tradewind/internal/declaration/stand-in.ts' {
@@ -4006,7 +4204,7 @@ declare module 'tradewind/internal/declaration/webhooks/webhook.ts' {
   import { type Renamable } from 'tradewind/internal/declaration/stored-names.ts';
   import type { Verification } from 'tradewind/internal/declaration/webhooks/verification.ts';
   /** A command of a contract, or an event of it that has the field `Key`. */
-  type WebhookMessage<C extends Contract, Key extends string> = ReturnType<C['commands'][keyof C['commands']]> | (EventIn<C> & {
+  export type WebhookMessage<C extends Contract, Key extends string> = ReturnType<C['commands'][keyof C['commands']]> | (EventIn<C> & {
     data: Record<Key, string>;
   });
   export interface WebhookDefinition<Header extends string, Delivery, Key, Result, Item> extends Renamable, Verification<Header, Delivery> {
@@ -4036,7 +4234,6 @@ declare module 'tradewind/internal/declaration/webhooks/webhook.ts' {
    * @throws CodedError `declaration-invalid`
    */
   export function webhook<C extends Contract, Header extends string, Delivery extends object, Result extends Decided<WebhookMessage<C, NoInfer<Key>>>, Key extends string = 'the field that the option key names', Item = Delivery>(contract: C, name: string, definition: WebhookDefinition<Header, Delivery, Key, Result, Item>): Part<undefined, NamesIn<Result> & keyof C['events']>;
-  export {};
 }
 
 declare module 'tradewind/internal/declaration/workers/limits.ts' {
@@ -4254,15 +4451,19 @@ declare module 'tradewind/internal/engine/manifest.ts' {
   import type { Route } from 'tradewind/chassis/http/route.ts';
   import type { Service } from 'tradewind/chassis/service.ts';
   import { type ServiceAccess } from 'tradewind/declaration/access.ts';
+  import { type Program } from 'tradewind/internal/declaration/programs/program.ts';
   import { type PublicRoute } from 'tradewind/declaration/public-route.ts';
   import type { DeclaredService } from 'tradewind/declaration/service.ts';
+  import { type Source } from 'tradewind/internal/declaration/sources/source.ts';
   import type { System } from 'tradewind/declaration/system.ts';
   /** A system described as JSON, so that the gateway, the charts and tools can use it without loading its code. */
-  export interface Manifest extends Pick<System, 'name' | 'title' | 'version' | 'description' | 'counts' | 'roles' | 'platformRole'> {
+  export interface Manifest extends Pick<System, 'name' | 'title' | 'version' | 'description' | 'counts' | 'roles' | 'platformRole' | 'upstreams'> {
     /** Whether the system has tenants. */
     tenants?: true;
     services: ServiceManifest[];
     routes: PublicRoute[];
+    /** The programs of remote services and upstreams, if there are any. */
+    programs?: Program[];
   }
   export interface ServiceManifest extends ServiceAccess {
     name: string;
@@ -4276,6 +4477,8 @@ declare module 'tradewind/internal/engine/manifest.ts' {
       name: string;
       parks: boolean;
     }[];
+    /** The foreign topics that the service reads, if there are any. Their groups are among `groups`. */
+    sources?: Source[];
   }
   export type { PublicRoute };
   /**
@@ -8190,6 +8393,8 @@ declare module 'tradewind/log/port.ts' {
      * such record, or with the next poll. Default: each record is.
      */
     isUrgent?: ((envelope: Envelope) => boolean) | undefined;
+    /** On Kafka: the topics hold no envelopes, so each record is put into one, by [wrapForeign](foreign.ts). */
+    isForeign?: boolean;
     /** Where a group without a position starts. Default `beginning`. */
     from?: 'beginning' | 'end';
     /**
@@ -8658,6 +8863,8 @@ declare module 'tradewind/messages/names.ts' {
   export function topicsOfEvents(events: readonly {
     service: string;
   }[]): string[];
+  /** Returns the name of an environment variable, such as `ORDER_HISTORY_URL` for `order-history` and `URL`. */
+  export function toVariable(name: string, suffix: string): string;
 }
 
 declare module 'tradewind/messages/personal.ts' {
@@ -8988,6 +9195,7 @@ declare module 'tradewind/platform/cli/system-names.ts' {
     projections: string[];
     withTables: string[];
     groups: string[];
+    sources: string[];
     personal: string[];
     archives: string[];
     isGenerated: ({ path }: RouteName) => boolean;
