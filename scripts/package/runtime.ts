@@ -16,6 +16,8 @@ const OTHER_FILES = [
   'platform/node/{*.js,choose,package.json}',
 ];
 
+const COMMENT_LINES = /^ *(\/\*\*((?!\*\/)[^])*\*\/|\/\/.*)$/gm;
+
 const README = `# tradewind-runtime
 
 The part of the package \`tradewind\` that runs a system in production on one PostgreSQL. Install it under that name:
@@ -25,6 +27,14 @@ The part of the package \`tradewind\` that runs a system in production on one Po
 The manual is in the package \`tradewind\`. Its page \`docs/operate/serve.md\` says what this package leaves out.
 `;
 
+/**
+ * Removes a module's comment lines, and the blanks that its types have left. Each statement keeps its place, so a stack
+ * trace names the line of the source without a source map.
+ */
+function toLean(code: string): string {
+  return code.replaceAll(COMMENT_LINES, (comment) => comment.replaceAll(/.+/g, '')).replaceAll(/(?<! ) +$/gm, '');
+}
+
 /** Writes the files of `tradewind-runtime`, given the folder of an unpacked `tradewind`. */
 export function writeRuntime(full: string, folder: string): void {
   const read = (file: string) => readFileSync(path.join(full, file), 'utf8');
@@ -32,9 +42,7 @@ export function writeRuntime(full: string, folder: string): void {
     mkdirSync(path.dirname(path.join(folder, file)), { recursive: true });
     writeFileSync(path.join(folder, file), text);
   };
-  // Source maps are of no use without the sources. The lines of a stack trace are those of the sources anyway.
-  for (const file of globSync(CODE, { cwd: full, exclude: OF_TOOLS }))
-    write(file, read(file).replace(/^\/\/# sourceMappingURL=.*\n$/m, ''));
+  for (const file of globSync(CODE, { cwd: full, exclude: OF_TOOLS })) write(file, toLean(read(file)));
   for (const file of globSync(OTHER_FILES, { cwd: full }))
     if (statSync(path.join(full, file)).isFile()) cpSync(path.join(full, file), path.join(folder, file));
   const manifest = toRuntime(JSON.parse(read('package.json')) as Manifest);
