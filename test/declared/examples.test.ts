@@ -2,7 +2,9 @@ import path from 'node:path';
 import { expect, test } from '@jest/globals';
 import { createProgress } from '@tradewind/client/progress.ts';
 import { loadSystem } from '@tradewind/declaration/system/load.ts';
+import { restoresScenario } from '@tradewind/simulation/run-simulation.ts';
 import { toSimulated } from '@tradewind/simulation/simulated-system.ts';
+import { withWorkload } from '@tradewind/simulation/system/load.ts';
 import { listOutages } from '@tradewind/simulation/system/outages.ts';
 import { runCommand } from '@tradewind/simulator/run-command.ts';
 
@@ -32,6 +34,14 @@ test.each([
   },
   120_000,
 );
+
+test('a recovery owns up to the events that a restore loses right after a refill has emptied their partitions', async () => {
+  const ferry = await withWorkload(await loadSystem(path.join(ROOT, 'test/declared/ferry/system.ts')));
+  const scenario = restoresScenario(ferry);
+  const { breaches, faults, counts } = await scenario.run(scenario.createPlan(72));
+  expect({ breaches, faults }).toMatchObject({ breaches: [], faults: { 'log-lost': 1, 'database-restored': 1 } });
+  expect(counts['events lost']).toBeGreaterThan(0);
+});
 
 test('steps that a simulated operator skips or answers have their effects once, in some seeds', async () => {
   const { lines } = await runCommand({

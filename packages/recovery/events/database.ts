@@ -39,7 +39,8 @@ export class DatabaseRecovery {
   readonly #damaged = new Map<string, Damage>();
   #stored = markLevel.absent;
   #since: number | undefined;
-  #knownUntil: number | undefined;
+  /** The time of the newest event in each partition of the log; 0 for a partition without events. */
+  readonly #newest: number[] = [];
   #isHeld = false;
   #hasBegun = false;
 
@@ -101,7 +102,7 @@ export class DatabaseRecovery {
       service: this.#service.name,
       state: this.#isHeld ? 'held' : this.begunAt === undefined ? 'current' : repaired,
       ...(this.#since !== undefined && { since: toTime(this.#since) }),
-      ...(this.#knownUntil !== undefined && { knownUntil: toTime(this.#knownUntil) }),
+      ...reachOfLog(this.#newest, this.#since),
       recovered: this.recovered,
       droppedCommands,
     };
@@ -117,8 +118,10 @@ export class DatabaseRecovery {
     const { taken, leftOut, settled } = planBatch(lanes, { levels, astray: this.#astray });
     await this.#commit(taken, levels);
     for (const each of leftOut) this.#noteDamage(each);
-    for (const { time } of partitions.flatMap(({ events }, at) => events.splice(0, settled[at])))
-      this.#knownUntil = Math.max(this.#knownUntil ?? 0, Date.parse(time) || 0);
+    for (const [at, { events }] of partitions.entries()) {
+      const times = events.splice(0, settled[at]).map(({ time }) => Date.parse(time) || 0);
+      this.#newest[at] = Math.max(this.#newest[at] ?? 0, ...times);
+    }
   }
 
   async #compare(events: Envelope[]): Promise<Candidate[]> {
@@ -229,6 +232,13 @@ export class DatabaseRecovery {
   #lose(kind: Loss['kind'], subject: string, detail: string): void {
     this.#run.findings.lost({ kind, service: this.#service.name, subject, detail });
   }
+}
+
+/** Each partition has its events without a gap, so the one that ends first shows how far the log is surely complete. */
+function reachOfLog(newest: number[], since = 0): Pick<DatabaseReport, 'knownUntil' | 'completeUntil'> {
+  const known = Math.max(0, ...newest);
+  const complete = Math.min(known, Math.max(since, Math.min(...newest)));
+  return { ...(known > 0 && { knownUntil: toTime(known) }), ...(complete > 0 && { completeUntil: toTime(complete) }) };
 }
 
 function describeDamage({ why, from, to }: Damage): string {

@@ -65,10 +65,11 @@ function describeDatabase({ service, since, recovered: { events, answers } }: Da
   return `${service}: ${counted(events, 'event')} and ${counted(answers, 'idempotency key')} from the log; ${was}`;
 }
 
-function describeUnknown({ service, knownUntil }: DatabaseReport): string[] {
-  return knownUntil === undefined
-    ? []
-    : [`The log has the writes of ${service} up to ${knownUntil}. Later ones, if any, are lost and cannot be listed.`];
+function describeUnknown({ service, knownUntil, completeUntil }: DatabaseReport): string[] {
+  if (knownUntil === undefined) return [];
+  const later = `The log has the writes of ${service} up to ${knownUntil}. Later ones, if any, are lost and cannot be listed.`;
+  const earlier = `If a partition was behind the others, so are some ${completeUntil ? `since ${completeUntil}` : 'earlier ones'}.`;
+  return [completeUntil === knownUntil ? later : `${later} ${earlier}`];
 }
 
 function describeTopic({ topic, missing, published, replaced }: TopicReport, dryRun: boolean): string {

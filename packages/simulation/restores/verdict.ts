@@ -96,10 +96,10 @@ function isNamed({ restores, plan }: Simulation, service: string, { id, time, co
   if (plan.faults.some(({ kind }) => kind === 'clock-jump')) return true; // Times from a wrong clock cannot be compared.
   const committed = new Date(restores.committedAt.get(id) ?? time).toISOString();
   return restores.reports.some(({ databases, replaced, losses }) => {
-    const { knownUntil = '' } = databases.find((each) => each.service === service) ?? {};
+    const { completeUntil = '' } = databases.find((each) => each.service === service) ?? {};
     const wasReplacedSince = replaced.some((each) => each.service === service && each.at >= time);
     return (
-      committed >= knownUntil || wasReplacedSince || losses.some(({ subject }) => mentions(subject, correlationid))
+      committed >= completeUntil || wasReplacedSince || losses.some(({ subject }) => mentions(subject, correlationid))
     );
   });
 }
