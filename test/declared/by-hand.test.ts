@@ -115,6 +115,19 @@ async function expectAtRest() {
   expect(await ledger()).toMatchObject({ holds: true, inFlight: 0, parkedRecords: [] });
 }
 
+test("an undo that waits for its failing step says that the error is the step's", async () => {
+  before = { charge: fail };
+  await start(
+    begin()
+      .step(bank.Charge, { ...CHARGE, attempts: 1 })
+      .undo(bank.Void, { done: bank.Voided }),
+  );
+  await pass(180);
+  expect(await report('void')).toMatchObject({
+    failure: { error: 'the provider answered 400 (from Charge, which must end before it is undone)' },
+  });
+});
+
 describe('a skip', () => {
   test('ends an undo that fails for good, lets the earlier undos run, and no dead letter does it again', async () => {
     before = { void: fail };

@@ -4,6 +4,7 @@ import type { PartContext } from '@tradewind/declaration/part.ts';
 import { Decoder, type WireMessage } from '@tradewind/messages/codec.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
 import type { Lineage, Envelope } from '@tradewind/messages/envelope.ts';
+import { outcomeOfError, OutcomeError } from '@tradewind/tasks/command-handler.ts';
 import type { WorkerCalls } from '../workers/calls.ts';
 import { LimitedCall } from '../workers/limited-call.ts';
 import type { Executor, Executors } from './executor.ts';
@@ -66,6 +67,14 @@ export function begunCommandOf(
   if (!found) throw new Error(`${wire.type} was decoded, and has no executor`);
   const ofCommand = { ...lineage, causationid: receiptId };
   return withLimit(service, { command, wire, executor: found.executor, receiptId, time, lineage: ofCommand });
+}
+
+/** Names a begun command in its error, which would otherwise be shown as the error of the compensation. */
+export function blameBegun({ command }: Delivered, error: unknown): unknown {
+  const outcome = outcomeOfError(error);
+  if (outcome.type === 'done' || (error instanceof OutcomeError && !('cause' in error))) return error;
+  const reason = `${outcome.reason} (from ${command.type}, which must end before it is undone)`;
+  return new OutcomeError({ ...outcome, reason }, { cause: error instanceof OutcomeError ? error.cause : error });
 }
 
 function withLimit({ calls, context }: DispatchContext, delivered: Omit<Delivered, 'limit'>): Delivered {

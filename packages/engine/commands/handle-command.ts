@@ -7,7 +7,7 @@ import { workerErrors } from '../workers/errors.ts';
 import { checkWaitIsOver } from '../workers/retries.ts';
 import type { Slots } from '../workers/slots.ts';
 import { toExecutedStep, toRecordedStep } from './answers.ts';
-import { begunCommandOf, type Delivered, type DispatchContext } from './delivered.ts';
+import { begunCommandOf, blameBegun, type Delivered, type DispatchContext } from './delivered.ts';
 import type { EarlyBegins } from './early-begins.ts';
 import { callWorker, hasActedOutside, rollBackUnanswered } from './outside-calls.ts';
 import { NO_RECEIPT, type StoredReceipt } from './receipt-store.ts';
@@ -54,8 +54,10 @@ async function handleInTurn(service: Service, delivered: Delivered, queue: strin
     const unfinished = await executor.inTurn(command, lineage, () => withReceipt(service, delivered));
     if (!unfinished) return;
     if (unfinished.type === 'running') break;
-    const finish = async () =>
-      void (await withReceipt(service, begunCommandOf(service, delivered, unfinished.command), false));
+    const finish = async () => {
+      const begun = begunCommandOf(service, delivered, unfinished.command);
+      await withReceipt(service, begun, false).catch((error: unknown) => Promise.reject(blameBegun(begun, error)));
+    };
     if (!(await service.slots.lend(queue, receiptId, finish))) break;
   }
   if (service.context.runtime.clock.now() - Date.parse(time) < WAITS_IN_QUEUE_MS)
