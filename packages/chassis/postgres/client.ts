@@ -73,7 +73,7 @@ export class PostgresClient extends pg.Client {
   override connect(): Promise<pg.Client>;
   override connect(callback: ConnectCallback): void;
   override connect(callback?: ConnectCallback): Promise<pg.Client> | void {
-    const opened = this.#locate ? this.#chooseHost(this.#locate).then(() => super.connect()) : super.connect();
+    const opened = this.#locate ? this.#chooseHost(this.#locate).then(() => this.#open()) : this.#open();
     const connected = this.#schema === undefined ? opened : opened.then(() => this.#enter(this.#schema ?? ''));
     if (!callback) return connected;
     connected.then((client) => callback(null, client), callback);
@@ -92,6 +92,14 @@ export class PostgresClient extends pg.Client {
   abort(reason: Error): void {
     if (this.#locate) this.#abandoned = true;
     else this.connection.stream.destroy(reason);
+  }
+
+  /** Connects. The driver's own promise never settles if `end` is called meanwhile, and the server then hangs up. */
+  #open(): Promise<pg.Client> {
+    return new Promise((resolve, reject) => {
+      this.once('end', () => reject(new Error('Connection terminated')));
+      super.connect((error: Error | null) => (error ? reject(error) : resolve(this)));
+    });
   }
 
   async #enter(schema: string): Promise<this> {

@@ -132,3 +132,16 @@ test('a broken connection is replaced', async () => {
   );
   await acquainted(one, other);
 });
+
+test('a start ends if the broadcast is closed while it connects, and the server then hangs up', async () => {
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const url = `postgres://nobody@127.0.0.1:${(server.address() as AddressInfo).port}/none`;
+  const notices = new WakeupBroadcast({ url, channel: 'any', clock: systemClock, onWakeup: () => undefined });
+  const started = notices.start();
+  const [socket] = (await once(server, 'connection')) as [Socket];
+  await once(socket, 'data');
+  await notices.close();
+  server.close();
+  await expect(started).resolves.toBeUndefined();
+});
