@@ -49,13 +49,22 @@ async function nameAll(verb: 'sign up' | 'rename'): Promise<void> {
 
 const readRebuild = () => client.call<Rebuild>(REBUILD);
 
+/** Waits for as long as a rebuild gets on. On a slow machine, the load has made the log longer by the time it begins. */
+async function followRebuild(): Promise<void> {
+  for (let seen = await readRebuild(); seen.state !== 'done';) {
+    const { records, total } = seen;
+    const hasGoneOn = async () => (seen = await readRebuild()).state === 'done' || seen.records > records;
+    await waitUntil(`the rebuild goes on from ${records} of ${total} records`, hasGoneOn, { everyMs: 500 });
+  }
+}
+
 async function killDuringRebuild(system: RunningSystem, replica: number): Promise<void> {
   await client.call(`${REBUILD}?from=scratch`, null);
   let seen = await readRebuild();
   while (seen.records === 0) seen = await readRebuild();
   assert.equal(seen.state, 'running');
   await system.kill('office', replica);
-  await waitUntil('the rebuild has ended', async () => (await readRebuild()).state === 'done');
+  await followRebuild();
   console.log(`Killed process ${replica + 1} when a rebuild was at ${seen.records} of ${seen.total} records.`);
 }
 
