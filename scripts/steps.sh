@@ -32,10 +32,9 @@ step() { # name, command…
   fi
 }
 
-# Starts a lane: runs a function that calls `step` in the background, while the following steps run. `rejoin` waits for all lanes and
-# prints their output.
+# Starts a lane: runs a function that calls `step` in the background, while the following steps run.
 meanwhile() { # function
-  local folder=$scratch/lane-${#lanes[@]}
+  local folder=$scratch/lane-$1
   mkdir "$folder"
   set -m # The lane gets a process group of its own, which the trap can end.
   (
@@ -43,27 +42,33 @@ meanwhile() { # function
     "$1"
     echo "$passed $failed" >"$scratch/counts"
   ) >"$folder/output" 2>&1 </dev/null &
-  lanes+=($!)
+  lanes[$!]=$!
+  echo $! >"$folder/pid"
   set +m
 }
 
-rejoin() {
-  local at folder lane_passed lane_failed started=$SECONDS
-  for at in "${!lanes[@]}"; do
-    folder=$scratch/lane-$at lane_passed=0 lane_failed=1 # A lane that dies writes no counts, and counts as one failure.
-    wait "${lanes[at]}"
+# Waits for the lanes of these functions, and prints their output.
+rejoin() { # function…
+  local name pid folder lane_passed lane_failed started=$SECONDS
+  for name in "$@"; do
+    folder=$scratch/lane-$name lane_passed=0 lane_failed=1 # A lane that dies writes no counts, and counts as one failure.
+    read -r pid <"$folder/pid"
+    wait "$pid"
+    unset "lanes[$pid]"
     cat "$folder/output"
     [ ! -e "$folder/counts" ] || read -r lane_passed lane_failed <"$folder/counts"
     [ ! -e "$folder/failed" ] || cat "$folder/failed" >>"$scratch/failed"
     passed=$((passed + lane_passed)) failed=$((failed + lane_failed))
     rm -r "$folder"
   done
-  lanes=()
-  note_time "$started" 'waiting for the lanes'
+  note_time "$started" "waiting for $*"
 }
 
-# Lists when each step ran, repeats the most telling lines of each step that failed, and ends with `N passed, N failed`.
+# Waits for the remaining lanes, lists when each step ran, repeats the most telling lines of each step that failed, and
+# ends with `N passed, N failed`.
 verdict() {
+  local lane
+  for lane in "$scratch"/lane-*; do [ ! -d "$lane" ] || rejoin "${lane##*/lane-}"; done
   sort -n "$times"
   [ ! -e "$scratch/failed" ] || cat "$scratch/failed"
   rm -rf "$scratch"

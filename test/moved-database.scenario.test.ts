@@ -1,9 +1,10 @@
-import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { embeddedDatabasesOf } from '@tradewind/running-system/databases.ts';
 import { recoverPlatform } from '@tradewind/running-system/recovery.ts';
 import { startPostgres } from '@tradewind/start/postgres/server.ts';
+import { createFolder } from './bed/bed.ts';
 import { sql } from './database.ts';
 import { libraryOf, lender, reporter } from './sample-library.ts';
 import { SystemOnPostgres } from './system-on-postgres.ts';
@@ -37,8 +38,7 @@ async function startSite(name: string) {
 }
 
 beforeAll(async () => {
-  folder = mkdtempSync('/var/tmp/tradewind-move-');
-  chmodSync(folder, 0o755);
+  folder = createFolder('move');
   source = await startSite('source');
   target = await startSite('target');
 });

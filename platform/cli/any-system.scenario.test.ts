@@ -1,21 +1,13 @@
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { execFile, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import {
-  chmodSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readAnnouncement } from '@tradewind/running-system/data-folder.ts';
 import { RECOVERY_LOCK } from '@tradewind/running-system/recovery.ts';
 import { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
+import { createFolder } from '../../test/bed/bed.ts';
 import { runTradewind } from '../../test/run-tradewind.ts';
 import { waitUntil } from '../../test/wait-until.ts';
 
@@ -65,8 +57,7 @@ let platform: ChildProcess;
 const save = (name: string, text: string) => writeFileSync(path.join(project, name), text);
 
 beforeAll(async () => {
-  project = mkdtempSync('/var/tmp/tradewind-any-');
-  chmodSync(project, 0o755);
+  project = createFolder('any');
   save('system.ts', SYSTEM);
   platform = spawn(LAUNCHER, ['start', '--port', '0'], { cwd: project, env, stdio: 'ignore' });
   const isUp = () => readAnnouncement(path.join(project, '.tradewind')) !== undefined || platform.exitCode !== null;

@@ -13,14 +13,15 @@ import { openPostgresNotifications } from '@tradewind/notifications/model/postgr
 import { openPostgresReadModel } from '@tradewind/order-history/read-model/postgres/read-model.ts';
 import { task } from '@tradewind/tasks/conformance/harness.ts';
 import { openPostgresTasks } from '@tradewind/tasks/postgres/tasks.ts';
-import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import pg from 'pg';
+import { createFolder } from '../../test/bed/bed.ts';
 import { waitUntil } from '../../test/wait-until.ts';
 import { startPostgres, type PostgresServer } from '@tradewind/start/postgres/server.ts';
 
 const AT_ONCE = 3;
-const root = mkdtempSync('/var/tmp/tradewind-failover-');
+const root = createFolder('failover');
 const quiet = { folder: path.join(root, 'postgres'), say: () => undefined };
 
 interface Writer {
@@ -34,7 +35,6 @@ let server: PostgresServer;
 let writers: Writer[];
 
 beforeAll(async () => {
-  chmodSync(root, 0o755);
   server = await startPostgres(quiet);
   await server.createDatabases(['store', 'brokers', 'notifications', 'history']);
   const common = { clock: systemClock, random: systemRandom, wakeup: localWakeup(), url: server.url('brokers') };

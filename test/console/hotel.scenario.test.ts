@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import type { Platform } from '@tradewind/running-system/platform.ts';
@@ -7,6 +7,7 @@ import { loadSystem } from '@tradewind/declaration/system/load.ts';
 import { startEmbedded } from '@tradewind/start/start.ts';
 import { consoleLink } from '@tradewind/running-system/console-secret.ts';
 import type { Browser, Page } from 'playwright-core';
+import { createFolder } from '../bed/bed.ts';
 import { launchBrowser } from '../browser.ts';
 import { describeWith } from '../describe-with.ts';
 import { waitUntil } from '../wait-until.ts';
@@ -45,8 +46,7 @@ const row = (page: Page, text: string | RegExp) => page.getByRole('row').filter(
 
 describeWith('chromium', () => {
   beforeAll(async () => {
-    data = mkdtempSync('/var/tmp/tradewind-test-');
-    chmodSync(data, 0o755);
+    data = createFolder('test');
     const system = await loadSystem(path.join(import.meta.dirname, 'spa/system.ts'));
     [platform, browser] = await Promise.all([
       startEmbedded({ system, data, port: 0, say: () => undefined, logLevel: 'silent' }),

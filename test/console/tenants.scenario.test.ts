@@ -1,4 +1,4 @@
-import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { consoleLink } from '@tradewind/running-system/console-secret.ts';
@@ -6,6 +6,7 @@ import type { Platform } from '@tradewind/running-system/platform.ts';
 import { loadSystem } from '@tradewind/declaration/system/load.ts';
 import { startEmbedded } from '@tradewind/start/start.ts';
 import type { Browser } from 'playwright-core';
+import { createFolder } from '../bed/bed.ts';
 import { launchBrowser } from '../browser.ts';
 import { describeWith } from '../describe-with.ts';
 import { DESKTOP, visitConsole } from './visit.ts';
@@ -26,8 +27,7 @@ let browser: Browser;
 
 describeWith('chromium', () => {
   beforeAll(async () => {
-    data = mkdtempSync('/var/tmp/tradewind-test-');
-    chmodSync(data, 0o755);
+    data = createFolder('test');
     const system = await loadSystem(path.join(import.meta.dirname, 'long-sagas.ts'));
     [platform, browser] = await Promise.all([
       startEmbedded({ system, data, port: 0, say: () => undefined, logLevel: 'silent' }),

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { createServer, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
@@ -10,6 +10,7 @@ import { startEmbedded } from '@tradewind/start/start.ts';
 import { Launched } from '@tradewind/host/launch.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
 import { embed } from 'tradewind';
+import { createFolder } from '../bed/bed.ts';
 import { testDatabase } from '../database.ts';
 import { BODY_LIMIT, PATH, sign } from './postroom/system.ts';
 
@@ -53,8 +54,7 @@ const TOPOLOGIES: Record<string, () => Promise<string>> = {
 };
 
 async function start(replicas?: Record<string, number>): Promise<string> {
-  const data = mkdtempSync('/var/tmp/tradewind-test-');
-  chmodSync(data, 0o755);
+  const data = createFolder('test');
   const options = { port: 0, data, say: () => undefined, logLevel: 'silent' as const, ...(replicas && { replicas }) };
   const platform = await startEmbedded({ system: await loadSystem(FILE), ...options });
   cleanUps.push(

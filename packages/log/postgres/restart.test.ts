@@ -1,16 +1,16 @@
-import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import path from 'node:path';
 import { expect, test } from '@jest/globals';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom } from '@tradewind/chassis/system/random.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
+import { createFolder } from '../../../test/bed/bed.ts';
 import { startPostgres } from '../../../test/servers.ts';
 import { readTopic, message, messageNumber, until } from '../conformance/harness.ts';
 import { openPostgresLog } from './log.ts';
 
 test('a server killed under load costs no record: publishers and consumers go on when it is back', async () => {
-  const root = mkdtempSync('/var/tmp/tradewind-log-');
-  chmodSync(root, 0o755);
+  const root = createFolder('log');
   const folder = path.join(root, 'postgres');
   const quiet = { folder, say: () => undefined };
   const first = await startPostgres(quiet);

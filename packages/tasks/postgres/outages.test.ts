@@ -1,4 +1,4 @@
-import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { connect, createServer, type AddressInfo } from 'node:net';
 import path from 'node:path';
 import { afterEach, expect, jest, test } from '@jest/globals';
@@ -6,6 +6,7 @@ import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom } from '@tradewind/chassis/system/random.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import pg from 'pg';
+import { createFolder } from '../../../test/bed/bed.ts';
 import { startPostgres } from '../../../test/servers.ts';
 import { testDatabase } from '../../../test/database.ts';
 import { waitUntil } from '../../../test/wait-until.ts';
@@ -227,8 +228,7 @@ test('a task is delivered though the answer to the insert that took it was lost'
 });
 
 test('a server that is killed under load loses no message: publishers and consumers continue when it is back', async () => {
-  const root = mkdtempSync('/var/tmp/tradewind-tasks-');
-  chmodSync(root, 0o755);
+  const root = createFolder('tasks');
   ends.push(async () => rmSync(root, { recursive: true, force: true }));
   const quiet = { folder: path.join(root, 'postgres'), say: () => undefined };
   const first = await startPostgres(quiet);

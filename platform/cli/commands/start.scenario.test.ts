@@ -1,9 +1,10 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, existsSync, mkdtempSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { readAnnouncement } from '@tradewind/running-system/data-folder.ts';
+import { createFolder } from '../../../test/bed/bed.ts';
 import { runTradewind } from '../../../test/run-tradewind.ts';
 import { waitUntil } from '../../../test/wait-until.ts';
 import { consoleHeaders } from '../../../test/console/headers.ts';
@@ -42,8 +43,7 @@ function save(name: string, text: string): void {
 }
 
 beforeEach(() => {
-  project = mkdtempSync('/var/tmp/tradewind-start-');
-  chmodSync(project, 0o755);
+  project = createFolder('start');
   save('package.json', '{ "type": "commonjs" }');
   save('system.ts', SYSTEM);
   save('desk.ts', DESK);

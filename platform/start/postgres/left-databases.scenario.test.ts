@@ -1,5 +1,6 @@
-import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { afterAll, expect, jest, test } from '@jest/globals';
+import { createFolder } from '../../../test/bed/bed.ts';
 import { sql } from '../../../test/database.ts';
 import { depot, type DepotRelease } from '../../../test/sample-depot.ts';
 import { openHost } from '../host.ts';
@@ -7,8 +8,7 @@ import { startEmbedded } from '../start.ts';
 
 jest.setTimeout(120_000);
 
-const data = mkdtempSync('/var/tmp/tradewind-left-');
-chmodSync(data, 0o755);
+const data = createFolder('left');
 afterAll(() => rmSync(data, { recursive: true }));
 
 /** Starts a release on the data folder, lends a tool, and stops. @returns the answer's status, and what was said. */

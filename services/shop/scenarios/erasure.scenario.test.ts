@@ -1,5 +1,5 @@
 import { afterAll, expect, jest, test } from '@jest/globals';
-import { chmodSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { openBrokers } from '@tradewind/running-system/brokers.ts';
 import { readAnnouncement } from '@tradewind/running-system/data-folder.ts';
@@ -10,6 +10,7 @@ import { openPasswords } from '@tradewind/compose/servers/accounts.ts';
 import { findFreeServerPorts } from '@tradewind/compose/servers/free-ports.ts';
 import { commandQueues, topics } from '@tradewind/contracts/topology.ts';
 import { startEmbedded } from '@tradewind/start/start.ts';
+import { createFolder } from '../../../test/bed/bed.ts';
 import { withClient } from '../../../test/database.ts';
 import { runTradewind } from '../../../test/run-tradewind.ts';
 import { shop } from '../loaded.ts';
@@ -20,8 +21,7 @@ const onCompose = process.env['TOPOLOGY'] === 'compose';
 jest.setTimeout(onCompose ? 600_000 : 180_000);
 
 const NAMES = { clear: 'Cleo Quartermaine', erased: 'Ada Xylander', kept: 'Bo Zimmerli', late: 'Dan Yarwood' };
-const root = mkdtempSync('/var/tmp/tradewind-test-');
-chmodSync(root, 0o755);
+const root = createFolder('test');
 const data = path.join(root, 'data');
 const keysFolder = path.join(data, 'personal-keys');
 const ports = await findFreeServerPorts();

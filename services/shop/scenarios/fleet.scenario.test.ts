@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
@@ -9,6 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { RetryingClient } from '@tradewind/client/client.ts';
 import type { TraceView } from '@tradewind/console/traces/store.ts';
+import { createFolder } from '../../../test/bed/bed.ts';
 import { testDatabase } from '../../../test/database.ts';
 import { waitUntil } from '../../../test/wait-until.ts';
 import { embeddedDatabasesOf } from '@tradewind/running-system/databases.ts';
@@ -37,7 +38,7 @@ const collector = createServer((request, response) => {
 });
 
 beforeAll(async () => {
-  folder = mkdtempSync('/var/tmp/tradewind-test-');
+  folder = createFolder('test');
   const made = await Promise.all(embeddedDatabasesOf(shop).map(async (name) => ({ name, ...(await testDatabase()) })));
   drops = made.map(({ drop }) => drop);
   const databases = Object.fromEntries(made.map(({ name, url }) => [name, url]));

@@ -1,13 +1,14 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, closeSync, existsSync, globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { closeSync, existsSync, globSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { isProcessAlive } from '@tradewind/host/process-alive.ts';
 import { findOrphan } from '@tradewind/start/postgres/pid-file.ts';
 import { startPostgres } from '@tradewind/start/postgres/server.ts';
+import { createFolder } from '../../../test/bed/bed.ts';
 import { openUnwritable } from '../../../test/unwritable.ts';
 
 const MAIN = fileURLToPath(new URL('../start.ts', import.meta.url));
@@ -16,8 +17,7 @@ let folder: string;
 let platform: ChildProcess;
 
 beforeEach(() => {
-  folder = mkdtempSync('/var/tmp/tradewind-interrupted-');
-  chmodSync(folder, 0o755);
+  folder = createFolder('interrupted');
 });
 
 afterEach(() => {

@@ -1,14 +1,14 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
-import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import path from 'node:path';
+import { createFolder } from '../../../test/bed/bed.ts';
 import { runTradewind } from '../../../test/run-tradewind.ts';
 
 jest.setTimeout(120_000);
 
 let folder: string;
 beforeEach(() => {
-  folder = mkdtempSync('/var/tmp/tradewind-start-');
-  chmodSync(folder, 0o755);
+  folder = createFolder('start');
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
