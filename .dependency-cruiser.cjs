@@ -82,7 +82,10 @@ module.exports = {
     forbid('facades-are-only-packed', { pathNot: '^services/shop/released/' }, { path: '^services/shop/released/' }),
     forbid(
       'examples-import-only-tradewind',
-      { path: '^examples/([^/]+)/', pathNot: [TESTS, '^examples/(insights/|express-app/app\\.ts$)'].flat() },
+      {
+        path: '^examples/([^/]+)/',
+        pathNot: [TESTS, '^examples/(insights/|parcels/shipping/claims/|express-app/app\\.ts$)'].flat(),
+      },
       {
         pathNot: [
           '^examples/$1/',

@@ -18,8 +18,9 @@ export interface PlatformStatus {
   /**
    * Each consumer group's lag over all partitions, and its parked records. `parked` is absent for a group that never
    * parks.
+   * A source that does not read has a `fault`.
    */
-  groups: { group: string; lag: number; parked?: number }[];
+  groups: { group: string; lag: number; parked?: number; fault?: string }[];
   /** The number of unpublished outbox rows in each database. */
   outboxes: { name: string; log: number; tasks: number }[];
   /** The workers with calls that should have returned by now. `since` and `oldest` are the start and saga of the oldest. */

@@ -1,6 +1,8 @@
 import type { PlatformStatus } from '@tradewind/console/status.ts';
 import type { ServiceNeeds } from '@tradewind/declaration/service.ts';
+import { sourcesOf, type Source } from '@tradewind/declaration/sources/source.ts';
 import type { System } from '@tradewind/declaration/system.ts';
+import type { SourceStatus } from '@tradewind/engine/sources/reader.ts';
 import { overdueIn, type SlowCalls } from '@tradewind/engine/workers/slow-calls.ts';
 import { totalLag } from '@tradewind/log/total-lag.ts';
 import { isRetiredGroup } from '@tradewind/log/view-groups.ts';
@@ -28,9 +30,18 @@ export async function readStatus(
   };
   const readers = system.services.map(({ name, needs }) => ({ service: name, consumers: needs.groups }));
   const isRead = (group: string) => !isRetiredGroup(group, readers);
+  // The topic of a source may be on another cluster, which only its service reaches.
+  const sources = system.services.flatMap(sourcesOf);
+  const isOwn = (name: string) => !sources.some(({ group }) => group === name);
+  const sourceOf = async ({ name, group }: Source): Promise<PlatformStatus['groups'][number]> => {
+    const told = await fetchJson<SourceStatus>(`/sources/${name}`, gateway).catch(() => ({
+      fault: 'its service does not answer',
+    }));
+    return { lag: 0, ...told, group, parked: await parkedRecords(group) };
+  };
   const withWorkers = system.services.filter(({ parts }) => parts.some(({ kind }) => kind === 'worker'));
   const [counts, queues, groups, outboxes, heartbeats] = await Promise.all([
-    fetchCounts(system, gateway),
+    system.counts === undefined ? {} : fetchJson<PlatformStatus['counts']>(system.counts, gateway),
     tasks.depths(),
     log.groups().then((names) => Promise.all(names.filter(isRead).sort().map(groupOf))),
     readOutboxes(),
@@ -46,17 +57,13 @@ export function parks({ groups }: ServiceNeeds, group: string): boolean {
   return groups.some((each) => each.name === group && each.parks);
 }
 
-/**
- * Fetches the system's counts by state from the gateway.
- * @throws Error when the gateway does not return them.
- */
-async function fetchCounts({ counts }: System, gateway: StatusSources['gateway']): Promise<PlatformStatus['counts']> {
-  if (counts === undefined) return {};
+/** Asks the gateway as an operator. @throws Error unless the request succeeds */
+async function fetchJson<Body>(path: string, gateway: StatusSources['gateway']): Promise<Body> {
   const { origin, token } = await gateway();
-  const answer = await fetch(origin + counts, {
+  const answer = await fetch(origin + path, {
     headers: { authorization: `Bearer ${token}` },
     signal: AbortSignal.timeout(5_000),
   });
-  if (!answer.ok) throw new Error(`${counts} answered with the status ${answer.status}`);
-  return (await answer.json()) as PlatformStatus['counts'];
+  if (!answer.ok) throw new Error(`${path} answered with the status ${answer.status}`);
+  return (await answer.json()) as Body;
 }

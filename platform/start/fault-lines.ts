@@ -11,6 +11,8 @@ const HOLD_BACK_MS = 30_000;
 const MAX_LENGTH = 500;
 const TOLD_BY_COMMAND = ['did not start', UNCAUGHT];
 
+const TOLD_AS_LOGGED = ['declaration-doubtful', 'program-unavailable', 'source-unavailable'];
+
 interface Fault {
   /** The fault's identity. Faults of one service with the same key count as repeats. */
   key: string;
@@ -51,7 +53,7 @@ function toFault(entry: LogEntry): Fault | undefined {
       key: `compensation ${field('step')}`,
       text: `the compensation of ${field('step')} failed for ${field('correlation_id')}, and its saga waits to be resumed: ${field('detail')}`,
     };
-  if (entry.fields['code'] === 'declaration-doubtful') return { key: entry.message, text: entry.message };
+  if (TOLD_AS_LOGGED.includes(field('code'))) return { key: entry.message, text: entry.message };
   if (entry.fields['code'] === 'worker-overdue') return { key: `overdue ${field('worker')}`, text: entry.message };
   if (entry.message.startsWith('a record is parked'))
     return {

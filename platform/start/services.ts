@@ -4,7 +4,7 @@ import { requireDatabaseUrl } from '@tradewind/running-system/brokers.ts';
 import type { Announcement } from '@tradewind/running-system/connection-info.ts';
 import type { Replicas } from '@tradewind/running-system/local-config.ts';
 import type { RunningServices } from '@tradewind/running-system/platform.ts';
-import { withPrograms } from '@tradewind/running-system/programs/run.ts';
+import { withPrograms } from '@tradewind/programs/run.ts';
 import type { OneProcessOptions } from './one-process.ts';
 
 export interface ServicesOptions extends OneProcessOptions {

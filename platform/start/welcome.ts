@@ -22,7 +22,7 @@ export function formatUp(serving: Serving): string {
  * goes wrong.
  */
 export function formatWelcome({ origin, folder, manifest, inOneProcess, ticks = {} }: Serving): string {
-  const { name, services } = manifest;
+  const { name, services, upstreams = [] } = manifest;
   const generated = manifest.routes.filter((route) => isForOperators(route, manifest));
   const routes = manifest.routes.filter((route) => !generated.includes(route));
   const data = folder === path.resolve('.tradewind') ? '' : ` --data ${quote(folder)}`;
@@ -36,6 +36,7 @@ export function formatWelcome({ origin, folder, manifest, inOneProcess, ticks = 
     '',
     `${name} (${services.map((each) => each.name).join(', ')}) serves at ${origin}:`,
     ...routes.map((route) => `  ${route.method.padEnd(6)} ${route.path.padEnd(width)}  ${route.service}`),
+    ...upstreams.map((each) => `  *      ${path.posix.join(each.path, '…').padEnd(width)}  ${each.program.name}`),
     ...(routes.length === 0 ? ['  no public route yet'] : []),
     ...(generated.length > 0
       ? [`  and ${generated.length} for operators under ${rootsOf(generated)}: see ${origin}/docs`]
@@ -61,6 +62,7 @@ function isForOperators({ path: own, service }: PublicRoute, { services }: Manif
   const parking = services.flatMap(({ groups }) => groups.map(({ name }) => `/parked/${name}/`));
   return [
     ...parking,
+    ...services.flatMap(({ sources = [] }) => sources.map(({ name }) => `/sources/${name}/`)),
     '/sagas/',
     `/aggregates/${service}.`,
     `/views/${service}.`,

@@ -3,25 +3,27 @@ import { configErrors } from '@tradewind/chassis/config.ts';
 import { httpErrors } from '@tradewind/chassis/http/client.ts';
 import { listenErrors } from '@tradewind/chassis/http/express/listen.ts';
 import { generalProblems, type ProblemKinds } from '@tradewind/chassis/http/problem.ts';
+import { embedErrors } from '@tradewind/embed/errors.ts';
 import { inspect } from '@tradewind/engine/manifest.ts';
+import { programErrors } from '@tradewind/engine/programs/errors.ts';
+import { questionErrors } from '@tradewind/engine/questions/errors.ts';
+import { sourceErrors } from '@tradewind/engine/sources/errors.ts';
+import { workerErrors } from '@tradewind/engine/workers/errors.ts';
 import { storeErrors } from '@tradewind/event-store/port.ts';
-import { declarationErrors } from '@tradewind/messages/declaration-error.ts';
-import { messageErrors, type ErrorCatalogue } from '@tradewind/messages/errors.ts';
 import { ledgerErrors } from '@tradewind/ledger/errors.ts';
 import { parkingErrors } from '@tradewind/log/parking/port.ts';
 import { logErrors } from '@tradewind/log/port.ts';
+import { declarationErrors } from '@tradewind/messages/declaration-error.ts';
+import { messageErrors, type ErrorCatalogue } from '@tradewind/messages/errors.ts';
 import { readModelErrors } from '@tradewind/order-history/read-model/errors.ts';
 import { providerErrors } from '@tradewind/payments/provider/port.ts';
 import { privacyErrors } from '@tradewind/privacy/errors.ts';
 import { policyErrors } from '@tradewind/resilience/errors.ts';
-import { questionErrors } from '@tradewind/engine/questions/errors.ts';
-import { workerErrors } from '@tradewind/engine/workers/errors.ts';
 import { sagaErrors } from '@tradewind/sagas/errors.ts';
-import { embedErrors } from '@tradewind/embed/errors.ts';
 import { startupErrors } from '@tradewind/service-runner/errors.ts';
 import { simulationErrors } from '@tradewind/simulation/runtime/port-operation.ts';
-import { tasksErrors } from '@tradewind/tasks/port.ts';
 import { tableErrors } from '@tradewind/tables/errors.ts';
+import { tasksErrors } from '@tradewind/tasks/port.ts';
 import { viewErrors } from '@tradewind/views/errors.ts';
 import { rebuildErrors } from '@tradewind/views/rebuild/errors.ts';
 import customers from '../../examples/tickets/customers.ts';
@@ -45,6 +47,8 @@ export const catalogues: ErrorCatalogue<string>[] = [
   declarationErrors,
   sagaErrors,
   workerErrors,
+  programErrors,
+  sourceErrors,
   questionErrors,
   storeErrors,
   logErrors,

@@ -1,7 +1,9 @@
+import { afterAll, beforeEach, expect, test } from '@jest/globals';
 import { cpSync } from 'node:fs';
 import path from 'node:path';
-import { afterAll, beforeEach, expect, test } from '@jest/globals';
+import { findFreePorts } from '@tradewind/host/ports.ts';
 import { launch } from '../bed/launch.ts';
+import { installPython } from '../bed/python.ts';
 import { ROOT } from '../bed/versions.ts';
 import { InstallFolder } from './install-folder.ts';
 
@@ -10,7 +12,7 @@ beforeEach(() => cpSync(path.join(ROOT, 'examples/parcels/shipping'), project.fo
 afterAll(() => project.remove());
 
 const STOOD_IN = 'Stand-ins take the place of these services: billing, routing.';
-const MISSING = 'are missing, so nothing answers for them: billing, routing.';
+const MISSING = 'are missing, so nothing answers for them: billing.';
 const edit = (file: string, find: string | RegExp, replace: string) =>
   project.write(file, project.read(file).replace(find, replace));
 const simulate = (seeds: number) =>
@@ -21,14 +23,14 @@ test('a simulation holds with derived stand-ins, which also reject, and finds a 
   for (const text of [STOOD_IN, 'Declined ×', 'Refunded ×', 'Unreachable ×']) expect(stdout).toContain(text);
   expect(status).toBe(0);
   edit('shipping.ts', /\.undo.*/, '');
-  expect(simulate(5)).toMatchObject({ status: 1, stdout: expect.stringContaining('breaks "a parcel is paid if') });
+  expect(simulate(5)).toMatchObject({ status: 1, stdout: expect.stringContaining('breaks "a parcel is paid and routed if') });
 });
 
 test("the other team's package stands in, though it has only an ES module", () => {
   project.write(
     'team/system.ts',
     `import { system } from 'tradewind'; import own from '../system.ts';
-    export default system('parcels', { services: ['../shipping.ts'], external: own.external, standIns: ['@acme/routing/service'] });`,
+    export default system('parcels', { services: ['../shipping.ts', '../routing.ts'], external: own.external, standIns: ['@acme/routing/service'] });`,
   );
   project.write(
     'team/node_modules/@acme/routing/package.json',
@@ -37,7 +39,7 @@ test("the other team's package stands in, though it has only an ES module", () =
   project.write(
     'team/node_modules/@acme/routing/service.mjs',
     `import { service, worker } from 'tradewind'; import { routing } from '../../../../contracts.ts';
-    export default service(routing, [worker(routing.Route, { run: routing.Unreachable })]);`,
+    export default service(routing, [worker(routing.Route, { run: routing.Unreachable }), worker(routing.Release, { run: routing.Released })]);`,
   );
   const { seen } = JSON.parse(project.runSync(project.command, 'simulate', 'team', '--seeds', '2', '--json')) as {
     seen: Record<string, number>;
@@ -46,15 +48,18 @@ test("the other team's package stands in, though it has only an ES module", () =
   expect(seen['routing.Unreachable']).toBeGreaterThan(0);
 });
 
-test('`start` ships a parcel with stand-ins, and without them names who is missing', async () => {
+test('`start` ships a parcel with its programs and a stand-in, and without that names who is missing', async () => {
+  installPython(project, 'routing/requirements.txt');
   const start = (STAND_INS: string) =>
     launch(project.with({ STAND_INS, LOG_LAYOUT: 'stores', RUN_LIKE: 'serve' }), 'embedded');
   const first = await start('on');
   const client = await first.connect();
   await client.send('/parcels', { parcelId: 'p-1', cents: 490, town: 'Bergen' });
-  expect(await first.project.tradewind('ledger', 'check', '--wait', '30s')).toContain('✓ a-parcel-is-paid-if');
+  expect(await first.project.tradewind('ledger', 'check', '--wait', '30s')).toContain('✓ a-parcel-is-paid-and-routed-if');
   expect((await client.send('/parcels/p-1')).body).toMatchObject({ outcome: 'confirmed' });
-  expect(await first.project.tradewind('status')).toContain(STOOD_IN);
+  expect(await first.project.tradewind('status')).toContain(STOOD_IN.replace(', routing', ''));
+  const token = await first.project.tradewind('token', '--customer', 'ada');
+  expect(await client.call('/claims', { parcelId: 'p-1' }, { token })).toMatchObject({ customer: 'ada' });
   await first.stop();
   const second = await start('off');
   expect(await second.project.tradewind('status')).toContain(MISSING);
@@ -63,9 +68,12 @@ test('`start` ships a parcel with stand-ins, and without them names who is missi
 
 test('`serve` neither loads nor runs a stand-in, and its ledger says what it leaves out', async () => {
   edit('system.ts', 'standIns: [', "standIns: ['@acme/not-installed', ");
-  const served = await launch(project.with({ STAND_INS: 'on' }), 'serve');
+  const [port] = await findFreePorts(1);
+  const away = `http://127.0.0.1:${port}`;
+  const programs = { ROUTING_PROGRAM_URL: away, ROUTING_PROGRAM_SECRET: 's'.repeat(32), CLAIMS_PROGRAM_URL: away };
+  const served = await launch(project.with({ STAND_INS: 'on', ...programs }), 'serve');
   expect(await served.project.tradewind('status')).toContain(MISSING);
   expect(await served.project.checkLedger()).toMatchObject({
-    unchecked: { services: ['billing', 'routing'], invariants: 1 },
+    unchecked: { services: ['billing'], invariants: 1 },
   });
 });

@@ -32,8 +32,8 @@ export function programs(program: Command, context: CommandContext): void {
     .option('--verbose', 'show what the program prints')
     .action(async (name: string, file: string | undefined, options: { url?: string; verbose?: true; json?: true }) => {
       const { system, service } = await loadRemote(name, file);
-      const { checkProgram } = await import('@tradewind/simulator/programs/check.ts');
-      const { formatReport } = await import('@tradewind/simulator/programs/rules.ts');
+      const { checkProgram } = await import('@tradewind/programs/check/check.ts');
+      const { formatReport } = await import('@tradewind/programs/check/rules.ts');
       const write = (output: Buffer) => options.verbose && context.err(output.toString().trimEnd());
       const report = await checkProgram(system, service, {
         url: options.url,

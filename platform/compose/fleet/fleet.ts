@@ -25,7 +25,7 @@ import type { Environment, Replicas } from '@tradewind/running-system/local-conf
 import { grantPauses, type Pausable } from '@tradewind/running-system/pause.ts';
 import { localKeysUrl } from '@tradewind/running-system/personal-keys.ts';
 import type { RunningServices } from '@tradewind/running-system/platform.ts';
-import { withPrograms } from '@tradewind/running-system/programs/run.ts';
+import { withPrograms } from '@tradewind/programs/run.ts';
 import { writeScrapeTargets } from '@tradewind/running-system/scrape-targets.ts';
 import { openStatusReader } from '@tradewind/running-system/status-reader.ts';
 import { tokenIdentity } from '@tradewind/running-system/token-identity.ts';

@@ -49,9 +49,13 @@ export function QueuesPage() {
           <Table
             label="Consumer groups"
             columns={['group', { number: 'behind' }, { number: 'parked' }]}
-            rows={status?.groups.map(({ group, lag, parked }) => ({
+            rows={status?.groups.map(({ group, lag, parked, fault }) => ({
               key: group,
-              cells: [group, <Count n={lag} />, <Count n={parked} at={href(['parked', group])} />],
+              cells: [
+                fault ? `${group} does not read: ${fault}` : group,
+                <Count n={fault ? undefined : lag} />,
+                <Count n={parked} at={href(['parked', group])} />,
+              ],
             }))}
             empty="No group has read the log yet."
           />

@@ -6,7 +6,7 @@ import { programsOf, type Program } from '@tradewind/declaration/programs/progra
 import type { LoadedSystem } from '@tradewind/declaration/system/load.ts';
 import { backoffMs, deathsInARow } from '@tradewind/host/backoff.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
-import { isStartedHere, type Environment } from '../local-config.ts';
+import { isStartedHere, type Environment } from '@tradewind/running-system/local-config.ts';
 import { ProgramProcess, type ProgramRun } from './process.ts';
 
 /** Matches the variables with Tradewind's own secrets, which a program does not inherit. */
