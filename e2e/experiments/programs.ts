@@ -44,7 +44,9 @@ async function plantBugs(project: Project): Promise<void> {
     project.write('routing/app.py', right.replace(line, wrong));
     const { rules } = JSON.parse(await project.judge('programs', 'check', 'routing', '--json')) as ProgramReport;
     const [first] = rules.filter(({ broken }) => broken > 0);
-    const says = first ? `breaks ${first.rule}, ${first.broken} of ${first.tried} times: ${first.example}` : 'no rule is broken';
+    const says = first
+      ? `breaks ${first.rule}, ${first.broken} of ${first.tried} times: ${first.example}`
+      : 'no rule is broken';
     report(`planted bug: ${rule}`, { holds: (first?.rule ?? 'none') === rule, says });
   }
 }
@@ -55,7 +57,10 @@ async function serveUnderLoad(project: Project): Promise<void> {
   const system = project.read('system.ts').replace('external: [billing],', '');
   project.write('system.ts', system.replace('services: [', "services: ['./billing/billing.ts', "));
   const scan = await startScanners(project);
-  const [routing, claims] = [await startPair(project, 'ROUTING', 'python3', 'routing/app.py'), await startPair(project, 'CLAIMS', 'node', 'claims/app.js')];
+  const [routing, claims] = [
+    await startPair(project, 'ROUTING', 'python3', 'routing/app.py'),
+    await startPair(project, 'CLAIMS', 'node', 'claims/app.js'),
+  ];
   const served = await launch(project, 'serve', { processes: 2 });
   const client = await served.connect();
   const customer = await served.connect({ token: await project.tradewind('token', '--customer', 'ada'), retryOn: [0] });
@@ -63,7 +68,8 @@ async function serveUnderLoad(project: Project): Promise<void> {
   const stopLoad = startLoad({ perSecond }, async (n) => {
     const parcelId = `p-${n}`;
     await client.send('/parcels', { parcelId, cents: 490, town: n % 5 ? 'Bergen' : 'Atlantis' });
-    for (const place of [...PLACES, 'depot']) await scan(parcelId, JSON.stringify({ scanId: `${n}-${place}`, parcelId, place }));
+    for (const place of [...PLACES, 'depot'])
+      await scan(parcelId, JSON.stringify({ scanId: `${n}-${place}`, parcelId, place }));
     await customer.send('/claims/');
     return parcelId;
   });
@@ -82,7 +88,8 @@ async function serveUnderLoad(project: Project): Promise<void> {
   report('ledger', await judgeLedger(project, parcels));
   const outcomes = await Promise.all(parcels.map((id) => client.call<{ outcome: string }>(`/parcels/${id}`)));
   const shipped = outcomes.filter(({ outcome }) => outcome === 'confirmed').length;
-  const counts = "select (select count(*) from slots) as slots, count(*) as undone from answers where body like '%released%'";
+  const counts =
+    "select (select count(*) from slots) as slots, count(*) as undone from answers where body like '%released%'";
   const { slots, undone } = new DatabaseSync(project.env.ROUTING_FILE!).prepare(counts).get()!;
   const says = `${slots} slots for ${shipped} shipped parcels of ${parcels.length}; ${undone} were released after the hang`;
   report("the program's own database", { holds: slots === shipped && Number(undone) > 0, says });
@@ -91,12 +98,18 @@ async function serveUnderLoad(project: Project): Promise<void> {
 async function judgeScans(project: Project, client: Client, parcels: string[]): Promise<void> {
   await poll('the last scan', async () => (await client.call<{ lag?: number }>('/sources/scans')).lag === 0);
   const status = await project.judge('status');
-  report('status', { holds: status.includes('shipping.source.scans has 1 parked record'), says: status.match(/.*source.*/g)?.join('; ') ?? status });
+  report('status', {
+    holds: status.includes('shipping.source.scans has 1 parked record'),
+    says: status.match(/.*source.*/g)?.join('; ') ?? status,
+  });
   await project.tradewind('parked', 'drop', 'shipping.source.scans', '1', '--reason', 'not JSON');
   await project.checkLedger();
   const trails = await Promise.all(parcels.map((id) => client.call<{ places: string[] }>(`/parcels/${id}/trail`)));
   const right = trails.filter(({ places }) => places.join() === PLACES.join()).length;
-  report('scans', { holds: right === parcels.length, says: `${right} of ${parcels.length} parcels have each scan once, in order` });
+  report('scans', {
+    holds: right === parcels.length,
+    says: `${right} of ${parcels.length} parcels have each scan once, in order`,
+  });
 }
 
 /** Starts another team's Kafka, with a login. @returns the function that writes to its topic */
@@ -104,10 +117,13 @@ async function startScanners({ bed, env }: Project) {
   const sasl = { mechanism: 'plain', username: 'admin', password: randomBytes(8).toString('hex') } as const;
   const { brokers, remove } = await startKafka(saslSettings({ admin: sasl.password }));
   bed.defer(remove);
-  for (const [name, value] of Object.entries({ brokers, ...sasl })) env[`SCANS_KAFKA_${name.toUpperCase()}`] = String(value);
+  for (const [name, value] of Object.entries({ brokers, ...sasl }))
+    env[`SCANS_KAFKA_${name.toUpperCase()}`] = String(value);
   const kafka = new kafkajs.Kafka({ brokers, sasl, logLevel: kafkajs.logLevel.NOTHING });
   const [admin, producer] = [kafka.admin(), kafka.producer()];
-  await admin.createTopics({ topics: [{ topic: 'scans', numPartitions: 3 }], waitForLeaders: false }).finally(() => admin.disconnect());
+  await admin
+    .createTopics({ topics: [{ topic: 'scans', numPartitions: 3 }], waitForLeaders: false })
+    .finally(() => admin.disconnect());
   await producer.connect();
   bed.defer(() => producer.disconnect());
   return (key: string, value: string) => producer.send({ topic: 'scans', messages: [{ key, value }] });
@@ -116,7 +132,8 @@ async function startScanners({ bed, env }: Project) {
 /** Starts two replicas of a program, and gives the project their addresses and their secret. */
 async function startPair(project: Project, name: string, ...command: [string, string]) {
   const [ports, secret] = [await findFreePorts(2), randomBytes(16).toString('hex')];
-  const start = (at: number) => project.with({ HOST: '127.0.0.1', PORT: String(ports[at]), TRADEWIND_SECRET: secret }).launch(...command);
+  const start = (at: number) =>
+    project.with({ HOST: '127.0.0.1', PORT: String(ports[at]), TRADEWIND_SECRET: secret }).launch(...command);
   const replicas = [start(0), start(1)];
   const signal = (signal: NodeJS.Signals) => replicas.forEach(({ child }) => child.kill(signal));
   project.env[`${name}_PROGRAM_URL`] = ports.map((port) => `http://127.0.0.1:${port}`).join();

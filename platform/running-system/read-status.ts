@@ -43,7 +43,11 @@ export async function readStatus(
   const [counts, queues, groups, outboxes, heartbeats] = await Promise.all([
     system.counts === undefined ? {} : fetchJson<PlatformStatus['counts']>(system.counts, gateway),
     tasks.depths(),
-    log.groups().then((names) => Promise.all(names.filter(isRead).sort().map(groupOf))),
+    log
+      .groups()
+      .then((names) =>
+        Promise.all([...names.filter(isRead).filter(isOwn).sort().map(groupOf), ...sources.map(sourceOf)]),
+      ),
     readOutboxes(),
     Promise.all(withWorkers.map(({ name }) => slowCalls(name))),
   ]);

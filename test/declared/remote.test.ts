@@ -176,7 +176,8 @@ test('a refusal rejects the step, which is then not undone', async () => {
 test('a program answers questions, and publishes a signed and valid event once', async () => {
   const { toBank, settle } = await startServices((await startBank()).url);
   expect(
-    (await toBank('/questions/bank.Whose', { question: { orderId: 'a' } }, { 'x-caller': 'service:shop;tenant=acme' })).text,
+    (await toBank('/questions/bank.Whose', { question: { orderId: 'a' } }, { 'x-caller': 'service:shop;tenant=acme' }))
+      .text,
   ).toContain('"acme"');
   const disputed = { id: '1', tenant: 'acme', ...event('disputed', { orderId: 'a' }) };
   const publish = (change = {}, signature = hmac(JSON.stringify({ ...disputed, ...change }))) =>

@@ -23,7 +23,10 @@ test('a simulation holds with derived stand-ins, which also reject, and finds a 
   for (const text of [STOOD_IN, 'Declined ×', 'Refunded ×', 'Unreachable ×']) expect(stdout).toContain(text);
   expect(status).toBe(0);
   edit('shipping.ts', /\.undo.*/, '');
-  expect(simulate(5)).toMatchObject({ status: 1, stdout: expect.stringContaining('breaks "a parcel is paid and routed if') });
+  expect(simulate(5)).toMatchObject({
+    status: 1,
+    stdout: expect.stringContaining('breaks "a parcel is paid and routed if'),
+  });
 });
 
 test("the other team's package stands in, though it has only an ES module", () => {
@@ -55,7 +58,9 @@ test('`start` ships a parcel with its programs and a stand-in, and without that 
   const first = await start('on');
   const client = await first.connect();
   await client.send('/parcels', { parcelId: 'p-1', cents: 490, town: 'Bergen' });
-  expect(await first.project.tradewind('ledger', 'check', '--wait', '30s')).toContain('✓ a-parcel-is-paid-and-routed-if');
+  expect(await first.project.tradewind('ledger', 'check', '--wait', '30s')).toContain(
+    '✓ a-parcel-is-paid-and-routed-if',
+  );
   expect((await client.send('/parcels/p-1')).body).toMatchObject({ outcome: 'confirmed' });
   expect(await first.project.tradewind('status')).toContain(STOOD_IN.replace(', routing', ''));
   const token = await first.project.tradewind('token', '--customer', 'ada');

@@ -9664,6 +9664,11 @@ declare module 'tradewind/recovery/report.ts' {
     since?: string;
     /** The time of the newest event that the log has of this service. A later commit that was lost has left no trace. */
     knownUntil?: string;
+    /**
+     * The time up to which no commit can be lost without a trace; absent if there is none. It can lie before `knownUntil`:
+     * a batch may reach only some partitions, and one that a refill has emptied lacks what is still in the outbox.
+     */
+    completeUntil?: string;
     /** What this run has recovered from the log into the database. */
     recovered: {
       events: number;
