@@ -90,6 +90,20 @@ const scenarios: [what: string, series: GivenSeries, firing: Record<string, stri
     { '26m': ['TradewindServiceDown critical'], '44m': [] },
   ],
   [
+    'a program does not answer, a source does not reach its topic, and later another program has no pod',
+    {
+      ...busy,
+      [`balancer_endpoint_active{${ofPod('orders')}, exported_service="routing-program"}`]: meanwhile(1, 0),
+      [`source_subscribed{${ofPod('orders')}, group="orders.source.scans"}`]: meanwhile(1, 0),
+      'kube_deployment_status_replicas_available{namespace="tradewind", deployment="claims-program"}': '1x24 0x9',
+    },
+    {
+      '26m': ['TradewindProgramDown critical', 'TradewindSourceUnread warning'],
+      '44m': [],
+      '56m': ['TradewindProgramDown critical'],
+    },
+  ],
+  [
     'a service has no pods',
     { ...busy, [up('orders')]: '1x4 stale _x8 1x240' },
     { '26m': ['TradewindServiceMissing critical'], '44m': [] },

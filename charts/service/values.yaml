@@ -82,6 +82,20 @@ balances: false
 # -- Other services whose HTTP port this one may reach. Their addresses are in `settings`.
 reaches: []
 
+# -- Programs of this release that the service calls, by the variable that gets the program's address (docs/operate/kubernetes.md).
+callsPrograms: {}
+
+# -- Names of `settings` with addresses outside of the release. Their ports are open for any host, unless `network.egress` has a rule for that port.
+connectsBy: []
+
+program:
+  # -- Whether the image is a program in any language, and no Tradewind service. It gets `PORT` and `TRADEWIND_SECRET`, and none of the variables and volumes of `global`.
+  enabled: false
+  # -- The whole name of an image that is built elsewhere, in the place of `image`.
+  image: ""
+  # -- Path for the probes. Without it they only open a connection, which a program that hangs may still accept.
+  health: ""
+
 # -- Whether the collector of the platform's own chart, if there is one, sends traces to this service. They arrive at a separate port, 4318.
 showsTraces: false
 

@@ -4,6 +4,7 @@ import { describeMissing, findMissing, readReleases } from '@tradewind/kubernete
 import { ensureKindCluster } from './cluster/kind.ts';
 import { prepareCluster } from './cluster/prepare.ts';
 import { packToolkit } from './generate.ts';
+import { programWorkloadsOf } from './programs.ts';
 import type { Project } from './project.ts';
 import { buildImages, tagOfNow } from './rollout/build.ts';
 import { findUnreadyPods, helm, identifyCluster, loadImages, type Say, type TargetCluster } from './rollout/cluster.ts';
@@ -110,6 +111,7 @@ function installedWorkloads(project: Project, valueAt: ValueReader): Workload[] 
   return [
     ...(runsServices(valueAt) ? separate : []),
     ...(valueAt('runAs', 'oneDatabase') === true ? oneDatabaseWorkloadsOf(project) : []),
+    ...programWorkloadsOf(project),
   ];
 }
 

@@ -2,6 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { settings } from '@tradewind/declaration/parts/settings.ts';
+import { remote } from '@tradewind/declaration/programs/remote.ts';
+import { upstream } from '@tradewind/declaration/programs/upstream.ts';
 import { service } from '@tradewind/declaration/service.ts';
 import { assembleSystem, system as declareSystem, type System } from '@tradewind/declaration/system.ts';
 import { contract } from '@tradewind/messages/contract.ts';
@@ -83,6 +85,23 @@ test("Yarn's settings reach a build only if its Dockerfile removes them again", 
 
 test('a service cannot have a name that the chart needs', () => {
   expect(() => checkNames(sampleSystem('alerts'))).toThrow('the chart needs the name alerts');
+});
+
+/** Declares a system with a program that is built, one that has an image, and one that runs elsewhere. */
+function withPrograms(): System {
+  const services = [remote(billing, { build: './python', health: '/up' })];
+  const upstreams = [upstream('claims', { roles: [], image: 'acme/claims:3' }), upstream('old', { roles: [] })];
+  return assembleSystem(declareSystem('sample', { services, upstreams }), services);
+}
+
+test("skaffold builds a program's folder, which must have a Dockerfile", () => {
+  expect(() => generate(folder.projectOf(withPrograms()))).toThrow('there is no python/Dockerfile for billing-program');
+  folder.write('python/Dockerfile', 'FROM scratch');
+  generate(folder.projectOf(withPrograms()));
+  expect(folder.read('skaffold.yaml')).toMatch(/image: sample-billing-program,?\s+context: python/);
+  expect(() => generate(folder.projectOf({ ...withPrograms(), partOf: 'hotel' }))).toThrow(
+    'the gateway belongs to hotel',
+  );
 });
 
 test('compose takes listeners and partitions from the values', () => {
@@ -247,6 +266,42 @@ describeWith('helm', () => {
     const selectors = (rules + boards).replaceAll('\\', '').match(/(?<=service=~?")[^"]*/g);
     expect(new Set(selectors)).toEqual(new Set(['rooms']));
   });
+
+  test.each([
+    ['gateway', 'billing', []],
+    ['oneDatabase', 'serve', ['one-database']],
+  ])(
+    "with %s, a program shares a secret with its caller, and gets nothing of the system's",
+    (entrance, caller, profiles) => {
+      folder.write('python/Dockerfile', 'FROM scratch');
+      expect(() => render(withPrograms(), ...profiles)).toThrow(`${entrance} cannot start without OLD_PROGRAM_URL`);
+      const global = {
+        image: { registry: 'example.org/' },
+        env: [{ name: 'KEY', value: 'ours' }],
+        envFrom: [{ secretRef: { name: 'callers' } }],
+      };
+      folder.write(
+        'deploy/values.yaml',
+        JSON.stringify({ global, [entrance]: { settings: { OLD_PROGRAM_URL: 'https://old.example.org:8443' } } }),
+      );
+      const manifests = render(withPrograms(), ...profiles);
+      const containerOf = (name: string) => podOf(findManifest(manifests, 'Deployment', name))?.spec.containers[0];
+      const valueFrom = { secretKeyRef: { name: 'billing-program-credentials', key: 'TRADEWIND_SECRET' } };
+      expect(containerOf('billing-program')).toMatchObject({
+        image: 'example.org/sample-billing-program:dev',
+        env: [{ name: 'TRADEWIND_SECRET', valueFrom }, { name: 'PORT' }, { name: 'TRADEWIND_URL' }],
+        livenessProbe: { httpGet: { path: '/up' } },
+      });
+      expect(containerOf('billing-program')).not.toHaveProperty('envFrom');
+      expect(containerOf('claims-program')).toMatchObject({
+        image: 'acme/claims:3',
+        readinessProbe: { tcpSocket: {} },
+      });
+      expect(containerOf(caller)?.env).toContainEqual({ name: 'BILLING_PROGRAM_SECRET', valueFrom });
+      expect(findBlocked(manifests)).toEqual([]);
+      expect(namesOf(manifests, 'ConfigMap')).toContain('dashboard-load-balancing');
+    },
+  );
 
   test('a release makes the queues of its commands to a partner, and leaves the topic to that', () => {
     const services = [bookingService, roomService];

@@ -19,6 +19,7 @@ import { findLeftovers, hasOriginals } from './chart/subcharts.ts';
 import { decideFile, type GeneratedFile } from './files/decide.ts';
 import { imageFiles, TOOLKIT_ARCHIVE } from './files/images.ts';
 import { skaffoldFiles } from './files/skaffold.ts';
+import { checkPrograms } from './programs.ts';
 import type { Project } from './project.ts';
 import { runProgram } from './rollout/programs.ts';
 import { readTemplate, toJsonFile, TOOLKIT } from './toolkit.ts';
@@ -47,6 +48,7 @@ export interface Generated {
  * @throws Error in one line, before it has written anything
  */
 export function generate(project: Project, { check = false, force = false }: GenerateOptions = {}): Generated {
+  checkPrograms(project);
   const decided = filesOf(project, force).map((file) => {
     const target = path.join(project.root, file.path);
     return { ...file, target, decision: decideFile(file, readPresent(target), force) };

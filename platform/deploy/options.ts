@@ -59,6 +59,7 @@ export type DeployOptions = z.input<typeof deployOptions>;
 
 export interface SkaffoldArtifact {
   image: string;
+  context?: string;
   docker: { dockerfile: string; target?: string };
   sync?: object;
 }

@@ -3,6 +3,7 @@ import path from 'node:path';
 import { toYaml } from './chart/yaml.ts';
 import { valuesFilesOf } from './deploy.ts';
 import { packToolkit } from './generate.ts';
+import { programWorkloadsOf } from './programs.ts';
 import type { Project } from './project.ts';
 import { buildImages, tagOfNow, type BuildSettings } from './rollout/build.ts';
 import { readOwnValues } from './rollout/own-values.ts';
@@ -41,7 +42,7 @@ export async function publishImages(
   const released = readReleased(file, push);
   await packToolkit(project);
   // The values that switch workloads on may be known only to whoever installs the chart, so each workload gets an image.
-  const workloads = [...workloadsOf(project), ...oneDatabaseWorkloadsOf(project)];
+  const workloads = [...workloadsOf(project), ...oneDatabaseWorkloadsOf(project), ...programWorkloadsOf(project)];
   const plan = planRollout({
     workloads,
     digests: await digestSources(project),

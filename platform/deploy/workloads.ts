@@ -8,6 +8,8 @@ export interface Image {
   repository: string;
   /** The Dockerfile's path, relative to the project's root. */
   dockerfile: string;
+  /** The folder that a program's image is built from. Default: the project's root. */
+  context?: string;
 }
 
 /** A Deployment or Job that runs an image that is built from the user's project. */
@@ -15,7 +17,7 @@ export interface Workload {
   /** The workload's key in the chart's values. */
   name: string;
   /** A `tool` and a `job` load the code of the whole system. A `job` has pods only while a command runs. */
-  kind: 'gateway' | 'service' | 'tool' | 'job';
+  kind: 'gateway' | 'service' | 'tool' | 'job' | 'program';
   image: Image;
 }
 

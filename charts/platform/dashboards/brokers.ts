@@ -33,7 +33,7 @@ export const brokers = dashboard({
       {
         title: 'Consumer lag',
         about:
-          'Records that a consumer group has not handled yet. A rising line means that the service is too slow, or down.',
+          'Records that a consumer group or a source has not handled yet. A rising line means that the service is too slow, or down.',
         unit: 'short',
         queries: { '{{group}} {{topic}}': shared(['group', 'topic'], 'log_consumer_lag') },
       },

@@ -21,7 +21,8 @@ export const processes: Graph[] = [
 export const loadBalancing = dashboard({
   uid: 'tradewind-load-balancing',
   title: 'Tradewind / Load balancing',
-  about: 'How gateway and services spread their requests over the replicas of others, as the callers see it.',
+  about:
+    'How gateway and services spread their requests over the replicas of other services and of programs, as the callers see it.',
   rows: {
     Replicas: [
       {

@@ -61,6 +61,9 @@ shares. `(list scope server)`
 {{- $_ := set $made "rabbitmq-password" (include "service.password" (list . $secret "rabbitmq-password")) -}}
 {{- $_ := set $made "RABBITMQ_URL" (get $connections "RABBITMQ_URL") -}}
 {{- end -}}
+{{- if and (include "service.isProgram" .) (include "service.generates" (list . $secret)) -}}
+{{- $_ := set $made "TRADEWIND_SECRET" (include "service.password" (list . $secret "TRADEWIND_SECRET")) -}}
+{{- end -}}
 {{ toJson $made }}
 {{- end }}
 

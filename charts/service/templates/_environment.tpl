@@ -27,6 +27,8 @@
 {{- end -}}
 {{- with include "service.pathPrefix" . }}{{ $_ := set $plain "PATH_PREFIX" . }}{{ end -}}
 {{- if has "gateway" .Values.callers }}{{ $_ := set $plain "CALLERS_EXEMPT" "gateway-pods" }}{{ end -}}
+{{- range $variable, $program := .Values.callsPrograms }}{{ $_ := set $plain $variable (include "service.addressOf" (list $ $program)) }}{{ end -}}
+{{- if include "service.isProgram" . }}{{ $plain = pick $plain "PORT" }}{{ end -}}
 {{- range $name, $value := .Values.settings }}{{ $_ := set $plain $name (include "service.text" $value) }}{{ end -}}
 {{- range $name, $value := $plain }}{{ if or (hasKey $.Values.secrets $name) (eq $value "") }}{{ $_ := unset $plain $name }}{{ end }}{{ end -}}
 {{ toJson $plain }}
@@ -90,6 +92,7 @@ dns+http://{{ index . 1 }}-headless.{{ $scope.Release.Namespace }}.svc.{{ $scope
 {{- if and .Values.kafka (not (include "service.kafkaCertificate" .)) }}{{ $_ := set $hidden "KAFKA_PASSWORD" (dict "secret" (include "service.kafkaSecret" .) "key" "password") }}{{ end -}}
 {{- if .Values.callers }}{{ $_ := set $hidden "CALLERS_SECRET" (dict "secret" "callers" "key" "secret" "optional" true) }}{{ end -}}
 {{- if .Values.callers }}{{ $_ := set $hidden "CALLERS_SECRET_ACCEPTED" (dict "secret" "callers" "key" "accepted" "optional" true) }}{{ end -}}
+{{- if include "service.isProgram" . }}{{ $hidden = dict "TRADEWIND_SECRET" (dict "secret" (printf "%s-credentials" (include "service.name" .)) "key" "TRADEWIND_SECRET") }}{{ end -}}
 {{- range $name, $from := .Values.secrets }}{{ $_ := set $hidden $name $from }}{{ end -}}
 {{- range $name, $_ := .Values.settings }}{{ if not (hasKey $.Values.secrets $name) }}{{ $_ := unset $hidden $name }}{{ end }}{{ end -}}
 {{ toJson $hidden }}
@@ -126,7 +129,7 @@ A container's environment variables, without duplicates. Precedence: `env`, then
 {{- range $name, $value := $plain }}
 - { name: {{ $name }}, value: {{ $value | quote }} }
 {{- end }}
-{{- range $scope.Values.global.env }}{{ if not (has .name $known) }}
+{{- range (include "service.shared" (list $scope "env") | fromJsonArray) }}{{ if not (has .name $known) }}
 - {{ toYaml . | nindent 2 | trim }}
 {{- end }}{{ end }}
 {{- with $scope.Values.env }}
@@ -135,7 +138,7 @@ A container's environment variables, without duplicates. Precedence: `env`, then
 {{- end }}
 
 {{- define "service.envFrom" -}}
-{{- with concat .Values.global.envFrom .Values.envFrom -}}
+{{- with concat (include "service.shared" (list . "envFrom") | fromJsonArray) .Values.envFrom -}}
 envFrom: {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- end }}

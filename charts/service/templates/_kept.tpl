@@ -69,6 +69,8 @@ The value of a key in a Secret: the value that the charts generate, or else the 
 {{ include "service.identity" $scope }}
 {{- else if and $ours (eq (index . 1) "callers") (eq (index . 2) "secret") -}}
 {{ include "service.password" . }}
+{{- else if and $ours (hasSuffix "-program-credentials" (index . 1)) (eq (index . 2) "TRADEWIND_SECRET") -}}
+{{ include "service.password" . }}
 {{- else -}}
 {{ dig "data" (index . 2) "" $there }}
 {{- end -}}

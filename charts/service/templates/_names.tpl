@@ -21,6 +21,9 @@ tradewind.dev/role: active
 {{- define "service.podLabels" -}}
 {{ include "service.selector" . }}
 app.kubernetes.io/part-of: tradewind
+{{- if include "service.isProgram" . }}
+tradewind.dev/program: "true"
+{{- end }}
 {{- range $label, $value := .Values.podLabels }}
 {{- if has $label (list "app.kubernetes.io/name" "app.kubernetes.io/instance" "app.kubernetes.io/component" "app.kubernetes.io/part-of") }}{{ fail (printf "%s: podLabels cannot change %s, by which its pods are found" (include "service.name" $) $label) }}{{ end }}
 {{ $label }}: {{ $value | quote }}
@@ -41,8 +44,10 @@ helm.sh/chart: {{ printf "service-%s" .Chart.Version | include "service.labelVal
 
 {{- define "service.image" -}}
 {{- $repository := .Values.image.repository | default (printf "tradewind/%s" (include "service.name" .)) -}}
-{{- with .Values.image.digest -}}
-{{ $.Values.global.image.registry }}{{ $repository }}@{{ . }}
+{{- if (.Values.program).image -}}
+{{ .Values.program.image }}
+{{- else if .Values.image.digest -}}
+{{ .Values.global.image.registry }}{{ $repository }}@{{ .Values.image.digest }}
 {{- else -}}
 {{ .Values.global.image.registry }}{{ $repository }}:{{ .Values.image.tag | default .Values.global.image.tag }}
 {{- end -}}

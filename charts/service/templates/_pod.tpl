@@ -77,7 +77,7 @@ values mount at /tmp replaces the scratch volume.
 {{- define "service.ownVolumes" -}}
 {{- $own := list -}}
 {{- $paths := list -}}
-{{- range concat .Values.global.volumeMounts .Values.volumeMounts }}{{ $paths = append $paths (trimSuffix "/" .mountPath) }}{{ end -}}
+{{- range concat (include "service.shared" (list . "volumeMounts") | fromJsonArray) .Values.volumeMounts }}{{ $paths = append $paths (trimSuffix "/" .mountPath) }}{{ end -}}
 {{- if and .Values.scratch (not (has "/tmp" $paths)) -}}
 {{- $own = append $own (dict "volume" (dict "name" "tradewind-scratch" "emptyDir" dict) "mount" (dict "name" "tradewind-scratch" "mountPath" "/tmp")) -}}
 {{- end -}}
@@ -98,7 +98,7 @@ values mount at /tmp replaces the scratch volume.
 
 {{- define "service.volumes" -}}
 {{- $authorities := include "service.authorities" . | fromJson -}}
-{{- $others := concat .Values.global.volumes .Values.volumes -}}
+{{- $others := concat (include "service.shared" (list . "volumes") | fromJsonArray) .Values.volumes -}}
 {{- range include "service.ownVolumes" . | fromJsonArray }}{{ $others = append $others .volume }}{{ end -}}
 {{- $certificate := include "service.kafkaCertificate" . -}}
 {{- if or $authorities $certificate .Values.files $others -}}
@@ -127,7 +127,7 @@ volumes:
 
 {{- define "service.volumeMounts" -}}
 {{- $ours := or (include "service.authorities" . | fromJson) (include "service.kafkaCertificate" .) .Values.files -}}
-{{- $others := concat .Values.global.volumeMounts .Values.volumeMounts -}}
+{{- $others := concat (include "service.shared" (list . "volumeMounts") | fromJsonArray) .Values.volumeMounts -}}
 {{- range include "service.ownVolumes" . | fromJsonArray }}{{ $others = append $others .mount }}{{ end -}}
 {{- if or $ours $others -}}
 volumeMounts:

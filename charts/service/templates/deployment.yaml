@@ -53,6 +53,9 @@ spec:
           {{- include "service.envFrom" . | nindent 10 }}
           ports:
             - { name: http, containerPort: 8080 }
+          {{- if include "service.isProgram" . }}
+          {{- include "service.programProbes" . | nindent 10 }}
+          {{- else }}
             - { name: admin, containerPort: 9090 }
           {{- if not .Values.development }}
           # The startup probe checks only that the process is alive: the service waits for its servers by itself.
@@ -73,6 +76,7 @@ spec:
             periodSeconds: 3
             timeoutSeconds: 3
             failureThreshold: 2
+          {{- end }}
           lifecycle:
             preStop:
               sleep: { seconds: {{ .Values.drain.preStopSeconds }} }

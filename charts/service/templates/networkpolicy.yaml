@@ -32,7 +32,7 @@ spec:
     {{- if .Values.kafka }}
     {{- include "service.toKafka" . | nindent 4 }}
     {{- end }}
-    {{- with concat .Values.asks .Values.reaches }}
+    {{- with concat .Values.asks .Values.reaches (.Values.callsPrograms | default dict | values | sortAlpha) }}
     - to:
         {{- range . }}
         - podSelector: { matchLabels: { app.kubernetes.io/name: {{ . }} } }
@@ -57,6 +57,9 @@ spec:
     {{- end }}
     {{- with include "service.issuerPort" . }}
     # A NetworkPolicy cannot name a host, so the port of the identity provider is open for any address.
+    - ports: [{ port: {{ . }}, protocol: TCP }]
+    {{- end }}
+    {{- range include "service.outsidePorts" . | fromJsonArray }}
     - ports: [{ port: {{ . }}, protocol: TCP }]
     {{- end }}
     {{- with concat .Values.network.egress .Values.global.networkPolicy.egress }}

@@ -16,7 +16,9 @@ spec:
   selector: {{- include "service.serving" . | nindent 4 }}
   ports:
     - { name: http, port: 8080, targetPort: http }
+    {{- if not (include "service.isProgram" .) }}
     - { name: admin, port: 9090, targetPort: admin }
+    {{- end }}
 {{- if .Values.activePassive }}
 ---
 # This Service lets Prometheus scrape the standby pods too.

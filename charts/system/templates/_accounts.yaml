@@ -53,6 +53,7 @@ spec:
 {{- end }}
 {{- if $accounts }}
 {{- $services := omit .Subcharts "system" "ledger" }}
+{{- range $name, $scope := .Subcharts }}{{ if include "service.isProgram" $scope }}{{ $_ := unset $services $name }}{{ end }}{{ end }}
 {{ include "platform.podSecurity" . | replace ": 999" ": 1000" }}
 {{ include "service.scheduling" (list dict $global list) }}
 restartPolicy: Never

@@ -14,7 +14,11 @@
 {{- range list .Subcharts.system.Files .Files }}
 {{- range $path, $bytes := .Glob "dashboards/*.json" }}{{ $_ := set $dashboards $path (toString $bytes) }}{{ end }}
 {{- end }}
-{{- if not (include "platform.runsServices" .) }}{{ $dashboards = omit $dashboards "dashboards/load-balancing.json" "dashboards/scaling.json" }}{{ end }}
+{{- if not (include "platform.runsServices" .) }}
+{{- $dashboards = omit $dashboards "dashboards/scaling.json" }}
+{{- /* One Deployment balances only its calls of programs. */}}
+{{- if not (include "platform.access" . | fromJson).programs }}{{ $dashboards = omit $dashboards "dashboards/load-balancing.json" }}{{ end }}
+{{- end }}
 {{- /* Grafana's sidecar writes the files of all namespaces into one folder, and Grafana needs distinct ids and titles there. */}}
 {{- $namespace := .Release.Namespace }}
 {{- $own := dig "perNamespace" true .Values.dashboards }}
@@ -25,7 +29,7 @@
 {{- $ofPart := printf "service=~%q" (include "platform.scraped" .) }}
 {{- if $part }}
 {{- $prefix = printf "%s.%s." $namespace $part }}
-{{- $dashboards = omit $dashboards "dashboards/failover.json" "dashboards/scaling.json" "dashboards/service-levels.json" "dashboards/load-balancing.json" }}
+{{- $dashboards = omit $dashboards "dashboards/failover.json" "dashboards/scaling.json" "dashboards/service-levels.json" }}
 {{- end }}
 {{- range $path, $text := $dashboards }}
 {{- $name := $path | base | trimSuffix ".json" }}
@@ -44,6 +48,9 @@
 {{- $shown := list }}
 {{- range $dashboard.panels }}{{ if not (regexMatch `balancer_|ledger_verdict|"title":"Ledger"` (toJson .)) }}{{ $shown = append $shown . }}{{ end }}{{ end }}
 {{- $_ := set $dashboard "panels" $shown }}
+{{- end }}
+{{- if and $part (eq $name "load-balancing") }}
+{{- range $dashboard.panels }}{{ if eq .title "Gateways" }}{{ $_ := set $dashboard "panels" (without $dashboard.panels .) }}{{ end }}{{ end }}
 {{- end }}
 {{- range $dashboard.panels }}
 {{- range $target := .targets }}

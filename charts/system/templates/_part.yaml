@@ -12,14 +12,10 @@ NetworkPolicies are additive, so the other release needs no change.
 {{- $accounts := list (include "service.peer" (printf "%s-accounts" .Release.Name) | fromYaml) }}
 {{- $ledger := list }}
 {{- with .Subcharts.ledger }}{{ $ledger = list (include "service.peer" (include "service.name" .) | fromYaml) }}{{ end }}
-{{- $clients := list }}
-{{- range $name, $scope := .Subcharts }}
-{{- if has "gateway" ($scope.Values.asks | default list) }}{{ $clients = append $clients (include "service.peer" $name | fromYaml) }}{{ end }}
-{{- end }}
 {{- $users := dict }}
 {{- range list "databases" "rabbitmq" "kafka" }}{{ $_ := set $users . (include "platform.users" (list $ .) | fromYamlArray) }}{{ end }}
 {{- $ways := dict "gateway" (dict "Egress" (dict "8080" $ours)) }}
-{{- with $clients }}{{ $_ := set $ways.gateway "Ingress" (dict "8080" .) }}{{ end }}
+{{- with include "platform.gatewayClients" . | fromJsonArray }}{{ $_ := set $ways.gateway "Ingress" (dict "8080" .) }}{{ end }}
 {{- $_ := set $ways "postgres" (dict "Ingress" (dict "5432" (concat $users.databases $accounts))) }}
 {{- $_ := set $ways "rabbitmq" (dict "Ingress" (dict "5671" $users.rabbitmq "15671" (concat $accounts $ledger))) }}
 {{- if $users.kafka }}{{ $_ := set $ways "kafka" (dict "Ingress" (dict "9093" $users.kafka)) }}{{ end }}

@@ -4,7 +4,7 @@
 {{- if include "platform.runsServices" . }}
 {{- include "platform.documents" (list . "checks" "postgres" "rabbitmq" "kafka" "gateway" "partners" "listeners" "collector" "resilience") }}
 {{- end }}
-{{- include "platform.documents" (list . "alerts" "dashboards") }}
+{{- include "platform.documents" (list . "programs" "alerts" "dashboards") }}
 {{- end }}
 
 {{/* All resources of a release that is part of another system, and uses that system's servers and gateway. */}}

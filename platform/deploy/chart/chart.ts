@@ -1,5 +1,6 @@
 import path from 'node:path';
 import type { GeneratedFile } from '../files/decide.ts';
+import { hostedProgramsOf, workloadNameOf } from '../programs.ts';
 import type { Project } from '../project.ts';
 import { readTemplate, toJsonFile, VERSION } from '../toolkit.ts';
 import { oneDatabaseWorkloadsOf, workloadsOf, type Workload } from '../workloads.ts';
@@ -56,7 +57,8 @@ export function chartFiles(project: Project): GeneratedFile[] {
 
 /** Lists the first segments of all paths in use, which a listener's route may not take. */
 function takenPaths({ declared }: Project): string[] {
-  return [...new Set([...declared.routes.map(({ path: each }) => each.split('/')[1] ?? ''), ...PATHS_OF_THE_GATEWAY])];
+  const served = [...declared.routes, ...(declared.upstreams ?? [])];
+  return [...new Set([...served.map(({ path: each }) => each.split('/')[1] ?? ''), ...PATHS_OF_THE_GATEWAY])];
 }
 
 function conditionOf(kind: Workload['kind'], { system }: Project): string {
@@ -86,6 +88,7 @@ function chartDefinition(project: Project): string {
     'kubeVersion: ">=1.30.0-0"',
     'dependencies:',
     ...workloads,
+    ...hostedProgramsOf(project).map((each) => dependency('service', `alias: ${workloadNameOf(each)}, `)),
     // After `helm upgrade --reuse-values` from an older chart `runAs` is missing, and Helm installs a dependency whose
     // condition is missing. The second condition is a value that is false by default.
     ...oneDatabaseWorkloadsOf(project).map(({ name }) =>

@@ -1,4 +1,5 @@
 import { oneDatabaseConfig } from '@tradewind/running-system/one-database/config.ts';
+import { upstreamSettings } from '@tradewind/declaration/programs/upstream.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { identityConfig } from '@tradewind/gateway/config.ts';
 import { KEYS_VARIABLE } from '@tradewind/privacy/keys/port.ts';
@@ -7,6 +8,7 @@ import { logLayoutConfig, topicsConfig } from '@tradewind/service-runner/config.
 import { z } from 'zod';
 import { pathInProject, type Project } from '../project.ts';
 import { oneDatabaseWorkloadsOf, type Workload } from '../workloads.ts';
+import { callerValues } from './program-values.ts';
 import { requiredSettings } from './required-settings.ts';
 import type { Values } from './workload-values.ts';
 import { toYamlBlock } from './yaml.ts';
@@ -37,9 +39,10 @@ export function oneDatabaseDefaults(project: Project): string {
 }
 
 /** Returns the schema of the variables of `tradewind serve`, and of the commands that run beside it. */
-export function oneDatabaseVariables({ services }: System): z.ZodObject {
+export function oneDatabaseVariables({ services, upstreams }: System): z.ZodObject {
   return z.object({
     ...Object.assign({}, ...services.map(({ settings }) => settings)),
+    ...upstreamSettings({ upstreams }),
     ...oneDatabaseConfig,
     ...logLayoutConfig,
     ...topicsConfig,
@@ -68,6 +71,7 @@ function valuesOf(project: Project, { kind, image }: Workload): Values {
     scratch: true,
     resources: { requests: { cpu: '250m', memory: '256Mi' }, limits: { memory: '1Gi' } },
   };
+  const asCaller = callerValues(project, ['gateway', ...system.services.map(({ name }) => name)]);
   return kind === 'job'
     ? {
         name: 'serve-ledger',
@@ -81,7 +85,9 @@ function valuesOf(project: Project, { kind, image }: Workload): Values {
         replicas: 2,
         spread: 'ScheduleAnyway',
         ...run('serve', pathInProject(project, system.file)),
-        ...requiredSettings(project, image, system.services),
+        ...requiredSettings(project, image, [...system.services, { settings: upstreamSettings(system) }]),
         ...shared,
+        ...asCaller,
+        secrets: { ...shared.secrets, ...asCaller.secrets },
       };
 }

@@ -9,7 +9,7 @@ import type { Image } from '../workloads.ts';
 export function requiredSettings(
   { root }: Project,
   image: Image,
-  services: readonly DeclaredService[],
+  services: readonly Pick<DeclaredService, 'settings'>[],
 ): { requires?: string[] } {
   const file = path.join(root, image.dockerfile);
   const inImage = new Set(existsSync(file) ? readFileSync(file, 'utf8').match(/\w+(?==)|(?<=^ENV )\w+/gm) : []);

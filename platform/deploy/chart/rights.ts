@@ -6,6 +6,7 @@ import { accessOf } from '@tradewind/declaration/access.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { topicSettings } from '@tradewind/log/kafka/topic-settings.ts';
 import { PARTITIONS, topicOf } from '@tradewind/messages/names.ts';
+import { workloadNameOf } from '../programs.ts';
 import type { Project } from '../project.ts';
 import { NAMES_OF_THE_CHART } from './names.ts';
 
@@ -20,6 +21,9 @@ export function serverRights({ system, declared }: Pick<Project, 'system' | 'dec
   // The users of the tools belong to the release that has the servers.
   const isOwn = (user: string) => system.partOf === undefined || services.includes(user);
   const topics = declared.services.flatMap(({ log }) => log?.writes ?? []);
+  const { programs = [] } = declared;
+  // These are the names under which callers report on the programs in their metrics.
+  const called = programs.map((each) => (each.caller === 'gateway' ? each.name : workloadNameOf(each)));
   return {
     kafka: {
       topics,
@@ -30,7 +34,8 @@ export function serverRights({ system, declared }: Pick<Project, 'system' | 'dec
     },
     rabbitmq: rabbitRights(system, isOwn),
     postgres: databaseOwners(system),
-    names: [...services, ...external, ...NAMES_OF_THE_CHART],
+    names: [...services, ...external, ...new Set([...called, ...programs.map(workloadNameOf)]), ...NAMES_OF_THE_CHART],
+    ...(called.length > 0 && { programs: called }),
   };
 }
 

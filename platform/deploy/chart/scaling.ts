@@ -10,7 +10,7 @@ const COMMANDS_PER_REPLICA = 10;
 /** The port and the path are named, since a pod for development has no livenessProbe to take them from. */
 const health = { port: 9090, path: '/health/live' };
 
-type Consumer = Pick<ServiceManifest, 'name' | 'queues'> & { groups: readonly { name: string }[] };
+type Consumer = Pick<ServiceManifest, 'name' | 'queues' | 'sources'> & { groups: readonly { name: string }[] };
 
 /**
  * Renders values-scaling.yaml. The operator heals the gateway and each service, and scales a service by each of its
@@ -40,16 +40,22 @@ export function scalingValues(services: readonly Consumer[], { partOf }: { partO
 
 /** Names the queues and groups for which values-scaling.yaml has no room, in one line for each service. */
 export function scalingWarnings(services: readonly Consumer[]): string[] {
-  return services.flatMap(({ name, queues, groups }) => {
-    const left = [...queues, ...groups.map((group) => group.name)].slice(MAX_SIGNALS);
+  return services.flatMap((service) => {
+    const { name, queues } = service;
+    const left = [...queues, ...groupsOf(service)].slice(MAX_SIGNALS);
     if (left.length === 0) return [];
     return `${name} is not scaled by ${left.join(', ')}, since a service has at most ${MAX_SIGNALS} signals: choose them in values-scaling.yaml`;
   });
 }
 
-function signalsOf({ queues, groups }: Consumer): object[] {
+/** The group of a source is left out, since its topic may be on a cluster that the operator does not reach. */
+function groupsOf({ groups, sources = [] }: Consumer): string[] {
+  return groups.map(({ name }) => name).filter((name) => !sources.some(({ group }) => group === name));
+}
+
+function signalsOf(service: Consumer): object[] {
   return [
-    ...queues.map((queue) => ({ queueDepth: { queue, perReplica: COMMANDS_PER_REPLICA } })),
-    ...groups.map(({ name }) => ({ kafkaLag: { group: name, targetDelay: '5s' } })),
+    ...service.queues.map((queue) => ({ queueDepth: { queue, perReplica: COMMANDS_PER_REPLICA } })),
+    ...groupsOf(service).map((group) => ({ kafkaLag: { group, targetDelay: '5s' } })),
   ];
 }

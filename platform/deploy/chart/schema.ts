@@ -1,4 +1,5 @@
 import { databasesOf } from '@tradewind/running-system/databases.ts';
+import { upstreamSettings } from '@tradewind/declaration/programs/upstream.ts';
 import { gatewayConfigOf } from '@tradewind/gateway/config.ts';
 import { connectionConfigOf, rabbitmqVariable } from '@tradewind/kubernetes/connection-info.ts';
 import { config as consoleConfig } from '@tradewind/kubernetes/console/config.ts';
@@ -6,6 +7,7 @@ import { identityConfig } from '@tradewind/kubernetes/token-issuer.ts';
 import { KEYS_VARIABLE } from '@tradewind/privacy/keys/port.ts';
 import { configOf } from '@tradewind/service-runner/declared-config.ts';
 import { z } from 'zod';
+import { hostedProgramsOf, workloadNameOf } from '../programs.ts';
 import type { Project } from '../project.ts';
 import { readTemplate, readToolkitJson } from '../toolkit.ts';
 import { objectivesSchema } from './objectives.ts';
@@ -49,6 +51,7 @@ export function valuesSchema(project: Project): object {
     additionalProperties: false,
     properties: {
       ...(Object.fromEntries(workloads) as object),
+      ...Object.fromEntries(hostedProgramsOf(project).map((each) => [workloadNameOf(each), { type: 'object' }])),
       ...(project.system.partOf === undefined ? properties : partSchemas(properties)),
       alerts: { ...properties.alerts, properties: alerts },
     },
@@ -89,7 +92,7 @@ function variablesOf({ system, declared }: Project): Record<string, z.ZodObject>
   } as z.ZodRawShape);
   const oneDatabase = oneDatabaseVariables(system);
   const tools = { console, ledger: job, operator: job, recover, oneDatabase, oneDatabaseLedger: oneDatabase };
-  return { gateway: gatewayConfigOf(declared), ...services, ...tools };
+  return { gateway: gatewayConfigOf(declared).extend(upstreamSettings(system)), ...services, ...tools };
 }
 
 function workloadSchema(config: z.ZodObject): object {

@@ -4,6 +4,7 @@ import { readTemplate } from '../toolkit.ts';
 import { serves, workloadsOf, type Workload } from '../workloads.ts';
 import { chartObjectives, objectiveKey } from './objectives.ts';
 import { oneDatabaseDefaults } from './one-database.ts';
+import { programDefaults } from './program-values.ts';
 import { workloadValues } from './workload-values.ts';
 import { toYaml, toYamlBlock } from './yaml.ts';
 
@@ -46,6 +47,7 @@ export function defaultValues(project: Project): string {
   return [
     '',
     ...services,
+    ...programDefaults(project),
     ...(operator ? [oneDatabaseDefaults(project)] : []),
     (readTemplate('resilience.yaml') + servers + monitoring).replaceAll(/\n{3,}/g, '\n\n') +
       readTemplate('shared.yaml'),

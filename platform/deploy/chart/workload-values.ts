@@ -1,6 +1,7 @@
 import { databasesOf } from '@tradewind/running-system/databases.ts';
 import { tokenIdentity } from '@tradewind/running-system/token-identity.ts';
 import type { ServiceManifest } from '@tradewind/engine/manifest.ts';
+import { upstreamSettings } from '@tradewind/declaration/programs/upstream.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { databaseVariable, rabbitmqVariable } from '@tradewind/kubernetes/connection-info.ts';
 import { ledgerCronJobOf, NEEDS } from '@tradewind/kubernetes/releases.ts';
@@ -8,6 +9,7 @@ import { topicOf } from '@tradewind/messages/names.ts';
 import { KEYS_VARIABLE, PERSONAL_KEYS } from '@tradewind/privacy/keys/port.ts';
 import { pathInProject, type Project } from '../project.ts';
 import { workloadsOf, type Workload } from '../workloads.ts';
+import { callerValues } from './program-values.ts';
 import { requiredSettings } from './required-settings.ts';
 
 export type Values = Record<string, unknown>;
@@ -33,13 +35,16 @@ export function workloadValues(project: Project, workload: Workload): Values {
     ...requiredSettings(
       project,
       image,
-      project.system.services.filter((each) => each.name === name),
+      kind === 'gateway'
+        ? [{ settings: upstreamSettings(project.system) }]
+        : project.system.services.filter((each) => each.name === name),
     ),
+    ...callerValues(project, [name]),
   };
   return withDefaults(derived, project.defaults[name]);
 }
 
-/** A project's own defaults replace the derived values, but add to the maps in which a service finds its partners. */
+/** A project's own defaults replace the derived values, but add to the maps in which a service finds its partners and programs. */
 function withDefaults(derived: Values, defaults: Values = {}): Values {
   const maps = ['settings', 'secrets', 'deploymentAnnotations'].filter((key) => derived[key] && defaults[key]);
   const merged = maps.map((key) => [key, { ...(derived[key] as Values), ...(defaults[key] as Values) }] as const);

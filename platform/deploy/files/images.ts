@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import { programWorkloadsOf } from '../programs.ts';
 import { pathInProject, type Project } from '../project.ts';
 import { fillIn, readTemplate, readToolkitJson } from '../toolkit.ts';
 import { IMAGE_FOLDER, serves, workloadsOf } from '../workloads.ts';
@@ -53,6 +54,7 @@ function sharedImageFiles(project: Project, foresee: Foresee): GeneratedFile[] {
   const text = readTemplate('Dockerfile.template', texts);
   const dockerfile: GeneratedFile = { path: `${IMAGE_FOLDER}/Dockerfile`, edits: 'kept', text };
   const ignored = [
+    ...programFolders(project).flatMap((folder) => [folder, `!${folder}/*.ts`]),
     '**/node_modules',
     '**/.*',
     '!.npmrc',
@@ -88,6 +90,14 @@ function sharedImageFiles(project: Project, foresee: Foresee): GeneratedFile[] {
       text: lines([TOOLKIT_ARCHIVE, `${chart}/charts/*.tgz`].map(inFolder)),
     },
   ];
+}
+
+/** Lists the folders that hold a program and no service. The shared image leaves them out, so a change there does not rebuild it. */
+function programFolders(project: Project): string[] {
+  const { file, serviceFiles } = project.system;
+  const ours = [file, ...serviceFiles.values()].map((each) => pathInProject(project, each));
+  const folders = programWorkloadsOf(project).map(({ image }) => image.context);
+  return folders.filter((folder) => !folder.startsWith('.') && !ours.some((each) => each.startsWith(`${folder}/`)));
 }
 
 /** Returns the parts of the Dockerfile that install the project's packages from its lock. */

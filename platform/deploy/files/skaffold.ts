@@ -3,6 +3,7 @@ import path from 'node:path';
 import type { Values } from '../chart/workload-values.ts';
 import { toYaml } from '../chart/yaml.ts';
 import type { SkaffoldArtifact, SkaffoldConfig, SkaffoldProfile } from '../options.ts';
+import { programWorkloadsOf } from '../programs.ts';
 import type { Project } from '../project.ts';
 import { readOwnValues, runsServices } from '../rollout/own-values.ts';
 import { readTemplate } from '../toolkit.ts';
@@ -52,7 +53,8 @@ function isEnabled({ development, skaffold, imagePerService }: Project): boolean
 
 function skaffoldConfig(project: Project, sync?: Sync): SkaffoldConfig {
   const { release: name, chart, values, development } = project;
-  const workloads = developedWorkloadsOf(project);
+  const programs = programWorkloadsOf(project);
+  const workloads = [...developedWorkloadsOf(project), ...programs];
   const own = [...(values ? [values] : []), ...development.moreValues];
   const hooks = isEnabled(project) && deployHooks(project, NAMESPACE);
   const flags = ['--timeout=10m', ...(hooks ? [`--values=${CLUSTER_VALUES}`] : [])];
@@ -65,7 +67,10 @@ function skaffoldConfig(project: Project, sync?: Sync): SkaffoldConfig {
     valuesFiles: [...(sync ? [developmentValuesPath(project)] : []), ...own],
     setValueTemplates: imageValues(workloads),
   };
-  const profiles = workloads.filter(serves).map((workload) => toProfile(project, workload, sync));
+  const profiles = [
+    ...workloads.filter(serves).map((workload) => toProfile(project, workload, sync)),
+    ...programs.map((workload) => toProfile(project, workload)),
+  ];
   const needsProduction = sync && !profiles.some((profile) => profile.name === PRODUCTION);
   return {
     apiVersion: 'skaffold/v4beta13',
@@ -123,11 +128,15 @@ function entranceOf({ root }: Project, values: string[]): string {
 function toArtifacts(workloads: Workload[], sync?: Sync): SkaffoldArtifact[] {
   const tools = workloads.find(({ kind }) => kind === 'tool')?.image.repository;
   const ofOthers = sync && tools !== undefined ? { manual: sync.manual } : sync;
-  return imagesOf(workloads).map(({ repository, dockerfile }) => ({
-    image: repository,
-    docker: { dockerfile, ...(sync && { target: STAGE }) },
-    ...(sync && { sync: repository === tools ? sync : ofOthers }),
-  }));
+  return imagesOf(workloads).map(({ repository, dockerfile, context }) => {
+    // Nothing would restart a program after a sync, so a saved file builds its image again.
+    if (context !== undefined) return { image: repository, context, docker: { dockerfile: 'Dockerfile' } };
+    return {
+      image: repository,
+      docker: { dockerfile, ...(sync && { target: STAGE }) },
+      ...(sync && { sync: repository === tools ? sync : ofOthers }),
+    };
+  });
 }
 
 function imageValues(workloads: Workload[]): Record<string, string> {
@@ -154,7 +163,7 @@ function productionProfile(workloads: Workload[]): SkaffoldProfile {
 
 /** Builds a skaffold profile that deploys one workload into an existing release, and keeps its other values. */
 function toProfile(project: Project, workload: Workload, sync?: Sync): SkaffoldProfile {
-  const settings = Object.fromEntries(toSettings(workload.name, developmentValues(project, workload)));
+  const settings = sync && Object.fromEntries(toSettings(workload.name, developmentValues(project, workload)));
   return {
     name: workload.name,
     build: { artifacts: toArtifacts([workload], sync) },

@@ -33,12 +33,13 @@ export async function buildImages(
   const command = [
     ...(builderPushes ? ['buildx', 'build', '--push'] : ['build']),
     ...(platform === undefined ? [] : ['--platform', platform]),
-    ...('tradewind-operator' in pins ? [] : ['--build-arg', 'OPERATOR_PACKAGES=']),
   ];
-  const images = builds.map(({ repository, dockerfile }) => ({ name: `${registry}${repository}:${tag}`, dockerfile }));
-  for (const { name, dockerfile } of images) {
+  const ofOurs = 'tradewind-operator' in pins ? [] : ['--build-arg', 'OPERATOR_PACKAGES='];
+  const images = builds.map((image) => ({ ...image, name: `${registry}${image.repository}:${tag}` }));
+  for (const { name, dockerfile, context } of images) {
     say(`Building ${name}`);
-    const args = [...command, '--progress', 'plain', '--tag', name, '--file', dockerfile, '.'];
+    const [more, folder] = context === undefined ? [ofOurs, '.'] : [[], context];
+    const args = [...command, ...more, '--progress', 'plain', '--tag', name, '--file', dockerfile, folder];
     await runProgram('docker', args, { cwd: root, signal, env: { DOCKER_BUILDKIT: '1' } }).catch(
       (error: ProgramFailed) => {
         if (error.output) say(error.output.trimEnd().split('\n').slice(-BUILD_LINES_SHOWN).join('\n'));

@@ -26,7 +26,7 @@ export function helm({ context, namespace }: TargetCluster, args: string[], opti
  */
 export async function checkNamespace({ system, release }: Project, cluster: TargetCluster): Promise<void> {
   const label = 'jsonpath={.metadata.labels.app\\.kubernetes\\.io/instance}';
-  const owner = await kubectl(cluster, ['get', 'service', 'gateway', '--ignore-not-found', '--output', label]);
+  const owner = await kubectl(cluster, ['get', 'deployment', 'gateway', '--ignore-not-found', '--output', label]);
   const place = `the namespace ${cluster.namespace} of ${cluster.context}`;
   if (system.partOf === undefined && owner !== '' && owner !== release)
     throw new Error(

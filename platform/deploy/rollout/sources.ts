@@ -6,6 +6,7 @@ import { outlineOf } from '@tradewind/engine/outline.ts';
 import { build } from 'esbuild';
 import { TOOLKIT_ARCHIVE } from '../files/images.ts';
 import { KIND_CONFIG } from '../generate.ts';
+import { programWorkloadsOf } from '../programs.ts';
 import { pathInProject, type Project } from '../project.ts';
 import { IMAGE_FOLDER, oneDatabaseWorkloadsOf, serves, workloadsOf, type Workload } from '../workloads.ts';
 
@@ -14,6 +15,7 @@ import { IMAGE_FOLDER, oneDatabaseWorkloadsOf, serves, workloadsOf, type Workloa
  * name.
  */
 const TOOLS = 'console';
+const CACHES = ['.git', '.tradewind', '.venv', '__pycache__', 'node_modules'];
 const NOT_IN_IMAGES = /^(node_modules|\..*|.*\.(md|log|tgz)|.*\.test\..*)$/;
 
 /**
@@ -45,7 +47,20 @@ export async function digestSources(project: Project): Promise<Map<string, strin
   // On one database a pod runs the code of all workloads.
   const whole = digest([...digests.values()].join());
   for (const { name } of oneDatabaseWorkloadsOf(project)) digests.set(name, whole);
+  for (const { name, image } of programWorkloadsOf(project))
+    digests.set(name, digestFolder(path.join(project.root, image.context)));
   return digests;
+}
+
+/** Computes a digest of a program's folder. Nothing is known of its language, so every file counts but for the usual caches. */
+function digestFolder(folder: string): string {
+  const entries = readdirSync(folder, { withFileTypes: true }).filter(({ name }) => !CACHES.includes(name));
+  const lines = entries.map((entry) => {
+    const file = path.join(folder, entry.name);
+    if (entry.isDirectory()) return `${entry.name}/ ${digestFolder(file)}`;
+    return `${entry.name} ${entry.isFile() ? digest(readFileSync(file)) : ''}`;
+  });
+  return digest(lines.sort().join('\n'));
 }
 
 /** Maps each file of the project to the workloads that import it, directly or not. */

@@ -3,9 +3,9 @@ import { openPortForward, type PortForward } from './port-forward.ts';
 
 const PORT = 9090;
 /**
- * The label selector for the services' pods. It excludes pods of Jobs, which have the same labels but no admin port.
+ * The label selector for the services' pods. It excludes pods of programs and Jobs, which have the same labels but no admin port.
  */
-const PODS = 'app.kubernetes.io/component=service,app.kubernetes.io/part-of=tradewind,!job-name';
+const PODS = 'app.kubernetes.io/component=service,app.kubernetes.io/part-of=tradewind,!tradewind.dev/program,!job-name';
 const AT_A_TIME = 8;
 
 interface PodList {
