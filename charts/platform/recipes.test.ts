@@ -6,8 +6,10 @@ import { ONE_DATABASE, renderManifests, valueArguments } from '../test/helm.ts';
 import { findManifest, podOf } from '../test/manifest.ts';
 import { readRecipes } from '../test/recipes.ts';
 
-// platform/deploy/generate.test.ts renders the recipe that names a service of the hotel.
-const recipes = readRecipes('operate/*.md', 'build/listeners.md').filter(({ values }) => !values.includes('bookings:'));
+// platform/deploy/generate.test.ts renders the recipes that name a service of the hotel, or a program.
+const recipes = readRecipes('operate/*.md', 'build/listeners.md').filter(
+  ({ values }) => !/bookings:|-program:/.test(values),
+);
 const render = (values: string) =>
   renderManifests(
     values.includes('oneDatabase:') ? [ONE_DATABASE] : [],

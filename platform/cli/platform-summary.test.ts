@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { addProcesses, addReleases, formatPlatformSummary } from './platform-summary.ts';
+import { addProcesses, addReleases, addSourceLags, formatPlatformSummary } from './platform-summary.ts';
 import type { ServiceProcessReport } from './process-reports.ts';
 
 const NOW = Date.parse('2026-03-01T03:00:00Z');
@@ -109,4 +109,15 @@ test("in a cluster all releases are shown, with another release's service that i
   expect(formatPlatformSummary(summary, NOW)).toMatch(
     /parcels +shipping 2\/2\nmoney +billing 0\/1\n.*Not ready: billing.\n.*work for them waits: customs.$/s,
   );
+});
+
+test('a source has the lag that its service reports, or a line that says why it reads nothing', () => {
+  const group = 'shipping.source.scans';
+  const sources = [
+    { source: 'scans', group, lag: 12 },
+    { source: 'weights', fault: 'its brokers do not answer' },
+  ];
+  const summary = addSourceLags({ services: {}, groups: [{ group, lag: 0 }], sources });
+  expect(summary.groups).toEqual([{ group, lag: 12 }]);
+  expect(formatPlatformSummary(summary, NOW)).toMatch(/The source weights reads nothing: its brokers do not answer.$/);
 });

@@ -32,6 +32,26 @@ export interface PlatformSummary extends Partners {
   processes?: ServiceProcessReport[];
   /** In a cluster, the Deployments of all releases in the namespace. */
   releases?: ReleasedWorkload[];
+  sources?: SourceSummary[];
+}
+
+/** The lag of a source's consumer group, or why the source reads nothing. */
+export interface SourceSummary {
+  source: string;
+  group?: string;
+  lag?: number;
+  fault?: string;
+}
+
+/** Lists each source among the consumer groups, with the lag that its service reports. */
+export function addSourceLags(summary: PlatformSummary): PlatformSummary {
+  const { sources, groups = [] } = summary;
+  if (!sources) return summary;
+  const others = groups.filter(({ group }) => !sources.some((each) => each.group === group));
+  const reading = sources.flatMap(({ group, lag }) =>
+    group === undefined || lag === undefined ? [] : [{ group, lag }],
+  );
+  return { ...summary, groups: [...others, ...reading] };
 }
 
 /** Adds the process reports, and each consumer group's parked records. The groups of old versions of views are left out. */
@@ -141,7 +161,13 @@ function formatVerdict(summary: PlatformSummary): string {
 }
 
 /** Says in a sentence each what the tables show to be wrong, and where to look next. */
-function listTroubles({ needOperator = [], queues = [], groups = [], processes = [] }: PlatformSummary): string[] {
+function listTroubles({
+  needOperator = [],
+  queues = [],
+  groups = [],
+  processes = [],
+  sources = [],
+}: PlatformSummary): string[] {
   const reports = processes.flatMap((each) => ('error' in each ? [] : [each]));
   const overdue = reports.flatMap((each) => each.overdue ?? []);
   const counted = (count: number | null | undefined, noun: string) =>
@@ -152,6 +178,7 @@ function listTroubles({ needOperator = [], queues = [], groups = [], processes =
       const calls = each.reduce((sum, { calls }) => sum + calls, 0);
       return `The worker ${worker} hangs: ${counted(calls, 'call')} ${calls === 1 ? 'is' : 'are'} overdue.`;
     }),
+    ...sources.flatMap(({ source, fault }) => (fault ? `The source ${source} reads nothing: ${fault}.` : [])),
     ...groups.flatMap(({ group, parked }) =>
       parked ? `${group} has ${counted(parked, 'parked record')}: tradewind parked list` : [],
     ),

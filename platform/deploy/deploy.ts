@@ -90,7 +90,7 @@ export async function deploy(project: Project, settings: DeploySettings): Promis
   // The user's values come last, so that an image tag of theirs wins.
   const upgrade = ['upgrade', '--install', project.release, chart, '--values', '-', ...values];
   await rollOut(cluster, upgrade, { ...settings, signal, input: JSON.stringify({ ...defaults, ...plan.pins }) });
-  for (const line of describeMissing(findMissing(await readReleases(cluster).catch(() => [])))) say(line);
+  await sayWhoIsMissing(cluster, say);
   return {
     context: cluster.context,
     namespace: cluster.namespace,
@@ -99,6 +99,11 @@ export async function deploy(project: Project, settings: DeploySettings): Promis
     rolled: plan.rolled,
     ...(!runsServices(valueAt) && { oneDatabase: true }),
   };
+}
+
+async function sayWhoIsMissing(cluster: Cluster, say: Say): Promise<void> {
+  // The release is ready by now, so a failed look must not fail the command.
+  for (const line of describeMissing(findMissing(await readReleases(cluster).catch(() => [])))) say(line);
 }
 
 /** Lists the values files to pass to Helm: the project's own, then the given ones. */

@@ -99,9 +99,6 @@ test("skaffold builds a program's folder, which must have a Dockerfile", () => {
   folder.write('python/Dockerfile', 'FROM scratch');
   generate(folder.projectOf(withPrograms()));
   expect(folder.read('skaffold.yaml')).toMatch(/image: sample-billing-program,?\s+context: python/);
-  expect(() => generate(folder.projectOf({ ...withPrograms(), partOf: 'hotel' }))).toThrow(
-    'the gateway belongs to hotel',
-  );
 });
 
 test('compose takes listeners and partitions from the values', () => {
@@ -221,7 +218,9 @@ describeWith('helm', () => {
     const selectors = JSON.stringify(manifests)
       .replaceAll('\\', '')
       .match(/\w*service=~?"[^"]*"/g);
-    expect(new Set(selectors)).toEqual(new Set(['exported_service="gateway"', 'service="serve"', 'service=~"serve"']));
+    expect(new Set(selectors)).toEqual(
+      new Set(['exported_service="gateway"', 'exported_service=~".+-program"', 'service="serve"', 'service=~"serve"']),
+    );
     expect(podOf(findManifest(manifests, 'Deployment', 'serve'))?.spec.containers).toMatchObject([
       {
         image: 'sample:dev',
@@ -302,6 +301,17 @@ describeWith('helm', () => {
       expect(namesOf(manifests, 'ConfigMap')).toContain('dashboard-load-balancing');
     },
   );
+
+  test("a part runs a program with the manual's values, and lets it reach the gateway", () => {
+    const services = [remote(contract('routing', { commands: { Route: z.object({}) } }), { image: 'acme/routing:1' })];
+    const recipe = readRecipes('operate/kubernetes.md').find(({ values }) => values.includes('-program:'));
+    folder.write('deploy/values.yaml', recipe?.values ?? '');
+    const manifests = render(assembleSystem(declareSystem('sample', { services, partOf: 'hotel' }), services));
+    expect(findManifest(manifests, 'Deployment', 'routing-program').spec).toMatchObject({ replicas: 3 });
+    expect(findManifest(manifests, 'NetworkPolicy', 'gateway-for-sample').spec).toMatchObject({
+      ingress: [{ from: [{ podSelector: { matchLabels: { 'app.kubernetes.io/name': 'routing-program' } } }] }],
+    });
+  });
 
   test('a release makes the queues of its commands to a partner, and leaves the topic to that', () => {
     const services = [bookingService, roomService];

@@ -29,12 +29,9 @@ export function programWorkloadsOf(project: Project): (Workload & { image: { con
   });
 }
 
-/** @throws Error in one line, for a program that the chart cannot run or reach */
+/** @throws Error in one line, for a program that the chart cannot run */
 export function checkPrograms(project: Project): void {
-  const { root, system, declared } = project;
-  const upstream = declared.programs?.find(({ caller }) => caller === 'gateway');
-  if (upstream && system.partOf !== undefined)
-    throw new Error(`the gateway belongs to ${system.partOf}: declare the upstream ${upstream.name} in that system`);
+  const { root, system } = project;
   const names = hostedProgramsOf(project).map(workloadNameOf);
   const taken = system.services.find(({ name }) => names.includes(name));
   if (taken) throw new Error(`the chart needs the name ${taken.name} for a program: rename that service`);

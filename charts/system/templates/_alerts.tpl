@@ -97,11 +97,10 @@
   for: 5m
   labels: { severity: warning }
   annotations: { summary: "{{ "{{ $labels.service }}" }} has stopped calling {{ "{{ $labels.exported_service }}" }}" }
-{{- $programs := prepend ((include "platform.access" . | fromJson).programs | default list) ".+-program" | join "|" }}
 # A program has no metrics of ours. Its callers report on it once they have called it, and kube-state-metrics at any time.
 - alert: TradewindProgramDown
   expr: >-
-    max by (program) (label_replace(balancer_endpoint_active{ {{- $here }}, exported_service=~"{{ $programs }}"}, "program", "$1", "exported_service", "(.+?)(-program)?")) == 0
+    max by (program) (label_replace(balancer_endpoint_active{ {{- $here }}, exported_service=~".+-program"}, "program", "$1", "exported_service", "(.+)-program")) == 0
     or max by (program) (label_replace(kube_deployment_status_replicas_available{ {{- $here }}, deployment=~".+-program"}, "program", "$1", "deployment", "(.+)-program")) == 0
   for: 1m
   labels: { severity: critical }

@@ -120,3 +120,26 @@ export class PodProcess {
     return stat.slice(stat.lastIndexOf(')') + 2, stat.lastIndexOf(')') + 3);
   }
 }
+
+/** Maps each running pod's UID and number of restarts to its workload's name. Pods that are terminating or belong to Jobs are left out. */
+export async function podsByUid(cluster: Cluster): Promise<Map<string, string>> {
+  const { items } = await kubectlJson<{ items: Pod[] }>(cluster, [
+    'get',
+    'pods',
+    '--field-selector',
+    'status.phase=Running',
+  ]);
+  const staying = items.filter(({ metadata }) => !metadata.deletionTimestamp && !metadata.labels['job-name']);
+  return new Map(
+    staying.map((pod) => [
+      `${pod.metadata.uid} ${restartsOf(pod)}`,
+      pod.metadata.labels['app.kubernetes.io/name'] ?? pod.metadata.name,
+    ]),
+  );
+}
+
+/** Lists the workloads of the pods that are gone, or whose container has restarted. */
+export async function replacedSince(cluster: Cluster, before: Map<string, string>): Promise<string[]> {
+  const now = await podsByUid(cluster);
+  return [...before].flatMap(([uid, name]) => (now.has(uid) ? [] : [name]));
+}

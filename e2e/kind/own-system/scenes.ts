@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { kubectl, kubectlJson, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
+import { kubectl, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import { openPortForward } from '@tradewind/kubernetes/kubectl/port-forward.ts';
 import { describeFailures, type Client } from '../../../test/bed/client.ts';
 import { judgeLedger } from '../../../test/bed/experiment.ts';
@@ -9,7 +9,7 @@ import { installProject } from '../../../test/bed/install.ts';
 import { startLoad } from '../../../test/bed/load.ts';
 import type { Project } from '../../../test/bed/project.ts';
 import type { KindSystem } from '../../../test/bed/topologies/kind.ts';
-import { podsOf, readyPodOf, untilReady, type Pod } from '../harness/pods.ts';
+import { podsByUid, podsOf, readyPodOf, replacedSince, untilReady, type Pod } from '../harness/pods.ts';
 
 interface Stage {
   system: KindSystem;
@@ -105,25 +105,6 @@ async function checkLedger(hotel: Project, { acknowledged } = { acknowledged: ['
   const { holds, says } = await judgeLedger(hotel, acknowledged);
   assert.ok(holds, says);
   return 'the ledger holds';
-}
-
-/** Maps the UID of each running pod to its workload's name. Pods that are terminating or belong to Jobs are left out. */
-async function podsByUid(cluster: Cluster): Promise<Map<string, string>> {
-  const { items } = await kubectlJson<{ items: Pod[] }>(cluster, [
-    'get',
-    'pods',
-    '--field-selector',
-    'status.phase=Running',
-  ]);
-  const staying = items.filter(({ metadata }) => !metadata.deletionTimestamp && !metadata.labels['job-name']);
-  return new Map(
-    staying.map(({ metadata }) => [metadata.uid, metadata.labels['app.kubernetes.io/name'] ?? metadata.name]),
-  );
-}
-
-async function replacedSince(cluster: Cluster, before: Map<string, string>): Promise<string[]> {
-  const now = await podsByUid(cluster);
-  return [...before].flatMap(([uid, name]) => (now.has(uid) ? [] : [name]));
 }
 
 export async function untilAnswered(client: Client, path: string, wanted: RegExp, posted?: object): Promise<void> {

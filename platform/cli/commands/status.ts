@@ -13,9 +13,11 @@ import { withOneDatabase } from '../one-database.ts';
 import {
   addProcesses,
   addReleases,
+  addSourceLags,
   findUnready,
   formatPlatformSummary,
   type PlatformSummary,
+  type SourceSummary,
 } from '../platform-summary.ts';
 import { readProcessReports } from '../process-reports.ts';
 import { runCommandInCluster } from '../run-command-in-cluster.ts';
@@ -51,10 +53,11 @@ async function showStatus(place: PlatformTarget, command: Command, context: Comm
       : [askGateway(command, context, place), askBrokers(command, context)]),
   ]);
   if (place.type === 'kubernetes' && context.interrupted().aborted) return;
-  const summary = parts.reduce<PlatformSummary>(
+  const joined = parts.reduce<PlatformSummary>(
     (all, part) => (part.status === 'fulfilled' ? { ...all, ...part.value } : all),
     {},
   );
+  const summary = addSourceLags(joined);
   // The process reports are optional, since not every user can reach the admin ports.
   const all = processes.status === 'fulfilled' ? addProcesses(summary, processes.value) : summary;
   // For a cluster, the exit code is set already.
@@ -73,10 +76,11 @@ async function askGateway(command: Command, context: CommandContext, place: Plat
     command,
     context,
     async (api) => {
-      const [services, counts, needOperator = []] = await Promise.all([
+      const [services, counts, needOperator = [], sources = []] = await Promise.all([
         fetchReadiness(api),
         describeCounts(api, place, context),
         findNeeds(api).catch(() => undefined),
+        fetchSources(api).catch(() => undefined),
       ]);
       return {
         gateway: api.origin,
@@ -85,6 +89,7 @@ async function askGateway(command: Command, context: CommandContext, place: Plat
         ...counts,
         ...(await findPartners(place, context)),
         ...(needOperator.length > 0 && { needOperator }),
+        ...(sources.length > 0 && { sources }),
       };
     },
     { retryWindowMs: 0 },
@@ -166,6 +171,15 @@ async function findNeeds(api: OperatorApi): Promise<PlatformSummary['needOperato
     return [{ saga, count, oldest: oldest.id, why: why ?? `${oldest.needsOperator?.step}: no answer` }];
   });
   return (await Promise.all(found)).flat();
+}
+
+/** Asks each source for its lag, since its topic may be on a cluster that only its service reaches. */
+async function fetchSources(api: OperatorApi): Promise<SourceSummary[]> {
+  const found = partsIn(await fetchRoutes(api)).sources.map(async (source) => {
+    const { status, body } = await api.send({ method: 'GET', path: `/sources/${source}` });
+    return { source, ...(status === 200 ? (body as object) : { fault: 'its service does not answer' }) };
+  });
+  return Promise.all(found);
 }
 
 /** Fetches the system's counts; undefined while the service that provides them does not answer. */

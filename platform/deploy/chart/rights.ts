@@ -21,9 +21,7 @@ export function serverRights({ system, declared }: Pick<Project, 'system' | 'dec
   // The users of the tools belong to the release that has the servers.
   const isOwn = (user: string) => system.partOf === undefined || services.includes(user);
   const topics = declared.services.flatMap(({ log }) => log?.writes ?? []);
-  const { programs = [] } = declared;
-  // These are the names under which callers report on the programs in their metrics.
-  const called = programs.map((each) => (each.caller === 'gateway' ? each.name : workloadNameOf(each)));
+  const programs = declared.programs?.map(workloadNameOf);
   return {
     kafka: {
       topics,
@@ -34,8 +32,8 @@ export function serverRights({ system, declared }: Pick<Project, 'system' | 'dec
     },
     rabbitmq: rabbitRights(system, isOwn),
     postgres: databaseOwners(system),
-    names: [...services, ...external, ...new Set([...called, ...programs.map(workloadNameOf)]), ...NAMES_OF_THE_CHART],
-    ...(called.length > 0 && { programs: called }),
+    names: [...services, ...external, ...(programs ?? []), ...NAMES_OF_THE_CHART],
+    programs,
   };
 }
 
