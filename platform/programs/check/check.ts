@@ -1,6 +1,7 @@
 import { openProgramClient } from '@tradewind/balancer/undici/program-client.ts';
 import { readConfig } from '@tradewind/chassis/config.ts';
 import { httpErrors } from '@tradewind/chassis/http/client.ts';
+import { mapInBatches } from '@tradewind/chassis/map-in-batches.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
@@ -10,12 +11,16 @@ import type { LoadedSystem } from '@tradewind/declaration/system/load.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
 import { toMilliseconds } from '@tradewind/messages/duration.ts';
 import type { Environment } from '@tradewind/running-system/local-config.ts';
+import { z } from 'zod';
 import { ProgramProcess } from '../process.ts';
 import { prepareRun } from '../run.ts';
-import { z } from 'zod';
 import { Player } from './play.ts';
 import type { ProgramReport } from './rules.ts';
-import { writeScript, type Script } from './script.ts';
+import { writeScript, withNewIds, type Script } from './script.ts';
+
+/** How often the script is played with copies at the same time. */
+const ROUNDS = 3;
+const SAGAS_AT_ONCE = 4;
 
 interface CheckOptions {
   /** The addresses of a program that runs. No variable stands in for them, since that may name the production program. */
@@ -77,8 +82,11 @@ async function play(player: Player, { sagas }: Script, restart: Reached['restart
   for (const [at, calls] of sagas.entries()) {
     // A program that gives no answers would make each further call wait for its deadline.
     if (at >= 3 && player.isBroken('answers')) break;
-    await player.playSaga(calls, at % 3 > 0);
+    await player.playSaga(calls, false);
   }
+  // A program that is busy with other keys takes longer from its look at a key to its write, so a race shows sooner.
+  const rounds = player.isBroken('answers') ? [] : Array.from({ length: ROUNDS }, () => sagas.map(withNewIds));
+  await mapInBatches(rounds.flat(), SAGAS_AT_ONCE, (calls) => player.playSaga(calls, true));
   await player.repeatAll('repeats');
   if (restart && !player.isBroken('repeats')) await restart().then(() => player.repeatAll('remembers'));
   return player.findBlind();

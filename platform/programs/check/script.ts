@@ -85,7 +85,7 @@ function exampleOf({ definition }: CommandType, n: number): unknown {
 }
 
 /** Seeds repeat their ids, and the program may remember an earlier check. */
-function withNewIds(calls: ScriptedCall[]): ScriptedCall[] {
+export function withNewIds(calls: ScriptedCall[]): ScriptedCall[] {
   const id = randomUUID();
   return calls.map((call) => {
     const { command, data, key, undoes, correlationid } = call;
