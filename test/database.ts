@@ -1,4 +1,7 @@
 import { randomUUID } from 'node:crypto';
+import { askHost } from '@tradewind/chassis/postgres/client.ts';
+import { splitHosts } from '@tradewind/chassis/postgres/hosts.ts';
+import { findPrimary } from '@tradewind/chassis/postgres/primary.ts';
 import pg from 'pg';
 
 /** Creates a new, empty database on the tests' server. `drop` closes open connections. */
@@ -12,9 +15,14 @@ export async function testDatabase(): Promise<{ url: string; drop(): Promise<voi
   return { url: url.href, drop: async () => void (await sql(server, `drop database ${name} with (force)`)) };
 }
 
-/** Opens a connection. Its server may end while it is open, which only its next statement reports. */
+/**
+ * Opens a connection, to the primary if the URL lists several hosts. The server may end while the connection is open,
+ * which only the next statement reports.
+ */
 export async function connectTo(url: string | undefined): Promise<pg.Client> {
-  const client = new pg.Client({ connectionString: url }).on('error', () => undefined);
+  const hosts = splitHosts(url ?? '');
+  const connectionString = hosts.length > 1 ? (await findPrimary(hosts, askHost)).url : url;
+  const client = new pg.Client({ connectionString }).on('error', () => undefined);
   await client.connect();
   return client;
 }

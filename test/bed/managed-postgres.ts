@@ -61,7 +61,7 @@ export async function startManagedPostgres(bed: Bed) {
         client_tls_sslmode: 'require',
         client_tls_cert_file: settings.ssl_cert_file,
         client_tls_key_file: settings.ssl_key_file,
-        server_tls_sslmode: 'verify-full',
+        server_tls_sslmode: 'verify-ca',
         server_tls_ca_file: caFile,
         ...more,
       }),

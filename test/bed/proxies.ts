@@ -24,7 +24,8 @@ export async function startPgBouncer(
     pool_mode: 'transaction',
     ...settings,
   };
-  const server = `* = host=${through.hostname} port=${through.port} user=${through.username}`;
+  // PgBouncer gets an address, since 1.24 may not reach the server by the name `localhost`.
+  const server = `* = host=127.0.0.1 port=${through.port} user=${through.username}`;
   const lines = Object.entries(all).map(([name, value]) => `${name} = ${value}`);
   files.write('pgbouncer.ini', ['[databases]', server, '[pgbouncer]', ...lines, ''].join('\n'));
   // PgBouncer refuses to run as root, and at SIGTERM it would wait for its clients.
