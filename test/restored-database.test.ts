@@ -5,6 +5,7 @@ import { post } from '@tradewind/declaration/routes/post.ts';
 import { get } from '@tradewind/declaration/routes/route.ts';
 import type { SettingValues } from '@tradewind/declaration/runtime/service-ports.ts';
 import { service, type DeclaredService } from '@tradewind/declaration/service.ts';
+import { ContinuityGuard } from '@tradewind/event-store/continuity/guard.ts';
 import { beginRecovery, endRecovery, findMismatch } from '@tradewind/event-store/continuity/recovery.ts';
 import { memoryContinuity, MemoryIdentity } from '@tradewind/event-store/memory/continuity.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
@@ -14,6 +15,8 @@ import { contract } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { takeSnapshot } from '@tradewind/simulation/faults/snapshot.ts';
 import { view } from '@tradewind/views/view.ts';
+import { pino } from 'pino';
+import { Registry } from 'prom-client';
 import { z } from 'zod';
 import { SystemTestBed, type Replica } from './system-test-bed.ts';
 
@@ -329,4 +332,20 @@ test('a view whose database went back catches up, though no further event comes'
   restore();
   expect(await shown()).toBe(1);
   await bed.clock.until(async () => (await shown()) === 3, 16_000);
+});
+
+test.each([
+  ['is logged while its service runs', false, 1],
+  ['is not logged after a stop', true, 0],
+])('a check that finds its connections closed %s', async (_, isStopped, lines) => {
+  const [{ clock, random }, { store, log }, logged] = [bed, replica.ports, [] as string[]];
+  const logger = pino({ level: 'debug' }, { write: (line) => void logged.push(line) });
+  const continuity = { ...memoryContinuity(store!, identity), identify: () => Promise.reject(new Error('closed')) };
+  const runtime = { clock, random, logger, metrics: new Registry() };
+  const guard = new ContinuityGuard({ service: 'seats', continuity, log: log! }, runtime, 'hold');
+  const checked = guard.start();
+  if (isStopped) guard.stop();
+  await checked;
+  guard.stop();
+  expect(logged).toHaveLength(lines);
 });

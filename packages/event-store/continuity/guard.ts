@@ -122,7 +122,10 @@ export class ContinuityGuard {
     const { inFlight: publishing, marks: published } = this.publications;
     const isWary = this.#waryUntil !== undefined;
     const checking = examine(this.#ports, { now: clock.now(), agreed: this.#agreed, isWary, publishing, published })
-      .catch((err: unknown) => void logger.debug({ err }, 'the database cannot be compared with the log yet'))
+      .catch((err: unknown): undefined => {
+        // A stop does not wait for the check, which then fails on the closed connections.
+        if (this.#isRunning) logger.debug({ err }, 'the database cannot be compared with the log yet');
+      })
       .then((examination) => {
         if (this.#checking !== checking) return;
         if (examination) this.#conclude(examination, beganAt);
