@@ -22,9 +22,10 @@ const hotelOf = (checkout: Version, env: NodeJS.ProcessEnv) =>
   new Project(bed, path.join(checkout.root, 'examples/hotel'), { checkout, env });
 
 test(`the hotel runs on ${release.name} and today's side by side under \`serve\`, and each takes over from the other`, async () => {
-  const released = hotelOf(release, { RATE_PER_SECOND: '10000' });
+  // The release shares no commits at first, so that answers of both kinds pass between the versions.
+  const released = hotelOf(release, { RATE_PER_SECOND: '10000', SHARED_COMMITS: 'off' });
   const system = await launch(released, 'serve');
-  const current = hotelOf(today, released.env);
+  const current = hotelOf(today, { ...released.env, SHARED_COMMITS: 'on' });
   const count = async (rows: string) => (await sql(released.env.DATABASE_URL, `select from ${rows}`)).length;
   const guests = new Guests(await system.connect());
   const stopLoad = startLoad({ inFlight: GUESTS }, guests.visit);
@@ -39,7 +40,7 @@ test(`the hotel runs on ${release.name} and today's side by side under \`serve\`
   await phase("Today's process is killed", () => ofToday.stop('SIGKILL'));
   await phase("Today's process joins again", () => ofToday.start());
   await phase(`${release.name} is killed`, () => ofRelease.stop('SIGKILL'));
-  await phase(`${release.name} joins again`, () => ofRelease.start());
+  await phase(`${release.name} joins again`, () => system.add(released.with({ SHARED_COMMITS: 'on' })));
   await phase("Today's process is stopped", () => ofToday.stop('SIGTERM'));
   await stopLoad();
 
