@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { source } from '@tradewind/declaration/sources/source.ts';
 import { checkContracts } from '@tradewind/evolution/check.ts';
 import { recordOf, serviceRecord } from '@tradewind/evolution/record.ts';
 import { aggregate, contract, id, service, versions, view, z } from 'tradewind';
@@ -32,6 +33,19 @@ test('a renamed service is one break, in a system and in its own file, unless it
   expect(breaks(['depot'])).toMatchObject(renamed);
   expect(breaks()).toMatchObject(renamed);
   expect(breaks(['depot'], ['depot'])).toEqual([]);
+});
+
+test('a renamed source is a break, unless it keeps its stored name', () => {
+  const own = contract('depot', { events: { Lent: rental } });
+  const reading = (name: string, formerly?: string) =>
+    service(own, [
+      source(own, name, { topic: 'loans', record: rental, id: String, handle: own.Lent, key: 'rentalId', formerly }),
+    ]);
+  const before = [recordOf(reading('loans'))];
+  expect(checkContracts([reading('rentals')], before).findings).toMatchObject([
+    { code: 'part-renamed', message: 'depot.loans' },
+  ]);
+  expect(checkContracts([reading('rentals', 'loans')], before).findings).toEqual([]);
 });
 
 describe('a record of 0.3.0', () => {

@@ -33,7 +33,7 @@ export function judgeParts(declared: DeclaredService, recorded: ServiceRecord[],
   const { name: service } = declared;
   const record = recorded.find((each) => each.service === service);
   if (!record) return [];
-  const after = current.find((each) => each.service === service)?.parts ?? [];
+  const { parts: after = [], sources = [] } = { ...current.find((each) => each.service === service) };
   const before = record.parts ?? presumeParts(record, after);
   const added = after.filter(({ kind, name }) => !findPart(before, kind, name));
   const about = (name: string, { level = 'break', ...verdict }: Verdict): Finding => ({
@@ -63,8 +63,26 @@ export function judgeParts(declared: DeclaredService, recorded: ServiceRecord[],
         cure: `For ${event.type}, ${keepEvolving(event)}.`,
       }),
     ),
+    ...judgeSources(declared, record, sources).map(({ name, ...verdict }) => about(name, verdict)),
     ...noteUnrecorded(record, after),
   ];
+}
+
+/** A source may go. It is a break only if another comes in its place. */
+function judgeSources(
+  { abandoned = [] }: DeclaredService,
+  { sources: before = [] }: ServiceRecord,
+  after: string[],
+): (Verdict & { name: string })[] {
+  const heir = after.find((name) => !before.includes(name));
+  return before
+    .filter((name) => heir && !after.includes(name) && !abandoned.includes(name))
+    .map((name) => ({
+      name,
+      code: 'part-renamed',
+      detail: `The source is gone, and seems to be ${heir} now. Its receipts have its name, so each record would have its effect again.`,
+      cure: `Give ${heir} the option formerly: '${name}'. If it reads other records, say so: ${abandonPart(name)}.`,
+    }));
 }
 
 /** A record of 0.3.0 shows its sagas by their inputs, and no other part. */

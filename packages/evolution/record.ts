@@ -1,5 +1,6 @@
-import { bodiesOf } from '@tradewind/engine/questions/protocol.ts';
 import { hasOwnQueue, type DeclaredService } from '@tradewind/declaration/service.ts';
+import { storedNameOf } from '@tradewind/declaration/stored-names.ts';
+import { bodiesOf } from '@tradewind/engine/questions/protocol.ts';
 import { writtenVersion } from '@tradewind/messages/codec.ts';
 import { nameOf, type CommandType, type EventType } from '@tradewind/messages/contract.ts';
 import type { Saga } from '@tradewind/sagas/saga.ts';
@@ -74,6 +75,8 @@ export const serviceRecord = z.object({
   questions: z.array(questionRecord).optional(),
   /** The parts that store data under their names. A record of 0.3.0 has none. */
   parts: z.array(partRecord).optional(),
+  /** The stored names of the sources. They are not among `parts`, where an earlier release would refuse them. */
+  sources: z.array(z.string()).optional(),
   /** The names whose data the release has given up. */
   abandoned: z.array(z.string()).optional(),
   /** Absent in what a start remembers, and in a record of 0.4.0 or earlier. */
@@ -111,12 +114,17 @@ export function recordOf(declared: DeclaredService): ServiceRecord {
     };
   });
   const questions = questionRecordsOf(declared);
+  const sources = declared.parts
+    .filter(({ kind }) => kind === 'source')
+    .map(storedNameOf)
+    .sort();
   return {
     format: 1,
     service,
     messages: messages.sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1)),
     ...(questions.length > 0 && { questions }),
     parts: partRecordsOf(declared),
+    ...(sources.length > 0 && { sources }),
     ...(abandoned.length > 0 && { abandoned: abandoned.toSorted() }),
   };
 }

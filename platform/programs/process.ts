@@ -54,7 +54,7 @@ export class ProgramProcess {
         if (this.#end) throw new Error(this.#end);
         if (Date.now() > until)
           throw new Error(
-            `the program ${name} (${command}) does not listen on 127.0.0.1 at the port in its variable PORT`,
+            `the program ${name} (${command}) does not listen on 127.0.0.1 at the port in its variable PORT after ${LISTENS_WITHIN_MS / 1_000} s. If that command compiles it, build it first`,
           );
       }
     } finally {

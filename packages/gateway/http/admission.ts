@@ -4,6 +4,7 @@ import { encodeCaller } from '@tradewind/chassis/http/caller.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { RawRequest } from '@tradewind/chassis/http/raw.ts';
 import type { Caller } from '@tradewind/chassis/http/route.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { RateLimiter } from '@tradewind/resilience/rate-limiter.ts';
 import type { Rate } from '@tradewind/resilience/token-buckets.ts';
 import type { FoundRoute } from '../directory/route-directory.ts';
@@ -56,6 +57,6 @@ function identify({ upstream }: FoundRoute, header: string | undefined, tokens: 
   const identifying = authenticate(header, tokens);
   if (upstream?.roles.length !== 0) return identifying;
   return identifying.catch((error: unknown) =>
-    error instanceof Problem && error.code === 'token-invalid' ? { role: 'anonymous' } : Promise.reject(error),
+    asRecord(error).code === 'token-invalid' ? { role: 'anonymous' } : Promise.reject(error),
   );
 }

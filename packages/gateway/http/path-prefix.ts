@@ -76,10 +76,20 @@ function mayBeginWith(template: string, prefix: string): boolean {
   });
 }
 
-/** Puts the prefix before each path in `Location`, `Content-Location` and `Link`. URLs and relative references stay. */
-export function prefixLinks(headers: RawResponse['headers'], prefix: string): RawResponse['headers'] {
+/**
+ * Puts the prefix before each path in `Location`, `Content-Location` and `Link`.
+ * Relative references stay, and so do URLs, unless they have one of the `hosts`.
+ */
+export function prefixLinks(
+  headers: RawResponse['headers'],
+  prefix: string,
+  hosts: (string | undefined)[] = [],
+): RawResponse['headers'] {
   if (prefix === '') return headers;
-  const prefixed = (reference: string) => (/^\/(?!\/)/.test(reference) ? prefix + reference : reference);
+  const prefixed = (reference: string) =>
+    reference.replace(/^(?:https?:\/\/([^/?#]+))?(?=\/(?!\/))/, (origin, host?: string) =>
+      host === undefined || hosts.includes(host) ? origin + prefix : origin,
+    );
   const { location, 'content-location': contentLocation, link } = headers;
   return {
     ...headers,

@@ -30,7 +30,9 @@ export function createUpstreamForwarding(
     const target = upstreams?.get(program.name);
     if (!target) throw httpErrors.error('http-unreachable', `the upstream ${program.name} does not run here`);
     const way = { address: clientAddress(raw), isProxied: isTrusted(raw.remote ?? '', 0), now: clock.now() };
-    const answer = await send(target.http, toUpstreamRequest(upstream, target, admitted, way));
-    return strip ? { ...answer, headers: prefixLinks(answer.headers, prefixOf(upstream)) } : answer;
+    const request = toUpstreamRequest(upstream, target, admitted, way);
+    const answer = await send(target.http, request);
+    const hosts = [raw.headers['host'], request.headers?.['x-forwarded-host']];
+    return strip ? { ...answer, headers: prefixLinks(answer.headers, prefixOf(upstream), hosts) } : answer;
   };
 }

@@ -1,9 +1,10 @@
+import { afterEach, expect, test } from '@jest/globals';
 import { createHmac } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, request, type IncomingMessage, type RequestListener, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
-import { afterEach, expect, test } from '@jest/globals';
+import { tokenErrors } from '@tradewind/chassis/auth/token-verifier.ts';
 import { decodeCaller } from '@tradewind/chassis/http/caller.ts';
 import { listen } from '@tradewind/chassis/http/express/listen.ts';
 import { createInProcessHttpClient } from '@tradewind/chassis/http/in-process-client.ts';
@@ -20,6 +21,11 @@ const SECRET = 's'.repeat(32);
 const ADA = { authorization: 'Bearer customer:ada;tenant=acme;roles=merchant' };
 const closing: (() => unknown)[] = [];
 afterEach(() => Promise.all(closing.splice(0).map((close) => close())));
+
+async function verify(token: string) {
+  if (!token.includes(':')) throw tokenErrors.error('token-invalid', 'the token is malformed');
+  return decodeCaller(token);
+}
 
 const ok: RequestListener = (_, response) => response.end('ok');
 
@@ -46,11 +52,7 @@ async function open(options: Partial<Parameters<typeof upstream>[1]> = {}, repli
   const env = { CLAIMS_PROGRAM_URL: (await Promise.all(origins)).join(), CLAIMS_PROGRAM_SECRET: SECRET };
   const upstreams = await openUpstreams(manifest, env, runtime);
   const http = createInProcessHttpClient(() => async () => ({ status: 200, headers: {}, body: 'ours' }), clock);
-  const door = gateway(
-    manifest,
-    { http, upstreams, tokens: { verify: async (token) => decodeCaller(token) } },
-    runtime,
-  );
+  const door = gateway(manifest, { http, upstreams, tokens: { verify } }, runtime);
   const { port, stop } = await listen(door.handler, { port: 0, clock, bodies: door.bodies, lightSignals: true });
   closing.push(stop, upstreams.close);
   const begin = async (line: string, headers: object = ADA, body?: Buffer) => {
@@ -144,6 +146,14 @@ test.each([
     headers: { ...headers, location },
   });
   expect(seen).toMatchObject([{ url, headers: own }]);
+});
+
+test.each([
+  ['http://shop.example/next/?a=1', 'http://shop.example/claims/next/?a=1'],
+  ['https://shop.example.org/login', 'https://shop.example.org/login'],
+])('with strip, the redirect to %s leads to %s', async (location, expected) => {
+  const { send } = await open({ strip: true }, [(_, response) => response.writeHead(308, { location }).end()]);
+  expect((await send('GET /claims/next', { ...ADA, host: 'shop.example' })).headers.location).toBe(expected);
 });
 
 test('an upload passes up to the limit of its upstream', async () => {

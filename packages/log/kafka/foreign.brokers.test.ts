@@ -7,7 +7,7 @@ import { KafkaLogs } from '../conformance/kafka-logs.ts';
 import { unwrapForeign } from '../foreign.ts';
 import type { LogRecord } from '../port.ts';
 
-const logs = new KafkaLogs(() => ({ brokers: sharedServers().kafka }));
+const logs = new KafkaLogs(() => ({ brokers: sharedServers().kafka.map((each) => `PLAINTEXT://${each}`) }));
 afterAll(() => logs.close());
 
 test.each(['kafkajs', 'platformatic'] as const)(
@@ -43,4 +43,49 @@ test.each(['kafkajs', 'platformatic'] as const)(
       { key: null, value: Buffer.from('{"type":"x"}') },
     ]);
   },
+);
+
+test.each(['kafkajs', 'platformatic'] as const)(
+  '%s skips an aborted transaction, and reads a topic that is created anew',
+  async (client) => {
+    const [log, topic] = [await logs.open({ client }), randomUUID()];
+    const kafka = new kafkajs.Kafka({
+      brokers: sharedServers().kafka,
+      logLevel: kafkajs.logLevel.NOTHING,
+      retry: { retries: 10 },
+    });
+    const [admin, plain, producer] = [
+      kafka.admin(),
+      kafka.producer(),
+      kafka.producer({ transactionalId: topic, idempotent: true }),
+    ];
+    const create = () => admin.createTopics({ topics: [{ topic, numPartitions: 1 }], waitForLeaders: false });
+    const keys: string[] = [];
+    try {
+      await Promise.all([
+        log.ensureTopics([{ name: topic, partitions: 1 }]),
+        admin.connect(),
+        plain.connect(),
+        producer.connect(),
+      ]);
+      await log.subscribe(
+        { group: topic, topics: [topic], isForeign: true },
+        async (batch) => void keys.push(...batch.map(({ key }) => key)),
+      );
+      for (const key of ['abort', 'commit'] as const) {
+        const transaction = await producer.transaction();
+        await transaction.send({ topic, messages: [{ key, value: '{}' }] });
+        await transaction[key]();
+      }
+      await waitUntil('the committed record', () => keys.includes('commit'));
+      await admin.deleteTopics({ topics: [topic] });
+      await waitUntil('the new topic', create);
+      await plain.send({ topic, messages: [{ key: 'anew', value: '{}' }] });
+      await waitUntil('the record of the new topic', () => keys.includes('anew'));
+      expect(keys).toEqual(['commit', 'anew']);
+    } finally {
+      await Promise.all([admin, plain, producer].map((each) => each.disconnect()));
+    }
+  },
+  90_000,
 );

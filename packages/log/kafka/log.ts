@@ -179,7 +179,9 @@ async function ensureStartOffsets(
   });
 }
 
-function parseBrokerAddress(broker: string): BrokerAddress {
+/** Kafka's own tools take an address with `PLAINTEXT://` in front, so people copy it that way. */
+function parseBrokerAddress(address: string): BrokerAddress {
+  const broker = address.replace(/^PLAINTEXT:\/\//i, '');
   const at = broker.lastIndexOf(':');
   return { host: broker.slice(0, at), port: Number(broker.slice(at + 1)) };
 }

@@ -165,7 +165,9 @@ export class Prefetcher {
   }
 
   async #fetch(node: BrokerNode, ready: PartitionBuffer[]): Promise<void> {
-    const { cluster, channel } = this.#options;
+    const { cluster, channel, isForeign } = this.#options;
+    // Only other producers use transactions.
+    const isolation = isForeign ? 'read-committed' : 'read-uncommitted';
     const busy = this.#busy.get(node.id) ?? new Set<number>();
     this.#busy.set(node.id, busy);
     const free = Array.from({ length: MAX_FETCHES_PER_BROKER }, (_, n) => n).find((n) => !busy.has(n));
@@ -190,7 +192,7 @@ export class Prefetcher {
         .call(
           `${channel} fetch ${free}`,
           node,
-          (connection) => connection.fetch({ maxWaitMs, maxBytes: FETCH_BYTES, wanted }),
+          (connection) => connection.fetch({ maxWaitMs, maxBytes: FETCH_BYTES, wanted, isolation }),
           FETCH_TIMEOUT_MS,
         )
         .finally(() => {
@@ -238,10 +240,11 @@ export class Prefetcher {
 
   /**
    * Handles a position that is out of range. It resumes at the first record if retention has deleted the position, or
-   * at the partition's end if the log has lost its last records.
+   * at the partition's end if the log has lost its last records. A foreign topic may have been created anew, so it is
+   * always read from its first record.
    */
   async #reset(buffer: PartitionBuffer): Promise<void> {
-    const { cluster, logger } = this.#options;
+    const { cluster, logger, isForeign } = this.#options;
     try {
       const [first, next] = await Promise.all(
         [EARLIEST, LATEST].map(
@@ -249,7 +252,7 @@ export class Prefetcher {
         ),
       );
       const position = buffer.next;
-      buffer.next = (position ?? 0) < (first ?? 0) ? first : next;
+      buffer.next = isForeign || (position ?? 0) < (first ?? 0) ? first : next;
       logger?.error(
         { topic: buffer.topic, partition: buffer.partition, position, first, next },
         'position out of range: resumed at the nearest record',

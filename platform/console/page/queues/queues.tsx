@@ -52,7 +52,13 @@ export function QueuesPage() {
             rows={status?.groups.map(({ group, lag, parked, fault }) => ({
               key: group,
               cells: [
-                fault ? `${group} does not read: ${fault}` : group,
+                fault ? (
+                  <>
+                    {group} <span class="badge bad">does not read</span> {fault}
+                  </>
+                ) : (
+                  group
+                ),
                 <Count n={fault ? undefined : lag} />,
                 <Count n={parked} at={href(['parked', group])} />,
               ],
