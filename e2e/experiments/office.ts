@@ -19,6 +19,7 @@ const topology = readChoice('TOPOLOGY', 'serve', 'compose');
 const perSecond = readNumber('LOAD', topology === 'compose' ? 2 : 10);
 /** At ten orders a second, each venue's export is then long enough to be streamed. */
 const ORDERS = 110 * perSecond;
+const LONGEST_LOAD_MS = 240_000;
 const [VENUES, CUSTOMERS] = [['north', 'south'], 100];
 const REBUILD = '/views/office.desk/rebuild';
 
@@ -102,8 +103,11 @@ await experiment(async (bed) => {
   tickets = await installProject(bed, { example: 'tickets' });
   const system = await launch(tickets, topology, { processes: 2 });
   client = await system.connect();
-  const buyers = new Buyers(client);
+  // The buyers get connections of their own, or the sign-ups would queue behind them.
+  const buyers = new Buyers(await system.connect());
   const stopLoad = buyers.start(perSecond);
+  // On a slow machine, an endless load would make each rebuild longer than the one before.
+  setTimeout(() => void stopLoad().catch(() => undefined), LONGEST_LOAD_MS).unref();
   await nameAll('sign up');
   while (buyers.orders.length < ORDERS / 2) await sleep(100);
   await Promise.all([nameAll('rename'), killDuringRebuild(system, 0).then(() => killDuringRebuild(system, 1))]);
