@@ -62,7 +62,7 @@ function pod() {
 /** Merges the annotations and the spec of a patch into an object. */
 function patch(kind, name) {
   const [object, { metadata, spec }] = [read(`${kind}-${name}.json`), JSON.parse(words.at(-1))];
-  const annotations = Object.entries({ ...object.metadata.annotations, ...metadata.annotations });
+  const annotations = Object.entries({ ...object.metadata.annotations, ...metadata?.annotations });
   object.metadata.annotations = Object.fromEntries(annotations.filter(([, value]) => value !== null));
   writeFileSync(file(kind, name), JSON.stringify({ ...object, spec: { ...object.spec, ...spec } }));
 }
@@ -70,13 +70,13 @@ function patch(kind, name) {
 function get(kind, name, selector) {
   if (kind === 'deployments')
     return print({ items: objects('deployment').filter(({ selected }) => selected === selector) });
+  if (kind.endsWith('.strimzi.io')) return print({ items: objects(kind) });
   if (kind === 'jobs') return print({ items: [...objects('job'), ...(read('play.json').otherJobs ?? [])] });
   if (kind === 'pods')
     return print({ items: readdirSync(folder).some((each) => each.startsWith('job-')) ? [pod()] : [] });
   if (kind === 'pod') return print(pod());
-  if (!existsSync(file(kind, name)) && words.includes('--ignore-not-found')) return print('');
-  if (!existsSync(file(kind, name))) refuse(`${kind} "${name}" not found`);
-  return print(read(`${kind}-${name}.json`));
+  if (existsSync(file(kind, name))) return print(read(`${kind}-${name}.json`));
+  return words.includes('--ignore-not-found') ? print('') : refuse(`${kind} "${name}" not found`);
 }
 
 function logs() {

@@ -6,7 +6,9 @@ import { broken, InnTestBed } from '@tradewind/ledger/conformance/inn-test-bed.t
 import { rooms, roomService, services } from '@tradewind/ledger/conformance/inn.ts';
 import { DurableLog } from '@tradewind/log/memory/durable.ts';
 import { memoryLog } from '@tradewind/log/memory/log.ts';
+import { partitionForKey } from '@tradewind/log/partition.ts';
 import type { Log, LogRecord } from '@tradewind/log/port.ts';
+import { isCut, isRaiseNotice } from '@tradewind/log/raise-notice.ts';
 import { contract } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { lastPosition } from '@tradewind/recovery/log/pages.ts';
@@ -60,6 +62,17 @@ async function expectWhole(): Promise<void> {
   expect(broken(await bed.settle())).toEqual({});
   expect(bed.happened('bookings').at(-1)).toBe('confirmed');
   expect(await recover()).toMatchObject({ needed: false });
+}
+
+/** Asserts that the topic of the rooms has each stored event once, in its place among so many partitions. */
+async function expectSpreadOver(partitions: number): Promise<void> {
+  const records = (await recordsOf(ROOMS)).filter((record) => !isRaiseNotice(record));
+  const stored = bed
+    .stored('rooms')
+    .map(({ id, partitionkey }) => ({ id, partition: partitionForKey(partitionkey, partitions) }));
+  expect(records.map(({ envelope: { id }, partition }) => ({ id, partition }))).toEqual(
+    stored.sort((a, b) => a.partition - b.partition),
+  );
 }
 
 describe('an inn with bookings', () => {
@@ -168,22 +181,77 @@ describe('an inn with bookings', () => {
     expect((await recover()).topics).toEqual([{ topic: ROOMS, missing: 1, published: 1, replaced: [] }]);
   });
 
-  test('keeps a dropped record dropped at its new offset, and skips no other for it', async () => {
-    const group = 'desk.view.latest.v1';
-    const { lot } = bed.replica('desk').ports;
-    const duplicates = bed.stored('rooms').map((envelope) => ({ key: envelope.partitionkey, envelope }));
-    await log.publish(ROOMS, duplicates);
-    await bed.book('haunted', 'haunted');
-    await bed.clock.until(async () => (await lot!.standing(group)).records > 0);
-    const [parked] = await lot!.list(group, { limit: 1 });
-    await lot!.drop(group, parked!.id, { by: 'olga', reason: 'haunted', at: 0 });
-    await bed.clock.sleep(2_000);
+  test.each(['loss', 'raise'])(
+    'keeps a dropped record dropped after a %s, and skips no other for it',
+    async (cause) => {
+      const group = 'desk.view.latest.v1';
+      const { lot } = bed.replica('desk').ports;
+      const duplicates = bed.stored('rooms').map((envelope) => ({ key: envelope.partitionkey, envelope }));
+      await log.publish(ROOMS, duplicates);
+      await bed.book('haunted', 'haunted');
+      await bed.clock.until(async () => (await lot!.standing(group)).records > 0);
+      const [parked] = await lot!.list(group, { limit: 1 });
+      await lot!.drop(group, parked!.id, { by: 'olga', reason: 'haunted', at: 0 });
+      await bed.clock.sleep(2_000);
+      await bed.stop();
+      if (cause === 'loss') await loseLog();
+      await recover(cause === 'raise' ? { partitions: 12 } : {});
+      const { partition, offset } = (await recordsOf(ROOMS)).find(
+        ({ envelope }) => envelope.id === parked!.envelope.id,
+      )!;
+      expect(offset).not.toBe(parked!.offset);
+      expect(await lot!.aside(group)).toMatchObject([{ partition, offset, state: 'dropped' }]);
+    },
+  );
+
+  test('gets more partitions, with the records that retention had deleted; a dry run only says so', async () => {
     await bed.stop();
-    await loseLog();
+    for (const { partition, next } of await log.ends(ROOMS)) await log.truncate(ROOMS, partition, next);
+    const dry = formatReport(await recover({ partitions: 12, dryRun: true }));
+    expect(dry).toContainEqual(expect.stringContaining(`${ROOMS}: from 4 to 12 partitions`));
+    expect(await log.ends(ROOMS)).toHaveLength(4);
+    await recover({ partitions: 12, only: ['rooms'] });
+    expect(await log.ends('tradewind.billing')).toHaveLength(4);
+    for (const ends of await log.ends(ROOMS)) expect(await isCut(log, ROOMS, ends)).toBe(false);
+    await expectWhole();
+    await expectSpreadOver(12);
+    expect(await recover({ partitions: 12, only: ['rooms'] })).toMatchObject({ needed: false });
+  });
+
+  test('has an interrupted raise finished by any recovery, and after a whole one its sagas read nothing again', async () => {
+    const interruption = new AbortController();
+    const onProgress = ({ phase }: { phase: string }) => phase === 'fill' && interruption.abort();
+    await expect(recover({ partitions: 6, signal: interruption.signal, onProgress })).rejects.toThrow();
     await recover();
-    const { partition, offset } = (await recordsOf(ROOMS)).find(({ envelope }) => envelope.id === parked!.envelope.id)!;
-    expect(offset).not.toBe(parked!.offset);
-    expect(await lot!.aside(group)).toMatchObject([{ partition, offset, state: 'dropped' }]);
+    await expectWhole();
+    await expectSpreadOver(6);
+    await bed.clock.sleep(2_000);
+    const { group } = (await recover({ partitions: 12 })).consumers.find(({ action }) => action === 'rewound')!;
+    expect((await log.lag(group)).filter(({ committed, next }) => committed !== next)).toEqual([]);
+  });
+
+  test.each([false, true])('keeps its raised partitions through a restore; after a lost log: %s', async (isLost) => {
+    await recover({ partitions: 12 });
+    if (isLost) await loseLog({ anew: false }).then(() => recover());
+    const { length } = bed.stored('rooms');
+    Object.assign(bed.memory.of('rooms').store, new InnTestBed().memory.of('rooms').store, { pinnedPartitions: 4 });
+    expect(await recover()).toMatchObject({ losses: [], topics: [] });
+    expect(bed.stored('rooms')).toHaveLength(length);
+    await expectWhole();
+    expect(bed.memory.of('rooms').store.pinnedPartitions).toBe(12);
+  });
+
+  test('refuses a raise that cannot work, before it stops anything', async () => {
+    const raise = (options: Partial<SystemRecoveryOptions>) =>
+      recover({ partitions: 12, stopServices: () => Promise.reject(new Error('stopped')), ...options });
+    await expect(raise({ partitions: 2 })).rejects.toThrow('has 4 partitions, and Kafka cannot remove any');
+    await expect(raise({ only: ['spa'] })).rejects.toThrow('spa is not a service with a topic');
+    const fixed = { ...log, addPartitions: undefined };
+    await expect(raise({ portsOf: (each) => ({ ...portsOf(each), log: fixed }) })).rejects.toThrow('only on Kafka');
+    await bed.stop();
+    await bed.clock.sleep(7 * DAY_MS);
+    for (const group of await log.groups()) await log.seek(group, ROOMS, 'beginning');
+    await expect(raise({})).rejects.toThrow('is more than six days behind');
   });
 
   test('rebuilds a view that is ahead of the log, and moves no other consumer', async () => {
@@ -288,6 +356,18 @@ describe('a hand-written consumer that counts cleanings by its inbox', () => {
       expect(bed.stored('tally')).toHaveLength(6);
     },
   );
+
+  test('counts after a raise what it had not read, and nothing whose inbox row is pruned', async () => {
+    await run(2);
+    await bed.clock.sleep(10 * DAY_MS);
+    await portsOf(counter).store?.prune({ inbox: bed.clock.now(), answers: 0 });
+    await bed.open([roomService]);
+    await bed.clean('room-2');
+    await bed.clock.sleep(3_000);
+    await recover({ system, partitions: 12 });
+    await run(0);
+    expect(bed.stored('tally')).toHaveLength(3);
+  });
 
   test('misses none when its database goes back and its offsets do not', async () => {
     await run(2);

@@ -6,6 +6,7 @@ import { post } from '@tradewind/declaration/routes/post.ts';
 import type { ServicePorts } from '@tradewind/declaration/runtime/service-ports.ts';
 import { service, type DeclaredService } from '@tradewind/declaration/service.ts';
 import { assembleSystem, system, type System } from '@tradewind/declaration/system.ts';
+import { readCheckpoint, writeCheckpoint } from '@tradewind/event-store/continuity/checkpoint.ts';
 import { endRecovery, findMismatch } from '@tradewind/event-store/continuity/recovery.ts';
 import { DurableState } from '@tradewind/event-store/memory/durable.ts';
 import { logErrors, type Log } from '@tradewind/log/port.ts';
@@ -576,6 +577,24 @@ describe('a declared system', () => {
     ]);
     expect(charges.size).toBe(0);
     expect(JSON.stringify(bed.stored('bookings'))).not.toContain('Ada');
+  });
+
+  test('a lost saga is found by the commands in its queues, for which the services are stopped once', async () => {
+    await open();
+    await bed.stop();
+    bed.down = ['rooms'];
+    await bed.open();
+    const putBack = bed.save('bookings');
+    bed.withholds = of('bookings');
+    await book('lost');
+    await bed.clock.sleep(500);
+    await putBack();
+    const store = bed.portsOf(bed.options().system.services.find(({ name }) => name === 'bookings')!).store!;
+    await writeCheckpoint(store, { ...(await readCheckpoint(store)), checkpoint: { replacedAt: bed.clock.now() } });
+    const recover = () =>
+      recoverSystem({ ...bed.options(), onProgress: undefined, stopServices: () => Promise.resolve() });
+    expect((await recover()).sagas).toMatchObject([{ id: 'lost', action: 'compensated' }]);
+    expect((await recover()).notes).toEqual([]);
   });
 
   test('a saga that may have been confirmed in a log that was lost is not undone, also once the log is filled again', async () => {

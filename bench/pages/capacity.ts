@@ -99,7 +99,8 @@ function findLimits(input: Input, relayed: number | undefined): Limit[] {
     ...LOG_READERS.map((name) => ({
       what: `the default of ${DEFAULT_PARTITIONS} partitions for the pods of ${name}`,
       rate: DEFAULT_PARTITIONS * carried(input(`cpu/${name}`)),
-      remedy: 'As many [partitions](/docs/operate/scaling.md#partitions) as pods, chosen before the first start.',
+      remedy:
+        '[Raise the partitions](/docs/operate/scaling.md#raise-the-partitions) during a stop. A new project has 12 in production, which triples this limit.',
     })),
     ofServer('postgres', 'A server for each service’s database. Tradewind does not shard one service’s database.'),
     ofServer('kafka', 'More brokers.'),

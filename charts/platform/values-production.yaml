@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (67c5a915). Once you edit it, it is left alone.
+# Written by `tradewind generate` (dbb597da). Once you edit it, it is left alone.
 # A starting point for production: three brokers, three RabbitMQ nodes, replicas, and a gateway that hands out no operators' tokens.
 # docs/operate/kubernetes.md lists the values that you must set yourself.
 gateway:
@@ -54,8 +54,8 @@ kafka:
   brokers: 3
   replication: 3
   minInSyncReplicas: 2
-  # Each partition is read by one pod of a service, and the first installation fixes the number. Choose at least the most pods that a
-  # service will ever have, and a number with many divisors, such as 12 or 24 (docs/operate/scaling.md).
+  # Each partition is read by one pod of a service. Choose at least the most pods that a service will have, and a number with many
+  # divisors. After the first installation, only `tradewind recover --partitions` raises it (docs/operate/scaling.md).
   partitions: 4
   storage: { size: 200Gi }
   heap: 2g

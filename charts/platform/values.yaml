@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (3f338113). Put your changes into a file of values.
+# Written by `tradewind generate` (e5b11ae4). Put your changes into a file of values.
 
 # -- The only entry for clients. It also serves the console, which hands an operator's token to whoever may forward a port: set `settings.CONSOLE_URL` to "" in production. This and the following services take the values of charts/service.
 # @default -- its dependencies
@@ -327,8 +327,8 @@ kafka:
     resources:
       requests: { cpu: 100m, memory: 224Mi }
       limits: { memory: 384Mi }
-  # -- Partitions of each topic, which limit how many pods of one service can share its reading (docs/operate/scaling.md). Existing topics keep their number: choose
-  # it before the first installation.
+  # -- Partitions of each topic, which limit how many pods of one service can share its reading (docs/operate/scaling.md). Existing topics keep their number
+  # until `tradewind recover --partitions` raises it.
   partitions: 4
   # -- Replication factor of each topic. Existing topics keep theirs: choose it before the first installation.
   replication: 1

@@ -10,6 +10,7 @@ import { isPort } from '@tradewind/declaration/parts/port.ts';
 import { isSettings } from '@tradewind/declaration/parts/settings.ts';
 import { defaultsOf, type ServicePorts, type SettingValues } from '@tradewind/declaration/runtime/service-ports.ts';
 import { warningsIn, type DeclaredService } from '@tradewind/declaration/service.ts';
+import { pinSpread } from '@tradewind/event-store/pin-spread.ts';
 import { startPruning, type PruningSettings } from '@tradewind/event-store/pruning.ts';
 import { startRelay, type RelayOptions } from '@tradewind/event-store/relay/relay.ts';
 import { measureConsumers } from '@tradewind/log/metrics.ts';
@@ -154,7 +155,10 @@ function startWorkers(
   if (!log) return [];
   const store = needs.store ? ports.store : undefined;
   const topics = topicsOf(declared).map((topic) => topic.name);
-  const written = store && { topic: topicOf(name), pin: (partitions: number) => store.pinPartitions(partitions) };
+  const written = store && {
+    topic: topicOf(name),
+    pin: (partitions: number) => pinSpread(store, log, topicOf(name), partitions),
+  };
   const watch = new PartitionWatch({ log, topics, written, ...options });
   watch.start();
   if (!store || !tasks) return [watch];

@@ -53,9 +53,10 @@ export interface Outbox {
   removePublished(lane: OutboxLane, epoch: number, ids: number[]): Promise<boolean>;
   /**
    * Stores the number of log partitions over which event keys are spread, unless a number is stored already.
+   * @param options with `raise`, a lower stored number is replaced.
    * @returns the stored number.
    */
-  pinPartitions(partitions: number): Promise<number>;
+  pinPartitions(partitions: number, options?: { raise: boolean }): Promise<number>;
   /** Returns the `parts` setting that applies to events appended now. A store without that setting lacks the method. */
   defaultParts?(): Promise<EventParts | undefined>;
   /** How many rows wait, and the age of the oldest in ms: for metrics and the console. */

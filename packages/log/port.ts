@@ -51,6 +51,9 @@ export interface Log {
    */
   truncate(topic: string, partition: number, before: number): Promise<void>;
 
+  /** Adds empty partitions until a topic has at least `total`. The log in PostgreSQL lacks the method. */
+  addPartitions?(topic: string, total: number): Promise<void>;
+
   close(): Promise<void>;
 }
 

@@ -101,6 +101,15 @@ test("skaffold builds a program's folder, which must have a Dockerfile", () => {
   expect(folder.read('skaffold.yaml')).toMatch(/image: sample-billing-program,?\s+context: python/);
 });
 
+test('a new project gets 12 partitions in production, and one that has 4 keeps them', () => {
+  const file = 'deploy/chart/values-production.yaml';
+  generate(folder.projectOf(one));
+  expect(folder.read(file)).toContain('partitions: 12');
+  folder.write(file, folder.read(file).replace('partitions: 12', 'partitions: 4'));
+  generate(folder.projectOf(two), { force: true });
+  expect(folder.read(file)).toMatch(/\nuser:.*partitions: 4\n/s);
+});
+
 test('compose takes listeners and partitions from the values', () => {
   folder.write('deploy/values.yaml', 'kafka: { partitions: 12 }\nlisteners: { audit: { topics: [a, b], port: 1 } }');
   expect(composeVariables(folder.projectOf(one), [])).toEqual({

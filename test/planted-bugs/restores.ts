@@ -71,4 +71,16 @@ export const restoreBugs: Mutant[] = [
       },
     ],
   },
+  {
+    name: 'raise-keeps-old-records',
+    description: 'a raise of the partitions leaves the old records where they are',
+    scenario,
+    patches: [{ file: 'packages/recovery/log/raise.ts', find: 'if (first < next) await', replace: 'if (false) await' }],
+  },
+  {
+    name: 'raise-forgotten-by-backup',
+    description: 'a database from before a raise spreads its keys over the former partitions',
+    scenario,
+    patches: [{ file: 'packages/event-store/pin-spread.ts', find: 'if (pinned >= actual) return', replace: 'return' }],
+  },
 ];

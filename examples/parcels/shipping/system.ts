@@ -9,7 +9,8 @@ const paidIfShipped = invariant('a parcel is paid and routed if, and only if, it
     Charged: (state) => ({ ...state, charges: state.charges + 1 }),
     Refunded: (state) => ({ ...state, charges: state.charges - 1 }),
     Routed: (state) => ({ ...state, slots: state.slots + 1 }),
-    Released: (state) => ({ ...state, slots: state.slots - 1 }),
+    // After a restore, a lost saga may release a slot that it never got.
+    Released: (state) => ({ ...state, slots: Math.max(0, state.slots - 1) }),
     Shipped: (state) => ({ ...state, shipments: state.shipments + 1 }),
   },
   holds: ({ charges, slots, shipments }) => charges === shipments && slots === shipments,

@@ -17,7 +17,10 @@ export function createFeedCursor(service: string, refilledAt?: number): CursorCo
     read(text) {
       const [, name, offsets, refill = ''] = /^([^:]+):(\d{1,15}(?:,\d{1,15})*)(@\d{1,15})?$/.exec(text) ?? [];
       if (name === service && refill !== suffix)
-        throw new Problem('cursor-gone', 'The log was lost and filled again since this cursor was made.');
+        throw new Problem(
+          'cursor-gone',
+          'The log was filled again since this cursor was made, after a loss or for more partitions.',
+        );
       return offsets?.split(',').map(Number);
     },
   });

@@ -13,6 +13,17 @@ export interface RefillMark {
   emptied?: number[];
   /** The position in the store up to which an unfinished refill has published. */
   position?: number;
+  /** Set while an unfinished refill raises the number of partitions. */
+  raise?: Raise | undefined;
+  /** Set for good by the first raise. Every later refill publishes the notices of a raise again. */
+  wasRaised?: true | undefined;
+}
+
+export interface Raise {
+  from: number;
+  to: number;
+  /** By consumer group, the time of the oldest event that it had not read, in epoch milliseconds. */
+  unread?: Record<string, number> | undefined;
 }
 
 export const refillLevel = new TypedLevels<RefillMark | undefined>('refill', undefined);

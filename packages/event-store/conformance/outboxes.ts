@@ -24,12 +24,14 @@ export function outboxes(open: OpenStore): void {
       expect(await store.acquireLease('log', 'one', TTL_MS)).toBeGreaterThan(second!);
     });
 
-    test('the number of partitions that is pinned first stays, also if two are pinned at once', async () => {
+    test('the number of partitions that is pinned first stays until it is raised, also if two are pinned at once', async () => {
       const stores = [fixture.store, await fixture.another()];
       const [first, second] = await Promise.all(stores.map((store, n) => store.pinPartitions(6 + n)));
       expect([6, 7]).toContain(first);
       expect(second).toBe(first);
       expect(await fixture.store.pinPartitions(12)).toBe(first);
+      expect(await fixture.store.pinPartitions(12, { raise: true })).toBe(12);
+      expect(await fixture.store.pinPartitions(8, { raise: true })).toBe(12);
     });
 
     test('of two relays that acquire the lease at once, one gets it', async () => {

@@ -37,7 +37,8 @@ export function memoryOutbox(durable: DurableState, clock: Clock, topic: string)
       if (lane === 'log') advancePosition(durable, new Set(ids));
       return true;
     },
-    pinPartitions: async (partitions) => (durable.pinnedPartitions ??= partitions),
+    pinPartitions: async (partitions, options) =>
+      (durable.pinnedPartitions = Math.max(durable.pinnedPartitions ?? partitions, options?.raise ? partitions : 0)),
     async backlog(lane) {
       const waiting = lane === 'log' ? durable.waitingEvents() : [...durable.outbox.tasks.values()];
       return { rows: waiting.length, oldestMs: waiting[0] ? Math.max(0, clock.now() - waiting[0].at) : 0 };

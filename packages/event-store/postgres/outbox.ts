@@ -32,14 +32,14 @@ const YIELD = {
 };
 
 /**
- * The statement that pins the number of partitions. Its no-op update makes it return the row of a concurrent insert
- * too.
+ * The statement that pins the number of partitions, and raises a stored one to `$2`. Its update makes it return the row of
+ * a concurrent insert too.
  */
 const PIN = {
   name: 'pin-partitions',
   text: `
     insert into pinned_partitions as p (partitions) values ($1)
-    on conflict (single) do update set partitions = p.partitions returning partitions`,
+    on conflict (single) do update set partitions = greatest(p.partitions, $2) returning partitions`,
 };
 
 const DEFAULT_PARTS = { name: 'default-parts', text: 'select parts from relay_mode' };
@@ -134,8 +134,8 @@ export function postgresOutbox(database: Database, topic: string): Outbox {
     scan: async (lane, floor, limit) => (await steps[lane].scan(floor, limit)).map((row) => outboxRow(row, topic)),
     highWaterMark: (lane) => horizons[lane].read(),
     removePublished: (lane, epoch, ids) => steps[lane].remove(epoch, ids),
-    async pinPartitions(partitions) {
-      const [row] = await database.query<{ partitions: number }>(PIN, [partitions]);
+    async pinPartitions(partitions, options) {
+      const [row] = await database.query<{ partitions: number }>(PIN, [partitions, options?.raise ? partitions : 0]);
       return row?.partitions ?? partitions;
     },
     defaultParts: async () =>

@@ -1,5 +1,6 @@
 import type { System } from '@tradewind/declaration/system.ts';
 import { logErrors, type PartitionEnds } from '@tradewind/log/port.ts';
+import { isCut } from '@tradewind/log/raise-notice.ts';
 import type { Contract } from '@tradewind/messages/contract.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import type { Audit } from '../audit.ts';
@@ -19,8 +20,9 @@ export async function findScope({ external = [] }: System, all: Audit[], { log }
   for (const { service } of external) {
     const readers = all.filter((audit) => reads(audit, service));
     const ends = readers.length > 0 ? await log.ends(topicOf(service)).catch(ignoreUnknownTopic) : [];
+    const cuts = await Promise.all(ends.map((each) => isCut(log, topicOf(service), each)));
     for (const audit of readers) {
-      const obstacle = findObstacle(audit, service, ends);
+      const obstacle = findObstacle(audit, service, ends, cuts.includes(true));
       if (obstacle) reasons.set(audit, obstacle);
     }
   }
@@ -37,10 +39,15 @@ function reads({ from }: Audit, name: string): boolean {
   return from.some(({ service }) => service === name);
 }
 
-function findObstacle({ levels = [], first }: Audit, service: string, ends: PartitionEnds[]): string | undefined {
+function findObstacle(
+  { levels = [], first }: Audit,
+  service: string,
+  ends: PartitionEnds[],
+  hasCut: boolean,
+): string | undefined {
   if (levels.length > 0 || first?.service === service) return `an audit needs the store of ${service}`;
   if (ends.every(({ next }) => next === 0)) return `${service} has published nothing`;
-  return ends.some((each) => each.first > 0) ? `the topic of ${service} no longer has its oldest events` : undefined;
+  return hasCut ? `the topic of ${service} no longer has its oldest events` : undefined;
 }
 
 function ignoreUnknownTopic(error: unknown): [] {

@@ -4,6 +4,7 @@ import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
 import { partitionName } from '../group/store.ts';
 import { logErrors, type Log, type SubscribeOptions } from '../port.ts';
+import { addPartitions } from './add-partitions.ts';
 import { KafkaCluster } from './cluster.ts';
 import { kafkaLogFeatures } from './features.ts';
 import {
@@ -128,6 +129,7 @@ export async function openKafkaLog(options: KafkaLogOptions): Promise<KafkaLog> 
     read: (topic, partition, from, limit) => readPartition(cluster, { topic, partition }, from, limit),
     ...kafkaPositions(cluster),
     truncate: (topic, partition, before) => truncatePartition(cluster, { topic, partition }, before),
+    addPartitions: (topic, total) => addPartitions(cluster, topic, total),
     async close() {
       await Promise.all([...members].map((member) => member.stop()));
       connections.close();

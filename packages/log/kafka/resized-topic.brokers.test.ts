@@ -43,6 +43,14 @@ test('when partitions are added, a pinned publisher keeps its keys, and a runnin
   expect(placed).toEqual(sent.map(({ key }, n) => partitionForKey(key, n < 60 ? 2 : 6)));
 });
 
+test.each(['kafkajs', 'platformatic'] as const)('%s adds partitions, and removes none', async (client) => {
+  const topic = `grown-${client}-${clock.now()}`;
+  const log = await logs.open({ client });
+  await log.ensureTopics([{ name: topic, partitions: 2 }]);
+  for (const total of [5, 5, 3]) await log.addPartitions?.(topic, total);
+  expect(await log.ends(topic)).toHaveLength(5);
+});
+
 test('an external topic is left to its owner, and counts as empty until that creates it', async () => {
   const topic = `external-${clock.now()}`;
   const [reader, owner] = [await logs.open({ externalTopics: [topic] }), await logs.open()];

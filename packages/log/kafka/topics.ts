@@ -81,7 +81,7 @@ async function topicExists(cluster: KafkaCluster, name: string): Promise<boolean
 }
 
 /** Returns the number of partitions, once each has a leader. Brokers learn of a new topic with a delay. */
-async function countLedPartitions(cluster: KafkaCluster, name: string): Promise<number> {
+export async function countLedPartitions(cluster: KafkaCluster, name: string): Promise<number> {
   cluster.forgetTopic(name);
   if (!(await topicExists(cluster, name))) throw new BrokerError('LEADER_NOT_AVAILABLE', `topic ${name}`);
   const partitions = await cluster.partitionCount(name);

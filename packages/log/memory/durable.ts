@@ -84,6 +84,10 @@ export class MemoryTopic {
     this.retentionMs = spec.retentionMs;
   }
 
+  grow(total: number): void {
+    while (this.partitions.length < total) this.partitions.push(new MemoryPartition());
+  }
+
   /** Deletes records past the retention of the topic. */
   retain(now: number): void {
     if (this.retentionMs === undefined) return;

@@ -102,6 +102,7 @@ export function memoryLog(options: MemoryLogOptions): Log {
     groups: async () => [...durable.groups.keys()].sort(),
     seek: async (group, topic, to) => seekGroup(durable, { group, topic, to, now: clock.now() }),
     truncate: async (topic, partition, before) => durable.partition({ topic, partition }).truncate(before),
+    addPartitions: async (topic, total) => durable.topic(topic).grow(total),
     async close() {
       await Promise.all([...members].map((member) => member.stop()));
     },

@@ -2,6 +2,7 @@ import type { Clock } from '@tradewind/chassis/clock.ts';
 import { isEventOf } from '@tradewind/event-store/continuity/compare.ts';
 import { storeErrors } from '@tradewind/event-store/port.ts';
 import { logErrors, type LogRecord, type PartitionEnds } from '@tradewind/log/port.ts';
+import { isRaiseNotice } from '@tradewind/log/raise-notice.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import { endsOf, partitionPages, storePages, type Watch } from '../log/pages.ts';
 import type { GroupConsumer } from './consumer.ts';
@@ -68,7 +69,7 @@ async function findStart(
   const timeOf = ({ envelope }: LogRecord) => Date.parse(envelope.time);
   let start: number | undefined;
   for await (const page of partitionPages(log, topic, ends, watch)) {
-    const recent = page.filter((record) => timeOf(record) >= since);
+    const recent = page.filter((record) => timeOf(record) >= since && !isRaiseNotice(record));
     start ??= recent[0]?.offset;
     for (const record of recent) if (timeOf(record) < prunedBefore) forgotten.add(record.envelope.id);
     if (recent.some((record) => timeOf(record) >= prunedBefore)) break;

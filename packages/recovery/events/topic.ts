@@ -1,5 +1,6 @@
 import { isEventOf } from '@tradewind/event-store/continuity/compare.ts';
 import { logErrors, type Log, type LogRecord, type PartitionEnds } from '@tradewind/log/port.ts';
+import { isRaiseNotice } from '@tradewind/log/raise-notice.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
@@ -42,10 +43,12 @@ export class PartitionReader {
 
   /**
    * Returns the time of the oldest record that the partition still has; undefined if it has none. That is the earlier
-   * of event time and append time, since a republished event is much older than its record.
+   * of event time and append time, since a republished event is much older than its record. It is 0 if a raise has
+   * published the whole history again.
    */
   async beginsAt(): Promise<number | undefined> {
     const record = await this.oldest();
+    if (record && isRaiseNotice(record)) return 0;
     return record && Math.min(record.at, Date.parse(record.envelope.time) || Infinity);
   }
 

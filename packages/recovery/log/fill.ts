@@ -6,6 +6,7 @@ import { logErrors, type Message } from '@tradewind/log/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import { storePages, type StoredEvent, type Watch } from './pages.ts';
+import { announceRaise } from './raise.ts';
 import type { Publisher, TopicSurvey } from './survey.ts';
 
 /** How many events after a page are read too, to find derived events that were stored with the page's last commit. */
@@ -13,15 +14,15 @@ const LOOK_AHEAD = 200;
 
 /** Notes in a store that the offsets of its topic are about to change. It does nothing if a refill has begun already. */
 export async function beginRefill({ store }: Publisher, now: number): Promise<void> {
-  if ((await refillLevel.read(store)).data?.done !== false)
-    await refillLevel.replace(store, { at: Math.floor(now), done: false });
+  const { done, wasRaised } = (await refillLevel.read(store)).data ?? {};
+  if (done !== false) await refillLevel.replace(store, { at: Math.floor(now), done: false, wasRaised });
 }
 
 /** Notes in a store that its topic is complete again, and that the consumers' offsets have been corrected. */
 export async function endRefill({ store }: Publisher, now: number): Promise<void> {
+  const { done, wasRaised } = (await refillLevel.read(store)).data ?? {};
   // The refill time changes again, which invalidates log cursors that readers got while the refill was unfinished.
-  if ((await refillLevel.read(store)).data?.done === false)
-    await refillLevel.replace(store, { at: Math.floor(now) + 1, done: true });
+  if (done === false) await refillLevel.replace(store, { at: Math.floor(now) + 1, done: true, wasRaised });
 }
 
 /**
@@ -68,7 +69,7 @@ export async function fillTopic(
 async function prepare(
   { service, store, log }: Publisher,
   { damaged, partitions, newest }: TopicSurvey,
-): Promise<Required<RefillMark>> {
+): Promise<RefillMark & { position: number }> {
   const topic = topicOf(service);
   const ends = await log.ends(topic);
   if (ends.length < partitions) {
@@ -89,6 +90,7 @@ async function prepare(
   const mark = { ...earlier, emptied: [...new Set([...earlier.emptied, ...replaced])], position };
   await refillLevel.replace(store, mark);
   for (const { partition, next } of ends) if (replaced.includes(partition)) await log.truncate(topic, partition, next);
+  if (mark.wasRaised) await announceRaise({ service, store, log }, partitions, mark);
   return mark;
 }
 

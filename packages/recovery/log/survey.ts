@@ -1,8 +1,10 @@
-import { refillLevel } from '@tradewind/engine/feed/refill-mark.ts';
+import { refillLevel, type Raise } from '@tradewind/engine/feed/refill-mark.ts';
 import type { Outbox } from '@tradewind/event-store/outbox.ts';
+import { pinSpread } from '@tradewind/event-store/pin-spread.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import { partitionForKey } from '@tradewind/log/partition.ts';
 import type { Log, LogRecord, PartitionEnds } from '@tradewind/log/port.ts';
+import { isRaiseNotice } from '@tradewind/log/raise-notice.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { PARTITIONS, topicOf } from '@tradewind/messages/names.ts';
 import { extendRun, PartitionDamage, type LoggedRun } from './damage.ts';
@@ -27,6 +29,8 @@ export interface TopicSurvey {
   unfinished: boolean;
   /** The number of partitions over which the relay spreads its keys. */
   partitions: number;
+  /** The raise of that number that is planned or unfinished. */
+  raise?: Raise | undefined;
   /** The partitions that lack published events. */
   damaged: PartitionDamage[];
   /** The position and the time of the newest event that the relay has published; 0 if there is none. */
@@ -34,8 +38,8 @@ export interface TopicSurvey {
 }
 
 /** Whether events must be republished to a topic, after which its consumers' offsets are no longer valid. */
-export function needsRefill({ damaged, unfinished }: TopicSurvey): boolean {
-  return damaged.length > 0 || unfinished;
+export function needsRefill({ damaged, unfinished, raise }: TopicSurvey): boolean {
+  return damaged.length > 0 || unfinished || raise !== undefined;
 }
 
 /**
@@ -47,13 +51,13 @@ export async function surveyTopic(publisher: Publisher, watch: Watch, maxStreams
   const { service, store, log } = publisher;
   const topic = topicOf(service);
   const until = await lastPosition(store);
-  const { length: actual } = await endsOf(log, topic);
-  const mark = (await refillLevel.read(store)).data;
-  const partitions = until > 0 ? await store.pinPartitions(actual || PARTITIONS) : actual || PARTITIONS;
+  const ends = await endsOf(log, topic);
+  const { emptied = [], done, raise } = (await refillLevel.read(store)).data ?? {};
+  const partitions = await readSpread(publisher, ends, until > 0);
   const comparison: Comparison = {
     until,
     partitions,
-    emptied: mark?.emptied ?? [],
+    emptied,
     damages: new Map(),
     newest: { position: 0, time: 0 },
   };
@@ -67,7 +71,13 @@ export async function surveyTopic(publisher: Publisher, watch: Watch, maxStreams
     );
   const { damages, newest } = comparison;
   const damaged = [...damages.values()].filter(({ missing }) => missing > 0).sort((a, b) => a.partition - b.partition);
-  return { exists: actual > 0, unfinished: mark?.done === false, partitions, damaged, newest };
+  return { exists: ends.length > 0, unfinished: done === false, partitions, raise, damaged, newest };
+}
+
+/** Returns the number of partitions over which the relay spreads its keys. An empty store without a topic pins none. */
+async function readSpread({ service, store, log }: Publisher, ends: PartitionEnds[], hasEvents: boolean) {
+  if (ends.length > 0) return pinSpread(store, log, topicOf(service), ends.length);
+  return hasEvents ? store.pinPartitions(PARTITIONS) : PARTITIONS;
 }
 
 /** The state that all passes of one comparison of a store with its topic share. */
@@ -156,7 +166,9 @@ async function readRuns(
 async function readRetention(log: Log, topic: string, emptied: number[]): Promise<Map<number, number>> {
   const since = new Map<number, number>();
   for (const { partition, first } of await endsOf(log, topic))
-    if (first > 0 && !emptied.includes(partition))
-      since.set(partition, (await log.read(topic, partition, first, 1))[0]?.at ?? Infinity);
+    if (first > 0 && !emptied.includes(partition)) {
+      const [oldest] = await log.read(topic, partition, first, 1);
+      if (!oldest || !isRaiseNotice(oldest)) since.set(partition, oldest?.at ?? Infinity);
+    }
   return since;
 }

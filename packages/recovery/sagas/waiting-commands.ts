@@ -77,7 +77,8 @@ export async function readQueue(
   }
 }
 
-async function countWaiting(tasks: Tasks, queue: string): Promise<number | undefined> {
+/** Counts the messages of a queue that are not settled; undefined if the client does not know the queue. */
+export async function countWaiting(tasks: Tasks, queue: string): Promise<number | undefined> {
   const depth = (await tasks.depths()).find((each) => each.queue === queue);
   return depth && (depth.ready ?? 0) + (depth.unsettled ?? 0) + (depth.retrying ?? 0);
 }

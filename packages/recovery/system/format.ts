@@ -72,7 +72,13 @@ function describeUnknown({ service, knownUntil, completeUntil }: DatabaseReport)
   return [completeUntil === knownUntil ? later : `${later} ${earlier}`];
 }
 
-function describeTopic({ topic, missing, published, replaced }: TopicReport, dryRun: boolean): string {
+function describeTopic({ topic, missing, published, replaced, raised }: TopicReport, dryRun: boolean): string {
+  if (raised) {
+    const work = dryRun
+      ? `emptied, and filled again with up to ${counted(raised.events, 'event')}`
+      : `${number(published)} records published`;
+    return `${topic}: from ${raised.from} to ${raised.to} partitions; ${work}`;
+  }
   return [
     `${topic}: ${number(missing)} events were missing`,
     ...(dryRun ? [] : [`${number(published)} records published`]),

@@ -17,6 +17,8 @@ export interface Findings {
   replaced: SystemReport['replaced'];
   /** When each database was replaced, in epoch milliseconds, if no recovery has repaired since. */
   newlyReplaced?: Map<string, number>;
+  /** The newly replaced services whose sagas may have commands in a queue, which can be read only during a stop. */
+  queued?: string[];
   /** The services whose databases would give new events the positions of stored ones. They refuse work too. */
   lagging: string[];
   /** The consumer groups whose offset is beyond the end of a partition. */
@@ -39,9 +41,7 @@ export interface ConsumerPlan {
 /** Decides what happens to each consumer. Those that need nothing are left out. */
 export function planConsumers(consumers: GroupConsumer[], findings: Findings): ConsumerPlan[] {
   const lost = new Map(
-    [...findings.topics]
-      .filter(([, survey]) => needsRefill(survey))
-      .map(([name, { newest }]) => [topicOf(name), newest.time]),
+    [...findings.topics].filter(([, survey]) => needsRefill(survey)).map(([name, survey]) => [topicOf(name), survey]),
   );
   return consumers.flatMap((consumer): ConsumerPlan[] => {
     const refilled = consumer.topics.filter((topic) => lost.has(topic));
@@ -54,12 +54,17 @@ export function planConsumers(consumers: GroupConsumer[], findings: Findings): C
     const ofEffects = (consumer.effectsIn ?? []).map((service) => effectsLostSince(service, findings));
     const own = Math.min(isAstray ? covered : Infinity, restoredSince(consumer.service, findings), ...ofEffects);
     const rewinds = consumer.topics.flatMap((topic) => {
-      const newest = lost.get(topic);
-      const since = newest === undefined ? own : Math.min(own, covered, newest - MAX_LAG_MS);
-      return since < Infinity ? [{ topic, since: Math.max(0, since), refilled: newest !== undefined }] : [];
+      const survey = lost.get(topic);
+      const since = Math.min(own, survey ? unreadSince(consumer, survey, covered) : Infinity);
+      return since < Infinity ? [{ topic, since: Math.max(0, since), refilled: survey !== undefined }] : [];
     });
     return rewinds.length > 0 ? [{ consumer, rebuilds: false, rewinds, refilled }] : [];
   });
+}
+
+/** Returns the time from which a group reads a refilled topic. Only a raise knows how far the group had come. */
+function unreadSince({ group }: GroupConsumer, { raise, newest }: TopicSurvey, covered: number): number {
+  return raise?.unread?.[group] ?? Math.min(covered, newest.time - MAX_LAG_MS);
 }
 
 /**
@@ -86,23 +91,29 @@ export function toConsumerReport({ consumer: { group }, rebuilds, rewinds }: Con
 export function toTopicReports({ topics }: Findings, published = new Map<string, number>()): TopicReport[] {
   return [...topics]
     .filter(([, survey]) => needsRefill(survey) || !survey.exists)
-    .map(([service, { damaged }]) => ({
+    .map(([service, { damaged, raise, newest }]) => ({
       topic: topicOf(service),
       missing: damaged.reduce((sum, { missing }) => sum + missing, 0),
       published: published.get(service) ?? 0,
       replaced: damaged.filter((each) => each.mustBeReplaced).map(({ partition }) => partition),
+      ...(raise && { raised: { from: raise.from, to: raise.to, events: newest.position } }),
     }));
 }
 
-/** Returns the report's notes: on sequences, and for external readers of a topic whose offsets have changed. */
-export function notesOf({ topics, lagging }: Findings): string[] {
+/** Returns the report's notes: on sequences, on queues, and for external readers of a topic whose offsets have changed. */
+export function notesOf({ topics, lagging, queued = [] }: Findings): string[] {
   const ofSequences = lagging.map(
     (service) =>
       `The sequence "positions" of ${service} was behind its events, as after a move by logical replication. A recovery advances it, but not the sequences of your own tables.`,
   );
-  if (![...topics.values()].some(needsRefill)) return ofSequences;
+  const ofQueues = queued.map(
+    (service) =>
+      `Commands of sagas that ${service} has lost may wait in a queue. A recovery stops the services to read the queues.`,
+  );
+  if (![...topics.values()].some(needsRefill)) return [...ofSequences, ...ofQueues];
   return [
     ...ofSequences,
+    ...ofQueues,
     'Offsets in a refilled topic have changed. Listeners must read it from its beginning, and skip the ids that they know; cursors of the log over HTTP get 410.',
   ];
 }

@@ -6,22 +6,25 @@ import {
   findReplacement,
 } from '@tradewind/event-store/continuity/recovery.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
-import { isAhead } from '../consumers/consumer.ts';
+import { isAhead, type GroupConsumer } from '../consumers/consumer.ts';
 import { clearParked, relocateParked } from '../consumers/parked.ts';
 import { restoreInbox, rewindGroup } from '../consumers/rewind.ts';
 import { recoverDatabases } from '../databases.ts';
 import { beginRefill, endRefill, fillTopic } from '../log/fill.ts';
 import type { Watch } from '../log/pages.ts';
+import { beginRaise, emptyForRaise, growTopic } from '../log/raise.ts';
 import { needsRefill, surveyTopic, type Publisher, type TopicSurvey } from '../log/survey.ts';
 import type { RecoveryOptions, RecoveryProgress } from '../options.ts';
 import type { RecoveryReport } from '../report.ts';
 import { noteReported } from '../reported-losses.ts';
 import { openMembers, type Members } from './members.ts';
+import { planRaises, requireRaisable, type RaiseRequest } from './plan-raises.ts';
 import { notesOf, planConsumers, toConsumerReport, toTopicReports, type ConsumerPlan, type Findings } from './plan.ts';
-import { findNewReplacements, noteReplacements } from './replacements.ts';
+import { findNewReplacements, listQueued, noteReplacements } from './replacements.ts';
 import type { SystemReport } from './report.ts';
 
-export interface SystemRecoveryOptions extends Omit<RecoveryOptions, 'onProgress' | 'isAlone' | 'isStalled'> {
+export interface SystemRecoveryOptions
+  extends Omit<RecoveryOptions, 'onProgress' | 'isAlone' | 'isStalled'>, RaiseRequest {
   /** Services whose consumers are rewound, and whose views are rebuilt, even if the recovery finds no need for that. */
   rewind?: readonly string[] | undefined;
   /**
@@ -50,10 +53,12 @@ export interface SystemProgress extends Omit<RecoveryProgress, 'phase'> {
 export async function recoverSystem(options: SystemRecoveryOptions): Promise<SystemReport> {
   const recovery = new SystemRecovery(options);
   const { findings, databases } = await recovery.look();
-  const planned = recovery.report(findings, databases);
+  const topics = await recovery.planRaises(findings);
+  const planned = recovery.report({ ...findings, topics }, databases);
   if (options.dryRun) return planned;
   if (!planned.needed) return recovery.finish(planned);
   await options.stopServices?.();
+  await recovery.prepareTopics(topics);
   options.onRepair?.();
   return recovery.finish(await recovery.repair(findings));
 }
@@ -65,6 +70,7 @@ class SystemRecovery {
 
   constructor(options: SystemRecoveryOptions) {
     this.#members = openMembers(options);
+    requireRaisable(this.#members, options);
     this.#options = { ...options, portsOf: this.#members.portsOf };
     this.#clock = options.runtime.clock;
   }
@@ -73,6 +79,9 @@ class SystemRecovery {
     const { publishers, consumers } = this.#members;
     const isAlone = !this.#options.dryRun && !this.#options.stopServices;
     const lagging = await this.#listLagging();
+    const newlyReplaced = await findNewReplacements(publishers);
+    // The queues are counted before the stores are read, so that a command that is handled meanwhile shows in one of them.
+    const queued = isAlone ? [] : await listQueued(this.#options, newlyReplaced);
     const isStalled = async () => lagging.length > 0 || (await Promise.all(publishers.map(findMismatch))).some(Boolean);
     const databases = await recoverDatabases({ ...this.#options, dryRun: true, isAlone, isStalled });
     const topics = await this.#survey(publishers);
@@ -85,8 +94,7 @@ class SystemRecovery {
       // as one that needs a refill.
       if (mismatch?.type === 'log-behind-store') Object.assign(topics.get(each.service) ?? {}, { unfinished: true });
     }
-    const ahead: string[] = [];
-    for (const each of consumers) if (await isAhead(each)) ahead.push(each.group);
+    const ahead = await listAhead(consumers);
     const { rewind: asked = [] } = this.#options;
     return {
       databases,
@@ -96,7 +104,8 @@ class SystemRecovery {
         topics,
         held,
         replaced,
-        newlyReplaced: await findNewReplacements(publishers),
+        newlyReplaced,
+        queued,
         lagging,
         ahead,
         asked,
@@ -108,7 +117,8 @@ class SystemRecovery {
     const held = [...new Set([...findings.held.keys(), ...findings.lagging])];
     const topics = toTopicReports(findings, published);
     const consumers = planConsumers(this.#members.consumers, findings).map(toConsumerReport);
-    const needed = databases.needed || topics.length + consumers.length + held.length > 0;
+    const needed =
+      databases.needed || [topics, consumers, held, findings.queued ?? []].some(({ length }) => length > 0);
     const dryRun = this.#options.dryRun ?? false;
     return {
       ...databases,
@@ -122,17 +132,26 @@ class SystemRecovery {
     };
   }
 
+  planRaises({ topics }: Findings): Promise<Findings['topics']> {
+    return planRaises(topics, this.#members, { ...this.#options, now: this.#clock.now() });
+  }
+
+  /** Creates missing topics, and adds the partitions of a raise. Neither changes what a service does. */
+  async prepareTopics(surveys: Findings['topics']): Promise<void> {
+    for (const each of this.#members.publishers) {
+      const { exists, partitions, raise } = surveys.get(each.service) ?? {};
+      if (exists === false && partitions)
+        await each.log.ensureTopics([{ name: topicOf(each.service), partitions, acceptExisting: true }]);
+      if (raise) await growTopic(each, raise.to);
+    }
+  }
+
   /**
    * Runs the repair. Each step comes before any step that would remove the evidence that it is needed, so a run after
    * an interruption finds what is left to do. The affected services take no write until the last step, even if started.
    */
   async repair(found: Findings): Promise<SystemReport> {
     const { publishers, consumers } = this.#members;
-    for (const { service, log } of publishers) {
-      const { exists, partitions } = found.topics.get(service) ?? {};
-      if (exists === false && partitions)
-        await log.ensureTopics([{ name: topicOf(service), partitions, acceptExisting: true }]);
-    }
     await this.#hold(found);
     await this.#advancePositions(found.lagging);
     for (const plan of planConsumers(consumers, { ...found, topics: new Map() })) await this.#place(plan);
@@ -142,6 +161,8 @@ class SystemRecovery {
     const isHeld = (name: string) =>
       databases.databases.some(({ service, state }) => service === name && state === 'held');
     const free = publishers.filter(({ service }) => !isHeld(service));
+    if (free.length === publishers.length) await this.#beginRaises(found);
+    for (const each of free) await emptyForRaise(each);
     const topics = await this.#survey(free);
     const findings = { ...found, topics };
     await this.#hold(findings);
@@ -205,6 +226,19 @@ class SystemRecovery {
     }
   }
 
+  /** Notes the raises in the stores. They are planned again, since the consumers have read on until the stop. */
+  async #beginRaises(found: Findings): Promise<void> {
+    const { publishers } = this.#members;
+    const planned = await this.planRaises(found);
+    const begun = publishers.flatMap((each) => {
+      const { raise } = planned.get(each.service) ?? {};
+      return raise && raise.to !== found.topics.get(each.service)?.raise?.to ? [{ each, raise }] : [];
+    });
+    // No service may publish to a topic that is being emptied, or read one that is half filled.
+    if (begun.length > 0) for (const { store } of publishers) await beginRecovery(store);
+    for (const { each, raise } of begun) await beginRaise(each, raise, this.#clock.now());
+  }
+
   async #fill(surveys: Map<string, TopicSurvey>): Promise<Map<string, number>> {
     const published = new Map<string, number>();
     for (const each of this.#members.publishers) {
@@ -232,6 +266,12 @@ class SystemRecovery {
     let done = 0;
     return { signal, onPage: (size) => onProgress?.({ phase, service, done: (done += size) }) };
   }
+}
+
+async function listAhead(consumers: GroupConsumer[]): Promise<string[]> {
+  const ahead: string[] = [];
+  for (const each of consumers) if (await isAhead(each)) ahead.push(each.group);
+  return ahead;
 }
 
 async function listReplaced(publishers: Publisher[]): Promise<Findings['replaced']> {

@@ -2,7 +2,7 @@ import type { RecoveryReport } from '../report.ts';
 
 /** What the recovery of a whole system (databases, log and consumers) did, or would do in a dry run. */
 export interface SystemReport extends RecoveryReport {
-  /** The topics that lacked events, or did not exist. */
+  /** The topics that lacked events, did not exist, or get more partitions. */
   topics: TopicReport[];
   consumers: ConsumerReport[];
   /** The services that had stopped taking writes. */
@@ -27,6 +27,8 @@ export interface TopicReport {
    * republished.
    */
   replaced: number[];
+  /** Set if the partitions are raised. `events` is an upper bound of the stored events that are published again. */
+  raised?: { from: number; to: number; events: number };
 }
 
 export interface ConsumerReport {

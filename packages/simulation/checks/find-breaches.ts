@@ -4,7 +4,7 @@ import { check } from '@tradewind/ledger/check.ts';
 import { memorySources } from '@tradewind/ledger/memory/sources.ts';
 import { decodeTask } from '@tradewind/tasks/message.ts';
 import { judgeAfterRelease } from '../releases/verdict.ts';
-import { checkLosses, isExcused } from '../restores/verdict.ts';
+import { checkLosses, withoutExcused } from '../restores/verdict.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 import type { Breach } from './breach.ts';
 import { checkViewOrder } from './view-order.ts';
@@ -37,7 +37,7 @@ export async function findBreaches(
     ...checkViewOrder(simulation),
     ...atRest,
   ];
-  return { breaches: breaches.filter((breach) => isReported(breach) && !isExcused(simulation, breach)), ledger };
+  return { breaches: withoutExcused(simulation, breaches.filter(isReported)), ledger };
 }
 
 export function ledgerBreaches({ invariants }: Pick<CheckResult, 'invariants'>): Breach[] {

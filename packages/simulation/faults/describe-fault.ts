@@ -105,6 +105,8 @@ function ofInstant(fault: Exclude<OfDependency, { ms: number }>): string {
       return `an operator ${(fault.how ? REBUILD_ACTIONS[fault.how] : 'rebuilds %').replace('%', fault.path)}`;
     case 'log-lost':
       return 'the log loses all its records and positions';
+    case 'partitions-raised':
+      return `an operator raises the partitions to ${fault.partitions}`;
     case 'away':
       return `${fault.absentee.replace('port:', '')} goes away for ${formatSpan(fault.awayMs)}`;
     case 'poison':

@@ -46,6 +46,15 @@ function drawLossOfReadEvents(random: Random, service: string): Fault[] {
   ];
 }
 
+/** Draws a raise of the partitions. It may come before or after the seed's loss, or follow its backup. */
+export function drawRaise(random: Random, { stores }: FaultTargets): Fault[] {
+  if (stores.length === 0) return [];
+  const interrupted = chance(random, 0.6) && { interruptedAt: between(random, 1, 30 * stores.length) };
+  // The command compares for a moment before it stops the services, and the stop should find sagas open.
+  const at = Math.max(0, oneOf(random, BURSTS_AT_MS) - between(random, 0, 400));
+  return [{ kind: 'partitions-raised', at, partitions: oneOf(random, [5, 12]), recoverAfterMs: 0, ...interrupted }];
+}
+
 function drawRestore(random: Random, services: string[]): Fault & Extract<Disaster, { kind: 'database-restored' }> {
   const unpublished = chance(random, 0.5) && { unpublishedMs: oneOf(random, [0, 100, 400, 400]) };
   // Losing unpublished events during a burst of requests removes sagas whose commands were already sent.

@@ -64,6 +64,8 @@ export type UntimedFault =
 export type Disaster = Recovering &
   (
     | { kind: 'log-lost' }
+    /** An operator raises the partitions of all topics, for which the recovery itself empties the log. */
+    | { kind: 'partitions-raised'; partitions: number }
     /**
      * These services' databases are backed up, and restored after `ms`. With `restart`, their processes crash at the
      * restore. The restore waits until all their events are published. With `unpublishedMs` it does not wait, and the
@@ -79,7 +81,7 @@ export interface Recovering {
 }
 
 export function isDisaster(fault: Fault): fault is Fault & Disaster {
-  return fault.kind === 'log-lost' || fault.kind === 'database-restored';
+  return fault.kind === 'log-lost' || fault.kind === 'partitions-raised' || fault.kind === 'database-restored';
 }
 
 /**

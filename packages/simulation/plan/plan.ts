@@ -8,7 +8,7 @@ import {
   drawQuestionFaults,
   drawRebuilds,
 } from './draw-faults.ts';
-import { drawDisasters } from './draw-disasters.ts';
+import { drawDisasters, drawRaise } from './draw-disasters.ts';
 import { between, drawInstant, oneOf } from './draw.ts';
 import type { Fault, ReplicaId } from './faults.ts';
 import type { FaultTargets } from './targets.ts';
@@ -70,6 +70,8 @@ const REPLICATED_PROBABILITY = 0.3;
 const SAGAS_REPLICATED_PROBABILITY = 0.5;
 /** Each seed that is a multiple of this plays two processes on one database. The others play a process for each service. */
 const ONE_DATABASE_EVERY = 3;
+/** Every sixth seed of the scenario `restores` raises the partitions. None of them plays one database, which cannot. */
+const raisesPartitions = (seed: number) => seed % (2 * ONE_DATABASE_EVERY) === 4;
 /** The step timeouts to draw from: the default, or so short that answers come late and outages outlast all attempts. */
 const STEP_TIMEOUTS_MS = [10_000, 10_000, 1_500, 300];
 
@@ -110,6 +112,7 @@ export function createRestorePlan(seed: number, system: { targets: FaultTargets;
   const faults = [
     ...drawDisasters(random, system.targets),
     ...plan.faults.filter(({ kind }) => random.next() < 1 / 3 && kind !== 'away'),
+    ...(raisesPartitions(seed) ? drawRaise(seededRandom(`${seed}:raise`), system.targets) : []),
   ];
   return { ...plan, restorable: true, faults: faults.sort((a, b) => a.at - b.at) };
 }

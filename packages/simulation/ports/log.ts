@@ -1,6 +1,13 @@
 import { partitionName, type GroupStore } from '@tradewind/log/group/store.ts';
 import { memoryLog } from '@tradewind/log/memory/log.ts';
-import { logErrors, type Log, type LogRecord, type Message, type Position } from '@tradewind/log/port.ts';
+import {
+  logErrors,
+  type Log,
+  type LogRecord,
+  type Message,
+  type Position,
+  type PublishOptions,
+} from '@tradewind/log/port.ts';
 import { deliver, createPortCaller, type PortCaller } from '../runtime/port-call.ts';
 import { portOperations } from '../runtime/port-operation.ts';
 import type { SimulatedProcess } from '../runtime/process.ts';
@@ -13,6 +20,7 @@ const operations = portOperations('log', {
   reading: ['read', 'ends', 'lag', 'groups'],
   changing: ['ensureTopics', 'publish', 'subscribe', 'seek', 'truncate'],
 });
+const { addPartitions } = portOperations('log', { reading: [], changing: ['addPartitions'] });
 const groupOperations = portOperations('log', {
   reading: ['fetch'],
   changing: ['join', 'heartbeat', 'acquire', 'commit', 'release', 'leave'],
@@ -35,10 +43,11 @@ export function faultyLog(simulation: Simulation, process: SimulatedProcess, ser
   return {
     features: log.features,
     ...faultyMethods(callPort, log, operations),
-    publish: (topic, messages) =>
+    addPartitions: (topic, total) => callPort(addPartitions, async () => log.addPartitions?.(topic, total)),
+    publish: (topic, messages, spread) =>
       callPort(
         operations.publish,
-        () => publishWithFaults(simulation, process, log, { topic, messages }),
+        () => publishWithFaults(simulation, process, log, { topic, messages, spread }),
         () => `${topic} ${describeMessages(messages)}`,
       ),
     subscribe(subscription, consume) {
@@ -101,10 +110,10 @@ async function publishWithFaults(
   { activeFaults }: Simulation,
   { delayRandom }: SimulatedProcess,
   log: Log,
-  { topic, messages }: { topic: string; messages: Message[] },
+  { topic, messages, spread }: { topic: string; messages: Message[]; spread: PublishOptions | undefined },
 ): Promise<Position[]> {
   if (messages.length > 1 && activeFaults.takePublishFault('partial-publish', 'log')) {
-    await log.publish(topic, messages.slice(0, 1 + Math.floor(delayRandom.next() * (messages.length - 1))));
+    await log.publish(topic, messages.slice(0, 1 + Math.floor(delayRandom.next() * (messages.length - 1))), spread);
     throw logErrors.error('log-unavailable', 'the connection broke in the middle of a publish');
   }
   const order =
@@ -115,8 +124,8 @@ async function publishWithFaults(
         )
       : messages.map((_, at) => at);
   const arriving = order.flatMap((at) => messages[at] ?? []);
-  const positions = await log.publish(topic, arriving);
-  if (activeFaults.takePublishFault('duplicates', 'log')) await log.publish(topic, arriving);
+  const positions = await log.publish(topic, arriving, spread);
+  if (activeFaults.takePublishFault('duplicates', 'log')) await log.publish(topic, arriving, spread);
   const placed = new Map(order.map((at, n) => [at, positions[n]]));
   return messages.flatMap((_, at) => placed.get(at) ?? []);
 }

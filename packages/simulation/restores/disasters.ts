@@ -29,7 +29,8 @@ export function injectDisaster(disaster: Fault & Disaster, context: OperatorCont
     if (disaster.kind === 'database-restored') await clock.sleep(disaster.ms);
     await (restores.lastRecovery = restores.lastRecovery.then(async () => {
       if (disaster.kind === 'database-restored' && putBack) await restore(disaster, putBack, context);
-      else loseLog(simulation, disaster);
+      else if (disaster.kind === 'log-lost') loseLog(simulation, disaster);
+      else tell(simulation, disaster);
       await clock.sleep(disaster.recoverAfterMs);
       await recover(disaster, context);
       retryRequests(context);

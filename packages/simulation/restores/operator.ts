@@ -2,8 +2,7 @@ import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { isOutage } from '@tradewind/log/parking/redelivery.ts';
 import { IN_FLIGHT_MS } from '@tradewind/recovery/databases.ts';
 import { markLevel } from '@tradewind/recovery/mark.ts';
-import type { RecoveryOptions } from '@tradewind/recovery/options.ts';
-import { recoverSystem } from '@tradewind/recovery/system/recover.ts';
+import { recoverSystem, type SystemRecoveryOptions } from '@tradewind/recovery/system/recover.ts';
 import type { SystemReport } from '@tradewind/recovery/system/report.ts';
 import type { MemoryTasks } from '@tradewind/tasks/memory/tasks.ts';
 import { Registry } from 'prom-client';
@@ -23,7 +22,7 @@ export interface OperatorContext {
   clients: Clients;
 }
 
-interface CommandOptions extends Pick<RecoveryOptions, 'dryRun' | 'acceptLoss'> {
+interface CommandOptions extends Pick<SystemRecoveryOptions, 'partitions' | 'dryRun' | 'acceptLoss'> {
   /** The process is killed after its nth write. */
   interruptedAt?: number | undefined;
 }
@@ -35,15 +34,18 @@ const AGAIN_AFTER_MS = 1_000;
  * Runs `tradewind recover` as docs/operate/backups.md tells a person to: a dry run, then the real command until it finishes.
  * If a service still refuses to work after that, the command is run again with `acceptLoss`.
  */
-export async function recover({ interruptedAt }: Recovering, context: OperatorContext): Promise<void> {
+export async function recover(
+  { interruptedAt, partitions }: Recovering & { partitions?: number },
+  context: OperatorContext,
+): Promise<void> {
   const { simulation, supervisor } = context;
   const { restores, trace, clock } = simulation;
-  const found = await runCommand(context, { dryRun: true });
+  const found = await runCommand(context, { dryRun: true, partitions });
   // A loss looks like work in flight for some seconds. A real restore takes longer than that, and a simulated one does not.
   if (!found?.needed) await clock.sleep(IN_FLIGHT_MS);
   for (let options: CommandOptions = { interruptedAt }; ;) {
     trace.tell(() => ({ kind: 'fault', text: 'an operator runs tradewind recover' }));
-    const report = await runCommand(context, options);
+    const report = await runCommand(context, { ...options, partitions });
     trace.tell(() => ({ kind: 'fault', text: report ? summarize(report) : 'the recovery is interrupted' }));
     const isHeld = report?.databases.some(({ state }) => state === 'held');
     if (isHeld === false) restores.behind.clear();

@@ -1,6 +1,8 @@
 import { INBOX_RETENTION_MS } from '@tradewind/event-store/pruning.ts';
+import { decodeMessage } from '@tradewind/log/message.ts';
 import type { DataOf } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { topicOf } from '@tradewind/messages/names.ts';
 import type { Loss } from '@tradewind/recovery/report.ts';
 import { engine } from '@tradewind/sagas/domain/events.ts';
 import type { Breach } from '../checks/breach.ts';
@@ -32,6 +34,19 @@ export function* checkLosses(simulation: Simulation): Iterable<Breach> {
       };
   }
   yield* checkDuplicates(simulation, stored);
+  yield* checkPartitions(simulation);
+}
+
+/** Checks that all records of a key are in one partition, since only that keeps them in order. */
+function* checkPartitions({ durable, system }: Simulation): Iterable<Breach> {
+  for (const topic of system.services.map(({ name }) => topicOf(name))) {
+    const keys = (durable.log.topics.get(topic)?.partitions ?? []).flatMap(({ records }) => [
+      ...new Set(records.map(({ line }) => decodeMessage(line).key)),
+    ]);
+    for (const [subject, { length }] of Map.groupBy(keys, (key) => key))
+      if (length > 1)
+        yield { invariant: 'a-key-has-one-partition', subject, detail: `it is in ${length} partitions of ${topic}` };
+  }
 }
 
 /**
@@ -63,7 +78,7 @@ function* checkDuplicates({ durable, restores, clock }: Simulation, stored: Set<
  * Whether a breach is excused by events that are lost for good. A response to a client about such events may be untrue.
  * Any other invariant must hold, unless the recovery has reported the breach's subject for a person to settle.
  */
-export function isExcused(simulation: Simulation, { subject, detail, ofAnswer }: Breach): boolean {
+function isExcused(simulation: Simulation, { subject, detail, ofAnswer }: Breach): boolean {
   const { restores } = simulation;
   const text = `${subject} ${detail}`;
   if (ofAnswer) return restores.concernsVanished(text);
@@ -73,6 +88,18 @@ export function isExcused(simulation: Simulation, { subject, detail, ofAnswer }:
       left.some((loss) => mentions(loss.subject, id)) &&
       withAncestors(simulation, id).some((each) => mentions(text, each)),
   );
+}
+
+/**
+ * Leaves out the excused breaches. A breach of a whole service that has lost events, such as a sum over its keys, is excused
+ * if keys break the same invariant, and all of them are excused.
+ */
+export function withoutExcused(simulation: Simulation, breaches: Breach[]): Breach[] {
+  const left = breaches.filter((breach) => !isExcused(simulation, breach));
+  const isOfService = ({ subject }: Breach) => simulation.restores.vanished.some(({ service }) => service === subject);
+  const hasKeys = (among: Breach[], { invariant }: Breach) =>
+    among.some((each) => each.invariant === invariant && !isOfService(each));
+  return left.filter((breach) => !(isOfService(breach) && hasKeys(breaches, breach) && !hasKeys(left, breach)));
 }
 
 /** Returns the id of a saga with those of its parent and further ancestors, whose invariants its steps are part of. */

@@ -100,11 +100,7 @@ export class Follower {
 
   #adopt(): Promise<string[]> {
     const { projection, log, runtime } = this.#running;
-    return adoptTables(
-      this.#running,
-      runtime.clock.now(),
-      async () => !findCut(await readEnds(log, projection.topics)),
-    );
+    return adoptTables(this.#running, runtime.clock.now(), async () => !(await findCut(log, projection.topics)));
   }
 
   async #warnOfGaps(newTables: string[]): Promise<void> {
@@ -159,7 +155,7 @@ export class Follower {
     const writer = new ProjectionWriter(this.#running, await this.#load());
     const ends = await readEnds(log, projection.topics);
     const isBehind = () => countBehind(writer.stored.state.positions, ends) > 0;
-    if (!(await this.#takeTurn(writer, isBehind(), findCut(ends)))) return writer.stored;
+    if (!(await this.#takeTurn(writer, isBehind()))) return writer.stored;
     if (writer.stored.state.phase.type === 'emptying') await writer.empty(ends);
     if (this.#leavesToRival(writer.stored, ends) || !isBehind()) return writer.stored;
     if (writer.stored.revision !== this.#known) await parking.refresh();
@@ -178,12 +174,13 @@ export class Follower {
   }
 
   /** Says whether this process may write. It takes the tables from another version or projection when that is due. */
-  async #takeTurn(writer: ProjectionWriter, isBehind: boolean, cut: string | undefined): Promise<boolean> {
-    const { projection, runtime } = this.#running;
+  async #takeTurn(writer: ProjectionWriter, isBehind: boolean): Promise<boolean> {
+    const { projection, log, runtime } = this.#running;
     const { version, tables } = writer.stored.state;
     const isOwner = projection.definition.fills.every((each) => tables.includes(each));
     if (isOwner && version === projection.version) return true;
     if (version >= projection.version && !this.#hasStalled(writer.stored, isBehind)) return false;
+    const cut = await findCut(log, projection.topics);
     if (cut) {
       if (cut !== this.#cut)
         runtime.logger.warn(

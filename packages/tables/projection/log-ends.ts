@@ -1,4 +1,5 @@
 import type { Log } from '@tradewind/log/port.ts';
+import { isCut } from '@tradewind/log/raise-notice.ts';
 import type { Position } from '@tradewind/views/store/port.ts';
 
 /** Returns the first and the next offset of each partition of these topics. */
@@ -11,8 +12,10 @@ export async function readEnds(
 }
 
 /** Says why a rebuild could lose rows, if the log has deleted records. */
-export function findCut(ends: { topic: string; first: number }[]): string | undefined {
-  const cut = ends.find(({ first }) => first > 0);
+export async function findCut(log: Pick<Log, 'ends' | 'read'>, topics: readonly string[]): Promise<string | undefined> {
+  const ends = await readEnds(log, topics);
+  const cuts = await Promise.all(ends.map((each) => isCut(log, each.topic, each)));
+  const cut = ends[cuts.indexOf(true)];
   return (
     cut &&
     `${cut.topic} has deleted its oldest records, so a rebuild could lose rows. Accept the differences to rebuild anyway.`

@@ -98,7 +98,7 @@ async function requestRebuild(running: RunningProjection, { from, acceptDifferen
   const { projection, log, runtime } = running;
   if (from === 'retired')
     throw rebuildErrors.error('nothing-retired', 'a projection is rebuilt in place, and keeps no earlier rows');
-  const cut = findCut(await readEnds(log, projection.topics));
+  const cut = await findCut(log, projection.topics);
   if (cut && acceptDifferences !== 'true') throw new Problem('log-incomplete', cut);
   const stored = await commitChange(running, async (state) => {
     const goesOn = state.phase.type !== 'whole' && state.version === projection.version && from === 'candidate';
@@ -116,7 +116,7 @@ async function describe(running: RunningProjection | undefined) {
   if (parked > 0)
     rebuild.error = { code: 'events-parked', detail: `The tables lack parked events: ${parked}. See \`parked list\`.` };
   const ends = await readEnds(log, projection.topics);
-  const cut = state.version !== projection.version && findCut(ends);
+  const cut = state.version !== projection.version && (await findCut(log, projection.topics));
   if (cut) rebuild.error = { code: 'log-incomplete', detail: cut };
   const rows = await store.transact('read', (transaction) =>
     store.contentsIn(transaction).count(projection.definition.fills),

@@ -1,4 +1,7 @@
+import { existsSync, readFileSync } from 'node:fs';
+import path from 'node:path';
 import type { Objective } from '@tradewind/declaration/objective.ts';
+import { PARTITIONS } from '@tradewind/messages/names.ts';
 import type { Project } from '../project.ts';
 import { readTemplate } from '../toolkit.ts';
 import { serves, workloadsOf, type Workload } from '../workloads.ts';
@@ -8,6 +11,7 @@ import { programDefaults } from './program-values.ts';
 import { workloadValues } from './workload-values.ts';
 import { toYaml, toYamlBlock } from './yaml.ts';
 
+const PRODUCTION_PARTITIONS = 12;
 const OPERATOR = 'tradewind-operator';
 /** The default image of charts/operator. */
 const OPERATOR_IMAGE = 'tradewind/platform';
@@ -83,12 +87,25 @@ export function productionValues(project: Project): string {
     ]);
   const { partOf, version } = project.system;
   const own = toYaml(Object.fromEntries(services) as object, { anchors: true });
-  if (partOf !== undefined) return `# A starting point for production.\n${own}ledger: { schedule: "47 3 * * *" }\n`;
+  const partitions = productionPartitions(project);
+  const kafka = partitions === undefined ? '' : `kafka:\n  partitions: ${partitions}\n`;
+  if (partOf !== undefined)
+    return `# A starting point for production.\n${own}${kafka}ledger: { schedule: "47 3 * * *" }\n`;
   return [
     "# A starting point for production: three brokers, three RabbitMQ nodes, replicas, and a gateway that hands out no operators' tokens.",
     '# docs/operate/kubernetes.md lists the values that you must set yourself.',
     `${own}console: { replicas: 2, callers: [gateway, operator] }\n`,
-    readTemplate('production.yaml') +
+    readTemplate('production.yaml', { partitions: String(partitions ?? PARTITIONS) }) +
       (version === undefined ? '' : `  image:\n    # registry: registry.example.org/\n    ${toYaml({ tag: version })}`),
   ].join('\n');
+}
+
+/**
+ * A project that has values for production keeps their number of partitions, or their lack of one: under Argo CD, the chart
+ * cannot look up what a topic has.
+ */
+function productionPartitions({ root, chart }: Project): number | undefined {
+  const file = path.join(root, chart, 'values-production.yaml');
+  if (!existsSync(file)) return PRODUCTION_PARTITIONS;
+  return Number(/^ {2}partitions: (\d+)/m.exec(readFileSync(file, 'utf8'))?.[1]) || undefined;
 }

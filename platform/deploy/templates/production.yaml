@@ -39,9 +39,9 @@ kafka:
   brokers: 3
   replication: 3
   minInSyncReplicas: 2
-  # Each partition is read by one pod of a service, and the first installation fixes the number. Choose at least the most pods that a
-  # service will ever have, and a number with many divisors, such as 12 or 24 (docs/operate/scaling.md).
-  partitions: 4
+  # Each partition is read by one pod of a service. Choose at least the most pods that a service will have, and a number with many
+  # divisors. After the first installation, only `tradewind recover --partitions` raises it (docs/operate/scaling.md).
+  partitions: {{partitions}}
   storage: { size: 200Gi }
   heap: 2g
   # `null` restores Kafka's own defaults, even if values-failures.yaml is applied first.

@@ -84,8 +84,8 @@ kafka:
     resources:
       requests: { cpu: 100m, memory: 224Mi }
       limits: { memory: 384Mi }
-  # -- Partitions of each topic, which limit how many pods of one service can share its reading (docs/operate/scaling.md). Existing topics keep their number: choose
-  # it before the first installation.
+  # -- Partitions of each topic, which limit how many pods of one service can share its reading (docs/operate/scaling.md). Existing topics keep their number
+  # until `tradewind recover --partitions` raises it.
   partitions: 4
   # -- Replication factor of each topic. Existing topics keep theirs: choose it before the first installation.
   replication: 1

@@ -7,6 +7,7 @@ import { waitUntil } from '../../../test/wait-until.ts';
 import { runJob } from '../job/run.ts';
 import { mapAdminPorts } from './admin-ports.ts';
 import { takeLease } from './lease.ts';
+import { SERVICES } from './pause.ts';
 import { openPortForward } from './port-forward.ts';
 
 // Some tests start dozens of Node.js processes, one after another.
@@ -174,6 +175,28 @@ test('recover stops the services only for a repair, and starts them as they were
   expect((await recover('--dry-run')).code).toBe(3);
   expect((await recover()).code).toBe(1);
   expect(changes()).toEqual(['Job', 'Job', 'orders 0', 'rooms 0', 'Job', 'orders 3', 'rooms 2']);
+});
+
+test('recover raises the KafkaTopics of its release, but none that another release reads', async () => {
+  const status = { conditions: [{ type: 'Ready', status: 'True' }] };
+  const metadata = { name: 'billing', labels: { 'app.kubernetes.io/instance': 'money' } };
+  for (const name of ['tradewind.orders', 'tradewind.rooms'])
+    put(`kafkatopics.kafka.strimzi.io-${name}.json`, { metadata: { name }, spec: { partitions: 4 }, status });
+  const acls = [{ resource: { type: 'topic', name: 'tradewind.orders' } }];
+  put('kafkausers.kafka.strimzi.io-billing.json', { metadata, spec: { authorization: { acls } } });
+  put('deployment-billing.json', { selected: SERVICES, metadata });
+  put('play.json', { lines: [], code: 0 });
+  const raise = (...more: string[]) =>
+    runTradewind(folder, ['recover', '--topology', 'kubernetes', '--partitions', '12', ...more]);
+  expect(await raise()).toMatchObject({
+    code: 2,
+    err: expect.stringContaining('billing of the release money reads tradewind.orders'),
+  });
+  expect((await raise('--only', 'rooms')).code).toBe(0);
+  const patches = calls().filter((call) => call.includes('patch'));
+  expect(patches.map((call) => [call.at(-5), call.at(-1)])).toEqual([
+    ['tradewind.rooms', '{"spec":{"partitions":12}}'],
+  ]);
 });
 
 test('a recover that is refused leaves the services stopped for as long as the Job of another repairs', async () => {

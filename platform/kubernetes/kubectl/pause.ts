@@ -5,7 +5,7 @@ import { kubectl, kubectlJson, type Cluster } from '../kubectl.ts';
 /** The annotation that records a stopped Deployment's replica count, so that a later command can scale it up again. */
 const REPLICAS_BEFORE = 'tradewind.dev/replicas-before-recover';
 const OPERATOR = 'app.kubernetes.io/name=tradewind-operator';
-const SERVICES = 'app.kubernetes.io/component=service,app.kubernetes.io/part-of=tradewind';
+export const SERVICES = 'app.kubernetes.io/component=service,app.kubernetes.io/part-of=tradewind';
 const STOP_WITHIN_MS = 180_000;
 const POLL_MS = 1_000;
 

@@ -2916,9 +2916,12 @@ declare module 'tradewind/event-store/outbox.ts' {
     removePublished(lane: OutboxLane, epoch: number, ids: number[]): Promise<boolean>;
     /**
      * Stores the number of log partitions over which event keys are spread, unless a number is stored already.
+     * @param options with `raise`, a lower stored number is replaced.
      * @returns the stored number.
      */
-    pinPartitions(partitions: number): Promise<number>;
+    pinPartitions(partitions: number, options?: {
+      raise: boolean;
+    }): Promise<number>;
     /** Returns the `parts` setting that applies to events appended now. A store without that setting lacks the method. */
     defaultParts?(): Promise<EventParts | undefined>;
     /** How many rows wait, and the age of the oldest in ms: for metrics and the console. */
@@ -7898,6 +7901,7 @@ declare module 'tradewind/log/memory/durable.ts' {
     readonly partitions: MemoryPartition[];
     retentionMs: number | undefined;
     constructor(spec: TopicSpec);
+    grow(total: number): void;
     /** Deletes records past the retention of the topic. */
     retain(now: number): void;
   }
@@ -8317,6 +8321,8 @@ declare module 'tradewind/log/port.ts' {
      * @param before at most the partition's next offset.
      */
     truncate(topic: string, partition: number, before: number): Promise<void>;
+    /** Adds empty partitions until a topic has at least `total`. The log in PostgreSQL lacks the method. */
+    addPartitions?(topic: string, total: number): Promise<void>;
     close(): Promise<void>;
   }
   export interface LogFeatures {
@@ -9723,7 +9729,7 @@ declare module 'tradewind/recovery/system/report.ts' {
   import type { RecoveryReport } from 'tradewind/recovery/report.ts';
   /** What the recovery of a whole system (databases, log and consumers) did, or would do in a dry run. */
   export interface SystemReport extends RecoveryReport {
-    /** The topics that lacked events, or did not exist. */
+    /** The topics that lacked events, did not exist, or get more partitions. */
     topics: TopicReport[];
     consumers: ConsumerReport[];
     /** The services that had stopped taking writes. */
@@ -9750,6 +9756,12 @@ declare module 'tradewind/recovery/system/report.ts' {
      * republished.
      */
     replaced: number[];
+    /** Set if the partitions are raised. `events` is an upper bound of the stored events that are published again. */
+    raised?: {
+      from: number;
+      to: number;
+      events: number;
+    };
   }
   export interface ConsumerReport {
     group: string;
@@ -11339,7 +11351,7 @@ declare module 'tradewind/simulation/faults/active-faults.ts' {
   export class ActiveFaults {
     #private;
     /** How often each kind of fault took effect. */
-    readonly injected: Map<"crash" | "restart" | "pause" | "presumed-dead" | "slow" | "clock-jump" | "network-cut" | "outage" | "postgres-down" | "lost-answers" | "duplicates" | "reordering" | "partial-publish" | "redelivery" | "relay-moved" | "leases-lost" | "rebuild" | "poison" | "away" | "poison-record" | "log-lost" | "database-restored", number>;
+    readonly injected: Map<"crash" | "restart" | "pause" | "presumed-dead" | "slow" | "clock-jump" | "network-cut" | "outage" | "postgres-down" | "lost-answers" | "duplicates" | "reordering" | "partial-publish" | "redelivery" | "relay-moved" | "leases-lost" | "rebuild" | "poison" | "away" | "poison-record" | "log-lost" | "partitions-raised" | "database-restored", number>;
     /** Ids of tasks that no service can handle. */
     readonly poisonTaskIds: Set<string>;
     readonly poisonRecords: PoisonRecords;
@@ -11558,6 +11570,11 @@ declare module 'tradewind/simulation/plan/faults.ts' {
   /** A loss of durable data, which only `tradewind recover` repairs. Only the scenario `restores` has these faults. */
   export type Disaster = Recovering & ({
     kind: 'log-lost';
+  }
+  /** An operator raises the partitions of all topics, for which the recovery itself empties the log. */
+   | {
+    kind: 'partitions-raised';
+    partitions: number;
   }
   /**
    * These services' databases are backed up, and restored after `ms`. With `restart`, their processes crash at the

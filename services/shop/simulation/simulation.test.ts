@@ -35,11 +35,17 @@ test.each([...FIXED, ...daily])('seed %i breaks nothing', async (seed) => {
 
 test.each([
   [7, { 'database-restored': 1 }],
+  [22, { 'partitions-raised': 1 }],
   [26, { 'database-restored': 1, 'log-lost': 1 }],
 ])('seed %i breaks nothing when data goes back and an operator recovers it', async (seed, faults) => {
   const result = await runSimulation(restoresScenario(simulated).createPlan(seed));
   expect(result).toMatchObject({ breaches: [], faults });
   expect(result.counts['events recovered']).toBeGreaterThan(0);
+});
+
+test('a sum is excused together with the orders whose lost payments a recovery has reported', async () => {
+  const { breaches } = await runSimulation(restoresScenario(simulated).createPlan(58));
+  expect(breaches).toEqual([]);
 });
 
 test('notifications that a restore has just lost are made again', async () => {

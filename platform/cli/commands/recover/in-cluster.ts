@@ -2,7 +2,10 @@ import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import { isJobUnderway } from '@tradewind/kubernetes/job/underway.ts';
 import { takeLease, type HeldLease } from '@tradewind/kubernetes/kubectl/lease.ts';
 import { pauseDeployments } from '@tradewind/kubernetes/kubectl/pause.ts';
+import { findRaisableTopics, growTopics } from '@tradewind/kubernetes/kubectl/topics.ts';
+import { topicOf } from '@tradewind/messages/names.ts';
 import { runCommandInCluster, withoutTargetOptions } from '../../run-command-in-cluster.ts';
+import { loadSystemAt, systemFileOf } from '../../system-file.ts';
 import { INTERRUPTED, UserError, type CommandContext } from '../../terminal.ts';
 
 /** The exit code of a run that found something to recover, but repaired nothing because the services still run. */
@@ -18,21 +21,37 @@ const SERVICES_STOPPED = '--services-stopped';
  */
 export async function recoverInCluster(
   cluster: Cluster,
-  { dryRun }: { dryRun?: true },
+  { dryRun, partitions, only }: { dryRun?: true; partitions?: number; only?: string[] },
   context: CommandContext,
 ): Promise<void> {
+  const topics = partitions ? await findTopics(cluster, only, context) : [];
   if (dryRun) return context.exit(await runRecoveryJob(cluster, context));
   const signal = context.interrupted();
+  const grow = async () => partitions && growTopics(cluster, topics, partitions, signal);
   let lease: HeldLease | undefined;
   try {
     lease = await excludeOthers(cluster, signal, context);
-    context.exit(await checkAndRepair(cluster, { lease, signal }, context));
+    context.exit(await checkAndRepair(cluster, { lease, signal, grow }, context));
   } catch (error) {
     if (!signal.aborted) throw error;
     context.exit(INTERRUPTED);
   } finally {
     await lease?.release();
   }
+}
+
+/** Finds the KafkaTopics to raise. @throws UserError in the folder of a release that has no CronJob `recover` */
+async function findTopics(
+  cluster: Cluster,
+  only: string[] | undefined,
+  { edition }: CommandContext,
+): Promise<string[]> {
+  const { name, partOf } = await loadSystemAt(systemFileOf(undefined, edition), edition);
+  if (partOf !== undefined)
+    throw new UserError(
+      `the topics of ${name} cannot be raised, since \`recover\` covers only the first release; to raise those of ${partOf}, run it in that project`,
+    );
+  return findRaisableTopics(cluster, only?.map(topicOf));
 }
 
 /**
@@ -62,11 +81,13 @@ async function excludeOthers(
 /** Runs the two Jobs, with the services stopped for the second. @returns the exit code */
 async function checkAndRepair(
   cluster: Cluster,
-  { lease, signal }: { lease: HeldLease | undefined; signal: AbortSignal },
+  { lease, signal, grow }: { lease: HeldLease | undefined; signal: AbortSignal; grow(): Promise<unknown> },
   context: CommandContext,
 ): Promise<number> {
   const found = await runRecoveryJob(cluster, context);
   if (found === 2 || found === INTERRUPTED) return found;
+  // New partitions stay empty until the repair, so they are added before the stop.
+  await grow();
   const deployments = pauseDeployments(cluster, signal);
   const isReplaced = async () => (await lease?.isHeld()) === false;
   const requireLease = async () => {

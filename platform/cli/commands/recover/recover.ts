@@ -14,6 +14,7 @@ import {
   writeResult,
   type CommandContext,
 } from '../../terminal.ts';
+import { wholeNumberParser } from '../../whole-number.ts';
 import { NOT_DONE, recoverInCluster } from './in-cluster.ts';
 import { findSite, ServicesRun, type Site } from './site.ts';
 
@@ -21,6 +22,8 @@ interface Options {
   dryRun?: true;
   acceptLoss?: true;
   rewind?: string[];
+  partitions?: number;
+  only?: string[];
   servicesStopped?: true;
   json?: true;
 }
@@ -36,11 +39,11 @@ const PHASES: Record<SystemProgress['phase'], string> = {
 /** `tradewind recover`: repairs a platform after a database or the log was lost, or restored from a backup. */
 export function recover(program: Command, context: CommandContext): void {
   addCommand(program, 'recover [file]', {
-    summary: 'repair the platform after a database or the log was put back or lost',
+    summary: 'repair the platform after a database or the log was put back or lost, or raise its partitions',
     description:
       'Brings each database up to date from the log, fills a lost log from the databases, and rewinds consumers. It first compares them, and changes nothing if they agree. ' +
       'Otherwise it stops all services, repairs, and starts them again. It also works on the data folder of a stopped platform; [file] is then your system.ts, as for `start`.',
-    examples: ['recover --dry-run', 'recover', 'recover --rewind orders'],
+    examples: ['recover --dry-run', 'recover', 'recover --rewind orders', 'recover --partitions 12'],
     exits: {
       0: 'there was nothing to recover, or all is recovered',
       1: 'nothing more can be recovered, but something is newly lost or needs a person',
@@ -57,8 +60,16 @@ export function recover(program: Command, context: CommandContext): void {
       '--rewind <service...>',
       'rewind the consumers of these services and rebuild their views, even if all agrees',
     )
+    .option(
+      '--partitions <number>',
+      'raise the partitions of the topics on Kafka, which are emptied and filled again during the stop',
+      wholeNumberParser(1, 256),
+    )
+    .option('--only <service...>', 'with --partitions: raise only the topics of these services')
     .option('--services-stopped', 'confirm that you have stopped all services; only for --topology environment')
     .action(async (file: string | undefined, options: Options, command: Command) => {
+      if (options.only && !options.partitions)
+        throw new UserError('--only chooses the topics to raise: add --partitions');
       const site = await findSite(command, context, { file, servicesStopped: options.servicesStopped });
       if ('cluster' in site) return recoverInCluster(site.cluster, options, context);
       try {
@@ -81,7 +92,7 @@ function requireServices({ services }: System, names: string[] = []): void {
 
 async function recoverAt(
   site: Site,
-  { json, dryRun, acceptLoss, rewind }: Options,
+  { json, dryRun, acceptLoss, rewind, partitions, only }: Options,
   context: CommandContext,
 ): Promise<void> {
   // This module is slow to load, so it is imported lazily to keep `--help` fast.
@@ -100,6 +111,8 @@ async function recoverAt(
       dryRun,
       acceptLoss,
       rewind,
+      partitions,
+      only,
       signal,
       env: { PERSONAL_KEYS_URL: site.personalKeys, ...context.env },
       stopServices: services && stopServices,
