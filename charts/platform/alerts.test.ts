@@ -93,7 +93,7 @@ const scenarios: [what: string, series: GivenSeries, firing: Record<string, stri
     'a program does not answer, a source does not reach its topic, and later another program has no pod',
     {
       ...busy,
-      [`balancer_endpoint_active{${ofPod('orders')}, exported_service="routing-program"}`]: meanwhile(1, 0),
+      [`program_failed_calls{${ofPod('orders')}, program="routing-program"}`]: meanwhile(2, 3),
       [`source_subscribed{${ofPod('orders')}, group="orders.source.scans"}`]: meanwhile(1, 0),
       'kube_deployment_status_replicas_available{namespace="tradewind", deployment="claims-program"}': '1x24 0x9',
     },

@@ -20,7 +20,12 @@ const VALUES = {
     global,
     rabbitmq: { schedulers: 1 },
     resilience: { enabled: true },
-    'tradewind-operator': { replicas: 1, leaseSeconds: 15, signalsEveryMs: 1_000 },
+    'tradewind-operator': {
+      replicas: 1,
+      leaseSeconds: 15,
+      signalsEveryMs: 1_000,
+      resources: { requests: { cpu: '100m' } },
+    },
     // The first parcel must outwait the build of billing's image.
     shipping: { settings: { STEP_TIMEOUT_MS: 120_000 } },
   },

@@ -227,9 +227,7 @@ describeWith('helm', () => {
     const selectors = JSON.stringify(manifests)
       .replaceAll('\\', '')
       .match(/\w*service=~?"[^"]*"/g);
-    expect(new Set(selectors)).toEqual(
-      new Set(['exported_service="gateway"', 'exported_service=~".+-program"', 'service="serve"', 'service=~"serve"']),
-    );
+    expect(new Set(selectors)).toEqual(new Set(['exported_service="gateway"', 'service="serve"', 'service=~"serve"']));
     expect(podOf(findManifest(manifests, 'Deployment', 'serve'))?.spec.containers).toMatchObject([
       {
         image: 'sample:dev',

@@ -97,14 +97,14 @@
   for: 5m
   labels: { severity: warning }
   annotations: { summary: "{{ "{{ $labels.service }}" }} has stopped calling {{ "{{ $labels.exported_service }}" }}" }
-# A program has no metrics of ours. Its callers report on it once they have called it, and kube-state-metrics at any time.
+# A program has no metrics of ours. Its callers report on it while they call it, and kube-state-metrics at any time.
 - alert: TradewindProgramDown
   expr: >-
-    max by (program) (label_replace(balancer_endpoint_active{ {{- $here }}, exported_service=~".+-program"}, "program", "$1", "exported_service", "(.+)-program")) == 0
-    or max by (program) (label_replace(kube_deployment_status_replicas_available{ {{- $here }}, deployment=~".+-program"}, "program", "$1", "deployment", "(.+)-program")) == 0
+    max by (program) (program_failed_calls{ {{- $here }}}) >= 3
+    or max by (program) (label_replace(kube_deployment_status_replicas_available{ {{- $here }}, deployment=~".+-program"}, "program", "$1", "deployment", "(.+)")) == 0
   for: 1m
   labels: { severity: critical }
-  annotations: { summary: "The program {{ "{{ $labels.program }}" }} does not answer" }
+  annotations: { summary: "{{ "{{ $labels.program }}" }} does not answer" }
 - alert: TradewindSourceUnread
   expr: max by (group) (source_subscribed{ {{- $here }}}) == 0
   for: 5m

@@ -48,7 +48,7 @@ export async function failProgram({ system, cluster, client, senders }: Stage): 
 export async function killSource({ system, cluster, shipping, client }: Stage): Promise<void> {
   const env = { KAFKA_PASSWORD: await addScanner(cluster) };
   const [code] = await Promise.all([
-    runJob(cluster, { cronJob: 'operator', args: ['--eval', SCANNER], env, onLine: console.log }),
+    runJob(cluster, { cronJob: 'operator', args: ['--no-warnings', '--eval', SCANNER], env, onLine: console.log }),
     untilAnswered(client, '/parcels/scanned-0/trail', /"5"/).then(() => system.kill('shipping')),
   ]);
   assert.equal(code, 0);

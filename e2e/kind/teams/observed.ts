@@ -6,6 +6,7 @@ import { report } from '../../../test/bed/experiment.ts';
 import { poll } from '../../../test/wait-until.ts';
 import { askPanels } from '../from-git/panels.ts';
 import { POLL_MS } from '../harness/pods.ts';
+import { untilAnswered } from '../own-system/scenes.ts';
 import { reportPrinted, type Stage } from './stage.ts';
 
 interface Alert {
@@ -33,7 +34,7 @@ export async function checkUpstream({ shipping, client }: Stage): Promise<void> 
 }
 
 /** Asks Prometheus the dashboards' queries. Then it takes billing and a program away, and waits for their alerts. */
-export async function checkMonitoring({ cluster, shipping }: Stage): Promise<void> {
+export async function checkMonitoring({ cluster, shipping, client, senders }: Stage): Promise<void> {
   const prometheus = await openPortForward({ ...cluster, namespace: 'monitoring' }, 'prometheus-operated', 9090);
   shipping.bed.defer(() => prometheus.close());
   const answers = await askPanels(cluster, prometheus.origin);
@@ -44,7 +45,11 @@ export async function checkMonitoring({ cluster, shipping }: Stage): Promise<voi
   reportPrinted("billing's dashboards", labelsOf(ofBilling), /billing.charge/, /billing.invoice/);
 
   await kubectl(cluster, ['delete', 'resilientservice', 'billing']);
-  await kubectl(cluster, ['scale', '--replicas=0', 'deployment/billing', 'deployment/routing-program']);
+  await kubectl(cluster, ['scale', '--replicas=0', 'deployment/routing-program']);
+  await kubectl(cluster, ['wait', '--for=delete', 'pods', '--selector=app.kubernetes.io/name=routing-program']);
+  await senders.send('stuck');
+  await untilAnswered(client, '/sagas/parcel/stuck', /SagaStepDone/);
+  await kubectl(cluster, ['scale', '--replicas=0', 'deployment/billing']);
   const findAlerts = async () => {
     const { data } = (await (await fetch(`${prometheus.origin}/api/v1/alerts`)).json()) as {
       data: { alerts: Alert[] };
@@ -53,7 +58,9 @@ export async function checkMonitoring({ cluster, shipping }: Stage): Promise<voi
       ({ state, labels }) => state === 'firing' && labels.namespace === cluster.namespace,
     );
     const names = firing.map(({ labels }) => `${labels.alertname} ${labels.release ?? labels.program ?? ''}`.trim());
-    return ['TradewindServiceMissing billing', 'TradewindProgramDown routing'].every((name) => names.includes(name))
+    return ['TradewindServiceMissing billing', 'TradewindProgramDown routing-program'].every((name) =>
+      names.includes(name),
+    )
       ? names
       : undefined;
   };

@@ -1,6 +1,7 @@
 import type { HttpClient } from '@tradewind/chassis/http/client.ts';
 import { parseAddresses } from '../discovery/address.ts';
 import { Discovery } from '../discovery/discovery.ts';
+import { countFailures } from '../program-failures.ts';
 import type { ServicesClientOptions } from '../services-client.ts';
 import { createLook } from '../system/look.ts';
 import { openServicesClient } from './services-client.ts';
@@ -20,10 +21,11 @@ export function openProgramClient(
       return answer.status < (health ? 300 : 502) ? { ...answer, status: 200 } : answer;
     },
   }));
+  const counted = countFailures(client, options);
   return {
     async send(request) {
       await (discovery.endpoints.length === 0 ? discovery.started : discovery.noteCall());
-      return client.send(request);
+      return counted.send(request);
     },
     close: () => (discovery.close(), client.close()),
   };
