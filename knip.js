@@ -9,6 +9,7 @@ export default {
       entry: [
         'test/**/*.{js,jsx,ts}',
         'examples/**/*.ts',
+        'examples/parcels/shipping/claims/app.js',
         'scripts/{pack-blocks,simulate}.ts',
         'scripts/docs-generator/generate.ts',
         'scripts/package/{build,release}.ts',
