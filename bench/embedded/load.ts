@@ -6,8 +6,8 @@ export interface Pressure {
   window: number;
   /** An optional cap on the sagas started per second. */
   perSecond?: number;
-  /** Whether all guests of the hotel ask for the same room. */
-  isHot?: boolean;
+  /** The one room that all guests of the hotel ask for. The suite takes one of them, and the dormitory all. */
+  hot?: 'suite' | 'dormitory' | undefined;
 }
 
 /** Starts sagas in a measured program, and counts those that have settled. */

@@ -2,7 +2,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { percentile } from '@tradewind/host/percentile.ts';
 import { Client } from '../../test/bed/client.ts';
 import type { Load, Pressure } from '../embedded/load.ts';
-import type { MeasuredProgram } from '../embedded/measured-program.ts';
 
 /** One card in so many is declined. */
 const DECLINE_EVERY = 25;
@@ -10,7 +9,6 @@ const DECLINE_EVERY = 25;
 const LEAST_STOCK_PER_SECOND = 500;
 /** One guest books no more rooms a second than this. */
 const MAX_A_GUEST = 400;
-const HOT_ROOM = 'the-suite';
 const STOCKING_AT_ONCE = 64;
 
 interface Stay {
@@ -31,13 +29,13 @@ export class BookingLoad implements Load {
   #lateRooms = 0;
   #sent = 0;
   #bestRate = 0;
-  /** The guests who asked for the hot room, and those who got it. */
+  /** The guests who asked for the suite, and those who got it. */
   readonly #hot = { asked: 0, confirmed: 0 };
   #onSettled: () => void = () => undefined;
   #failure: unknown;
 
-  constructor({ origin, site, token }: MeasuredProgram) {
-    this.#origins = site?.origins ?? [origin];
+  constructor(origins: string[], token: string) {
+    const [origin = ''] = (this.#origins = origins);
     // A request that was shed is sent again. Its wait counts for its time.
     this.#client = new Client({ origin: () => origin, token, retryOn: [429, 503], pauseMs: 100, connections: null });
   }
@@ -50,8 +48,8 @@ export class BookingLoad implements Load {
     return this.#inFlight.size;
   }
 
-  async prepareFor(ms: number, { window, perSecond = Infinity, isHot }: Pressure): Promise<void> {
-    if (isHot) return this.#addRoom(HOT_ROOM, 0);
+  async prepareFor(ms: number, { window, perSecond = Infinity, hot }: Pressure): Promise<void> {
+    if (hot) return this.#addRoom(hot, 0);
     const rate = Math.min(Math.max(LEAST_STOCK_PER_SECOND, 2 * this.#bestRate), 2 * perSecond, MAX_A_GUEST * window);
     const stock = async () => {
       while (this.#rooms < this.#roomsAskedFor + 2 * window + (rate * ms) / 1_000) await this.#addNextRoom();
@@ -59,17 +57,17 @@ export class BookingLoad implements Load {
     await Promise.all(Array.from({ length: STOCKING_AT_ONCE }, stock));
   }
 
-  async runFor(ms: number, { window, perSecond, isHot = false }: Pressure): Promise<void> {
+  async runFor(ms: number, { window, perSecond, hot }: Pressure): Promise<void> {
     const settledBefore = this.settled;
     const fill = () => {
-      while (this.unsettled < window && !this.#failure) this.#book(isHot);
+      while (this.unsettled < window && !this.#failure) this.#book(hot);
     };
-    const timer = perSecond === undefined ? undefined : setInterval(() => this.#book(isHot), 1_000 / perSecond);
+    const timer = perSecond === undefined ? undefined : setInterval(() => this.#book(hot), 1_000 / perSecond);
     if (!timer) (this.#onSettled = fill)();
     await sleep(ms);
     clearInterval(timer);
     this.#onSettled = () => undefined;
-    if (!isHot) this.#bestRate = Math.max(this.#bestRate, (1_000 * (this.settled - settledBefore)) / ms);
+    if (!hot) this.#bestRate = Math.max(this.#bestRate, (1_000 * (this.settled - settledBefore)) / ms);
   }
 
   async refresh(): Promise<void> {
@@ -110,8 +108,8 @@ export class BookingLoad implements Load {
     await this.#post(turn, '/rooms', roomId, { roomId });
   }
 
-  #book(isHot: boolean): void {
-    const booking = this.#stay((this.#sent += 1), isHot)
+  #book(hot: Pressure['hot']): void {
+    const booking = this.#stay((this.#sent += 1), hot)
       .catch((error: unknown) => void (this.#failure ??= error))
       .finally(() => {
         this.#inFlight.delete(booking);
@@ -120,9 +118,9 @@ export class BookingLoad implements Load {
     this.#inFlight.add(booking);
   }
 
-  async #stay(number: number, isHot: boolean): Promise<void> {
+  async #stay(number: number, hot: Pressure['hot']): Promise<void> {
     const [beganAt, began] = [Date.now(), performance.now()];
-    const outcome = await (isHot ? this.#askForHotRoom(number) : this.#askForFreeRoom(number));
+    const outcome = await (hot ? this.#askForHotRoom(number, hot) : this.#askForFreeRoom(number));
     this.#stays.push({ beganAt, tookMs: performance.now() - began, outcome });
   }
 
@@ -137,9 +135,10 @@ export class BookingLoad implements Load {
     return this.#ask(number, { roomId: `room-${room}`, card }, [expected]);
   }
 
-  async #askForHotRoom(number: number): Promise<string> {
+  async #askForHotRoom(number: number, roomId: string): Promise<string> {
+    if (roomId === 'dormitory') return this.#ask(number, { roomId, card: 'visa' }, ['confirmed']);
     this.#hot.asked += 1;
-    const outcome = await this.#ask(number, { roomId: HOT_ROOM, card: 'visa' }, ['confirmed', 'cancelled']);
+    const outcome = await this.#ask(number, { roomId, card: 'visa' }, ['confirmed', 'cancelled']);
     if (outcome === 'confirmed') this.#hot.confirmed += 1;
     return outcome;
   }

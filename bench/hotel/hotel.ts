@@ -1,5 +1,6 @@
 import { withBed } from '../../test/bed/bed.ts';
 import { installProject } from '../../test/bed/install.ts';
+import type { Project } from '../../test/bed/project.ts';
 import type { Benchmark } from '../benchmark.ts';
 import type { Phase } from '../embedded/measure-program.ts';
 import type { MeasuredProgram } from '../embedded/measured-program.ts';
@@ -18,7 +19,8 @@ const NEAR: Phase[] = [
   { window: 500, warmUpMs: 500, measureMs: 4_000, isWhole: true },
   { window: 1, warmUpMs: 500, measureMs: 2_000, counted: true },
   { window: 1, perSecond: 10, warmUpMs: 1_000, measureMs: 5_000 },
-  { window: 64, isHot: true, warmUpMs: 500, measureMs: 2_000, isWhole: true },
+  { window: 64, hot: 'suite', warmUpMs: 1_500, measureMs: 2_000, isWhole: true },
+  { window: 64, hot: 'dormitory', warmUpMs: 1_000, measureMs: 2_000, isWhole: true },
 ];
 const FAR: Phase[] = [WARM_UP, { window: 1, warmUpMs: 500, measureMs: 2_000 }];
 const RATE = { DBOS: { ratio: 2.2 }, Restate: { ratio: 1.5 } };
@@ -34,7 +36,12 @@ const HEADLINES = [
   { what: '10 a second: CPU per booking', label: 'CPU per booking, at 10 a second', readme: true },
   { what: '64 in flight: bookings settled', label: 'Bookings settled, 64 in flight', readme: true },
   { what: '500 in flight: bookings settled', label: 'Bookings settled, 500 in flight' },
-  { what: '64 in flight, one room: bookings settled', label: 'Bookings settled, when all want one room' },
+  { what: '64 in flight, one room: bookings settled', label: 'Bookings settled, when all want one room', readme: true },
+  {
+    what: '64 in flight, one dormitory: bookings settled',
+    label: 'The same, when that room takes them all',
+    readme: true,
+  },
   { what: '64 in flight: disk kept per booking', label: 'Bytes kept for good, per booking', readme: true },
   { what: '64 in flight: memory, all processes (PSS)', label: 'Memory with the servers, 64 in flight', readme: true },
 ];
@@ -46,8 +53,8 @@ const HEADLINES = [
 export const hotel: Benchmark = async ({ short, say }) => {
   const runs = short ? 1 : 5;
   const roundTrips: number[] = [];
-  const [[, busy, crowded, alone, steady, hot], [, far]] = await withBed('hotel', async (bed) => {
-    const { folder: PROJECT } = await installProject(bed, { example: 'hotel' });
+  const [[, busy, crowded, alone, steady, suite, dormitory], [, far]] = await withBed('hotel', async (bed) => {
+    const { folder: PROJECT } = withDormitory(await installProject(bed, { example: 'hotel' }));
     const sides = {
       [OURS]: side('hotel/tradewind.ts'),
       DBOS: side('hotel/dbos.ts'),
@@ -55,11 +62,11 @@ export const hotel: Benchmark = async ({ short, say }) => {
     };
     const inTurns = (DATABASE: string, phases: Phase[], openLoad: (subject: MeasuredProgram) => Promise<BookingLoad>) =>
       measureInTurns({ runs, sides, say, phases, openLoad, env: { PROJECT, DATABASE } });
-    const near = await inTurns('near', NEAR, async (subject) => new BookingLoad(subject));
+    const near = await inTurns('near', NEAR, async (subject) => guestsOf(subject));
     say('  With the database 1 ms away:');
     const behindProxy = await inTurns('far', FAR, async (subject) => {
       roundTrips.push(await measureRoundTrip(subject.site?.databaseUrl ?? ''));
-      return new BookingLoad(subject);
+      return guestsOf(subject);
     });
     return [near, behindProxy];
   });
@@ -94,10 +101,21 @@ export const hotel: Benchmark = async ({ short, say }) => {
       }),
       ...show(crowded, '500 in flight', { rate: RATE, cpu: {} }),
       rateKept(busy, crowded),
-      ...show(hot, '64 in flight, one room', { rate: {}, p99: {}, cpu: {} }),
+      ...show(suite, '64 in flight, one room', { rate: both(1.2), p99: {}, cpu: {} }),
+      ...show(dormitory, '64 in flight, one dormitory', { rate: both(1.2), p99: {}, cpu: {} }),
     ],
   };
 };
+
+const guestsOf = ({ site, token }: MeasuredProgram) => new BookingLoad(site?.origins ?? [], token);
+
+/** Gives the hotel one room that takes any number of guests. */
+function withDormitory(project: Project): Project {
+  const edit = (file: string, from: string, to: string) => project.write(file, project.read(file).replace(from, to));
+  edit('rooms.ts', '!taken', "(!taken || hold.roomId === 'dormitory')");
+  edit('system.ts', '(holds) => holds + 1', "(holds, { roomId }) => holds + Number(roomId !== 'dormitory')");
+  return project;
+}
 
 /** Divides our rate at 500 in flight by that at 64, turn by turn. */
 function rateKept(busy: PhaseResults | undefined, crowded: PhaseResults | undefined): BenchmarkRow {
@@ -121,7 +139,7 @@ const method = [
     'in front of them; here each deploys the workflow under its own name, so Restate does not pay for that hop.',
   'PostgreSQL is reached by a Unix socket. For “1 ms away”, a proxy on loopback holds the data in both directions, and one row shows the round trip that it gave. ' +
     'Restate’s server and its log stay near. With “one room”, all guests ask for the same room, and exactly one must get it. ' +
-    'Our room stores an event for each refusal, while the peers only read its row.',
+    'Our room stores an event for each refusal, while the peers only read its row. The “dormitory” takes every guest, so each booking changes it on all sides.',
   'CPU and memory are those of a side’s two processes and its servers, without the proxy and the guests. Statements are counted by pg_stat_statements, background work included. ' +
     '`begin`, `commit` and our preface `select set_config` are left out. “Kept” is the growth of the tables and indexes whose rows stay, so it leaves out queues, timers and receipts. ' +
     'Statements, commits, rows, WAL and disk are PostgreSQL’s, so they leave out Restate’s own log and state.',

@@ -12,7 +12,17 @@ export interface Topic {
 const ORDERS: Topic = {
   file: 'orders',
   title: 'What an order costs',
-  benchmarks: ['hotel', 'embedded', 'slow-disk', 'compose', 'replicas', 'released', 'growth', 'observability'],
+  benchmarks: [
+    'hotel',
+    'hotel/services',
+    'embedded',
+    'slow-disk',
+    'compose',
+    'replicas',
+    'released',
+    'growth',
+    'observability',
+  ],
 };
 
 const inBalancing = (...names: string[]) => names.map((name) => `balancing/${name}`);

@@ -84,7 +84,7 @@ export class Attempts {
     if (this.#running && !this.#isAnotherActive({ standby: false })) return this.#running.ended;
     if (this.#tried.size > 0) this.#options.onRepeat(this.#running ? 'hedge' : 'retry');
     const { balancer } = this.#options;
-    const attempt = balancer.choose(this.#request.client ?? '', this.#tried);
+    const attempt = balancer.choose(this.#request.client ?? '', this.#tried, this.#request.replica);
     // The last replica disappeared during this request. `conclude` knows whether an earlier attempt may have arrived.
     if (!attempt) return Promise.resolve(new Attempted({ error: noReplica(this.#request.service) }));
     this.#tried.add(attempt.origin);

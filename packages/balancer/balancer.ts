@@ -103,9 +103,11 @@ export class Balancer {
    * Chooses the endpoint for an attempt.
    * @param key identifies the client, for a strategy that always sends a client to the same endpoint.
    * @param tried origins that had this request already: they get it again only if there is no other.
+   * @param preferred the origin to choose if it is active, and has not been tried.
    */
-  choose(key: string, tried: ReadonlySet<string> = nobody): Attempt | undefined {
-    const endpoint = this.#pick(key, tried);
+  choose(key: string, tried: ReadonlySet<string> = nobody, preferred = ''): Attempt | undefined {
+    const wanted = this.#endpoints.get(preferred);
+    const endpoint = wanted && isActive(wanted) && !tried.has(preferred) ? wanted : this.#pick(key, tried);
     if (!endpoint) return undefined;
     if (endpoint.inFlight < FEW_WAITING) endpoint.heardAt = this.#lively.ms;
     endpoint.inFlight += 1;

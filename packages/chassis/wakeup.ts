@@ -11,6 +11,8 @@ export interface Wakeup {
    * @returns whether every process gives them, so that a slow look is enough. Without this method, none is relied on.
    */
   expect?(channel: string): boolean;
+  /** The time between two slow looks, if that is not the usual one. */
+  readonly slowLookMs?: number;
 }
 
 /** Creates a `Wakeup` that works within one process. */

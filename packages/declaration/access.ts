@@ -56,6 +56,11 @@ export function databaseVariable(port: Port): string {
   return port.database === 'own' ? `${databaseName(storedNameOf(port)).toUpperCase()}_DATABASE_URL` : 'DATABASE_URL';
 }
 
+/** Whether a saga of the service sends a command to that same service. */
+export function takesOwnSteps({ name, needs }: DeclaredService): boolean {
+  return needs.awaits.some(({ command }) => command.service === name);
+}
+
 export function hasParkingLot({ needs }: Pick<DeclaredService, 'needs'>): boolean {
   return needs.groups.some(({ parks }) => parks);
 }

@@ -186,7 +186,7 @@ export interface PartContext {
   readonly watchCall?: WatchCall | undefined;
   /** Carries hints within this process and, on one database, to the processes that wait for them. */
   readonly wakeup?: Wakeup | undefined;
-  /** Lets sagas, aggregates and workers share commits, if all services run in this process on one database. */
+  /** Lets sagas, aggregates and workers share commits: those of this service, or on one database those of all. */
   readonly sharedCommits?: SharedCommits | undefined;
   /** Tells the services what has become of a saga's commands, if all services run in this process. */
   readonly sagaDirectory?: SagaDirectory | undefined;

@@ -1,12 +1,13 @@
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
+import type { CreatedPart } from '@tradewind/declaration/part.ts';
+import type { ServicePorts, SettingValues } from '@tradewind/declaration/runtime/service-ports.ts';
+import { hasOwnQueue, type DeclaredService } from '@tradewind/declaration/service.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import { createPersonalData } from '@tradewind/privacy/personal-data.ts';
-import type { CreatedPart } from '@tradewind/declaration/part.ts';
-import { hasOwnQueue, type DeclaredService } from '@tradewind/declaration/service.ts';
 import { attributePorts } from './attribution.ts';
+import { keepOwnCommands } from './commands/own-commands.ts';
 import { keepFailures } from './dead-letters/failures.ts';
 import { makePausable } from './pausable-service.ts';
-import type { ServicePorts, SettingValues } from '@tradewind/declaration/runtime/service-ports.ts';
 
 /**
  * Puts on every wrapper that stands between a part and the adapter of the event store, from the inside out. So a part's
@@ -23,10 +24,13 @@ export function wrapPorts(
   // 1. The continuity check holds a call back, or refuses it, while the database may have been restored from a backup.
   const { ports: checked, pausable } = makePausable(name, given, runtime, settings['ON_LOG_MISMATCH'] === 'serve');
 
+  // A pod's worker gets a kept command here, so that it is attributed and sealed as one from its queue is.
+  const keeping = given.sharedCommits?.scope === 'service' ? keepOwnCommands(checked, runtime.clock) : checked;
+
   // 2. Attribution names the principal in each new event and command.
   // Failures are kept beneath the sealing, which takes personal values out of their errors.
   const queues = declared.needs.handles.filter(hasOwnQueue).map(({ queue }) => queue);
-  const attributed = attributePorts(keepFailures(checked, queues, runtime));
+  const attributed = attributePorts(keepFailures(keeping, queues, runtime));
 
   // 3. Sealing encrypts personal fields on their way out, and decrypts them on their way in, if the service has any.
   const sealing = messages && createPersonalData({ contract, messages, ports: attributed, runtime, settings });

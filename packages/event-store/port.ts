@@ -188,6 +188,8 @@ export interface OutgoingTask {
   exchange: string;
   routingKey: string;
   envelope: Envelope;
+  /** Marks a command that the engine hands to a worker of this process. A store never gets such a command. */
+  isKept?: true;
 }
 
 export interface StoredResponse {

@@ -1,4 +1,6 @@
 import { parseAddresses } from '@tradewind/balancer/discovery/address.ts';
+import { signCallers } from '@tradewind/chassis/http/caller-proof.ts';
+import { createUndiciHttpClient } from '@tradewind/chassis/http/undici/client.ts';
 import { openPostgresRateLimit } from '@tradewind/resilience/postgres/rate-limiter.ts';
 import type { SharedRateLimit } from '@tradewind/resilience/rate-limiter.ts';
 import type { Rate } from '@tradewind/resilience/token-buckets.ts';
@@ -10,6 +12,7 @@ import { gatewayConfigOf, toGatewaySettings } from './config.ts';
 import { openDirectory } from './directory/system/open.ts';
 import { mountConsoleProxy, mountConsoleRedirect } from './express/console.ts';
 import { frontOf } from './express/front.ts';
+import { ReplicaHints } from './http/replica-hints.ts';
 import { gateway, type GatewayManifest } from './service.ts';
 import { acceptsPlatformTokens, createTokenVerifier } from './tokens/system/open.ts';
 import { openUpstreams } from './upstreams/system/open.ts';
@@ -29,8 +32,10 @@ export function runGateway(
       async open(settings, resources) {
         const limits = toGatewaySettings(settings);
         const locate = (service: string) => parseAddresses(settings.ROUTES_SERVICE_URL.replaceAll('{name}', service));
+        const http = await openPeers(settings, resources, locate);
         const ports = {
-          http: await openPeers(settings, resources, locate),
+          http,
+          wakeup: await openHints(settings, http.replicasOf, resources),
           directory: await openDirectory(manifest.routes, settings, resources),
           upstreams: await resources.open('upstreams', () => openUpstreams(manifest, env, resources.runtime)),
           tokens: createTokenVerifier(settings, resources.runtime, manifest),
@@ -50,6 +55,17 @@ export function runGateway(
     env,
     options,
   );
+}
+
+async function openHints(
+  { CALLERS_SECRET: secret }: Settings,
+  replicasOf: (service: string) => string[],
+  resources: ServiceResources,
+) {
+  const { clock } = resources.runtime;
+  const direct = await resources.open('HTTP', async () => createUndiciHttpClient({ clock }));
+  const http = secret === undefined ? direct : signCallers(direct, secret);
+  return resources.open('hints', async () => new ReplicaHints({ http, replicasOf, clock }));
 }
 
 /**

@@ -53,7 +53,7 @@ export interface GatewayPorts {
   /** The source of routes that are discovered at run time. Without it, the routes are those of the manifest. */
   directory?: Directory | undefined;
   upstreams?: Upstreams | undefined;
-  /** The hints of the services, if those run in the gateway's process. Without it, whatever waits is polled for. */
+  /** The hints of the services. Without them, whatever waits is polled for. */
   wakeup?: Wakeup | undefined;
 }
 

@@ -166,6 +166,13 @@ export function readPartitions(env: Record<string, string | undefined>): number 
   return readConfig(z.object(topicsConfig), env).KAFKA_PARTITIONS;
 }
 
+export const sharingConfig = {
+  SHARED_COMMITS: z
+    .enum(['on', 'off'], 'must be on or off')
+    .default('on')
+    .describe('Whether the steps of a saga [share commits](/docs/operate/serve.md#a-saga-runs-where-it-is-decided)'),
+};
+
 export const logLayoutConfig = {
   LOG_LAYOUT: z
     .enum(['stores', 'copies'], 'must be stores or copies')

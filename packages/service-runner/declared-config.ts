@@ -1,4 +1,4 @@
-import { accessOf, databaseVariable } from '@tradewind/declaration/access.ts';
+import { accessOf, databaseVariable, takesOwnSteps } from '@tradewind/declaration/access.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { z } from 'zod';
 import {
@@ -10,6 +10,7 @@ import {
   processConfig,
   tasksConfig,
   topicsConfig,
+  sharingConfig,
 } from './config.ts';
 
 /** Returns all environment variables of a service's process: those of the ports that it needs, and its own settings. */
@@ -20,6 +21,7 @@ export function configOf(declared: DeclaredService): z.ZodObject<typeof processC
     ...databasesConfigOf(declared),
     ...(log && { ...logConfig, ...topicsConfig }),
     ...(tasks && tasksConfig),
+    ...(takesOwnSteps(declared) && sharingConfig),
     ...Object.fromEntries(declared.needs.calls.map((call) => [peerVariable(call.service), addressConfigOf(call)])),
     ...declared.settings,
   };

@@ -23,6 +23,11 @@ interface Capacity {
   IN_FLIGHT?: number;
 }
 
+interface Replicas {
+  /** See `Discovery.replicas`. */
+  replicasOf(service: string): string[];
+}
+
 /** Finds the addresses of a service that the settings do not name. */
 type Locate = (service: string) => Address[] | undefined;
 
@@ -34,16 +39,16 @@ export async function openPeers(
   config: Pick<ProcessConfig, 'CALLERS_SECRET'> & PeersConfig & Capacity,
   resources: ServiceResources,
   locate?: Locate,
-): Promise<HttpClient> {
+): Promise<HttpClient & Replicas> {
   const http = await resources.open('HTTP', () => openClient(config, resources.runtime, locate));
-  return config.CALLERS_SECRET === undefined ? http : signCallers(http, config.CALLERS_SECRET);
+  return config.CALLERS_SECRET === undefined ? http : { ...http, ...signCallers(http, config.CALLERS_SECRET) };
 }
 
 async function openClient(
   config: PeersConfig & Capacity,
   runtime: ServiceRuntime,
   locate?: Locate,
-): Promise<ServicesClient> {
+): Promise<ServicesClient & Replicas> {
   const look = createLook();
   const peers = new Map(
     Object.entries<unknown>({ ...config })
@@ -71,6 +76,7 @@ async function openClient(
   const client = openServicesClient({ endpointsOf, strategy, maxInFlight, ...runtime });
   return {
     ...client,
+    replicasOf: (service) => discoveryOf(service)?.replicas ?? [],
     send(request) {
       const catchingUp = discoveryOf(request.service)?.noteCall();
       return catchingUp ? catchingUp.then(() => client.send(request)) : client.send(request);

@@ -1,8 +1,11 @@
+import { HintOutlet } from '@tradewind/chassis/hints/outlet.ts';
 import { accessOf } from '@tradewind/declaration/access.ts';
 import { announceRoutes } from '@tradewind/declaration/public-route.ts';
-import { createService } from '@tradewind/engine/create-service.ts';
 import type { ServicePorts, SettingValues } from '@tradewind/declaration/runtime/service-ports.ts';
+import { countCommits } from '@tradewind/declaration/runtime/shared-commits/metrics.ts';
+import { SharedCommits } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import { createService } from '@tradewind/engine/create-service.ts';
 import { isSameDatabase } from '@tradewind/event-store/continuity/examine.ts';
 import { asCanary } from './canary.ts';
 import {
@@ -42,8 +45,16 @@ export function runDeclared(
         const { hasPendingWork, ...ports } = await openPorts(declared, config as Config, resources);
         const isCanary = config.TRADEWIND_CANARY === 'true';
         const runtime = hasPendingWork ? await restWithoutWork(resources, hasPendingWork) : resources.runtime;
-        const service = createService(declared, isCanary ? asCanary(ports, runtime.clock) : ports, runtime, config);
-        return { ...service, routes: [...service.routes, announceRoutes(service)] };
+        const wakeup = new HintOutlet(ports.wakeup, runtime.clock);
+        // A canary leaves its failures to other replicas, so it keeps no command.
+        const shares = (config as Config)['SHARED_COMMITS'] === 'on' && !isCanary;
+        const sharedCommits = shares
+          ? new SharedCommits(runtime.clock, countCommits(runtime.metrics), 'service')
+          : undefined;
+        const all = { ...ports, wakeup, sharedCommits };
+        const service = createService(declared, isCanary ? asCanary(all, runtime.clock) : all, runtime, config);
+        const routes = [...service.routes, announceRoutes(service), wakeup.route];
+        return { ...service, routes, interruptWaits: () => wakeup.close() };
       },
     },
     env,

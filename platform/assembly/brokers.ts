@@ -1,13 +1,13 @@
-import { requireDatabaseUrl } from '@tradewind/running-system/brokers.ts';
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { watchConnections } from '@tradewind/chassis/connections.ts';
 import { SharedWakeup } from '@tradewind/chassis/hints/shared-wakeup.ts';
-import { registerTallied } from '@tradewind/chassis/tallied-metrics.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { localWakeup, type Wakeup } from '@tradewind/chassis/wakeup.ts';
+import { countCommits } from '@tradewind/declaration/runtime/shared-commits/metrics.ts';
 import { SharedCommits } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
 import { openPostgresLog } from '@tradewind/log/postgres/log.ts';
+import { requireDatabaseUrl } from '@tradewind/running-system/brokers.ts';
 import { retryUntilOpen } from '@tradewind/service-runner/startup-retry.ts';
 import { openPostgresTasks } from '@tradewind/tasks/postgres/tasks.ts';
 import type { Registry } from 'prom-client';
@@ -49,11 +49,4 @@ export async function openBrokers(
   const tasks = await open(() => openPostgresTasks({ ...options, notify: others !== undefined }));
   const sharedCommits = others?.sharesCommits ? new SharedCommits(clock, countCommits(metrics)) : undefined;
   return { log, tasks, sharedCommits, wakeup: others?.share(wakeup, closing) ?? new SharedWakeup(wakeup, clock) };
-}
-
-function countCommits(metrics: Registry) {
-  const help = 'Commits that several steps of a saga have shared: committed, or refused and then made step by step.';
-  const tallyOf = registerTallied('counter', { name: 'shared_commits_total', help, labelNames: ['outcome'] }, metrics);
-  const tallies = { committed: tallyOf({ outcome: 'committed' }), refused: tallyOf({ outcome: 'refused' }) };
-  return { ended: (outcome: keyof typeof tallies) => void (tallies[outcome].value += 1) };
 }

@@ -14,6 +14,8 @@ interface InstallOptions {
   /** The version whose package and example are taken. Default: the working copy. */
   version?: Version;
   env?: NodeJS.ProcessEnv;
+  /** The folder whose installation several beds share, unless INSTALLATIONS names one. */
+  installations?: string;
 }
 
 /** Packs a version into a project's folder. @returns the tarball's path */
@@ -26,8 +28,15 @@ export async function packTradewind(into: Project, { root } = today): Promise<st
  * or once for all runs that name the same folder in INSTALLATIONS. A project gets a copy of that installation.
  */
 export async function installProject(bed: Bed, options: InstallOptions = {}): Promise<Project> {
-  const { example, name = example ?? 'project', system, version = today, env } = options;
-  const installations = process.env.INSTALLATIONS ? path.resolve(process.env.INSTALLATIONS) : 'installations';
+  const {
+    example,
+    name = example ?? 'project',
+    system,
+    version = today,
+    env,
+    installations: own = 'installations',
+  } = options;
+  const installations = process.env.INSTALLATIONS ? path.resolve(process.env.INSTALLATIONS) : own;
   const original = new Project(bed, path.join(installations, path.basename(version.root)));
   if (!existsSync(original.path('package-lock.json'))) {
     process.stderr.write(`Packing and installing Tradewind (${version.name})\n`);

@@ -12,7 +12,7 @@ const [inShop, inFerry] = [planted(), planted('test/declared/ferry/system.ts')];
 const inHotel = planted('examples/hotel/system.ts');
 const sharing = 'declaration/runtime/shared-commits/shared-commits.ts';
 
-/** Planted bugs in claims and shared commits, which only the seeds on one database play. */
+/** Planted bugs in claims, shared commits, kept commands and batches. */
 export const oneDatabaseBugs: Mutant[] = [
   inShop(
     'claim-without-a-lease',
@@ -63,5 +63,20 @@ export const oneDatabaseBugs: Mutant[] = [
     'engine/commands/early-begins.ts',
     'committed: () => settle({ revision: 1, receipt }),',
     'effects: {}, committed: () => settle({ revision: 0, receipt }),',
+  ),
+  inHotel(
+    'kept-before-the-commit',
+    'a pod calls its own worker although the commit that sends the command is refused',
+    'engine/commands/own-commands.ts',
+    'if (kept.length === 0) return store.append(writes, effects);',
+    `if (kept.length === 0) return store.append(writes, effects);
+    for (const task of kept) void lines.get(task.routingKey)?.keep(task, enqueue);`,
+  ),
+  inFerry(
+    'batch-on-one-state',
+    'the commands of a batch are all decided on the state before it',
+    'engine/commands/batch.ts',
+    'latest = execution.after ?? execution.before;',
+    'latest = execution.after ? { ...execution.after, state: execution.before.state } : execution.before;',
   ),
 ];

@@ -22,7 +22,7 @@ const STATEMENTS = {
   add: 'insert into rooms values ($1) on conflict do nothing',
   hold: `
     with requested as (insert into bookings values ($1, $2, 'pending') on conflict do nothing)
-    update rooms set booking_id = $1 where room_id = $2 and coalesce(booking_id, $1) = $1`,
+    update rooms set booking_id = $1 where room_id = $2 and (coalesce(booking_id, $1) = $1 or room_id = 'dormitory')`,
   confirm: `update bookings set status = 'confirmed' where booking_id = $1`,
   cancel: `
     with released as (update rooms set booking_id = null where room_id = $2 and booking_id = $1)
@@ -31,7 +31,7 @@ const STATEMENTS = {
 
 const MISMATCHES = `
   select b.booking_id || ' is ' || status as breach from bookings b left join rooms r using (room_id)
-  where (status = 'confirmed') <> (r.booking_id is not distinct from b.booking_id) or status = 'pending'`;
+  where (status = 'confirmed') <> (r.booking_id is not distinct from b.booking_id or room_id = 'dormitory') or status = 'pending'`;
 
 /** Lists the bookings that disagree with their rooms. */
 export async function findMismatches(url: string): Promise<string[]> {
@@ -46,11 +46,12 @@ export async function openHotel(url: string) {
   await pool.query(TABLES);
   const run = async (name: keyof typeof STATEMENTS, ...values: string[]) =>
     (await pool.query({ name, text: STATEMENTS[name], values })).rowCount === 1;
+  const hold = ({ bookingId, roomId }: Omit<Stay, 'card'>) => run('hold', bookingId, roomId);
   const charges = new Set<string>();
 
   async function saga({ bookingId, roomId, card }: Stay, step: Step): Promise<Outcome> {
     const charge = async () => card !== 'expired' && charges.add(bookingId).has(bookingId);
-    const isPaid = (await step('hold', () => run('hold', bookingId, roomId))) && (await step('charge', charge));
+    const isPaid = (await step('hold', () => hold({ bookingId, roomId }))) && (await step('charge', charge));
     if (isPaid) await step('confirm', () => run('confirm', bookingId));
     else await step('cancel', () => run('cancel', bookingId, roomId));
     return isPaid ? 'confirmed' : 'cancelled';
@@ -69,5 +70,5 @@ export async function openHotel(url: string) {
     app.listen(port, '127.0.0.1');
   }
 
-  return { saga, serve };
+  return { saga, serve, hold };
 }

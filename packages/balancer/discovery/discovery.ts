@@ -63,6 +63,13 @@ export class Discovery {
     return this.#endpoints;
   }
 
+  /** The origins of the endpoints; none if the only one is a fixed name, behind which another balancer may have several replicas. */
+  get replicas(): string[] {
+    const origins = this.#endpoints.map(({ origin }) => origin);
+    const isFixedName = ({ address }: Source) => address.type === 'origin' && !address.origin.includes('//127.');
+    return origins.length === 1 && this.#sources.some(isFixedName) ? [] : origins;
+  }
+
   /**
    * Records that the service is called.
    * @returns what the call should wait for, if the service was unused, and its names may have other addresses by now

@@ -1,5 +1,8 @@
 const KEY_MARK = '#';
 
+/** The path at which a service in a process of its own streams its hints. */
+export const HINTS_PATH = '/.well-known/tradewind/hints';
+
 /**
  * Returns the `Wakeup` channel of one key in a family, such as one saga among the outcomes of a service. The channel has
  * only a digest of the key, so a hint is short and tells no id. Two keys with the same digest cost a needless look.

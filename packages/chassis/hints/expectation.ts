@@ -44,7 +44,7 @@ export class Expectation {
   /** Returns the time until the next look: the slow look if all hints will come, and otherwise `pollMs`. */
   pauseMs(pollMs: number): number {
     const expected = this.#channels.map((channel) => this.#wakeup?.expect?.(channel) === true);
-    return expected.length > 0 && !expected.includes(false) ? SLOW_LOOK_MS : pollMs;
+    return expected.length > 0 && !expected.includes(false) ? (this.#wakeup?.slowLookMs ?? SLOW_LOOK_MS) : pollMs;
   }
 
   /**

@@ -27,6 +27,8 @@ export interface HttpRequest {
   repeatable?: boolean;
   /** The IP address of the end client for whom the request is sent, so that a balancer can keep it at one replica. */
   client?: string;
+  /** The origin of the replica that gets the first attempt, if it takes requests. */
+  replica?: string | undefined;
   /** Aborts as soon as nobody waits for the answer: the adapter then closes the connection, and rejects. It may be a LightSignal. */
   signal?: AbortSignal;
   /** Requests of a lower priority are refused first when there are too many. Default 0. */

@@ -20,3 +20,9 @@ export function preferredWait({ prefer }: Record<string, string>): number {
   const plain = prefer.replaceAll(QUOTED, (text) => (/^"\d+"$/.test(text) ? text : '""'));
   return Math.min(Number(WAIT.exec(plain)?.[1] ?? 0), MAX_WAIT_SECONDS);
 }
+
+/**
+ * The header in which the gateway gives a repetition the body of its first answer, percent-encoded, so that the service need
+ * not look that up. No client can send a header of this name.
+ */
+export const ACCEPTED_AS = 'x-caller-accepted';

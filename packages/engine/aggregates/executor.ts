@@ -1,4 +1,3 @@
-import { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
 import { currentTenant } from '@tradewind/chassis/tenant.ts';
 import type {
   Execution,
@@ -22,8 +21,10 @@ import type { Named } from '@tradewind/messages/contract.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
 import { scopedText } from '@tradewind/messages/tenant.ts';
+import type { Delivered } from '../commands/delivered.ts';
 import type { Executor } from '../commands/executor.ts';
 import type { UniqueValues } from '../unique/unique-values.ts';
+import { Turns, type Ways } from './turns.ts';
 
 /** The aggregate that a command is for, or the refusal of its id. */
 type Loaded = { id: string; before: VersionedState<unknown> } | Refusal;
@@ -34,7 +35,7 @@ export class AggregateExecutor implements Executor, RunningAggregate {
   readonly #rules: AggregateRules;
   readonly #context: PartContext;
   readonly #states: Aggregates<unknown, Named>;
-  readonly #queue = new KeyedQueue();
+  readonly #queue = new Turns<Delivered>();
   readonly #unique: UniqueValues | undefined;
   #hasWarned = false;
 
@@ -63,6 +64,12 @@ export class AggregateExecutor implements Executor, RunningAggregate {
 
   inTurn<T>(command: Named, lineage: Lineage, work: () => Promise<T>): Promise<T> {
     return this.#queue.run([this.#turnOf(command, lineage)], work);
+  }
+
+  /** Like `inTurn`, for a command that may share its turn. Unique values are reserved against the store, so their commands share none. */
+  inBatch(delivered: Delivered, ways: Ways<Delivered>): Promise<unknown> {
+    const key = this.#turnOf(delivered.command, delivered.lineage);
+    return this.#unique ? this.#queue.run([key], ways.alone) : this.#queue.runBatched(key, delivered, ways);
   }
 
   async execute(command: Named, context: ExecutionContext): Promise<AggregateExecution> {

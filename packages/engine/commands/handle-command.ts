@@ -1,3 +1,4 @@
+import { currentPrincipal } from '@tradewind/chassis/acting.ts';
 import type { Step } from '@tradewind/declaration/runtime/shared-commits/draft.ts';
 import { commitAlone } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
@@ -7,6 +8,7 @@ import { workerErrors } from '../workers/errors.ts';
 import { checkWaitIsOver } from '../workers/retries.ts';
 import type { Slots } from '../workers/slots.ts';
 import { toExecutedStep, toRecordedStep } from './answers.ts';
+import { handleBatch } from './batch.ts';
 import { begunCommandOf, blameBegun, type Delivered, type DispatchContext } from './delivered.ts';
 import type { EarlyBegins } from './early-begins.ts';
 import { callWorker, hasActedOutside, rollBackUnanswered } from './outside-calls.ts';
@@ -37,11 +39,24 @@ export async function handleCommand(
   queue: string,
 ): Promise<void> {
   const handle = () => handleInTurn(service, delivered, queue);
-  if (!delivered.executor.actsOutside) return handle();
+  const { executor, compensation } = delivered;
+  if (executor instanceof AggregateExecutor && !compensation) return handleWithOthers(service, executor, delivered);
+  if (!executor.actsOutside) return handle();
   if ((await service.slots.take(envelope, handle)) === 'handled') return;
   // The first copy may only be waiting for a limit, so this one is no sign of a slow call. It stays in the queue.
   if (delivered.limit) throw delivered.limit.postponed();
   service.calls.noteResent(envelope.id);
+}
+
+/** The commands that wait for one aggregate share a commit: see batch.ts. One that is alone goes on with step 2. */
+async function handleWithOthers(service: Service, executor: AggregateExecutor, delivered: Delivered): Promise<void> {
+  await executor.inBatch(
+    { ...delivered, lineage: { ...delivered.lineage, ...currentPrincipal() } },
+    {
+      alone: () => withReceipt(service, delivered),
+      together: (all) => handleBatch(service, executor, all, (step) => commit(service, step)),
+    },
+  );
 }
 
 /**

@@ -1,8 +1,8 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
 import { databaseOf } from '@tradewind/chassis/postgres/hosts.ts';
-import type { Broadcast } from '@tradewind/chassis/postgres/shared/pool.ts';
 import type { PendingWork } from '@tradewind/chassis/postgres/pending-work.ts';
+import type { Broadcast } from '@tradewind/chassis/postgres/shared/pool.ts';
 import { openBroadcast } from '@tradewind/chassis/postgres/wakeup-broadcast.ts';
 import type { Tracer } from '@tradewind/chassis/tracer.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
@@ -12,9 +12,9 @@ import type { QueuesInCommit } from '@tradewind/tasks/postgres/claims.ts';
 import type { Continuity } from '../continuity/port.ts';
 import { outboxChannel, type Outbox, type OutboxLane } from '../outbox.ts';
 import type { EventStore, Timer, TimerCount } from '../port.ts';
+import { RelayNotices } from '../relay/notices.ts';
 import { Appender } from './append.ts';
 import { connect, type Database } from './database.ts';
-import { pruneTable } from './prune.ts';
 import { toStoreError } from './errors.ts';
 import { findSettledEnd } from './high-water-mark.ts';
 import { postgresLogHolder, type LogHolder } from './hold-log.ts';
@@ -22,11 +22,12 @@ import { trackLeadership } from './leadership.ts';
 import { migrate as migrateStore } from './migrate.ts';
 import { postgresOutbox } from './outbox.ts';
 import { hasPendingWork, pendingWorkOfStore, timersChannel } from './pending-work.ts';
-import { takeBack } from './take-back.ts';
-import { traceAppend } from './trace-append.ts';
+import { pruneTable } from './prune.ts';
 import { findEventIds, listLevels, listStreams, readAll, saveSnapshot } from './read.ts';
 import { PostgresResponses } from './responses.ts';
 import { shareReads } from './shared-reads.ts';
+import { takeBack } from './take-back.ts';
+import { traceAppend } from './trace-append.ts';
 import { WriteHealth } from './write-health.ts';
 
 export interface PostgresEventStoreOptions {
@@ -92,9 +93,11 @@ export async function openPostgresEventStore(options: PostgresEventStoreOptions)
     throw toStoreError(error);
   });
   const database = connect(url, connections + 1, options.watch);
-  const notices = notify
-    ? await openBroadcast({ url, channel: CHANNEL, clock, onWakeup: (channel) => wakeup?.wake(channel) })
-    : undefined;
+  let broadcast: Broadcast | undefined;
+  const relay = new RelayNotices(clock, wakeup, (name) => broadcast?.send([name]));
+  if (notify)
+    broadcast = await openBroadcast({ url, channel: CHANNEL, clock, onWakeup: (name) => relay.receive(name) });
+  const notices = { relay, close: async () => (relay.stop(), broadcast?.close()) };
   const bind = (run: string) => createStore(database.bind(run), notices, options);
   const { identify, advancePositions } = database;
   const store = createStore(database, notices, options);
@@ -110,7 +113,7 @@ export async function openPostgresEventStore(options: PostgresEventStoreOptions)
 /** Creates a store on open connections. It shares no cached state with other stores on the same connections. */
 function createStore(
   database: Database,
-  notices: Broadcast | undefined,
+  notices: { relay: RelayNotices; close(): Promise<void> },
   {
     url,
     topic,
@@ -129,7 +132,7 @@ function createStore(
   const committed = (lane: OutboxLane): void => {
     const channel = outboxChannel(name, lane);
     wakeup?.wake(channel);
-    if (!leadership.leads(lane)) notices?.send([channel]);
+    if (!leadership.leads(lane)) notices.relay.tell(channel);
   };
   const appender = new Appender({
     database,
@@ -163,10 +166,15 @@ function createStore(
       await database.query(HASTEN_TIMERS, [latest, dueAt]);
     },
     ...leadership.outbox,
+    async scan(lane, floor, limit) {
+      const rows = await leadership.outbox.scan(lane, floor, limit);
+      if (leadership.leads(lane)) notices.relay.noteScan(outboxChannel(name, lane), rows);
+      return rows;
+    },
     ...upkeep(database, responses),
     ping: () => health.check(database),
     async close() {
-      await Promise.all([notices?.close(), database.close()]);
+      await Promise.all([notices.close(), database.close()]);
     },
   };
 }

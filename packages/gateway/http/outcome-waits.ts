@@ -1,7 +1,7 @@
 import type { HttpRequest, HttpResponse } from '@tradewind/chassis/http/client.ts';
 import type { RawRequest } from '@tradewind/chassis/http/raw.ts';
 import type { Caller } from '@tradewind/chassis/http/route.ts';
-import { OUTCOME_PENDING, preferredWait } from '@tradewind/declaration/routes/prefer-wait.ts';
+import { OUTCOME_PENDING, preferredWait, ACCEPTED_AS } from '@tradewind/declaration/routes/prefer-wait.ts';
 import type { LogReadersOptions } from './log-readers.ts';
 import type { Party } from './shares.ts';
 import { Waits, type WaitsOptions } from './waits.ts';
@@ -41,7 +41,9 @@ export class OutcomeWaits {
       const deadline = clock.now() + Math.min(Math.max(end - clock.now(), MIN_TIMEOUT_MS), timeoutMs);
       // The saga has started, so a repetition may be shed first, and its failure is not the request's.
       const repetition = { ...request, priority: 0, acceptsRest: false, deadline, again: accepted.again };
-      const again = await ask(repetition, caller).catch(() => undefined);
+      const again = await ask({ ...repetition, ...this.#shortcutTo(channel, request, accepted) }, caller).catch(
+        () => undefined,
+      );
       return again && (again.status === 200 || isOutcomePending(again)) ? again : undefined;
     };
     const last = await this.#waits.until({ party, channel, withinMs, signal: raw.signal, repeat });
@@ -50,6 +52,13 @@ export class OutcomeWaits {
     const isOwn = (name: string) =>
       name !== OUTCOME_PENDING && (name !== 'idempotent-replay' || name in accepted.headers);
     return { ...answer, headers: Object.fromEntries(Object.entries(answer.headers).filter(([name]) => isOwn(name))) };
+  }
+
+  /** Lets a service in another process answer a repetition from the memory of the replica that has decided the saga. */
+  #shortcutTo(channel: string, { headers }: HttpRequest, { again, body }: HttpResponse): Partial<HttpRequest> {
+    if (again) return {};
+    const replica = this.#options.wakeup?.originOf?.(channel);
+    return { replica, headers: { ...headers, [ACCEPTED_AS]: encodeURIComponent(body.toString()) } };
   }
 
   /** Ends every wait now with its 202, and begins no further one. */

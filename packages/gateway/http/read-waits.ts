@@ -38,10 +38,12 @@ export class ReadWaits {
   }
 
   async #await(party: Party, request: HttpRequest, send: Send): Promise<HttpResponse> {
-    const [{ clock, limit }, { signal }] = [this.#options, request];
+    const [{ clock, limit, wakeup }, { signal }] = [this.#options, request];
     const sendWith = (wait: ReadWait) => send({ ...request, headers: { ...request.headers, [READ_WAIT]: wait } });
-    // A read that could not wait here does not wait at its service either.
-    const first = await sendWith(this.#waits.admits(party) ? 'briefly' : 'at-gateway');
+    // A read that could not wait here does not wait at its service either. Nor does one that would have to poll there.
+    const first = await sendWith(
+      this.#waits.admits(party) && !wakeup?.isSpread?.(request.service) ? 'briefly' : 'at-gateway',
+    );
     const channel = this.#waits.channelOf(first);
     if (channel === undefined) return first;
     const leftMs = request.deadline - clock.now();

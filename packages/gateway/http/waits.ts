@@ -3,6 +3,7 @@ import { Expectation } from '@tradewind/chassis/hints/expectation.ts';
 import type { HttpResponse } from '@tradewind/chassis/http/client.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import { pollInterval } from './poll-interval.ts';
+import type { ReplicaHints } from './replica-hints.ts';
 import { Shares, type Party } from './shares.ts';
 import { Turns } from './turns.ts';
 
@@ -16,8 +17,8 @@ const HINTS_WITHOUT_TURN = 2;
 
 export interface WaitsOptions {
   clock: Clock;
-  /** The hints of the services, if those run in the gateway's process. */
-  wakeup?: Wakeup | undefined;
+  /** The hints of the services. */
+  wakeup?: (Wakeup & Partial<Pick<ReplicaHints, 'originOf' | 'isSpread'>>) | undefined;
   /** The most requests that wait. */
   limit: number;
 }

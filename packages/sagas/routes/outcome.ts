@@ -1,5 +1,10 @@
-import type { RouteResponse } from '@tradewind/chassis/http/route.ts';
-import { MAX_WAIT_SECONDS, outcomeChannel, OUTCOME_PENDING } from '@tradewind/declaration/routes/prefer-wait.ts';
+import type { RouteResponse, RouteRequest } from '@tradewind/chassis/http/route.ts';
+import {
+  MAX_WAIT_SECONDS,
+  outcomeChannel,
+  OUTCOME_PENDING,
+  ACCEPTED_AS,
+} from '@tradewind/declaration/routes/prefer-wait.ts';
 import { writtenSchema } from '@tradewind/declaration/routes/write-request.ts';
 import { encodeWrite } from '@tradewind/declaration/routes/write-token.ts';
 import { scopedId } from '@tradewind/messages/tenant.ts';
@@ -16,9 +21,10 @@ export const decidedResponse = {
   }),
 };
 
-/** Returns a start's first response as the store would give it to a repetition. */
-export function toReplay({ status, body }: RouteResponse): RouteResponse {
-  return { status, body, headers: { 'idempotent-replay': 'true' } };
+/** Returns a start's first response as the store would give it, if the request is a repetition that has it from the gateway. */
+export function toReplay({ accepted, headers: { [ACCEPTED_AS]: sent } }: RouteRequest): RouteResponse | undefined {
+  const body: unknown = sent === undefined ? accepted?.body : JSON.parse(decodeURIComponent(sent));
+  return body ? { status: 202, body, headers: { 'idempotent-replay': 'true' } } : undefined;
 }
 
 /** Answers a start that prefers to wait: with the saga's outcome, or with a 202 that tells the gateway to ask again. */

@@ -50,7 +50,8 @@ export function createStartRoute(context: PartContext, sagas: Sagas, route: Rout
     problems: ['saga-exists'],
     async handle(request) {
       const seconds = preferredWait(request.headers);
-      if (request.accepted) return withOutcome(sagas, toReplay(request.accepted), seconds, request.tenant);
+      const replay = toReplay(request);
+      if (replay) return withOutcome(sagas, replay, seconds, request.tenant);
       const key = requireIdempotencyKey(request);
       const { id, data } = reader.read(request, context.runtime.random);
       checkAllowed(request.caller, route, data);

@@ -14,6 +14,9 @@ import type { Cause, Change, SagaChanges } from './changes.ts';
 import type { SagaCommands } from './commands.ts';
 import type { TimerData } from './timer.ts';
 
+/** A timeout up to the default one counts as short. */
+const SOON_MS = 10_000;
+
 export interface InputOptions {
   cause: Cause;
   /** Called with the saga as the store holds it now. It throws to refuse the input. */
@@ -111,7 +114,13 @@ export class Committer {
 
   #toStep({ write, ofSubject, tasks, timers, committed }: Change, effects: AppendEffects): Step {
     const { store } = this.#parts.context;
-    return { store, writes: [write, ...ofSubject], effects: { ...effects, timers, tasks }, committed };
+    const resendsSoon = (id: string) => {
+      const awaited = timers?.set?.flatMap(({ data }) => (data as TimerData).awaited ?? []);
+      const { step, forMs = Infinity } = awaited?.find(({ commandId }) => commandId === id) ?? {};
+      const rule = step !== undefined && forMs <= SOON_MS && this.#parts.commands.stepOf(step);
+      return rule && rule.kind === 'command' && rule.attempts > 1;
+    };
+    return { store, writes: [write, ...ofSubject], effects: { ...effects, timers, tasks }, committed, resendsSoon };
   }
 
   deciderOf(id: string, handling: Handling): Decide {

@@ -102,7 +102,7 @@ export function faultyStore(
 
 /** Adds each commit that has events or commands to the failure report, at the time when it takes effect. */
 function withCommitsTold(
-  { trace, oneDatabase }: Simulation,
+  { trace, stories }: Simulation,
   store: EventStore & Outbox,
   service: string,
   { version }: SimulatedProcess,
@@ -114,7 +114,7 @@ function withCommitsTold(
     appended.then(
       () => {
         const own = { writes, effects: effects ?? {} };
-        const steps = oneDatabase?.stories?.stepsOf(own) ?? [own];
+        const steps = stories?.stepsOf(own) ?? [own];
         const moments = steps.flatMap((step) => toCommitMoment(step, service) ?? []);
         for (const [at, moment] of moments.entries())
           trace.tell(() => ({ ...moment, version, ...(at > 0 && { isShared: true }) }));

@@ -2,10 +2,11 @@ import { signCallers, verifyCallers } from '@tradewind/chassis/http/caller-proof
 import { createServiceHandler } from '@tradewind/chassis/http/handler.ts';
 import type { Handler } from '@tradewind/chassis/http/raw.ts';
 import type { Service, ServiceRuntime } from '@tradewind/chassis/service.ts';
-import { accessOf, hasParkingLot } from '@tradewind/declaration/access.ts';
-import { createService } from '@tradewind/engine/create-service.ts';
+import { accessOf, hasParkingLot, takesOwnSteps } from '@tradewind/declaration/access.ts';
 import type { ServicePorts } from '@tradewind/declaration/runtime/service-ports.ts';
+import { SharedCommits } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import { createService } from '@tradewind/engine/create-service.ts';
 import { memoryEventStore } from '@tradewind/event-store/memory/store.ts';
 import { gateway } from '@tradewind/gateway/service.ts';
 import { memoryParkingLot } from '@tradewind/log/parking/memory/lot.ts';
@@ -51,7 +52,7 @@ export function composeProcess(simulation: Simulation, process: SimulatedProcess
   const ports: ServicePorts = {
     ...storagePorts(simulation, process, declared, runtime),
     tasks: access.tasks && tasks,
-    sharedCommits: simulation.oneDatabase?.sharedCommitsOf(process),
+    sharedCommits: sharedCommitsOf(simulation, process, declared),
     http: access.calls.length > 0 ? http : undefined,
   };
   const service = createService(
@@ -62,6 +63,13 @@ export function composeProcess(simulation: Simulation, process: SimulatedProcess
   );
   const handler = verifyCallers(createServiceHandler(service, runtime), { secret: SECRET }, runtime);
   return { service, handler, connection };
+}
+
+function sharedCommitsOf({ oneDatabase, stories }: Simulation, process: SimulatedProcess, declared: DeclaredService) {
+  const create = (scope: SharedCommits['scope']) =>
+    new SharedCommits(process.clock, { sending: (steps) => stories?.note(steps) }, scope);
+  if (oneDatabase) return oneDatabase.sharedCommitsOf(process, () => create('system'));
+  return takesOwnSteps(declared) ? create('service') : undefined;
 }
 
 /** Creates a process's adapters for all that a service stores: its database, the log, and its own ports. */

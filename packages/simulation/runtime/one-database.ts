@@ -1,6 +1,5 @@
-import { SharedCommits } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
+import type { SharedCommits } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
 import { GATEWAY } from '../plan/targets.ts';
-import { SharedStories } from '../story/shared-stories.ts';
 import type { SimulatedProcess } from './process.ts';
 import type { Replica } from './replica.ts';
 
@@ -12,11 +11,7 @@ export class OneDatabase {
   readonly #replicas: Replica[];
   readonly #shared = new Map<Replica | undefined, SharedCommits>();
 
-  /** Set if the run is traced. */
-  readonly stories: SharedStories | undefined;
-
-  constructor(replicas: Replica[], isTraced: boolean) {
-    this.stories = isTraced ? new SharedStories() : undefined;
+  constructor(replicas: Replica[]) {
     this.#replicas = replicas.filter(({ id }) => id.service !== GATEWAY);
   }
 
@@ -26,11 +21,11 @@ export class OneDatabase {
     return this.#replicas.filter(({ id }) => id.index === own?.id.index);
   }
 
-  sharedCommitsOf(process: SimulatedProcess): SharedCommits {
+  sharedCommitsOf(process: SimulatedProcess, create: () => SharedCommits): SharedCommits {
     const [first] = this.togetherWith(process.machine);
     const known = this.#shared.get(first);
     if (known) return known;
-    const created = new SharedCommits(process.clock, { sending: (steps) => this.stories?.note(steps) });
+    const created = create();
     this.#shared.set(first, created);
     process.atEnd(() => this.#shared.delete(first));
     return created;

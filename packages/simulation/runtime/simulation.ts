@@ -1,12 +1,12 @@
 import { errorStack } from '@tradewind/chassis/error-message.ts';
 import type { RouteMatch } from '@tradewind/chassis/http/router.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
-import type { Manifest, PublicRoute } from '@tradewind/engine/manifest.ts';
 import type { DeliverWebhook } from '@tradewind/declaration/part.ts';
 import { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';
 import type { SettingValues } from '@tradewind/declaration/runtime/service-ports.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
+import type { Manifest, PublicRoute } from '@tradewind/engine/manifest.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import type { Breach } from '../checks/breach.ts';
 import { LimitWatch } from '../checks/limits.ts';
@@ -15,6 +15,7 @@ import type { Fault } from '../plan/faults.ts';
 import type { Plan, Version } from '../plan/plan.ts';
 import { GATEWAY, type FaultTargets } from '../plan/targets.ts';
 import { RestoreRecord } from '../restores/restore-record.ts';
+import { SharedStories } from '../story/shared-stories.ts';
 import { createClock } from '../time/process-clock.ts';
 import { Scheduler } from '../time/scheduler.ts';
 import type { DriverOptions, DriverRun } from './driver-run.ts';
@@ -62,6 +63,8 @@ export class Simulation {
   readonly logger: Logger;
   readonly replicas: Replica[];
   readonly oneDatabase: OneDatabase | undefined;
+  /** Set if the run is traced. */
+  readonly stories: SharedStories | undefined;
   /** The methods of user-defined ports that are not `async`, and were seen to return a promise. */
   readonly promising = new Set<string>();
   /** The versions that have read each topic with each consumer group during a release, by `GROUP TOPIC`. */
@@ -89,7 +92,8 @@ export class Simulation {
     this.replicas = Object.entries(plan.replicas)
       .flatMap(([service, length]) => Array.from({ length }, (_, index) => ({ service, index })))
       .map((id, index) => new Replica(id, index, plan.release && 'old'));
-    this.oneDatabase = plan.oneDatabase && !plan.release ? new OneDatabase(this.replicas, traced) : undefined;
+    this.oneDatabase = plan.oneDatabase && !plan.release ? new OneDatabase(this.replicas) : undefined;
+    this.stories = traced ? new SharedStories() : undefined;
   }
 
   reportUncaught({ name, machine, version }: SimulatedProcess, error: unknown): void {

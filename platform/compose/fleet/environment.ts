@@ -4,7 +4,7 @@ import type { System } from '@tradewind/declaration/system.ts';
 import { admissionConfig } from '@tradewind/gateway/config.ts';
 import { pickVariables, type Environment } from '@tradewind/running-system/local-config.ts';
 import { tokenIdentity } from '@tradewind/running-system/token-identity.ts';
-import { peerVariable, topicsConfig } from '@tradewind/service-runner/config.ts';
+import { peerVariable, topicsConfig, sharingConfig } from '@tradewind/service-runner/config.ts';
 import { tracingVariables } from './traces.ts';
 
 /** The servers that the services use, and how each service reaches them. */
@@ -46,7 +46,10 @@ export function serviceEnvironment(
   const { env = {} } = all;
   const { databases, log, tasks, calls, settings } = describeProcess(all.system, service);
   return {
-    ...pickVariables(env, (name) => name in settings || (log !== undefined && name in topicsConfig)),
+    ...pickVariables(
+      env,
+      (name) => name in settings || (log !== undefined && name in { ...topicsConfig, ...sharingConfig }),
+    ),
     NODE_ENV: 'production',
     PORT: String(port),
     ADMIN_PORT: String(adminPort),

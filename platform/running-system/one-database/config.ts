@@ -1,7 +1,7 @@
 import { configErrors, count, readConfig } from '@tradewind/chassis/config.ts';
 import { inSchema } from '@tradewind/chassis/postgres/schema.ts';
 import type { System } from '@tradewind/declaration/system.ts';
-import { databaseConfig } from '@tradewind/service-runner/config.ts';
+import { databaseConfig, sharingConfig } from '@tradewind/service-runner/config.ts';
 import { z } from 'zod';
 import { embeddedDatabasesOf } from '../databases.ts';
 import type { Environment } from '../local-config.ts';
@@ -31,10 +31,7 @@ export const oneDatabaseConfig = {
     .max(24, 'must have 24 characters or fewer')
     .default('tradewind')
     .describe("Schema of the platform's own tables, and the beginning of the name of each service's schema"),
-  SHARED_COMMITS: z
-    .enum(['on', 'off'], 'must be on or off')
-    .default('on')
-    .describe('Whether the steps of a saga [share commits](/docs/operate/serve.md#a-saga-runs-where-it-is-decided)'),
+  ...sharingConfig,
   PERSONAL_KEYS_IN_DATABASE: z
     .enum(['true', 'false'], 'must be true or false')
     .default('false')

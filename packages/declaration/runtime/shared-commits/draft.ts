@@ -10,6 +10,8 @@ export interface Step extends PlannedAppend {
   committed?(): void;
   /** Called instead if the step was not committed, or if that is unknown. */
   abandoned?(): void;
+  /** For a saga's step: whether its timer sends this command again within seconds, if no answer comes. */
+  resendsSoon?(commandId: string): boolean;
 }
 
 /** A draft's exclusive use of one saga or aggregate in this process. `latest` is its state after the draft's steps. */
@@ -22,6 +24,8 @@ export class Draft {
   readonly steps: Step[] = [];
   /** The queues that get a command which no step has prepared for. */
   readonly queued = new Set<string>();
+  /** The commands that go to no queue, since this process calls their workers. */
+  readonly kept = new Set<OutgoingTask>();
   /** The commands that a step has answered, and the answers that a saga has taken. */
   readonly #handled = new Set<OutgoingTask | NewEvent>();
   readonly #turns = new Map<KeyedQueue, Map<string, Turn<unknown>>>();
@@ -77,7 +81,10 @@ export class Draft {
         effects: {
           // Only the draft's first step can have an inbox row or a response.
           ...all[0],
-          tasks: all.flatMap(({ tasks = [] }) => tasks).filter((task) => !this.#handled.has(task)),
+          tasks: all
+            .flatMap(({ tasks = [] }) => tasks)
+            .filter((task) => !this.#handled.has(task))
+            .map((task) => (this.kept.has(task) ? { ...task, isKept: true } : task)),
           levels: all.flatMap(({ levels = [] }) => levels),
           timers: all.map(({ timers }) => timers).reduce(joinTimers),
         },

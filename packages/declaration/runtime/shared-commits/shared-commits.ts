@@ -39,11 +39,13 @@ const CONTENDED_MS = 1_000;
 
 /**
  * Lets the steps that follow from a commit, and need nothing from outside, take part in it: a saga's command is answered by
- * its aggregate, and the saga goes on. The services of a process use one instance, if all their stores are in one database.
+ * its aggregate, and the saga goes on. All services of a process use one instance, so their stores must be in one database.
  * Sharing only saves time. If anything goes wrong with a further step, the first step is committed alone, and the others go
  * through the queue and the log.
  */
 export class SharedCommits {
+  /** With `service`, the queues are not in the database, so a commit cannot claim a worker's command. It keeps it instead. */
+  readonly scope: 'system' | 'service';
   readonly #clock: Clock;
   readonly #observer: Observer;
   readonly #receivers = new Map<string, Receiver>();
@@ -51,7 +53,8 @@ export class SharedCommits {
   #contended = { until: -Infinity, streams: new Set<string>() };
   #pausedUntil = -Infinity;
 
-  constructor(clock: Clock, observer: Observer = {}) {
+  constructor(clock: Clock, observer: Observer = {}, scope: SharedCommits['scope'] = 'system') {
+    this.scope = scope;
     this.#observer = observer;
     this.#clock = clock;
   }
@@ -122,13 +125,27 @@ export class SharedCommits {
   }
 
   /** Passes a step's commands to their receivers. Once a command is left to its queue, so are the later ones of that queue. */
-  async #passCommands({ effects: { tasks = [] } }: Step, draft: Draft): Promise<void> {
+  async #passCommands({ effects: { tasks = [] }, resendsSoon }: Step, draft: Draft): Promise<void> {
     for (const task of tasks) {
       const receiver = this.#senderOf(task.envelope.id) && this.#receivers.get(task.routingKey);
       if (!receiver || draft.steps.length >= MAX_STEPS || draft.queued.has(task.routingKey)) continue;
-      const step = await receiver.prepare(copy(task.envelope), draft);
-      if (!step || !this.#add(draft, step, receiver.answers ? task : undefined)) draft.queued.add(task.routingKey);
+      if (!(await this.#pass(task, receiver, draft, resendsSoon))) draft.queued.add(task.routingKey);
     }
+  }
+
+  /** A kept command dies with its process, so only one that its saga would soon send again is kept. */
+  async #pass(
+    task: OutgoingTask,
+    receiver: Receiver,
+    draft: Draft,
+    resendsSoon: Step['resendsSoon'],
+  ): Promise<boolean> {
+    const keeps = this.scope === 'service' && !receiver.answers;
+    if (keeps && !resendsSoon?.(task.envelope.id)) return false;
+    const step = await receiver.prepare(copy(task.envelope), draft);
+    if (!step || !this.#add(draft, step, receiver.answers ? task : undefined)) return false;
+    if (keeps) draft.kept.add(task);
+    return true;
   }
 
   #senderOf(commandId: string): Sender | undefined {

@@ -1,0 +1,104 @@
+import type { Clock } from '@tradewind/chassis/clock.ts';
+import type { EventStore, OutgoingTask } from '@tradewind/event-store/port.ts';
+import type { Delivery, DeliveryOutcome, Tasks } from '@tradewind/tasks/port.ts';
+
+/** A kept command that gets no slot within this time goes to its queue, where another process can take it. */
+const WAITS_FOR_SLOT_MS = 250;
+
+type Handle = (delivery: Delivery) => Promise<DeliveryOutcome>;
+
+/**
+ * Hands a command that is marked `isKept` to the worker in this process after its commit, and not to the outbox. Whatever
+ * is not done at once goes to the outbox after all. If the process dies, the saga's timer sends the command again.
+ */
+export function keepOwnCommands<Ports extends { store?: EventStore | undefined; tasks?: Tasks | undefined }>(
+  ports: Ports,
+  clock: Clock,
+): Ports {
+  const { store, tasks } = ports;
+  if (!store || !tasks) return ports;
+  const lines = new Map<string, Line>();
+  // If this append fails too, only the saga's timer is left.
+  const enqueue = ({ exchange, routingKey, envelope }: OutgoingTask) =>
+    store.append([], { tasks: [{ exchange, routingKey, envelope }] }).catch(() => undefined);
+
+  const append: EventStore['append'] = (writes, effects) => {
+    const kept = effects?.tasks?.filter(({ isKept }) => isKept) ?? [];
+    if (kept.length === 0) return store.append(writes, effects);
+    return store
+      .append(writes, { ...effects, tasks: effects?.tasks?.filter(({ isKept }) => !isKept) })
+      .then((versions) => {
+        for (const task of kept) void (lines.get(task.routingKey)?.keep(task, enqueue) ?? enqueue(task));
+        return versions;
+      });
+  };
+
+  const consume: Tasks['consume'] = async (queue, options, handle) => {
+    const line = new Line(options.prefetch, handle, clock);
+    const consumer = await tasks.consume(queue, options, (delivery) => line.handle(delivery));
+    lines.set(queue, line);
+    return { stop: async () => void (lines.delete(queue), await Promise.all([consumer.stop(), line.drained()])) };
+  };
+
+  const delayOf = (queue: string) => lines.get(queue)?.delayMs ?? Infinity;
+  return { ...ports, store: { ...store, append }, tasks: { ...tasks, consume, delayOf } };
+}
+
+/** Gives the slots of one consumer to its queue's commands and to kept ones, in the order of their arrival. */
+class Line {
+  readonly #handle: Handle;
+  readonly #clock: Clock;
+  readonly #waiting = new Set<{ since: number; begin(): void }>();
+  readonly #kept = new Set<Promise<unknown>>();
+  #free: number;
+  #lastBeganAt = 0;
+
+  constructor(slots: number, handle: Handle, clock: Clock) {
+    this.#free = slots;
+    this.#handle = handle;
+    this.#clock = clock;
+  }
+
+  /** See `Tasks.delayOf`. */
+  get delayMs(): number {
+    const [first] = this.#waiting;
+    return this.#free > 0 ? 0 : 1 + this.#clock.elapsed() - Math.min(first?.since ?? Infinity, this.#lastBeganAt);
+  }
+
+  keep(task: OutgoingTask, enqueue: (task: OutgoingTask) => Promise<unknown>): Promise<unknown> {
+    // The worker gets a copy, as it does from a queue.
+    const copy = JSON.parse(JSON.stringify(task)) as OutgoingTask;
+    const handling = this.handle({ ...copy, queue: task.routingKey, attempt: 1, redelivered: false }, WAITS_FOR_SLOT_MS)
+      .catch(() => undefined)
+      .then((outcome) => outcome?.type === 'done' || enqueue(task))
+      .finally(() => this.#kept.delete(handling));
+    this.#kept.add(handling);
+    return handling;
+  }
+
+  async handle(delivery: Delivery, patienceMs?: number): Promise<DeliveryOutcome> {
+    if (this.#free > 0) this.#free -= 1;
+    else if (!(await this.#waitForSlot(patienceMs))) return { type: 'retry', reason: 'no slot was free' };
+    this.#lastBeganAt = this.#clock.elapsed();
+    try {
+      return await this.#handle(delivery);
+    } finally {
+      const [next] = this.#waiting;
+      if (next) next.begin();
+      else this.#free += 1;
+    }
+  }
+
+  drained(): Promise<unknown> {
+    return Promise.all(this.#kept);
+  }
+
+  #waitForSlot(patienceMs: number | undefined): Promise<boolean> {
+    return new Promise((resolve) => {
+      const end = (hasSlot: boolean) => (this.#waiting.delete(own), cancel?.(), resolve(hasSlot));
+      const own = { since: this.#clock.elapsed(), begin: () => end(true) };
+      const cancel = patienceMs === undefined ? undefined : this.#clock.after(patienceMs, () => end(false));
+      this.#waiting.add(own);
+    });
+  }
+}
