@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { commandTask } from '@tradewind/declaration/runtime/command-task.ts';
 import type { ServicePorts } from '@tradewind/declaration/runtime/service-ports.ts';
-import { Turns } from '@tradewind/engine/aggregates/turns.ts';
+import { BatchingQueue } from '@tradewind/engine/aggregates/batching-queue.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import { aggregate, contract, id, Refusal, service, z } from 'tradewind';
 import { SystemTestBed } from '../system-test-bed.ts';
@@ -73,7 +73,7 @@ test('two processes sell each seat once', async () => {
 });
 
 test('no item overtakes other work of its key, and after a failed batch each is handled alone', async () => {
-  const [turns, done] = [new Turns<string>(), [] as string[]];
+  const [turns, done] = [new BatchingQueue<string>(), [] as string[]];
   const together = async (items: string[]) =>
     items.includes('x') ? Promise.reject(new Error()) : (done.push(items.join('')), items.length);
   const add = (item: string) => turns.runBatched('k', item, { alone: async () => done.push(item), together });

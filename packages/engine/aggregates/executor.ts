@@ -24,7 +24,7 @@ import { scopedText } from '@tradewind/messages/tenant.ts';
 import type { Delivered } from '../commands/delivered.ts';
 import type { Executor } from '../commands/executor.ts';
 import type { UniqueValues } from '../unique/unique-values.ts';
-import { Turns, type Ways } from './turns.ts';
+import { BatchingQueue, type Ways } from './batching-queue.ts';
 
 /** The aggregate that a command is for, or the refusal of its id. */
 type Loaded = { id: string; before: VersionedState<unknown> } | Refusal;
@@ -35,7 +35,7 @@ export class AggregateExecutor implements Executor, RunningAggregate {
   readonly #rules: AggregateRules;
   readonly #context: PartContext;
   readonly #states: Aggregates<unknown, Named>;
-  readonly #queue = new Turns<Delivered>();
+  readonly #queue = new BatchingQueue<Delivered>();
   readonly #unique: UniqueValues | undefined;
   #hasWarned = false;
 

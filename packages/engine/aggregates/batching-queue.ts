@@ -13,7 +13,7 @@ interface Member<Item> extends Ways<Item>, PromiseWithResolvers<unknown> {
 }
 
 /** Lets the work on each key take turns. Items that wait next to each other share one turn, and overtake nothing. */
-export class Turns<Item> extends KeyedQueue {
+export class BatchingQueue<Item> extends KeyedQueue {
   /** For each key, the batch at the end of its line, if that has not begun. */
   readonly #open = new Map<string, Member<Item>[]>();
 
