@@ -6,6 +6,7 @@ import { sagaErrors } from '../errors.ts';
 import type { SagaHost, HandleSchedule } from '../host.ts';
 import { LONGEST_TIMER_MS, toScheduleTimer } from '../schedules/names.ts';
 import { MOST_TIMES } from './answer-times.ts';
+import { Backlog } from './backlog.ts';
 import { reportCourse } from './course.ts';
 import { createSagaMetrics, registerOverdueSagas, registerSagaProgress } from './metrics.ts';
 import { Presence } from './presence.ts';
@@ -82,12 +83,14 @@ function startTimers(context: PartContext, all: Sagas[], schedules: Map<string, 
     intervalMs: TIMER_INTERVAL_MS,
     duration: { usuallyMs, mostMs },
   };
+  const ofBacklog = { clock: context.runtime.clock, mostMs: MOST_TIMES * usuallyMs };
+  const backlogs = new Map(all.map((each) => [each, new Backlog(each.definition, { ...ofBacklog, log: context.log })]));
   return startTimerPoller(options, async (timer) => {
     const ofSchedule = toScheduleTimer(timer);
     if (ofSchedule) return (schedules.get(ofSchedule.schedule) ?? refuseUnknown(ofSchedule.schedule))(ofSchedule.id);
     const sagas = all.find((each) => each.owns(timer));
     if (!sagas) throw sagaErrors.error('saga-step-unknown', `the timer ${timer.id} belongs to no saga of this process`);
-    await sagas.handleTimer(timer);
+    return (await backlogs.get(sagas)?.mayHaveAnswerTo(timer)) ? 'later' : sagas.handleTimer(timer);
   });
 }
 

@@ -28,6 +28,8 @@ const RESTING_INTERVAL_MS = 60_000;
 /** How long a timer is skipped after its handling failed, and the most timers that are skipped. */
 const PASS_OVER_MS = 30_000;
 const MAX_PASSED_OVER = 20_000;
+/** How long a timer is skipped that its handler has put off. */
+const LATER_MS = 1_000;
 
 /**
  * Polls due timers. A timer stays due until an append of `handle` replaces or clears it, so a crash loses none. One
@@ -35,11 +37,11 @@ const MAX_PASSED_OVER = 20_000;
  */
 export function startTimerPoller(
   { store, clock, logger, intervalMs, duration }: Parts,
-  handle: (timer: Timer) => Promise<void>,
+  handle: (timer: Timer) => Promise<void | 'later'>,
 ): Stoppable {
   const stopping = new AbortController();
   let hastenAt = -Infinity;
-  /** Until when each failing timer is skipped, by its id. */
+  /** Until when a timer is skipped, by its id. */
   const passedOver = new Map<string, number>();
 
   async function round(): Promise<void> {
@@ -58,17 +60,20 @@ export function startTimerPoller(
 
   async function attempt(timer: Timer): Promise<void> {
     try {
-      await handle(timer);
-      passedOver.delete(timer.id);
+      if ((await handle(timer)) === 'later') passOver(timer, LATER_MS);
+      else passedOver.delete(timer.id);
     } catch (error) {
       logger.warn(
         { err: error, timer: timer.id, ...describeTimer(timer) },
         'a due timer was not handled and stays due',
       );
       const isOwnFault = !isOutage(error) || sagaErrors.is(error, 'saga-step-unknown');
-      const fits = passedOver.has(timer.id) || passedOver.size < MAX_PASSED_OVER;
-      if (isOwnFault && fits) passedOver.set(timer.id, clock.elapsed() + PASS_OVER_MS);
+      if (isOwnFault) passOver(timer, PASS_OVER_MS);
     }
+  }
+
+  function passOver({ id }: Timer, ms: number): void {
+    if (passedOver.has(id) || passedOver.size < MAX_PASSED_OVER) passedOver.set(id, clock.elapsed() + ms);
   }
 
   async function loop(): Promise<void> {
