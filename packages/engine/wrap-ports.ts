@@ -25,7 +25,7 @@ export function wrapPorts(
   const { ports: checked, pausable } = makePausable(name, given, runtime, settings['ON_LOG_MISMATCH'] === 'serve');
 
   // A pod's worker gets a kept command here, so that it is attributed and sealed as one from its queue is.
-  const keeping = given.sharedCommits?.scope === 'service' ? keepOwnCommands(checked, runtime.clock) : checked;
+  const keeping = given.sharedCommits?.scope === 'service' ? keepOwnCommands(checked, runtime) : checked;
 
   // 2. Attribution names the principal in each new event and command.
   // Failures are kept beneath the sealing, which takes personal values out of their errors.

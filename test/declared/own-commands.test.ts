@@ -14,7 +14,7 @@ beforeEach(() => void (bed = new SystemTestBed()));
 afterEach(() => bed.stop());
 
 const ANSWER = { taken: true, authtype: 'system' };
-const answer = () => bed.stored('office').find(({ type }) => type.includes('.sent.'));
+const answer = () => bed.stored('office').findLast(({ type }) => type.includes('.sent.'));
 
 interface Options {
   step?: { attempts?: number; timeout?: '1h' };
@@ -25,6 +25,7 @@ interface Options {
 /** Starts a pod whose saga has a step for its own worker. */
 async function startPod({ step, work, afterCommit }: Options = {}) {
   const seen = { names: [] as string[], queued: [] as object[], commits: 0 };
+  let isWarm = false;
   const mailing = saga(office, 'mailing', { input: letter, id: 'letterId' }).step(office.Send, {
     done: office.Sent,
     ...step,
@@ -32,7 +33,7 @@ async function startPod({ step, work, afterCommit }: Options = {}) {
   const sender = worker(office.Send, {
     async run(data) {
       const call = seen.names.push(data.name);
-      await work?.(call);
+      if (isWarm) await work?.(call);
       return office.Sent(data);
     },
   });
@@ -42,7 +43,7 @@ async function startPod({ step, work, afterCommit }: Options = {}) {
       const versions = await store!.append(writes, effects);
       seen.queued.push(...(effects?.tasks ?? []));
       if (writes.length > 0) seen.commits += 1;
-      if (writes.length > 0) afterCommit?.(seen.commits);
+      if (writes.length > 0 && isWarm) afterCommit?.(seen.commits);
       return versions;
     };
     return { store: { ...store!, append }, sharedCommits: new SharedCommits(bed.clock, {}, 'service') };
@@ -50,6 +51,12 @@ async function startPod({ step, work, afterCommit }: Options = {}) {
   const start = () => bed.start(declared, { ports, settings: { PREFETCH: 2 } });
   const pod = await start();
   const send = (letterId = 'a') => bed.request(pod, 'POST /letters', { body: { letterId, name: 'Ada Lovelace' } });
+  // The first command goes through the queue, and shows that the worker is quick.
+  await send('first');
+  await bed.clock.sleep(1_000);
+  expect(seen.queued).toHaveLength(1);
+  Object.assign(seen, { names: [], queued: [], commits: 0 });
+  isWarm = true;
   return { seen, send, pod, start, settle: () => expectLedgerToHold(bed, declared) };
 }
 
@@ -90,7 +97,7 @@ test("a kept command that is lost with its commit's answer is sent again by its 
   expect(seen.names).toEqual([]);
   await bed.clock.sleep(6_000);
   await settle();
-  expect(bed.happened('office')).toEqual(['sent']);
+  expect(bed.happened('office')).toEqual(['sent', 'sent']);
 });
 
 test('kept and queued commands share PREFETCH, and a stop leaves none to a timer', async () => {
@@ -106,4 +113,21 @@ test('kept and queued commands share PREFETCH, and a stop leaves none to a timer
   await start();
   await settle();
   expect([running.most, seen.names.length, seen.queued.length]).toEqual([2, 6, 4]);
+});
+
+test('a pod that is full of kept commands gives queued ones back, so that its stop begins none', async () => {
+  const { seen, send, settle, start, pod } = await startPod({ work: (call) => call <= 2 && bed.clock.sleep(8_000) });
+  for (const each of 'abcd') await Promise.all([send(each), bed.clock.sleep(200)]);
+  await pod.stop();
+  expect(seen.names).toHaveLength(2);
+  await start();
+  await settle();
+  expect(seen.names).toHaveLength(4);
+});
+
+test('after a slow call, a worker gets its commands from the queue', async () => {
+  const { seen, send, settle } = await startPod({ work: () => bed.clock.sleep(2_000) });
+  for (const each of 'abc') await Promise.all([send(each), bed.clock.sleep(3_000)]);
+  await settle();
+  expect([seen.names.length, seen.queued.length]).toEqual([3, 2]);
 });

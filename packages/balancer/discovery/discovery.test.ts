@@ -74,6 +74,7 @@ test('endpoints follow what is found, stay while the lookup fails, and go when t
   answer = () => [{ origin: 'http://3' }];
   await clock.sleep(1_001);
   expect(origins()).toEqual(['http://3 0', 'http://service 1', 'http://two 1']);
+  expect(discovery.replicas).toEqual(['http://3']);
   discovery.close();
 });
 

@@ -63,11 +63,12 @@ export class Discovery {
     return this.#endpoints;
   }
 
-  /** The origins of the endpoints; none if the only one is a fixed name, behind which another balancer may have several replicas. */
+  /** The origins of the endpoints, without standbys; none if the only one is a fixed name, which may hide several replicas. */
   get replicas(): string[] {
-    const origins = this.#endpoints.map(({ origin }) => origin);
+    const active = this.#sources.filter(({ address }) => address.tier === 0);
+    const origins = merge(active).map(({ origin }) => origin);
     const isFixedName = ({ address }: Source) => address.type === 'origin' && !address.origin.includes('//127.');
-    return origins.length === 1 && this.#sources.some(isFixedName) ? [] : origins;
+    return origins.length === 1 && active.some(isFixedName) ? [] : origins;
   }
 
   /**

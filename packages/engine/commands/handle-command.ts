@@ -22,7 +22,7 @@ import { decideCommand, decideCompensation, type ReceiptDecision } from './recei
 /** A compensation that has to wait goes back to its queue until it is this old. Its saga has sent another by then. */
 const WAITS_IN_QUEUE_MS = 300_000;
 
-/** On one database, `early` has the calls whose beginning the sender's commit has already put into their receipts. */
+/** With shared commits, `early` has the calls whose beginning the sender's commit has already put into their receipts. */
 type Service = DispatchContext & { slots: Slots; early: EarlyBegins | undefined };
 
 /** Why a compensation cannot be handled yet: its command may still run, or has begun and must be finished. */
@@ -158,7 +158,7 @@ async function execute(
  * 5. Commit the events and the receipt, and a worker's own writes, all or none. The commit conflicts if the stream or the
  * receipt has changed meanwhile, and step 2 then begins again.
  *
- * 6. Answer. The events are the answer: the relay takes them to the log, where the saga reads them. On one database, a
+ * 6. Answer. The events are the answer: the relay takes them to the log, where the saga reads them. With shared commits, a
  * shared commit also hands them to the saga at once.
  */
 function commit({ context }: Service, step: Step): Promise<void> {

@@ -1,9 +1,14 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
+import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import type { EventStore, OutgoingTask } from '@tradewind/event-store/port.ts';
 import type { Delivery, DeliveryOutcome, Tasks } from '@tradewind/tasks/port.ts';
 
-/** A kept command that gets no slot within this time goes to its queue, where another process can take it. */
+/** A command that gets no slot within this time goes to its queue, where another process can take it. */
 const WAITS_FOR_SLOT_MS = 250;
+/** The broker cannot see the slots that kept commands take. So only a worker whose last call was this quick keeps any. */
+const QUICK_MS = 1_000;
+
+const NO_SLOT = { type: 'retry', reason: 'no slot was free', uncounted: true, postponed: true } as const;
 
 type Handle = (delivery: Delivery) => Promise<DeliveryOutcome>;
 
@@ -13,14 +18,20 @@ type Handle = (delivery: Delivery) => Promise<DeliveryOutcome>;
  */
 export function keepOwnCommands<Ports extends { store?: EventStore | undefined; tasks?: Tasks | undefined }>(
   ports: Ports,
-  clock: Clock,
+  { clock, logger }: ServiceRuntime,
 ): Ports {
   const { store, tasks } = ports;
   if (!store || !tasks) return ports;
   const lines = new Map<string, Line>();
-  // If this append fails too, only the saga's timer is left.
   const enqueue = ({ exchange, routingKey, envelope }: OutgoingTask) =>
-    store.append([], { tasks: [{ exchange, routingKey, envelope }] }).catch(() => undefined);
+    store
+      .append([], { tasks: [{ exchange, routingKey, envelope }] })
+      .catch((error: unknown) =>
+        logger.warn(
+          { err: error, queue: routingKey },
+          'a kept command was not queued, and waits for the timeout of its step',
+        ),
+      );
 
   const append: EventStore['append'] = (writes, effects) => {
     const kept = effects?.tasks?.filter(({ isKept }) => isKept) ?? [];
@@ -52,6 +63,7 @@ class Line {
   readonly #kept = new Set<Promise<unknown>>();
   #free: number;
   #lastBeganAt = 0;
+  #isQuick = false;
 
   constructor(slots: number, handle: Handle, clock: Clock) {
     this.#free = slots;
@@ -61,6 +73,7 @@ class Line {
 
   /** See `Tasks.delayOf`. */
   get delayMs(): number {
+    if (!this.#isQuick) return Infinity;
     const [first] = this.#waiting;
     return this.#free > 0 ? 0 : 1 + this.#clock.elapsed() - Math.min(first?.since ?? Infinity, this.#lastBeganAt);
   }
@@ -68,7 +81,7 @@ class Line {
   keep(task: OutgoingTask, enqueue: (task: OutgoingTask) => Promise<unknown>): Promise<unknown> {
     // The worker gets a copy, as it does from a queue.
     const copy = JSON.parse(JSON.stringify(task)) as OutgoingTask;
-    const handling = this.handle({ ...copy, queue: task.routingKey, attempt: 1, redelivered: false }, WAITS_FOR_SLOT_MS)
+    const handling = this.handle({ ...copy, queue: task.routingKey, attempt: 1, redelivered: false })
       .catch(() => undefined)
       .then((outcome) => outcome?.type === 'done' || enqueue(task))
       .finally(() => this.#kept.delete(handling));
@@ -76,13 +89,14 @@ class Line {
     return handling;
   }
 
-  async handle(delivery: Delivery, patienceMs?: number): Promise<DeliveryOutcome> {
+  async handle(delivery: Delivery): Promise<DeliveryOutcome> {
     if (this.#free > 0) this.#free -= 1;
-    else if (!(await this.#waitForSlot(patienceMs))) return { type: 'retry', reason: 'no slot was free' };
-    this.#lastBeganAt = this.#clock.elapsed();
+    else if (!(await this.#waitForSlot())) return NO_SLOT;
+    const beganAt = (this.#lastBeganAt = this.#clock.elapsed());
     try {
       return await this.#handle(delivery);
     } finally {
+      this.#isQuick = this.#clock.elapsed() - beganAt <= QUICK_MS;
       const [next] = this.#waiting;
       if (next) next.begin();
       else this.#free += 1;
@@ -93,11 +107,11 @@ class Line {
     return Promise.all(this.#kept);
   }
 
-  #waitForSlot(patienceMs: number | undefined): Promise<boolean> {
+  #waitForSlot(): Promise<boolean> {
     return new Promise((resolve) => {
-      const end = (hasSlot: boolean) => (this.#waiting.delete(own), cancel?.(), resolve(hasSlot));
+      const end = (hasSlot: boolean) => (this.#waiting.delete(own), cancel(), resolve(hasSlot));
       const own = { since: this.#clock.elapsed(), begin: () => end(true) };
-      const cancel = patienceMs === undefined ? undefined : this.#clock.after(patienceMs, () => end(false));
+      const cancel = this.#clock.after(WAITS_FOR_SLOT_MS, () => end(false));
       this.#waiting.add(own);
     });
   }

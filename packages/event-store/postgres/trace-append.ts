@@ -2,23 +2,26 @@ import { endWith, type Tracer } from '@tradewind/chassis/tracer.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 import type { AppendEffects, EventStore, StreamWrite } from '../port.ts';
 
-/** Records a span for each append whose events or commands belong to a trace. */
+/** Records a span of an append in each trace that its events or commands belong to. */
 export function traceAppend(append: EventStore['append'], tracer: Tracer, database: string): EventStore['append'] {
   return async (writes, effects) => {
-    const parent = traceparentOf(writes, effects);
-    if (parent === undefined || !tracer.mayRecord(parent)) return append(writes, effects);
-    const span = tracer.start('append events', {
-      kind: 'client',
-      parent,
-      attributes: {
-        'db.system.name': 'postgresql',
-        'db.namespace': database,
-        'db.operation.name': 'append',
-        'db.collection.name': 'events',
-      },
-    });
-    return endWith({ end: ({ error, ...end } = {}) => span.end({ ...end, error: kindOf(error) }) }, () =>
-      append(writes, effects),
+    const parents = traceparentsOf(writes, effects).filter((parent) => tracer.mayRecord(parent));
+    if (parents.length === 0) return append(writes, effects);
+    const spans = parents.map((parent) =>
+      tracer.start('append events', {
+        kind: 'client',
+        parent,
+        attributes: {
+          'db.system.name': 'postgresql',
+          'db.namespace': database,
+          'db.operation.name': 'append',
+          'db.collection.name': 'events',
+        },
+      }),
+    );
+    return endWith(
+      { end: ({ error, ...end } = {}) => spans.forEach((span) => span.end({ ...end, error: kindOf(error) })) },
+      () => append(writes, effects),
     );
   };
 }
@@ -28,8 +31,9 @@ function kindOf(error: unknown): unknown {
   return error instanceof CodedError ? error.code : error;
 }
 
-/** Returns an append's `traceparent`. Everything in one append has the same cause, so any message's will do. */
-function traceparentOf(writes: StreamWrite[], { tasks }: AppendEffects = {}): string | undefined {
-  const [event] = writes.find(({ events }) => events.length > 0)?.events ?? [];
-  return (event ?? tasks?.[0]?.envelope)?.traceparent;
+/** Returns the first `traceparent` of each trace in an append. A batch of an aggregate's commands has several traces. */
+function traceparentsOf(writes: StreamWrite[], { tasks = [] }: AppendEffects = {}): string[] {
+  const messages = [...writes.flatMap(({ events }) => events), ...tasks.map(({ envelope }) => envelope)];
+  const parents = messages.flatMap(({ traceparent }) => traceparent ?? []).reverse();
+  return [...new Map(parents.map((parent) => [parent.split('-')[1], parent])).values()];
 }

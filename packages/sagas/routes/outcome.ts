@@ -22,8 +22,14 @@ export const decidedResponse = {
 };
 
 /** Returns a start's first response as the store would give it, if the request is a repetition that has it from the gateway. */
-export function toReplay({ accepted, headers: { [ACCEPTED_AS]: sent } }: RouteRequest): RouteResponse | undefined {
-  const body: unknown = sent === undefined ? accepted?.body : JSON.parse(decodeURIComponent(sent));
+export function toReplay({
+  accepted,
+  caller,
+  headers: { [ACCEPTED_AS]: sent },
+}: RouteRequest): RouteResponse | undefined {
+  // Only a named caller proves that a request comes from the gateway.
+  const body: unknown =
+    sent === undefined || caller.role === 'anonymous' ? accepted?.body : JSON.parse(decodeURIComponent(sent));
   return body ? { status: 202, body, headers: { 'idempotent-replay': 'true' } } : undefined;
 }
 

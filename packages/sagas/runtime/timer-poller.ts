@@ -28,6 +28,7 @@ const RESTING_INTERVAL_MS = 60_000;
 /** How long a timer is skipped after its handling failed, and the most timers that are skipped. */
 const PASS_OVER_MS = 30_000;
 const MAX_PASSED_OVER = 20_000;
+const MANY_PASSED_OVER = 1_000;
 /** How long a timer is skipped that its handler has put off. */
 const LATER_MS = 1_000;
 
@@ -79,7 +80,9 @@ export function startTimerPoller(
   async function loop(): Promise<void> {
     while (!stopping.signal.aborted) {
       await round().catch((error: unknown) => logger.warn({ err: error }, 'due timers cannot be read'));
-      await sleepPolling(clock, { usuallyMs: intervalMs, atMostMs: RESTING_INTERVAL_MS }, stopping.signal);
+      // Each round reads the skipped timers again.
+      const usuallyMs = passedOver.size > MANY_PASSED_OVER ? Math.max(intervalMs, LATER_MS) : intervalMs;
+      await sleepPolling(clock, { usuallyMs, atMostMs: RESTING_INTERVAL_MS }, stopping.signal);
     }
   }
 
