@@ -123,4 +123,5 @@ const method = [
     'Each side is started once for each size, and has all its turns in a row, since the idle servers of one side would take CPU from the other. The books are checked afterwards.',
 ].join('\n\n');
 
-const limits = 'LIMITS';
+const limits =
+  'With four processes, loads of streams are 0.5 of the 1.7 further transactions of a booking, so bringing answers to the process that has their saga could not reach the goal. The same two cores serve each size, so each of four processes gets less than a quarter of the bookings, makes smaller batches, and still has all its polls and heartbeats. A booking alone passes RabbitMQ and Kafka once each, behind an outbox each.';

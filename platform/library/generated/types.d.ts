@@ -173,6 +173,8 @@ declare module 'tradewind/chassis/http/client.ts' {
     repeatable?: boolean;
     /** The IP address of the end client for whom the request is sent, so that a balancer can keep it at one replica. */
     client?: string;
+    /** The origin of the replica that gets the first attempt, if it takes requests. */
+    replica?: string | undefined;
     /** Aborts as soon as nobody waits for the answer: the adapter then closes the connection, and rejects. It may be a LightSignal. */
     signal?: AbortSignal;
     /** Requests of a lower priority are refused first when there are too many. Default 0. */
@@ -1127,6 +1129,8 @@ declare module 'tradewind/chassis/wakeup.ts' {
      * @returns whether every process gives them, so that a slow look is enough. Without this method, none is relied on.
      */
     expect?(channel: string): boolean;
+    /** The time between two slow looks, if that is not the usual one. */
+    readonly slowLookMs?: number;
   }
   /** Creates a `Wakeup` that works within one process. */
   export function localWakeup(): Wakeup;
@@ -1185,6 +1189,8 @@ declare module 'tradewind/declaration/access.ts' {
   export function databaseName(name: string): string;
   /** Returns the environment variable with the URL of a port's database. */
   export function databaseVariable(port: Port): string;
+  /** Whether a saga of the service sends a command to that same service. */
+  export function takesOwnSteps({ name, needs }: DeclaredService): boolean;
   export function hasParkingLot({ needs }: Pick<DeclaredService, 'needs'>): boolean;
   /**
    * Returns the topics that a service writes or reads.
@@ -1779,7 +1785,7 @@ declare module 'tradewind/declaration/part.ts' {
     readonly watchCall?: WatchCall | undefined;
     /** Carries hints within this process and, on one database, to the processes that wait for them. */
     readonly wakeup?: Wakeup | undefined;
-    /** Lets sagas, aggregates and workers share commits, if all services run in this process on one database. */
+    /** Lets sagas, aggregates and workers share commits: those of this service, or on one database those of all. */
     readonly sharedCommits?: SharedCommits | undefined;
     /** Tells the services what has become of a saga's commands, if all services run in this process. */
     readonly sagaDirectory?: SagaDirectory | undefined;
@@ -3112,6 +3118,8 @@ declare module 'tradewind/event-store/port.ts' {
     exchange: string;
     routingKey: string;
     envelope: Envelope;
+    /** Marks a command that the engine hands to a worker of this process. A store never gets such a command. */
+    isKept?: true;
   }
   export interface StoredResponse {
     scope: string;
@@ -3863,6 +3871,8 @@ declare module 'tradewind/internal/declaration/runtime/shared-commits/draft.ts' 
     committed?(): void;
     /** Called instead if the step was not committed, or if that is unknown. */
     abandoned?(): void;
+    /** For a saga's step: whether its timer sends this command again within seconds, if no answer comes. */
+    resendsSoon?(commandId: string): boolean;
   }
   /** A draft's exclusive use of one saga or aggregate in this process. `latest` is its state after the draft's steps. */
   export interface Turn<State> {
@@ -3874,6 +3884,8 @@ declare module 'tradewind/internal/declaration/runtime/shared-commits/draft.ts' 
     readonly steps: Step[];
     /** The queues that get a command which no step has prepared for. */
     readonly queued: Set<string>;
+    /** The commands that go to no queue, since this process calls their workers. */
+    readonly kept: Set<OutgoingTask>;
     /** Registers a turn that the caller has taken already. The caller keeps that turn until the commit. */
     hold<State>(queue: KeyedQueue, key: string, turn: Turn<State>): Turn<State>;
     /**
@@ -3923,13 +3935,15 @@ declare module 'tradewind/internal/declaration/runtime/shared-commits/shared-com
   }
   /**
    * Lets the steps that follow from a commit, and need nothing from outside, take part in it: a saga's command is answered by
-   * its aggregate, and the saga goes on. The services of a process use one instance, if all their stores are in one database.
+   * its aggregate, and the saga goes on. All services of a process use one instance, so their stores must be in one database.
    * Sharing only saves time. If anything goes wrong with a further step, the first step is committed alone, and the others go
    * through the queue and the log.
    */
   export class SharedCommits {
     #private;
-    constructor(clock: Clock, observer?: Observer);
+    /** With `service`, the queues are not in the database, so a commit cannot claim a worker's command. It keeps it instead. */
+    readonly scope: 'system' | 'service';
+    constructor(clock: Clock, observer?: Observer, scope?: SharedCommits['scope']);
     addReceiver(queue: string, receiver: Receiver): Stoppable;
     /** @param name what the ids of the sender's commands have before their first colon */
     addSender(name: string, sender: Sender): Stoppable;
@@ -4334,6 +4348,22 @@ declare module 'tradewind/internal/declaration/workers/transactional.ts' {
   }
 }
 
+declare module 'tradewind/internal/engine/aggregates/batching-queue.ts' {
+  import { KeyedQueue } from 'tradewind/chassis/keyed-queue.ts';
+  /** The two ways to handle an item. */
+  export interface Ways<Item> {
+    alone(): Promise<unknown>;
+    /** Handles some of the first items. @returns how many */
+    together(items: Item[]): Promise<number>;
+  }
+  /** Lets the work on each key take turns. Items that wait next to each other share one turn, and overtake nothing. */
+  export class BatchingQueue<Item> extends KeyedQueue {
+    #private;
+    run<T>(keys: string[], work: () => Promise<T>): Promise<T>;
+    runBatched(key: string, item: Item, { alone, together }: Ways<Item>): Promise<unknown>;
+  }
+}
+
 declare module 'tradewind/internal/engine/aggregates/executor.ts' {
   import type { Execution, ExecutionContext, AggregateExecution, RunningAggregate } from 'tradewind/internal/declaration/commands/execution.ts';
   import type { PartContext } from 'tradewind/declaration/part.ts';
@@ -4343,8 +4373,10 @@ declare module 'tradewind/internal/engine/aggregates/executor.ts' {
   import type { Named } from 'tradewind/messages/contract.ts';
   import { Refusal } from 'tradewind/messages/decider.ts';
   import type { Lineage } from 'tradewind/messages/envelope.ts';
+  import type { Delivered } from 'tradewind/internal/engine/commands/delivered.ts';
   import type { Executor } from 'tradewind/internal/engine/commands/executor.ts';
   import type { UniqueValues } from 'tradewind/internal/engine/unique/unique-values.ts';
+  import { type Ways } from 'tradewind/internal/engine/aggregates/batching-queue.ts';
   /** The aggregate that a command is for, or the refusal of its id. */
   type Loaded = {
     id: string;
@@ -4357,6 +4389,8 @@ declare module 'tradewind/internal/engine/aggregates/executor.ts' {
     constructor(rules: AggregateRules, context: PartContext, unique?: UniqueValues);
     load(id: string): Promise<VersionedState<unknown>>;
     inTurn<T>(command: Named, lineage: Lineage, work: () => Promise<T>): Promise<T>;
+    /** Like `inTurn`, for a command that may share its turn. Unique values are reserved against the store, so their commands share none. */
+    inBatch(delivered: Delivered, ways: Ways<Delivered>): Promise<unknown>;
     execute(command: Named, context: ExecutionContext): Promise<AggregateExecution>;
     executeIn(draft: Draft, command: Named, lineage: Lineage): Promise<Execution | undefined>;
     /** @param uncommitted the state that an earlier step of the same commit leaves. */
@@ -4365,6 +4399,53 @@ declare module 'tradewind/internal/engine/aggregates/executor.ts' {
     decide({ type, data }: Named, loaded: Loaded, lineage: Lineage): Promise<AggregateExecution>;
   }
   export {};
+}
+
+declare module 'tradewind/internal/engine/commands/delivered.ts' {
+  import type { UndoAttributes } from 'tradewind/declaration/commands/engine-events.ts';
+  import type { Execution } from 'tradewind/internal/declaration/commands/execution.ts';
+  import type { PartContext } from 'tradewind/declaration/part.ts';
+  import { type WireMessage } from 'tradewind/messages/codec.ts';
+  import type { Named } from 'tradewind/messages/contract.ts';
+  import type { Lineage, Envelope } from 'tradewind/messages/envelope.ts';
+  import type { WorkerCalls } from 'tradewind/internal/engine/workers/calls.ts';
+  import { LimitedCall } from 'tradewind/internal/engine/workers/limited-call.ts';
+  import type { Executor, Executors } from 'tradewind/internal/engine/commands/executor.ts';
+  import { type ReceiptStore, type StoredReceipt } from 'tradewind/internal/engine/commands/receipt-store.ts';
+  import type { Compensation } from 'tradewind/internal/engine/commands/receipt.ts';
+  /** A command on its way through handle-command.ts. */
+  export interface Delivered {
+    command: Named;
+    wire: WireMessage;
+    executor: Executor;
+    lineage: Lineage;
+    /** The id under which the receipt is stored: the command's own id, or that of the command that it undoes. */
+    receiptId: string;
+    compensation?: Compensation;
+    /** The result of a worker, which is kept so that a conflict at its commit does not run the worker again. */
+    executed?: Execution;
+    /** Whether the call for `executed` was confined, so that its result can still be rolled back whole. */
+    confined?: boolean;
+    /** The receipt in which the sender's commit has recorded that this process begins the call. */
+    begun?: StoredReceipt | undefined;
+    /** When the delivered message was sent. */
+    time: string;
+    /** Set for a worker with limits. */
+    limit: LimitedCall | undefined;
+  }
+  /** What all commands of one service share. */
+  export interface DispatchContext {
+    context: PartContext;
+    executors: Executors;
+    receipts: ReceiptStore;
+    calls: WorkerCalls;
+  }
+  /** Describes a message of a queue, which has been decoded as `command`. */
+  export function toDelivered(service: DispatchContext, decoded: Pick<Delivered, 'command' | 'executor' | 'lineage'>, envelope: Envelope & UndoAttributes): Delivered;
+  /** Describes the command that a compensation has found begun in its receipt. */
+  export function begunCommandOf(service: DispatchContext, { receiptId, lineage, time }: Delivered, wire: WireMessage): Delivered;
+  /** Names a begun command in its error, which would otherwise be shown as the error of the compensation. */
+  export function blameBegun({ command }: Delivered, error: unknown): unknown;
 }
 
 declare module 'tradewind/internal/engine/commands/dispatcher.ts' {
@@ -4426,6 +4507,123 @@ declare module 'tradewind/internal/engine/commands/executor.ts' {
     command: CommandType;
     executor: Executor;
   }>;
+}
+
+declare module 'tradewind/internal/engine/commands/receipt-store.ts' {
+  import type { PlannedAppend } from 'tradewind/internal/event-store/joint-append.ts';
+  import { TypedLevels } from 'tradewind/internal/event-store/levels/typed.ts';
+  import type { EventStore, StreamWrite } from 'tradewind/event-store/port.ts';
+  import type { WireMessage } from 'tradewind/messages/codec.ts';
+  import type { Answer, Receipt, RecordedAnswer } from 'tradewind/internal/engine/commands/receipt.ts';
+  export interface StoredReceipt {
+    revision: number;
+    receipt: Receipt;
+  }
+  export const NO_RECEIPT: StoredReceipt;
+  /** The receipts, by the ids of their commands. */
+  export const receiptLevels: TypedLevels<Receipt>;
+  /** Returns a message as a receipt embeds it. It keeps its tenant, whose keys seal its personal fields. */
+  export function toWire({ type, data, tenant }: WireMessage): WireMessage;
+  /** Keeps the receipts of a service, as levels of its event store. */
+  export class ReceiptStore {
+    #private;
+    constructor(context: {
+      readonly store: EventStore;
+    }, form: 'copy' | 'refer');
+    find(commandId: string): Promise<StoredReceipt>;
+    /**
+     * Replaces a receipt, in one commit with these writes.
+     * @throws CodedError `stream-conflict` if the receipt has changed since it was read
+     */
+    save(commandId: string, stored: StoredReceipt, receipt: Receipt, writes?: StreamWrite[]): Promise<StoredReceipt>;
+    /** Returns the append that replaces a receipt, together with these writes. */
+    toAppend(commandId: string, { revision }: StoredReceipt, receipt: Receipt, writes?: StreamWrite[]): PlannedAppend;
+    /** Returns the answer that a receipt keeps for the events of a write. */
+    toRecorded({ stream, expected, events }: StreamWrite): RecordedAnswer;
+    /** Returns the answer to give to a repeated command, with the events that its receipt only refers to. */
+    toAnswer(commandId: string, { place, ...answer }: RecordedAnswer): Promise<Answer>;
+  }
+}
+
+declare module 'tradewind/internal/engine/commands/receipt.ts' {
+  import { type WireMessage } from 'tradewind/messages/codec.ts';
+  import type { DataOf } from 'tradewind/messages/contract.ts';
+  import type { Backoff } from 'tradewind/internal/engine/workers/retries.ts';
+  import { CommandAnswered } from 'tradewind/declaration/commands/engine-events.ts';
+  import type { Withdrawal } from 'tradewind/internal/declaration/commands/withdrawal.ts';
+  /** The recorded outcome of a command. */
+  export type Answer = DataOf<typeof CommandAnswered>;
+  /** An answer as a receipt keeps it. With a `place`, its events have no data, and are those that follow there. */
+  export type RecordedAnswer = Answer & {
+    place?: {
+      stream: string;
+      after: number;
+    };
+    /** Marks the answer that stands in for a withdrawn command. A call that was already running replaces it. */
+    withdrawn?: true;
+  };
+  /** A service's stored record of one command and its compensations, by which repeats are recognised. */
+  export interface Receipt {
+    /** The command, if a worker has begun it and may have had an external effect, but has not answered yet. */
+    begun?: WireMessage;
+    /**
+     * Set if every call for `begun` was confined to the transaction of its answer, and so has had no effect. A process of
+     * release 0.5.0 drops the mark when it begins a call.
+     */
+    confined?: true;
+    /** When each process began a call for the command that has not ended, in epoch milliseconds by the process's id. */
+    runners?: Record<string, number>;
+    /** The wait after a failed call: for the command while it has no answer, and then for its compensation. */
+    backoff?: Backoff | undefined;
+    answer?: RecordedAnswer;
+    /** The answer to each compensation, by the compensation's id. A compensation that a person resumes gets a new id. */
+    undone?: Record<string, RecordedAnswer>;
+  }
+  /** A command that undoes another. */
+  export interface Compensation {
+    id: string;
+    /** Wire types of the events that mean the original command had no effect, so that nothing needs undoing. */
+    unless: string[];
+  }
+  export type ReceiptDecision = {
+    type: 'execute';
+  }
+  /** The runtime answers, and the service's code is not asked. */
+   | {
+    type: 'answer';
+    answer: RecordedAnswer;
+  }
+  /**
+   * The outcome of the command to undo is unknown, so it runs again with the same idempotency key, and is then undone.
+   */
+   | {
+    type: 'finish';
+    command: WireMessage;
+  };
+  export function decideCommand({ answer, undone }: Receipt): ReceiptDecision;
+  export function decideCompensation({ begun, confined, answer, undone }: Receipt, { id, unless }: Compensation): ReceiptDecision;
+  /** Returns the receipt of a command for which a process begins a call. */
+  export function recordBegun({ begun, confined, runners, backoff }: Receipt, command: WireMessage, runner: {
+    process: string;
+    at: number;
+    isConfined?: boolean | undefined;
+  }): Receipt;
+  /** Returns the receipt without a process whose calls have ended; the same receipt if it does not name the process. */
+  export function withoutRunner(receipt: Receipt, process: string): Receipt;
+  /** Returns the receipt with the answer to its command, or to a compensation of that command, added. */
+  export function recordAnswer(receipt: Receipt, answer: RecordedAnswer, compensation?: Compensation): Receipt;
+  /**
+   * Returns the receipt of a command that is withdrawn, or whose compensation is; the same receipt if that has its answer.
+   * The withdrawn message gets an answer, so every later copy counts as a repeat. A worker's command is still undone if an
+   * operator has done it by hand, if a call of unknown outcome has begun, or if one still runs. An aggregate has nothing to undo,
+   * and neither has a confined call.
+   */
+  export function recordWithdrawal(receipt: Receipt, withdrawn: Pick<Withdrawal, 'effect'> & {
+    actsOutside: boolean;
+    compensationId?: string;
+  }): Receipt;
+  /** Returns the receipt with an event added that answered its command, or a compensation of that command. */
+  export function recordEvent(receipt: Receipt, event: WireMessage, compensation?: Compensation): Receipt;
 }
 
 declare module 'tradewind/internal/engine/create-service.ts' {
@@ -4597,6 +4795,39 @@ declare module 'tradewind/internal/engine/workers/calls.ts' {
   }
 }
 
+declare module 'tradewind/internal/engine/workers/limited-call.ts' {
+  import type { ServiceRuntime } from 'tradewind/chassis/service.ts';
+  import type { Named } from 'tradewind/messages/contract.ts';
+  import type { Lineage } from 'tradewind/messages/envelope.ts';
+  import type { Receipt } from 'tradewind/internal/engine/commands/receipt.ts';
+  import type { WorkerCalls } from 'tradewind/internal/engine/workers/calls.ts';
+  import type { Limited } from 'tradewind/internal/engine/workers/limiter.ts';
+  /** A command as it was delivered. `time` is when its message was sent. */
+  type Delivered = {
+    command: Named;
+    lineage: Lineage;
+    time: string;
+  };
+  /** Holds the call for one delivered command back until the limits of its worker allow it. */
+  export class LimitedCall {
+    #private;
+    constructor(limited: Limited, delivered: Delivered, calls: WorkerCalls, runtime: ServiceRuntime);
+    /**
+     * Gets the permit for the call.
+     * @returns `waited` if the permit is new: the command has not begun meanwhile, so its receipt must be read again.
+     * @throws OutcomeError if the command is to wait in its queue
+     */
+    admit({ runners, backoff }: Receipt): Promise<'admitted' | 'waited'>;
+    /** Makes the call, which uses up the permit. */
+    run<Result>(call: () => Promise<Result>): Promise<Result>;
+    /** Gives back a permit that no call has used. */
+    release(): void;
+    /** Returns the error that sends the command back to its queue. */
+    postponed(): Error;
+  }
+  export {};
+}
+
 declare module 'tradewind/internal/engine/workers/limiter.ts' {
   import type { Named } from 'tradewind/messages/contract.ts';
   import type { Lineage } from 'tradewind/messages/envelope.ts';
@@ -4643,6 +4874,39 @@ declare module 'tradewind/internal/engine/workers/limiter.ts' {
   export {};
 }
 
+declare module 'tradewind/internal/engine/workers/retries.ts' {
+  import type { Random } from 'tradewind/chassis/random.ts';
+  import { OutcomeError } from 'tradewind/tasks/command-handler.ts';
+  import { type RetryPolicy } from 'tradewind/tasks/port.ts';
+  /** The wait before the next call for a command. It is part of the receipt, so it holds for every copy of the command. */
+  export interface Backoff {
+    /** How many attempts have been used up. */
+    failed: number;
+    /** When the wait began, in epoch milliseconds. */
+    at: number;
+    waitMs: number;
+  }
+  /**
+   * Decides what follows a failed call. The retries are uncounted for the queue, whose policy cannot change once it exists.
+   * @returns the error to throw, and the receipt's next backoff; undefined if the policy of the queue applies.
+   */
+  export function afterFailure(cause: unknown, { failed: before }: Partial<Backoff>, { policy, now: at, random }: {
+    policy: RetryPolicy | undefined;
+    now: number;
+    random: Random;
+  }): {
+    error: OutcomeError;
+    backoff: Backoff | undefined;
+  } | undefined;
+  /** @throws OutcomeError that sends the command back to its queue, if its wait is not over */
+  export function checkWaitIsOver({ at, waitMs }: Backoff, now: number): void;
+  /**
+   * Returns the error that sends a command back to its queue, to wait for a limit. The wait grows with the command's age,
+   * so a long backlog comes by only a few times.
+   */
+  export function postponedForLimit(ageMs: number, random: Random): OutcomeError;
+}
+
 declare module 'tradewind/internal/event-store/joint-append.ts' {
   import { type AppendEffects, type EventStore, type LevelChange, type StreamWrite } from 'tradewind/event-store/port.ts';
   /** An append that has not been made yet. */
@@ -4660,6 +4924,191 @@ declare module 'tradewind/internal/event-store/joint-append.ts' {
    * @throws CodedError `store-unavailable` if the outcome is unknown
    */
   export function appendTogether(appends: PlannedAppend[]): Promise<boolean>;
+}
+
+declare module 'tradewind/internal/event-store/levels/kinds.ts' {
+  /** Describes one kind of the levels in which Tradewind keeps its own data. Such a level has JSON, and no amounts. */
+  export interface LevelKind {
+    /** The level's name. One that ends with a colon is followed by a key, such as a command's id. */
+    name: string;
+    /** The type of the data. The code that owns the kind gives it to `TypedLevels`. */
+    schema: string;
+    /** Where the level names the tenant or tenants that it is about. */
+    tenant: 'none' | 'in-key' | 'in-data';
+    /**
+     * How long the level is needed: for good, as long as its command can come again, as long as its stream exists, or while
+     * the processes run that wrote it. Nothing deletes a level yet.
+     */
+    lives: 'for-good' | 'with-command' | 'with-stream' | 'with-processes';
+    /** Set if a service writes the level merely by starting. A move does not count such a level as data. */
+    isWrittenAtStart?: true;
+    /** Set if the data embeds messages in clear, whose personal values the store must seal. */
+    needsSealing?: true;
+  }
+  /** All kinds of Tradewind's own levels. A level with any other name belongs to a hand-written part. */
+  export const LEVEL_KINDS: {
+    readonly receipt: {
+      readonly name: "receipt:";
+      readonly schema: "Receipt";
+      readonly tenant: "in-key";
+      readonly lives: "with-command";
+      readonly needsSealing: true;
+    };
+    readonly failure: {
+      readonly name: "failure:";
+      readonly schema: "Failure";
+      readonly tenant: "in-key";
+      readonly lives: "with-command";
+    };
+    readonly archivedLetter: {
+      readonly name: "archived-letter:";
+      readonly schema: "ArchivedLetter";
+      readonly tenant: "in-data";
+      readonly lives: "for-good";
+    };
+    readonly supersededLetter: {
+      readonly name: "superseded-letter:";
+      readonly schema: "ArchivedLetter";
+      readonly tenant: "in-data";
+      readonly lives: "with-command";
+    };
+    readonly uniqueHolding: {
+      readonly name: "unique:of:";
+      readonly schema: "Holding";
+      readonly tenant: "in-key";
+      readonly lives: "with-stream";
+    };
+    readonly uniqueReservation: {
+      readonly name: "unique:value:";
+      readonly schema: "Reservation";
+      readonly tenant: "in-data";
+      readonly lives: "with-stream";
+    };
+    readonly uniqueKey: {
+      readonly name: "store:unique:key";
+      readonly schema: "KeyName";
+      readonly tenant: "none";
+      readonly lives: "for-good";
+      readonly isWrittenAtStart: true;
+    };
+    readonly uniqueProgress: {
+      readonly name: "store:unique:";
+      readonly schema: "Progress";
+      readonly tenant: "in-data";
+      readonly lives: "for-good";
+      readonly isWrittenAtStart: true;
+    };
+    readonly workerShares: {
+      readonly name: "limits:";
+      readonly schema: "Share[]";
+      readonly tenant: "in-data";
+      readonly lives: "with-processes";
+    };
+    readonly slowCalls: {
+      readonly name: "slow-calls";
+      readonly schema: "SlowCalls";
+      readonly tenant: "in-data";
+      readonly lives: "with-processes";
+    };
+    readonly roster: {
+      readonly name: "sagas:roster";
+      readonly schema: "Roster";
+      readonly tenant: "none";
+      readonly lives: "with-processes";
+      readonly isWrittenAtStart: true;
+    };
+    readonly owner: {
+      readonly name: "store:owner";
+      readonly schema: "Owner";
+      readonly tenant: "none";
+      readonly lives: "for-good";
+      readonly isWrittenAtStart: true;
+    };
+    readonly history: {
+      readonly name: "store:declaration";
+      readonly schema: "History";
+      readonly tenant: "none";
+      readonly lives: "for-good";
+      readonly isWrittenAtStart: true;
+    };
+    readonly checkpoint: {
+      readonly name: "log:checkpoint";
+      readonly schema: "Checkpoint";
+      readonly tenant: "none";
+      readonly lives: "for-good";
+      readonly isWrittenAtStart: true;
+    };
+    readonly sourcePosition: {
+      readonly name: "source:position:";
+      readonly schema: "SourcePosition";
+      readonly tenant: "none";
+      readonly lives: "for-good";
+      readonly isWrittenAtStart: true;
+    };
+    readonly refill: {
+      readonly name: "tradewind:refill";
+      readonly schema: "RefillMark";
+      readonly tenant: "none";
+      readonly lives: "for-good";
+    };
+    readonly recovery: {
+      readonly name: "recovery:mark";
+      readonly schema: "Mark";
+      readonly tenant: "in-data";
+      readonly lives: "for-good";
+    };
+    readonly replacement: {
+      readonly name: "recovery:replacement";
+      readonly schema: "Replacement";
+      readonly tenant: "none";
+      readonly lives: "for-good";
+    };
+  };
+  /** Returns the kind of a level; undefined if the level belongs to a hand-written part. */
+  export function kindOfLevel(level: string): LevelKind | undefined;
+  /** Returns the SQL condition that selects the rows of `levels` with the chosen kinds. */
+  export function sqlOfKinds(isChosen: (kind: LevelKind) => boolean | undefined): string;
+}
+
+declare module 'tradewind/internal/event-store/levels/typed.ts' {
+  import type { EventStore, LevelChange } from 'tradewind/event-store/port.ts';
+  import { LEVEL_KINDS } from 'tradewind/internal/event-store/levels/kinds.ts';
+  /** A level's data as it was read. The revision of an absent level is 0. */
+  export interface Stored<Data> {
+    revision: number;
+    data: Data;
+  }
+  type Reader = Pick<EventStore, 'findLevels'>;
+  /**
+   * Reads and writes the levels of one kind. A kind with a single level takes no key. The data is not parsed, so the fields
+   * that a newer release has written pass through an older process.
+   */
+  export class TypedLevels<Data> {
+    #private;
+    readonly absent: Stored<Data>;
+    /** @param initial the data of a level that has never been written. */
+    constructor(kind: keyof typeof LEVEL_KINDS, initial: Data);
+    nameOf(key?: string): string;
+    /** Returns a level's data from a source other than the store. @param dataOf finds the data by the level's name. */
+    pick(dataOf: (name: string) => unknown, key?: string): Data;
+    read(store: Reader, key?: string): Promise<Stored<Data>>;
+    /** Reads several levels with one request, in the order of their keys. */
+    readAll(store: Reader, keys: string[]): Promise<Stored<Data>[]>;
+    list(store: Pick<EventStore, 'listLevels'>, afterKey: string, limit: number): Promise<{
+      key: string;
+      data: NonNullable<Data>;
+    }[]>;
+    /** Returns the change for an append, which conflicts unless the level still has the revision that was read. */
+    toChange(revision: number, data: Data, key?: string): LevelChange & {
+      expected: number;
+      data: Data;
+    };
+    /** @throws CodedError `stream-conflict` if the level has changed since it had this revision */
+    write(store: Pick<EventStore, 'append'>, revision: number, data: Data, key?: string): Promise<void>;
+    /** Replaces a level's data, whatever it was. */
+    replace(store: Pick<EventStore, 'findLevels' | 'append'>, data: Data, key?: string): Promise<void>;
+  }
+  export {};
 }
 
 declare module 'tradewind/internal/event-store/relay/lease.ts' {
@@ -6600,8 +7049,7 @@ declare module 'tradewind/internal/simulation/checks/limits.ts' {
 }
 
 declare module 'tradewind/internal/simulation/runtime/one-database.ts' {
-  import { SharedCommits } from 'tradewind/internal/declaration/runtime/shared-commits/shared-commits.ts';
-  import { SharedStories } from 'tradewind/internal/simulation/story/shared-stories.ts';
+  import type { SharedCommits } from 'tradewind/internal/declaration/runtime/shared-commits/shared-commits.ts';
   import type { SimulatedProcess } from 'tradewind/simulation/runtime/process.ts';
   import type { Replica } from 'tradewind/simulation/runtime/replica.ts';
   /**
@@ -6610,12 +7058,10 @@ declare module 'tradewind/internal/simulation/runtime/one-database.ts' {
    */
   export class OneDatabase {
     #private;
-    /** Set if the run is traced. */
-    readonly stories: SharedStories | undefined;
-    constructor(replicas: Replica[], isTraced: boolean);
+    constructor(replicas: Replica[]);
     /** Lists the replicas in the same process as this one, itself included. */
     togetherWith(machine: SimulatedProcess['machine']): Replica[];
-    sharedCommitsOf(process: SimulatedProcess): SharedCommits;
+    sharedCommitsOf(process: SimulatedProcess, create: () => SharedCommits): SharedCommits;
   }
 }
 
@@ -11974,12 +12420,12 @@ declare module 'tradewind/simulation/runtime/replica.ts' {
 declare module 'tradewind/simulation/runtime/simulation.ts' {
   import type { RouteMatch } from 'tradewind/chassis/http/router.ts';
   import type { Logger } from 'tradewind/chassis/logger.ts';
-  import type { Manifest, PublicRoute } from 'tradewind/internal/engine/manifest.ts';
   import type { DeliverWebhook } from 'tradewind/declaration/part.ts';
   import { SystemMemory } from 'tradewind/declaration/runtime/memory-ports.ts';
   import type { SettingValues } from 'tradewind/internal/declaration/runtime/service-ports.ts';
   import type { DeclaredService } from 'tradewind/declaration/service.ts';
   import type { System } from 'tradewind/declaration/system.ts';
+  import type { Manifest, PublicRoute } from 'tradewind/internal/engine/manifest.ts';
   import type { EventStore } from 'tradewind/event-store/port.ts';
   import type { Breach } from 'tradewind/simulation/checks/breach.ts';
   import { LimitWatch } from 'tradewind/internal/simulation/checks/limits.ts';
@@ -11988,6 +12434,7 @@ declare module 'tradewind/simulation/runtime/simulation.ts' {
   import type { Plan, Version } from 'tradewind/simulation/plan/plan.ts';
   import { type FaultTargets } from 'tradewind/simulation/plan/targets.ts';
   import { RestoreRecord } from 'tradewind/simulation/restores/restore-record.ts';
+  import { SharedStories } from 'tradewind/internal/simulation/story/shared-stories.ts';
   import { Scheduler } from 'tradewind/simulation/time/scheduler.ts';
   import type { DriverOptions, DriverRun } from 'tradewind/simulation/runtime/driver-run.ts';
   import { OneDatabase } from 'tradewind/internal/simulation/runtime/one-database.ts';
@@ -12031,6 +12478,8 @@ declare module 'tradewind/simulation/runtime/simulation.ts' {
     readonly logger: Logger;
     readonly replicas: Replica[];
     readonly oneDatabase: OneDatabase | undefined;
+    /** Set if the run is traced. */
+    readonly stories: SharedStories | undefined;
     /** The methods of user-defined ports that are not `async`, and were seen to return a promise. */
     readonly promising: Set<string>;
     /** The versions that have read each topic with each consumer group during a release, by `GROUP TOPIC`. */
