@@ -50,7 +50,7 @@ describe('simulate --against', () => {
   test('a release that leaves a message set aside fails, and the story tells which version did what', async () => {
     const bikes = path.join(import.meta.dirname, 'declared/bikes');
     const { code, out } = await tradewind(
-      `simulate ${bikes}/unprepared.ts --against ${bikes}/first.ts --from 5 --threads 1`,
+      `simulate ${bikes}/unprepared.ts --against ${bikes}/first.ts --from 2 --threads 1`,
     );
     expect(out).toMatch(/fleet gets the new version[^]*fleet is rolled back[^]*\(old\) +throws: tradewind\.fleet/);
     expect(out).toMatch(/stays (parked|a dead letter) after the release/);

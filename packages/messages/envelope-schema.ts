@@ -31,12 +31,9 @@ const knownAttributes = z.object({
     .string()
     .min(1)
     .meta({ description: 'Messages of one key keep their order. With a tenant, it is TENANT/ID.' }),
-  correlationid: z
-    .string()
-    .min(1)
-    .meta({
-      description: 'The id of its saga, or of its aggregate where there is no saga. With a tenant, it is TENANT/ID.',
-    }),
+  correlationid: z.string().min(1).meta({
+    description: 'The id of its saga, or of its aggregate where there is no saga. With a tenant, it is TENANT/ID.',
+  }),
   causationid: z.string().min(1).meta({ description: 'Id of the message or request that led to this one.' }),
   traceparent: z.string().max(64).optional().meta({ description: 'W3C trace context.' }),
   authtype: z.enum(authTypes).optional().meta({
@@ -52,13 +49,9 @@ const knownAttributes = z.object({
     description:
       "On the first event of a request with an idempotency key. It is opaque: only its service's store reads it.",
   }),
-  streamversion: z
-    .int()
-    .min(1)
-    .optional()
-    .meta({
-      description: 'Position of an event in its stream, counted from 1; absent on commands and on derived events.',
-    }),
+  streamversion: z.int().min(1).optional().meta({
+    description: 'Position of an event in its stream, counted from 1; absent on commands and on derived events.',
+  }),
   data: z.unknown().meta({ description: 'Fits the schema of its type.' }),
 });
 
