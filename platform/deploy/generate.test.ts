@@ -13,7 +13,7 @@ import { findBlocked } from '../../charts/test/find-blocked.ts';
 import { KUBERNETES, parseManifests } from '../../charts/test/helm.ts';
 import { findManifest, podOf, type Manifest } from '../../charts/test/manifest.ts';
 import { readRecipes } from '../../charts/test/recipes.ts';
-import { billing, bookingService, roomService } from '../../packages/ledger/conformance/inn.ts';
+import { billing, bookingService, roomService } from '@tradewind/ledger/conformance/inn.ts';
 import { describeWith } from '../../test/describe-with.ts';
 import { sampleSystem } from '../../test/sample-system.ts';
 import { checkNames } from './chart/names.ts';

@@ -21,9 +21,9 @@ export async function loadSystemFile(
   noteImport(path.resolve(file));
   try {
     const own = await loadSystem(file);
-    const hasRemotes = own.services.some(({ remote }) => remote);
+    const lacksPrograms = own.services.some(({ remote }) => remote && others.withoutPrograms);
     const system =
-      (withStandIns && (own.external ?? own.standIns)) || (others.withoutPrograms && hasRemotes)
+      (withStandIns && (own.external ?? own.standIns)) || lacksPrograms
         ? await (await import('./stand-ins/add.ts')).addStandIns(own, { withStandIns, ...others })
         : own;
     if (checksRoutes) (await import('@tradewind/engine/manifest.ts')).manifestOf(system);

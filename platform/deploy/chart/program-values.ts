@@ -1,8 +1,9 @@
 import type { Program } from '@tradewind/declaration/programs/program.ts';
 import { hostedProgramsOf, programWorkloadsOf, workloadNameOf } from '../programs.ts';
 import type { Project } from '../project.ts';
-import type { Values } from './workload-values.ts';
 import { toYamlBlock } from './yaml.ts';
+
+type Values = Record<string, unknown>;
 
 /** The Deployment that takes the place of the gateway and of each service, on one database. */
 const SERVE = 'serve';
