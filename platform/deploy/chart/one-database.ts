@@ -1,8 +1,8 @@
-import { oneDatabaseConfig } from '@tradewind/running-system/one-database/config.ts';
 import { upstreamSettings } from '@tradewind/declaration/programs/upstream.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { identityConfig } from '@tradewind/gateway/config.ts';
 import { KEYS_VARIABLE } from '@tradewind/privacy/keys/port.ts';
+import { oneDatabaseConfig } from '@tradewind/running-system/one-database/config.ts';
 import { serveSchema } from '@tradewind/serve/config.ts';
 import { logLayoutConfig, topicsConfig } from '@tradewind/service-runner/config.ts';
 import { z } from 'zod';
@@ -10,8 +10,7 @@ import { pathInProject, type Project } from '../project.ts';
 import { oneDatabaseWorkloadsOf, type Workload } from '../workloads.ts';
 import { callerValues } from './program-values.ts';
 import { requiredSettings } from './required-settings.ts';
-import type { Values } from './workload-values.ts';
-import { toYamlBlock } from './yaml.ts';
+import { toYamlBlock, type Values } from './yaml.ts';
 
 const SECRET = 'database';
 const POSTGRES_PORT = 5432;

@@ -1,9 +1,7 @@
 import type { Program } from '@tradewind/declaration/programs/program.ts';
 import { hostedProgramsOf, programWorkloadsOf, workloadNameOf } from '../programs.ts';
 import type { Project } from '../project.ts';
-import { toYamlBlock } from './yaml.ts';
-
-type Values = Record<string, unknown>;
+import { toYamlBlock, type Values } from './yaml.ts';
 
 /** The Deployment that takes the place of the gateway and of each service, on one database. */
 const SERVE = 'serve';

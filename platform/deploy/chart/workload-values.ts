@@ -11,8 +11,7 @@ import { pathInProject, type Project } from '../project.ts';
 import { workloadsOf, type Workload } from '../workloads.ts';
 import { callerValues } from './program-values.ts';
 import { requiredSettings } from './required-settings.ts';
-
-export type Values = Record<string, unknown>;
+import type { Values } from './yaml.ts';
 
 const KEYS_URL = 'http://console:8080/.well-known/jwks.json';
 const TOKENS = { TOKENS_ISSUER: tokenIdentity.issuer, TOKENS_AUDIENCE: tokenIdentity.audience };

@@ -1,5 +1,7 @@
 import { Document, isCollection, visit } from 'yaml';
 
+export type Values = Record<string, unknown>;
+
 const FLOW_WITHIN = 90;
 
 /** Serialises a value as YAML for Helm. A short nested list or map is written on one line. */

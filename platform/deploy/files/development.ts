@@ -1,5 +1,5 @@
-import { workloadValues, type Values } from '../chart/workload-values.ts';
-import { toYaml } from '../chart/yaml.ts';
+import { workloadValues } from '../chart/workload-values.ts';
+import { toYaml, type Values } from '../chart/yaml.ts';
 import { pathInProject, type Project } from '../project.ts';
 import { oneDatabaseWorkloadsOf, workloadsOf, type Workload } from '../workloads.ts';
 import type { GeneratedFile } from './decide.ts';

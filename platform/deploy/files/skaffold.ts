@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import type { Values } from '../chart/workload-values.ts';
-import { toYaml } from '../chart/yaml.ts';
+import { toYaml, type Values } from '../chart/yaml.ts';
 import type { SkaffoldArtifact, SkaffoldConfig, SkaffoldProfile } from '../options.ts';
 import { programWorkloadsOf } from '../programs.ts';
 import type { Project } from '../project.ts';
