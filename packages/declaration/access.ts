@@ -2,6 +2,7 @@ import type { TopicSpec } from '@tradewind/log/port.ts';
 import { PARTITIONS, topicOf, type Exchange } from '@tradewind/messages/names.ts';
 import type { Topology } from '@tradewind/tasks/port.ts';
 import type { Port } from './part.ts';
+import { expiringOf } from './retention/expires-with.ts';
 import { hasOwnQueue, type DeclaredService, type ServiceNeeds } from './service.ts';
 import { storedNameOf } from './stored-names.ts';
 
@@ -23,7 +24,11 @@ export interface ServiceAccess {
 export function accessOf(declared: DeclaredService): ServiceAccess {
   const { name, needs } = declared;
   const writes = needs.store ? [topicOf(name)] : [];
-  const reads = unique(needs.reads.map(({ service }) => topicOf(service)));
+  const reads = unique(
+    [...needs.reads, ...declared.parts.flatMap(({ folds }) => expiringOf(folds))].map(({ service }) =>
+      topicOf(service),
+    ),
+  );
   const groups = needs.groups.some((group) => group.name === name)
     ? [name]
     : needs.groups.slice(0, 1).map(() => `${name}.`);

@@ -16,12 +16,14 @@ import type { QuestionType } from '@tradewind/messages/question.ts';
 import type { Personal } from '@tradewind/privacy/personal-data.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
 import type { z } from 'zod';
-import type { SagaDirectory } from './runtime/saga-directory.ts';
-import type { ChangeSource } from './runtime/live/change-source.ts';
-import type { SharedCommits } from './runtime/shared-commits/shared-commits.ts';
 import type { PartOutline } from './outline-types.ts';
 import type { PartRecovery } from './recovery.ts';
+import type { Folds } from './retention/expires-with.ts';
+import type { Expiries } from './retention/history.ts';
 import type { Served } from './routes/served.ts';
+import type { ChangeSource } from './runtime/live/change-source.ts';
+import type { SagaDirectory } from './runtime/saga-directory.ts';
+import type { SharedCommits } from './runtime/shared-commits/shared-commits.ts';
 import type { Renamable } from './stored-names.ts';
 import type { Tenants } from './tenants/tenants.ts';
 import type { WatchCall } from './workers/limits.ts';
@@ -118,6 +120,10 @@ export interface Part<Value = unknown, Emits extends string = string> {
   needs?(contract: Contract): Needs;
   /** Returns what is allowed in the part's declaration, but probably a mistake. Each start and simulation says it. */
   warnings?(): string[];
+  /** Set for a saga or an aggregate that retention deletes. `idField` has its id. */
+  readonly expires?: { idField: string } | undefined;
+  /** For a view or a projection: its events, and what becomes of its rows when those expire. */
+  readonly folds?: Folds | undefined;
   /** Names the code of the part that a simulation cannot run, such as `the projection desk`, for its summary. */
   readonly unplayed?: string | undefined;
   /** Describes a saga, view, schedule or reaction for the console's diagrams. */
@@ -182,6 +188,9 @@ export interface PartContext {
   readonly personal?: Personal | undefined;
   /** The tenants that the service declares, if any. */
   readonly tenants?: Tenants | undefined;
+  /** The retention that the service declares, if any. Only then has it `expiries`. */
+  readonly retention?: Duration | undefined;
+  readonly expiries?: Expiries | undefined;
   /** Set by a simulation, which checks the limits of workers. */
   readonly watchCall?: WatchCall | undefined;
   /** Carries hints within this process and, on one database, to the processes that wait for them. */

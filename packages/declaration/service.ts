@@ -14,6 +14,9 @@ import type { Needs, Part, Port } from './part.ts';
 import { isPort } from './parts/port.ts';
 import { isSettings } from './parts/settings.ts';
 import type { Program } from './programs/program.ts';
+import { servicesReadBy } from './retention/expires-with.ts';
+import { HistoryExpired } from './retention/notice.ts';
+import { checkPeriod } from './retention/period.ts';
 import type { Endpoints } from './routes/endpoint.ts';
 import { checkAbandoned, orphansConfig, storedNameOf } from './stored-names.ts';
 import { checkTenants, type Tenants } from './tenants/tenants.ts';
@@ -33,6 +36,8 @@ export interface ServiceOptions {
   readonly abandoned?: readonly string[];
   /** The `tenants` of the service's system. */
   readonly tenants?: Tenants;
+  /** The `retention` of the service's system. */
+  readonly retention?: Duration;
 }
 
 /** What `remote` adds to a service: its program, and the options that all its workers have. */
@@ -68,7 +73,12 @@ type AllEventsSent<C extends Contract, P extends Part> = [Unsent<C, P>] extends 
   ? unknown
   : { 'no part of this service publishes': Unsent<C, P> };
 
-const OPTIONS: KnownOptions<ServiceOptions> = { correlatedBy: 'plain', abandoned: 'plain', tenants: 'guard' };
+const OPTIONS: KnownOptions<ServiceOptions> = {
+  correlatedBy: 'plain',
+  abandoned: 'plain',
+  tenants: 'guard',
+  retention: 'guard',
+};
 
 /**
  * Declares a service: its contract, and the parts that fulfil it. An event that no part publishes is a type error.
@@ -89,12 +99,17 @@ export function service(contract: Contract, listed: readonly Part[], options: Se
   if (repeated) refuseDeclaration(`${name} declares the ${repeated} twice`);
   checkStoredNames(contract, parts, options);
   checkTenants(name, options.tenants);
+  checkPeriod({ ...options, name });
   const ofParts = parts.map((each) => each.needs?.(contract) ?? {});
   checkHandlers(contract, ofParts);
   checkAnswers(contract, ofParts);
   checkStreams(name, ofParts);
   const personal = findPersonal(contract, ofParts, options);
-  const needs = mergeNeeds(contract, personal ? [...ofParts, erasureNeeds(contract, ofParts)] : ofParts);
+  const needs = mergeNeeds(contract, [
+    ...ofParts,
+    personal ? erasureNeeds(contract, ofParts) : {},
+    retentionNeeds(contract, parts, options),
+  ]);
   const foreign = needs.groups.find((group) => group.name !== name && !group.name.startsWith(`${name}.`));
   if (foreign) refuseDeclaration(`the consumer group ${foreign.name} of ${name} must start with "${name}."`);
   const stray = needs.queues.find((queue) => !queue.name.startsWith(`${name}.`));
@@ -144,6 +159,17 @@ function findPersonal(
 /** A service with personal data records erasures as events, if it has a store. */
 function erasureNeeds(contract: Contract, ofParts: Needs[]): Needs {
   return mergeNeeds(contract, ofParts).store ? { publishes: [SubjectErased] } : {};
+}
+
+/** With retention, a service announces what expires, and its rebuilds ask other services for what their topics have dropped. */
+function retentionNeeds(contract: Contract, parts: Part[], { retention }: ServiceOptions): Needs {
+  if (!retention) return {};
+  const others = parts.flatMap(({ folds }) => servicesReadBy(folds)).filter((each) => each !== contract.service);
+  const { store } = mergeNeeds(
+    contract,
+    parts.map((each) => each.needs?.(contract) ?? {}),
+  );
+  return { publishes: store ? [HistoryExpired] : [], calls: others.map((service) => ({ service, optional: true })) };
 }
 
 function withUsedParts(name: string, listed: readonly Part[]): Part[] {

@@ -1,9 +1,13 @@
 import { nameOf, type Contract } from '@tradewind/messages/contract.ts';
 import { checkName, findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import type { Duration } from '@tradewind/messages/duration.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import { accessOf } from './access.ts';
 import type { Objective } from './objective.ts';
 import type { Upstream } from './programs/upstream.ts';
+import { checkFolds } from './retention/check-folds.ts';
+import type { Folds } from './retention/expires-with.ts';
+import { findDoubtsOfPeriod, checkSamePeriod } from './retention/period.ts';
 import { checkPlatformRole } from './routes/roles.ts';
 import { hasOwnQueue, type DeclaredService } from './service.ts';
 import type { StandIn } from './stand-in.ts';
@@ -16,6 +20,7 @@ export interface SystemInvariant {
   readonly kind: string;
   /** The contracts of the services whose events the invariant reads. */
   readonly from: readonly Contract[];
+  readonly folds?: Folds;
   /** What is probably a mistake in the invariant's options. */
   readonly warnings?: readonly string[];
 }
@@ -32,6 +37,8 @@ export interface SystemDefinition {
   roles?: readonly string[];
   /** Gives all data to tenants, and keeps them apart. Each service needs the same option. */
   tenants?: Tenants;
+  /** How long ended sagas, closed aggregates and the log are kept, such as `90d`. Each service needs the same option. Default: for ever. */
+  retention?: Duration;
   /**
    * The role that an operator or a listener needs as well to reach all tenants, spelled as tokens spell it. Without this
    * option, a token reaches all tenants by naming none.
@@ -99,6 +106,7 @@ const OPTIONS: KnownOptions<SystemDefinition> = {
   invariants: 'guard',
   roles: 'plain',
   tenants: 'guard',
+  retention: 'guard',
   platformRole: 'guard',
   strictTables: 'guard',
   workload: 'plain',
@@ -137,6 +145,7 @@ export function system(name: string, definition: SystemDefinition): SystemDeclar
     ...reviewOptions(`the system ${name}`, definition, OPTIONS),
     ...reviewOptions(`tenants of the system ${name}`, definition.tenants, { first: 'plain' }),
     ...[objectives ?? []].flat().flatMap((each) => reviewOptions(`an objective of ${name}`, each, OBJECTIVE)),
+    ...findDoubtsOfPeriod({ ...definition, name }),
     ...[invariants, upstreams].flat().flatMap((each) => each?.warnings ?? []),
   ];
   checkPlatformRole(name, definition);
@@ -150,7 +159,10 @@ const RESERVED = ['gateway', 'console', 'brokers', 'platform', 'operator', 'ledg
  * Checks that services fit together. `manifestOf` checks their routes.
  * @throws CodedError `declaration-invalid`
  */
-export function assembleSystem(declaration: SystemDeclaration, services: readonly DeclaredService[]): System {
+export function assembleSystem(
+  declaration: Omit<System, 'services'> & SystemDeclaration,
+  services: readonly DeclaredService[],
+): System {
   const names = services.map(({ name }) => name);
   const repeated = findRepeated(names);
   if (repeated) refuseDeclaration(`${declaration.name} has two services that are called ${repeated}`);
@@ -170,7 +182,15 @@ export function assembleSystem(declaration: SystemDeclaration, services: readonl
   for (const each of services) checkPartners(each, byName, external);
   checkUpstreams(declaration, [...RESERVED, ...names, ...external.keys()]);
   checkInvariants(declaration, [...names, ...external.keys()]);
+  checkRetention(declaration, services);
   return { ...declaration, services: inStartOrder(byName) };
+}
+
+/** A stand-in keeps everything. */
+function checkRetention(declaration: Omit<System, 'services'>, all: readonly DeclaredService[]): void {
+  const services = all.filter(({ name }) => !declaration.stoodInFor?.includes(name));
+  checkSamePeriod(declaration, services);
+  if (declaration.retention) checkFolds(services, declaration.invariants?.flatMap(({ folds }) => folds ?? []) ?? []);
 }
 
 function checkStrictTables({ name, strictTables }: SystemDeclaration, services: readonly DeclaredService[]): void {

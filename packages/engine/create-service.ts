@@ -8,15 +8,15 @@ import { joinEngine } from '@tradewind/declaration/engine.ts';
 import type { CreatedPart, Part, PartContext } from '@tradewind/declaration/part.ts';
 import { isPort } from '@tradewind/declaration/parts/port.ts';
 import { isSettings } from '@tradewind/declaration/parts/settings.ts';
+import { timesOf } from '@tradewind/declaration/retention/period.ts';
 import { defaultsOf, type ServicePorts, type SettingValues } from '@tradewind/declaration/runtime/service-ports.ts';
 import { warningsIn, type DeclaredService } from '@tradewind/declaration/service.ts';
 import { pinSpread } from '@tradewind/event-store/pin-spread.ts';
-import { startPruning, type PruningSettings } from '@tradewind/event-store/pruning.ts';
+import { startPruning, pruningFor, type PruningSettings } from '@tradewind/event-store/pruning.ts';
 import { startRelay, type RelayOptions } from '@tradewind/event-store/relay/relay.ts';
 import { measureConsumers } from '@tradewind/log/metrics.ts';
 import { PartitionWatch } from '@tradewind/log/partition-watch.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
-import { readDuration } from '@tradewind/messages/duration.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import type { KnownValues } from '@tradewind/privacy/known-values.ts';
@@ -29,6 +29,7 @@ import { createDeadLetters } from './dead-letters/create.ts';
 import { createFeed } from './feed/route.ts';
 import { partsEngine } from './parts.ts';
 import type { PausableService } from './pausable-service.ts';
+import { createRetention } from './retention/create.ts';
 import { reviewRoute } from './review-route.ts';
 import { scopeRoute } from './tenants/scope-route.ts';
 import { checkStoredData } from './tenants/stored-data.ts';
@@ -58,14 +59,14 @@ export function createService(
   const wrapped = wrapPorts(declared, given, runtime, values);
   const { ofRuntime: ports, pausable } = wrapped;
   const keysKept = String(values['IDEMPOTENCY_KEYS_KEPT']);
-  const responseRetentionMs = readDuration(keysKept);
-  const pruning = responseRetentionMs === undefined ? {} : { responseRetentionMs };
+  const pruning = pruningFor(keysKept, timesOf(declared.retention));
   const parts = createPartsOn(declared, wrapped, runtime, values);
   const changes = createChangesRoute(declared.name, parts, ports.log);
   const created = [
     ...parts,
     createFeed(declared, ports.log, ports.store),
     changes,
+    createRetention(declared, ports.store, runtime),
     takeUpCommands(declared, ports, runtime),
     createDeadLetters(declared, ports, runtime),
   ];
@@ -224,6 +225,8 @@ function createPartsOn(
     openKafka: ports.openKafka,
     personal: sealing?.personal,
     tenants: declared.tenants,
+    retention: declared.retention,
+    expiries: ports.expiries,
     watchCall: ports.watchCall,
     wakeup: ports.wakeup,
     sagaDirectory: ports.sagaDirectory,

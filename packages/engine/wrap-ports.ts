@@ -8,6 +8,7 @@ import { attributePorts } from './attribution.ts';
 import { keepOwnCommands } from './commands/own-commands.ts';
 import { keepFailures } from './dead-letters/failures.ts';
 import { makePausable } from './pausable-service.ts';
+import { withHistory } from './retention/history-client.ts';
 
 /**
  * Puts on every wrapper that stands between a part and the adapter of the event store, from the inside out. So a part's
@@ -30,7 +31,7 @@ export function wrapPorts(
   // 2. Attribution names the principal in each new event and command.
   // Failures are kept beneath the sealing, which takes personal values out of their errors.
   const queues = declared.needs.handles.filter(hasOwnQueue).map(({ queue }) => queue);
-  const attributed = attributePorts(keepFailures(keeping, queues, runtime));
+  const attributed = attributePorts(keepFailures(withHistory(declared, keeping, runtime.clock), queues, runtime));
 
   // 3. Sealing encrypts personal fields on their way out, and decrypts them on their way in, if the service has any.
   const sealing = messages && createPersonalData({ contract, messages, ports: attributed, runtime, settings });

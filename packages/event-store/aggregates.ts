@@ -16,6 +16,8 @@ export interface VersionedState<State> {
    * cached.
    */
   epoch?: number;
+  /** Set if retention has deleted the stream. The state is the initial one then. */
+  hasExpired?: true;
 }
 
 interface AggregatesOptions<State, Event> {
@@ -113,7 +115,7 @@ export class Aggregates<State, Event> {
         ? await this.#options.store.load(wanted.map((stream) => this.#wanted(stream, known.get(stream))))
         : [];
     if (cache !== this.#cache || loaded.some(({ stream, version }) => version < (known.get(stream)?.version ?? 0))) {
-      // The database was restored to an earlier state, so the cached states are invalid.
+      // The database was restored to an earlier state, or a stream has expired, so the cached states are invalid.
       for (const stream of streams) this.#cache.delete(stream);
       return this.load(streams, true);
     }
@@ -187,6 +189,7 @@ export class Aggregates<State, Event> {
     const after = {
       stream: loaded.stream,
       version: loaded.version,
+      ...(loaded.hasExpired && { hasExpired: loaded.hasExpired }),
       state: fold(
         decider,
         loaded.events.map((each) => decode(each)),

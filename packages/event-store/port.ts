@@ -6,7 +6,7 @@ import { errorCatalogue } from '@tradewind/messages/errors.ts';
 export type Version = number;
 
 /** The port to one service's event store: its streams, and the effects that commit together with them. */
-export interface EventStore {
+export interface EventStore extends Partial<Removing> {
   /**
    * Appends events to streams, with effects that commit with them: all or none, in one round trip.
    * Each event then waits in the outbox for the topic of this store.
@@ -86,6 +86,25 @@ export interface EventStore {
   ping(): Promise<void>;
 
   close(): Promise<void>;
+}
+
+/** What retention needs of a store. */
+export interface Removing {
+  /** Deletes all or nothing. @throws CodedError `stream-conflict` if a stream has a later event, or one that the log still reads */
+  remove(removal: Removal): Promise<void>;
+  /** Returns those of these streams that have expired. */
+  findTombstones(streams: string[]): Promise<string[]>;
+  /** Returns the highest position that one of these events has in `readAll`, or 0. */
+  lastPositionOf(places: Removal['streams']): Promise<number>;
+}
+
+export interface Removal {
+  streams: { stream: string; version: Version }[];
+  /** Whether each later append to these streams conflicts. */
+  leavesTombstones?: boolean;
+  levels?: string[];
+  /** An event that begins a new stream in the same commit. */
+  notice?: { stream: string; event: NewEvent };
 }
 
 export interface StreamWrite {
@@ -253,6 +272,8 @@ export interface LoadedStream {
   version: Version;
   snapshot?: Snapshot;
   events: Envelope[];
+  /** Set if retention has deleted the stream, and left its tombstone. */
+  hasExpired?: true;
 }
 
 export interface Snapshot {

@@ -37,6 +37,15 @@ export const pruningConfig = {
     ),
 };
 
+/** Returns a service's settings. A log with a short retention delivers nothing again after that time. */
+export function pruningFor(keysKept: string, retention: { periodMs: number; passMs: number }): PruningSettings {
+  return {
+    responseRetentionMs: readDuration(keysKept) ?? DEFAULTS.responseRetentionMs,
+    inboxRetentionMs: Math.min(DEFAULTS.inboxRetentionMs, 2 * retention.periodMs),
+    intervalMs: Math.min(DEFAULTS.intervalMs, retention.passMs),
+  };
+}
+
 /** Deletes old inbox rows and responses at an interval. Several replicas may do so at once. */
 export function startPruning(
   { store, clock, logger }: { store: Pick<EventStore, 'prune'>; clock: Clock; logger: Logger },

@@ -5,6 +5,7 @@ import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import type { Breaches } from './breaches.ts';
 import type { CheckResult, InvariantResult } from './check-result.ts';
+import type { LedgerExpiry } from './expiry.ts';
 import type { SagaProgress } from './saga-progress.ts';
 import type { LedgerSources, StoreRow } from './sources.ts';
 import type { KeptTable, StateTable } from './tables.ts';
@@ -37,6 +38,8 @@ interface AuditDefinition<From extends readonly Contract[], Event> {
 
 export interface AuditContext extends Omit<LedgerSources, 'store' | 'stamps'> {
   readonly system: System;
+  /** Set if the system has `retention`. An audit must not judge what has expired. */
+  readonly expiry?: LedgerExpiry | undefined;
   /** Creates a table for states. Only states in tables can be spilled to disk. */
   table<State>(): StateTable<State>;
   /** Opens a table that is saved for the next check to continue from. Its name must be unique in the audit. */

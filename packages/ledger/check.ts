@@ -1,13 +1,14 @@
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
-import { findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { isViewGroup } from '@tradewind/log/view-groups.ts';
+import { findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { Acknowledgement, OpenBreach } from './acknowledgements/list.ts';
 import { BreachSieve } from './acknowledgements/sieve.ts';
 import type { Audit, AuditContext, AuditRun, Finding } from './audit.ts';
 import { Breaches } from './breaches.ts';
 import type { CheckResult, InvariantResult } from './check-result.ts';
 import { begin, type Continuing } from './continuing/begin.ts';
+import { openExpiry } from './expiry.ts';
 import { defaultSummary } from './format.ts';
 import { gatherPartner, gatherStore, gatherTopic, type Listener } from './gather.ts';
 import { acknowledged } from './general/acknowledged.ts';
@@ -60,9 +61,11 @@ export async function check(system: System, sources: LedgerSources, options: Che
     : {};
   // The margin counts twice: for data that was uncommitted at the last check, and for data too recent to judge then.
   const continuedSince = last && Math.floor(last.at - 2 * MARGIN_MS);
+  const expiry = await openExpiry(system, sources, now);
   const contextOf = (owner: string): AuditContext => ({
     ...sources,
     system,
+    expiry,
     continuedSince,
     table: () => states.table(),
     keep: (name) => states.keep(`${name} of ${owner}`),

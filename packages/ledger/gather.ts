@@ -1,3 +1,4 @@
+import { expiryIn } from '@tradewind/declaration/retention/notice.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
@@ -97,6 +98,7 @@ export async function gatherPartner(
     if (!event && listed.find(envelope)) unreadable.set(envelope.type, true);
     if (version > (versions.get(stream) ?? 0)) {
       versions.set(stream, version);
+      expiryIn(envelope)?.streams.forEach((each) => versions.set(each, 0));
       show({ type: 'event', service, envelope, event });
     }
     show({ type: 'record', service, record, event });

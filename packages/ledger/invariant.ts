@@ -5,6 +5,7 @@ import {
   type EventName,
   type FieldsOf,
 } from '@tradewind/declaration/handled-events.ts';
+import { readExpiresWith, type ExpiresWith } from '@tradewind/declaration/retention/expires-with.ts';
 import type { Contract } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
@@ -46,6 +47,8 @@ export interface InvariantDefinition<C extends Contract, State, Name extends str
   settled?(state: NoInfer<State>): boolean;
   /** Checks each key after each of its events, instead of once it has settled. All events must be of one service. */
   always?: boolean;
+  /** With `retention`: the saga or aggregate whose id is the key. Once it has expired, its key is not checked. With `never`, each is. */
+  expiresWith?: ExpiresWith | 'never';
   /** The invariant's name in reports and scripts. Default: the sentence, with hyphens. */
   name?: string;
   /** What the keys name, in the plural. Default `keys`. */
@@ -60,6 +63,7 @@ const OPTIONS: KnownOptions<InvariantDefinition<Contract, unknown, never>> = {
   holds: 'plain',
   settled: 'plain',
   always: 'guard',
+  expiresWith: 'plain',
   name: 'plain',
   of: 'plain',
 };
@@ -81,10 +85,16 @@ export function invariant<C extends Contract, State, Name extends EventName<C>>(
   const handled = handledEvents(subject, from, on);
   const services = new Set(handled.map(({ event }) => event.service));
   if (always) checkAlways(subject, services, rest.settled);
-  const fold = { ...rest, subject, says, name, of, always, handled } as KeyedFold;
+  const folds = {
+    subject,
+    events: handled.map(({ event }) => event),
+    expiresWith: readExpiresWith(subject, rest.expiresWith, rest.key),
+  };
+  const fold = { ...rest, folds, subject, says, name, of, always, handled } as KeyedFold;
   return {
     kind: 'audit',
     from: from.filter(({ service }) => services.has(service)),
+    folds,
     resumable: true,
     warnings: reviewOptions(subject, definition, OPTIONS),
     text: JSON.stringify({ ...definition, from: undefined }, (_, value: unknown) =>

@@ -1,11 +1,16 @@
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import type { EventFacts } from '@tradewind/declaration/handled-events.ts';
+import { expiringOf, findExpiredIds, type Folds } from '@tradewind/declaration/retention/expires-with.ts';
+import { expiryIn } from '@tradewind/declaration/retention/notice.ts';
+import { timesOf } from '@tradewind/declaration/retention/period.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { scopedText } from '@tradewind/messages/tenant.ts';
 import type { AuditContext, AuditRun, Finding, Handlers } from './audit.ts';
 import type { Breach } from './breaches.ts';
 import { Correlations } from './correlations.ts';
+import { noteExpired } from './expiry.ts';
 import { hashOf } from './hash.ts';
 import { findNonJson } from './json.ts';
 import { slower, type SagaProgress } from './saga-progress.ts';
@@ -23,6 +28,7 @@ export interface KeyedFold extends Pick<Finding, 'name' | 'says' | 'of'> {
   holds(state: unknown): unknown;
   settled?(state: unknown): boolean;
   always: boolean;
+  folds?: Folds;
 }
 
 interface Entry {
@@ -52,6 +58,8 @@ export class KeyedRun implements AuditRun {
   readonly #services: string[];
   /** The time of each key's newest event. Only an invariant over an external service needs it. */
   readonly #newest: StateTable<number> | undefined;
+  /** The time of each key's oldest event, and under the empty key the horizon of the external services' retention. */
+  readonly #oldest: StateTable<number> | undefined;
   #checked = 0;
 
   readonly on: Handlers = {
@@ -59,7 +67,7 @@ export class KeyedRun implements AuditRun {
       const found = this.#fold.handled.find(
         (each) => each.event.type === event?.type && each.event.service === service,
       );
-      if (!found || !event) return;
+      if (!found || !event) return this.#notePartnersHorizon(service, envelope);
       const { subject: stream, time, correlationid: id } = envelope;
       const facts = { service, type: event.type, stream, time };
       for (const own of this.#keysOf(event.data, facts, envelope.id)) {
@@ -80,6 +88,7 @@ export class KeyedRun implements AuditRun {
     this.#keyless = context.keep('keyless events');
     this.#services = fold.handled.map(({ event }) => event.service);
     const readsPartner = context.system.external?.some(({ service }) => this.#services.includes(service));
+    this.#oldest = readsPartner ? context.keep('first times') : undefined;
     this.#newest = readsPartner && !fold.always ? context.keep('times') : undefined;
   }
 
@@ -88,7 +97,9 @@ export class KeyedRun implements AuditRun {
     const breaches = this.#context.breaches();
     for (const [, { subject, detail }] of this.#keyless.entries()) breaches.add(subject, detail);
     const unsettled = always ? undefined : this.#findUnsettled();
+    const expired = await this.#findExpired();
     const sums = await this.#entries.review((entry, key) => {
+      if (expired.get(key) ?? this.#predatesPartner(key)) return { counts: {}, open: false };
       const { progress, problem } = this.#judge(entry, unsettled?.get(key));
       if (problem !== undefined && this.#awaitsPartner(key)) return { counts: { 'in-flight': 1 }, open: true };
       if (problem !== undefined) breaches.add(key, problem, identityOf(entry, problem));
@@ -98,7 +109,35 @@ export class KeyedRun implements AuditRun {
     return [{ name, says, kind: always ? 'always' : 'settled', judged, of, inFlight, waiting, breaches }];
   }
 
+  async #findExpired(): Promise<StateTable<true>> {
+    const [{ expiry }, kinds, expired] = [this.#context, expiringOf(this.#fold.folds), this.#context.table<true>()];
+    const seemsWrong = (entry: Entry) => {
+      const { progress, problem } = this.#judge(entry, undefined);
+      return progress !== 'ended' || problem !== undefined;
+    };
+    if (expiry && kinds.length > 0)
+      await noteExpired(
+        this.#entries,
+        seemsWrong,
+        (keys) => findExpiredIds(expiry.findTombstones, kinds, keys),
+        expired,
+      );
+    return expired;
+  }
+
+  #notePartnersHorizon(service: string, envelope: Envelope): void {
+    const notice = this.#oldest && expiryIn(envelope);
+    if (notice && this.#context.system.external?.some((each) => each.service === service))
+      this.#oldest?.set('', Math.max(this.#oldest.get('') ?? 0, notice.horizon.before + timesOf(undefined).youngMs));
+  }
+
+  /** Whether a key began so long ago that an external service may have dropped its events of that time. */
+  #predatesPartner(key: string): boolean {
+    return (this.#oldest?.get(key) ?? Infinity) < (this.#oldest?.get('') ?? 0);
+  }
+
   #noteTime(key: string, time: string): void {
+    this.#oldest?.set(key, Math.min(this.#oldest.get(key) ?? Infinity, Date.parse(time)));
     this.#newest?.set(key, Math.max(this.#newest.get(key) ?? 0, Date.parse(time)));
   }
 

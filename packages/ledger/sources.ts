@@ -1,5 +1,6 @@
 import type { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';
-import type { Level, StoredResponse } from '@tradewind/event-store/port.ts';
+import type { Horizon } from '@tradewind/event-store/horizon.ts';
+import type { Level, StoredResponse, Removing, EventStore } from '@tradewind/event-store/port.ts';
 import type { ExcludedRecord } from '@tradewind/log/parking/port.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
@@ -11,7 +12,7 @@ export interface LedgerSources {
   log: Pick<Log, 'read' | 'ends' | 'lag'> & Partial<Pick<Log, 'groups'>>;
   tasks: Pick<Tasks, 'depths' | 'deadLetters'> & Partial<Pick<Tasks, 'features'>>;
   /** Lists the records that the consumer groups of all services have parked or dropped. */
-  setAside(): AsyncIterable<ExcludedRecord & { group: string }>;
+  setAside(): AsyncIterable<ExcludedRecord & { group: string; eventId?: string | undefined }>;
   open<Reader>(source: OwnSource<Reader>): Reader;
   /** Returns a fingerprint of each database, which changes whenever the database may have been restored. */
   stamps?(): Promise<Record<string, string>>;
@@ -30,6 +31,12 @@ export interface StoreSource {
    * @param after leaves out the streams that have no event above this cursor's mark.
    */
   streams(prefix: string, after?: StoreCursor): AsyncIterable<{ stream: string; version: number }>;
+  /** What retention has left. */
+  expiry?: Pick<Removing, 'findTombstones'> & {
+    readHorizon(): Promise<Horizon | undefined>;
+    /** Reads the events after a position that the log has dropped. */
+    readHistory(after: number, limit: number): ReturnType<EventStore['readAll']>;
+  };
   /** Whether the store still has this event at this position. */
   has?(event: NonNullable<StoreCursor['last']>): Promise<boolean>;
 }

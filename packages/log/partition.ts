@@ -26,3 +26,10 @@ export function murmur2(bytes: Uint8Array): number {
   hash = Math.imul(hash ^ (hash >>> 13), M);
   return hash ^ (hash >>> 15);
 }
+
+/** Returns a key that lands in a partition, and that is no id. */
+export function keyOfPartition(partition: number, partitions: number): string {
+  let number = 0;
+  while (partitionForKey(`/${number}`, partitions) !== partition) number += 1;
+  return `/${number}`;
+}

@@ -49,6 +49,7 @@ async function recoverOnce(options: RecoveryOptions, startedAt: number): Promise
   const sagas = new Reconciliation(run, {
     settledBefore: mayRun ? startedAt - IN_FLIGHT_MS : Infinity,
     begunAt: Math.min(...begun),
+    expiredBefore: Math.max(0, ...all.map(({ horizon }) => horizon.before)),
     sinceOf: (service) => databases.get(service)?.since ?? -Infinity,
   });
   // Sagas are not repaired while a database has lost events that the log lacks too (`held`): a newer backup may turn

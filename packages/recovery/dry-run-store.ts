@@ -15,8 +15,10 @@ export function dryRunStore(store: EventStore & Outbox): EventStore & Outbox {
   const streams = new Map<string, Map<number, Envelope>>();
   const levels = new Map<string, Level>();
   const timers = new Map<string, Timer>();
+  const removed = new Set<string>();
   return {
     ...store,
+    remove: async (removal) => removal.streams.forEach(({ stream }) => removed.add(stream)),
     append: async (writes) => writes.map(({ expected, events }) => (expected === 'any' ? 0 : expected) + events.length),
     saveSnapshot: async () => undefined,
     async takeBack(batch) {
@@ -30,7 +32,10 @@ export function dryRunStore(store: EventStore & Outbox): EventStore & Outbox {
     },
     async findEventIds(places) {
       const stored = await store.findEventIds(places);
-      return places.map(({ stream, version }, at) => stored[at] ?? streams.get(stream)?.get(version)?.id);
+      return places.map(
+        ({ stream, version }, at) =>
+          (removed.has(stream) ? undefined : stored[at]) ?? streams.get(stream)?.get(version)?.id,
+      );
     },
     findLevels: async (names) => [
       ...(await store.findLevels(names.filter((name) => !levels.has(name)))),

@@ -101,6 +101,7 @@ export class Saga<
   readonly kind = 'saga';
   readonly name: string;
   readonly storedAs: string;
+  readonly expires: Part['expires'];
   readonly uses: readonly Part[];
   readonly definition: Draft;
   declare readonly emits?: Emits;
@@ -111,6 +112,8 @@ export class Saga<
   constructor(definition: Draft) {
     this.name = definition.title;
     this.storedAs = definition.name;
+    // Hand-written code may read the stream of a saga with a format or a subject.
+    this.expires = (definition.format ?? definition.subject) ? undefined : { idField: definition.id };
     const children = [...definition.steps.values()].flatMap((step) => (step.kind === 'child' ? [step.saga] : []));
     this.uses = [definition.subject, definition.dormant, sagaHost, ...new Set(children)].filter(
       (part) => part !== undefined,

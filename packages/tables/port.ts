@@ -43,7 +43,7 @@ export interface Progress {
   read(): Promise<StoredState | undefined>;
   /** Reads the state, and keeps all other writers of the projection waiting until the transaction ends. */
   lock(): Promise<StoredState>;
-  /** Stores the state under the next revision, with the new versions of streams. */
+  /** Stores the state under the next revision, with the new versions of streams. The version 0 deletes a stream's row. */
   save(state: ProjectionState, streams?: ReadonlyMap<string, number>): Promise<void>;
   /** Returns the last folded version of each of these streams that has one. */
   versionsOf(streams: string[]): Promise<Map<string, number>>;

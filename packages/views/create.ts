@@ -32,6 +32,7 @@ export function createView(declared: View, context: PartContext): CreatedPart<Vi
   const arrivals = new Arrivals(`${service}.${declared.storedAs}`, runtime.clock, context.wakeup ?? localWakeup());
   const running: RunningView = {
     firstTenant: firstOf(context.tenants),
+    expiries: context.expiries,
     view: declared,
     service,
     store,

@@ -1,4 +1,5 @@
 import type { DataNamed, EventFacts, FieldsOf } from '@tradewind/declaration/handled-events.ts';
+import type { ExpiresWith } from '@tradewind/declaration/retention/expires-with.ts';
 import type { Renamable } from '@tradewind/declaration/stored-names.ts';
 import type { Contract } from '@tradewind/messages/contract.ts';
 import type { z } from 'zod';
@@ -84,6 +85,8 @@ export interface ViewDefinition<
    * log. Default 1.
    */
   version?: number;
+  /** With `retention`: the saga or aggregate whose id is the key, and with which a row goes. With `never`, rows outlive their events. */
+  expiresWith?: ExpiresWith | 'never';
   /** A pure function for each event that changes a row. Other events are skipped. */
   on: { [N in Name]: HandlerOf<Schema, DataNamed<C, N>> };
 }
@@ -99,5 +102,6 @@ export interface AnyDefinition extends Renamable {
   totals?: Record<string, TotalsDefinition>;
   sql?: boolean;
   version?: number;
+  expiresWith?: ExpiresWith | 'never';
   on: Record<string, (row: never, data: never, event: ViewedEvent) => unknown>;
 }

@@ -1,4 +1,5 @@
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
+import type { Expiries } from '@tradewind/declaration/retention/history.ts';
 import type { Parking } from '@tradewind/log/parking/parking.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import type { WriterParts } from './consumer/writer.ts';
@@ -15,6 +16,7 @@ export interface RunningView extends WriterParts {
   store: ViewStore;
   catalogues: Catalogues;
   log: Log;
+  expiries?: Expiries | undefined;
   /** The view's parking lot, with the name of its consumer group. */
   parking: Parking;
   runtime: ServiceRuntime;

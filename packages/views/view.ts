@@ -37,6 +37,7 @@ const OPTIONS: KnownOptions<AnyDefinition> = {
   sql: 'plain',
   version: 'plain',
   on: 'plain',
+  expiresWith: 'guard',
   formerly: 'plain',
 };
 
@@ -84,6 +85,7 @@ export function view(name: string, definition: AnyDefinition): View {
     columns: definition.sql ? columnsOf(row, Object.keys(row.shape).filter(isPlain)) : undefined,
     totals,
     fold,
+    folds: fold.folds,
     uses: [viewSettings, viewStore, viewMetrics],
     needs: ({ service }) => ({
       reads: fold.events,

@@ -59,6 +59,11 @@ export const generalProblems: ProblemKinds = {
     title: 'The request was done before, and its answer is lost',
     help: 'Do not send it under a new key: it has had its effect. `detail` says when; read the resource for the result.',
   },
+  'id-expired': {
+    status: 410,
+    title: 'What had this id has expired',
+    help: 'Retention has deleted it. Use a new id for something new.',
+  },
   'token-missing': { status: 401, title: 'No bearer token', help: 'Send `Authorization: Bearer …`.' },
   'token-invalid': {
     status: 401,

@@ -71,6 +71,8 @@ export interface AggregateDefinition<C extends Contract, State, D, Id extends st
    * An entry is a function, or `{ value, version, acrossTenants }`.
    */
   unique?: Unique<NoInfer<State>>;
+  /** Whether the aggregate's life is over. With `retention`, it is deleted once it has been closed and unchanged for that long. */
+  closed?(state: NoInfer<State>, world: { now: number }): boolean;
 }
 
 export interface Aggregate<
@@ -96,6 +98,7 @@ const OPTIONS: KnownOptions<AggregateDefinition<Contract, unknown, unknown>> = {
   evolve: 'plain',
   snapshots: 'plain',
   unique: 'guard',
+  closed: 'guard',
   formerly: 'plain',
 };
 
@@ -118,6 +121,8 @@ export function aggregate<
   const storedAs = toStoredName('aggregate', name, definition);
   const rules = { ...definition, name, storedAs } as AggregateRules;
   checkUnique(rules);
+  if (rules.closed !== undefined && typeof rules.closed !== 'function')
+    refuseDeclaration(`closed of the aggregate ${name} must be a function of its state`);
   const commands = Object.keys(rules.decide).map(
     (type) =>
       contract.commands[type] ?? refuseDeclaration(`${name} decides ${type}, no command of ${contract.service}`),
@@ -135,6 +140,7 @@ export function aggregate<
     contract,
     rules,
     commands,
+    expires: rules.closed && { idField: rules.id },
     uses: [dispatcher],
     needs: () => ({ handles: commands, streams: storedAs }),
     warnings: () => [...doubts, ...warningsOf(contract, rules)],

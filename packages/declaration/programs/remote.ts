@@ -16,7 +16,7 @@ import { eventsPathOf, isSignature, sign, SIGNATURE_HEADER, type RemoteClient } 
 
 type RemoteOptions = ProgramOptions &
   Remote['calls'] &
-  Pick<ServiceOptions, 'tenants' | 'abandoned'> & {
+  Pick<ServiceOptions, 'tenants' | 'retention' | 'abandoned'> & {
     /** Lets the program publish events of its own: their field with the id of the thing that they are about. */
     key?: string;
   };
@@ -28,6 +28,7 @@ const OPTIONS: KnownOptions<RemoteOptions> = {
   retries: 'plain',
   key: 'plain',
   tenants: 'guard',
+  retention: 'guard',
   abandoned: 'plain',
 };
 
@@ -69,7 +70,7 @@ export function remote(contract: Contract, options: RemoteOptions = {}): Declare
     ),
     ...(key === undefined ? [] : [ownEvents(contract, program, { key, hasTenants: tenants !== undefined })]),
   ];
-  const declared = service<Contract, Part[]>(contract, parts, { tenants, abandoned });
+  const declared = service<Contract, Part[]>(contract, parts, { tenants, abandoned, retention: options.retention });
   return { ...declared, remote: { program, calls }, warnings: [...(declared.warnings ?? []), ...doubts] };
 }
 

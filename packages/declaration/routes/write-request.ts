@@ -183,6 +183,7 @@ export async function answerRefusals(request: RouteRequest, work: Promise<RouteR
     const errors =
       error instanceof ValueTaken ? [{ pointer: `/body/${error.field}`, detail: error.message }] : undefined;
     const problem = new Problem(error.code, error.message, { errors });
-    return mapErrorToProblem(problem, { [error.code]: REFUSED }, request.requestId).response;
+    return mapErrorToProblem(problem, error.code === 'id-expired' ? {} : { [error.code]: REFUSED }, request.requestId)
+      .response;
   }
 }

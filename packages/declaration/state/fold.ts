@@ -16,6 +16,7 @@ export interface AggregateRules {
   evolve: Record<string, (state: unknown, event: unknown) => unknown>;
   snapshots?: string;
   unique?: Unique<unknown>;
+  closed?(state: unknown, world: { now: number }): boolean;
 }
 
 /** Builds the fold that turns an aggregate's events into its state, and changes no state that it is given. */

@@ -16,6 +16,7 @@ import { describeUnstorable } from '@tradewind/declaration/state/warnings.ts';
 import { storedNameOf } from '@tradewind/declaration/stored-names.ts';
 import { ValueTaken } from '@tradewind/declaration/unique/rule.ts';
 import { Aggregates, type VersionedState } from '@tradewind/event-store/aggregates.ts';
+import { refuseExpired } from '@tradewind/event-store/horizon.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
@@ -102,7 +103,8 @@ export class AggregateExecutor implements Executor, RunningAggregate {
   ): Promise<Loaded> {
     try {
       const id = readStreamId(data, this.#rules.id, lineage.tenant);
-      return { id, before: uncommitted ?? (await this.#states.loadOne(this.#streamOf(id), fresh)) };
+      const before = uncommitted ?? (await this.#states.loadOne(this.#streamOf(id), fresh));
+      return before.hasExpired ? refuseExpired() : { id, before };
     } catch (refusal) {
       if (refusal instanceof Refusal) return refusal;
       throw refusal;

@@ -9,17 +9,18 @@ import { checkShown, shownSchema, toShown } from '@tradewind/declaration/routes/
 import {
   answerRefusals,
   checkAllowed,
-  type idParam,
   isAllowed,
   isOwnedBy,
   toLineage,
   WriteRequest,
   writtenSchema,
+  type idParam,
 } from '@tradewind/declaration/routes/write-request.ts';
 import { encodeWrite } from '@tradewind/declaration/routes/write-token.ts';
 import { dependOn, toLiveRoute } from '@tradewind/declaration/runtime/live/live-route.ts';
 import { STREAMS } from '@tradewind/declaration/runtime/live/protocol.ts';
 import { toShownState } from '@tradewind/declaration/state/snapshot.ts';
+import { refuseExpired } from '@tradewind/event-store/horizon.ts';
 import { IdempotentResponses, type RemakeResponse } from '@tradewind/event-store/idempotent-responses.ts';
 import type { StoredResponse } from '@tradewind/event-store/port.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
@@ -63,7 +64,8 @@ export function createStateRoute(
     problems: ['aggregate-unknown'],
     async handle({ params, caller }) {
       const id = param.read(params);
-      const { stream, version, state } = await context.use(aggregate).load(id);
+      const { stream, version, state, hasExpired } = await context.use(aggregate).load(id);
+      if (hasExpired) refuseExpired();
       dependOn(() => [stream]);
       if (version === 0 || !isOwnedBy(caller, route, { ...asRecord(state), [idField]: id })) throw unknown(name);
       if (!isAllowed(caller, route, state)) throw unknown(name);

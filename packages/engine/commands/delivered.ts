@@ -5,6 +5,7 @@ import { Decoder, type WireMessage } from '@tradewind/messages/codec.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
 import type { Lineage, Envelope } from '@tradewind/messages/envelope.ts';
 import { outcomeOfError, OutcomeError } from '@tradewind/tasks/command-handler.ts';
+import { isOld, type CausedAt } from '../retention/late-messages.ts';
 import type { WorkerCalls } from '../workers/calls.ts';
 import { LimitedCall } from '../workers/limited-call.ts';
 import type { Executor, Executors } from './executor.ts';
@@ -28,6 +29,8 @@ export interface Delivered {
   begun?: StoredReceipt | undefined;
   /** When the delivered message was sent. */
   time: string;
+  /** The time by which retention judges the message, if it is so old that its receipt may be gone. */
+  oldSince?: string | undefined;
   /** Set for a worker with limits. */
   limit: LimitedCall | undefined;
 }
@@ -44,15 +47,16 @@ export interface DispatchContext {
 export function toDelivered(
   service: DispatchContext,
   decoded: Pick<Delivered, 'command' | 'executor' | 'lineage'>,
-  envelope: Envelope & UndoAttributes,
+  envelope: Envelope & UndoAttributes & CausedAt,
 ): Delivered {
-  const { id, time, undoes, undoestype = '', undoesunless = '' } = envelope;
+  const { id, time, causedat = time, undoes, undoestype = '', undoesunless = '' } = envelope;
   // A command with a hand-written handler leaves no receipt, so its compensation counts as an ordinary command.
   const receipt =
     undoes !== undefined && service.executors.has(undoestype)
       ? { receiptId: undoes, compensation: { id, unless: undoesunless.split(' ') } }
       : { receiptId: id };
-  return withLimit(service, { ...decoded, wire: toWire(envelope), time, ...receipt });
+  const oldSince = isOld(service.context, causedat) ? causedat : undefined;
+  return withLimit(service, { ...decoded, wire: toWire(envelope), time, oldSince, ...receipt });
 }
 
 /** Describes the command that a compensation has found begun in its receipt. */

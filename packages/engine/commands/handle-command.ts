@@ -4,6 +4,7 @@ import { commitAlone } from '@tradewind/declaration/runtime/shared-commits/share
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { AggregateExecutor } from '../aggregates/executor.ts';
+import { refuseIfExpired } from '../retention/late-messages.ts';
 import { workerErrors } from '../workers/errors.ts';
 import { checkWaitIsOver } from '../workers/retries.ts';
 import type { Slots } from '../workers/slots.ts';
@@ -40,7 +41,8 @@ export async function handleCommand(
 ): Promise<void> {
   const handle = () => handleInTurn(service, delivered, queue);
   const { executor, compensation } = delivered;
-  if (executor instanceof AggregateExecutor && !compensation) return handleWithOthers(service, executor, delivered);
+  if (executor instanceof AggregateExecutor && !compensation && !delivered.oldSince)
+    return handleWithOthers(service, executor, delivered);
   if (!executor.actsOutside) return handle();
   if ((await service.slots.take(envelope, handle)) === 'handled') return;
   // The first copy may only be waiting for a limit, so this one is no sign of a slow call. It stays in the queue.
@@ -87,14 +89,14 @@ async function handleInTurn(service: Service, delivered: Delivered, queue: strin
 async function withReceipt(
   service: Service,
   delivered: Delivered,
-  mayBeNew = !delivered.compensation && !delivered.limit,
+  mayBeNew = !(delivered.compensation ?? delivered.limit ?? delivered.oldSince),
 ): Promise<UnfinishedCommand | undefined> {
-  const { context, receipts, early } = service;
+  const { context, early } = service;
   try {
     if (early) delivered.begun = await early.settleFor(delivered);
     const assumed = mayBeNew ? (delivered.begun ?? NO_RECEIPT) : undefined;
     const result = await retryOnConflict(context.runtime, async (again) =>
-      attempt(service, delivered, assumed && !again ? assumed : await receipts.find(delivered.receiptId), again),
+      attempt(service, delivered, assumed && !again ? assumed : await findReceipt(service, delivered), again),
     );
     return result === 'already-handled' ? undefined : result;
   } finally {
@@ -103,6 +105,13 @@ async function withReceipt(
     // An early beginning that was recorded during this attempt must not let a later delivery skip the receipt.
     if (!delivered.compensation) early?.forget(delivered.receiptId);
   }
+}
+
+/** Retention deletes receipts, so a command from before its horizon that has none may be a repeat. */
+async function findReceipt({ context, receipts }: Service, { receiptId, oldSince }: Delivered): Promise<StoredReceipt> {
+  const stored = await receipts.find(receiptId);
+  if (oldSince && stored.revision === 0) await refuseIfExpired(context, oldSince);
+  return stored;
 }
 
 /**
@@ -135,7 +144,7 @@ async function execute(
   stored: StoredReceipt,
   reloads: boolean,
 ): Promise<UnfinishedCommand | undefined> {
-  const { command, executor, lineage, limit, executed, receiptId } = delivered;
+  const { command, executor, lineage, limit, executed } = delivered;
   if (executor instanceof AggregateExecutor) {
     // 3. Load the aggregate's state: from the cache, or from the store after a conflict.
     const loaded = await executor.loadFor(command, { lineage, fresh: reloads });
@@ -148,7 +157,7 @@ async function execute(
   if (backoff && !executed) checkWaitIsOver(backoff, service.context.runtime.clock.now());
   // After a wait the receipt is read again, since a compensation may have come, with nothing to undo.
   if (limit && !executed && (await limit.admit(stored.receipt)) === 'waited')
-    return attempt(service, delivered, await service.receipts.find(receiptId), reloads);
+    return attempt(service, delivered, await findReceipt(service, delivered), reloads);
   // A call is noted in the receipt before it begins. For a repeated command that note conflicts, so no call is made.
   const called = await callWorker(service, delivered, stored, reloads);
   return void (await commit(service, toExecutedStep(service, delivered, called.stored, called.execution)));

@@ -11,6 +11,7 @@ import type { CommandType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import { tenantField } from '@tradewind/messages/tenant.ts';
+import { isOld, hasExpired, type CausedAt } from '../retention/late-messages.ts';
 import { findOverruled, sinceOf } from './changed-reading.ts';
 import { reportLostCauses } from './lost-causes.ts';
 
@@ -29,7 +30,8 @@ export function createReaction(
   const handle = async (envelope: Envelope): Promise<void> => {
     const { id, time, correlationid, traceparent, tenant } = envelope;
     const made = toData(decoder.check(envelope).data, { time });
-    if (made === undefined) return;
+    // A recovery may publish an old event again. Each reaction had read it before the horizon passed it.
+    if (made === undefined || (isOld(context, time) && (await hasExpired(context, time)))) return;
     const address = {
       id: `${group}:${id}`,
       correlationid,
@@ -40,9 +42,9 @@ export function createReaction(
     // The command of a reaction's own worker carries the event, whose newest version `writeOld` might not be able to.
     const isNewest = worker !== undefined && envelope.type === wireType(event.definition);
     const sent = isNewest ? { ...command, definition: { ...command.definition, writeOld: undefined } } : command;
-    await context.tasks.publish([
-      commandTask(context, sent as CommandType, checkMadeData(command, made, [event]), address),
-    ]);
+    const task = commandTask(context, sent as CommandType, checkMadeData(command, made, [event]), address);
+    const age: CausedAt = context.retention ? { causedat: time } : {};
+    await context.tasks.publish([{ ...task, envelope: { ...task.envelope, ...age } }]);
   };
   const wants = (record: LogRecord) => isSince(record, since);
   const consumer = createEventConsumer(context, { group, events: [event], wants, handle });

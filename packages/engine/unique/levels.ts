@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { fieldOf, keyAcrossTenants } from '@tradewind/declaration/unique/keys.ts';
 import type { ByField } from '@tradewind/declaration/unique/rule.ts';
 import { TypedLevels, type Stored } from '@tradewind/event-store/levels/typed.ts';
-import type { LevelChange } from '@tradewind/event-store/port.ts';
+import type { LevelChange, EventStore } from '@tradewind/event-store/port.ts';
 import { withoutFields } from './stored-values.ts';
 
 /** The digests of the values that an aggregate has at a version, by each rule that has seen that version. */
@@ -90,4 +90,13 @@ export function duplicatesIn(readings: Reading[]): Duplicate[] {
       byDigest.set(digest, { field: fieldOf(key), streams: [...(byDigest.get(digest)?.streams ?? []), stream].sort() });
     }
   return [...byDigest.values()].filter(({ streams }) => streams.length > 1);
+}
+
+/** Returns the names of the levels that reserve the values of a stream, and of no other. */
+export async function listUniqueLevels(store: Pick<EventStore, 'findLevels'>, stream: string): Promise<string[]> {
+  const { data: holding } = await holdingLevels.read(store, stream);
+  const digests = holding.rules.flatMap((each) => Object.values(each.digests));
+  const reservations = await reservationLevels.readAll(store, digests);
+  const own = digests.filter((_, at) => reservations[at]?.data.streams.every((each) => each === stream));
+  return [holdingLevels.nameOf(stream), ...own.map((digest) => reservationLevels.nameOf(digest))];
 }

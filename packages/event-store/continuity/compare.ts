@@ -2,13 +2,14 @@ import { mapInBatches } from '@tradewind/chassis/map-in-batches.ts';
 import { logErrors, type Log, type LogRecord, type PartitionEnds } from '@tradewind/log/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { sourceOf, topicOf } from '@tradewind/messages/names.ts';
+import { horizonLevel } from '../horizon.ts';
 import type { EventStore } from '../port.ts';
 import type { Checkpoint, Mark } from './checkpoint.ts';
 
 /** A service's store, and the log that has its topic. */
 export interface StoreAndLog {
   service: string;
-  store: Pick<EventStore, 'findEventIds'>;
+  store: Pick<EventStore, 'findEventIds'> & Partial<Pick<EventStore, 'findLevels'>>;
   log: Pick<Log, 'ends' | 'read'>;
 }
 
@@ -85,7 +86,11 @@ export async function findMissing(
   const ids = await store.findEventIds(
     events.map((each) => ({ stream: each.subject, version: each.streamversion ?? 0 })),
   );
-  const missing = events.find(({ id }, at) => ids[at] !== id);
+  const absent = events.filter(({ id }, at) => ids[at] !== id);
+  // A late duplicate in the log may be of an event that has expired.
+  const { before = 0 } =
+    absent.length > 0 && store.findLevels ? (await horizonLevel.read({ findLevels: store.findLevels })).data : {};
+  const missing = absent.find(({ time }) => !(Date.parse(time) < before));
   if (!missing) return undefined;
   const detail = `the database lacks the event ${missing.id}, version ${missing.streamversion} of ${missing.subject}`;
   return { type: 'store-behind-log', detail };

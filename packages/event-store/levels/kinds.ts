@@ -8,7 +8,7 @@ export interface LevelKind {
   tenant: 'none' | 'in-key' | 'in-data';
   /**
    * How long the level is needed: for good, as long as its command can come again, as long as its stream exists, or while
-   * the processes run that wrote it. Nothing deletes a level yet.
+   * the processes run that wrote it.
    */
   lives: 'for-good' | 'with-command' | 'with-stream' | 'with-processes';
   /** Set if a service writes the level merely by starting. A move does not count such a level as data. */
@@ -51,6 +51,16 @@ export const LEVEL_KINDS = {
     schema: 'SourcePosition',
     tenant: 'none',
     lives: 'for-good',
+    isWrittenAtStart: true,
+  },
+  // A level with the prefix `store:deleted:` keeps the processes of releases up to 0.5.0 from writing.
+  horizon: { name: 'store:deleted:expiry', schema: 'Horizon', tenant: 'none', lives: 'for-good' },
+  retentionProgress: { name: 'retention:progress', schema: 'RetentionProgress', tenant: 'in-data', lives: 'for-good' },
+  retentionLease: {
+    name: 'retention:lease',
+    schema: 'Lease',
+    tenant: 'none',
+    lives: 'with-processes',
     isWrittenAtStart: true,
   },
   refill: { name: 'tradewind:refill', schema: 'RefillMark', tenant: 'none', lives: 'for-good' },

@@ -104,6 +104,8 @@ function copy(writes: StreamWrite[], effects: AppendEffects): CopiedAppend {
 function check(durable: DurableState, { writes, inbox, answers }: CopiedAppend): void {
   if (inbox && durable.inbox.has(inbox)) throw storeErrors.error('already-handled');
   if (answers.some(({ scope, key }) => findResponse(durable, scope, key))) throw storeErrors.error('key-used');
+  if (writes.some(({ stream, events }) => events.length > 0 && durable.tombstones.has(stream)))
+    throw storeErrors.error('stream-conflict', 'a stream of this append has expired');
   const conflicts = writes.filter(({ stream, expected }) => expected !== 'any' && expected !== durable.version(stream));
   if (conflicts.length > 0)
     throw storeErrors.error(

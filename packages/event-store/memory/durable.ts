@@ -23,6 +23,7 @@ export class DurableState {
   readonly responses = new Map<string, StoredResponse>();
   readonly timers = new Map<string, Timer>();
   readonly levels = new Map<string, Level>();
+  readonly tombstones = new Set<string>();
   readonly snapshots = new Map<string, Snapshot>();
   /** The rows of the outbox by id, in order. An event gets a row only if `relayPosition` moved past it unpublished. */
   readonly outbox = { log: new Map<number, StoredEvent>(), tasks: new Map<number, { row: OutboxRow; at: number }>() };

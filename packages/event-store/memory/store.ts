@@ -5,10 +5,11 @@ import type { EventStore, LoadedStream, OutgoingTask, StreamRead, Version } from
 import { storableJson } from '../storable.ts';
 import { append, checkAppend, findResponse } from './append.ts';
 import { compareNames } from './compare-names.ts';
-import { DurableState } from './durable.ts';
 import { deepFreeze } from './deep-freeze.ts';
+import { DurableState } from './durable.ts';
 import { listLevels } from './levels.ts';
 import { memoryOutbox } from './outbox.ts';
+import { memoryRemoval } from './removal.ts';
 import { takeBack } from './take-back.ts';
 import { countTimers } from './timers.ts';
 
@@ -42,7 +43,10 @@ export function memoryEventStore(options: MemoryEventStoreOptions): EventStore &
       takeBack(durable, batch, clock.now());
       if (batch.tasks?.length) wakeup?.wake(outboxChannel(name, 'tasks'));
     },
-    load: async (wanted) => wanted.map((each) => load(durable, each)),
+    load: async (wanted) =>
+      wanted.map((each) =>
+        durable.tombstones.has(each.stream) ? { ...load(durable, each), hasExpired: true } : load(durable, each),
+      ),
     findEventIds: async (places) => places.map(({ stream, version }) => durable.streams.get(stream)?.[version - 1]?.id),
     async saveSnapshot(stream, snapshot) {
       const kept = durable.snapshots.get(stream);
@@ -67,6 +71,7 @@ export function memoryEventStore(options: MemoryEventStoreOptions): EventStore &
       for (const [id, timer] of durable.timers) if (timer.dueAt > latest) durable.timers.set(id, { ...timer, dueAt });
     },
     ...listing(durable),
+    ...memoryRemoval(durable, clock, () => wakeup?.wake(outboxChannel(name, 'log'))),
     ...memoryOutbox(durable, clock, topic),
     async prune(before) {
       for (const [message, at] of durable.inbox) if (at < before.inbox) durable.inbox.delete(message);

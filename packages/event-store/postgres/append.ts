@@ -158,7 +158,8 @@ export class Appender implements JointStore {
       return await this.#retryShort(group, sent.results);
     } catch (error) {
       const reason = toStoreError(error);
-      if (group.length === 1 || !storeErrors.is(reason, 'event-invalid')) return group.map(() => failed(reason));
+      const isFaultOfOne = storeErrors.is(reason, 'event-invalid') || storeErrors.is(reason, 'stream-conflict');
+      if (group.length === 1 || !isFaultOfOne) return group.map(() => failed(reason));
       return this.#sendSeparately(group);
     }
   }

@@ -49,7 +49,7 @@ export interface Database {
  * Session settings. Commits are durable whatever the database's default. Index
  * scans are forced, since each plan is made once, before there are statistics, and must not be remade for each array
  * parameter. The `tradewind.*` settings tell SQL code that this release, unlike earlier ones, updates levels together
- * with events, has a relay that can track its progress by a position instead of outbox rows, and reads a log that a store holds.
+ * with events, has a relay that can track its progress by a position instead of outbox rows, reads a log that a store holds, and tells deleted data from lost.
  */
 const SETTINGS = {
   synchronous_commit: 'on',
@@ -61,6 +61,7 @@ const SETTINGS = {
   'tradewind.keeps_levels': 'on',
   'tradewind.knows_position': 'on',
   'tradewind.knows_log': 'on',
+  'tradewind.knows_deletion': 'on',
 };
 
 const UNPINNED = { 'tradewind.events_table': '' };

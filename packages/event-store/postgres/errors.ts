@@ -20,8 +20,11 @@ const TRANSIENT: ReadonlySet<string | undefined> = new Set([...CONFLICTS, CHECK_
  */
 const TABLE_REPLACED = 'TW001';
 
+/** The SQLSTATE of an append to a stream that has expired, and of the expiry of a stream that was appended to. */
+const EXPIRY_CONFLICT = 'TW010';
+
 /** SQLSTATEs that appends get in normal operation, after which the connection stays open. */
-export const EXPECTED_SQLSTATES = [...INVALID_CLASSES, ...CONFLICTS];
+export const EXPECTED_SQLSTATES = [...INVALID_CLASSES, ...CONFLICTS, EXPIRY_CONFLICT];
 
 /** Whether the server aborted the statement in favour of another one. */
 export function isTransientConflict(error: unknown): boolean {
@@ -34,6 +37,7 @@ export function toStoreError(error: unknown): CodedError {
   const detail = error instanceof Error ? error.message : String(error);
   const isReplaced = sqlstate(error) === TABLE_REPLACED || (error instanceof PreconditionFailed && detail === REPLACED);
   if (isReplaced) return storeErrors.error('store-unchecked', detail, { cause: error });
+  if (sqlstate(error) === EXPIRY_CONFLICT) return storeErrors.error('stream-conflict', detail, { cause: error });
   const invalid = INVALID_CLASSES.includes(sqlstate(error)?.slice(0, 2) ?? '');
   return storeErrors.error(invalid ? 'event-invalid' : 'store-unavailable', detail, { cause: error });
 }

@@ -12,7 +12,8 @@ const LOAD = {
   text: `
     select w.k::int - 1 as k, coalesce(h.version, 0) as head, n.version as snapshot_version,
       case when e.version is null or e.version = n.version + 1 then n.state end as state,
-      e.version, e.envelope
+      e.version, e.envelope,
+      case when h.version is null then (select true from tombstones where digest = tombstone_of(w.stream)) end as has_expired
     from unnest($1::text[], $2::int[], $3::text[]) with ordinality as w(stream, after, schema, k)
     left join lateral (select version from events where stream = w.stream order by version desc limit 1) h on true
     left join snapshots n on n.stream = w.stream and n.schema = w.schema
@@ -76,6 +77,7 @@ const READ_UP_TO = {
 interface LoadRow {
   k: number;
   head: number;
+  has_expired: true | null;
   snapshot_version: number | null;
   state: unknown;
   version: number | null;
@@ -98,6 +100,7 @@ export async function loadStreams(database: Database, wanted: StreamRead[]): Pro
 
 function addRow(row: LoadRow, into: LoadedStream, schema: string): void {
   into.version = row.head;
+  if (row.has_expired) into.hasExpired = true;
   if (row.snapshot_version !== null && !into.snapshot)
     into.snapshot = { version: row.snapshot_version, schema, state: row.state };
   if (row.version !== null) into.events.push(withStreamPosition(row.envelope, into.stream, row.version));

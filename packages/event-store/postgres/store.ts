@@ -24,6 +24,7 @@ import { postgresOutbox } from './outbox.ts';
 import { hasPendingWork, pendingWorkOfStore, timersChannel } from './pending-work.ts';
 import { pruneTable } from './prune.ts';
 import { findEventIds, listLevels, listStreams, readAll, saveSnapshot } from './read.ts';
+import { postgresRemoval } from './removal.ts';
 import { PostgresResponses } from './responses.ts';
 import { shareReads } from './shared-reads.ts';
 import { takeBack } from './take-back.ts';
@@ -171,6 +172,7 @@ function createStore(
       if (leadership.leads(lane)) notices.relay.noteScan(outboxChannel(name, lane), rows);
       return rows;
     },
+    ...postgresRemoval(database, () => committed('log')),
     ...upkeep(database, responses),
     ping: () => health.check(database),
     async close() {

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { isAggregate } from '@tradewind/declaration/parts/aggregate.ts';
+import { timesOf } from '@tradewind/declaration/retention/period.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { ruleIdOf } from '@tradewind/declaration/unique/rule.ts';
 import { partitionName } from '@tradewind/views/store/port.ts';
@@ -31,7 +32,7 @@ export interface Beginning {
   next: Checkpoint;
 }
 
-/** Decides whether a check can go on from the one in the file. If not, it empties the file. */
+/** Decides whether a check can go on from the one in the file. If not, it empties the file, which so loses what has expired too. */
 export async function begin(
   { system, audits, file }: { system: System; audits: Audit[]; file: StateFile },
   sources: LedgerSources,
@@ -42,7 +43,9 @@ export async function begin(
   const last = readCheckpoint(file);
   const why =
     findUnresumable(audits) ??
-    (last && (findChange(last, fresh, fullEveryMs) ?? (await findGoneBack(system, last, sources))));
+    (last &&
+      (findChange(last, fresh, Math.min(fullEveryMs, timesOf(system.retention).periodMs / 4)) ??
+        (await findGoneBack(system, last, sources))));
   if (!last || why) {
     file.reset();
     return { reading: { kind: 'full', why: why ?? 'the state file has no check to go on from' }, next: fresh };

@@ -3,7 +3,7 @@ import type { AuditContext, AuditRun, Finding, Handlers } from '../audit.ts';
 import type { Breach, Breaches } from '../breaches.ts';
 import type { Counts, KeptTable, StateTable } from '../tables.ts';
 import { findGaps } from './gap-free.ts';
-import { hashOfEvent, type StreamState, type Streams } from './streams.ts';
+import { hashOfEvent, noteLogged, type StreamState, type Streams } from './streams.ts';
 
 /** What the ledger needs of a record to compare it with its event. */
 interface Logged {
@@ -39,6 +39,7 @@ export class LogHoldsEvents implements AuditRun {
     record: ({ service, record }) => {
       const { subject: stream, streamversion: version } = record.envelope;
       if (version === undefined) return; // The relay derived this message from a stored event.
+      if (this.#context.expiry?.mayBeGone(record.envelope)) return;
       const logged = { service, stream, version, hash: hashOfEvent(record.envelope), at: record.at };
       if (!this.#match(logged, record)) this.#unmatched.set(placeOf(record), logged);
     },
@@ -103,7 +104,7 @@ export class LogHoldsEvents implements AuditRun {
     if (version <= stream.logged || stream.ahead?.[version]) stream.repeated = (stream.repeated ?? 0) + 1;
     else {
       stream.loggedHash = (stream.loggedHash + hash) | 0;
-      const skipped = advance(stream, version);
+      const skipped = noteLogged(stream, version);
       if (skipped) {
         const at = typeof place === 'string' ? place : placeOf(place);
         const detail = `version ${version} came into the log at ${at} before version ${skipped}`;
@@ -113,17 +114,6 @@ export class LogHoldsEvents implements AuditRun {
     this.#streams.set(service, name, stream);
     return true;
   }
-}
-
-/** Notes that the log has a version for the first time. @returns the version just before it, if the log lacks that. */
-function advance(stream: StreamState, version: number): number | undefined {
-  if (version === stream.logged + 1) {
-    stream.logged = version;
-    while (stream.ahead?.[stream.logged + 1]) stream.logged += 1;
-    return undefined;
-  }
-  (stream.ahead ??= {})[version] = true;
-  return stream.ahead[version - 1] ? undefined : version - 1;
 }
 
 function toFindings({ streams = 0, events = 0, inFlight = 0 }: Counts, gaps: Breaches, breaches: Breaches): Finding[] {

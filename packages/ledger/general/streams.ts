@@ -1,5 +1,6 @@
 import { CommandAnswered } from '@tradewind/declaration/commands/engine-events.ts';
 import { PartAdded } from '@tradewind/declaration/reactions/part-added.ts';
+import { expiryIn, HistoryExpired } from '@tradewind/declaration/retention/notice.ts';
 import { Decoder, parseWireType } from '@tradewind/messages/codec.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
@@ -56,7 +57,9 @@ export class Streams {
       if (!event && !isOfEngine(envelope) && this.#isLoaded(service, envelope))
         (stream.unknown ??= this.#describeUnknown(service, envelope)).count += 1;
       stream.version = Math.max(stream.version, version);
-      stream.hash = (stream.hash + hashOfEvent(envelope)) | 0;
+      if (this.#context.expiry?.mayBeGone(envelope)) noteLogged(stream, version);
+      else stream.hash = (stream.hash + hashOfEvent(envelope)) | 0;
+      this.#forgetExpired(service, envelope);
       this.set(service, envelope.subject, stream);
     },
   };
@@ -65,6 +68,12 @@ export class Streams {
     this.#context = context;
     for (const { name, needs } of context.system.services)
       if (needs.store) this.#byService.set(name, context.keep(`streams of ${name}`));
+  }
+
+  /** An earlier check may have read a stream that has expired since, and a worker's stream may begin again. */
+  #forgetExpired(service: string, envelope: Envelope): void {
+    for (const name of expiryIn(envelope)?.streams ?? [])
+      if (this.get(service, name)) this.set(service, name, emptyStream());
   }
 
   /**
@@ -125,6 +134,7 @@ const engineEvents = new Decoder<EventType>([
   CommandAnswered,
   SubjectErased,
   PartAdded,
+  HistoryExpired,
   ...Object.values(engine.events),
   ...Object.values(scheduleEvents.events),
 ]);
@@ -141,4 +151,15 @@ function emptyStream(): StreamState {
 /** Hashes an event with its place in its stream. */
 export function hashOfEvent({ id, type, data, streamversion = 0 }: Envelope): number {
   return hashOf(data, Math.imul(hashOf(id, hashOf(streamversion)) ^ hashOf(type), 0x01000193));
+}
+
+/** Notes that the log has a version for the first time. @returns the version just before it, if the log lacks that. */
+export function noteLogged(stream: StreamState, version: number): number | undefined {
+  if (version === stream.logged + 1) {
+    stream.logged = version;
+    while (stream.ahead?.[stream.logged + 1]) stream.logged += 1;
+    return undefined;
+  }
+  (stream.ahead ??= {})[version] = true;
+  return stream.ahead[version - 1] ? undefined : version - 1;
 }

@@ -16,7 +16,8 @@ export function memorySources({ services }: System, memory: SystemMemory, clock:
     async *setAside() {
       for (const { name } of services)
         for (const [group, { records }] of memory.of(name).lot.groups)
-          yield* [...records.values()].map(({ topic, partition, offset, key, state }) => ({
+          yield* [...records.values()].map(({ topic, partition, offset, key, state, envelope }) => ({
+            eventId: envelope.id,
             group,
             topic,
             partition,

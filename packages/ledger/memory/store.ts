@@ -1,8 +1,10 @@
+import { horizonLevel } from '@tradewind/event-store/horizon.ts';
 import type { DurableState } from '@tradewind/event-store/memory/durable.ts';
 import type { StoreProgress, StoreRow, StoreSource } from '../sources.ts';
 
 /** Reads an in-memory store. Each read lists its rows synchronously, and so is a consistent snapshot. */
 export function memoryStore(kept: DurableState): StoreSource {
+  const horizon = () => horizonLevel.pick((name) => kept.levels.get(name)?.data);
   return {
     async *read(levels = [], progress) {
       const newest = kept.events.at(-1);
@@ -14,6 +16,12 @@ export function memoryStore(kept: DurableState): StoreSource {
       const all = after ? new Set(kept.eventsAfter(after.mark).map(({ event }) => event.subject)) : kept.streams.keys();
       const names = [...all].filter((stream) => stream.startsWith(prefix));
       yield* names.map((stream) => ({ stream, version: kept.version(stream) }));
+    },
+    expiry: {
+      readHorizon: async () => horizon(),
+      readHistory: async (after, limit) =>
+        kept.eventsAfter(after, limit).filter(({ position }) => position <= horizon().position),
+      findTombstones: async (streams) => streams.filter((stream) => kept.tombstones.has(stream)),
     },
     has: async ({ position, id }) => kept.events.some((each) => each.position === position && each.event.id === id),
   };

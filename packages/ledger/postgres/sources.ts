@@ -6,8 +6,10 @@ import type { LedgerSources } from '../sources.ts';
 import { standardSnapshot } from './snapshot.ts';
 import { postgresStore } from './store.ts';
 
+/** The id is found in the text, since PostgreSQL parses no JSON with a NUL in it, which a parked record may have. */
 const selectSetAside = (url: string) => `
-  select group_name as "group", topic, partition, record_offset::float8 as offset, key, state
+  select group_name as "group", topic, partition, record_offset::float8 as offset, key, state,
+    substring(envelope::text from '"id":"([^"]*)"') as "eventId"
   from ${schemaNamed(url, 'parking')}.records order by group_name, record_id`;
 /**
  * The query for a fingerprint that changes whenever the database may have been restored from a backup: when its server

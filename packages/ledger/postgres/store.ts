@@ -1,4 +1,7 @@
+import { horizonLevel, type Horizon } from '@tradewind/event-store/horizon.ts';
 import type { Level } from '@tradewind/event-store/port.ts';
+import { withStreamPosition } from '@tradewind/event-store/postgres/read.ts';
+import { FIND_TOMBSTONES } from '@tradewind/event-store/postgres/removal.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { StoreCursor, StoreProgress, StoreRow, StoreSource } from '../sources.ts';
 import { findHighWaterMark } from './high-water-mark.ts';
@@ -30,6 +33,11 @@ const STREAMS_AFTER = `
   with later as materialized (select stream, version from events where position > $2)
   select stream, max(version) as version from later where stream ^@ $1 group by stream`;
 
+const HORIZON = `select data from levels where name = '${horizonLevel.nameOf()}'`;
+const HISTORY = `
+  select e.position::float8 as position, stream, version, envelope from events e
+  where e.position > $1 and e.position <= ((${HORIZON}) ->> 'position')::bigint order by e.position limit $2`;
+
 /** The most events above the high-water mark that a cursor lists. */
 const MAX_AHEAD = 100_000;
 
@@ -57,11 +65,30 @@ export function postgresStore(url: string): StoreSource {
       standardSnapshot(url, (from) =>
         after ? from.rows(STREAMS_AFTER, [prefix, after.mark]) : from.rows(STREAMS, [prefix]),
       ),
+    expiry: expiryOf(url),
     async has({ position, id }) {
       for await (const row of standardSnapshot(url, (from) => from.rows<{ id: string }>(EVENT_ID, [position])))
         return row.id === id;
       return false;
     },
+  };
+}
+
+function expiryOf(url: string): StoreSource['expiry'] {
+  const ask = async <Row extends object>(query: string, ...values: unknown[]) => {
+    const rows: Row[] = [];
+    for await (const row of standardSnapshot(url, (from) => from.rows<Row>(query, values))) rows.push(row);
+    return rows;
+  };
+  return {
+    readHorizon: async () => (await ask<{ data: Horizon }>(HORIZON))[0]?.data,
+    readHistory: async (after, limit) =>
+      (await ask<EventRow>(HISTORY, after, limit)).map(({ position, envelope, stream, version }) => ({
+        position,
+        event: withStreamPosition(envelope, stream, version),
+      })),
+    findTombstones: async (streams) =>
+      (await ask<{ stream: string }>(FIND_TOMBSTONES.text, streams)).map(({ stream }) => stream),
   };
 }
 

@@ -100,8 +100,9 @@ class PostgresPositions implements Pick<Log, 'ends' | 'lag' | 'groups' | 'seek' 
   };
 
   readonly truncate: Log['truncate'] = async (topic, partition, before) => {
-    const { database, topics } = this.#parts;
-    if ((await this.#readEnds(topic)).some(({ store }) => store !== null))
+    const { database, topics, stores } = this.#parts;
+    const [held] = await this.noteEnds(topic);
+    if (held && before > (await stores.cutOf(held.store, partition)))
       throw logErrors.error('log-forbidden', `the records of ${topic} are the events of its store, and stay`);
     const values = [await topics.partitionId({ topic, partition }), before, TRUNCATE_BATCH_SIZE];
     for (let done = false; !done;) done = (await database.rows(TRUNCATE, values))[0]?.[0] !== false;

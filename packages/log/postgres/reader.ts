@@ -3,7 +3,7 @@ import type { FetchResult, TopicPartition, PartitionRead } from '../group/store.
 import { decodeMessages } from '../message.ts';
 import type { LogRecord, Message } from '../port.ts';
 import type { LogDatabase } from './database.ts';
-import type { Stores } from './stores.ts';
+import { CUTS, type Stores } from './stores.ts';
 import type { TopicCache } from './topics.ts';
 
 /**
@@ -11,7 +11,13 @@ import type { TopicCache } from './topics.ts';
  * Messages are joined to one JSON text, which is cheaper than a row for each. `$4` limits the stored bytes for each partition, but
  * one record always comes.
  */
-const selectPages = ({ sizes, size, records, id }: Record<'sizes' | 'size' | 'records' | 'id', string>) => `
+const selectPages = ({
+  sizes,
+  size,
+  records,
+  id,
+  from = 'wanted.from_offset',
+}: Record<'sizes' | 'size' | 'records' | 'id', string> & { from?: string }) => `
   select wanted.n, page.first, page.taken_at, page.messages
   from unnest($1::int[], $2::bigint[], $3::int[]) with ordinality as wanted (id, from_offset, most, n)
   cross join lateral (
@@ -20,7 +26,7 @@ const selectPages = ({ sizes, size, records, id }: Record<'sizes' | 'size' | 're
       select record_offset, sum(size) over (order by record_offset rows unbounded preceding) - size as before
       from (
         select record_offset, ${size} as size from ${sizes}
-        where ${id} = wanted.id and record_offset >= wanted.from_offset
+        where ${id} = wanted.id and record_offset >= ${from}
         order by record_offset limit wanted.most) as next_ones
     ) as measured
     where before < $4) as reach
@@ -28,7 +34,7 @@ const selectPages = ({ sizes, size, records, id }: Record<'sizes' | 'size' | 're
     select min(record_offset) as first, string_agg(taken_at::text, ',') as taken_at, string_agg(message, ',') as messages
     from (
       select record_offset, taken_at, message from ${records}
-      where ${id} = wanted.id and record_offset between wanted.from_offset and reach.last
+      where ${id} = wanted.id and record_offset between ${from} and reach.last
       order by record_offset) as record) as page
   where page.first is not null`;
 
@@ -41,7 +47,13 @@ const FETCH = {
 };
 const FETCH_FROM_STORE = {
   name: 'store-fetch',
-  text: selectPages({ sizes: 'log_records', size: 'size', records: 'log_records', id: 'partition' }),
+  text: selectPages({
+    sizes: 'log_records',
+    size: 'size',
+    records: 'log_records',
+    id: 'partition',
+    from: `greatest(wanted.from_offset, (${CUTS} ->> wanted.id)::bigint)`,
+  }),
 };
 
 const MAX_FETCH_BYTES = 8_000_000;

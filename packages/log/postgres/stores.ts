@@ -13,6 +13,10 @@ const FIRST_SINCE = {
   text: 'select record_offset from log_records where partition = $1 and taken_at >= $2 order by record_offset limit 1',
 };
 
+/** The SQL for the offsets at which retention has cut a store's topic, as a JSON array. Below them, its records have holes. */
+export const CUTS = `(select data -> 'firsts' from levels where name = 'store:deleted:expiry')`;
+const CUT = { name: 'store-cut', text: `select ${CUTS} ->> $1::int` };
+
 /** A partition as the log's own tables have it. `next` is out of date if a store holds the partition. */
 interface KnownEnd {
   partition: number;
@@ -59,6 +63,11 @@ export class Stores {
   async firstSince(store: string, partition: number, time: number): Promise<number | undefined> {
     const [row] = await this.database(store).rows(FIRST_SINCE, [partition, Math.floor(time)]);
     return row && Number(row[0]);
+  }
+
+  /** Returns the offset below which a store shows no records. */
+  async cutOf(store: string, partition: number): Promise<number> {
+    return Number((await this.database(store).rows(CUT, [partition]))[0]?.[0] ?? 0);
   }
 
   async close(): Promise<void> {

@@ -1,5 +1,6 @@
 import type { Implied } from '@tradewind/declaration/recovery.ts';
 import { beginRecovery } from '@tradewind/event-store/continuity/recovery.ts';
+import { horizonLevel } from '@tradewind/event-store/horizon.ts';
 import { recoveredResponse } from '@tradewind/event-store/key-digest.ts';
 import type { RecoveredBatch } from '@tradewind/event-store/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
@@ -7,6 +8,7 @@ import { topicOf } from '@tradewind/messages/names.ts';
 import { markLevel, type Mark } from '../mark.ts';
 import type { DatabaseReport, Loss } from '../report.ts';
 import type { Run, StoringService } from '../run.ts';
+import { redoExpiries } from './expiries.ts';
 import { askParts, mergeImplied } from './implied.ts';
 import { describeDebt, Levels } from './levels.ts';
 import { addLostWrites, describeLostWrites } from './lost-writes.ts';
@@ -31,6 +33,8 @@ interface Damage {
 export class DatabaseRecovery {
   /** False if a dry run has stopped at its limit. */
   complete = true;
+  /** How far retention had come, if the database has all that the log has dropped for it. */
+  horizon = horizonLevel.absent.data;
   readonly recovered = { events: 0, levels: 0, inbox: 0, answers: 0, tasks: 0 };
   readonly #run: Run;
   readonly #service: StoringService;
@@ -60,7 +64,8 @@ export class DatabaseRecovery {
     const { underway, reported } = this.#stored.data;
     this.#run.findings.recall(reported);
     this.#since = underway ? underway.since : await findNewestTime(store);
-    const partitions = await openTopic(this.#service);
+    if (this.#service.declared.retention) this.horizon = await redoExpiries(this.#run, this.#service);
+    const partitions = await openTopic(this.#service, this.horizon.before);
     const total = partitions.reduce((sum, { ends }) => sum + ends.next - ends.first, 0);
     do {
       this.#run.checkSignal();
@@ -219,7 +224,7 @@ export class DatabaseRecovery {
   async #nameCuts(partitions: PartitionReader[], acceptedUntil: number): Promise<boolean> {
     let isCut = false;
     const from = this.#since === undefined ? 'from before' : `between ${toTime(this.#since)} and`;
-    for (const partition of partitions.filter(({ ends }) => ends.first > 0)) {
+    for (const partition of partitions.filter(({ ends }) => ends.first > (this.horizon.firsts[ends.partition] ?? 0))) {
       const beginsAt = await partition.beginsAt();
       if (beginsAt === undefined || beginsAt <= Math.max(this.#since ?? 0, acceptedUntil)) continue;
       const detail = `The log has dropped its first ${partition.ends.first} records. Events ${from} ${toTime(beginsAt)} may be lost.`;

@@ -15,9 +15,12 @@ export class PartitionReader {
   readonly ends: PartitionEnds;
   readonly #log: Log;
   readonly #service: string;
+  readonly #expiredBefore: number;
   #next: number;
 
-  constructor(log: Log, service: string, ends: PartitionEnds) {
+  /** @param expiredBefore leaves out older events, which a store lacks only if they have expired. */
+  constructor(log: Log, service: string, ends: PartitionEnds, expiredBefore = 0) {
+    this.#expiredBefore = expiredBefore;
     this.#log = log;
     this.#service = service;
     this.ends = ends;
@@ -38,7 +41,11 @@ export class PartitionReader {
     if (!this.hasMore || this.events.length > PAGE / 2) return;
     const page = await this.#read(this.#next, Math.min(PAGE, this.ends.next - this.#next));
     this.#next = (page.at(-1)?.offset ?? this.ends.next) + 1;
-    this.events.push(...page.map(({ envelope }) => envelope).filter((event) => isEventOf(this.#service, event)));
+    this.events.push(
+      ...page
+        .map(({ envelope }) => envelope)
+        .filter((event) => isEventOf(this.#service, event) && !(Date.parse(event.time) < this.#expiredBefore)),
+    );
   }
 
   /**
@@ -63,10 +70,10 @@ export class PartitionReader {
 }
 
 /** Opens the partitions of a service's topic. A topic that is lost has none. */
-export async function openTopic({ name, ports }: OpenService): Promise<PartitionReader[]> {
+export async function openTopic({ name, ports }: OpenService, expiredBefore = 0): Promise<PartitionReader[]> {
   const log = ports.log ?? refuseDeclaration(`the recovery needs the log of ${name}`);
   try {
-    return (await log.ends(topicOf(name))).map((ends) => new PartitionReader(log, name, ends));
+    return (await log.ends(topicOf(name))).map((ends) => new PartitionReader(log, name, ends, expiredBefore));
   } catch (error) {
     if (logErrors.is(error, 'topic-unknown')) return [];
     throw error;

@@ -141,7 +141,11 @@ export class SagaKind {
   async findAbsent(ids: string[]): Promise<Set<string>> {
     const places = [...new Set(ids)].map((id) => ({ id, stream: this.streamOf(id), version: 1 }));
     const found = places.length > 0 ? await this.service.store.findEventIds(places) : [];
-    return new Set(places.filter((_, at) => found[at] === undefined).map(({ id }) => id));
+    const missing = places.filter((_, at) => found[at] === undefined);
+    const { declared, store } = this.service;
+    // An open aggregate keeps the answers to a saga that has expired.
+    const expired = new Set(declared.retention && (await store.findTombstones?.(missing.map(({ stream }) => stream))));
+    return new Set(missing.filter(({ stream }) => !expired.has(stream)).map(({ id }) => id));
   }
 
   async load(id: string): Promise<LoadedSaga> {

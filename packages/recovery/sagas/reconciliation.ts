@@ -32,6 +32,8 @@ export interface Times {
   begunAt: number;
   /** Returns the time to which a service's database was restored: that of its newest event before the recovery. */
   sinceOf(service: string): number;
+  /** The latest horizon of retention in any service. */
+  expiredBefore?: number;
 }
 
 /** Compares all sagas with what their participants have done, after the stores were brought up to date from the log. */
@@ -161,7 +163,8 @@ export class Reconciliation {
     if (id === undefined || (time >= startedAt && this.#run.dryRun)) return;
     if (envelope.streamversion === 1 && envelope.causationid === RECOVERY && time >= this.#times.begunAt)
       kind.lost(id, 'saga', LOST_DETAIL);
-    this.#checkAnswer(investigation, id, envelope);
+    // A restore may bring back a saga whose answers another service has let expire.
+    if (time >= (this.#times.expiredBefore ?? 0)) this.#checkAnswer(investigation, id, envelope);
   }
 
   #checkAnswer(investigation: Investigation, id: string, envelope: Envelope): void {

@@ -1,5 +1,6 @@
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { Part } from '@tradewind/declaration/part.ts';
+import { Refusal } from '@tradewind/messages/decider.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 import type { Delivery, DeliveryOutcome } from '@tradewind/tasks/port.ts';
 import { sagaErrors } from '../errors.ts';
@@ -42,7 +43,8 @@ export function startsConsumer(sagas: readonly Saga[]): Part<undefined, never> {
  * rolling deployment must not use up its attempts.
  */
 function settle(error: unknown): DeliveryOutcome {
-  if (error instanceof Problem) return { type: 'dead', reason: `${error.code}: ${error.message}` };
+  if (error instanceof Problem || error instanceof Refusal)
+    return { type: 'dead', reason: `${error.code}: ${error.message}` };
   if (error instanceof CodedError && (error.canRetry || error.code === 'message-from-the-future'))
     return { type: 'retry', reason: error.message, uncounted: true };
   throw error;

@@ -11,11 +11,12 @@ import {
   idParam,
   isVisible,
   toLineage,
-  type WriteRequest,
   writtenSchema,
+  type WriteRequest,
 } from '@tradewind/declaration/routes/write-request.ts';
 import { dependOn, toLiveRoute } from '@tradewind/declaration/runtime/live/live-route.ts';
 import { STREAMS } from '@tradewind/declaration/runtime/live/protocol.ts';
+import { refuseExpired } from '@tradewind/event-store/horizon.ts';
 import { withoutConversions } from '@tradewind/messages/conversions.ts';
 import { scopedId } from '@tradewind/messages/tenant.ts';
 import { z } from 'zod';
@@ -107,7 +108,8 @@ export function createProgressRoute(context: PartContext, sagas: Sagas, route: R
     problems: ['saga-unknown'],
     async handle({ params, caller, tenant }) {
       const id = param.read(params);
-      const { stream, state } = await sagas.loadVersioned(scopedId(tenant, id));
+      const { stream, state, hasExpired } = await sagas.loadVersioned(scopedId(tenant, id));
+      if (hasExpired) refuseExpired();
       dependOn(() => [stream]);
       checkVisible(sagas, state, caller, route);
       const body = {

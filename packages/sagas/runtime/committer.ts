@@ -3,6 +3,7 @@ import type { PartContext } from '@tradewind/declaration/part.ts';
 import { Draft, type Step } from '@tradewind/declaration/runtime/shared-commits/draft.ts';
 import { commitAlone } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
 import type { Aggregates, VersionedState } from '@tradewind/event-store/aggregates.ts';
+import { refuseExpired } from '@tradewind/event-store/horizon.ts';
 import type { AppendEffects, StoredResponse } from '@tradewind/event-store/port.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import { needsInbox } from '../domain/duplicates.ts';
@@ -75,7 +76,7 @@ export class Committer {
     const attempt = async (fresh: boolean): Promise<void> => {
       const guess = fresh ? undefined : guessState(states, stream, handling);
       const before = await (guess ?? states.loadOne(stream, true));
-      handling.check?.(before.state);
+      if (!admits(handling, before)) return;
       const { change, inbox } = await decide(before, fresh);
       const { write, timers, after } = change;
       const response = handling.respond?.({ stream, version: after.version });
@@ -133,4 +134,11 @@ export class Committer {
       return { change, inbox: inbox && needsInbox(input, before.state, isOwnAnswer) ? inbox : undefined };
     };
   }
+}
+
+/** A saga that has expired refuses a request, and ignores a late message. @throws what `check` throws */
+function admits({ check }: Handling, { state, hasExpired }: VersionedState<SagaState>): boolean {
+  if (hasExpired && check) refuseExpired();
+  check?.(state);
+  return !hasExpired;
 }

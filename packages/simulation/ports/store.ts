@@ -1,5 +1,5 @@
 import type { OutboxLane, Outbox } from '@tradewind/event-store/outbox.ts';
-import type { AppendEffects, EventStore, StreamWrite } from '@tradewind/event-store/port.ts';
+import type { AppendEffects, EventStore, StreamWrite, Removing } from '@tradewind/event-store/port.ts';
 import { PLANTED_BUG } from '../faults/poison-records.ts';
 import { createPortCaller } from '../runtime/port-call.ts';
 import { portOperations } from '../runtime/port-operation.ts';
@@ -14,6 +14,8 @@ const operationsOn = (name: string) =>
     reading: [
       'load',
       'findEventIds',
+      'findTombstones',
+      'lastPositionOf',
       'findLevels',
       'listLevels',
       'findResponse',
@@ -30,6 +32,7 @@ const operationsOn = (name: string) =>
     changing: [
       'append',
       'takeBack',
+      'remove',
       'rescheduleTimersAfter',
       'saveSnapshot',
       'prune',
@@ -56,7 +59,7 @@ export function faultyStore(
     name,
     process,
   );
-  const faulty = faultyMethods(callPort, told, operations, {
+  const faulty = faultyMethods(callPort, told as typeof told & Removing, operations, {
     append: describeAppend,
     load: (wanted) => wanted.map(({ stream }) => stream).join(' '),
     findLevels: (names) => names.join(' '),

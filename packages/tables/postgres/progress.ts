@@ -45,12 +45,14 @@ export function postgresProgress(ask: Ask, schema: string, projection: string): 
     },
     save: (state, streams = new Map()) =>
       run(
-        `with saved as (update ${schema}.states set revision = revision + 1, state = $2 where projection = $1)
-        insert into ${schema}.streams select $1, * from unnest($3::text[], $4::int[])
+        `with saved as (update ${schema}.states set revision = revision + 1, state = $2 where projection = $1),
+           expired as (delete from ${schema}.streams where projection = $1 and stream = any($5))
+        insert into ${schema}.streams select $1, * from unnest($3::text[], $4::int[]) as s(stream, version) where version > 0
         on conflict (projection, stream) do update set version = excluded.version`,
         state,
         [...streams.keys()],
         [...streams.values()],
+        [...streams.keys()].filter((stream) => streams.get(stream) === 0),
       ),
     async versionsOf(streams) {
       const text = `select stream, version from ${schema}.streams where projection = $1 and stream = any($2)`;

@@ -31,6 +31,7 @@ export function createProjection(projection: Projection, context: PartContext): 
   const events = projection.handlers.map(({ event }) => event);
   const running: RunningProjection | undefined = store && {
     projection,
+    expiries: context.expiries,
     effects: new Effects(projection, context.tenants),
     store,
     log,

@@ -25,6 +25,12 @@ interface Filling<Db> {
    * personal fields, which are then in clear in the tables and in their backups.
    */
   erase?(db: NoInfer<Db>, id: string): PromiseLike<unknown>;
+  /**
+   * With `retention`: how the rows of a saga or an aggregate go, by its `SERVICE.NAME`. `key` is the field with its id, by which a
+   * rebuild skips the events that have outlived it. With `never`, rows outlive their events.
+   */
+  expiresWith?:
+    Record<`${string}.${string}`, { key: string; remove(db: NoInfer<Db>, id: string): PromiseLike<unknown> }> | 'never';
 }
 
 export interface ProjectionDefinition<Db, C extends Contract, Name extends string> extends Filling<Db> {

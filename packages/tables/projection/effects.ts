@@ -1,4 +1,7 @@
+import { toStreamId } from '@tradewind/declaration/commands/stream-id.ts';
+import { expiringOf, idsExpiredBy } from '@tradewind/declaration/retention/expires-with.ts';
 import { firstOf, type Tenants } from '@tradewind/declaration/tenants/tenants.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import { Decoder, wireType } from '@tradewind/messages/codec.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { PersonalField } from '@tradewind/messages/personal.ts';
@@ -49,7 +52,7 @@ export class Effects {
     const mayRead = this.#projection.definition.erase !== undefined;
     if (mayRead && isErasure(envelope)) return { type: 'erasure', subject: erasureSchema.parse(envelope.data).subject };
     const found = this.#decoder.find(envelope);
-    if (!found) return { type: 'none' };
+    if (!found) return this.#expiryOf(envelope);
     const { service, type, definition } = found.event;
     const { data } = this.#decoder.decode(mayRead ? envelope : this.#personal.blank(envelope));
     // The marks of the current version also cover a value that an earlier version has stored in clear.
@@ -74,6 +77,31 @@ export class Effects {
     for (const field of new Set(values.map((each) => each.field)))
       withhold(current.data, field.path, () => this.#refuseField(`${field.name} of ${service}.${type}`));
     return { type: 'event', subjects: [], toCall: () => call(current.data) };
+  }
+
+  /** Returns the scoped id that a handled event has in a field. An event that cannot be decoded has none, and fails when it is folded. */
+  idIn(envelope: Envelope, field: string): string | undefined {
+    try {
+      return (
+        this.#decoder.find(envelope) &&
+        toStreamId(envelope.tenant, asRecord(this.#decoder.decode(envelope).data)[field])
+      );
+    } catch {
+      return undefined;
+    }
+  }
+
+  #expiryOf(envelope: Envelope): Effect {
+    const {
+      folds,
+      definition: { expiresWith },
+    } = this.#projection;
+    const due = expiringOf(folds).flatMap((kind) => idsExpiredBy(envelope, kind).map((id) => ({ ...kind, id })));
+    if (due.length === 0 || typeof expiresWith !== 'object') return { type: 'none' };
+    const run = async (db: unknown) => {
+      for (const { service, name, id } of due) await expiresWith[`${service}.${name}`]?.remove(db, unscopedId(id));
+    };
+    return { type: 'event', subjects: [], toCall: () => ({ tenant: envelope.tenant ?? firstOf(this.#tenants), run }) };
   }
 
   /** Returns the call of `erase` for a person. */

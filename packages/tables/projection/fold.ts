@@ -1,6 +1,6 @@
 import type { LogRecord } from '@tradewind/log/port.ts';
 import { parkingKey } from '@tradewind/views/consumer/fold-or-park.ts';
-import { streamVersionOf } from '@tradewind/views/fold/changes.ts';
+import { streamVersionOf, streamsExpiredBy } from '@tradewind/views/fold/changes.ts';
 import { tableErrors } from '../errors.ts';
 import type { Progress, TableStore, TableTransaction } from '../port.ts';
 import type { Projection } from './definition.ts';
@@ -63,6 +63,7 @@ async function withoutRepeats(progress: Progress, events: readonly Event[]) {
     const { stream, version } = placeOf(event);
     if (version <= (streams.get(stream) ?? known.get(stream) ?? 0)) continue;
     streams.set(stream, version);
+    for (const expired of streamsExpiredBy(event)) streams.set(expired, 0);
     fresh.push(event);
   }
   return { fresh, streams };

@@ -10,7 +10,8 @@ import { viewErrors } from '@tradewind/views/errors.ts';
 import { readByTime } from '@tradewind/views/rebuild/read-by-time.ts';
 import type { Position } from '@tradewind/views/store/port.ts';
 import { adoptTables } from './adopt-tables.ts';
-import { findCut, readEnds } from './log-ends.ts';
+import { findLoss, withHistoryOf } from './expiry.ts';
+import { readEnds } from './log-ends.ts';
 import { advance, askRebuild, countBehind, positionIn, type StoredState } from './state.ts';
 import { ProjectionWriter, redrive, type RunningProjection } from './writer.ts';
 
@@ -99,8 +100,8 @@ export class Follower {
   }
 
   #adopt(): Promise<string[]> {
-    const { projection, log, runtime } = this.#running;
-    return adoptTables(this.#running, runtime.clock.now(), async () => !(await findCut(log, projection.topics)));
+    const { runtime } = this.#running;
+    return adoptTables(this.#running, runtime.clock.now(), async () => !(await findLoss(this.#running)));
   }
 
   async #warnOfGaps(newTables: string[]): Promise<void> {
@@ -159,9 +160,7 @@ export class Follower {
     if (writer.stored.state.phase.type === 'emptying') await writer.empty(ends);
     if (this.#leavesToRival(writer.stored, ends) || !isBehind()) return writer.stored;
     if (writer.stored.revision !== this.#known) await parking.refresh();
-    const { positions } = writer.stored.state;
-    const ranges = ends.map((end) => ({ ...end, from: Math.max(end.first, positionIn(positions, end)), to: end.next }));
-    for await (const records of readByTime(log, ranges, BATCH_SIZE)) {
+    for await (const records of this.#read(writer.stored, ends)) {
       if (this.#stopping.signal.aborted) return writer.stored;
       await this.#inSpans(records, () => writer.take(records));
     }
@@ -173,14 +172,24 @@ export class Follower {
     return writer.stored;
   }
 
+  #read(
+    { state: { positions, phase } }: StoredState,
+    ends: (Position & { first: number })[],
+  ): AsyncIterable<LogRecord[]> {
+    const { log, expiries } = this.#running;
+    const ranges = ends.map((end) => ({ ...end, from: Math.max(end.first, positionIn(positions, end)), to: end.next }));
+    const batches = readByTime(log, ranges, BATCH_SIZE);
+    return expiries && phase.type === 'filling' ? withHistoryOf(this.#running, expiries, batches) : batches;
+  }
+
   /** Says whether this process may write. It takes the tables from another version or projection when that is due. */
   async #takeTurn(writer: ProjectionWriter, isBehind: boolean): Promise<boolean> {
-    const { projection, log, runtime } = this.#running;
+    const { projection, runtime } = this.#running;
     const { version, tables } = writer.stored.state;
     const isOwner = projection.definition.fills.every((each) => tables.includes(each));
     if (isOwner && version === projection.version) return true;
     if (version >= projection.version && !this.#hasStalled(writer.stored, isBehind)) return false;
-    const cut = await findCut(log, projection.topics);
+    const cut = await findLoss(this.#running);
     if (cut) {
       if (cut !== this.#cut)
         runtime.logger.warn(

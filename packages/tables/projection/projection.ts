@@ -1,5 +1,6 @@
 import { engine } from '@tradewind/declaration/engine.ts';
 import { handledEvents, type EventName } from '@tradewind/declaration/handled-events.ts';
+import { expiringOf, readExpiresWith, type Folds } from '@tradewind/declaration/retention/expires-with.ts';
 import { nameOf, type Contract } from '@tradewind/messages/contract.ts';
 import { checkName, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { topicsOfEvents } from '@tradewind/messages/names.ts';
@@ -17,6 +18,7 @@ const OPTIONS: KnownOptions<AnyDefinition> = {
   version: 'plain',
   on: 'plain',
   erase: 'guard',
+  expiresWith: 'guard',
 };
 
 /**
@@ -36,13 +38,15 @@ export function projection(name: string, definition: AnyDefinition): Projection 
   const { from, into, fills, on, erase, version = 1 } = definition;
   const handlers = handledEvents(subject, from, on);
   const reads = handlers.map(({ event }) => event);
+  const folds = { subject, events: reads, expiresWith: readRemovals(subject, definition) };
   const declared: Projection = {
     kind: 'projection',
     name,
     version,
     definition,
     handlers,
-    topics: topicsOfEvents(reads),
+    folds,
+    topics: topicsOfEvents([...reads, ...expiringOf(folds)]),
     uses: [viewSettings, viewMetrics, into],
     needs: ({ service }) => ({
       reads,
@@ -65,6 +69,15 @@ export function projection(name: string, definition: AnyDefinition): Projection 
     create: (context) => engine().createProjection(declared, context),
   };
   return declared;
+}
+
+function readRemovals(subject: string, { expiresWith = {} }: AnyDefinition): Folds['expiresWith'] {
+  if (expiresWith === 'never') return expiresWith;
+  return Object.entries(expiresWith).flatMap(([kind, each]) => {
+    if (typeof each?.key !== 'string' || typeof each.remove !== 'function')
+      refuseDeclaration(`expiresWith of ${subject} must be 'never', or { 'SERVICE.NAME': { key, remove(db, id) } }`);
+    return expiringOf({ expiresWith: readExpiresWith(subject, kind, each.key) });
+  });
 }
 
 function findFaultOfTables({ into, fills, erase }: AnyDefinition): string | undefined {

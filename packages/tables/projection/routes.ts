@@ -7,7 +7,8 @@ import { neverRebuilt, type RebuildState } from '@tradewind/views/rebuild/state.
 import { rebuildSchema, statusSchema, viewSchema } from '@tradewind/views/rebuild/view-routes.ts';
 import type { z } from 'zod';
 import type { Projection } from './definition.ts';
-import { findCut, readEnds } from './log-ends.ts';
+import { findLoss } from './expiry.ts';
+import { readEnds } from './log-ends.ts';
 import { askRebuild, countBehind, type ProjectionState } from './state.ts';
 import { commitChange, type RunningProjection } from './writer.ts';
 
@@ -95,10 +96,10 @@ export function toRebuildState(stored: ProjectionState | undefined): RebuildStat
 }
 
 async function requestRebuild(running: RunningProjection, { from, acceptDifferences }: z.infer<typeof rebuildQuery>) {
-  const { projection, log, runtime } = running;
+  const { projection, runtime } = running;
   if (from === 'retired')
     throw rebuildErrors.error('nothing-retired', 'a projection is rebuilt in place, and keeps no earlier rows');
-  const cut = await findCut(log, projection.topics);
+  const cut = await findLoss(running);
   if (cut && acceptDifferences !== 'true') throw new Problem('log-incomplete', cut);
   const stored = await commitChange(running, async (state) => {
     const goesOn = state.phase.type !== 'whole' && state.version === projection.version && from === 'candidate';
@@ -116,7 +117,7 @@ async function describe(running: RunningProjection | undefined) {
   if (parked > 0)
     rebuild.error = { code: 'events-parked', detail: `The tables lack parked events: ${parked}. See \`parked list\`.` };
   const ends = await readEnds(log, projection.topics);
-  const cut = state.version !== projection.version && (await findCut(log, projection.topics));
+  const cut = state.version !== projection.version && (await findLoss(running));
   if (cut) rebuild.error = { code: 'log-incomplete', detail: cut };
   const rows = await store.transact('read', (transaction) =>
     store.contentsIn(transaction).count(projection.definition.fills),

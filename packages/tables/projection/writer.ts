@@ -1,4 +1,5 @@
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
+import { isHistory, type Expiries } from '@tradewind/declaration/retention/history.ts';
 import type { Parking } from '@tradewind/log/parking/parking.ts';
 import { isOutage } from '@tradewind/log/parking/redelivery.ts';
 import type { Log, LogRecord } from '@tradewind/log/port.ts';
@@ -11,6 +12,7 @@ import { advance, emptied, positionIn, type ProjectionState, type StoredState } 
 /** A projection in one process. */
 export interface RunningProjection extends Folding {
   log: Log;
+  expiries?: Expiries | undefined;
   parking: Parking;
   runtime: ServiceRuntime;
   onFolded(folded: Folded): void;
@@ -75,6 +77,8 @@ export class ProjectionWriter {
   async take(records: LogRecord[]): Promise<void> {
     const [first] = records;
     if (!first) return;
+    // An event of the history has no place in the log from which it could be redriven, so it is never parked.
+    if (isHistory(first)) return this.#fold(records);
     if (this.#running.parking.canHandleAll(records)) {
       try {
         return await this.#fold(records);
@@ -129,7 +133,9 @@ export class ProjectionWriter {
   }
 
   #past(state: ProjectionState, records: LogRecord[]): ProjectionState {
-    const reached = records.map(({ topic, partition, offset }) => ({ topic, partition, next: offset + 1 }));
+    const reached = records
+      .filter((record) => !isHistory(record))
+      .map(({ topic, partition, offset }) => ({ topic, partition, next: offset + 1 }));
     return advance(state, reached, this.#running.runtime.clock.now());
   }
 }

@@ -1,9 +1,10 @@
 import type { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
+import { isHistory } from '@tradewind/declaration/retention/history.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
 import type { Personal } from '@tradewind/privacy/personal-data.ts';
 import type { View } from '../declared-view.ts';
 import { viewErrors } from '../errors.ts';
-import { foldIntents, intentOf, type Folded, type Intent, type Known } from '../fold/changes.ts';
+import { foldIntents, intentOf, keysOfIntent, type Folded, type Intent, type Known } from '../fold/changes.ts';
 import { allTermsOf } from '../indexes/entries.ts';
 import { totalChangesOf } from '../indexes/totals.ts';
 import { partitionName, type Changes, type Position, type Target, type ViewStore } from '../store/port.ts';
@@ -146,7 +147,10 @@ export class GenerationWriter {
   }
 
   async #commitFolded({ records, wanted }: Batch, before: Known, folded: Folded): Promise<boolean> {
-    const reached = records.slice(0, folded.count).map((record) => ({ ...record, next: record.offset + 1 }));
+    const reached = records
+      .slice(0, folded.count)
+      .filter((record) => !isHistory(record))
+      .map((record) => ({ ...record, next: record.offset + 1 }));
     if (!(await this.#commit(reached, folded))) return false;
     this.#memory?.keep(wanted, before, folded);
     this.#parts.onFolded?.(folded);
@@ -186,7 +190,7 @@ function join(one: Known, other: Known): Known {
 
 function namesOf(intents: (Intent | undefined)[]): Names {
   return {
-    keys: [...new Set(intents.flatMap((each) => each?.step?.key ?? []))],
-    streams: [...new Set(intents.flatMap((each) => each?.stream ?? []))],
+    keys: [...new Set(intents.flatMap(keysOfIntent))],
+    streams: [...new Set(intents.flatMap((each) => (each ? [each.stream, ...(each.expired?.streams ?? [])] : [])))],
   };
 }

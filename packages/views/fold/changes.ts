@@ -1,5 +1,9 @@
+import { expiringOf, idsExpiredBy } from '@tradewind/declaration/retention/expires-with.ts';
+import { expiryIn } from '@tradewind/declaration/retention/notice.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
+import { tenantOf, unscopedId } from '@tradewind/messages/tenant.ts';
 import type { Fold, Step } from './fold.ts';
+import { scopedKey } from './scope.ts';
 import { storableName } from './terms.ts';
 
 /** The change that a log record implies for a view, worked out before any row is loaded. */
@@ -9,6 +13,8 @@ export interface Intent {
   version: number;
   /** The event's effect on its row; undefined if the view skips the event. */
   step: Step | undefined;
+  /** For a notice of retention: the rows to delete, and the streams whose versions to forget. */
+  expired?: { keys: string[]; streams: string[] };
 }
 
 /** The loaded rows by scoped key, and the last folded version of each stream. Anything missing here does not exist. */
@@ -48,8 +54,19 @@ export function streamOf(topic: string, stream: string, tenant: string | undefin
  * @returns undefined if nothing is to be remembered of the record
  */
 export function intentOf(fold: Fold, { topic, envelope }: Pick<LogRecord, 'topic' | 'envelope'>): Intent | undefined {
+  const streams = streamsExpiredBy({ topic, envelope });
+  if (streams.length > 0) {
+    const ids = expiringOf(fold.folds).flatMap((kind) => idsExpiredBy(envelope, kind));
+    const keys = ids.map((id) => scopedKey(tenantOf(id), unscopedId(id)));
+    return { ...streamVersionOf({ topic, envelope }), step: undefined, expired: { keys, streams } };
+  }
   const step = stepOrFailure(fold, envelope);
   return step || envelope.streamversion !== undefined ? { ...streamVersionOf({ topic, envelope }), step } : undefined;
+}
+
+/** Returns the streams that a notice of retention declares deleted, as `streamOf` names them. */
+export function streamsExpiredBy({ topic, envelope }: Pick<LogRecord, 'topic' | 'envelope'>): string[] {
+  return expiryIn(envelope)?.streams.map((stream) => streamOf(topic, stream, envelope.tenant)) ?? [];
 }
 
 /** Returns an event's place. One that the relay derived has no version, and counts as a stream of its own, by its id. */
@@ -81,12 +98,14 @@ export function foldIntents(intents: readonly (Intent | undefined)[], known: Kno
   const rows = new Map<string, string | undefined>();
   const streams = new Map<string, number>();
   const tally: Omit<Folded, 'rows' | 'streams'> = { count: 0, applied: 0, duplicates: 0 };
-  const take = ({ stream, version, step }: Intent): void => {
+  const take = ({ stream, version, step, expired }: Intent): void => {
     if (version <= (streams.get(stream) ?? known.streams.get(stream) ?? 0)) return void (tally.duplicates += 1);
     if (step) {
       rows.set(step.key, step.apply(rows.has(step.key) ? rows.get(step.key) : known.rows.get(step.key)));
       tally.applied += 1;
     }
+    expired?.keys.forEach((key) => rows.set(key, undefined));
+    expired?.streams.forEach((each) => streams.set(each, 0));
     streams.set(stream, version);
   };
   try {
@@ -102,7 +121,9 @@ export function foldIntents(intents: readonly (Intent | undefined)[], known: Kno
     rows: [...rows]
       .map(([key, after]) => ({ key, before: known.rows.get(key), after }))
       .filter(({ before, after }) => before !== after),
-    streams: [...streams].map(([key, after]) => ({ key, before: known.streams.get(key) ?? 0, after })),
+    streams: [...streams]
+      .map(([key, after]) => ({ key, before: known.streams.get(key) ?? 0, after }))
+      .filter(({ before, after }) => before + after > 0),
   };
 }
 
@@ -127,4 +148,9 @@ export function foldRecords(
   }
   if (folded.count < records.length) throw folded.error;
   return known;
+}
+
+/** Returns the scoped keys of the rows that a record changes. */
+export function keysOfIntent(intent: Intent | undefined): string[] {
+  return intent?.step ? [intent.step.key] : (intent?.expired?.keys ?? []);
 }

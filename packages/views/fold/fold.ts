@@ -1,5 +1,6 @@
 import { errorStack } from '@tradewind/chassis/error-message.ts';
 import { handledEvents } from '@tradewind/declaration/handled-events.ts';
+import { readExpiresWith, expiringOf } from '@tradewind/declaration/retention/expires-with.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import { messageErrors } from '@tradewind/messages/errors.ts';
 import { id } from '@tradewind/messages/id.ts';
@@ -27,13 +28,18 @@ export function createFold(view: string, definition: AnyDefinition): Fold {
   return withPersonalData(view, definition.row, createPlainFold(view, definition));
 }
 
-function createPlainFold(view: string, { from, row: schema, key, on }: AnyDefinition): PlainFold {
+function createPlainFold(view: string, { from, row: schema, key, on, expiresWith }: AnyDefinition): PlainFold {
   const handled = handledEvents(`the view ${view}`, from, on).map((each) => ({
     ...each,
     type: each.event.type,
     definition: each.event.definition,
   }));
   const events = handled.map(({ event }) => event);
+  const folds = {
+    subject: `the view ${view}`,
+    events,
+    expiresWith: readExpiresWith(`the view ${view}`, expiresWith, key),
+  };
   const decoder = new Decoder(handled);
   const parseRow = createRowParser(
     schema,
@@ -41,7 +47,8 @@ function createPlainFold(view: string, { from, row: schema, key, on }: AnyDefini
   );
   return {
     events,
-    topics: topicsOfEvents(events),
+    folds,
+    topics: topicsOfEvents([...events, ...expiringOf(folds)]),
     stepOf(envelope) {
       const found = decoder.find(envelope);
       if (!found) return undefined;

@@ -1,3 +1,4 @@
+import type { Folds } from '@tradewind/declaration/retention/expires-with.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { PersonalField } from '@tradewind/messages/personal.ts';
@@ -6,7 +7,8 @@ import type { PersonalField } from '@tradewind/messages/personal.ts';
 export interface Fold {
   /** The events that have a handler. */
   readonly events: readonly EventType[];
-  /** The topics that carry the view's events. */
+  readonly folds?: Folds;
+  /** The topics that carry the view's events, and the notices with which its rows expire. */
   readonly topics: readonly string[];
   /**
    * Returns an event's effect on the view, after upcasting.

@@ -1,3 +1,5 @@
+import type { FindTombstones } from '@tradewind/declaration/retention/expires-with.ts';
+import { isHistory } from '@tradewind/declaration/retention/history.ts';
 import { recordName } from '@tradewind/log/parking/parking-cache.ts';
 import type { ParkingLot } from '@tradewind/log/parking/port.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
@@ -11,7 +13,10 @@ import { BuildInterrupted, type Attempt } from './attempt.ts';
 import { endsOfLog, type Follower } from './catch-up.ts';
 import { eventNamesOf, ownTypesOf } from './changed-events.ts';
 import { compareRows, type Comparison } from './compare.ts';
+import { rebuildErrors } from './errors.ts';
+import { findShrinking, withoutExpired, silenceExpired } from './expired-rows.ts';
 import { prepareCandidate, switchOver, type Generations } from './generations.ts';
+import { HistoryReader, listDroppedIds } from './history-reader.ts';
 import { readByTime } from './read-by-time.ts';
 
 /** The most catch-up rounds in which the candidate tries to get within one batch of its target before the switch. */
@@ -25,11 +30,13 @@ export class Build {
   readonly #attempt: Attempt<Comparison>;
   /** Stores a change together with the progress. */
   readonly #change: Change;
+  readonly #history: HistoryReader | undefined;
 
   /** @param change stores a change if this process is still the builder. */
   constructor(running: RunningView, attempt: Attempt<Comparison>, change: Change) {
     this.#running = { ...running, onFolded: undefined };
     this.#attempt = attempt;
+    this.#history = running.expiries && new HistoryReader(running.log, running.view.fold.topics);
     this.#change = (to) => change((is) => to({ ...is, rebuild: attempt.withProgress(is.rebuild) }));
   }
 
@@ -44,7 +51,9 @@ export class Build {
 
   /** Builds the first generation of a version from the log, and parks records as a consumer does. */
   async #buildFirst(is: Generations): Promise<Generations> {
-    const { view, log, parking, runtime } = this.#running;
+    const { view, log, parking, runtime, expiries } = this.#running;
+    const shrinking = expiries && !is.rebuild.acceptDifferences && (await findShrinking(expiries, view.fold.folds));
+    if (shrinking) throw rebuildErrors.error('rebuild-differs', shrinking);
     if (is.candidate === undefined || is.rebuild.from === 'scratch') await clearParked(parking.lot, parking.group);
     const { writer } = await this.#prepare();
     await parking.refresh();
@@ -90,7 +99,7 @@ export class Build {
 
   /** Compares the candidate with a snapshot of the live generation, whose consumers go on meanwhile. */
   async #compare(writer: GenerationWriter, names: { live: string; candidate: string }): Promise<Comparison> {
-    const { store, view } = this.#running;
+    const { store, view, expiries } = this.#running;
     const live = await store.snapshot(names.live);
     try {
       await this.#replay(writer, live.positions);
@@ -98,7 +107,9 @@ export class Build {
       try {
         // A builder that has lost its lease may have moved the candidate further.
         if (candidate.positions.some((each) => each.next !== writer.positionOf(each))) throw new BuildInterrupted();
-        return await compareRows(live.rows(), candidate.rows(), () => this.#attempt.reportIfDue(), view.fold.blank);
+        const rowsOf = (snapshot: typeof live) =>
+          expiries ? withoutExpired(expiries.findTombstones, view.fold, snapshot.rows()) : snapshot.rows();
+        return await compareRows(rowsOf(live), rowsOf(candidate), () => this.#attempt.reportIfDue(), view.fold.blank);
       } finally {
         await candidate.close();
       }
@@ -127,12 +138,20 @@ export class Build {
   }
 
   #follower(writer: GenerationWriter, write: (records: LogRecord[]) => Promise<void>): Follower {
+    const { view, expiries } = this.#running;
+    const writeUnexpired = async (find: FindTombstones, read: LogRecord[]) => {
+      const records = await silenceExpired(find, view.fold, read);
+      if (!records.some(isHistory)) return write(records);
+      const dropped = await listDroppedIds(this.#running.parking);
+      return writer.writeAll(records, ({ envelope }) => dropped.has(envelope.id));
+    };
     return {
       positionOf: (place) => writer.positionOf(place),
       skipTo: (target) => writer.skipTo(target),
       fold: async (ranges, onBatch) => {
-        for await (const records of readByTime(this.#running.log, ranges, BATCH_SIZE))
-          await write(records).then(onBatch);
+        const batches = readByTime(this.#running.log, ranges, BATCH_SIZE);
+        for await (const records of this.#history?.before(batches) ?? batches)
+          await (expiries ? writeUnexpired(expiries.findTombstones, records) : write(records)).then(onBatch);
       },
     };
   }

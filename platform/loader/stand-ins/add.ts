@@ -47,7 +47,7 @@ export async function addStandIns(
     abandoned: system.abandoned?.filter(stays),
   };
   const services = [...system.services.filter(({ name }) => stays(name)), ...whole, ...derived];
-  return { ...system, ...assembleSystem({ ...system, ...rest }, services), stoodInFor };
+  return { ...system, ...assembleSystem({ ...system, ...rest, stoodInFor }, services) };
 }
 
 function checkListed(system: string, listed: { name: string }[], replaceable: Contract[]): void {

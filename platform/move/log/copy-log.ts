@@ -1,5 +1,5 @@
 import { mapInBatches } from '@tradewind/chassis/map-in-batches.ts';
-import { partitionForKey } from '@tradewind/log/partition.ts';
+import { keyOfPartition } from '@tradewind/log/partition.ts';
 import type { Log, LogRecord, Message, PartitionEnds } from '@tradewind/log/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { readByTime } from '@tradewind/views/rebuild/read-by-time.ts';
@@ -75,7 +75,8 @@ async function skipDeleted(
 }
 
 function createPlaceholder(partition: number, partitions: number): Message {
-  let key = 0;
-  while (partitionForKey(String(key), partitions) !== partition) key += 1;
-  return { key: String(key), envelope: { id: 'placeholder', type: 'tradewind.move.placeholder.v1' } as Envelope };
+  return {
+    key: keyOfPartition(partition, partitions),
+    envelope: { id: 'placeholder', type: 'tradewind.move.placeholder.v1' } as Envelope,
+  };
 }

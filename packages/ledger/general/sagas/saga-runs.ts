@@ -66,7 +66,8 @@ export class SagaRuns {
   event(service: string, envelope: Envelope, event: Named | undefined): void {
     if (service === this.#service.name && envelope.subject.startsWith(this.#prefix)) this.#evolve(envelope);
     const id = event && this.#idStartedBy(service, event, envelope);
-    if (id !== undefined && !this.#runs.get(id)) this.#triggered.set(id, Date.parse(envelope.time));
+    if (id !== undefined && !this.#runs.get(id) && !this.#context.expiry?.mayBeGone(envelope))
+      this.#triggered.set(id, Date.parse(envelope.time));
   }
 
   timer(service: string, id: string): void {

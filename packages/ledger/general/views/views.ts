@@ -1,20 +1,25 @@
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { databaseName } from '@tradewind/declaration/access.ts';
+import { isHistory } from '@tradewind/declaration/retention/history.ts';
+import { expiryIn } from '@tradewind/declaration/retention/notice.ts';
 import type { RecordLocation } from '@tradewind/log/parking/port.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { messageErrors } from '@tradewind/messages/errors.ts';
 import { snapshotInDatabase, snapshotInMemory } from '@tradewind/views/audit.ts';
 import { groupOf, isView, type View } from '@tradewind/views/declared-view.ts';
-import { intentOf } from '@tradewind/views/fold/changes.ts';
+import { intentOf, keysOfIntent } from '@tradewind/views/fold/changes.ts';
 import { describeKey } from '@tradewind/views/fold/scope.ts';
+import { findExpiredKeys } from '@tradewind/views/rebuild/expired-rows.ts';
 import { partitionName, type Snapshot } from '@tradewind/views/store/port.ts';
 import type { AuditContext, AuditRun, Finding } from '../../audit.ts';
 import type { Breaches } from '../../breaches.ts';
 import { dueKeys } from '../../due-keys.ts';
+import { noteExpired } from '../../expiry.ts';
 import { hashOf } from '../../hash.ts';
 import { readPartition } from '../../read-partition.ts';
 import type { Counts, KeptTable, StateTable } from '../../tables.ts';
+import { lacksEvents, withOlderEvents, noteFolded } from './history.ts';
 import { explainRow, FAILED, foldStep, type Row } from './interleavings.ts';
 import { RowEvents } from './row-events.ts';
 
@@ -35,6 +40,8 @@ interface RowState {
   lags?: true;
   /** Set if a record for this row has a parked key, so the view may or may not have folded it. */
   parked?: true;
+  /** Set if the last record for this row that the view has folded is the notice of its expiry. */
+  isNoticed?: boolean;
 }
 
 /** How far the last check has folded a view. */
@@ -62,7 +69,8 @@ export function viewsEqualFold(context: AuditContext): AuditRun {
     async findings() {
       if (views.length === 0) return [];
       const tally = { breaches: context.breaches(), judged: 0, inFlight: 0 };
-      for (const { name, view } of views) await new ViewCheck(name, view, context).addTo(tally);
+      for (const { name, view } of views)
+        if (!(await lacksEvents(view, context))) await new ViewCheck(name, view, context).addTo(tally);
       const says = 'each view equals the fold of the log';
       return [{ name: 'views-equal-their-fold', says, kind: 'settled', of: 'rows', ...tally }];
     },
@@ -120,6 +128,7 @@ class ViewCheck {
     if (!isBuilt) return undefined;
     await this.#replay({}, this.#versions, (key, record, standing) => this.#fold(key, record, standing));
     const events = new RowEvents(this.#context);
+    await this.#excuseExpired();
     if (await this.#anyDiffers())
       await this.#replay({}, this.#context.table(), (key, record, standing) => {
         const row = this.#rows.get(key);
@@ -147,6 +156,7 @@ class ViewCheck {
       return true;
     });
     const breaches = this.#context.breaches();
+    if (isRead) await this.#excuseExpired();
     const counts = isRead ? await this.#judge(events, breaches) : undefined;
     return breaches.count === 0 ? counts : undefined;
   }
@@ -160,12 +170,27 @@ class ViewCheck {
 
   #fold(key: string, { envelope }: LogRecord, standing: Standing): void {
     const row = this.#inThisRound(this.#rows.get(key));
+    if (standing === 'folded') row.isNoticed = expiryIn(envelope) !== undefined;
     if (standing === 'folded')
-      row.folded = foldStep(this.#view.fold.blind, envelope, row.folded, (error) => {
-        row.failure = describeFailure(envelope, error);
-      });
+      row.folded = row.isNoticed
+        ? null
+        : foldStep(this.#view.fold.blind, envelope, row.folded, (error) => {
+            row.failure = describeFailure(envelope, error);
+          });
     else row[standing] = true;
     this.#rows.set(key, row);
+  }
+
+  /** The events of an expired row are gone in part, so only this is known of it: it must go with its notice. */
+  async #excuseExpired(): Promise<void> {
+    const [{ expiry }, expired] = [this.#context, this.#context.table<true>()];
+    if (!expiry) return;
+    const find = (keys: string[]) => findExpiredKeys(expiry.findTombstones, this.#view.fold, keys);
+    await noteExpired(this.#rows, (row) => differs(row) && !row.isNoticed, find, expired);
+    for (const [key] of expired.entries()) {
+      const row = this.#inThisRound(this.#rows.get(key));
+      this.#rows.set(key, { ...row, folded: row.stored });
+    }
   }
 
   async #anyDiffers(): Promise<boolean> {
@@ -199,6 +224,7 @@ class ViewCheck {
     for await (const record of this.#context.setAside()) {
       if (record.group !== group || this.#setAside.get(placeOf(record)) === 'parked') continue;
       this.#setAside.set(placeOf(record), record.state);
+      if (record.eventId && record.state === 'dropped') this.#setAside.set(record.eventId, record.state);
       this.#hasParked ||= record.state === 'parked';
     }
   }
@@ -235,13 +261,17 @@ class ViewCheck {
     show: (key: string, record: LogRecord, standing: Standing) => void,
   ): Promise<void> {
     const parkedKeys = this.#context.table<true>();
-    for await (const page of this.#pages(from))
+    for await (const page of withOlderEvents(
+      this.#pages(from),
+      Object.keys(from).length > 0 ? [] : this.#view.fold.topics,
+      this.#context,
+    ))
       for (const record of page) {
         const standing = this.#standingOf(record, parkedKeys);
         const intent = standing && intentOf(this.#view.fold.blind, record);
         if (!intent || intent.version <= (versions.get(intent.stream) ?? 0)) continue;
-        if (standing === 'folded') versions.set(intent.stream, intent.version);
-        if (intent.step) show(intent.step.key, record, standing);
+        if (standing === 'folded') noteFolded(intent, versions);
+        keysOfIntent(intent).forEach((key) => show(key, record, standing));
       }
   }
 
@@ -261,6 +291,7 @@ class ViewCheck {
    * @returns undefined for a record that is dropped
    */
   #standingOf(record: LogRecord, parkedKeys: StateTable<true>): Standing | undefined {
+    if (isHistory(record)) return this.#setAside.get(record.envelope.id) ? undefined : 'folded';
     const aside = this.#setAside.get(placeOf(record));
     if (aside === 'dropped') return undefined;
     const key = `${record.topic} ${record.key}`;

@@ -37,7 +37,10 @@ export class MemoryGeneration {
   apply({ positions, streams, rows, totals = [] }: Changes): void {
     for (const { topic, partition, next } of positions)
       this.positions.set(partitionName({ topic, partition }), { topic, partition, next });
-    for (const { key, after } of streams) this.streams.set(key, after);
+    for (const { key, after } of streams) {
+      if (after === 0) this.streams.delete(key);
+      else this.streams.set(key, after);
+    }
     for (const row of rows) this.#change(row);
     for (const total of totals) this.#add(total);
   }

@@ -1,0 +1,100 @@
+import { expiringOf } from '@tradewind/declaration/retention/expires-with.ts';
+import { findMismatch } from '@tradewind/event-store/continuity/recovery.ts';
+import type { Log } from '@tradewind/log/port.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { topicsOfEvents, topicOf } from '@tradewind/messages/names.ts';
+import { endsOf } from '@tradewind/recovery/log/pages.ts';
+import { isSaga } from '@tradewind/sagas/saga.ts';
+import type { RetentionJob, Keeper } from './job.ts';
+
+/** A relay that starts again repeats old events, so the oldest unread record need not be the first. It is among this many. */
+const UNREAD_SEARCHED = 2_000;
+const PARKED_SEARCHED = 1_000;
+
+/** Something that still needs the events from a time on. */
+export interface Blocker {
+  /** That time, in epoch milliseconds. */
+  since: number;
+  /** The cause and its cure, as a sentence. */
+  why: string;
+}
+
+/** Finds all that needs old events. It looks in the order in which events flow, so one that moves on meanwhile is not missed. */
+export async function findBlockers(job: RetentionJob, keepers: Keeper[]): Promise<Blocker[]> {
+  const blockers: Blocker[] = [];
+  for (const keeper of keepers) blockers.push(...(await findInStore(keeper)));
+  const log = keepers[0]?.log;
+  if (!log) return blockers;
+  for (const reader of await listReaders(job, log)) blockers.push(...(await findUnread(log, reader)));
+  for (const declared of job.system.services)
+    for (const { name } of declared.needs.groups.filter(({ parks }) => parks)) {
+      const parked = (await job.portsOf(declared).lot?.list(name, { state: 'parked', limit: PARKED_SEARCHED })) ?? [];
+      blockers.push(...blockedBy(parked, `${name} has parked records: redrive or drop them.`));
+    }
+  return blockers;
+}
+
+async function findInStore(keeper: Keeper): Promise<Blocker[]> {
+  const { service, store } = keeper;
+  if (await findMismatch(keeper))
+    return [{ since: 0, why: `The database of ${service} and the log disagree: run tradewind recover.` }];
+  const waiting = [...(await store.scan('log', 0, 1)), ...(await store.scan('tasks', 0, 1))];
+  return blockedBy(
+    waiting,
+    `Messages wait in the outbox of ${service}: start it, and see that it reaches the brokers.`,
+  );
+}
+
+interface Reader {
+  group: string;
+  topics: readonly string[];
+  /** Whether the system declares the group, which then needs each partition, also before it has a position there. */
+  isDeclared: boolean;
+}
+
+/** Lists the declared groups, and those of listeners and other teams. A group that one of our services has given up needs nothing. */
+async function listReaders({ system: { services } }: RetentionJob, log: Log): Promise<Reader[]> {
+  const declared = services.flatMap(({ parts, contract }) =>
+    parts.flatMap((part) => {
+      const { groups = [], reads = [] } = part.needs?.(contract) ?? {};
+      const topics = topicsOfEvents([...reads, ...expiringOf(part.folds)]);
+      return groups.map(({ name }) => ({
+        group: name,
+        topics,
+        isDeclared: !(isSaga(part) && part.definition.dormant),
+      }));
+    }),
+  );
+  const foreign = (await log.groups()).filter((group) => !services.some(({ name }) => name === group.split('.')[0]));
+  const topics = services.flatMap(({ name, needs }) => (needs.store ? topicOf(name) : []));
+  return [...declared, ...foreign.map((group) => ({ group, topics, isDeclared: false }))];
+}
+
+async function findUnread(log: Log, { group, topics, isDeclared }: Reader): Promise<Blocker[]> {
+  const positions = await log.lag(group);
+  const cure = isDeclared ? 'see that its service runs' : 'start that consumer, or delete its group';
+  const blockers: Blocker[] = [];
+  for (const topic of topics) {
+    const own = positions.filter((each) => each.topic === topic);
+    let since = Infinity;
+    for (const { partition, first, next } of isDeclared || own.length > 0 ? await endsOf(log, topic) : []) {
+      const from = Math.max(first, own.find((each) => each.partition === partition)?.committed ?? 0);
+      if (from < next) since = Math.min(since, oldestOf(await log.read(topic, partition, from, UNREAD_SEARCHED)));
+    }
+    if (since < Infinity) blockers.push({ since, why: `${group} has not read all of ${topic}: ${cure}.` });
+  }
+  return blockers;
+}
+
+function blockedBy(messages: { envelope: Envelope }[], why: string): Blocker[] {
+  return messages.length > 0 ? [{ since: oldestOf(messages), why }] : [];
+}
+
+/** An unreadable record has no time of its own. */
+export function timeOf({ envelope, at = Infinity }: { envelope: Envelope; at?: number }): number {
+  return Math.min(at, Date.parse(envelope.time) || Infinity);
+}
+
+function oldestOf(messages: { envelope: Envelope }[]): number {
+  return Math.min(...messages.map(timeOf));
+}

@@ -1,0 +1,36 @@
+import { expiringOf, findExpiredIds, servicesReadBy } from '@tradewind/declaration/retention/expires-with.ts';
+import { isHistory, type Expiries } from '@tradewind/declaration/retention/history.ts';
+import type { LogRecord } from '@tradewind/log/port.ts';
+import { topicOf } from '@tradewind/messages/names.ts';
+import { silence, findShrinking } from '@tradewind/views/rebuild/expired-rows.ts';
+import { listDroppedIds, HistoryReader } from '@tradewind/views/rebuild/history-reader.ts';
+import { findCut } from './log-ends.ts';
+import type { RunningProjection } from './writer.ts';
+
+/** Returns the batches that fill a projection with retention: the history too, and nothing of what has expired. */
+export async function* withHistoryOf(
+  { projection, effects, log, parking }: RunningProjection,
+  { findTombstones }: Expiries,
+  batches: AsyncIterable<LogRecord[]>,
+): AsyncIterable<LogRecord[]> {
+  const dropped = await listDroppedIds(parking);
+  for await (const batch of new HistoryReader(log, projection.topics).before(batches)) {
+    let records = batch.filter((record) => !(isHistory(record) && dropped.has(record.envelope.id)));
+    for (const kind of expiringOf(projection.folds)) {
+      const ids = records.map(({ envelope }) => effects.idIn(envelope, kind.key ?? '') ?? '');
+      const expired = await findExpiredIds(findTombstones, [kind], ids);
+      records = records.map((record, at) => (expired.has(ids[at] ?? '') ? silence(record) : record));
+    }
+    yield records;
+  }
+}
+
+/** Says why a rebuild could lose rows. A topic that retention has cut loses none, since its service has the history. */
+export async function findLoss({ projection, log, expiries }: RunningProjection): Promise<string | undefined> {
+  if (!expiries) return findCut(log, projection.topics);
+  for (const service of servicesReadBy(projection.folds)) {
+    const cut = await findCut(log, [topicOf(service)]);
+    if (cut && !(await expiries.hasBegun(service))) return cut;
+  }
+  return findShrinking(expiries, projection.folds);
+}
