@@ -7,7 +7,7 @@ import { commandExchange } from '@tradewind/messages/names.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import { SubjectErased } from '@tradewind/privacy/erasure-journal.ts';
 import { PersonalMessages } from '@tradewind/privacy/personal-messages.ts';
-import { personalSettings } from '@tradewind/privacy/settings.ts';
+import { keyStoreSetting, personalSettings } from '@tradewind/privacy/settings.ts';
 import type { z } from 'zod';
 import { findGuessedConversions } from './guessed-conversions.ts';
 import type { Needs, Part, Port } from './part.ts';
@@ -19,6 +19,7 @@ import { HistoryExpired } from './retention/notice.ts';
 import { checkPeriod } from './retention/period.ts';
 import type { Endpoints } from './routes/endpoint.ts';
 import { checkAbandoned, orphansConfig, storedNameOf } from './stored-names.ts';
+import { TenantDeleted } from './tenants/deletion-events.ts';
 import { checkTenants, type Tenants } from './tenants/tenants.ts';
 import type { Limits } from './workers/limits.ts';
 import type { Retries } from './workers/retries.ts';
@@ -104,6 +105,7 @@ export function service(contract: Contract, listed: readonly Part[], options: Se
   checkHandlers(contract, ofParts);
   checkAnswers(contract, ofParts);
   checkStreams(name, ofParts);
+  ofParts.push(tenantNeeds(contract, ofParts, options));
   const personal = findPersonal(contract, ofParts, options);
   const needs = mergeNeeds(contract, [
     ...ofParts,
@@ -114,7 +116,7 @@ export function service(contract: Contract, listed: readonly Part[], options: Se
   if (foreign) refuseDeclaration(`the consumer group ${foreign.name} of ${name} must start with "${name}."`);
   const stray = needs.queues.find((queue) => !queue.name.startsWith(`${name}.`));
   if (stray) refuseDeclaration(`the queue ${stray.name} of ${name} must start with "${name}."`);
-  const settings = settingsOf(parts, needs, personal);
+  const settings = { ...(options.tenants && keyStoreSetting), ...settingsOf(parts, needs, personal) };
   const ports = parts.filter(isPort);
   warnings.push(...warningsOfMessages(contract, personal));
   const declared = { name, contract, parts, needs, ports, settings, warnings };
@@ -170,6 +172,11 @@ function retentionNeeds(contract: Contract, parts: Part[], { retention }: Servic
     parts.map((each) => each.needs?.(contract) ?? {}),
   );
   return { publishes: store ? [HistoryExpired] : [], calls: others.map((service) => ({ service, optional: true })) };
+}
+
+/** A service with tenants tells the readers of its topic when one is deleted. */
+function tenantNeeds(contract: Contract, ofParts: Needs[], { tenants }: ServiceOptions): Needs {
+  return tenants && mergeNeeds(contract, ofParts).store ? { publishes: [TenantDeleted] } : {};
 }
 
 function withUsedParts(name: string, listed: readonly Part[]): Part[] {

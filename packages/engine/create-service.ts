@@ -32,7 +32,7 @@ import type { PausableService } from './pausable-service.ts';
 import { createRetention } from './retention/create.ts';
 import { reviewRoute } from './review-route.ts';
 import { scopeRoute } from './tenants/scope-route.ts';
-import { checkStoredData } from './tenants/stored-data.ts';
+import { startTenants } from './tenants/stored-data.ts';
 import { wrapPorts } from './wrap-ports.ts';
 
 joinEngine(partsEngine);
@@ -76,7 +76,7 @@ export function createService(
   const partsOf = derivedEventsOf(created);
   const routes = created
     .flatMap((each) => each.routes ?? [])
-    .map((route) => scopeRoute(attributeRoute(route), declared.tenants))
+    .map((route) => scopeRoute(attributeRoute(route), declared.tenants, wrapped.gate))
     .map((route) => (wrapped.sealing ? hideInErrors(route, wrapped.sealing.known) : route));
   const doubts = routes.flatMap(reviewRoute);
   const running: Stoppable[] = [];
@@ -89,7 +89,7 @@ export function createService(
     async start(retry = (_, step) => step()) {
       for (const warning of [...warningsIn(declared), ...doubts])
         runtime.logger.warn({ code: 'declaration-doubtful' }, warning);
-      if (declared.tenants && given.store) await checkStoredData(declared.name, declared.tenants, given.store);
+      if (declared.tenants) await startTenants(declared.name, declared.tenants, { ...given, ...wrapped });
       await declareBrokers(declared, ports, retry);
       if (pausable) running.push(await pausable.start());
       const agreesWithLog = pausable?.check.hold === undefined;
@@ -197,13 +197,13 @@ export function createParts(
   runtime: ServiceRuntime,
   settings: SettingValues,
 ): CreatedPart[] {
-  const unchecked = { ...unsealed, continuity: undefined, restorable: false };
+  const unchecked = { ...unsealed, continuity: undefined, closures: undefined, restorable: false };
   return createPartsOn(declared, wrapPorts(declared, unchecked, runtime, settings), runtime, settings);
 }
 
 function createPartsOn(
   declared: DeclaredService,
-  { ofParts: ports, sealing, addHooksOf }: ReturnType<typeof wrapPorts>,
+  { ofParts: ports, sealing, gate, addHooksOf }: ReturnType<typeof wrapPorts>,
   runtime: ServiceRuntime,
   settings: SettingValues,
 ): CreatedPart[] {
@@ -229,6 +229,7 @@ function createPartsOn(
     expiries: ports.expiries,
     watchCall: ports.watchCall,
     wakeup: ports.wakeup,
+    isTenantDeleted: gate && ((tenant) => gate.refresh().then(() => gate.isDeleted(tenant))),
     sagaDirectory: ports.sagaDirectory,
     // A hand-written wrapper of `append` may not expect a commit that spans services.
     get sharedCommits() {

@@ -9,6 +9,7 @@ import { keepOwnCommands } from './commands/own-commands.ts';
 import { keepFailures } from './dead-letters/failures.ts';
 import { makePausable } from './pausable-service.ts';
 import { withHistory } from './retention/history-client.ts';
+import { openGate, stopDeleted } from './tenants/gated-ports.ts';
 
 /**
  * Puts on every wrapper that stands between a part and the adapter of the event store, from the inside out. So a part's
@@ -22,11 +23,15 @@ export function wrapPorts(
 ) {
   const { name, contract, personal: messages } = declared;
 
+  // The gate lies on both sides of the continuity check, which must not miss a deleted tenant's records in the store.
+  const { gate, ports: hiding } = openGate(declared.tenants, given, runtime);
+
   // 1. The continuity check holds a call back, or refuses it, while the database may have been restored from a backup.
-  const { ports: checked, pausable } = makePausable(name, given, runtime, settings['ON_LOG_MISMATCH'] === 'serve');
+  const { ports: checked, pausable } = makePausable(name, hiding, runtime, settings['ON_LOG_MISMATCH'] === 'serve');
 
   // A pod's worker gets a kept command here, so that it is attributed and sealed as one from its queue is.
-  const keeping = given.sharedCommits?.scope === 'service' ? keepOwnCommands(checked, runtime) : checked;
+  const own = given.sharedCommits?.scope === 'service' ? keepOwnCommands(checked, runtime) : checked;
+  const keeping = stopDeleted(own, gate);
 
   // 2. Attribution names the principal in each new event and command.
   // Failures are kept beneath the sealing, which takes personal values out of their errors.
@@ -41,6 +46,7 @@ export function wrapPorts(
   const hooked = sealed.store && withHooks(sealed.store);
 
   return {
+    gate,
     pausable,
     sealing,
     /** The relay, pruning and the feed move what is stored as it is, so their ports have only the first wrapper. */

@@ -9,6 +9,7 @@ import type { ErasureJournal } from './erasure-journal.ts';
 import { privacyErrors } from './errors.ts';
 import type { Erasure, KeyStore } from './keys/port.ts';
 import { checkSubjects } from './subject.ts';
+import { enclosingSubjectOf } from './tenant-erasure.ts';
 
 /** How often a process that holds keys polls for erasures. */
 const LOOK_EVERY_MS = 2_000;
@@ -169,7 +170,7 @@ export class Keyring {
     if (this.#lookedAt === undefined) await this.#sharedLook();
     const found = new Map<string, Secrets>();
     for (const subject of subjects) {
-      const known = this.#erased.has(subject) ? 'erased' : this.#cache.get(subject);
+      const known = this.#isErased(subject) ? 'erased' : this.#cache.get(subject);
       if (known) found.set(subject, known);
     }
     return found;
@@ -180,12 +181,16 @@ export class Keyring {
     if (subjects.length === 0) return;
     for (const [subject, stored] of await this.#store.find([...new Set(subjects)])) {
       if (stored === 'erased') this.#learn(subject, undefined);
-      const isErased = stored === 'erased' || this.#erased.has(subject);
+      const isErased = stored === 'erased' || this.#isErased(subject);
       const secrets = isErased ? 'erased' : new Map(stored.map((secret) => [keyIdOf(secret), secret]));
       if (this.#cache.size >= MAX_CACHED_PEOPLE) this.#cache.clear();
       this.#cache.set(subject, secrets);
       found.set(subject, secrets);
     }
+  }
+
+  #isErased(subject: string): boolean {
+    return this.#erased.has(subject) || this.#erased.has(enclosingSubjectOf(subject));
   }
 
   #learn(subject: string, erasure: Erasure | undefined): void {

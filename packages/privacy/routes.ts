@@ -20,6 +20,7 @@ import { valuesOf, type PersonalMessages } from './personal-messages.ts';
 import type { Sealer } from './sealer.ts';
 import { subjectSchema } from './subject.ts';
 import { SYSTEM_SUBJECT } from './system-keys.ts';
+import { isTenantSubject } from './tenant-erasure.ts';
 
 /** One request reads the store in this many pages at most, and no further page once it has found enough events. */
 const SCAN = { pages: 5, pageSize: 1_000, enough: 100 };
@@ -101,6 +102,7 @@ function eraseRoute(parts: RouteParts): Route {
       const person = scopedText(tenant, body.subject, messages.hasTenants);
       if (person === SYSTEM_SUBJECT)
         throw new Problem('request-invalid', `${person} is no person: its key keeps personal values unique.`);
+      if (isTenantSubject(person)) throw new Problem('request-invalid', `${person} is no person: it names a tenant.`);
       await checkOwnKey(parts, caller, tenant);
       const earlier = person === scopedId(tenant, body.subject) ? undefined : await earlierNameOf(parts, body.subject);
       if (!messages.fields.some(sealer.seals) && (await keyStateOf(parts, earlier ?? person)) === 'none')

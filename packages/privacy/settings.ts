@@ -2,6 +2,17 @@ import { z } from 'zod';
 import { KEYS_VARIABLE } from './keys/port.ts';
 import type { PersonalMessages } from './personal-messages.ts';
 
+/** A service with tenants has this variable too, since the key store has their deletions on record. */
+export const keyStoreSetting = {
+  [KEYS_VARIABLE]: z
+    .string()
+    .regex(/^(file:\/\/\/|postgres(ql)?:\/\/)/, 'must be a file:/// or a postgres:// URL')
+    .optional()
+    .describe(
+      'The [store of personal keys](/docs/build/personal-data.md#keys): a `postgres://` or `file:///` URL. On one machine it is a folder in the data folder',
+    ),
+};
+
 /** Returns the environment variables of a service with these personal fields. */
 export function personalSettings({ fields }: PersonalMessages): z.ZodRawShape {
   const onOrOff = z.enum(['true', 'false']).default('false');
@@ -11,13 +22,7 @@ export function personalSettings({ fields }: PersonalMessages): z.ZodRawShape {
     return setting === undefined ? [] : [[setting, onOrOff.describe(about)] as const];
   });
   return {
-    [KEYS_VARIABLE]: z
-      .string()
-      .regex(/^(file:\/\/\/|postgres(ql)?:\/\/)/, 'must be a file:/// or a postgres:// URL')
-      .optional()
-      .describe(
-        'The [store of personal keys](/docs/build/personal-data.md#keys): a `postgres://` or `file:///` URL. On one machine it is a folder in the data folder',
-      ),
+    ...keyStoreSetting,
     ...Object.fromEntries(switches),
   };
 }

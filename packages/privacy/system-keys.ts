@@ -1,8 +1,8 @@
 import { privacyErrors } from './errors.ts';
 import type { Keyring } from './keyring.ts';
+import { SYSTEM_SUBJECT } from './tenant-erasure.ts';
 
-/** The key store keeps the secret of unique values under this id, so that backups and moves of the keys include it. */
-export const SYSTEM_SUBJECT = 'tradewind:unique';
+export { SYSTEM_SUBJECT };
 
 /** What the runtime needs of the key store to keep personal values unique. */
 export interface SystemKeys {

@@ -13,6 +13,7 @@ import { retryUntilOpen, createRetryWindow, type StartupRetryWindow } from './st
 import { admit } from './postgres/admission.ts';
 import { checkDatabase } from './postgres/check-database.ts';
 import type { RunOptions } from './run.ts';
+import { hasClosures, migrateClosures } from './tenants/closures.ts';
 
 const { LOG_LEVEL, START_WITHIN_MS } = processConfig;
 const settingsSchema = z.object({ LOG_LEVEL, START_WITHIN_MS });
@@ -69,6 +70,7 @@ export function migrationsOf(
   return [
     ...(needs.store ? [{ variable, migrate: needs.storeMigration ?? migrateStore }] : []),
     ...(hasParkingLot(declared) ? [{ variable, migrate: migrateParking }] : []),
+    ...(hasClosures(declared) ? [{ variable, migrate: migrateClosures }] : []),
     ...ports.flatMap((port) => {
       const migrate = port.migrationFor?.(tenants, retryWindow) ?? port.migrate;
       return port.database && migrate ? [{ variable: databaseVariable(port), migrate }] : [];

@@ -13,6 +13,7 @@ import { KEYS_VARIABLE } from '@tradewind/privacy/keys/port.ts';
 import { admit } from './postgres/admission.ts';
 import { placeLog, type LogLayout } from './postgres/place-log.ts';
 import type { ServiceResources } from './resources.ts';
+import { hasClosures, openClosures } from './tenants/closures.ts';
 
 export interface StorageOptions {
   /** The URL of a database, by the variable that names it. */
@@ -30,7 +31,7 @@ export interface StorageOptions {
 
 export type Storage = Pick<
   ServicePorts,
-  'store' | 'lot' | 'keys' | 'adapters' | 'continuity' | 'restorable' | 'placeLog' | 'openKafka'
+  'store' | 'lot' | 'keys' | 'closures' | 'adapters' | 'continuity' | 'restorable' | 'placeLog' | 'openKafka'
 > & {
   hasPendingWork?: ((soon: number) => Promise<boolean>) | undefined;
   pendingWork: { store: PendingWork | undefined; lot: PendingWork | undefined };
@@ -113,6 +114,7 @@ async function openAdapters(
     placeLog: placing,
     lot,
     keys,
+    closures: hasClosures(declared) ? await resources.openDatabase(url('DATABASE_URL'), openClosures) : undefined,
     adapters,
     openKafka: async (source) => (await import('./open-log.ts')).openKafkaOf(source, settings, resources),
   };

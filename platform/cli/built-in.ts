@@ -31,6 +31,7 @@ const LOADERS = new Map<string, () => Promise<AddBuiltIn>>([
   ['restore', async () => (await import('./commands/backup.ts')).restore],
   ['recover', async () => (await import('./commands/recover/recover.ts')).recover],
   ['personal-data', async () => (await import('./commands/personal-data/personal-data.ts')).personalData],
+  ['tenants', async () => (await import('./commands/tenants/tenants.ts')).tenants],
   ['contracts', async () => (await import('./commands/contracts/contracts.ts')).contracts],
   ['programs', async () => (await import('./commands/programs.ts')).programs],
   ['log-level', async () => (await import('./commands/log-level.ts')).logLevel],

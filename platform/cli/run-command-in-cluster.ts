@@ -10,7 +10,7 @@ const TARGET_OPTIONS = ['--data', '--topology', '--context', '--namespace'];
 /**
  * The command to run in the cluster: the current one, unless `args` gives another. The rest is as in `RunJobOptions`.
  */
-type ClusterCommand = Pick<RunJobOptions, 'cronJob' | 'files' | 'env'> & { args?: string[] };
+type ClusterCommand = Pick<RunJobOptions, 'cronJob' | 'files' | 'env' | 'onStarted'> & { args?: string[] };
 
 /**
  * Runs a command inside the cluster, as a Job made from a suspended CronJob, for commands that need direct access to
@@ -18,7 +18,7 @@ type ClusterCommand = Pick<RunJobOptions, 'cronJob' | 'files' | 'env'> & { args?
  */
 export async function runCommandInCluster(
   cluster: Cluster,
-  { cronJob, args, files, env }: ClusterCommand,
+  { cronJob, args, files, env, onStarted }: ClusterCommand,
   context: CommandContext,
 ): Promise<void> {
   const { runJob } = await import('@tradewind/kubernetes/job/run.ts');
@@ -30,6 +30,7 @@ export async function runCommandInCluster(
       env: { ...env, MARK_ERRORS: STDERR_MARK },
       signal,
       ...(files && { files }),
+      ...(onStarted && { onStarted }),
       onLine: (text) =>
         text.startsWith(STDERR_MARK) ? context.err(text.slice(STDERR_MARK.length)) : context.out(text),
     });

@@ -2,6 +2,7 @@ import { changeAcknowledgements } from '@tradewind/running-system/acknowledgemen
 import { settleAll } from '@tradewind/chassis/settle-all.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { openKeyStore } from '@tradewind/privacy/keys/open.ts';
+import { checkDeletions } from './check-deletions.ts';
 import { copyKeys } from './copy-keys.ts';
 import type { OldDatabase } from './ends.ts';
 import { describeHomeless, findHomeless, topicNamesOf } from './inventory.ts';
@@ -31,6 +32,7 @@ export class Copier {
   async copyRound(): Promise<void> {
     const { system, old, servers, signal, onCopied } = this.#options;
     signal.throwIfAborted();
+    await this.#checkDeletions();
     await settleAll([
       this.#copyDatabases(),
       copyLog({ from: old.log, to: servers.log, signal, onRecords: onCopied }, topicNamesOf(system)),
@@ -56,8 +58,14 @@ export class Copier {
       for (const { topology, intake } of servers.queues)
         await intake.put(tasks.filter(({ queue }) => topology.queues.some(({ name }) => name === queue)));
     });
+    await this.#checkDeletions();
     const acknowledgements = await old.readAcknowledgements();
     if (acknowledgements.length > 0) changeAcknowledgements(servers.acknowledgementsFile, () => acknowledgements);
+  }
+
+  async #checkDeletions(): Promise<void> {
+    const { system, old, servers } = this.#options;
+    for (const { session } of servers.databases.slice(0, 1)) await checkDeletions(system, old, session);
   }
 
   async #copyDatabases(): Promise<void> {

@@ -16,6 +16,7 @@ import { readAcknowledgements } from './acknowledgements-file.ts';
 import type { BrokerConnections } from './brokers.ts';
 import type { ConnectionInfo } from './connection-info.ts';
 import { readAcknowledgementsAt } from './one-database/acknowledgements.ts';
+import { readDeleted, withoutDeleted } from './tenants/readers.ts';
 
 /**
  * The wait before a failed check is repeated, if the broker's queue depths are not exact: they lag, and can miss a
@@ -51,15 +52,23 @@ export function createLedgerChecks(
   { log, tasks }: Pick<BrokerConnections, 'log' | 'tasks'>,
   place: Pick<ConnectionInfo, 'acknowledgementsFile' | 'acknowledgementsUrl'>,
 ): LedgerChecks {
-  const sources = postgresSources(system, url, { log, tasks });
   let previous: Promise<unknown> = Promise.resolve();
 
   async function checkOnce(options: Partial<CheckOptions>, file?: StateFile): Promise<CheckResult> {
     const { acknowledgementsUrl: at, acknowledgementsFile } = place;
     const acknowledgements = at ? await readAcknowledgementsAt(at) : readAcknowledgements(acknowledgementsFile);
+    const deleted = await readDeleted(system, url);
+    const sources = postgresSources(system, url, { log: withoutDeleted(log, deleted, system.tenants), tasks });
     const spill = createSpillFile();
     const states = new States({ maxBytes: MAX_STATE_BYTES, spill, file, pause: () => setImmediate() });
-    return check(system, sources, { ...options, now: clock.now(), states, acknowledgements }).finally(spill.close);
+    const known = { acknowledgements, deletedTenants: deleted.length };
+    const result = await check(system, sources, { ...options, ...known, now: clock.now(), states }).finally(
+      spill.close,
+    );
+    // A deletion that has begun during the check looks like a loss.
+    return result.holds || (await readDeleted(system, url)).length === deleted.length
+      ? result
+      : checkOnce(options, file);
   }
 
   function inTurn(judge: () => Promise<CheckResult>): Promise<CheckResult> {

@@ -1,28 +1,21 @@
-import { StandardClient } from '@tradewind/chassis/postgres/standard-client.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
-import { accessOf, taskTopologyOf } from '@tradewind/declaration/access.ts';
+import { localWakeup } from '@tradewind/chassis/wakeup.ts';
+import { taskTopologyOf } from '@tradewind/declaration/access.ts';
 import type { ServicePorts } from '@tradewind/declaration/runtime/service-ports.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
+import type { Log } from '@tradewind/log/port.ts';
 import { recoverSystem, type SystemRecoveryOptions } from '@tradewind/recovery/system/recover.ts';
 import type { SystemReport } from '@tradewind/recovery/system/report.ts';
-import type { ServiceResources } from '@tradewind/service-runner/resources.ts';
-import { openBrokers, requireDatabaseUrl, type BrokerConnections } from './brokers.ts';
-import type { ConnectionInfo } from './connection-info.ts';
-import { databasesOf } from './databases.ts';
 import type { Environment } from './local-config.ts';
-import { createToolResources, openStoredPorts, readGivenSettings } from './stored-ports.ts';
+import { withOwnerPorts, type OwnerAccess } from './owner-ports.ts';
+import { readGivenSettings } from './stored-ports.ts';
+import { recoverWithoutDeleted } from './tenants/recover.ts';
+import { toTenantSite } from './tenants/site.ts';
 
-/** The key of the advisory lock that a recovery holds in a system's first database. The number is arbitrary. */
-export const RECOVERY_LOCK = 1_702_260_401;
-
-/**
- * Returns connection details with a service's rights. The broker user `operator` in them may also write and truncate
- * every topic.
- */
-export type OwnerAccess = (service: string) => ConnectionInfo;
+export { RECOVERY_LOCK, type OwnerAccess } from './owner-ports.ts';
 
 export type RecoveryRequest = Omit<SystemRecoveryOptions, 'system' | 'runtime' | 'portsOf' | 'settingsOf'> & {
   /** The environment with the settings of the services. */
@@ -39,35 +32,21 @@ export async function recoverPlatform(
   { env, ...request }: RecoveryRequest,
 ): Promise<SystemReport> {
   const runtime = { clock, random, logger: systemLogger({ level: 'silent' }) };
-  const resources = createToolResources('recover');
   const settingsOf = (declared: DeclaredService) => readGivenSettings(declared, env);
-  try {
-    const [first] = databasesOf(system);
-    if (first && !request.dryRun) {
-      const url = requireDatabaseUrl(accessAs(first.owner).databases, first.name);
-      if (!(await resources.openDatabase(url, tryLock)).isLocked)
-        throw new Error('another `tradewind recover` is running on this platform; wait until it has ended');
-    }
-    const brokersOf = shareBrokers(system, accessAs, resources);
-    const ports = new Map<DeclaredService, ServicePorts>();
-    for (const declared of system.services) {
-      const access = accessOf(declared);
-      const own = createToolResources(declared.name);
-      await resources.open(declared.name, () => Promise.resolve(own));
-      const storage = await openStoredPorts(declared, accessAs(declared.name), env, own);
-      const { log, tasks } = await brokersOf(declared);
-      ports.set(declared, { ...storage, wakeup: own.wakeup, log: access.log && log, tasks: access.tasks && tasks });
-    }
-    const portsOf = (declared: DeclaredService) => ports.get(declared) ?? { wakeup: resources.wakeup };
-    const options = { ...request, system, runtime, portsOf, settingsOf };
-    const { stopServices, dryRun } = request;
+  const { stopServices, dryRun, signal } = request;
+  return withOwnerPorts(system, accessAs, { env, isExclusive: !dryRun }, async (ports) => {
     if (!stopServices && !dryRun) await declareQueues(ports);
-    return await recoverSystem(
-      stopServices ? { ...options, stopServices: () => stopServices().then(() => declareQueues(ports)) } : options,
-    );
-  } finally {
-    await resources.close();
-  }
+    const recover = (hide = (log: Log) => log) => {
+      const portsOf = (declared: DeclaredService): ServicePorts => {
+        const own = ports.get(declared) ?? { wakeup: localWakeup() };
+        return { ...own, log: own.log && hide(own.log) };
+      };
+      const stopping = stopServices && { stopServices: () => stopServices().then(() => declareQueues(ports)) };
+      return recoverSystem({ ...request, ...stopping, system, runtime, portsOf, settingsOf });
+    };
+    if (!system.tenants) return recover();
+    return recoverWithoutDeleted(toTenantSite(system, accessAs, ports, { signal }), request, recover);
+  });
 }
 
 /**
@@ -76,27 +55,4 @@ export async function recoverPlatform(
  */
 async function declareQueues(ports: Map<DeclaredService, ServicePorts>): Promise<void> {
   for (const [declared, { tasks }] of ports) await tasks?.declare(taskTopologyOf(declared));
-}
-
-/**
- * Opens the brokers once for each user. A service that has no work queue user borrows another service's connections.
- */
-function shareBrokers({ services }: System, accessAs: OwnerAccess, resources: ServiceResources) {
-  const opened = new Map<string, BrokerConnections>();
-  return async (declared: DeclaredService): Promise<BrokerConnections> => {
-    const { name } = [declared, ...services].find((each) => accessOf(each).tasks) ?? declared;
-    const reach = accessAs(name);
-    const user = reach.topology === 'embedded' ? '' : name;
-    const brokers = opened.get(user) ?? (await resources.open('the log or the work queue', () => openBrokers(reach)));
-    opened.set(user, brokers);
-    return brokers;
-  };
-}
-
-/** Tries to take the recovery lock on a dedicated connection, so that the lock is released when this process ends. */
-async function tryLock(url: string): Promise<{ isLocked: boolean; close(): Promise<void> }> {
-  const client = new StandardClient({ url, queryTimeoutMs: 10_000 });
-  await client.openSession();
-  const { rows } = await client.query<{ locked: boolean }>(`select pg_try_advisory_lock(${RECOVERY_LOCK}) as locked`);
-  return { isLocked: rows[0]?.locked === true, close: () => client.end() };
 }

@@ -80,6 +80,12 @@ export const generalProblems: ProblemKinds = {
     title: 'The request names no tenant',
     help: 'Use a token with a tenant. An operator of the platform, or a caller of a public route, can add `?tenant=`.',
   },
+  'tenant-suspended': {
+    status: 403,
+    title: 'The tenant is suspended',
+    help: 'An operator of the platform can end that with `tradewind tenants resume`.',
+  },
+  'tenant-deleted': { status: 410, title: 'The tenant is deleted', help: 'Its name cannot be used again.' },
   'webhook-unverified': {
     status: 400,
     title: "The webhook's request failed verification",

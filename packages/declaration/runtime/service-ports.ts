@@ -10,6 +10,7 @@ import type { Tasks } from '@tradewind/tasks/port.ts';
 import { z } from 'zod';
 import type { PartContext, Port } from '../part.ts';
 import type { DeclaredService } from '../service.ts';
+import type { Closures } from '../tenants/closures.ts';
 
 /** The adapters that a topology gives a service. `accessOf` and `needs` say which of them are required. */
 export interface ServicePorts {
@@ -39,6 +40,8 @@ export interface ServicePorts {
   lot?: ParkingLot | undefined;
   /** The encryption key of each person, for a service with personal data. */
   keys?: KeyStore | undefined;
+  /** The tenants that are suspended or deleted. Without this port, as in a simulation, all are served. */
+  closures?: Closures | undefined;
   http?: HttpClient | undefined;
   wakeup: Wakeup;
   /** The same for all services of the process, if their stores and the work queue are in one database. */

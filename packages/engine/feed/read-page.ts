@@ -1,3 +1,4 @@
+import { isPlaceholder } from '@tradewind/declaration/tenants/deletion-events.ts';
 import type { Log, LogRecord } from '@tradewind/log/port.ts';
 import { isUnreadable } from '@tradewind/log/unreadable.ts';
 import { resume, type Offsets } from './cursor.ts';
@@ -71,7 +72,8 @@ class PageBuilder {
   /** Adds a record to the page. A record that does not fit is left for the next page, and so are all after it. */
   add(record: LogRecord): void {
     if (this.isFull) return;
-    const event = isUnreadable(record) ? undefined : this.#request.select(record.envelope);
+    const event =
+      isUnreadable(record) || isPlaceholder(record.envelope) ? undefined : this.#request.select(record.envelope);
     if (event) {
       const json = JSON.stringify(event);
       this.#bytes += Buffer.byteLength(json) + 1;

@@ -6,6 +6,7 @@ import { id } from '@tradewind/messages/id.ts';
 import { scopedId, tenantField } from '@tradewind/messages/tenant.ts';
 import { z } from 'zod';
 import { firstOf, toStoredTenant, type Tenants } from '@tradewind/declaration/tenants/tenants.ts';
+import type { TenantGate } from './gate.ts';
 
 /** The roles that, without a tenant, are the platform's and may see all tenants. */
 const PLATFORM_ROLES: readonly string[] = ['operator', 'listener', 'service'];
@@ -18,10 +19,11 @@ const namedTenant = id
  * Makes a route run for the tenant of each request. Every route of a service passes here.
  * @throws CodedError `declaration-invalid` for a route that users of a tenant would call, and that keeps no tenants apart
  */
-export function scopeRoute(route: Route, tenants: Tenants | undefined): Route {
+export function scopeRoute(route: Route, tenants: Tenants | undefined, gate?: TenantGate): Route {
   if (!tenants) return { ...route, tenanted: false };
   if (route.tenanted === 'by-content') return route;
-  if (route.tenanted) return { ...withTenantQuery(route), handle: (request) => handleFor(route, request, tenants) };
+  if (route.tenanted)
+    return { ...withTenantQuery(route), handle: (request) => handleFor(route, request, tenants, gate) };
   const { method, path, roles, audience } = route;
   if (audience === 'public' && (roles.length === 0 || !roles.every((role) => PLATFORM_ROLES.includes(role))))
     refuseDeclaration(
@@ -37,12 +39,17 @@ function withTenantQuery(route: Route): Route {
     refuseDeclaration(
       `the query of ${method} ${path} must be a z.object without the field tenant, which names the tenant`,
     );
-  return { ...route, query: query.safeExtend({ tenant: namedTenant }), problems: [...problems, 'tenant-missing'] };
+  return {
+    ...route,
+    query: query.safeExtend({ tenant: namedTenant }),
+    problems: [...problems, 'tenant-missing', 'tenant-suspended', 'tenant-deleted'],
+  };
 }
 
-async function handleFor(route: Route, request: RouteRequest, tenants: Tenants) {
+async function handleFor(route: Route, request: RouteRequest, tenants: Tenants, gate: TenantGate | undefined) {
   const { tenant: named, ...query } = request.query as { tenant?: string };
   const name = chooseTenant(route, request, named, tenants);
+  if (gate) await admit(gate, name, request);
   const tenant = toStoredTenant(tenants, name);
   const { idempotency: key, caller } = request;
   const scoped: RouteRequest = {
@@ -53,6 +60,18 @@ async function handleFor(route: Route, request: RouteRequest, tenants: Tenants) 
     ...(key && { idempotency: { ...key, scope: scopedId(tenant, key.scope) } }),
   };
   return inTenant(tenant, () => route.handle(scoped));
+}
+
+/**
+ * A suspended tenant's work goes on, so other services and the operators of the platform still reach it.
+ * @throws Problem `tenant-deleted` · `tenant-suspended`
+ */
+async function admit(gate: TenantGate, tenant: string, { caller }: RouteRequest): Promise<void> {
+  await gate.refresh();
+  if (gate.isDeleted(tenant)) throw new Problem('tenant-deleted', `The tenant ${tenant} is deleted.`);
+  const isOfPlatform = caller.role === 'service' || (caller.role === 'operator' && caller.tenant === undefined);
+  if (gate.isSuspended(tenant) && !isOfPlatform)
+    throw new Problem('tenant-suspended', `The tenant ${tenant} is suspended.`);
 }
 
 /** @throws Problem `forbidden` · `tenant-missing` */

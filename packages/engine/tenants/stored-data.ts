@@ -1,10 +1,21 @@
 import { configErrors } from '@tradewind/chassis/config.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import { firstOf, type Tenants } from '@tradewind/declaration/tenants/tenants.ts';
+import type { TenantGate } from './gate.ts';
 
 const SAMPLE = 1_000;
 /** Matches the runtime's own events, which may have no tenant, except those of sagas. */
 const OF_THE_RUNTIME = /^tradewind\.engine\.(?!saga-)/;
+
+/** Checks what a service with tenants has stored, and learns which of them are closed. */
+export async function startTenants(
+  service: string,
+  tenants: Tenants,
+  { store, gate }: { store?: EventStore | undefined; gate: TenantGate | undefined },
+): Promise<void> {
+  if (store) await checkStoredData(service, tenants, store);
+  if (gate) await gate.start();
+}
 
 /**
  * Refuses a declaration of tenants that would hide stored data from its owner. It reads a store's oldest events.

@@ -8,6 +8,7 @@ import { wireType } from '@tradewind/messages/codec.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { SubjectErased } from '@tradewind/privacy/erasure-journal.ts';
 import type { Erasure } from '@tradewind/privacy/keys/port.ts';
+import { isTenantSubject } from '@tradewind/privacy/tenant-erasure.ts';
 import { reserveStored, type Outcome } from './reserve-stored.ts';
 import type { Reservations } from './reservations.ts';
 import { digestsIn, holdingLevels, type Duplicate } from './levels.ts';
@@ -106,10 +107,11 @@ export class Follower {
       digestsIn((holdings[at] ?? holdingLevels.absent).data, rule, version) ? [] : stream,
     );
     const erasure = wireType(SubjectErased.definition);
-    const erased = events.flatMap(({ type, data }) => (type === erasure ? prefix + (data as Erasure).subject : []));
+    const erased = events.flatMap(({ type, data }) => (type === erasure ? (data as Erasure).subject : []));
+    const ofPeople = erased.flatMap((subject) => (isTenantSubject(subject) ? [] : prefix + subject));
     if (erased.length > 0) await this.#context.personal?.systemKeys?.learnErasures();
     const listed = reviews || erased.length > 0 ? [...progress.duplicated, ...progress.unreadable] : [];
-    return [...new Set([...behind, ...erased, ...listed])];
+    return [...new Set([...behind, ...ofPeople, ...listed])];
   }
 
   async #saveProgress(position: number, outcome: Outcome, epoch: number | undefined): Promise<void> {

@@ -104,7 +104,9 @@ export class Deliveries {
     const receiptId = this.#receiptIdOf(entry.id(), tenant);
     const all = messages.map((message) => this.#address(message, tenant));
     const scoped = { ...(traceparent !== undefined && { traceparent }), ...tenantField(tenant) };
+    const { isTenantDeleted } = this.#context;
     return turns.run([receiptId, ...all.map(({ id }) => id)], async () => {
+      if (isTenantDeleted && (await isTenantDeleted(tenant))) return 'ignored';
       let outcome: Outcome = 'repeated';
       // No id has a slash before a number, so the receipts of further messages are those of no other entry.
       for (const [index, addressed] of all.entries())

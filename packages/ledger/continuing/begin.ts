@@ -21,6 +21,8 @@ export interface Continuing {
    * own source text does not show.
    */
   code?: string | undefined;
+  /** The number of deleted tenants. The states of an earlier check have the data of those that were deleted since. */
+  deletedTenants?: number | undefined;
 }
 
 /** The starting point of a check that has a state file: a full read, or the last check's checkpoint. */
@@ -36,10 +38,18 @@ export interface Beginning {
 export async function begin(
   { system, audits, file }: { system: System; audits: Audit[]; file: StateFile },
   sources: LedgerSources,
-  { now, fullEveryMs = Infinity, code }: Continuing & { now: number },
+  { now, fullEveryMs = Infinity, code, deletedTenants }: Continuing & { now: number },
 ): Promise<Beginning> {
   const stamps = (await sources.stamps?.()) ?? {};
-  const fresh = { invariants: digestOf(system, audits, code), at: now, fullAt: now, stamps, stores: {}, log: {} };
+  const fresh = {
+    invariants: digestOf(system, audits, code),
+    at: now,
+    fullAt: now,
+    stamps,
+    deletedTenants,
+    stores: {},
+    log: {},
+  };
   const last = readCheckpoint(file);
   const why =
     findUnresumable(audits) ??
@@ -85,6 +95,7 @@ function findChange(last: Checkpoint, fresh: Checkpoint, fullEveryMs: number): s
   if (last.invariants !== fresh.invariants) return 'the code of the system or of its invariants has changed';
   const changed = Object.keys(fresh.stamps).find((name) => fresh.stamps[name] !== last.stamps[name]);
   if (changed) return `the database ${changed} was restarted, restored or migrated, or is another one`;
+  if ((last.deletedTenants ?? 0) !== (fresh.deletedTenants ?? 0)) return 'a tenant was deleted';
   if (fresh.at < last.at) return 'the clock has gone back';
   return fresh.at - last.fullAt >= fullEveryMs ? 'a full check is due' : undefined;
 }

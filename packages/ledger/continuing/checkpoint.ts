@@ -10,6 +10,7 @@ export interface Checkpoint {
   fullAt: number;
   /** A fingerprint of each database that changes with a restore (`LedgerSources.stamps`), taken before any reading. */
   stamps: Record<string, string>;
+  deletedTenants?: number | undefined;
   /** The cursor of each service's store. It is missing if the store could not give one. */
   stores: Record<string, StoreCursor | undefined>;
   /** The last record that was read of each partition, by `partitionName`. */

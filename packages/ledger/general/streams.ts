@@ -1,6 +1,7 @@
 import { CommandAnswered } from '@tradewind/declaration/commands/engine-events.ts';
 import { PartAdded } from '@tradewind/declaration/reactions/part-added.ts';
 import { expiryIn, HistoryExpired } from '@tradewind/declaration/retention/notice.ts';
+import { EventDeleted, TenantDeleted } from '@tradewind/declaration/tenants/deletion-events.ts';
 import { Decoder, parseWireType } from '@tradewind/messages/codec.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
@@ -133,6 +134,8 @@ export class Streams {
 const engineEvents = new Decoder<EventType>([
   CommandAnswered,
   SubjectErased,
+  TenantDeleted,
+  EventDeleted,
   PartAdded,
   HistoryExpired,
   ...Object.values(engine.events),

@@ -12,6 +12,9 @@ export interface KeyStore extends KeyIds {
   /** Destroys the keys of people, and remembers that. The first erasure of a person stays on record. */
   erase(erasures: Erasure[]): Promise<void>;
 
+  /** Destroys the keys of a deleted tenant's people, and keeps no record of who they were. An adapter may lack the method. */
+  discard?(subjects: string[]): Promise<void>;
+
   erasures(): Promise<Erasure[]>;
 
   countErasures(): Promise<number>;

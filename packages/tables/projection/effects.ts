@@ -9,6 +9,7 @@ import { formatPrincipal } from '@tradewind/messages/principal.ts';
 import { tenantOf, unscopedId } from '@tradewind/messages/tenant.ts';
 import { erasureSchema, SubjectErased } from '@tradewind/privacy/erasure-journal.ts';
 import { PersonalMessages, valuesOf } from '@tradewind/privacy/personal-messages.ts';
+import { isTenantSubject } from '@tradewind/privacy/tenant-erasure.ts';
 import { tableErrors } from '../errors.ts';
 import type { Projection } from './definition.ts';
 
@@ -50,7 +51,7 @@ export class Effects {
   /** @throws CodedError `message-from-the-future`, or what an upcaster throws */
   of(envelope: Envelope): Effect {
     const mayRead = this.#projection.definition.erase !== undefined;
-    if (mayRead && isErasure(envelope)) return { type: 'erasure', subject: erasureSchema.parse(envelope.data).subject };
+    if (mayRead && isErasure(envelope)) return toErasure(envelope);
     const found = this.#decoder.find(envelope);
     if (!found) return this.#expiryOf(envelope);
     const { service, type, definition } = found.event;
@@ -115,6 +116,12 @@ export class Effects {
     const fault = `the projection ${this.#projection.name} reads the personal field ${field}: give it the function "erase", or leave the field out`;
     throw tableErrors.error('projection-invalid', fault);
   }
+}
+
+/** The deletion of a tenant is on record as an erasure too. It takes the tenant's rows itself. */
+function toErasure({ data }: Envelope): Effect {
+  const { subject } = erasureSchema.parse(data);
+  return isTenantSubject(subject) ? { type: 'none' } : { type: 'erasure', subject };
 }
 
 /** Replaces each value at a path by a getter, so that a handler cannot store a placeholder by mistake. */

@@ -25,6 +25,7 @@ const ERASE = `
   from unnest($1::text[], $2::text[], $3::timestamptz[]) as erased (subject, caller, moment) order by subject, moment
   on conflict (subject) do update set secrets = '{}', erased_by = excluded.erased_by, erased_at = excluded.erased_at
   where kept.erased_at is null`;
+const DISCARD = 'delete from personal_keys where subject = any ($1) and erased_at is null';
 const ERASURES = 'select subject, erased_by as by, erased_at as at from personal_keys where erased_at is not null';
 const COUNT = 'select count(*)::int as count from personal_keys where erased_at is not null';
 const PAGE = `select subject, secrets from personal_keys where $1::text is null or subject > $1 order by subject limit ${PAGE_SIZE}`;
@@ -47,6 +48,7 @@ export async function openPostgresKeyStore(url: string, watch?: WatchConnections
     findIds: async (subjects) => toIds(await find(subjects)),
     add: async (keys) => void (await query(ADD, columnsOf(keys, 'subject', 'secret'))),
     erase: async (erasures) => void (await query(ERASE, columnsOf(erasures, 'subject', 'by', 'at'))),
+    discard: async (subjects) => void (await query(DISCARD, [subjects])),
     async erasures() {
       const rows = await query<{ subject: string; by: string; at: Date }>(ERASURES);
       return rows.map((row) => ({ ...row, at: row.at.toISOString() }));

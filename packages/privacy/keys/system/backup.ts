@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { link, open, rm } from 'node:fs/promises';
 import { z } from 'zod';
 import { erasureSchema } from '../../erasure-journal.ts';
+import { enclosingSubjectOf } from '../../tenant-erasure.ts';
 import type { KeyStore } from '../port.ts';
 
 const FORMAT = 'tradewind-personal-keys/1';
@@ -57,7 +58,8 @@ export async function backUpKeys(store: KeyStore, file: string, onProgress?: OnP
 }
 
 /**
- * Adds a backup to a store, after checking all of it. It removes no live key, and adds none of an erased person.
+ * Adds a backup to a store, after checking all of it. It removes no live key, and adds none of an erased person
+ * or a deleted tenant.
  * @returns the backup's counts, and how many of its keys were left out for that reason
  * @throws Error in one line for a user; CodedError `keys-unavailable`
  */
@@ -73,9 +75,10 @@ export async function restoreKeys(
       await store.erase(line.erased);
       counts.erased += line.erased.length;
     } else if ('keys' in line) {
-      await store.add(line.keys);
+      const tenants = await store.findIds([...new Set(line.keys.map(({ subject }) => enclosingSubjectOf(subject)))]);
+      await store.add(line.keys.filter(({ subject }) => tenants.get(enclosingSubjectOf(subject)) !== 'erased'));
       const found = await store.findIds(line.keys.map(({ subject }) => subject));
-      counts.leftOut += line.keys.filter(({ subject }) => found.get(subject) === 'erased').length;
+      counts.leftOut += line.keys.filter(({ subject }) => (found.get(subject) ?? 'erased') === 'erased').length;
       counts.keys += line.keys.length;
       onProgress?.(counts.keys);
     }

@@ -62,6 +62,7 @@ export function folderKeyStore(url: URL): KeyStore {
         await keys.destroy(name);
       });
     },
+    discard: async (subjects) => void (await mapFiles(subjects, (subject) => keys.destroy(fileOf(subject)))),
     erasures: async () => (await mapFiles(await erased.names(), readErasure)).flat(),
     countErasures: async () => (await erased.names()).length,
     async *all() {

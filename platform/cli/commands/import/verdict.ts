@@ -12,7 +12,7 @@ export type Verdict =
 
 /** A key follows from its request, so these codes mean that an erasure or a restore has taken the first answer. */
 const ANSWER_LOST = ['idempotency-key-reused', 'request-already-done'];
-const STOPPING_CODES = ['tenant-missing', 'route-unknown', 'method-not-allowed'];
+const STOPPING_CODES = ['tenant-missing', 'tenant-suspended', 'tenant-deleted', 'route-unknown', 'method-not-allowed'];
 const STOPPING_STATUSES = [401, 408, 429, 499, 502, 503, 504];
 
 /** Says what the last answer to a row means. */

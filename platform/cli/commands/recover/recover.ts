@@ -3,6 +3,7 @@ import type { System } from '@tradewind/declaration/system.ts';
 import { createProgress } from '@tradewind/client/progress.ts';
 import { formatReport, needsPerson } from '@tradewind/recovery/system/format.ts';
 import type { SystemProgress } from '@tradewind/recovery/system/recover.ts';
+import { DeletionUnfinished } from '@tradewind/running-system/tenants/unfinished.ts';
 import type { Command } from 'commander';
 import { addCommand } from '../../command-help.ts';
 import { formatNumber } from '../../number-format.ts';
@@ -131,7 +132,8 @@ async function recoverAt(
 }
 
 function explain(error: unknown, hasBegun: boolean): unknown {
-  if (error instanceof ServicesRun) return new UncertainOutcome(error.message, NOT_DONE);
+  if (error instanceof ServicesRun || error instanceof DeletionUnfinished)
+    return new UncertainOutcome(error.message, NOT_DONE);
   return hasBegun
     ? new UncertainOutcome(`the recovery is not finished: ${firstLine(error)}; run it again, and it goes on`)
     : error;

@@ -1,0 +1,84 @@
+import { subjectToId } from '@tradewind/chassis/auth/subject.ts';
+import { createProgress } from '@tradewind/client/progress.ts';
+import type { System } from '@tradewind/declaration/system.ts';
+import { operatorName } from '@tradewind/host/operator-name.ts';
+import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
+import { id } from '@tradewind/messages/id.ts';
+import type { TenantSite } from '@tradewind/running-system/tenants/site.ts';
+import type { Command } from 'commander';
+import { formatNumber } from '../../number-format.ts';
+import { runCommandInCluster } from '../../run-command-in-cluster.ts';
+import { loadSystemAt, systemFileOf } from '../../system-file.ts';
+import { INTERRUPTED, UserError, type CommandContext } from '../../terminal.ts';
+import { findSite } from '../recover/site.ts';
+
+export interface TenantWork<Result> {
+  /** Whether no recovery and no other deletion may run meanwhile. */
+  isExclusive?: boolean;
+  run(site: TenantSite): Promise<Result>;
+  print(result: Result, system: System): void;
+  /** Does the work for a cluster. By default, the whole command runs there as a Job. */
+  inCluster?(cluster: Cluster): Promise<void>;
+}
+
+/** Does a command's work on the databases of the platform, with the rights that `recover` has. */
+export async function workOnTenants<Result>(
+  command: Command,
+  context: CommandContext,
+  work: TenantWork<Result>,
+): Promise<void> {
+  const site = await findSite(command, context, { file: undefined, servicesStopped: undefined });
+  if ('cluster' in site) return workInCluster(site.cluster, context, work);
+  const { system, access, personalKeys } = site;
+  const signal = context.interrupted();
+  const shown = createProgress(context.screen);
+  const onProgress = (doing: string, rows: number) => shown.show(`${doing}: ${formatNumber(rows)}`);
+  try {
+    if (!system.tenants) throw new UserError(`the system ${system.name} has no tenants: see docs/build/tenants.md`);
+    // These modules are slow to load, so they are imported lazily to keep `--help` fast.
+    const { withOwnerPorts } = await import('@tradewind/running-system/owner-ports.ts');
+    const { toTenantSite } = await import('@tradewind/running-system/tenants/site.ts');
+    const options = {
+      env: { PERSONAL_KEYS_URL: personalKeys, ...context.env },
+      isExclusive: work.isExclusive === true,
+    };
+    const result = await withOwnerPorts(system, access, options, (ports) =>
+      work.run(toTenantSite(system, access, ports, { signal, onProgress })),
+    ).finally(() => shown.end());
+    work.print(result, system);
+  } catch (error) {
+    if (!signal.aborted) throw error;
+    context.exit(INTERRUPTED);
+  } finally {
+    await site.close();
+  }
+}
+
+async function workInCluster(
+  cluster: Cluster,
+  context: CommandContext,
+  { inCluster }: Pick<TenantWork<unknown>, 'inCluster'>,
+): Promise<void> {
+  const { edition, env } = context;
+  const { name, partOf } = await loadSystemAt(systemFileOf(undefined, edition), edition);
+  if (partOf !== undefined)
+    throw new UserError(
+      `the Job for tenants covers only ${partOf}: for ${name}, use --topology environment with the credentials of its services`,
+    );
+  await (inCluster?.(cluster) ??
+    runCommandInCluster(
+      cluster,
+      { cronJob: 'recover', env: { TRADEWIND_OPERATOR: operatorName(env) ?? '' } },
+      context,
+    ));
+}
+
+/** Checks the argument that names a tenant. @throws UserError */
+export function readTenant(given: string): string {
+  if (id.safeParse(given).success) return given;
+  throw new UserError(
+    given === ''
+      ? 'name the tenant'
+      : `a tenant ${JSON.stringify(given)} is stored as ${subjectToId(given)}: use that name`,
+  );
+}

@@ -1,0 +1,80 @@
+import { StandardClient } from '@tradewind/chassis/postgres/standard-client.ts';
+import { accessOf } from '@tradewind/declaration/access.ts';
+import type { ServicePorts } from '@tradewind/declaration/runtime/service-ports.ts';
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import type { System } from '@tradewind/declaration/system.ts';
+import type { ServiceResources } from '@tradewind/service-runner/resources.ts';
+import { openBrokers, requireDatabaseUrl, type BrokerConnections } from './brokers.ts';
+import type { ConnectionInfo } from './connection-info.ts';
+import { databasesOf } from './databases.ts';
+import type { Environment } from './local-config.ts';
+import { createToolResources, openStoredPorts } from './stored-ports.ts';
+
+/** The key of the advisory lock that a recovery holds in a system's first database. The number is arbitrary. */
+export const RECOVERY_LOCK = 1_702_260_401;
+
+/**
+ * Returns connection details with a service's rights. The broker user `operator` in them may also write and truncate
+ * every topic.
+ */
+export type OwnerAccess = (service: string) => ConnectionInfo;
+
+/**
+ * Opens what each service stores, with that service's rights, for as long as `work` runs.
+ * @param options `env` has the settings of the services. With `isExclusive`, the work holds the lock of a recovery.
+ * @throws Error in one line if another command has that lock
+ */
+export async function withOwnerPorts<Result>(
+  system: System,
+  accessAs: OwnerAccess,
+  { env, isExclusive }: { env: Environment; isExclusive: boolean },
+  work: (ports: Map<DeclaredService, ServicePorts>) => Promise<Result>,
+): Promise<Result> {
+  const resources = createToolResources('recover');
+  try {
+    const [first] = databasesOf(system);
+    if (first && isExclusive) {
+      const url = requireDatabaseUrl(accessAs(first.owner).databases, first.name);
+      if (!(await resources.openDatabase(url, tryLock)).isLocked)
+        throw new Error(
+          'another `tradewind recover` is running on this platform, or a tenant is being deleted; wait until it has ended',
+        );
+    }
+    const brokersOf = shareBrokers(system, accessAs, resources);
+    const ports = new Map<DeclaredService, ServicePorts>();
+    for (const declared of system.services) {
+      const access = accessOf(declared);
+      const own = createToolResources(declared.name);
+      await resources.open(declared.name, () => Promise.resolve(own));
+      const storage = await openStoredPorts(declared, accessAs(declared.name), env, own);
+      const { log, tasks } = await brokersOf(declared);
+      ports.set(declared, { ...storage, wakeup: own.wakeup, log: access.log && log, tasks: access.tasks && tasks });
+    }
+    return await work(ports);
+  } finally {
+    await resources.close();
+  }
+}
+
+/**
+ * Opens the brokers once for each user. A service that has no work queue user borrows another service's connections.
+ */
+function shareBrokers({ services }: System, accessAs: OwnerAccess, resources: ServiceResources) {
+  const opened = new Map<string, BrokerConnections>();
+  return async (declared: DeclaredService): Promise<BrokerConnections> => {
+    const { name } = [declared, ...services].find((each) => accessOf(each).tasks) ?? declared;
+    const reach = accessAs(name);
+    const user = reach.topology === 'embedded' ? '' : name;
+    const brokers = opened.get(user) ?? (await resources.open('the log or the work queue', () => openBrokers(reach)));
+    opened.set(user, brokers);
+    return brokers;
+  };
+}
+
+/** Tries to take the recovery lock on a dedicated connection, so that the lock is released when this process ends. */
+async function tryLock(url: string): Promise<{ isLocked: boolean; close(): Promise<void> }> {
+  const client = new StandardClient({ url, queryTimeoutMs: 10_000 });
+  await client.openSession();
+  const { rows } = await client.query<{ locked: boolean }>(`select pg_try_advisory_lock(${RECOVERY_LOCK}) as locked`);
+  return { isLocked: rows[0]?.locked === true, close: () => client.end() };
+}

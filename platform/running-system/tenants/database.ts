@@ -1,0 +1,151 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { schemaNamed, schemaOf } from '@tradewind/chassis/postgres/schema.ts';
+import { StandardClient } from '@tradewind/chassis/postgres/standard-client.ts';
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import { sqlOfKinds } from '@tradewind/event-store/levels/kinds.ts';
+import { isTables } from '@tradewind/tables/definition.ts';
+import { progressSchemaOf } from '@tradewind/tables/postgres/progress.ts';
+import { POLICY, TENANT } from '@tradewind/tables/postgres/tenants/row-security.ts';
+import type { Rule } from './rules.ts';
+
+/** One statement goes through this many pages of a table, which are 1 MB. */
+const PAGES = 128;
+
+/** The tables that hold the record of a deletion, or nothing that a tenant has written. */
+const NOT_SEARCHED = /(^|\.)(closed_tenants|\w+_migrations)$/;
+/** In these tables, hand-written parts and sources keep rows of which no rule can tell the tenant. */
+const PARTLY_RULED = [
+  {
+    table: /^levels$/,
+    rest: `not ${sqlOfKinds(({ tenant, lives }) => tenant !== 'in-data' || lives === 'with-stream')}`,
+  },
+  { table: /^timers$/, rest: `data ->> 'saga' is null` },
+  { table: /parking\.records$/, rest: `envelope::text ~ '"type":"tradewind.log.'` },
+];
+
+/**
+ * Returns the query for a service's own tables that keep tenants apart: those of its schema, and those that its
+ * migrations have made elsewhere.
+ */
+export function ownTablesQuery(declared: DeclaredService, url: string): string {
+  const schema = ownSchemaOf(declared, url);
+  if (schema === undefined) return 'select where false';
+  return `
+    select case nspname when '${schema}' then '' else nspname || '.' end || relname as name,
+           case relkind when 'r' then 'only ' else '' end || format('%I.%I', nspname, relname) as rows
+      from pg_class c join pg_namespace n on n.oid = relnamespace join pg_policy on polrelid = c.oid and polname = '${POLICY}'
+     where not relispartition and (nspname = '${schema}' or format('%I.%I', nspname, relname) in (
+             select identity from ${progressSchemaOf(url)}.objects where catalog = 'pg_class' and is_made))
+     order by 1`;
+}
+
+export interface OwnTable {
+  name: string;
+  /** The table in SQL, without those that inherit from it. */
+  rows: string;
+}
+
+function ownSchemaOf({ ports }: DeclaredService, url: string): string | undefined {
+  const tables = ports.find(isTables);
+  return tables && (tables.definition.schema ?? schemaNamed(url, 'tables'));
+}
+
+/** A connection that counts or deletes one tenant's rows in one database. */
+export class TenantDatabase {
+  readonly #client: StandardClient;
+  readonly #url: string;
+  readonly #tenant: string;
+
+  private constructor(url: string, tenant: string) {
+    this.#client = new StandardClient({ url, queryTimeoutMs: 0 });
+    this.#url = url;
+    this.#tenant = tenant;
+  }
+
+  static async with<Result>(
+    url: string,
+    tenant: string,
+    work: (database: TenantDatabase) => Promise<Result>,
+  ): Promise<Result> {
+    const database = new TenantDatabase(url, tenant);
+    try {
+      await database.#client.openSession({
+        application_name: 'tradewind tenants',
+        synchronous_commit: 'on',
+        jit: 'off',
+        [TENANT]: tenant,
+      });
+      return await work(database);
+    } finally {
+      await database.#client.end();
+    }
+  }
+
+  /**
+   * Goes through a table in short statements, and leaves the server to the other tenants for as long as each has taken.
+   * A table that does not exist has no rows.
+   * @yields the number of rows that each statement has counted or changed
+   */
+  async *apply({ table, where, change }: Rule, isDryRun: boolean): AsyncIterable<number> {
+    const size = `select pg_relation_size(to_regclass($1)) / current_setting('block_size')::int as pages`;
+    const pages = Number((await this.#client.query<{ pages: string | null }>(size, [table])).rows[0]?.pages);
+    for (let page = 0; page < pages; page += PAGES) {
+      const began = performance.now();
+      const batch = `t.ctid >= '(${page},0)' and t.ctid < '(${page + PAGES},0)' and (${where})`;
+      const statement = isDryRun
+        ? `select from ${table} t where ${batch}`
+        : (change?.(batch) ?? `delete from ${table} t where ${batch}`);
+      yield (await this.#client.query(statement)).rowCount ?? 0;
+      await sleep(performance.now() - began);
+    }
+  }
+
+  /** Deletes the tenant's rows of a service's own tables. One statement takes all, so that no foreign key is in the way. */
+  async clearOwnTables(declared: DeclaredService, isDryRun: boolean): Promise<{ name: string; rows: number }[]> {
+    const { rows: tables } = await this.#client.query<OwnTable>(ownTablesQuery(declared, this.#url));
+    if (tables.length === 0) return [];
+    const steps = tables.map(
+      ({ rows }, at) =>
+        `t${at} as (${isDryRun ? `select from ${rows} where tenant = $1::text` : `delete from ${rows} where tenant = $1::text returning 1`})`,
+    );
+    const statement = `with ${steps.join()} select array[${tables.map((_, at) => `(select count(*) from t${at})`).join()}]::float8[] as counts`;
+    // The user's triggers find their tables by the search path.
+    await this.#client.query(`select set_config('search_path', $1 || ', ' || current_setting('search_path'), false)`, [
+      ownSchemaOf(declared, this.#url),
+    ]);
+    const { rows } = await this.#client.query<{ counts: number[] }>(statement, [this.#tenant]);
+    return tables.map(({ name }, at) => ({ name, rows: rows[0]?.counts[at] ?? 0 }));
+  }
+
+  /** Deletes levels by their names. */
+  async deleteLevels(names: string[]): Promise<void> {
+    await this.#client.query('delete from levels where name = any ($1)', [names]);
+  }
+
+  /**
+   * Lists the rows of which no rule can tell the tenant, and that have the tenant's name: in shared tables, and in what
+   * hand-written parts keep.
+   * @param declared the service, if this is its main database
+   */
+  async listSearches(rules: Rule[], declared?: DeclaredService): Promise<Rule[]> {
+    const listing = `
+      select c.oid::regclass::text as sql from pg_class c join pg_namespace n on n.oid = relnamespace
+       where relkind = 'r' and has_schema_privilege(n.oid, 'usage') and has_table_privilege(c.oid, 'select')
+         and not exists (select from pg_policy where polrelid = c.oid and polname = '${POLICY}')
+         and (coalesce(split_part(nspname, '__', 1) = $1, nspname !~ '^(pg_|information_schema$)') or nspname = $2) order by 1`;
+    const { rows } = await this.#client.query<{ sql: string }>(listing, [
+      schemaOf(this.#url),
+      declared && ownSchemaOf(declared, this.#url),
+    ]);
+    const name = this.#tenant.replaceAll('.', '[.]');
+    const hasName = String.raw`row_to_json(t.*)::text ~ '"${name}\\*"(?!:)|["/: -]${name}/'`;
+    return rows.flatMap(({ sql }) => {
+      const rest = rules.some(({ table }) => table === sql)
+        ? PARTLY_RULED.find(({ table }) => table.test(sql))?.rest
+        : 'true';
+      return rest === undefined || NOT_SEARCHED.test(sql)
+        ? []
+        : { what: sql, table: sql, where: `${rest} and ${hasName}` };
+    });
+  }
+}

@@ -1,0 +1,176 @@
+import { randomUUID } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { isDeletion, type Closure } from '@tradewind/declaration/tenants/closures.ts';
+import { NOTICE_STREAMS, TenantDeleted } from '@tradewind/declaration/tenants/deletion-events.ts';
+import { toStoredTenant } from '@tradewind/declaration/tenants/tenants.ts';
+import { CLOSED_WITHIN_MS } from '@tradewind/engine/tenants/gate.ts';
+import { findMismatch } from '@tradewind/event-store/continuity/recovery.ts';
+import { TypedLevels } from '@tradewind/event-store/levels/typed.ts';
+import { encode } from '@tradewind/messages/codec.ts';
+import { sourceOf } from '@tradewind/messages/names.ts';
+import { FORGOTTEN_WITHIN_MS } from '@tradewind/privacy/keyring.ts';
+import { enclosingSubjectOf, subjectOfTenant } from '@tradewind/privacy/tenant-erasure.ts';
+import { withoutDeleted } from './readers.ts';
+import type { TenantSite } from './site.ts';
+import { findStanding, listStandings, type Standing } from './standing.ts';
+import { Sweep, type Count } from './sweep.ts';
+
+/** Work in flight may write behind a pass, so passes are repeated until one finds nothing. */
+const MAX_PASSES = 6;
+
+/** While a store has this level, the processes of releases up to 0.5.0 cannot write to it. */
+const fence = new TypedLevels<object>('tenantsDeleted', {});
+
+export interface DeletionRequest {
+  tenant: string;
+  by: string;
+  dryRun?: boolean | undefined;
+  abandonSagas?: boolean | undefined;
+  /** Is called before the first change. */
+  onBegin?(): void;
+}
+
+export interface DeletionReport {
+  tenant: string;
+  dryRun: boolean;
+  /** When the deletion began, or the time of the dry run. */
+  at: string;
+  /** Why the deletion would be refused. */
+  obstacles: string[];
+  openSagas: number;
+  /** What this run has deleted, or would delete. */
+  counts: Count[];
+  /** The rows that stay, and have the tenant's name. */
+  mentions: Count[];
+  /** How many of the tenant's people were erased before. The journal of erasures keeps their ids. */
+  erasedPeople: number;
+  hasKeyStore: boolean;
+  hasKafka: boolean;
+}
+
+/**
+ * Deletes a tenant beside the running services, or goes on with its deletion.
+ * @throws Error in one line, or the reason of the site's signal
+ */
+export async function deleteTenant(site: TenantSite, request: DeletionRequest): Promise<DeletionReport> {
+  const { tenant, by, dryRun = false } = request;
+  const counting = () => new Sweep(site, tenant, 'count');
+  const standing = await findStanding(site, tenant);
+  const begun = standing && isDeletion(standing) ? standing : undefined;
+  const closure = begun ?? { tenant, state: 'deleting', by, at: new Date().toISOString() };
+  let { counts } = await counting().everything();
+  const { total: openSagas } = await counting().openSagas();
+  const obstacles = begun ? [] : findObstacles(site, request, { standing, counts, openSagas });
+  if (!dryRun) {
+    if (obstacles[0]) throw new Error(obstacles[0]);
+    request.onBegin?.();
+    counts = await purge(site, [closure]);
+    await announceDeletions(site);
+  }
+  const { counts: mentions } = await counting().mentions();
+  return {
+    tenant,
+    dryRun,
+    at: closure.at,
+    obstacles,
+    openSagas,
+    counts,
+    mentions,
+    ...(await describeRest(site, tenant)),
+  };
+}
+
+function findObstacles(
+  { system, keys }: TenantSite,
+  { tenant, abandonSagas }: DeletionRequest,
+  { standing, counts, openSagas }: { standing: Standing | undefined; counts: Count[]; openSagas: number },
+): string[] {
+  const seals = system.services.some(({ personal }) => personal?.fields.some(({ setting }) => setting === undefined));
+  return [
+    counts.length === 0 && `no data belongs to a tenant ${tenant}: check its spelling`,
+    seals && !keys && 'the personal keys must be deleted too: set PERSONAL_KEYS_URL to their store',
+    standing?.pendingIn.length !== 0 && `${tenant} is still served: run \`tradewind tenants suspend ${tenant}\` first`,
+    openSagas > 0 &&
+      !abandonSagas &&
+      `${tenant} has open sagas (${openSagas}): let them end, cancel them, or delete them as they are with --abandon-sagas`,
+  ].filter((each) => each !== false);
+}
+
+async function describeRest({ system, keys, reach }: TenantSite, tenant: string) {
+  const own = subjectOfTenant(toStoredTenant(system.tenants, tenant));
+  const erased = ((await keys?.erasures()) ?? []).filter(({ subject }) => enclosingSubjectOf(subject) === own);
+  return { erasedPeople: erased.length, hasKeyStore: keys !== undefined, hasKafka: reach.topology !== 'embedded' };
+}
+
+/** Puts deletions on record, waits until no process works for their tenants, and deletes all that those have. */
+export async function purge(site: TenantSite, deletions: Closure[]): Promise<Count[]> {
+  const { system, services, signal } = site;
+  if (deletions.length === 0) return [];
+  for (const closure of deletions) await record(site, closure);
+  // A process that has not heard of the erasure would take a discarded key for a lost one.
+  await sleep(system.services.some(({ personal }) => personal) ? FORGOTTEN_WITHIN_MS : CLOSED_WITHIN_MS, undefined, {
+    signal,
+  });
+  const counts: Count[] = [];
+  for (const closure of deletions) {
+    counts.push(...(await sweepUntilClean(site, closure.tenant)));
+    for (const { closures } of services) await closures.advance({ ...closure, state: 'deleted' });
+  }
+  return counts;
+}
+
+async function record({ system, services, keys }: TenantSite, { tenant, by, at }: Closure): Promise<void> {
+  for (const { closures, store } of services) {
+    await closures.advance({ tenant, by, at, state: 'deleting' });
+    if (store) await fence.replace(store, {});
+  }
+  await keys?.erase([{ subject: subjectOfTenant(toStoredTenant(system.tenants, tenant)), by, at }]);
+}
+
+async function sweepUntilClean(site: TenantSite, tenant: string): Promise<Count[]> {
+  const sweep = new Sweep(site, tenant, 'delete');
+  for (let pass = 0; pass < MAX_PASSES; pass += 1) {
+    const before = sweep.total;
+    if ((await sweep.everything()).total === before) return sweep.counts;
+  }
+  throw new Error(`something goes on writing rows of ${tenant}, such as a process of an older release: stop it`);
+}
+
+/**
+ * Publishes `TenantDeleted` on each topic that lacks it. A store that disagrees with its log takes no event, and gets
+ * its notices from `recover`.
+ */
+export async function announceDeletions(site: TenantSite): Promise<void> {
+  const deleted = (await listStandings(site)).filter(({ state }) => state === 'deleted');
+  for (const {
+    declared: { name: service, tenants },
+    store,
+    log,
+  } of deleted.length > 0 ? site.services : []) {
+    if (!store || !log) continue;
+    const ids = await store.findEventIds(
+      deleted.map(({ tenant }) => ({ stream: NOTICE_STREAMS + tenant, version: 1 })),
+    );
+    const due = deleted.filter((_, at) => ids[at] === undefined);
+    if (due.length === 0 || (await findMismatch({ service, store, log: withoutDeleted(log, deleted, tenants) })))
+      continue;
+    for (const closure of due) await store.append([toNotice(service, closure)]);
+  }
+}
+
+function toNotice(service: string, { tenant, by, at }: Closure) {
+  const [id, stream] = [randomUUID(), NOTICE_STREAMS + tenant];
+  const stamp = {
+    id,
+    source: sourceOf(service),
+    partitionkey: stream,
+    correlationid: stream,
+    causationid: id,
+    now: Date.now(),
+  };
+  return {
+    stream,
+    expected: 0,
+    events: [encode(TenantDeleted.definition, { tenant, by, at }, { ...stamp, authtype: 'system' })],
+  };
+}

@@ -1,0 +1,86 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { CLOSED_STATES, isDeletion, type Closure } from '@tradewind/declaration/tenants/closures.ts';
+import { NOTICE_STREAMS } from '@tradewind/declaration/tenants/deletion-events.ts';
+import { CLOSED_WITHIN_MS, readJournal } from '@tradewind/engine/tenants/gate.ts';
+import type { EventStore } from '@tradewind/event-store/port.ts';
+import type { TenantSite } from './site.ts';
+
+const PAGE = 500;
+
+/** A closed tenant, as all services together have it. */
+export interface Standing extends Closure {
+  /** The services that lack the suspension, or in which the deletion is not finished. */
+  pendingIn: string[];
+}
+
+/**
+ * Joins the closures of all services. A deletion that any of them has on record counts for all.
+ * @param others the deletions that are on record elsewhere
+ */
+export function joinClosures(byService: Map<string, Closure[]>, others: Closure[] = []): Standing[] {
+  const all = [...others, ...[...byService.values()].flat()];
+  const rankOf = ({ state }: Closure) => CLOSED_STATES.indexOf(state);
+  const furthest = new Map(all.sort((a, b) => rankOf(a) - rankOf(b)).map((each) => [each.tenant, each]));
+  const states = [...byService].map(([service, own]) => ({
+    service,
+    of: new Map(own.map((each) => [each.tenant, each.state])),
+  }));
+  return [...furthest.values()]
+    .sort((a, b) => (a.tenant < b.tenant ? -1 : 1))
+    .map((closure) => {
+      const goal = isDeletion(closure) ? 'deleted' : 'suspended';
+      const pendingIn = states.filter(({ of }) => of.get(closure.tenant) !== goal).map(({ service }) => service);
+      return { ...closure, state: goal === 'deleted' && pendingIn.length > 0 ? 'deleting' : goal, pendingIn };
+    });
+}
+
+/** Lists the closed tenants, by the services' lists, the key store, and the notices that a recovery may have brought back. */
+export async function listStandings({ system, services, keys }: TenantSite): Promise<Standing[]> {
+  const byService = new Map<string, Closure[]>();
+  const others = await readJournal(keys, system.tenants);
+  for (const { declared, closures, store } of services) {
+    byService.set(declared.name, await closures.list());
+    if (store) for await (const each of readNotices(store)) others.push(each);
+  }
+  return joinClosures(byService, others);
+}
+
+export async function findStanding(site: TenantSite, tenant: string): Promise<Standing | undefined> {
+  return (await listStandings(site)).find((each) => each.tenant === tenant);
+}
+
+async function* readNotices(store: EventStore): AsyncIterable<Closure> {
+  for (let page = await store.listStreams(NOTICE_STREAMS, '', PAGE); page.length > 0;) {
+    for (const { events } of await store.load(page.map(({ stream }) => ({ stream }))))
+      yield* events.map(({ data }): Closure => ({ ...(data as Omit<Closure, 'state'>), state: 'deleting' }));
+    page = await store.listStreams(NOTICE_STREAMS, page.at(-1)?.stream ?? '', PAGE);
+  }
+}
+
+/** @throws Error in one line if the tenant is deleted */
+export async function requireUndeleted(site: TenantSite, tenant: string): Promise<Standing | undefined> {
+  const standing = await findStanding(site, tenant);
+  if (standing && isDeletion(standing))
+    throw new Error(`the tenant ${tenant} was deleted at ${standing.at} by ${standing.by}, and that cannot be undone`);
+  return standing;
+}
+
+/** Suspends a tenant, and resolves when all processes refuse its requests. */
+export async function suspendTenant(site: TenantSite, tenant: string, by: string): Promise<void> {
+  const closure = (await requireUndeleted(site, tenant)) ?? {
+    tenant,
+    state: 'suspended',
+    by,
+    at: new Date().toISOString(),
+  };
+  for (const { closures } of site.services) await closures.advance(closure);
+  await sleep(CLOSED_WITHIN_MS);
+}
+
+/** Ends a suspension, and resolves when all processes serve the tenant. @returns whether there was one */
+export async function resumeTenant(site: TenantSite, tenant: string): Promise<boolean> {
+  if (!(await requireUndeleted(site, tenant))) return false;
+  for (const { closures } of site.services) await closures.resume(tenant);
+  await sleep(CLOSED_WITHIN_MS);
+  return true;
+}
