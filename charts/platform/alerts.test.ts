@@ -104,6 +104,11 @@ const scenarios: [what: string, series: GivenSeries, firing: Record<string, stri
     },
   ],
   [
+    'retention falls seven hours behind',
+    { ...busy, [`retention_overdue_seconds{${ofPod('orders')}}`]: '25200x24 3600x9' },
+    { '26m': [], '44m': ['TradewindRetentionOverdue warning'], '56m': [] },
+  ],
+  [
     'a service has no pods',
     { ...busy, [up('orders')]: '1x4 stale _x8 1x240' },
     { '26m': ['TradewindServiceMissing critical'], '44m': [] },

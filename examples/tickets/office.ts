@@ -25,6 +25,16 @@ export const desk = projection('desk', {
     Cancelled: (db, { orderId, customerId }, { time }) =>
       db.insert(orders).values({ id: orderId, customerId, status: 'cancelled', decidedAt: time }),
   },
+  expiresWith: {
+    'sales.order': {
+      key: 'orderId',
+      remove: (db, orderId) =>
+        Promise.all([
+          db.delete(orders).where(eq(orders.id, orderId)),
+          db.delete(lines).where(eq(lines.orderId, orderId)),
+        ]),
+    },
+  },
   erase: (db, customerId) => db.delete(people).where(eq(people.id, customerId)),
 });
 

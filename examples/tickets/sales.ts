@@ -25,6 +25,7 @@ const orders = view('orders', {
   from: [sales],
   row: z.object({ orderId: id, customerId: id, status: z.string() }),
   key: 'orderId',
+  expiresWith: 'sales.order',
   by: ['customerId'],
   totals: { perStatus: { by: ['status'] } },
   on: {

@@ -16,6 +16,7 @@ const soldOnce = invariant('a seat is held by one order at a time', {
 const heldIfConfirmed = invariant('an order holds seats if, and only if, it is confirmed', {
   from: [shows, sales],
   key: 'orderId',
+  expiresWith: 'sales.order',
   initial: { seats: 0, isConfirmed: false },
   on: {
     Held: (state) => ({ ...state, seats: state.seats + 1 }),
@@ -28,6 +29,7 @@ const heldIfConfirmed = invariant('an order holds seats if, and only if, it is c
 const chargedOnce = invariant('a payment is charged once at most', {
   from: [billing],
   key: 'paymentId',
+  expiresWith: ['sales.order', 'sales.renewal'],
   initial: 0,
   on: { Charged: (times) => times + 1 },
   holds: (times) => times <= 1,

@@ -59,6 +59,7 @@ const releaseRecord = z.object({
   /** The signatures of the steps that each saga knows, and of those that a new saga gets. */
   sagas: z.array(z.object({ name: z.string(), knows: z.array(z.string()), runs: z.array(z.string()) })),
   schedules: z.array(z.string()),
+  retention: z.string().optional(),
   /** The wire types of the service's retired events. */
   retired: z.array(z.string()),
   routes: z.array(routeRecord),

@@ -21,6 +21,7 @@ export function releaseRecordOf(declared: DeclaredService): ServiceRecord {
     ...recordOf(declared),
     release: {
       sagas,
+      ...(declared.retention && { retention: declared.retention }),
       schedules: declared.parts.flatMap(({ kind, name }) => (kind === 'schedule' && name ? [name] : [])).sort(),
       retired: events.flatMap((event) => (asRecord(event).retired ? [event.definition.type] : [])).sort(),
       routes: routes.sort((a, b) => (`${a.path} ${a.method}` < `${b.path} ${b.method}` ? -1 : 1)),

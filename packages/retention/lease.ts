@@ -1,17 +1,17 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { TypedLevels } from '@tradewind/event-store/levels/typed.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
+import type { Blocker } from './blockers.ts';
 
-/** Who runs a pass, or keeps passes from running. Times are in epoch milliseconds. */
+/** Until when a pass runs, and what the last one has found. Times are in epoch milliseconds. */
 interface Lease {
   until: number;
-  /** Says why no other pass may run until then. */
-  why: string;
   /** When the last whole pass began. */
   passedAt: number;
+  blockers: Blocker[];
 }
 
-export const leaseLevel = new TypedLevels<Lease>('retentionLease', { until: 0, why: '', passedAt: 0 });
+export const leaseLevel = new TypedLevels<Lease>('retentionLease', { until: 0, passedAt: 0, blockers: [] });
 
 const LONGEST_MS = 60_000;
 
@@ -35,12 +35,11 @@ export class PassLease {
   /** Takes the lease as it was read, or renews it. @throws CodedError `stream-conflict` if another has taken it */
   async hold(): Promise<void> {
     const now = this.#clock.now();
-    if (this.#stored.data.until < now + this.#lastsMs / 2)
-      await this.#write({ until: now + this.#lastsMs, why: 'Another pass is running.' });
+    if (this.#stored.data.until < now + this.#lastsMs / 2) await this.#write({ until: now + this.#lastsMs });
   }
 
-  release(passedAt: number): Promise<void> {
-    return this.#write({ until: 0, passedAt });
+  release(passedAt: number, blockers: Blocker[]): Promise<void> {
+    return this.#write({ until: 0, passedAt, blockers });
   }
 
   async #write(change: Partial<Lease>): Promise<void> {

@@ -43,9 +43,12 @@ export async function runPass(job: RetentionJob, options: PassOptions = {}): Pro
   if (!first || !(await hasOldData(keepers, idle.horizon))) return idle;
 
   const lease = new PassLease(first.store, clock, passMs);
-  const { until, why, passedAt } = await lease.read();
+  const { until, passedAt } = await lease.read();
   if (options.ifDue && Math.abs(startedAt - passedAt) < passMs) return idle;
-  const blockers = until > startedAt && !options.dryRun ? [{ since: 0, why }] : await findBlockers(job, keepers);
+  const blockers =
+    until > startedAt && !options.dryRun
+      ? [{ since: 0, why: 'Another pass is running.' }]
+      : await findBlockers(job, keepers);
   const report = { ...idle, ...holdBack(idle.horizon, blockers, passMs) };
   if (report.horizon <= 0) return report;
 
@@ -54,7 +57,7 @@ export async function runPass(job: RetentionJob, options: PassOptions = {}): Pro
   if (options.dryRun) return preview({ ...pass, rest: createRest(job, report) }).then(() => report);
   await lease.hold();
   await expire({ ...pass, rest: createRest(job, report, lease) }, options);
-  await lease.release(startedAt);
+  await lease.release(startedAt, report.blockers);
   return report;
 }
 

@@ -1,9 +1,9 @@
 import { errorStack } from '@tradewind/chassis/error-message.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import { nameOf } from '@tradewind/messages/contract.ts';
-import { checkDuringRun } from './checks/during-run.ts';
 import { countBranches } from './checks/branches.ts';
 import type { Breach } from './checks/breach.ts';
+import { checkDuringRun } from './checks/during-run.ts';
 import { findBreaches } from './checks/find-breaches.ts';
 import { pendingWork } from './checks/pending-work.ts';
 import { findWarnings } from './checks/warnings.ts';
@@ -11,11 +11,13 @@ import { Clients } from './client/clients.ts';
 import { Operators } from './client/operators.ts';
 import { Providers } from './client/providers.ts';
 import type { Driver } from './driver.ts';
+import { ExpiryPlay } from './expiry/play.ts';
 import { Absence } from './faults/absence.ts';
 import { injectFault, type FaultContext } from './faults/inject-fault.ts';
 import { lastFaultEndsAt } from './plan/faults.ts';
 import { createPlan, createRestorePlan, type Plan } from './plan/plan.ts';
 import { RollOut } from './releases/roll-out.ts';
+import type { OperatorContext } from './restores/operator.ts';
 import { Drain, LIVENESS_TIMEOUT_MS, runUntil, timeLimit } from './runtime/drain.ts';
 import type { DriverRun } from './runtime/driver-run.ts';
 import { Simulation } from './runtime/simulation.ts';
@@ -99,21 +101,47 @@ async function runPlan(simulation: Simulation, driver: Driver): Promise<SeedOutc
   const restless = left.length > 0 ? notAtRest('comes-to-rest', left) : undefined;
   const { breaches, ledger } = await whileTimePasses(simulation, findBreaches(simulation, restless));
   const result = resultSoFar(simulation);
-  return {
-    ...result,
-    breaches,
-    warnings: findWarnings(simulation),
-    counts: {
-      ...driven.counts?.(),
-      ...result.counts,
-      'duplicates in the log': ledger.duplicatesDelivered,
-      ...(simulation.plan.restorable && simulation.restores.counts),
+  return withExpiry(
+    { simulation, supervisor, clients },
+    {
+      ...result,
+      breaches,
+      warnings: findWarnings(simulation),
+      counts: {
+        ...driven.counts?.(),
+        ...result.counts,
+        'duplicates in the log': ledger.duplicatesDelivered,
+        ...(simulation.plan.restorable && simulation.restores.counts),
+      },
+      simulatedMs: result.simulatedMs - drain.jumpedMs - absence.jumpedMs,
+      drainedMs,
+      seen: {
+        ...Object.fromEntries(clients.gateway.answers),
+        ...countEvents(simulation),
+        ...countBranches(simulation),
+      },
+      optional: clients.optional,
+      ...(driven.sometimes && { sometimes: driven.sometimes }),
     },
-    simulatedMs: result.simulatedMs - drain.jumpedMs - absence.jumpedMs,
-    drainedMs,
-    seen: { ...Object.fromEntries(clients.gateway.answers), ...countEvents(simulation), ...countBranches(simulation) },
-    optional: clients.optional,
-    ...(driven.sometimes && { sometimes: driven.sometimes }),
+  );
+}
+
+/** Goes on with a sound run of a system that has retention. A run that has lost events for good has no ledger to keep. */
+async function withExpiry(context: OperatorContext, outcome: SeedOutcome): Promise<SeedOutcome> {
+  const { system, plan, restores, trace } = context.simulation;
+  if (!system.retention || plan.release || outcome.breaches.length + restores.vanished.length > 0) return outcome;
+  const breaches = (await new ExpiryPlay(context).run()).filter(
+    ({ invariant }) => !system.driver.ignore?.includes(invariant),
+  );
+  const expired = system.services.reduce(
+    (sum, { name }) => sum + context.simulation.durable.of(name).store.tombstones.size,
+    0,
+  );
+  return {
+    ...outcome,
+    breaches,
+    hash: trace.hash,
+    counts: { ...outcome.counts, 'expired sagas and aggregates': expired },
   };
 }
 

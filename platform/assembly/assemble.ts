@@ -5,6 +5,7 @@ import { startAll } from '@tradewind/chassis/lifecycle.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { Rest } from '@tradewind/chassis/rest.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
+import { systemRandom } from '@tradewind/chassis/system/random.ts';
 import { SagaDirectory } from '@tradewind/declaration/runtime/saga-directory.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
@@ -13,6 +14,7 @@ import { manifestOf } from '@tradewind/engine/manifest.ts';
 import { admissionConfig, toGatewaySettings } from '@tradewind/gateway/config.ts';
 import { gateway } from '@tradewind/gateway/service.ts';
 import { openUpstreams } from '@tradewind/gateway/upstreams/system/open.ts';
+import type { Log } from '@tradewind/log/port.ts';
 import type { Environment } from '@tradewind/running-system/local-config.ts';
 import type { StorageOptions } from '@tradewind/service-runner/open-storage.ts';
 import type { TracerOptions } from '@tradewind/tracing/open-tracer.ts';
@@ -86,6 +88,7 @@ export function assemble(options: AssemblyOptions) {
     closing.push(running.stop, () => door.interruptWaits?.());
     if (rest) closing.push(watchForWork(rest, listWork(services, brokers), amongOthers).stop, stir);
 
+    await startRetention(system, services, { ...brokers, logger, stir }, closing);
     const served = [...services, { service: door, metrics: runtime.metrics }];
     return {
       gateway: { ...door, handler: stirOnWrites(door.handler, stir) },
@@ -95,6 +98,22 @@ export function assemble(options: AssemblyOptions) {
       readMetrics: joinMetrics(served, options.metrics),
     };
   });
+}
+
+/** Starts the job of retention. Its timer must not rest, and what it writes ends a rest, so that the views read its notices. */
+async function startRetention(
+  system: System,
+  services: ComposedService[],
+  { log, logger, stir }: { log: Log; logger: Logger; stir: () => void },
+  closing: Closing,
+): Promise<void> {
+  if (!system.retention) return;
+  const { startExpiry } = await import('@tradewind/retention/schedule.ts');
+  const portsOf = ({ name }: DeclaredService) => ({ ...services.find(({ declared }) => declared.name === name), log });
+  closing.push(
+    startExpiry({ system, portsOf, runtime: { clock: systemClock, random: systemRandom, logger }, onProgress: stir })
+      .stop,
+  );
 }
 
 /** `start` names the missing services in the terminal, so only the processes of one database log them. */

@@ -27,6 +27,7 @@ const LOADERS = new Map<string, () => Promise<AddBuiltIn>>([
   ['parked', async () => (await import('./commands/parked.ts')).parked],
   ['events', async () => (await import('./commands/events.ts')).events],
   ['ledger', async () => (await import('./commands/ledger/ledger.ts')).ledger],
+  ['storage', async () => (await import('./commands/storage.ts')).storage],
   ['backup', async () => (await import('./commands/backup.ts')).backup],
   ['restore', async () => (await import('./commands/backup.ts')).restore],
   ['recover', async () => (await import('./commands/recover/recover.ts')).recover],

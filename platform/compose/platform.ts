@@ -1,11 +1,13 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import path from 'node:path';
+import { closeAll } from '@tradewind/assembly/close-all.ts';
 import type { LoadedSystem } from '@tradewind/declaration/system/load.ts';
 import { partnersOf } from '@tradewind/declaration/system/partners.ts';
 import { lockDataFolder } from '@tradewind/running-system/data-folder.ts';
 import { assertGatewayPortAvailable } from '@tradewind/running-system/gateway-port.ts';
 import type { Platform } from '@tradewind/running-system/platform.ts';
+import { startRetention } from '@tradewind/running-system/storage/expire.ts';
 import { readPartitions } from '@tradewind/service-runner/config.ts';
 import type { KafkaClient } from './config.ts';
 import { startFleet, type FleetOptions } from './fleet/fleet.ts';
@@ -26,6 +28,7 @@ import {
 import { enableFeatureFlags } from './servers/feature-flags.ts';
 import { generateServerFiles } from './servers/generate.ts';
 import { writeListenerFiles } from './servers/listeners.ts';
+import { composeOwnerAccess } from './servers/owner-access.ts';
 import { setUpServers, type Partitions } from './servers/set-up.ts';
 
 export interface ComposeOptions {
@@ -163,6 +166,9 @@ async function start(given: StartOptions): Promise<ComposePlatform> {
     // The set-up is repeated after a pause: if Kafka has lost its volume, it has lost its ACLs too.
     beforeResume: setUp,
   });
+  const expiry = await startRetention(system, composeOwnerAccess(system, folder, project.ports)).catch(
+    (error: unknown) => fleet.stop().then(() => Promise.reject(error)),
+  );
   held.announce({
     ...reach,
     pid: process.pid,
@@ -180,7 +186,7 @@ async function start(given: StartOptions): Promise<ComposePlatform> {
     containers,
     project,
     async stop() {
-      await fleet.stop().finally(end);
+      await closeAll([expiry.stop, fleet.stop]).finally(end);
     },
   };
 }

@@ -18,6 +18,7 @@ import {
   type ReplicaView,
   type Traffic,
 } from './status.ts';
+import type { StorageReport } from './storage.ts';
 import { mountTraceEndpoint } from './traces/mount.ts';
 import type { TraceStore, TraceSummary, TraceView } from './traces/store.ts';
 import { TrafficMeter } from './traffic.ts';
@@ -30,6 +31,7 @@ export interface ConsoleSources {
   /** @param token the operator's own, if the console asks for one. */
   status(token?: string): Promise<PlatformStatus>;
   ledger(): Promise<LedgerReport>;
+  storage?(): Promise<StorageReport>;
   /**
    * Issues the token with which the page calls the public API, unless the operator brings one.
    * @param actor the person to record in the events that the page's requests cause
@@ -97,6 +99,7 @@ export function mountConsole(
   );
   get('ticks', () => nextTicksOf(sources.system, Date.now()));
   get('ledger', sources.ledger);
+  if (sources.storage) get('storage', sources.storage);
   get('traffic', measureTraffic(sources));
   mountSession(app, sources);
   mountReplicas(app, sources);

@@ -38,14 +38,17 @@ export function workloadsOf(project: Project): Workload[] {
   const shared = { repository: release, dockerfile: `${IMAGE_FOLDER}/Dockerfile` };
   const imageOf = (name: string) =>
     own ? { repository: fillIn(own.repository, { name }), dockerfile: fillIn(own.dockerfile, { name }) } : shared;
+  const tools = own?.tools ?? shared;
   const names = system.services.map(({ name }) => name);
   const ordered = new Set([...Object.keys(descriptions).filter((name) => names.includes(name)), ...names]);
   const services = [...ordered].map((name): Workload => ({ name, kind: 'service', image: imageOf(name) }));
-  if (system.partOf !== undefined) return [...services, { name: 'ledger', kind: 'job', image: own?.tools ?? shared }];
+  const expiry: Workload[] = system.retention ? [{ name: 'retention', kind: 'job', image: tools }] : [];
+  if (system.partOf !== undefined) return [...services, ...expiry, { name: 'ledger', kind: 'job', image: tools }];
   return [
     { name: 'gateway', kind: 'gateway', image: imageOf('gateway') },
     ...services,
-    ...Object.entries(TOOLS).map(([name, kind]) => ({ name, kind, image: own?.tools ?? shared })),
+    ...expiry,
+    ...Object.entries(TOOLS).map(([name, kind]) => ({ name, kind, image: tools })),
   ];
 }
 

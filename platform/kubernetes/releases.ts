@@ -48,3 +48,8 @@ export function describeMissing(missing: readonly string[] = []): string[] {
 export function ledgerCronJobOf({ name, partOf }: { name: string; partOf?: string }): string {
   return partOf === undefined ? 'ledger' : `${name}-ledger`;
 }
+
+/** Returns the name of the CronJob that deletes what has expired in a system, which is also its user on Kafka. */
+export function retentionCronJobOf({ name, partOf }: { name: string; partOf?: string }): string {
+  return partOf === undefined ? 'retention' : `${name}-retention`;
+}

@@ -1,14 +1,15 @@
-import { requireDatabaseUrl } from '@tradewind/running-system/brokers.ts';
-import { createLedgerChecks, toLedgerReport } from '@tradewind/running-system/ledger-check.ts';
-import { withKeyStore } from '@tradewind/running-system/personal-keys.ts';
+import { readStatusOf } from '@tradewind/assembly/status.ts';
 import type { ListenOptions } from '@tradewind/chassis/http/express/listen.ts';
 import { bundle } from '@tradewind/console/bundle.ts';
 import { mountConsole, type ConsoleSources } from '@tradewind/console/mount.ts';
 import { TraceStore } from '@tradewind/console/traces/store.ts';
+import type { System } from '@tradewind/declaration/system.ts';
 import { manifestOf } from '@tradewind/engine/manifest.ts';
 import { outlineOf } from '@tradewind/engine/outline.ts';
-import type { System } from '@tradewind/declaration/system.ts';
-import { readStatusOf } from '@tradewind/assembly/status.ts';
+import { requireDatabaseUrl } from '@tradewind/running-system/brokers.ts';
+import { createLedgerChecks, toLedgerReport } from '@tradewind/running-system/ledger-check.ts';
+import { withKeyStore } from '@tradewind/running-system/personal-keys.ts';
+import { measureStorage } from '@tradewind/running-system/storage/measure.ts';
 import type { RunningSystem, RunSystemOptions } from './run-system.ts';
 import type { Services } from './start-services.ts';
 
@@ -44,6 +45,7 @@ function createSources(system: System, running: RunningSystem, origin: () => str
     system: outlineOf(system, manifestOf(system)),
     brokers: async () => current().brokers,
     status: async (token = '') => readStatusOf(system, current(), async () => ({ origin: origin(), token })),
+    storage: () => measureStorage(system, reach.databases),
     async ledger() {
       const services = current();
       const own = checks.get(services) ?? createLedgerChecks(system, url, services.brokers, reach);

@@ -1,14 +1,7 @@
 import path from 'node:path';
-import { requireDatabaseUrl } from '@tradewind/running-system/brokers.ts';
-import { openConsoleSecret } from '@tradewind/running-system/console-secret.ts';
-import { ACKNOWLEDGEMENTS_FILE } from '@tradewind/running-system/data-folder.ts';
-import { createLedgerChecks, toLedgerReport } from '@tradewind/running-system/ledger-check.ts';
-import { recordVerdicts } from '@tradewind/running-system/ledger-metrics.ts';
-import { startConfig, type Environment } from '@tradewind/running-system/local-config.ts';
-import { localKeysUrl, withKeyStore } from '@tradewind/running-system/personal-keys.ts';
-import type { RunningServices } from '@tradewind/running-system/platform.ts';
-import { writeScrapeTargets } from '@tradewind/running-system/scrape-targets.ts';
-import { tokenIdentity } from '@tradewind/running-system/token-identity.ts';
+import { assemble } from '@tradewind/assembly/assemble.ts';
+import { openStoppable, type Closing } from '@tradewind/assembly/close-all.ts';
+import { readStatusOf } from '@tradewind/assembly/status.ts';
 import { readConfig } from '@tradewind/chassis/config.ts';
 import { listen } from '@tradewind/chassis/http/express/listen.ts';
 import { withHealth } from '@tradewind/chassis/http/health.ts';
@@ -22,20 +15,28 @@ import { systemLogger } from '@tradewind/chassis/system/logger.ts';
 import { bundle } from '@tradewind/console/bundle.ts';
 import { mountConsole } from '@tradewind/console/mount.ts';
 import { TraceStore } from '@tradewind/console/traces/store.ts';
+import type { System } from '@tradewind/declaration/system.ts';
 import { manifestOf } from '@tradewind/engine/manifest.ts';
 import { outlineOf } from '@tradewind/engine/outline.ts';
-import type { System } from '@tradewind/declaration/system.ts';
 import { admissionConfig } from '@tradewind/gateway/config.ts';
 import { mountConsoleRedirect } from '@tradewind/gateway/express/console.ts';
 import { frontOf } from '@tradewind/gateway/express/front.ts';
 import { operatorName } from '@tradewind/host/operator-name.ts';
+import { requireDatabaseUrl } from '@tradewind/running-system/brokers.ts';
+import { openConsoleSecret } from '@tradewind/running-system/console-secret.ts';
+import { ACKNOWLEDGEMENTS_FILE } from '@tradewind/running-system/data-folder.ts';
+import { createLedgerChecks, toLedgerReport } from '@tradewind/running-system/ledger-check.ts';
+import { recordVerdicts } from '@tradewind/running-system/ledger-metrics.ts';
+import { startConfig, type Environment } from '@tradewind/running-system/local-config.ts';
+import { localKeysUrl, withKeyStore } from '@tradewind/running-system/personal-keys.ts';
+import type { RunningServices } from '@tradewind/running-system/platform.ts';
+import { writeScrapeTargets } from '@tradewind/running-system/scrape-targets.ts';
+import { measureStorage } from '@tradewind/running-system/storage/measure.ts';
+import { tokenIdentity } from '@tradewind/running-system/token-identity.ts';
 import { Registry } from 'prom-client';
 import { z } from 'zod';
-import { assemble } from '@tradewind/assembly/assemble.ts';
-import { openStoppable, type Closing } from '@tradewind/assembly/close-all.ts';
 import { createFaultLines } from './fault-lines.ts';
 import { createSocketCalls } from './socket-calls.ts';
-import { readStatusOf } from '@tradewind/assembly/status.ts';
 
 /** Size limit of platform.log, and of platform.log.1, which holds the earlier lines. */
 const MAX_LOG_BYTES = 50_000_000;
@@ -101,6 +102,7 @@ async function start(options: OneProcessOptions, logger: Logger, closing: Closin
     system: outlineOf(system, manifestOf(system)),
     brokers: () => Promise.resolve(brokers),
     status,
+    storage: () => measureStorage(system, options.databases),
     ledger: async () => toLedgerReport(await checkLedger()),
     token,
     operator: operatorName(process.env),

@@ -1,3 +1,4 @@
+import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
 import { automationBugs } from './automation.ts';
 import { byHandBugs } from './by-hand.ts';
 import { callBugs } from './calls.ts';
@@ -6,20 +7,20 @@ import { flowBugs } from './flows.ts';
 import { limitBugs } from './limits.ts';
 import { logBugs } from './log.ts';
 import { messageBugs } from './messages.ts';
-import { parkingBugs } from './parking.ts';
 import { oneDatabaseBugs } from './one-database.ts';
 import { outboxBugs } from './outbox.ts';
+import { parkingBugs } from './parking.ts';
 import { participantBugs } from './participants.ts';
 import { readingBugs } from './reading.ts';
 import { rebuildBugs } from './rebuild.ts';
 import { requestBugs } from './requests.ts';
 import { restoreBugs } from './restores.ts';
+import { retentionBugs } from './retention.ts';
 import { rolloutBugs } from './rollouts.ts';
 import { sagaBugs } from './saga.ts';
 import { stepBugs } from './tables.ts';
 import { tenantBugs } from './tenants.ts';
 import { uniqueBugs } from './unique.ts';
-import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
 
 /** Every planted bug. */
 export const mutants: Mutant[] = [
@@ -44,4 +45,5 @@ export const mutants: Mutant[] = [
   ...oneDatabaseBugs,
   ...byHandBugs,
   ...rolloutBugs,
+  ...retentionBugs,
 ];

@@ -110,6 +110,11 @@
   for: 5m
   labels: { severity: warning }
   annotations: { summary: "{{ "{{ $labels.group }}" }} does not reach its topic" }
+- alert: TradewindRetentionOverdue
+  expr: min by (service) (retention_overdue_seconds{ {{- $here }}}) > 6 * 3600
+  for: 30m
+  labels: { severity: warning }
+  annotations: { summary: "{{ "{{ $labels.service }}" }} keeps data beyond its retention" }
 - alert: TradewindTokenKeysOld
   expr: min by (service, issuer) (token_keys_current{ {{- $here }}}) == 0
   for: 10m

@@ -20,6 +20,14 @@ export function judgeRollback(services: readonly DeclaredService[], { current, r
   const added = services.filter((each) => !releases.some(({ declared }) => declared === each));
   const changes: RollbackChange[] = [
     ...releases.flatMap((release) => [...judgeMessages(release, [...current, ...recorded]), ...judgeParts(release)]),
+    ...releases
+      .filter(({ declared, before }) => declared.retention && !before.release?.retention)
+      .map(({ declared: { name, retention } }) => ({
+        subject: name,
+        detail: `The service gets the retention ${retention}. A release without it would take expired data for lost, and is refused.`,
+        closed: `once any data is older than ${retention}`,
+        cure: "Release it with retention: '3650d' first, and shorten it in the next release.",
+      })),
     ...added.map(({ name }) => ({
       subject: name,
       detail: 'The service is new. After a rollback, its data waits for the next rollout.',

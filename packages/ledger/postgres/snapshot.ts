@@ -54,15 +54,24 @@ async function* readSnapshot<T>(
   }
 }
 
+/** Returns all rows of a query that has few. */
+export async function allRows<Row extends pg.QueryResultRow>(
+  from: Snapshot,
+  query: string,
+  values?: unknown[],
+): Promise<Row[]> {
+  const rows: Row[] = [];
+  for await (const row of from.rows<Row>(query, values)) rows.push(row);
+  return rows;
+}
+
 /** Returns the first row of a query that has few. */
 export async function firstRow<Row extends pg.QueryResultRow>(
   from: Snapshot,
   query: string,
   values?: unknown[],
 ): Promise<Row | undefined> {
-  let first: Row | undefined;
-  for await (const row of from.rows<Row>(query, values)) first ??= row;
-  return first;
+  return (await allRows<Row>(from, query, values))[0];
 }
 
 /** Reads the rows of a query in batches, within the client's transaction. */

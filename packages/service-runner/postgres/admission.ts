@@ -2,6 +2,8 @@ import type { Logger } from '@tradewind/chassis/logger.ts';
 import { schemaOf } from '@tradewind/chassis/postgres/schema.ts';
 import { accessOf } from '@tradewind/declaration/access.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import { horizonLevel } from '@tradewind/event-store/horizon.ts';
+import { startupErrors } from '../errors.ts';
 import { checkSettings } from './check-settings.ts';
 import { checkOrphans } from './orphans.ts';
 import { checkOwnership, claimOwnership, type ServiceDatabase } from './ownership.ts';
@@ -44,12 +46,30 @@ export async function admit<T>(admission: Admission, open: () => Promise<T>): Pr
   const opened = await open();
   await retry(() =>
     inDatabase(async (database) => {
+      await checkRetentionStays(database);
       if (opener !== 'tool') await claimOwnership(database);
       if (opener !== 'migration')
         await checkOrphans(database, { logger, servesAnyway, remembers: opener === 'service' });
     }),
   );
   return opened;
+}
+
+/** Without the option, a rebuild would read only what the log has left, and a recovery would take expired sagas for lost. */
+async function checkRetentionStays({
+  declared: { name, needs, retention },
+  connection,
+}: ServiceDatabase): Promise<void> {
+  if (retention || !needs.store) return;
+  const { rowCount } = await connection.query({
+    text: 'select from levels where name = $1',
+    values: [horizonLevel.nameOf()],
+  });
+  if (rowCount)
+    throw startupErrors.error(
+      'data-orphaned',
+      `data of ${name} has expired, so it needs the option retention; to keep all from now on, write '3650d'`,
+    );
 }
 
 async function isBlank({ connection }: ServiceDatabase): Promise<boolean> {

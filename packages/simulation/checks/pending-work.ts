@@ -1,4 +1,5 @@
-import { isView } from '@tradewind/views/declared-view.ts';
+import type { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';
+import { isView, type View } from '@tradewind/views/declared-view.ts';
 import { hasWork, type Generations } from '@tradewind/views/rebuild/generations.ts';
 import { viewStore } from '@tradewind/views/store/declared-port.ts';
 import type { DurableViews } from '@tradewind/views/store/memory/store.ts';
@@ -47,9 +48,7 @@ function* pendingInGroups({ durable, readers, plan }: Simulation): Generator<str
 function* pendingRebuilds({ system, durable }: Simulation): Generator<string> {
   for (const { name, parts } of system.services)
     for (const view of parts.filter(isView)) {
-      const kept = durable.of(name).ports.get(viewStore) as DurableViews | undefined;
-      const stored = kept?.catalogues.get(view.storedAs)?.get(view.version);
-      const generations = stored === undefined ? undefined : (JSON.parse(stored) as { notes: Generations }).notes;
+      const generations = generationsOf(durable, name, view);
       if (generations?.live === undefined || hasWork(generations)) yield `the view ${name}.${view.name} is being built`;
     }
 }
@@ -60,4 +59,10 @@ export function parkedKeysByGroup({ system, durable }: Simulation): { group: str
     .filter(({ parks }) => parks)
     .map(({ name: group, service }) => ({ group, keys: [...durable.of(service).lot.group(group).keys.keys()] }))
     .filter(({ keys }) => keys.length > 0);
+}
+
+export function generationsOf(durable: SystemMemory, service: string, view: View): Generations | undefined {
+  const kept = durable.of(service).ports.get(viewStore) as DurableViews | undefined;
+  const stored = kept?.catalogues.get(view.storedAs)?.get(view.version);
+  return stored === undefined ? undefined : (JSON.parse(stored) as { notes: Generations }).notes;
 }

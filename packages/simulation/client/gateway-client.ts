@@ -39,6 +39,8 @@ export class GatewayClient {
   readonly #random;
   /** The requests that were answered with a success. */
   readonly #accepted: GatewayRequest[] = [];
+  /** The requests that have started a saga under an id of their own choice. */
+  readonly starts: GatewayRequest[] = [];
   /** How many requests have no final answer yet. */
   waiting = 0;
   /** Counts the final responses to named clients, by keys such as `POST /rooms/{roomId} 200`. */
@@ -70,9 +72,14 @@ export class GatewayClient {
     this.waiting += 1;
     const reply = await this.#retry(asked).finally(() => (this.waiting -= 1));
     Object.assign(answer, { status: reply.status, code: reply.status >= 400 ? asRecord(reply.body).code : undefined });
+    this.#noteStart(asked, reply);
     const name = `${method} ${route?.path ?? '(no route)'} ${reply.status}`;
     if (who !== undefined) this.answers.set(name, (this.answers.get(name) ?? 0) + 1);
     return reply;
+  }
+
+  #noteStart(asked: GatewayRequest, { status, body }: GatewayReply): void {
+    if (status === 202 && Object.values(asked.body ?? {}).includes(body['id'] ?? NaN)) this.starts.push(asked);
   }
 
   acceptedUnder(key: string): GatewayRequest[] {

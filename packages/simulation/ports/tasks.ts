@@ -63,11 +63,15 @@ export function faultyTasks(
 }
 
 /** Creates the function by which a commit on one database queues its commands, and claims those of its own process. */
-export function enqueueInCommit({ durable, wakeups, oneDatabase }: Simulation, process: SimulatedProcess) {
+export function enqueueInCommit(
+  { durable, wakeups, oneDatabase, system, sentCommands }: Simulation,
+  process: SimulatedProcess,
+) {
   return (messages: Task[]): boolean => {
     if (!oneDatabase) return false;
     const routed = messages.map((message) => queuesOf(durable.tasks, message));
     if (routed.includes(undefined)) return false;
+    sentCommands.push(...messages.filter(() => system.retention));
     for (const [at, message] of messages.entries())
       for (const queue of routed[at] ?? []) {
         durable.tasks.enqueue(queue, encodeTask(message));
@@ -88,7 +92,7 @@ function queuesOf(topology: DeclaredTopology, { exchange, routingKey }: Task): s
 }
 
 async function publishWithFaults(
-  { activeFaults }: Simulation,
+  { activeFaults, system, sentCommands }: Simulation,
   { delayRandom }: SimulatedProcess,
   tasks: Tasks,
   messages: Task[],
@@ -105,6 +109,7 @@ async function publishWithFaults(
         ).flatMap((at) => messages[at] ?? [])
       : messages;
   await tasks.publish(arriving);
+  if (system.retention) sentCommands.push(...arriving);
   if (activeFaults.takePublishFault('duplicates', 'tasks')) await tasks.publish(arriving);
 }
 

@@ -13,6 +13,7 @@ import type { Version } from '../plan/plan.ts';
 import { firstLineOf } from '../story/format.ts';
 import { changesBetween, type Change } from './changes.ts';
 import { describeChange } from './describe-change.ts';
+import { withExpiredRows } from './expired-keys.ts';
 import type { Findings, Kind } from './findings.ts';
 import type { RealData } from './real-data.ts';
 import { Sample } from './sample.ts';
@@ -61,13 +62,14 @@ interface Options {
  */
 export async function compareFolds({ versions, data, findings, sample = new Sample(undefined), onProgress }: Options) {
   const [olds, news] = [foldingsOf(versions.old, sample), foldingsOf(versions.new, sample)];
-  const all = [...olds.values(), ...news.values()];
+  const named = [...olds, ...news];
+  const all = named.map(([, each]) => each);
   let events = 0;
   for (const [service, store] of data) {
     const checkUpcast = createUpcastCheck(versions, service, findings);
-    for await (const event of store.events()) {
+    for await (const { event, skippedBy } of withExpiredRows(versions.old, data, store)) {
       checkUpcast(event);
-      for (const each of all) fold(each, service, event);
+      named.forEach(([name, each]) => skippedBy.includes(name) || fold(each, service, event));
       if ((events += 1) % 1_000 > 0) continue;
       onProgress(events);
       if (sizeOf(all) > 2 * MAX_VALUES)

@@ -1,10 +1,10 @@
 import type { System } from '@tradewind/declaration/system.ts';
-import type { Level, Timer } from '@tradewind/event-store/port.ts';
+import type { Level, Timer, Removing } from '@tradewind/event-store/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { blank, ERASED, mapEntries } from '@tradewind/messages/personal.ts';
 
 /** One service's event store as of one instant. It can only be read, and by one call at a time. */
-export interface RealStore {
+export interface RealStore extends Partial<Pick<Removing, 'findTombstones'>> {
   /** Reads all events, in the order of their commits. */
   events(): AsyncIterable<Envelope>;
   /** Counts them, for the display of progress. */
@@ -31,6 +31,7 @@ export function withoutPersonalData(data: RealData, versions: System[]): RealDat
       for await (const event of store.events()) yield ofEvent(event);
     },
     timers: () => store.timers(),
+    findTombstones: async (names) => (await store.findTombstones?.(names)) ?? [],
     streams: async (names) => (await store.streams(names)).map(ofEvent),
     levels: async (names) => (await store.levels(names)).map(ofLevel),
   });

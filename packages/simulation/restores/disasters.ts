@@ -85,7 +85,11 @@ async function restore(
     putBack();
     for (const { service, events } of before) {
       restores.identityOf(service).replace();
-      noteRemoved(simulation, service, events.slice(durable.of(service).store.events.length));
+      noteRemoved(
+        simulation,
+        service,
+        events.filter(({ position }) => position > durable.of(service).store.position),
+      );
     }
     tell(simulation, disaster);
   });

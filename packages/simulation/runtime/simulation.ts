@@ -8,6 +8,7 @@ import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import type { Manifest, PublicRoute } from '@tradewind/engine/manifest.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
+import type { Task } from '@tradewind/tasks/port.ts';
 import type { Breach } from '../checks/breach.ts';
 import { LimitWatch } from '../checks/limits.ts';
 import { ActiveFaults } from '../faults/active-faults.ts';
@@ -59,6 +60,8 @@ export class Simulation {
   readonly trace: Trace;
   /** The breaches that were seen during the run, including those without consequences. */
   readonly breaches: Breach[] = [];
+  /** With retention: the commands that have reached a queue, which come again once they have expired. */
+  readonly sentCommands: Task[] = [];
   readonly limits = new LimitWatch(this);
   readonly logger: Logger;
   readonly replicas: Replica[];

@@ -1,3 +1,5 @@
+import { scopedText } from '@tradewind/messages/tenant.ts';
+
 /**
  * A scope is the data of one tenant, or the data without a tenant. A scoped key names a row among those of all scopes.
  * No row key has NUL, so no text that a caller or an event chooses is the scoped key of another scope.
@@ -20,4 +22,10 @@ export function splitKey(scoped: string): { tenant: string | undefined; key: str
 export function describeKey(scoped: string): string {
   const { tenant, key } = splitKey(scoped);
   return tenant === undefined ? key : `${key} of the tenant ${tenant}`;
+}
+
+/** Returns the scoped id that a scoped key stands for, in a view whose keys are ids. */
+export function idOfKey(scoped: string): string {
+  const { tenant, key } = splitKey(scoped);
+  return scopedText(tenant, key);
 }

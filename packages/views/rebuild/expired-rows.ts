@@ -7,9 +7,8 @@ import {
 } from '@tradewind/declaration/retention/expires-with.ts';
 import type { Expiries } from '@tradewind/declaration/retention/history.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
-import { scopedText } from '@tradewind/messages/tenant.ts';
 import { intentOf } from '../fold/changes.ts';
-import { splitKey } from '../fold/scope.ts';
+import { idOfKey } from '../fold/scope.ts';
 import type { Fold } from '../fold/step.ts';
 import type { StoredRow } from '../store/port.ts';
 
@@ -17,9 +16,8 @@ const PAGE = 500;
 
 /** Returns those of a view's scoped keys whose saga or aggregate has expired. */
 export async function findExpiredKeys(find: FindTombstones, fold: Fold, keys: string[]): Promise<Set<string>> {
-  const idOf = (scoped: string) => scopedText(splitKey(scoped).tenant, splitKey(scoped).key);
-  const expired = await findExpiredIds(find, expiringOf(fold.folds), keys.map(idOf));
-  return new Set(keys.filter((key) => expired.has(idOf(key))));
+  const expired = await findExpiredIds(find, expiringOf(fold.folds), keys.map(idOfKey));
+  return new Set(keys.filter((key) => expired.has(idOfKey(key))));
 }
 
 /** Leaves out the rows that have expired. A generation has them until it reads their notice. */

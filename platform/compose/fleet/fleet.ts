@@ -14,6 +14,7 @@ import { manifestOf } from '@tradewind/engine/manifest.ts';
 import { outlineOf } from '@tradewind/engine/outline.ts';
 import { operatorName } from '@tradewind/host/operator-name.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
+import { withPrograms } from '@tradewind/programs/run.ts';
 import { openBrokers } from '@tradewind/running-system/brokers.ts';
 import type { ConnectionInfo } from '@tradewind/running-system/connection-info.ts';
 import { openConsoleSecret } from '@tradewind/running-system/console-secret.ts';
@@ -25,9 +26,9 @@ import type { Environment, Replicas } from '@tradewind/running-system/local-conf
 import { grantPauses, type Pausable } from '@tradewind/running-system/pause.ts';
 import { localKeysUrl } from '@tradewind/running-system/personal-keys.ts';
 import type { RunningServices } from '@tradewind/running-system/platform.ts';
-import { withPrograms } from '@tradewind/programs/run.ts';
 import { writeScrapeTargets } from '@tradewind/running-system/scrape-targets.ts';
 import { openStatusReader } from '@tradewind/running-system/status-reader.ts';
+import { measureStorage } from '@tradewind/running-system/storage/measure.ts';
 import { tokenIdentity } from '@tradewind/running-system/token-identity.ts';
 import { Registry } from 'prom-client';
 import { serviceEnvironment, type ServerConnections } from './environment.ts';
@@ -121,6 +122,7 @@ async function startProcesses(options: FleetOptions): Promise<Fleet> {
       replicas,
       control: (name, action) => control(services, name, action),
       ledger: async () => toLedgerReport(await checkLedger()),
+      storage: () => measureStorage(system, reach.databases),
       token: operator,
       operator: operatorName(process.env),
       traces,

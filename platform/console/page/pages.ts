@@ -46,6 +46,8 @@ export const operationPages: ListedPage[] = [
     attention: ({ queues }) => queues.reduce((sum, { dead }) => sum + (dead ?? 0), 0),
   },
   { path: 'replicas', title: 'Replicas', Page: ReplicasPage },
+  // The underscore keeps the path free for a page of the user's.
+  { path: '_storage', title: 'Storage', Page: StoragePage },
   { path: 'ledger', title: 'Ledger', Page: LedgerPage },
 ];
 

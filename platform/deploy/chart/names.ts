@@ -14,7 +14,9 @@ const WORDS_OF_YAML = ['y', 'n', 'yes', 'no', 'on', 'off', 'true', 'false', 'nul
  * Checks that each service's name can be used in a chart.
  * @throws Error in one line if one cannot
  */
-export function checkNames({ services }: System): void {
-  const taken = services.find(({ name }) => [...NAMES_OF_THE_CHART, ...WORDS_OF_YAML].includes(name));
+export function checkNames({ services, retention }: System): void {
+  const taken = services.find(({ name }) =>
+    [...NAMES_OF_THE_CHART, ...WORDS_OF_YAML, retention && 'retention'].includes(name),
+  );
   if (taken) throw new Error(`the chart needs the name ${taken.name} for itself: rename that service`);
 }

@@ -1,11 +1,12 @@
-import { databasesOf } from '@tradewind/running-system/databases.ts';
 import { postgresRole } from '@tradewind/compose/servers/accounts.ts';
 import { kafkaAclsOf, type KafkaAcl } from '@tradewind/compose/servers/kafka.ts';
 import { externalQueues, rabbitDefinitions } from '@tradewind/compose/servers/rabbitmq.ts';
 import { accessOf } from '@tradewind/declaration/access.ts';
 import type { System } from '@tradewind/declaration/system.ts';
+import { retentionCronJobOf } from '@tradewind/kubernetes/releases.ts';
 import { topicSettings } from '@tradewind/log/kafka/topic-settings.ts';
 import { PARTITIONS, topicOf } from '@tradewind/messages/names.ts';
+import { databasesOf } from '@tradewind/running-system/databases.ts';
 import { workloadNameOf } from '../programs.ts';
 import type { Project } from '../project.ts';
 import { NAMES_OF_THE_CHART } from './names.ts';
@@ -28,7 +29,11 @@ export function serverRights({ system, declared }: Pick<Project, 'system' | 'dec
       readable: [...topics, ...external.map(topicOf)],
       partitions: PARTITIONS,
       config: Object.fromEntries(topicSettings({})),
-      users: kafkaUsers([...kafkaAclsOf(system), ...recoveryAcls(system, topics)].filter(({ user }) => isOwn(user))),
+      users: kafkaUsers(
+        [...kafkaAclsOf(system), ...recoveryAcls(system, topics)]
+          .filter(({ user }) => isOwn(user))
+          .concat(retentionAcls(system, topics)),
+      ),
     },
     rabbitmq: rabbitRights(system, isOwn),
     postgres: databaseOwners(system),
@@ -46,6 +51,17 @@ function recoveryAcls({ services }: System, topics: string[]): KafkaAcl[] {
     ...services
       .flatMap((each) => accessOf(each).log?.groups ?? [])
       .map((name): KafkaAcl => ({ user, resource: 'group', name, prefix: true, operations: ['read', 'describe'] })),
+  ];
+}
+
+/** The job of retention may cut the system's topics, and must see the positions of all groups, so that it overtakes none. */
+function retentionAcls(system: System, topics: string[]): KafkaAcl[] {
+  if (!system.retention) return [];
+  const user = retentionCronJobOf(system);
+  return [
+    { user, resource: 'topic', name: 'tradewind.', prefix: true, operations: ['read', 'describe'] },
+    ...topics.map((name): KafkaAcl => ({ user, resource: 'topic', name, operations: ['delete'] })),
+    { user, resource: 'group', name: '*', operations: ['describe'] },
   ];
 }
 

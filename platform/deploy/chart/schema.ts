@@ -82,7 +82,6 @@ function variablesOf({ system, declared }: Project): Record<string, z.ZodObject>
     GATEWAY_URL: z.url().describe('Address at which the gateway listens'),
     TOPOLOGY: z.enum(['environment']).describe('Where its servers are told'),
   });
-  if (system.partOf !== undefined) return { ...services, ledger: job.extend({ [KEYS_VARIABLE]: z.string() }) };
   const console = consoleConfig.extend(connections);
   const recover = z.object({
     ...Object.assign({}, ...system.services.map(({ settings }) => settings)),
@@ -90,9 +89,12 @@ function variablesOf({ system, declared }: Project): Record<string, z.ZodObject>
     ...Object.fromEntries(system.services.map(({ name }) => [rabbitmqVariable(name), connections.RABBITMQ_URL])),
     TOPOLOGY: job.shape.TOPOLOGY,
   } as z.ZodRawShape);
+  const expiry = system.retention && { retention: recover };
+  if (system.partOf !== undefined)
+    return { ...services, ...expiry, ledger: job.extend({ [KEYS_VARIABLE]: z.string() }) };
   const oneDatabase = oneDatabaseVariables(system);
   const tools = { console, ledger: job, operator: job, recover, oneDatabase, oneDatabaseLedger: oneDatabase };
-  return { gateway: gatewayConfigOf(declared).extend(upstreamSettings(system)), ...services, ...tools };
+  return { gateway: gatewayConfigOf(declared).extend(upstreamSettings(system)), ...services, ...expiry, ...tools };
 }
 
 function workloadSchema(config: z.ZodObject): object {

@@ -59,6 +59,8 @@ export function defaultValues(project: Project): string {
 }
 
 function describeWorkload({ name, kind }: Workload, { system, descriptions }: Project): string {
+  if (kind === 'job' && name === 'retention')
+    return 'Deletes what is older than the retention, with the users of the services on PostgreSQL. An empty `schedule` pauses it';
   if (kind === 'job' && system.partOf !== undefined)
     return "Checks the ledger from the stores of this release's services";
   return ABOUT[name] ?? descriptions[name] ?? `The service ${name}; it takes the values of charts/service`;

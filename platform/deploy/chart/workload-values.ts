@@ -1,12 +1,12 @@
-import { databasesOf } from '@tradewind/running-system/databases.ts';
-import { tokenIdentity } from '@tradewind/running-system/token-identity.ts';
-import type { ServiceManifest } from '@tradewind/engine/manifest.ts';
 import { upstreamSettings } from '@tradewind/declaration/programs/upstream.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import type { ServiceManifest } from '@tradewind/engine/manifest.ts';
 import { databaseVariable, rabbitmqVariable } from '@tradewind/kubernetes/connection-info.ts';
-import { ledgerCronJobOf, NEEDS } from '@tradewind/kubernetes/releases.ts';
+import { ledgerCronJobOf, NEEDS, retentionCronJobOf } from '@tradewind/kubernetes/releases.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import { KEYS_VARIABLE, PERSONAL_KEYS } from '@tradewind/privacy/keys/port.ts';
+import { databasesOf } from '@tradewind/running-system/databases.ts';
+import { tokenIdentity } from '@tradewind/running-system/token-identity.ts';
 import { pathInProject, type Project } from '../project.ts';
 import { workloadsOf, type Workload } from '../workloads.ts';
 import { callerValues } from './program-values.ts';
@@ -129,7 +129,7 @@ function keySecretOf(services: readonly DeclaredService[]): Values {
 
 /** Builds the values of the console and the Jobs, which read from all servers. */
 function toolValues(project: Project): Record<string, Values> {
-  const { system, declared } = project;
+  const { system } = project;
   const brokers = { RABBITMQ_MANAGEMENT_URL: 'https://rabbitmq:15671', ...externalTopics(system.external) };
   const toRabbitmq = { podSelector: { matchLabels: { 'app.kubernetes.io/name': 'rabbitmq' } } };
   const reader = {
@@ -172,17 +172,28 @@ function toolValues(project: Project): Record<string, Values> {
       ...issuer,
       settings: { ...settings, TOPOLOGY: 'environment' },
     },
-    recover: {
-      workload: 'CronJob',
-      args: ['platform/cli/main.ts', 'recover', '--dry-run'],
-      users: { postgres: 'ledger', rabbitmq: 'ledger' },
-      databases: reader.databases,
-      kafka: true,
-      rabbitmq: true,
-      secrets: { ...Object.fromEntries(declared.services.flatMap(secretsOf)), ...keySecretOf(system.services) },
-      settings: { TOPOLOGY: 'environment', ...brokers },
-      resources: { limits: { memory: '1Gi' } },
-    },
+    ...ownerJobValues(project, reader.databases, brokers),
+  };
+}
+
+/** Builds the values of the Jobs that change the services' data, and so have their users. */
+function ownerJobValues({ system, declared }: Project, databases: Values, brokers: Values): Record<string, Values> {
+  const secrets = Object.fromEntries(declared.services.flatMap(secretsOf));
+  const recover = {
+    workload: 'CronJob',
+    args: ['platform/cli/main.ts', 'recover', '--dry-run'],
+    users: { postgres: 'ledger', rabbitmq: 'ledger' },
+    databases,
+    kafka: true,
+    rabbitmq: true,
+    secrets: { ...secrets, ...keySecretOf(system.services) },
+    settings: { TOPOLOGY: 'environment', ...brokers },
+    resources: { limits: { memory: '1Gi' } },
+  };
+  const args = ['platform/cli/main.ts', 'storage', 'expire'];
+  return {
+    recover,
+    retention: { ...recover, name: retentionCronJobOf(system), args, schedule: '17 * * * *', secrets },
   };
 }
 

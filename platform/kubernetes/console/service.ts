@@ -2,21 +2,22 @@ import { isIP } from 'node:net';
 import type { Handler } from '@tradewind/chassis/http/raw.ts';
 import type { LocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
+import { readCalledServices } from '@tradewind/console/called-services.ts';
+import type { ConsoleSources } from '@tradewind/console/mount.ts';
+import type { CalledService, ReplicaView } from '@tradewind/console/status.ts';
+import type { System } from '@tradewind/declaration/system.ts';
+import { outlineOf } from '@tradewind/engine/outline.ts';
+import { openBrokers, type BrokerConnections } from '@tradewind/running-system/brokers.ts';
+import type { ConnectionInfo } from '@tradewind/running-system/connection-info.ts';
+import { toLedgerReport } from '@tradewind/running-system/ledger-check.ts';
+import { recordVerdicts } from '@tradewind/running-system/ledger-metrics.ts';
+import { openLedger } from '@tradewind/running-system/ledger.ts';
 import {
   openStatusReader,
   type StatusReader,
   type StatusReaderOptions,
 } from '@tradewind/running-system/status-reader.ts';
-import { readCalledServices } from '@tradewind/console/called-services.ts';
-import type { CalledService, ReplicaView } from '@tradewind/console/status.ts';
-import type { ConsoleSources } from '@tradewind/console/mount.ts';
-import { openBrokers, type BrokerConnections } from '@tradewind/running-system/brokers.ts';
-import type { ConnectionInfo } from '@tradewind/running-system/connection-info.ts';
-import { openLedger } from '@tradewind/running-system/ledger.ts';
-import { outlineOf } from '@tradewind/engine/outline.ts';
-import type { System } from '@tradewind/declaration/system.ts';
-import { toLedgerReport } from '@tradewind/running-system/ledger-check.ts';
-import { recordVerdicts } from '@tradewind/running-system/ledger-metrics.ts';
+import { measureStorage } from '@tradewind/running-system/storage/measure.ts';
 import type { RunnableService } from '@tradewind/service-runner/run.ts';
 import { openLazily } from './open-lazily.ts';
 import type { TraceIntake } from './trace-intake.ts';
@@ -71,6 +72,7 @@ export function consoleService({
       status: async () => (await observer.get()).status(),
       replicas: async () => ({ ...(await fetchCalledServices(gateway, await token())), gateways: [] }),
       ledger: async () => toLedgerReport(await checkLedger()),
+      storage: () => measureStorage(system, reach.databases),
       token,
       ...(traces && { traces }),
     },

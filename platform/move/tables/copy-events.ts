@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { NOTICE_PREFIX } from '@tradewind/declaration/retention/notice.ts';
 import type { Session } from '../session.ts';
 import { writeBookmark, type Bookmark } from './bookmarks.ts';
 import type { Table } from './catalog.ts';
@@ -29,12 +30,27 @@ export async function copyEvents(
     if (rows === undefined) await target.run(`truncate ${to.sql}`);
     const range = `position > ${await readEnd(target, to)} and position <= ${end}`;
     const query = `select ${columns} from ${from.sql} where ${range} order by position limit ${CHUNK}`;
-    const copied = await source.transaction(() => transfer(route, query, `${to.sql} (${columns})`));
-    rows = (rows ?? 0) + copied;
+    const { expired, copied } = await source.transaction(async () => ({
+      expired: await repeatExpiries(route, to, query),
+      copied: await transfer(route, query, `${to.sql} (${columns})`),
+    }));
+    rows = (rows ?? 0) + copied - expired;
     await writeBookmark(target, { name: to.name, origin, since: '0', rows });
     return copied;
   };
   while ((await withoutRules(target, [to], copyChunk)) === CHUNK);
+}
+
+/**
+ * Deletes from the copy the streams that retention has deleted since, by its notices among the next events.
+ * @returns the number of deleted events
+ */
+async function repeatExpiries({ source, target }: Route, to: Table, nextEvents: string): Promise<number> {
+  const listing = `select json_array_elements_text(envelope #> '{data,streams}') as name from (${nextEvents}) as e where stream ^@ $1`;
+  const streams = (await source.rows<{ name: string }>(listing, NOTICE_PREFIX)).map(({ name }) => name);
+  return streams.length > 0
+    ? (await target.rows(`delete from ${to.sql} where stream = any($1) returning 1`, streams)).length
+    : 0;
 }
 
 /**

@@ -1,6 +1,7 @@
 import { sendHeartbeats, SNAPSHOT_SETTINGS, StandardClient } from '@tradewind/chassis/postgres/standard-client.ts';
 import type { Level, Timer } from '@tradewind/event-store/port.ts';
 import { withStreamPosition } from '@tradewind/event-store/postgres/read.ts';
+import { FIND_TOMBSTONES } from '@tradewind/event-store/postgres/removal.ts';
 import { rowsOf } from '@tradewind/ledger/postgres/snapshot.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { RealStore } from '@tradewind/simulation/rehearsal/real-data.ts';
@@ -45,6 +46,8 @@ export async function openRealStore(service: string, url: string): Promise<RealS
     timers: () => rowsOf<Timer>(client, TIMERS, []),
     streams: async (names) => (await client.query<EventRow>(STREAMS, [names])).rows.map(toEvent),
     levels: async (names) => (await client.query<Level>(LEVELS, [names])).rows,
+    findTombstones: async (names) =>
+      (await client.query<EventRow>(FIND_TOMBSTONES.text, [names])).rows.map(({ stream }) => stream),
     close: () => client.end().catch(() => undefined),
   };
 }

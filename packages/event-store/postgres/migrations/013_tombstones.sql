@@ -69,6 +69,9 @@ begin
   delete from levels where name = any (level_names);
 end $$;
 
+-- Most levels are receipts, which change once or twice. Only new pages are filled further.
+alter table levels set (fillfactor = 85);
+
 -- The request for the table's lock gives up soon, and is repeated: see 005_event-times.sql.
 set local lock_timeout = '100ms';
 do $$

@@ -1,0 +1,116 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { PassReport } from '@tradewind/retention/pass.ts';
+import { measureLiveBytes, growthOf, askNumber } from 'e2e/retention/live-bytes.ts';
+import { releases } from '../../compat/releases.ts';
+import type { Bed } from '../../test/bed/bed.ts';
+import { judgeLedger, report } from '../../test/bed/experiment.ts';
+import { Guests } from '../../test/bed/guests.ts';
+import { installProject } from '../../test/bed/install.ts';
+import { launch } from '../../test/bed/launch.ts';
+import { startLoad } from '../../test/bed/load.ts';
+import { endOf, Project } from '../../test/bed/project.ts';
+import { versionOf } from '../../test/bed/versions.ts';
+import { waitUntil } from '../../test/wait-until.ts';
+
+/** Data is due this long after its last event: the retention of 10 s, and a margin. */
+const DUE_AFTER_MS = 13_000;
+/** A pass must do with this heap, whatever the history. */
+const HEAP_MB = 128;
+const PRINT_PEAK = `data:text/javascript,process.on('exit',()=>console.error('peak',process.resourceUsage().maxRSS))`;
+
+function declareRetention(hotel: Project, retention: string): void {
+  hotel.copyExample('hotel');
+  for (const file of ['rooms.ts', 'bookings.ts', 'system.ts']) {
+    const keyed = hotel.read(file).replace("key: 'bookingId',", "$& expiresWith: 'bookings.booking',");
+    hotel.write(
+      file,
+      keyed
+        .replace(/\]\);\n$/, `], { retention: '${retention}' });`)
+        .replace('workload:', `retention: '${retention}', $&`),
+    );
+  }
+}
+
+async function book(guests: Guests, count: number): Promise<void> {
+  const stop = startLoad({ inFlight: Math.min(32, count / 4) }, guests.visit);
+  await waitUntil('all is booked', () => guests.bookings.size >= count, { withinMs: 600_000 });
+  await stop();
+}
+
+/** Lets a history expire in one pass, and then one of ten times its length. */
+export async function playLongPause(bed: Bed): Promise<void> {
+  const hotel = await installProject(bed, { example: 'hotel', env: { RECEIPTS: process.env.RECEIPTS ?? 'refer' } });
+  declareRetention(hotel, '3650d');
+  const system = await launch(hotel, 'serve');
+  // Only the command sees the short period, so the process makes no pass of its own.
+  declareRetention(hotel, '10s');
+  const [client, urls] = [await system.connect(), ['rooms', 'bookings'].map((each) => system.databaseUrl(each))];
+  // The answers under idempotency keys go after a day in any case.
+  const measure = async () => ({ ...(await measureLiveBytes(urls, '^room-')), answers: 0 });
+  for (const count of [1_500, 15_000]) {
+    const [guests, empty] = [new Guests(client), await measure()];
+    await book(guests, count);
+    await sleep(DUE_AFTER_MS);
+    const [full, began] = [await measure(), performance.now()];
+    const { out, err } = await endOf(
+      hotel
+        .with({ NODE_OPTIONS: `--max-old-space-size=${HEAP_MB} --import=${PRINT_PEAK}` })
+        .start('storage', 'expire', '--json'),
+    );
+    const sagas = (JSON.parse(out) as PassReport).services.reduce((sum, each) => sum + each.sagas, 0);
+    const peak = Math.max(...[...err.matchAll(/peak (\d+)/g)].map(([, kilobytes]) => Number(kilobytes)));
+    const says = `${sagas} sagas in ${((performance.now() - began) / 1_000).toFixed(0)} s, with at most ${Math.round(peak / 1_024)} MiB`;
+    report(`a pass over ${guests.bookings.size} bookings`, { holds: sagas === guests.bookings.size, says });
+    await sleep(DUE_AFTER_MS);
+    await hotel.tradewind('storage', 'expire');
+    for (const [when, bytes] of Object.entries({ before: full, after: await measure() })) {
+      const { total, byTable } = growthOf(empty, bytes, sagas);
+      console.log(`  a booking ${when} its expiry: ${total} bytes beside its room's (${byTable})`);
+    }
+  }
+  report('ledger', await judgeLedger(hotel));
+}
+
+/** Lets the bookings of each release expire, and then starts that release again. The first release has no hotel. */
+export async function playReleases(bed: Bed): Promise<void> {
+  const hotel = await installProject(bed, { example: 'hotel', name: 'upgraded' });
+  declareRetention(hotel, '10s');
+  for (const release of releases.slice(1)) {
+    const checkout = await versionOf(release);
+    const old = new Project(bed, release.version, { checkout });
+    const before = await launch(old, 'embedded', { args: [`${checkout.root}/examples/hotel/system.ts`] });
+    const guests = new Guests(await before.connect());
+    await book(guests, 20);
+    await before.stop();
+
+    const after = await launch(hotel, 'embedded', { data: before.data });
+    const client = await after.connect();
+    const countExpired = () => askNumber(after.databaseUrl('bookings'), 'select count(*) from tombstones');
+    await waitUntil('all bookings have expired', async () => (await countExpired()) === guests.bookings.size, {
+      withinMs: 120_000,
+      everyMs: 1_000,
+    });
+    report(`${release.version}: ledger`, await judgeLedger(hotel, guests.bookings.keys()));
+    const { items } = await client.call<{ items: object[] }>('/bookings');
+    const receipts = await askNumber(
+      after.databaseUrl('rooms'),
+      "select count(*) from levels where name ^@ 'receipt:'",
+    );
+    report(`${release.version}: what is left`, {
+      holds: items.length + receipts === 0,
+      says: `${items.length} rows, ${receipts} receipts`,
+    });
+    await after.stop();
+
+    const write = async () =>
+      (await (await before.connect({ retryForMs: 0 })).send('/rooms', { roomId: 'late' })).status;
+    const outcome = await before
+      .start()
+      .then(write, (error: unknown) => /this event store has deleted.*later/.exec(String(error))?.[0] ?? String(error));
+    report(`${release.version}: a rollback is refused`, {
+      holds: outcome === 503 || /has deleted/.test(String(outcome)),
+      says: String(outcome),
+    });
+    await before.close();
+  }
+}

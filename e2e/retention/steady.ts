@@ -1,0 +1,141 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { percentile } from '@tradewind/host/percentile.ts';
+import { measureLiveBytes, growthOf, askNumber } from 'e2e/retention/live-bytes.ts';
+import type { Bed } from '../../test/bed/bed.ts';
+import { describeFailures, type Client } from '../../test/bed/client.ts';
+import { judgeLedger, report } from '../../test/bed/experiment.ts';
+import { installProject } from '../../test/bed/install.ts';
+import { launch } from '../../test/bed/launch.ts';
+import { startLoad } from '../../test/bed/load.ts';
+import type { Project } from '../../test/bed/project.ts';
+
+const [PERIOD_MS, PERIODS, WARM_UP_MS, SEATS_A_SHOW] = [50_000, 5, 15_000, 100];
+const SERVICES = ['billing', 'sales', 'shows', 'office'];
+const LASTING = '(^|/)(show|till)-|^(seats|programme)\\.';
+const LEASE = "select data ->> 'until' from levels where name = 'retention:lease'";
+
+/** Sells tickets at a steady rate over five periods, kills the job in the last two, and then lets all expire. */
+export async function playSteadyLoad(bed: Bed, topology: 'serve' | 'compose', perSecond: number): Promise<void> {
+  const project = await installProject(bed, {
+    example: 'tickets',
+    name: topology,
+    env: { IDEMPOTENCY_KEYS_KEPT: '1m', RECEIPTS: 'refer' },
+  });
+  project.write(
+    'contracts.ts',
+    project.read('contracts.ts').replace('tenants: true', `tenants: true, retention: '${PERIOD_MS}ms'`),
+  );
+  const system = await launch(project, topology, { processes: topology === 'serve' ? 2 : 1 });
+  const client = await system.connect();
+  const measure = () =>
+    measureLiveBytes(
+      SERVICES.map((each) => system.databaseUrl(each)),
+      LASTING,
+    );
+  const [empty, began] = [await measure(), performance.now()];
+  const until = (periods: number) => began + periods * PERIOD_MS - performance.now();
+
+  const stopLoad = startLoad({ perSecond }, createBuyer(client));
+  const kill = () =>
+    killJob(
+      project,
+      system.databaseUrl('billing'),
+      topology === 'serve' ? (replica) => system.kill('', replica) : undefined,
+    );
+  const killing = sleep(until(3)).then(async () => {
+    let hits = 0;
+    while (until(PERIODS) > 0) hits += Number(await kill());
+    return hits;
+  });
+  for (let periods = 0.5; periods <= PERIODS; periods += 0.5) {
+    await sleep(Math.max(0, until(periods)));
+    const { total } = growthOf(empty, await measure());
+    console.log(
+      `  ${periods.toFixed(1)} periods ${(total / 1e6).toFixed(1).padStart(5)} MB ${'█'.repeat(total / perSecond / 40_000)}`,
+    );
+  }
+  const [orders, hits] = [await stopLoad(), await killing];
+
+  const p99 = (from: number, to: number) =>
+    percentile(
+      orders.filter(({ sentAt }) => sentAt > began + from && sentAt < began + to).map(({ at, sentAt }) => at - sentAt),
+      0.99,
+    );
+  const [without, withJob] = [p99(WARM_UP_MS, PERIOD_MS), p99(1.2 * PERIOD_MS, 3 * PERIOD_MS)];
+  console.log(
+    `  p99 of an order until its outcome: ${without.toFixed(0)} ms before the first expiry, and ${withJob.toFixed(0)} ms with it`,
+  );
+  report('passes that were killed', { holds: hits > 0, says: String(hits) });
+  report('failed requests', { holds: client.failures.length === 0, says: describeFailures(client.failures) });
+  report(
+    'ledger, while data expires',
+    await judgeLedger(
+      project,
+      orders.map((_, number) => `north/order-${number}`),
+    ),
+  );
+  await project.tradewind('projections', 'rebuild', 'office.desk');
+  await project.tradewind('projections', 'rebuild', 'shows.seats');
+
+  // The last sagas go after one period, and their notices after another.
+  await sleep(Math.max(0, until(PERIODS + 2.9)));
+  const sagas = await askNumber(system.databaseUrl('sales'), 'select count(*) from tombstones');
+  const left = growthOf(empty, await measure(), sagas);
+  report(`bytes that each of ${sagas} ended sagas leaves`, {
+    holds: left.total <= 200,
+    says: `${left.total} (${left.byTable})`,
+  });
+  await judgeRows(project, client);
+  report('ledger, at the end', await judgeLedger(project));
+}
+
+/** Each show begins within a day, so an order's reminder is sent at once, and its saga ends. */
+function createBuyer(client: Client) {
+  const shows = new Map<string, Promise<unknown>>();
+  return async (number: number) => {
+    const showId = `play-${Math.floor(number / SEATS_A_SHOW)}`;
+    const show = { showId, title: showId, startsAt: new Date(Date.now() + 3_600_000).toISOString(), price: 1_500 };
+    if (!shows.has(showId)) shows.set(showId, client.send('/shows?tenant=north', show));
+    await shows.get(showId);
+    const order = {
+      orderId: `order-${number}`,
+      customerId: `customer-${number}`,
+      seats: [{ showId, seat: number + 1 }],
+      card: number % 5 ? 'visa' : 'expired',
+    };
+    return client.send('/orders?tenant=north', order, { headers: { prefer: 'wait=10' } });
+  };
+}
+
+/**
+ * Kills a process that may be in a pass: one of `serve`, or else a command that competes for the lease.
+ * @returns whether it was, which a lease shows that nobody has released
+ */
+async function killJob(
+  project: Project,
+  url: string,
+  killServing?: (replica: number) => Promise<void>,
+): Promise<boolean> {
+  const command = killServing ? undefined : project.start('storage', 'expire');
+  while ((await askNumber(url, LEASE)) < Date.now() && !command?.hasExited) await sleep(150);
+  await sleep(Math.random() * 400);
+  const killed = killServing?.(Math.round(Math.random())) ?? command?.stop('SIGKILL');
+  const lease = await sleep(100).then(() => askNumber(url, LEASE));
+  const isLeft =
+    lease > 0 && lease === (await sleep(Math.max(0, lease - Date.now() - 200)).then(() => askNumber(url, LEASE)));
+  await Promise.all([killed, sleep(8_000)]);
+  return isLeft;
+}
+
+async function judgeRows(project: Project, client: Client): Promise<void> {
+  const token = await project.tradewind('token', '--customer', 'olga', '--role', 'organiser', '--tenant', 'north');
+  const lists = await Promise.all(
+    ['/order-counts', '/office/orders'].map((path) => client.call<{ items: object[] }>(path, undefined, { token })),
+  );
+  const { taken } = await client.call<{ taken: number[] }>('/shows/play-0/seats?tenant=north');
+  const rows = lists.flatMap(({ items }) => items).length;
+  report('rows', {
+    holds: rows === 0 && taken.length === 0.8 * SEATS_A_SHOW,
+    says: `${rows} of orders, and ${taken.length} taken seats in the first show`,
+  });
+}

@@ -1,0 +1,36 @@
+import type { FindTombstones } from '@tradewind/declaration/retention/expires-with.ts';
+import type { System } from '@tradewind/declaration/system.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { isView } from '@tradewind/views/declared-view.ts';
+import { intentOf } from '@tradewind/views/fold/changes.ts';
+import { findExpiredKeys } from '@tradewind/views/rebuild/expired-rows.ts';
+import type { RealData, RealStore } from './real-data.ts';
+
+const PAGE = 1_000;
+
+/** Yields a store's events. Each comes with the views that skip it, as a rebuild does, since their row has expired. */
+export async function* withExpiredRows(
+  system: System,
+  data: RealData,
+  store: RealStore,
+): AsyncIterable<{ event: Envelope; skippedBy: string[] }> {
+  const views = system.services.flatMap(({ name, parts, retention }) =>
+    retention ? parts.filter(isView).map((view) => ({ name: `view ${name}.${view.storedAs}`, view })) : [],
+  );
+  const find: FindTombstones = async (service, streams) => (await data.get(service)?.findTombstones?.(streams)) ?? [];
+  const mark = async (events: Envelope[]) => {
+    const marked = events.map((event) => ({ event, skippedBy: new Array<string>() }));
+    for (const {
+      name,
+      view: { fold },
+    } of views) {
+      const keys = events.map((envelope) => intentOf(fold.blind, { topic: '', envelope })?.step?.key ?? '');
+      const expired = await findExpiredKeys(find, fold, keys);
+      keys.forEach((key, at) => expired.has(key) && marked[at]?.skippedBy.push(name));
+    }
+    return marked;
+  };
+  const page: Envelope[] = [];
+  for await (const event of store.events()) if (page.push(event) === PAGE) yield* await mark(page.splice(0));
+  yield* await mark(page);
+}

@@ -1,0 +1,136 @@
+import { createProgress } from '@tradewind/client/progress.ts';
+import { describeRetention, formatBytes, type StorageReport } from '@tradewind/console/storage.ts';
+import type { System } from '@tradewind/declaration/system.ts';
+import { retentionCronJobOf } from '@tradewind/kubernetes/releases.ts';
+import { escapeControls } from '@tradewind/loader/escape-controls.ts';
+import type { Blocker } from '@tradewind/retention/blockers.ts';
+import type { ServiceCounts } from '@tradewind/retention/job.ts';
+import type { PassOptions, PassReport } from '@tradewind/retention/pass.ts';
+import type { Command } from 'commander';
+import { addCommand } from '../command-help.ts';
+import { withConnectionInfo } from '../connection-info.ts';
+import { formatNumber } from '../number-format.ts';
+import { runCommandInCluster } from '../run-command-in-cluster.ts';
+import { loadSystemOf, loadSystemAt, systemFileOf } from '../system-file.ts';
+import { formatTable } from '../table.ts';
+import { resolveTarget } from '../target.ts';
+import { writeResult, INTERRUPTED, UserError, type CommandContext } from '../terminal.ts';
+import { chooseLedgerCronJob } from './ledger/running.ts';
+import { findSite, type Site } from './recover/site.ts';
+
+type ExpireOptions = Pick<PassOptions, 'dryRun' | 'whole'> & { json?: true };
+
+/** The exit code of a pass that something has held back. */
+const HELD_BACK = 3;
+
+/** `tradewind storage`: shows what the services store, and runs a pass of retention. */
+export function storage(program: Command, context: CommandContext): void {
+  const shown = addCommand(program, 'storage', {
+    summary: 'show what each service stores, how fast that grows, and what retention deletes',
+    description:
+      'Shows the bytes in PostgreSQL by service and kind, what the last day has written, the sagas that are due to go, and what holds retention back. Large tables are measured by a sample.',
+    exits: {},
+    examples: ['storage', 'storage expire --dry-run'],
+  }).action(async ({ json }: { json?: true }, command: Command) => {
+    const place = resolveTarget(command, context);
+    if (place.type === 'kubernetes')
+      return runCommandInCluster(place.cluster, { cronJob: await chooseLedgerCronJob(context) }, context);
+    const { measureStorage } = await import('@tradewind/running-system/storage/measure.ts');
+    const { databasesOf } = await import('@tradewind/running-system/databases.ts');
+    const system = await loadSystemOf(place, context);
+    const report = await withConnectionInfo(place, context, databasesOf(system), ({ databases }) =>
+      measureStorage(system, databases),
+    );
+    writeResult(context, json, report, () => formatStorage(report));
+  });
+
+  addCommand(shown, 'expire [file]', {
+    summary: 'delete now what is older than the retention',
+    description:
+      'Runs a pass of retention, which otherwise runs each hour. It works in small batches while the services go on, and can be interrupted. [file] is as for `recover`.',
+    examples: ['storage expire --dry-run', 'storage expire'],
+    exits: {
+      [HELD_BACK]: 'something still needs old data, and the output names it',
+      [INTERRUPTED]: 'Ctrl-C ended it; the next pass goes on',
+    },
+  })
+    .option('--dry-run', 'only count what would go')
+    .option('--whole', 'look at all old events again, as after a change of `closed`')
+    .action(async (file: string | undefined, _: unknown, command: Command) => {
+      const site = await findSite(command, context, { file, servicesStopped: undefined });
+      if (!('cluster' in site)) return expire(site, command.optsWithGlobals(), context).finally(() => site.close());
+      const system = await loadSystemAt(systemFileOf(undefined, context.edition), context.edition);
+      requireRetention(system);
+      return runCommandInCluster(site.cluster, { cronJob: retentionCronJobOf(system) }, context);
+    });
+}
+
+function requireRetention({ name, retention }: System): void {
+  if (!retention)
+    throw new UserError(`${name} keeps everything: give it and each service the option retention, such as '90d'`);
+}
+
+async function expire({ system, access }: Site, options: ExpireOptions, context: CommandContext): Promise<void> {
+  requireRetention(system);
+  const { openRetentionJob } = await import('@tradewind/running-system/storage/expire.ts');
+  const { runPass } = await import('@tradewind/retention/pass.ts');
+  const [job, signal, progress] = [
+    await openRetentionJob(system, access),
+    context.interrupted(),
+    createProgress(context.screen),
+  ];
+  const onProgress = (all: ServiceCounts[]) => {
+    const sum = (field: 'records' | 'sagas') => formatNumber(all.reduce((total, each) => total + each[field], 0));
+    progress.show(`${sum('records')} records of the log and ${sum('sagas')} sagas so far`);
+  };
+  try {
+    const report = await runPass({ ...job, signal, onProgress }, options).finally(() => progress.end());
+    writeResult(context, options.json, report, () => formatPass(report, options));
+    if (report.blockers.length > 0) context.exit(HELD_BACK);
+  } catch (error) {
+    if (!signal.aborted) throw error;
+    context.exit(INTERRUPTED);
+  } finally {
+    await job.stop();
+  }
+}
+
+function formatStorage(report: StorageReport): string {
+  const rows = report.services.flatMap(({ service, bytes, bytesADay, dueSagas, kinds }) => [
+    [
+      service,
+      formatBytes(bytes).padStart(9),
+      formatBytes(bytesADay).padStart(9),
+      report.retention && dueSagas !== undefined ? formatNumber(dueSagas) : '–',
+    ],
+    ...kinds.map((each) => [`  ${each.kind}`, formatBytes(each.bytes).padStart(9)]),
+  ]);
+  return [
+    formatTable(['SERVICE', '  ON DISK', ' LAST DAY', 'SAGAS DUE'], rows),
+    '',
+    describeRetention(report),
+    ...report.blockers.map(formatBlocker),
+  ].join('\n');
+}
+
+function formatPass({ horizon, services, blockers }: PassReport, { dryRun }: ExpireOptions): string {
+  const heads = ['SERVICE', 'RECORDS', 'SAGAS', 'AGGREGATES', ...(dryRun ? [] : ['OTHER STREAMS', 'RECEIPTS'])];
+  const rows = services.map((each) =>
+    [
+      each.service,
+      ...[each.records, each.sagas, each.aggregates, each.otherStreams, each.receipts].map(formatNumber),
+    ].slice(0, heads.length),
+  );
+  const done =
+    horizon > 0
+      ? [
+          `${dryRun ? 'This would go' : 'This has gone'}, from before ${new Date(horizon).toISOString()}:`,
+          formatTable(heads, rows),
+        ]
+      : [];
+  return [...done, ...blockers.map(formatBlocker)].join('\n');
+}
+
+function formatBlocker({ since, why }: Blocker): string {
+  return `Nothing ${since > 0 ? `from ${new Date(since).toISOString()} on ` : ''}can expire. ${escapeControls(why)}`;
+}

@@ -1,0 +1,43 @@
+import { openStoppable } from '@tradewind/assembly/close-all.ts';
+import type { Stoppable } from '@tradewind/chassis/service.ts';
+import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
+import { systemLogger } from '@tradewind/chassis/system/logger.ts';
+import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import type { System } from '@tradewind/declaration/system.ts';
+import type { RetentionJob } from '@tradewind/retention/job.ts';
+import { startExpiry } from '@tradewind/retention/schedule.ts';
+import { openBrokers } from '../brokers.ts';
+import type { OwnerAccess } from '../recovery.ts';
+import { createToolResources, openStoredPorts } from '../stored-ports.ts';
+
+/** Opens the job of retention for a platform that runs in other processes. It opens no view, no table and no key. */
+export function openRetentionJob(system: System, accessAs: OwnerAccess) {
+  return openStoppable(async (closing): Promise<RetentionJob> => {
+    const storing = system.services.find(({ needs }) => needs.store);
+    const brokers = storing && (await openBrokers(accessAs(storing.name)));
+    closing.push(async () => brokers?.close());
+    const ports = new Map<DeclaredService, ReturnType<RetentionJob['portsOf']>>();
+    for (const declared of system.services) {
+      const resources = createToolResources(declared.name);
+      closing.push(() => resources.close());
+      ports.set(declared, {
+        ...(await openStoredPorts({ ...declared, ports: [] }, accessAs(declared.name), {}, resources)),
+        log: brokers?.log,
+      });
+    }
+    return {
+      system,
+      portsOf: (declared) => ports.get(declared) ?? {},
+      runtime: { clock, random, logger: systemLogger({ level: 'warn' }) },
+    };
+  });
+}
+
+/** Runs the passes of retention in this process, if the system has it. */
+export async function startRetention(system: System, accessAs: OwnerAccess): Promise<Stoppable> {
+  if (!system.retention) return { stop: async () => undefined };
+  const job = await openRetentionJob(system, accessAs);
+  const passes = startExpiry(job);
+  return { stop: () => passes.stop().finally(job.stop) };
+}

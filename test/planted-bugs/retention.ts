@@ -1,0 +1,51 @@
+import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
+
+const system = 'test/declared/lockers/system.ts';
+
+const bug = (name: string, description: string, file: string, [find, replace]: [string, string]): Mutant => ({
+  name: `retention-${name}`,
+  description,
+  system,
+  patches: [{ file: `packages/${file}`, find, replace }],
+});
+
+/** Planted bugs by which expiry changes more than it should. */
+export const retentionBugs: Mutant[] = [
+  bug('receipt-too-early', 'an old receipt goes while its saga is still stored', 'retention/causes.ts', [
+    '!inUse.has(id)',
+    'true',
+  ]),
+  bug('late-command-runs', 'a command from before the horizon is taken for new', 'engine/commands/handle-command.ts', [
+    'oldSince && stored.revision === 0',
+    'false',
+  ]),
+  bug('id-revived', 'a saga leaves no tombstone', 'retention/remove.ts', [
+    'leavesTombstones: tombstones',
+    'leavesTombstones: false',
+  ]),
+  bug('cut-past-consumer', 'the log is cut past a consumer', 'retention/blockers.ts', [
+    'if (from < next)',
+    'if (false)',
+  ]),
+  bug(
+    'rebuild-without-history',
+    'a rebuild reads only the log, and lacks the events of open aggregates',
+    'views/rebuild/build.ts',
+    ['this.#history?.before(batches) ?? batches', 'batches'],
+  ),
+  bug(
+    'half-a-row-returns',
+    "a rebuild folds an expired saga's events that an aggregate has kept",
+    'views/rebuild/expired-rows.ts',
+    ['silence(record) : record', 'record : record'],
+  ),
+  {
+    ...bug(
+      'expired-taken-for-lost',
+      'a recovery undoes an expired saga, as if it were lost',
+      'recovery/sagas/kind.ts',
+      ['!expired.has(stream)', 'true'],
+    ),
+    scenario: 'restores',
+  },
+];
