@@ -5,6 +5,7 @@ scratch=$(mktemp -d -p /var/tmp) && chmod 755 "$scratch"
 passed=0 failed=0 follower='' lanes=()
 trap 'kill -- $follower ${lanes[@]+"${lanes[@]/#/-}"} 2>/dev/null; exit 130' INT TERM
 times=$scratch/times
+record=$scratch/record # A script may name a file that outlasts its run.
 
 note_time() { # start, name
   printf '%5d s to %4d s: %4d s  %s\n' "$1" "$SECONDS" $((SECONDS - $1)) "$2" >>"$times"
@@ -29,6 +30,19 @@ step() { # name, command…
     failed=$((failed + 1))
     echo "── FAILED: $name ($((SECONDS - started)) s)" | tee -a "$scratch/failed"
     { grep -E -A14 '^ +● |❌|^ +failed: ' "$scratch/said" | head -40; tail -8 "$scratch/said"; } | cut -c1-200 >>"$scratch/failed"
+  fi
+}
+
+# Is like `step`, but notes a pass in the file $record, and does not repeat what has passed there.
+check() { # name, command…
+  local failed_before=$failed started=$SECONDS
+  touch "$record"
+  if cut -f 2 "$record" | grep -qxF -- "$1"; then
+    passed=$((passed + 1))
+    echo "── passed before: $1"
+  else
+    step "$@"
+    [ "$failed" != "$failed_before" ] || printf '%d\t%s\n' $((SECONDS - started)) "$1" >>"$record"
   fi
 }
 

@@ -4,7 +4,7 @@ import { readNumber, readParts } from '../../test/bed/settings.ts';
 import { playLongPause, playReleases } from '../retention/hotel.ts';
 import { playSteadyLoad } from '../retention/steady.ts';
 
-// Lets data expire under load, after a long pause, and from earlier releases: docs/operate/retention.md.
+// Lets data expire under load, after a long pause, and from earlier releases: docs/evidence/runs.md.
 
 const perSecond = readNumber('LOAD', 10);
 const PARTS = {

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { PassReport } from '@tradewind/retention/pass.ts';
-import { measureLiveBytes, growthOf, askNumber } from 'e2e/retention/live-bytes.ts';
+import { measureLiveBytes, growthOf, askNumber } from './live-bytes.ts';
 import { releases } from '../../compat/releases.ts';
 import type { Bed } from '../../test/bed/bed.ts';
 import { judgeLedger, report } from '../../test/bed/experiment.ts';

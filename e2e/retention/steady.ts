@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { percentile } from '@tradewind/host/percentile.ts';
-import { measureLiveBytes, growthOf, askNumber } from 'e2e/retention/live-bytes.ts';
+import { measureLiveBytes, growthOf, askNumber } from './live-bytes.ts';
 import type { Bed } from '../../test/bed/bed.ts';
 import { describeFailures, type Client } from '../../test/bed/client.ts';
 import { judgeLedger, report } from '../../test/bed/experiment.ts';

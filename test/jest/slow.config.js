@@ -1,8 +1,8 @@
 import base from '../../jest.config.js';
-import { SLOW } from './slow.js';
+import { LEFT_OUT, SLOW } from './slow.js';
 
 /** The tests that `make test` leaves out for their length: `make test-slow`. */
 export default {
   ...base,
-  testPathIgnorePatterns: [...base.testPathIgnorePatterns, `^(?!${base.rootDir}/(${SLOW.join('|')}))`],
+  testPathIgnorePatterns: [...base.testPathIgnorePatterns, ...LEFT_OUT, `^(?!${base.rootDir}/(${SLOW.join('|')}))`],
 };

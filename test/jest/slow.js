@@ -40,3 +40,10 @@ export const SLOW = [
   'test/tables/planted',
   'test/tables/rolled-back',
 ];
+
+/** With TESTS_SHORT=1, these files of over a minute each are left to `make release-check`. */
+export const LEFT_OUT = (
+  process.env.TESTS_SHORT === '1'
+    ? ['platform/simulator/hotel-mistakes.', 'services/shop/scenarios/console.', 'test/releases.scenario.']
+    : []
+).map((start) => `<rootDir>/${start}`);
