@@ -42,9 +42,10 @@ export async function playLongPause(bed: Bed): Promise<void> {
   const hotel = await installProject(bed, { example: 'hotel', env: { RECEIPTS: process.env.RECEIPTS ?? 'refer' } });
   declareRetention(hotel, '3650d');
   const system = await launch(hotel, 'serve');
-  // Only the command sees the short period, so the process makes no pass of its own.
+  // Only the command sees the short period, so the process makes no pass of its own. The stores are told of it by hand.
   declareRetention(hotel, '10s');
   const [client, urls] = [await system.connect(), ['rooms', 'bookings'].map((each) => system.databaseUrl(each))];
+  for (const url of urls) await withConnection(url, (connection) => connection.query(`update levels set data = '"10s"' where name = 'retention:period'`));
   // The answers under idempotency keys go after a day in any case.
   const measure = async () => ({ ...(await measureLiveBytes(urls, '^room-')), answers: 0 });
   for (const count of [1_500, 15_000]) {

@@ -190,7 +190,8 @@ export function assembleSystem(
 function checkRetention(declaration: Omit<System, 'services'>, all: readonly DeclaredService[]): void {
   const services = all.filter(({ name }) => !declaration.stoodInFor?.includes(name));
   checkSamePeriod(declaration, services);
-  if (declaration.retention) checkFolds(services, declaration.invariants?.flatMap(({ folds }) => folds ?? []) ?? []);
+  const { external = [], stoodInFor = [] } = declaration;
+  if (declaration.retention) checkFolds(services, declaration.invariants?.flatMap(({ folds }) => folds ?? []) ?? [], [...external.map(({ service }) => service), ...stoodInFor]);
 }
 
 function checkStrictTables({ name, strictTables }: SystemDeclaration, services: readonly DeclaredService[]): void {

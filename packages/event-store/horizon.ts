@@ -17,3 +17,9 @@ export const horizonLevel = new TypedLevels<Horizon>('horizon', { before: 0, pos
 export function refuseExpired(): never {
   throw new Refusal('id-expired', 'What had this id has expired, and the id cannot be used again.');
 }
+
+/** Returns the time from which an empty partition would have its events, or Infinity unless our retention has emptied it. */
+export async function findEmptiedUntil(store: Pick<EventStore, 'findLevels'>, { partition, first }: { partition: number; first: number }): Promise<number> {
+  const { firsts, before } = (await horizonLevel.read(store)).data;
+  return first > 0 && first <= (firsts[partition] ?? 0) ? before : Infinity;
+}

@@ -10,7 +10,7 @@ import { PersonalMessages } from '@tradewind/privacy/personal-messages.ts';
 import { partitionName } from '@tradewind/views/store/port.ts';
 import type { AuditContext, Handlers, Observation } from './audit.ts';
 import type { Checkpoint, LastRecord } from './continuing/checkpoint.ts';
-import { mergeByTime } from './partners/merge-by-time.ts';
+import { mergeByTime } from '@tradewind/log/merge-by-time.ts';
 import { readPartition } from './read-partition.ts';
 import type { LedgerSources, StoreProgress } from './sources.ts';
 

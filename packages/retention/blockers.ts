@@ -17,6 +17,10 @@ export interface Blocker {
   since: number;
   /** The cause and its cure, as a sentence. */
   why: string;
+  /** Set if it is a reaction, whose commands are as old as their events. */
+  isReaction?: boolean;
+  /** For a cause that has ended: until when it still counts. */
+  until?: number;
 }
 
 /** Finds all that needs old events. It looks in the order in which events flow, so one that moves on meanwhile is not missed. */
@@ -25,17 +29,40 @@ export async function findBlockers(job: RetentionJob, keepers: Keeper[]): Promis
   for (const keeper of keepers) blockers.push(...(await findInStore(keeper)));
   const log = keepers[0]?.log;
   if (!log) return blockers;
-  for (const reader of await listReaders(job, log)) blockers.push(...(await findUnread(log, reader)));
+  for (const reader of await listReaders(job, log)) blockers.push(...(await findUnread(log, reader)).map((each) => ofGroup(reader.group, each)));
   for (const declared of job.system.services)
-    for (const { name } of declared.needs.groups.filter(({ parks }) => parks)) {
+    for (const { name } of declared.needs.groups.filter((each) => each.parks && !sourcesOf(declared).some(({ group }) => group === each.name))) {
       const parked = (await job.portsOf(declared).lot?.list(name, { state: 'parked', limit: PARKED_SEARCHED })) ?? [];
-      blockers.push(...blockedBy(parked, `${name} has parked records: redrive or drop them.`));
+      blockers.push(...blockedBy(parked, `${name} has parked records: redrive or drop them.`).map((each) => ofGroup(name, each)));
     }
   return blockers;
 }
 
+/** Finds the services that run with a longer retention than the job has, as after an edit that is not released. */
+export async function findLongerPeriods({ system: { retention } }: RetentionJob, keepers: Keeper[]): Promise<Blocker[]> {
+  for (const { service, store } of keepers) {
+    const { data: started } = await startedPeriod.read(store);
+    if (timesOf(started).periodMs > timesOf(retention).periodMs)
+      return [{ since: 0, why: `${service} has last started with ${started ?? 'no retention'}, and not with ${retention}: release that first.` }];
+  }
+  return [];
+}
+
+/** A reaction that has caught up has sent commands for old events. It holds the horizon for a while, so that those can still run. */
+export function findLingering(last: Blocker[], found: Blocker[], now: number, lingersMs: number): Blocker[] {
+  return last
+    .filter(({ isReaction, since }) => isReaction && !found.some((each) => each.isReaction && each.since <= since))
+    .map((each) => ({ until: now + lingersMs, ...each, why: 'A reaction has just caught up, and its commands get a day to run.' }))
+    .filter(({ until }) => until > now);
+}
+
+function ofGroup(group: string, blocker: Blocker): Blocker {
+  return group.split('.')[1] === 'on' ? { ...blocker, isReaction: true } : blocker;
+}
+
 async function findInStore(keeper: Keeper): Promise<Blocker[]> {
-  const { service, store } = keeper;
+  const { service, store, deleted } = keeper;
+if (deleted?.some(({ state }) => state === 'deleting')) return [{ since: 0, why: 'The deletion of a tenant is not finished.' }];
   if (await findMismatch(keeper))
     return [{ since: 0, why: `The database of ${service} and the log disagree: run tradewind recover.` }];
   const waiting = [...(await store.scan('log', 0, 1)), ...(await store.scan('tasks', 0, 1))];
@@ -53,19 +80,18 @@ interface Reader {
 }
 
 /** Lists the declared groups, and those of listeners and other teams. A group that one of our services has given up needs nothing. */
-async function listReaders({ system: { services } }: RetentionJob, log: Log): Promise<Reader[]> {
+async function listReaders({ system: { services, abandoned = [], external = [] } }: RetentionJob, log: Log): Promise<Reader[]> {
   const declared = services.flatMap(({ parts, contract }) =>
     parts.flatMap((part) => {
       const { groups = [], reads = [] } = part.needs?.(contract) ?? {};
       const topics = topicsOfEvents([...reads, ...expiringOf(part.folds)]);
-      return groups.map(({ name }) => ({
-        group: name,
-        topics,
+      return groups.map(({ name, topics: own }) => ({ group: name, topics: own?.filter((each) => topics.includes(each)) ?? topics,
         isDeclared: !(isSaga(part) && part.definition.dormant),
       }));
     }),
   );
-  const foreign = (await log.groups()).filter((group) => !services.some(({ name }) => name === group.split('.')[0]));
+  const ours = [...services.map(({ name }) => name), ...abandoned.filter((name) => !external.some(({ service }) => service === name))];
+const foreign = (await log.groups()).filter((group) => !ours.includes(group.split('.')[0] ?? ''));
   const topics = services.flatMap(({ name, needs }) => (needs.store ? topicOf(name) : []));
   return [...declared, ...foreign.map((group) => ({ group, topics, isDeclared: false }))];
 }

@@ -65,7 +65,6 @@ export async function findCutOf(pass: Pass, { service, store, log }: Keeper, max
   return cut;
 }
 
-/** A page may be empty and yet advance: a store that holds its topic hides what a killed job has half cut. */
 async function* readOld(
   log: Log,
   { topic, partition, first, next: end }: PartitionEnds & { topic: string },

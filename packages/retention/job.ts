@@ -10,9 +10,9 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 
 /** The job of retention, with the stores and the log of a whole system. */
 export interface RetentionJob {
-  system: Pick<System, 'services' | 'retention'>;
+  system: Pick<System, 'services' | 'retention' | 'abandoned' | 'external'>;
   /** Returns a service's adapters, without sealing. The log must allow `truncate`. */
-  portsOf(declared: DeclaredService): Pick<ServicePorts, 'store' | 'continuity' | 'log' | 'lot'>;
+  portsOf(declared: DeclaredService): Pick<ServicePorts, 'store' | 'continuity' | 'log' | 'lot' | 'closures'>;
   runtime: Pick<ServiceRuntime, 'clock' | 'random' | 'logger'>;
   /** Ends a pass between two batches. The next one goes on from there. */
   signal?: AbortSignal | undefined;
@@ -37,6 +37,8 @@ export interface Keeper {
   declared: DeclaredService;
   store: EventStore & Outbox & Removing;
   log: Log;
+  /** The tenants that are deleted, or being deleted. */
+  deleted: Closure[] | undefined;
   counts: ServiceCounts;
 }
 
@@ -55,15 +57,17 @@ export interface Pass extends RetentionJob {
 export async function openKeepers({ system, portsOf }: RetentionJob): Promise<Keeper[]> {
   const keepers: Keeper[] = [];
   for (const declared of system.services.filter(({ needs, retention }) => needs.store && retention)) {
-    const [{ name: service }, { log, continuity, store: unbound }] = [declared, portsOf(declared)];
+    const [{ name: service }, { log, continuity, closures, store: unbound }] = [declared, portsOf(declared)];
     const store = continuity ? continuity.bind((await continuity.identify()).run) : unbound;
     if (!log || !canRemove(store))
       refuseDeclaration(`retention needs the log of ${service}, and a store that can delete`);
+    const deleted = await closures?.list().then((all) => all.filter(isDeletion));
     keepers.push({
       service,
       declared,
       store,
-      log,
+      log: withoutDeleted(log, deleted, declared.tenants),
+deleted,
       counts: { service, records: 0, sagas: 0, aggregates: 0, otherStreams: 0, receipts: 0 },
     });
   }

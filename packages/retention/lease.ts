@@ -4,7 +4,7 @@ import type { EventStore } from '@tradewind/event-store/port.ts';
 import type { Blocker } from './blockers.ts';
 
 /** Until when a pass runs, and what the last one has found. Times are in epoch milliseconds. */
-interface Lease {
+export interface Lease {
   until: number;
   /** When the last whole pass began. */
   passedAt: number;

@@ -5,7 +5,7 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { findBlockers, type Blocker } from './blockers.ts';
 import { cutLog, findCutOf } from './cut-log.ts';
 import { openKeepers, type ServiceCounts, type RetentionJob, type Keeper, type Pass } from './job.ts';
-import { PassLease } from './lease.ts';
+import { PassLease, type Lease } from './lease.ts';
 import { StoreSearch } from './search-store.ts';
 
 /** After each batch, a pass rests for as long as the batch took, and at most this long. */
@@ -43,12 +43,9 @@ export async function runPass(job: RetentionJob, options: PassOptions = {}): Pro
   if (!first || !(await hasOldData(keepers, idle.horizon))) return idle;
 
   const lease = new PassLease(first.store, clock, passMs);
-  const { until, passedAt } = await lease.read();
-  if (options.ifDue && Math.abs(startedAt - passedAt) < passMs) return idle;
-  const blockers =
-    until > startedAt && !options.dryRun
-      ? [{ since: 0, why: 'Another pass is running.' }]
-      : await findBlockers(job, keepers);
+  const last = await lease.read();
+  if (options.ifDue && (Math.abs(startedAt - last.passedAt) < passMs || last.until > startedAt)) return idle;
+  const blockers = await listBlockers(job, keepers, last, options);
   const report = { ...idle, ...holdBack(idle.horizon, blockers, passMs) };
   if (report.horizon <= 0) return report;
 
@@ -59,6 +56,13 @@ export async function runPass(job: RetentionJob, options: PassOptions = {}): Pro
   await expire({ ...pass, rest: createRest(job, report, lease) }, options);
   await lease.release(startedAt, report.blockers);
   return report;
+}
+
+async function listBlockers(job: RetentionJob, keepers: Keeper[], last: Lease, { dryRun }: PassOptions): Promise<Blocker[]> {
+  const now = job.runtime.clock.now();
+  if (!dryRun && last.until > now) return [{ since: 0, why: 'Another pass is running.' }];
+  const found = [...(dryRun ? [] : await findLongerPeriods(job, keepers)), ...(await findBlockers(job, keepers))];
+  return [...found, ...findLingering(last.blockers, found, now, timesOf(job.system.retention).youngMs)];
 }
 
 /** Moves a horizon back to before what is still needed, by a margin for clocks that differ. */
@@ -83,7 +87,7 @@ async function expire(pass: Pass, { whole }: PassOptions): Promise<void> {
   // A service comes after those that it sends commands to. Its sagas must go first, since their aggregates wait for them.
   const searches = pass.keepers.toReversed().map((keeper) => new StoreSearch(pass, keeper));
   for (const search of searches) await search.scan();
-  for (const search of searches) await search.sweep(whole ? Infinity : undefined);
+  for (const search of searches) await search.sweep(whole);
 }
 
 async function preview(pass: Pass): Promise<void> {

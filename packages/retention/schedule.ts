@@ -16,8 +16,7 @@ export function startExpiry(job: RetentionJob): Stoppable {
   const pass = async () => {
     try {
       const { blockers, services } = await runPass({ ...job, signal }, { ifDue: true });
-      for (const { why, since } of blockers)
-        if (since > 0) logger.warn({ code: 'retention-blocked' }, `retention is held back. ${why}`);
+      for (const { why } of blockers) logger.warn({ code: 'retention-blocked' }, `retention is held back. ${why}`);
       if (services.some(({ records }) => records > 0))
         logger.info({ services }, 'retention has deleted what had expired');
     } catch (err) {

@@ -11,7 +11,7 @@ import { removeReceipts, removeStreams, doom, type Doomed } from './remove.ts';
 import { removeSideStreams, idsOfSideStreams } from './side-streams.ts';
 
 const PAGE = 1_000;
-/** In each pass, the second round looks at this many pages of the events that have stayed. */
+/** Where aggregates close, the second round looks at this many pages more than twice those of the first, so that it comes round. */
 const PAGES_SWEPT = 20;
 
 type Page = Awaited<ReturnType<EventStore['readAll']>>;
@@ -20,6 +20,7 @@ type Page = Awaited<ReturnType<EventStore['readAll']>>;
 export class StoreSearch {
   readonly #pass: Pass;
   readonly #keeper: Keeper;
+  #pagesScanned = 0;
 
   constructor(pass: Pass, keeper: Keeper) {
     this.#pass = pass;
@@ -33,20 +34,21 @@ export class StoreSearch {
     for await (const { events, position } of this.#readOld(scanned)) {
       await this.#expire(events);
       await this.#save({ scanned: position, pending: [] });
+this.#pagesScanned += 1;
     }
   }
 
   /** Looks again at some older events: an aggregate may have closed by the clock, or have waited for a saga of another service. */
-  async sweep(pages = PAGES_SWEPT): Promise<void> {
-    const { swept: from } = (await retentionProgress.read(this.#keeper.store)).data;
-    let [swept, left] = [0, pages];
-    for await (const { events, position } of this.#readOld(pages === Infinity ? 0 : from)) {
+  async sweep(whole = false): Promise<void> {
+    const { swept } = (await retentionProgress.read(this.#keeper.store)).data;
+    const mayClose = this.#keeper.declared.parts.some(({ kind, expires }) => kind === 'aggregate' && expires);
+    let left = whole ? Infinity : mayClose ? PAGES_SWEPT + 2 * this.#pagesScanned : 1;
+    for await (const { events, position } of this.#readOld(whole ? 0 : swept)) {
       await this.#expire(events);
-      if ((left -= 1) > 0) continue;
-      swept = position;
-      break;
+      await this.#save({ swept: position, pending: [] });
+      if ((left -= 1) === 0) break;
     }
-    await this.#save({ swept, pending: [], reached: this.#pass.horizon });
+    await this.#save({ ...(left > 0 && { swept: 0 }), reached: this.#pass.horizon });
   }
 
   /** Counts the sagas and aggregates that `scan` would delete. */
@@ -107,10 +109,10 @@ export class StoreSearch {
     keeper.counts.otherStreams += await removeStreams(pass, keeper, await this.#findCutNotices(events), false);
   }
 
-  /** The last notices of an idle service stay in its topic, and so in its store. */
+  /** Finds notices, and the placeholders of deleted tenants' events. The last notices of an idle service stay in its topic, and so in its store. */
   async #findCutNotices(events: Envelope[]): Promise<Doomed[]> {
     const { store } = this.#keeper;
-    const notices = events.filter(({ subject }) => subject.startsWith(NOTICE_PREFIX)).map(doom);
+    const notices = events.filter(({ subject }) => subject.startsWith(NOTICE_PREFIX) || subject.startsWith(PLACEHOLDER_STREAMS)).map(doom);
     const isCut =
       notices.length > 0 && (await store.lastPositionOf(notices)) <= (await horizonLevel.read(store)).data.position;
     return isCut ? notices : [];

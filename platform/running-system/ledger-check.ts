@@ -1,9 +1,11 @@
 import { setImmediate } from 'node:timers/promises';
-import type { LedgerReport } from '@tradewind/console/status.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
+import type { LedgerReport } from '@tradewind/console/status.ts';
 import type { System } from '@tradewind/declaration/system.ts';
+import { withoutDeleted } from '@tradewind/engine/tenants/gated-ports.ts';
 import type { OpenBreach } from '@tradewind/ledger/acknowledgements/list.ts';
 import { MAX_ACKNOWLEDGED } from '@tradewind/ledger/breaches.ts';
+import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { check, type CheckOptions } from '@tradewind/ledger/check.ts';
 import type { Continuing } from '@tradewind/ledger/continuing/begin.ts';
 import { postgresSources } from '@tradewind/ledger/postgres/sources.ts';
@@ -11,12 +13,11 @@ import { States } from '@tradewind/ledger/states.ts';
 import { createSpillFile } from '@tradewind/ledger/system/spill-file.ts';
 import { withStateFile } from '@tradewind/ledger/system/state-file.ts';
 import type { StateFile } from '@tradewind/ledger/tables.ts';
-import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { readAcknowledgements } from './acknowledgements-file.ts';
 import type { BrokerConnections } from './brokers.ts';
 import type { ConnectionInfo } from './connection-info.ts';
 import { readAcknowledgementsAt } from './one-database/acknowledgements.ts';
-import { readDeleted, withoutDeleted } from './tenants/readers.ts';
+import { readDeleted } from './tenants/readers.ts';
 
 /**
  * The wait before a failed check is repeated, if the broker's queue depths are not exact: they lag, and can miss a

@@ -31,7 +31,7 @@ export const retentionBugs: Mutant[] = [
     'rebuild-without-history',
     'a rebuild reads only the log, and lacks the events of open aggregates',
     'views/rebuild/build.ts',
-    ['this.#history?.before(batches) ?? batches', 'batches'],
+    ['this.#history?.read(ranges, BATCH_SIZE) ??', ''],
   ),
   bug(
     'half-a-row-returns',

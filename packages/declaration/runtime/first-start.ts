@@ -27,6 +27,8 @@ export interface FirstStart {
 export async function findFirstStart(context: PartContext, part: string, reads?: Reading): Promise<FirstStart> {
   let found: FirstStart = { at: 0, isNow: false, starts: [] };
   await retryOnConflict(context.runtime, async () => void (found = await noteStart(context, part, reads)));
+  if (context.retention && found.isNow && (await horizonLevel.read(context.store)).revision > 0)
+    context.runtime.logger.warn({ code: 'declaration-doubtful' }, `${part} is new, and gets no event that is older than the retention of ${context.retention}`);
   return found;
 }
 

@@ -9,11 +9,12 @@ interface Reviewed {
   event: EventType;
   /** The service that handles the reaction's command. */
   receiver: string;
+  retention?: Duration | undefined;
 }
 
 /** Reports the effects of a reaction whose events both their database and the log have lost. */
-export async function reportLostCauses(review: Review, { group, event, receiver }: Reviewed): Promise<void> {
-  const since = review.settledBefore - DAYS * 86_400_000;
+export async function reportLostCauses(review: Review, { group, event, receiver, retention }: Reviewed): Promise<void> {
+  const since = review.settledBefore - Math.min(DAYS * 86_400_000, timesOf(retention).periodMs / 2);
   /** The correlation id of each effect, by the id of the event that caused it. */
   const effects = new Map<string, string>();
   for await (const page of review.events(receiver))

@@ -10,7 +10,7 @@ import { readOverdueMs } from './progress.ts';
 export function createRetention(
   { retention, needs }: DeclaredService,
   store: EventStore | undefined,
-  { metrics, clock }: ServiceRuntime,
+  { metrics, clock, random }: ServiceRuntime,
 ): CreatedPart {
   if (!retention || !needs.store || !store) return {};
   new Gauge({
@@ -25,5 +25,9 @@ export function createRetention(
       );
     },
   });
-  return { routes: [createHistoryRoute(store)] };
+const notePeriod = async () => {
+const { revision, data } = await startedPeriod.read(store);
+if (data !== retention) await startedPeriod.write(store, revision, retention);
+};
+return { routes: [createHistoryRoute(store)], start: () => retryOnConflict({ clock, random }, notePeriod).then(() => []) };
 }

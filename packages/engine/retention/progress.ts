@@ -29,3 +29,6 @@ export async function readOverdueMs(store: EventStore, retention: Duration | und
   const since = reached || (oldest ? Date.parse(oldest.event.time) : now);
   return Math.max(0, now - timesOf(retention).periodMs - since);
 }
+
+/** The retention with which a service has last started. No pass deletes by a shorter one. */
+export const startedPeriod = new TypedLevels<Duration | undefined>('retentionPeriod', undefined);

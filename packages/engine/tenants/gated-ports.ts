@@ -1,7 +1,8 @@
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import type { ServicePorts } from '@tradewind/declaration/runtime/service-ports.ts';
-import { toPlaceholder } from '@tradewind/declaration/tenants/deletion-events.ts';
+import type { Closure } from '@tradewind/declaration/tenants/closures.ts';
+import { ownerOf, toPlaceholder } from '@tradewind/declaration/tenants/deletion-events.ts';
 import type { Tenants } from '@tradewind/declaration/tenants/tenants.ts';
 import type { EventStore, Timer } from '@tradewind/event-store/port.ts';
 import type { Log, LogRecord } from '@tradewind/log/port.ts';
@@ -77,4 +78,12 @@ function gateTasks(tasks: Tasks, gate: TenantGate): Tasks {
         return outcome && !gate.hides(delivery.envelope) ? outcome : { type: 'done' };
       }),
   };
+}
+
+
+
+/** Gives a tool the log as the services see it: with placeholders for the records of these tenants. */
+export function withoutDeleted(log: Log, deleted: Closure[] | undefined, tenants: Tenants | undefined): Log {
+  const names = new Set<string | undefined>(deleted?.map(({ tenant }) => tenant));
+  return names.size > 0 ? hideDeleted(log, { hides: (message) => names.has(ownerOf(message, tenants)) }) : log;
 }

@@ -37,6 +37,7 @@ export function valuesAreUnique(context: AuditContext): AuditRun & { levels?: st
       level: ({ service, level }) => levels.set(`${service} ${level.name}`, level.data),
       event({ service, envelope, event }) {
         const { subject: stream, streamversion: version = 0 } = envelope;
+        forgetExpired(kinds.filter((each) => each.service === service), envelope);
         const kind = kinds.find((each) => each.service === service && stream.startsWith(each.prefix));
         if (!kind) return;
         const isPersonal = valuesOf((replace) => kind.personal?.replace(envelope, replace)).length > 0;
@@ -76,6 +77,11 @@ function kindsOf({ name: service, parts, personal }: DeclaredService, context: A
     }));
 }
 
+/** An earlier check may have read an aggregate that has expired since. */
+function forgetExpired(kinds: Kind[], envelope: Envelope): void {
+for (const stream of expiryIn(envelope)?.streams ?? []) kinds.find(({ seen }) => seen.get(stream))?.seen.set(stream, { version: 0 });
+}
+
 function evolve({ fold }: Kind, before: Seen | undefined, event: Named): Seen['folded'] {
   if (before && !before.folded) return undefined;
   try {
@@ -94,6 +100,7 @@ function judge(
   const find = (name: string) => levels.get(`${kind.service} ${name}`);
   const isReserved = (stream: string, digest = '') => reservationLevels.pick(find, digest).streams.includes(stream);
   for (const [stream, { version, folded }] of kind.seen.entries()) {
+if (version === 0) continue;
     const digests = digestsOf(kind, holdingLevels.pick(find, stream), version);
     const values = folded ? computableValuesOf(kind.rules, decodeState(folded.json)) : {};
     const findFault = (field: string, key: string) => {

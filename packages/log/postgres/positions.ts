@@ -100,9 +100,9 @@ class PostgresPositions implements Pick<Log, 'ends' | 'lag' | 'groups' | 'seek' 
   };
 
   readonly truncate: Log['truncate'] = async (topic, partition, before) => {
-    const { database, topics, stores } = this.#parts;
-    const [held] = await this.noteEnds(topic);
-    if (held && before > (await stores.cutOf(held.store, partition)))
+    const { database, topics } = this.#parts;
+    const held = (await this.noteEnds(topic)).find((each) => each.partition === partition);
+    if (held && before > held.first)
       throw logErrors.error('log-forbidden', `the records of ${topic} are the events of its store, and stay`);
     const values = [await topics.partitionId({ topic, partition }), before, TRUNCATE_BATCH_SIZE];
     for (let done = false; !done;) done = (await database.rows(TRUNCATE, values))[0]?.[0] !== false;
@@ -112,7 +112,7 @@ class PostgresPositions implements Pick<Log, 'ends' | 'lag' | 'groups' | 'seek' 
    * Writes down the ends of the partitions that a store holds, for the statements that move a group there.
    * @returns those partitions
    */
-  readonly noteEnds = async (topic: string): Promise<{ partition: number; store: string }[]> => {
+  readonly noteEnds = async (topic: string): Promise<{ partition: number; first: number; store: string }[]> => {
     const { database, topics } = this.#parts;
     const held = (await this.#readEnds(topic)).flatMap(({ store, ...end }) =>
       store === null ? [] : { ...end, store },

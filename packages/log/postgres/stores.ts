@@ -2,10 +2,12 @@ import { databaseOf, withDatabase } from '@tradewind/chassis/postgres/hosts.ts';
 import { inSchema, schemaOf } from '@tradewind/chassis/postgres/schema.ts';
 import type { LogDatabase } from './database.ts';
 
+/** The SQL for the offsets at which retention has cut a store's topic, as a JSON array. Below them, its records have holes. */
+export const CUTS = `(select data -> 'firsts' from levels where name = 'store:deleted:expiry')`;
 const ENDS = {
   name: 'store-ends',
   text: `
-  select (select max(record_offset) + 1 from log_records r where r.partition = p.partition)
+  select (select max(record_offset) + 1 from log_records r where r.partition = p.partition), ${CUTS} ->> p.partition
   from unnest($1::int[]) with ordinality as p (partition, n) order by n`,
 };
 const FIRST_SINCE = {
@@ -13,13 +15,11 @@ const FIRST_SINCE = {
   text: 'select record_offset from log_records where partition = $1 and taken_at >= $2 order by record_offset limit 1',
 };
 
-/** The SQL for the offsets at which retention has cut a store's topic, as a JSON array. Below them, its records have holes. */
-export const CUTS = `(select data -> 'firsts' from levels where name = 'store:deleted:expiry')`;
-const CUT = { name: 'store-cut', text: `select ${CUTS} ->> $1::int` };
 
 /** A partition as the log's own tables have it. `next` is out of date if a store holds the partition. */
 interface KnownEnd {
   partition: number;
+  first?: number;
   next: number;
   store: string | null;
 }
@@ -51,12 +51,16 @@ export class Stores {
 
   /** Gives the partitions that stores hold their present ends. */
   async withEnds<End extends KnownEnd>(partitions: End[]): Promise<End[]> {
-    const ends = new Map<End, number>();
+    const held = new Map<End, unknown[] | undefined>();
     for (const [store, own] of Map.groupBy(partitions, (each) => each.store)) {
       const rows = store === null ? [] : await this.database(store).rows(ENDS, [own.map((each) => each.partition)]);
-      for (const [at, each] of own.entries()) ends.set(each, Number(rows[at]?.[0] ?? each.next));
+      for (const [at, each] of own.entries()) held.set(each, rows[at]);
     }
-    return partitions.map((each) => ({ ...each, next: ends.get(each) ?? each.next }));
+    return partitions.map((each) => {
+      const [next, cut] = held.get(each) ?? [];
+      const first = Math.max(each.first ?? 0, Number(cut ?? 0));
+      return { ...each, first, next: Math.max(first, Number(next ?? each.next)) };
+    });
   }
 
   /** Returns the first offset that a store has given at this time or later. */
@@ -65,10 +69,6 @@ export class Stores {
     return row && Number(row[0]);
   }
 
-  /** Returns the offset below which a store shows no records. */
-  async cutOf(store: string, partition: number): Promise<number> {
-    return Number((await this.database(store).rows(CUT, [partition]))[0]?.[0] ?? 0);
-  }
 
   async close(): Promise<void> {
     await Promise.all([...this.#databases.values()].map((each) => each.close()));

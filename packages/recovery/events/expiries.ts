@@ -10,25 +10,24 @@ import { openTopic } from './topic.ts';
 /**
  * Repeats in a restored database the deletions that its log has notices of. That comes before any event is recovered, since a
  * worker's stream may have begun again.
- * @returns the latest horizon up to which the database has all events
+ * @returns the latest horizon, with those cuts of the log before which the database has all events
  */
 export async function redoExpiries(run: Run, service: StoringService): Promise<Horizon> {
   const { store } = service;
   let { data: horizon } = await horizonLevel.read(store);
   const [own, end] = [horizon.position, await lastPosition(store)];
   for await (const notice of readLostNotices(run, service)) {
-    // A backup from before the cut lacks events for good. That is reported as a loss, and nothing more of it is deleted.
-    if (notice.horizon.position > Math.max(own, end)) continue;
-    if (notice.horizon.before > horizon.before || notice.horizon.position > horizon.position) {
-      await beginRecovery(store);
-      await horizonLevel.replace(store, (horizon = notice.horizon));
-    }
+    await beginRecovery(store);
+    // A backup from before the cut lacks events for good, which is reported as a loss. Its ids are used up all the same.
+    const { data: stored } = await horizonLevel.read(store);
+    if (notice.horizon.before > stored.before || notice.horizon.position > stored.position)
+      await horizonLevel.replace(store, (horizon = notice.horizon.position > Math.max(own, end) ? { ...stored, before: notice.horizon.before } : notice.horizon));
     const loaded = await store.load(notice.streams.map((stream) => ({ stream })));
     const streams = loaded.filter(({ events }) => events.every(({ time }) => Date.parse(time) < notice.horizon.before));
     const levels = await Promise.all(streams.map(({ stream }) => listUniqueLevels(store, stream)));
-    const receipts = notice.tombstones
-      ? []
-      : streams.flatMap(({ events }) => events.map((each) => receiptLevels.nameOf(each.causationid)));
+    // The receipts of a closed aggregate's webhooks and of other teams stay.
+const causes = streams.flatMap(({ events }) => events.map(({ causationid }) => causationid));
+const receipts = causes.filter((id) => run.storing.some(({ name }) => id.startsWith(`${name}.`))).map((id) => receiptLevels.nameOf(id));
     await store.remove?.({ streams, leavesTombstones: notice.tombstones, levels: [...levels.flat(), ...receipts] });
   }
   return horizon;

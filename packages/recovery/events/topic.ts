@@ -84,9 +84,9 @@ export async function openTopic({ name, ports }: OpenService, expiredBefore = 0)
  * Returns the time from which the log has all that a service has published; Infinity if it has nothing. It uses the
  * records' append times, not the events' times: a topic that a recovery has refilled has only what the store still had.
  */
-export async function findCompleteFrom(service: OpenService): Promise<number> {
+export async function findCompleteFrom(service: StoringService): Promise<number> {
   const partitions = await openTopic(service);
-  const times = await Promise.all(partitions.map(async (each) => (await each.oldest())?.at));
+  const times = await Promise.all(partitions.map(async (each) => (await each.oldest())?.at ?? (each.ends.first > 0 ? findEmptiedUntil(service.store, each.ends) : undefined)));
   const cut = times.filter((_, at) => (partitions[at]?.ends.first ?? 0) > 0);
   return Math.max(Math.min(...times.map((time) => time ?? Infinity)), ...cut.map((time) => time ?? Infinity));
 }

@@ -99,7 +99,7 @@ async function compareStreams(
   const waiting = await readWaiting(store, isMine);
   const runOf = await readRuns(publisher, await endsOf(log, topic), isMine, watch);
   // This is read last, since retention may delete records while the log is read.
-  const retained = await readRetention(log, topic, emptied);
+  const retained = await readRetention(publisher, topic, emptied);
   const judge = ({ position, event }: StoredEvent) => {
     const partition = partitionForKey(event.partitionkey, partitions);
     const damage = damages.get(partition) ?? new PartitionDamage(partition, retained.get(partition));
@@ -163,12 +163,12 @@ async function readRuns(
 }
 
 /** Reads when the first record was appended, for each partition of which retention has deleted earlier ones. */
-async function readRetention(log: Log, topic: string, emptied: number[]): Promise<Map<number, number>> {
+async function readRetention({ log, store }: Publisher, topic: string, emptied: number[]): Promise<Map<number, number>> {
   const since = new Map<number, number>();
   for (const { partition, first } of await endsOf(log, topic))
     if (first > 0 && !emptied.includes(partition)) {
       const [oldest] = await log.read(topic, partition, first, 1);
-      if (!oldest || !isRaiseNotice(oldest)) since.set(partition, oldest?.at ?? Infinity);
+      if (!oldest || !isRaiseNotice(oldest)) since.set(partition, oldest?.at ?? (await findEmptiedUntil(store, { partition, first })));
     }
   return since;
 }

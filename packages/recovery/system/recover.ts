@@ -55,7 +55,9 @@ export async function recoverSystem(options: SystemRecoveryOptions): Promise<Sys
   const { findings, databases } = await recovery.look();
   const topics = await recovery.planRaises(findings);
   const planned = recovery.report({ ...findings, topics }, databases);
-  if (options.dryRun) return planned;
+  const shrinking = await findShrinkingFolds(options, planned);
+  if (options.dryRun) return { ...planned, notes: [...planned.notes, ...shrinking] };
+  if (shrinking[0] && !options.acceptLoss) throw new Error(shrinking[0]);
   if (!planned.needed) return recovery.finish(planned);
   await options.stopServices?.();
   await recovery.prepareTopics(topics);

@@ -35,3 +35,9 @@ export async function awaitMove(url: string, { clock, logger, signal }: StartupR
 async function isAwaited(connection: Connection): Promise<boolean> {
   return (await connection.query(IS_AWAITED)).rowCount === 1;
 }
+
+/** Whether a move is filling a database. Unlike a service, the caller does not tell the move that it waits. */
+export function isBeingFilled(url: string): Promise<boolean> {
+  const has = async (connection: Connection, query: string) => (await connection.query(query)).rowCount === 1;
+  return withConnection(url, async (connection) => (await has(connection, HAS_STATE)) && has(connection, `select from ${MOVE_STATE} where handed_over is null`));
+}

@@ -11,10 +11,11 @@ import type { RunningProjection } from './writer.ts';
 export async function* withHistoryOf(
   { projection, effects, log, parking }: RunningProjection,
   { findTombstones }: Expiries,
-  batches: AsyncIterable<LogRecord[]>,
+  ranges: OffsetRange[],
+batchSize: number,
 ): AsyncIterable<LogRecord[]> {
   const dropped = await listDroppedIds(parking);
-  for await (const batch of new HistoryReader(log, projection.topics).before(batches)) {
+  for await (const batch of new HistoryReader(log, projection.topics).read(ranges, batchSize)) {
     let records = batch.filter((record) => !(isHistory(record) && dropped.has(record.envelope.id)));
     for (const kind of expiringOf(projection.folds)) {
       const ids = records.map(({ envelope }) => effects.idIn(envelope, kind.key ?? '') ?? '');

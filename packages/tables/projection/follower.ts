@@ -178,8 +178,7 @@ export class Follower {
   ): AsyncIterable<LogRecord[]> {
     const { log, expiries } = this.#running;
     const ranges = ends.map((end) => ({ ...end, from: Math.max(end.first, positionIn(positions, end)), to: end.next }));
-    const batches = readByTime(log, ranges, BATCH_SIZE);
-    return expiries && phase.type === 'filling' ? withHistoryOf(this.#running, expiries, batches) : batches;
+    return expiries && phase.type === 'filling' ? withHistoryOf(this.#running, expiries, ranges, BATCH_SIZE) : readByTime(log, ranges, BATCH_SIZE);
   }
 
   /** Says whether this process may write. It takes the tables from another version or projection when that is due. */

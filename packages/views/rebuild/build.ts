@@ -149,8 +149,8 @@ export class Build {
       positionOf: (place) => writer.positionOf(place),
       skipTo: (target) => writer.skipTo(target),
       fold: async (ranges, onBatch) => {
-        const batches = readByTime(this.#running.log, ranges, BATCH_SIZE);
-        for await (const records of this.#history?.before(batches) ?? batches)
+        const batches = this.#history?.read(ranges, BATCH_SIZE) ?? readByTime(this.#running.log, ranges, BATCH_SIZE);
+        for await (const records of batches)
           await (expiries ? writeUnexpired(expiries.findTombstones, records) : write(records)).then(onBatch);
       },
     };

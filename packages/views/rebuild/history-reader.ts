@@ -17,19 +17,33 @@ export class HistoryReader {
   }
 
   /**
+   * Works like `readByTime`, with the history. Topics may be cut at different times, so their histories are merged with the records
+   * of the others. A batch is of the history or of the log, and never of both.
+   */
+  async *read(ranges: OffsetRange[], batchSize: number): AsyncIterable<LogRecord[]> {
+    const ofTopic = (topic: string) => this.before(readByTime(this.#log, ranges.filter((each) => each.topic === topic), batchSize), [topic]);
+    const batch: LogRecord[] = [];
+    for await (const record of mergeByTime([...this.#next.keys()].map(ofTopic))) {
+      if (batch.length === batchSize || (batch[0] && isHistory(batch[0]) !== isHistory(record))) yield batch.splice(0);
+      batch.push(record);
+    }
+    if (batch.length > 0) yield batch;
+  }
+
+  /**
    * Yields the batches of the log, each after the history up to then. The history grows before the log is cut, so a cut during the
    * replay loses nothing. An event may come both ways.
    */
-  async *before(batches: AsyncIterable<LogRecord[]>): AsyncIterable<LogRecord[]> {
+  async *before(batches: AsyncIterable<LogRecord[]>, topics = [...this.#next.keys()]): AsyncIterable<LogRecord[]> {
     for await (const batch of batches) {
-      yield* this.#readOn();
+      yield* this.#readOn(topics);
       yield batch;
     }
-    yield* this.#readOn();
+    yield* this.#readOn(topics);
   }
 
-  async *#readOn(): AsyncIterable<LogRecord[]> {
-    const ranges = [...this.#next].map(([topic, from]) => ({
+  async *#readOn(topics: string[]): AsyncIterable<LogRecord[]> {
+    const ranges = [...this.#next].filter(([topic]) => topics.includes(topic)).map(([topic, from]) => ({
       topic,
       partition: HISTORY_PARTITION,
       from,

@@ -18,7 +18,7 @@ import { writeResult, INTERRUPTED, UserError, type CommandContext } from '../ter
 import { chooseLedgerCronJob } from './ledger/running.ts';
 import { findSite, type Site } from './recover/site.ts';
 
-type ExpireOptions = Pick<PassOptions, 'dryRun' | 'whole'> & { json?: true };
+type ExpireOptions = Pick<PassOptions, 'dryRun' | 'whole'> & { json?: true; retention?: Duration };
 
 /** The exit code of a pass that something has held back. */
 const HELD_BACK = 3;
@@ -55,6 +55,7 @@ export function storage(program: Command, context: CommandContext): void {
     },
   })
     .option('--dry-run', 'only count what would go')
+    .option('--retention <period>', 'with --dry-run: count for this period, such as 90d')
     .option('--whole', 'look at all old events again, as after a change of `closed`')
     .action(async (file: string | undefined, _: unknown, command: Command) => {
       const site = await findSite(command, context, { file, servicesStopped: undefined });
@@ -72,10 +73,13 @@ function requireRetention({ name, retention }: System): void {
 
 async function expire({ system, access }: Site, options: ExpireOptions, context: CommandContext): Promise<void> {
   requireRetention(system);
+  const { retention = system.retention } = options;
+if (options.retention && !options.dryRun) throw new UserError('--retention only counts: add --dry-run');
+checkPeriod({ ...system, retention });
   const { openRetentionJob } = await import('@tradewind/running-system/storage/expire.ts');
   const { runPass } = await import('@tradewind/retention/pass.ts');
   const [job, signal, progress] = [
-    await openRetentionJob(system, access),
+    await openRetentionJob({ ...system, retention }, access),
     context.interrupted(),
     createProgress(context.screen),
   ];

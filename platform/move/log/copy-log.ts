@@ -33,14 +33,18 @@ async function copyTopic(route: LogRoute, topic: string): Promise<void> {
   const ranges = old.map(({ partition, first, next }) => {
     return { topic, partition, from: Math.max(first, copied[partition]?.next ?? 0), to: next };
   });
+  const wasCut = async () => (await from.ends(topic)).some(({ partition, first }) => first !== old[partition]?.first);
   let left = ranges.reduce((sum, range) => sum + range.to - range.from, 0);
   // Kafka stamps a record with the time of its copy, so the partitions are copied side by side, in the order of events.
   for await (const batch of readByTime(from, ranges, BATCH)) {
     signal.throwIfAborted();
+    // Retention has cut the old log meanwhile, so further offsets must be skipped.
+    if (await wasCut()) return copyTopic(route, topic);
     await publishInPlace(to, topic, batch);
     left -= batch.length;
     onRecords(batch.length);
   }
+  if (left !== 0 && (await wasCut())) return copyTopic(route, topic);
   if (left !== 0) throw new Error(`${left} records of ${topic} could not be read from the old database`);
 }
 

@@ -14,6 +14,8 @@ import { createToolResources, openStoredPorts } from '../stored-ports.ts';
 /** Opens the job of retention for a platform that runs in other processes. It opens no view, no table and no key. */
 export function openRetentionJob(system: System, accessAs: OwnerAccess) {
   return openStoppable(async (closing): Promise<RetentionJob> => {
+    for (const { name, owner } of databasesOf(system))
+if (await isBeingFilled(requireDatabaseUrl(accessAs(owner).databases, name))) throw new Error(`nothing expires while a move is filling the database ${name}`);
     const storing = system.services.find(({ needs }) => needs.store);
     const brokers = storing && (await openBrokers(accessAs(storing.name)));
     closing.push(async () => brokers?.close());

@@ -4,13 +4,13 @@ import { isDeletion, type Closure } from '@tradewind/declaration/tenants/closure
 import { NOTICE_STREAMS, TenantDeleted } from '@tradewind/declaration/tenants/deletion-events.ts';
 import { toStoredTenant } from '@tradewind/declaration/tenants/tenants.ts';
 import { CLOSED_WITHIN_MS } from '@tradewind/engine/tenants/gate.ts';
+import { withoutDeleted } from '@tradewind/engine/tenants/gated-ports.ts';
 import { findMismatch } from '@tradewind/event-store/continuity/recovery.ts';
 import { TypedLevels } from '@tradewind/event-store/levels/typed.ts';
 import { encode } from '@tradewind/messages/codec.ts';
 import { sourceOf } from '@tradewind/messages/names.ts';
 import { FORGOTTEN_WITHIN_MS } from '@tradewind/privacy/keyring.ts';
 import { enclosingSubjectOf, subjectOfTenant } from '@tradewind/privacy/tenant-erasure.ts';
-import { withoutDeleted } from './readers.ts';
 import type { TenantSite } from './site.ts';
 import { findStanding, listStandings, type Standing } from './standing.ts';
 import { Sweep, type Count } from './sweep.ts';

@@ -1,14 +1,11 @@
 import { databaseName } from '@tradewind/declaration/access.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { isDeletion, type Closure } from '@tradewind/declaration/tenants/closures.ts';
-import { ownerOf } from '@tradewind/declaration/tenants/deletion-events.ts';
-import type { Tenants } from '@tradewind/declaration/tenants/tenants.ts';
-import { hideDeleted } from '@tradewind/engine/tenants/gated-ports.ts';
 import { firstRow, standardSnapshot } from '@tradewind/ledger/postgres/snapshot.ts';
-import type { Log } from '@tradewind/log/port.ts';
 import { hasClosures, LIST_CLOSURES } from '@tradewind/service-runner/tenants/closures.ts';
 import { joinClosures } from './standing.ts';
 import { requireFinished } from './unfinished.ts';
+
 
 /** Lists the deleted tenants as a user who may only read. @throws DeletionUnfinished */
 export async function readDeleted({ services }: System, url: (database: string) => string): Promise<Closure[]> {
@@ -24,10 +21,4 @@ export async function readDeleted({ services }: System, url: (database: string) 
   const deleted = joinClosures(byService).filter(isDeletion);
   requireFinished(deleted);
   return deleted;
-}
-
-/** Gives a tool the log as the services see it: with placeholders for the records of these tenants. */
-export function withoutDeleted(log: Log, deleted: Closure[], tenants: Tenants | undefined): Log {
-  const names = new Set<string | undefined>(deleted.map(({ tenant }) => tenant));
-  return names.size > 0 ? hideDeleted(log, { hides: (message) => names.has(ownerOf(message, tenants)) }) : log;
 }

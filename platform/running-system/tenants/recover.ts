@@ -1,9 +1,9 @@
 import { isDeletion } from '@tradewind/declaration/tenants/closures.ts';
+import { withoutDeleted } from '@tradewind/engine/tenants/gated-ports.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import type { SystemRecoveryOptions } from '@tradewind/recovery/system/recover.ts';
 import type { SystemReport } from '@tradewind/recovery/system/report.ts';
 import { announceDeletions, purge } from './delete.ts';
-import { withoutDeleted } from './readers.ts';
 import type { TenantSite } from './site.ts';
 import { listStandings, type Standing } from './standing.ts';
 import { Sweep } from './sweep.ts';

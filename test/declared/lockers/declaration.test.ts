@@ -17,7 +17,8 @@ async function assembleWith(options: object, ofService: object = { retention: '9
 }
 
 test.each([
-  [{}, "the view list reads rentals.Charged, which expires: give it expiresWith, with the one of 'lockers.locker', "],
+  [{}, "the view list reads rentals.Charged, which expires with 'rentals.rental' or 'rentals.fine'"],
+[{ expiresWith: 'lockers.locker', key: 'lockerId' }, "which expires with 'rentals.rental'"],
   [{ expiresWith: 'rental' }, "must name a saga or an aggregate as 'SERVICE.NAME'"],
   [{ expiresWith: 'rentals.rentel' }, 'expires with rentals.rentel, which never expires'],
   [{ expiresWith: 'rentels.rental' }, 'expires with rentels.rental, which never expires'],

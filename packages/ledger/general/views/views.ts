@@ -40,8 +40,8 @@ interface RowState {
   lags?: true;
   /** Set if a record for this row has a parked key, so the view may or may not have folded it. */
   parked?: true;
-  /** Set if the last record for this row that the view has folded is the notice of its expiry. */
-  isNoticed?: boolean;
+  /** The time of the newest record that the view has folded for this row, and whether that is the notice of its expiry. */
+  newest?: { time: string; isNotice: boolean };
 }
 
 /** How far the last check has folded a view. */
@@ -170,9 +170,10 @@ class ViewCheck {
 
   #fold(key: string, { envelope }: LogRecord, standing: Standing): void {
     const row = this.#inThisRound(this.#rows.get(key));
-    if (standing === 'folded') row.isNoticed = expiryIn(envelope) !== undefined;
+    const isNotice = expiryIn(envelope) !== undefined;
+if (standing === 'folded' && this.#context.expiry && envelope.time >= (row.newest?.time ?? '')) row.newest = { time: envelope.time, isNotice };
     if (standing === 'folded')
-      row.folded = row.isNoticed
+      row.folded = isNotice
         ? null
         : foldStep(this.#view.fold.blind, envelope, row.folded, (error) => {
             row.failure = describeFailure(envelope, error);
@@ -186,7 +187,7 @@ class ViewCheck {
     const [{ expiry }, expired] = [this.#context, this.#context.table<true>()];
     if (!expiry) return;
     const find = (keys: string[]) => findExpiredKeys(expiry.findTombstones, this.#view.fold, keys);
-    await noteExpired(this.#rows, (row) => differs(row) && !row.isNoticed, find, expired);
+    await noteExpired(this.#rows, (row) => differs(row) && !(row.newest?.isNotice && row.stored !== null), find, expired);
     for (const [key] of expired.entries()) {
       const row = this.#inThisRound(this.#rows.get(key));
       this.#rows.set(key, { ...row, folded: row.stored });

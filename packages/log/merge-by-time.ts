@@ -1,4 +1,4 @@
-import type { LogRecord } from '@tradewind/log/port.ts';
+import type { LogRecord } from './port.ts';
 
 /** Merges the pages of several partitions by the times of their events. The records of a partition keep their order. */
 export async function* mergeByTime(partitions: AsyncIterable<LogRecord[]>[]): AsyncIterable<LogRecord> {
