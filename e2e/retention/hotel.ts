@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { PassReport } from '@tradewind/retention/pass.ts';
-import { measureLiveBytes, growthOf, askNumber } from './live-bytes.ts';
+import { withConnection } from '@tradewind/service-runner/postgres/with-connection.ts';
 import { releases } from '../../compat/releases.ts';
 import type { Bed } from '../../test/bed/bed.ts';
 import { judgeLedger, report } from '../../test/bed/experiment.ts';
@@ -11,6 +11,7 @@ import { startLoad } from '../../test/bed/load.ts';
 import { endOf, Project } from '../../test/bed/project.ts';
 import { versionOf } from '../../test/bed/versions.ts';
 import { waitUntil } from '../../test/wait-until.ts';
+import { measureLiveBytes, growthOf, askNumber } from './live-bytes.ts';
 
 /** Data is due this long after its last event: the retention of 10 s, and a margin. */
 const DUE_AFTER_MS = 13_000;
@@ -45,7 +46,10 @@ export async function playLongPause(bed: Bed): Promise<void> {
   // Only the command sees the short period, so the process makes no pass of its own. The stores are told of it by hand.
   declareRetention(hotel, '10s');
   const [client, urls] = [await system.connect(), ['rooms', 'bookings'].map((each) => system.databaseUrl(each))];
-  for (const url of urls) await withConnection(url, (connection) => connection.query(`update levels set data = '"10s"' where name = 'retention:period'`));
+  for (const url of urls)
+    await withConnection(url, (connection) =>
+      connection.query(`update levels set data = '"10s"' where name = 'retention:period'`),
+    );
   // The answers under idempotency keys go after a day in any case.
   const measure = async () => ({ ...(await measureLiveBytes(urls, '^room-')), answers: 0 });
   for (const count of [1_500, 15_000]) {

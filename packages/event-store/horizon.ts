@@ -1,5 +1,6 @@
 import { Refusal } from '@tradewind/messages/decider.ts';
 import { TypedLevels } from './levels/typed.ts';
+import type { EventStore } from './port.ts';
 
 /** How far retention has come in a service. It is stored before anything is deleted. */
 export interface Horizon {
@@ -19,7 +20,10 @@ export function refuseExpired(): never {
 }
 
 /** Returns the time from which an empty partition would have its events, or Infinity unless our retention has emptied it. */
-export async function findEmptiedUntil(store: Pick<EventStore, 'findLevels'>, { partition, first }: { partition: number; first: number }): Promise<number> {
+export async function findEmptiedUntil(
+  store: Pick<EventStore, 'findLevels'>,
+  { partition, first }: { partition: number; first: number },
+): Promise<number> {
   const { firsts, before } = (await horizonLevel.read(store)).data;
   return first > 0 && first <= (firsts[partition] ?? 0) ? before : Infinity;
 }

@@ -1,4 +1,7 @@
 import { expiringOf } from '@tradewind/declaration/retention/expires-with.ts';
+import { timesOf } from '@tradewind/declaration/retention/period.ts';
+import { sourcesOf } from '@tradewind/declaration/sources/source.ts';
+import { startedPeriod } from '@tradewind/engine/retention/progress.ts';
 import { findMismatch } from '@tradewind/event-store/continuity/recovery.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
@@ -29,21 +32,34 @@ export async function findBlockers(job: RetentionJob, keepers: Keeper[]): Promis
   for (const keeper of keepers) blockers.push(...(await findInStore(keeper)));
   const log = keepers[0]?.log;
   if (!log) return blockers;
-  for (const reader of await listReaders(job, log)) blockers.push(...(await findUnread(log, reader)).map((each) => ofGroup(reader.group, each)));
+  for (const reader of await listReaders(job, log))
+    blockers.push(...(await findUnread(log, reader)).map((each) => ofGroup(reader.group, each)));
   for (const declared of job.system.services)
-    for (const { name } of declared.needs.groups.filter((each) => each.parks && !sourcesOf(declared).some(({ group }) => group === each.name))) {
+    for (const { name } of declared.needs.groups.filter(
+      (each) => each.parks && !sourcesOf(declared).some(({ group }) => group === each.name),
+    )) {
       const parked = (await job.portsOf(declared).lot?.list(name, { state: 'parked', limit: PARKED_SEARCHED })) ?? [];
-      blockers.push(...blockedBy(parked, `${name} has parked records: redrive or drop them.`).map((each) => ofGroup(name, each)));
+      blockers.push(
+        ...blockedBy(parked, `${name} has parked records: redrive or drop them.`).map((each) => ofGroup(name, each)),
+      );
     }
   return blockers;
 }
 
 /** Finds the services that run with a longer retention than the job has, as after an edit that is not released. */
-export async function findLongerPeriods({ system: { retention } }: RetentionJob, keepers: Keeper[]): Promise<Blocker[]> {
+export async function findLongerPeriods(
+  { system: { retention } }: RetentionJob,
+  keepers: Keeper[],
+): Promise<Blocker[]> {
   for (const { service, store } of keepers) {
     const { data: started } = await startedPeriod.read(store);
     if (timesOf(started).periodMs > timesOf(retention).periodMs)
-      return [{ since: 0, why: `${service} has last started with ${started ?? 'no retention'}, and not with ${retention}: release that first.` }];
+      return [
+        {
+          since: 0,
+          why: `${service} has last started with ${started ?? 'no retention'}, and not with ${retention}: release that first.`,
+        },
+      ];
   }
   return [];
 }
@@ -52,7 +68,11 @@ export async function findLongerPeriods({ system: { retention } }: RetentionJob,
 export function findLingering(last: Blocker[], found: Blocker[], now: number, lingersMs: number): Blocker[] {
   return last
     .filter(({ isReaction, since }) => isReaction && !found.some((each) => each.isReaction && each.since <= since))
-    .map((each) => ({ until: now + lingersMs, ...each, why: 'A reaction has just caught up, and its commands get a day to run.' }))
+    .map((each) => ({
+      until: now + lingersMs,
+      ...each,
+      why: 'A reaction has just caught up, and its commands get a day to run.',
+    }))
     .filter(({ until }) => until > now);
 }
 
@@ -62,7 +82,8 @@ function ofGroup(group: string, blocker: Blocker): Blocker {
 
 async function findInStore(keeper: Keeper): Promise<Blocker[]> {
   const { service, store, deleted } = keeper;
-if (deleted?.some(({ state }) => state === 'deleting')) return [{ since: 0, why: 'The deletion of a tenant is not finished.' }];
+  if (deleted?.some(({ state }) => state === 'deleting'))
+    return [{ since: 0, why: 'The deletion of a tenant is not finished.' }];
   if (await findMismatch(keeper))
     return [{ since: 0, why: `The database of ${service} and the log disagree: run tradewind recover.` }];
   const waiting = [...(await store.scan('log', 0, 1)), ...(await store.scan('tasks', 0, 1))];
@@ -80,18 +101,26 @@ interface Reader {
 }
 
 /** Lists the declared groups, and those of listeners and other teams. A group that one of our services has given up needs nothing. */
-async function listReaders({ system: { services, abandoned = [], external = [] } }: RetentionJob, log: Log): Promise<Reader[]> {
+async function listReaders(
+  { system: { services, abandoned = [], external = [] } }: RetentionJob,
+  log: Log,
+): Promise<Reader[]> {
   const declared = services.flatMap(({ parts, contract }) =>
     parts.flatMap((part) => {
       const { groups = [], reads = [] } = part.needs?.(contract) ?? {};
       const topics = topicsOfEvents([...reads, ...expiringOf(part.folds)]);
-      return groups.map(({ name, topics: own }) => ({ group: name, topics: own?.filter((each) => topics.includes(each)) ?? topics,
+      return groups.map(({ name, topics: own }) => ({
+        group: name,
+        topics: own?.filter((each) => topics.includes(each)) ?? topics,
         isDeclared: !(isSaga(part) && part.definition.dormant),
       }));
     }),
   );
-  const ours = [...services.map(({ name }) => name), ...abandoned.filter((name) => !external.some(({ service }) => service === name))];
-const foreign = (await log.groups()).filter((group) => !ours.includes(group.split('.')[0] ?? ''));
+  const ours = [
+    ...services.map(({ name }) => name),
+    ...abandoned.filter((name) => !external.some(({ service }) => service === name)),
+  ];
+  const foreign = (await log.groups()).filter((group) => !ours.includes(group.split('.')[0] ?? ''));
   const topics = services.flatMap(({ name, needs }) => (needs.store ? topicOf(name) : []));
   return [...declared, ...foreign.map((group) => ({ group, topics, isDeclared: false }))];
 }

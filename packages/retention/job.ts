@@ -2,6 +2,8 @@ import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import type { ServicePorts } from '@tradewind/declaration/runtime/service-ports.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
+import { isDeletion, type Closure } from '@tradewind/declaration/tenants/closures.ts';
+import { withoutDeleted } from '@tradewind/engine/tenants/gated-ports.ts';
 import type { Outbox } from '@tradewind/event-store/outbox.ts';
 import type { EventStore, Removing } from '@tradewind/event-store/port.ts';
 import type { Log } from '@tradewind/log/port.ts';
@@ -67,7 +69,7 @@ export async function openKeepers({ system, portsOf }: RetentionJob): Promise<Ke
       declared,
       store,
       log: withoutDeleted(log, deleted, declared.tenants),
-deleted,
+      deleted,
       counts: { service, records: 0, sagas: 0, aggregates: 0, otherStreams: 0, receipts: 0 },
     });
   }

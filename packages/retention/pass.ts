@@ -2,7 +2,7 @@ import { timesOf } from '@tradewind/declaration/retention/period.ts';
 import { horizonLevel } from '@tradewind/event-store/horizon.ts';
 import { compareNames } from '@tradewind/event-store/memory/compare-names.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
-import { findBlockers, type Blocker } from './blockers.ts';
+import { findBlockers, findLongerPeriods, findLingering, type Blocker } from './blockers.ts';
 import { cutLog, findCutOf } from './cut-log.ts';
 import { openKeepers, type ServiceCounts, type RetentionJob, type Keeper, type Pass } from './job.ts';
 import { PassLease, type Lease } from './lease.ts';
@@ -58,7 +58,12 @@ export async function runPass(job: RetentionJob, options: PassOptions = {}): Pro
   return report;
 }
 
-async function listBlockers(job: RetentionJob, keepers: Keeper[], last: Lease, { dryRun }: PassOptions): Promise<Blocker[]> {
+async function listBlockers(
+  job: RetentionJob,
+  keepers: Keeper[],
+  last: Lease,
+  { dryRun }: PassOptions,
+): Promise<Blocker[]> {
   const now = job.runtime.clock.now();
   if (!dryRun && last.until > now) return [{ since: 0, why: 'Another pass is running.' }];
   const found = [...(dryRun ? [] : await findLongerPeriods(job, keepers)), ...(await findBlockers(job, keepers))];

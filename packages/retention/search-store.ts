@@ -1,4 +1,5 @@
 import { NOTICE_PREFIX } from '@tradewind/declaration/retention/notice.ts';
+import { PLACEHOLDER_STREAMS } from '@tradewind/declaration/tenants/deletion-events.ts';
 import { retentionProgress, type RetentionProgress } from '@tradewind/engine/retention/progress.ts';
 import { horizonLevel } from '@tradewind/event-store/horizon.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
@@ -34,7 +35,7 @@ export class StoreSearch {
     for await (const { events, position } of this.#readOld(scanned)) {
       await this.#expire(events);
       await this.#save({ scanned: position, pending: [] });
-this.#pagesScanned += 1;
+      this.#pagesScanned += 1;
     }
   }
 
@@ -112,7 +113,9 @@ this.#pagesScanned += 1;
   /** Finds notices, and the placeholders of deleted tenants' events. The last notices of an idle service stay in its topic, and so in its store. */
   async #findCutNotices(events: Envelope[]): Promise<Doomed[]> {
     const { store } = this.#keeper;
-    const notices = events.filter(({ subject }) => subject.startsWith(NOTICE_PREFIX) || subject.startsWith(PLACEHOLDER_STREAMS)).map(doom);
+    const notices = events
+      .filter(({ subject }) => subject.startsWith(NOTICE_PREFIX) || subject.startsWith(PLACEHOLDER_STREAMS))
+      .map(doom);
     const isCut =
       notices.length > 0 && (await store.lastPositionOf(notices)) <= (await horizonLevel.read(store)).data.position;
     return isCut ? notices : [];

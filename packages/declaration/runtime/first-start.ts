@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { horizonLevel } from '@tradewind/event-store/horizon.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { z } from 'zod';
@@ -28,7 +29,10 @@ export async function findFirstStart(context: PartContext, part: string, reads?:
   let found: FirstStart = { at: 0, isNow: false, starts: [] };
   await retryOnConflict(context.runtime, async () => void (found = await noteStart(context, part, reads)));
   if (context.retention && found.isNow && (await horizonLevel.read(context.store)).revision > 0)
-    context.runtime.logger.warn({ code: 'declaration-doubtful' }, `${part} is new, and gets no event that is older than the retention of ${context.retention}`);
+    context.runtime.logger.warn(
+      { code: 'declaration-doubtful' },
+      `${part} is new, and gets no event that is older than the retention of ${context.retention}`,
+    );
   return found;
 }
 

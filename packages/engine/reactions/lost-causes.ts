@@ -1,5 +1,7 @@
-import type { EventType } from '@tradewind/messages/contract.ts';
 import type { Review } from '@tradewind/declaration/recovery.ts';
+import { timesOf } from '@tradewind/declaration/retention/period.ts';
+import type { EventType } from '@tradewind/messages/contract.ts';
+import type { Duration } from '@tradewind/messages/duration.ts';
 
 /** Only the effects of this many days are compared, which bounds the memory. */
 const DAYS = 7;

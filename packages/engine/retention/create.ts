@@ -2,9 +2,10 @@ import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import type { CreatedPart } from '@tradewind/declaration/part.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
+import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import { Gauge } from 'prom-client';
 import { createHistoryRoute } from './history-route.ts';
-import { readOverdueMs } from './progress.ts';
+import { readOverdueMs, startedPeriod } from './progress.ts';
 
 /** Creates what a service with retention serves. The job runs elsewhere, and may not run at all, so the service reports its delay. */
 export function createRetention(
@@ -25,9 +26,12 @@ export function createRetention(
       );
     },
   });
-const notePeriod = async () => {
-const { revision, data } = await startedPeriod.read(store);
-if (data !== retention) await startedPeriod.write(store, revision, retention);
-};
-return { routes: [createHistoryRoute(store)], start: () => retryOnConflict({ clock, random }, notePeriod).then(() => []) };
+  const notePeriod = async () => {
+    const { revision, data } = await startedPeriod.read(store);
+    if (data !== retention) await startedPeriod.write(store, revision, retention);
+  };
+  return {
+    routes: [createHistoryRoute(store)],
+    start: () => retryOnConflict({ clock, random }, notePeriod).then(() => []),
+  };
 }

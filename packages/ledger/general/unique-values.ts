@@ -1,4 +1,5 @@
 import { isAggregate } from '@tradewind/declaration/parts/aggregate.ts';
+import { expiryIn } from '@tradewind/declaration/retention/notice.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { foldOf } from '@tradewind/declaration/state/fold.ts';
 import { decodeState, encodeState } from '@tradewind/declaration/state/snapshot.ts';
@@ -7,6 +8,7 @@ import { tenantOfReservation } from '@tradewind/declaration/unique/keys.ts';
 import { computableValuesOf, entriesOf, ruleIdOf, type ByField } from '@tradewind/declaration/unique/rule.ts';
 import { holdingLevels, reservationLevels, type Holding } from '@tradewind/engine/unique/levels.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { valuesOf } from '@tradewind/privacy/personal-messages.ts';
 import type { AuditContext, AuditRun, Finding } from '../audit.ts';
 import type { StateTable } from '../tables.ts';
@@ -37,7 +39,10 @@ export function valuesAreUnique(context: AuditContext): AuditRun & { levels?: st
       level: ({ service, level }) => levels.set(`${service} ${level.name}`, level.data),
       event({ service, envelope, event }) {
         const { subject: stream, streamversion: version = 0 } = envelope;
-        forgetExpired(kinds.filter((each) => each.service === service), envelope);
+        forgetExpired(
+          kinds.filter((each) => each.service === service),
+          envelope,
+        );
         const kind = kinds.find((each) => each.service === service && stream.startsWith(each.prefix));
         if (!kind) return;
         const isPersonal = valuesOf((replace) => kind.personal?.replace(envelope, replace)).length > 0;
@@ -79,7 +84,8 @@ function kindsOf({ name: service, parts, personal }: DeclaredService, context: A
 
 /** An earlier check may have read an aggregate that has expired since. */
 function forgetExpired(kinds: Kind[], envelope: Envelope): void {
-for (const stream of expiryIn(envelope)?.streams ?? []) kinds.find(({ seen }) => seen.get(stream))?.seen.set(stream, { version: 0 });
+  for (const stream of expiryIn(envelope)?.streams ?? [])
+    kinds.find(({ seen }) => seen.get(stream))?.seen.set(stream, { version: 0 });
 }
 
 function evolve({ fold }: Kind, before: Seen | undefined, event: Named): Seen['folded'] {
@@ -100,7 +106,7 @@ function judge(
   const find = (name: string) => levels.get(`${kind.service} ${name}`);
   const isReserved = (stream: string, digest = '') => reservationLevels.pick(find, digest).streams.includes(stream);
   for (const [stream, { version, folded }] of kind.seen.entries()) {
-if (version === 0) continue;
+    if (version === 0) continue;
     const digests = digestsOf(kind, holdingLevels.pick(find, stream), version);
     const values = folded ? computableValuesOf(kind.rules, decodeState(folded.json)) : {};
     const findFault = (field: string, key: string) => {

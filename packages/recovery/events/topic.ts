@@ -1,10 +1,11 @@
 import { isEventOf } from '@tradewind/event-store/continuity/compare.ts';
+import { findEmptiedUntil } from '@tradewind/event-store/horizon.ts';
 import { logErrors, type Log, type LogRecord, type PartitionEnds } from '@tradewind/log/port.ts';
 import { isRaiseNotice } from '@tradewind/log/raise-notice.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
-import type { OpenService } from '../run.ts';
+import type { OpenService, StoringService } from '../run.ts';
 
 const PAGE = 500;
 
@@ -86,7 +87,12 @@ export async function openTopic({ name, ports }: OpenService, expiredBefore = 0)
  */
 export async function findCompleteFrom(service: StoringService): Promise<number> {
   const partitions = await openTopic(service);
-  const times = await Promise.all(partitions.map(async (each) => (await each.oldest())?.at ?? (each.ends.first > 0 ? findEmptiedUntil(service.store, each.ends) : undefined)));
+  const times = await Promise.all(
+    partitions.map(
+      async (each) =>
+        (await each.oldest())?.at ?? (each.ends.first > 0 ? findEmptiedUntil(service.store, each.ends) : undefined),
+    ),
+  );
   const cut = times.filter((_, at) => (partitions[at]?.ends.first ?? 0) > 0);
   return Math.max(Math.min(...times.map((time) => time ?? Infinity)), ...cut.map((time) => time ?? Infinity));
 }

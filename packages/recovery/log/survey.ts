@@ -1,4 +1,5 @@
 import { refillLevel, type Raise } from '@tradewind/engine/feed/refill-mark.ts';
+import { findEmptiedUntil } from '@tradewind/event-store/horizon.ts';
 import type { Outbox } from '@tradewind/event-store/outbox.ts';
 import { pinSpread } from '@tradewind/event-store/pin-spread.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
@@ -163,12 +164,17 @@ async function readRuns(
 }
 
 /** Reads when the first record was appended, for each partition of which retention has deleted earlier ones. */
-async function readRetention({ log, store }: Publisher, topic: string, emptied: number[]): Promise<Map<number, number>> {
+async function readRetention(
+  { log, store }: Publisher,
+  topic: string,
+  emptied: number[],
+): Promise<Map<number, number>> {
   const since = new Map<number, number>();
   for (const { partition, first } of await endsOf(log, topic))
     if (first > 0 && !emptied.includes(partition)) {
       const [oldest] = await log.read(topic, partition, first, 1);
-      if (!oldest || !isRaiseNotice(oldest)) since.set(partition, oldest?.at ?? (await findEmptiedUntil(store, { partition, first })));
+      if (!oldest || !isRaiseNotice(oldest))
+        since.set(partition, oldest?.at ?? (await findEmptiedUntil(store, { partition, first })));
     }
   return since;
 }

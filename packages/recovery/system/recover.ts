@@ -22,6 +22,7 @@ import { planRaises, requireRaisable, type RaiseRequest } from './plan-raises.ts
 import { notesOf, planConsumers, toConsumerReport, toTopicReports, type ConsumerPlan, type Findings } from './plan.ts';
 import { findNewReplacements, listQueued, noteReplacements } from './replacements.ts';
 import type { SystemReport } from './report.ts';
+import { findShrinkingFolds } from './shrinking.ts';
 
 export interface SystemRecoveryOptions
   extends Omit<RecoveryOptions, 'onProgress' | 'isAlone' | 'isStalled'>, RaiseRequest {

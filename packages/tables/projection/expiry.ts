@@ -4,6 +4,7 @@ import type { LogRecord } from '@tradewind/log/port.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import { silence, findShrinking } from '@tradewind/views/rebuild/expired-rows.ts';
 import { listDroppedIds, HistoryReader } from '@tradewind/views/rebuild/history-reader.ts';
+import type { OffsetRange } from '@tradewind/views/rebuild/read-by-time.ts';
 import { findCut } from './log-ends.ts';
 import type { RunningProjection } from './writer.ts';
 
@@ -12,7 +13,7 @@ export async function* withHistoryOf(
   { projection, effects, log, parking }: RunningProjection,
   { findTombstones }: Expiries,
   ranges: OffsetRange[],
-batchSize: number,
+  batchSize: number,
 ): AsyncIterable<LogRecord[]> {
   const dropped = await listDroppedIds(parking);
   for await (const batch of new HistoryReader(log, projection.topics).read(ranges, batchSize)) {

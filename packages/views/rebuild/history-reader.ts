@@ -1,7 +1,8 @@
-import { HISTORY_PARTITION } from '@tradewind/declaration/retention/history.ts';
+import { HISTORY_PARTITION, isHistory } from '@tradewind/declaration/retention/history.ts';
+import { mergeByTime } from '@tradewind/log/merge-by-time.ts';
 import type { Parking } from '@tradewind/log/parking/parking.ts';
 import type { Log, LogRecord } from '@tradewind/log/port.ts';
-import { readByTime } from './read-by-time.ts';
+import { readByTime, type OffsetRange } from './read-by-time.ts';
 
 const PAGE = 500;
 
@@ -21,7 +22,15 @@ export class HistoryReader {
    * of the others. A batch is of the history or of the log, and never of both.
    */
   async *read(ranges: OffsetRange[], batchSize: number): AsyncIterable<LogRecord[]> {
-    const ofTopic = (topic: string) => this.before(readByTime(this.#log, ranges.filter((each) => each.topic === topic), batchSize), [topic]);
+    const ofTopic = (topic: string) =>
+      this.before(
+        readByTime(
+          this.#log,
+          ranges.filter((each) => each.topic === topic),
+          batchSize,
+        ),
+        [topic],
+      );
     const batch: LogRecord[] = [];
     for await (const record of mergeByTime([...this.#next.keys()].map(ofTopic))) {
       if (batch.length === batchSize || (batch[0] && isHistory(batch[0]) !== isHistory(record))) yield batch.splice(0);
@@ -43,12 +52,14 @@ export class HistoryReader {
   }
 
   async *#readOn(topics: string[]): AsyncIterable<LogRecord[]> {
-    const ranges = [...this.#next].filter(([topic]) => topics.includes(topic)).map(([topic, from]) => ({
-      topic,
-      partition: HISTORY_PARTITION,
-      from,
-      to: Infinity,
-    }));
+    const ranges = [...this.#next]
+      .filter(([topic]) => topics.includes(topic))
+      .map(([topic, from]) => ({
+        topic,
+        partition: HISTORY_PARTITION,
+        from,
+        to: Infinity,
+      }));
     for await (const records of readByTime(this.#log, ranges, PAGE)) {
       yield records;
       for (const { topic, offset } of records) this.#next.set(topic, offset + 1);

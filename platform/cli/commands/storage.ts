@@ -1,8 +1,10 @@
 import { createProgress } from '@tradewind/client/progress.ts';
 import { describeRetention, formatBytes, type StorageReport } from '@tradewind/console/storage.ts';
+import { checkPeriod } from '@tradewind/declaration/retention/period.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { retentionCronJobOf } from '@tradewind/kubernetes/releases.ts';
 import { escapeControls } from '@tradewind/loader/escape-controls.ts';
+import type { Duration } from '@tradewind/messages/duration.ts';
 import type { Blocker } from '@tradewind/retention/blockers.ts';
 import type { ServiceCounts } from '@tradewind/retention/job.ts';
 import type { PassOptions, PassReport } from '@tradewind/retention/pass.ts';
@@ -74,8 +76,8 @@ function requireRetention({ name, retention }: System): void {
 async function expire({ system, access }: Site, options: ExpireOptions, context: CommandContext): Promise<void> {
   requireRetention(system);
   const { retention = system.retention } = options;
-if (options.retention && !options.dryRun) throw new UserError('--retention only counts: add --dry-run');
-checkPeriod({ ...system, retention });
+  if (options.retention && !options.dryRun) throw new UserError('--retention only counts: add --dry-run');
+  checkPeriod({ ...system, retention });
   const { openRetentionJob } = await import('@tradewind/running-system/storage/expire.ts');
   const { runPass } = await import('@tradewind/retention/pass.ts');
   const [job, signal, progress] = [

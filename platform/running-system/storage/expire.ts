@@ -7,7 +7,9 @@ import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import type { RetentionJob } from '@tradewind/retention/job.ts';
 import { startExpiry } from '@tradewind/retention/schedule.ts';
-import { openBrokers } from '../brokers.ts';
+import { isBeingFilled } from '@tradewind/service-runner/postgres/await-move.ts';
+import { openBrokers, requireDatabaseUrl } from '../brokers.ts';
+import { databasesOf } from '../databases.ts';
 import type { OwnerAccess } from '../recovery.ts';
 import { createToolResources, openStoredPorts } from '../stored-ports.ts';
 
@@ -15,7 +17,8 @@ import { createToolResources, openStoredPorts } from '../stored-ports.ts';
 export function openRetentionJob(system: System, accessAs: OwnerAccess) {
   return openStoppable(async (closing): Promise<RetentionJob> => {
     for (const { name, owner } of databasesOf(system))
-if (await isBeingFilled(requireDatabaseUrl(accessAs(owner).databases, name))) throw new Error(`nothing expires while a move is filling the database ${name}`);
+      if (await isBeingFilled(requireDatabaseUrl(accessAs(owner).databases, name)))
+        throw new Error(`nothing expires while a move is filling the database ${name}`);
     const storing = system.services.find(({ needs }) => needs.store);
     const brokers = storing && (await openBrokers(accessAs(storing.name)));
     closing.push(async () => brokers?.close());

@@ -80,7 +80,7 @@ const renting = saga(rentals, 'rental', {
   .wait(({ days }) => `${days}d`, { when: ({ days }) => days > 0 })
   .step(rentals.Charge, { done: rentals.Charged, attempts: Infinity })
   .confirm()
-  .child(cleaning);
+  .child(cleaning, { tolerated: true });
 
 /** A later saga with the id of a rental, so that a worker's stream begins again. */
 const fine = saga(rentals, 'fine', { input: rental, id: 'rentalId' }).step(rentals.Charge, {
