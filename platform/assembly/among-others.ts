@@ -1,7 +1,7 @@
 import type { Precondition } from '@tradewind/chassis/postgres/shared/preface.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import type { StartupRetryWindow } from '@tradewind/service-runner/startup-retry.ts';
-import type { Closing } from './close-all.ts';
+import type { Closing } from '@tradewind/host/close-all.ts';
 import type { Lookout } from './watch-for-work.ts';
 
 /** What an assembly needs if other processes run the same services on the same database. */

@@ -24,7 +24,7 @@ import { createAdminHandler } from './admin.ts';
 import type { AmongOthers } from './among-others.ts';
 import { openBrokers } from './brokers.ts';
 import { createDirectCalls, type ServiceCalls } from './calls.ts';
-import { openStoppable, type Closing } from './close-all.ts';
+import { openStoppable, type Closing } from '@tradewind/host/close-all.ts';
 import { composeService, type ComposedService } from './compose-services.ts';
 import { joinMetrics } from './metrics.ts';
 import { createRuntimes } from './runtimes.ts';

@@ -12,7 +12,7 @@ import { retryUntilOpen } from '@tradewind/service-runner/startup-retry.ts';
 import { openPostgresTasks } from '@tradewind/tasks/postgres/tasks.ts';
 import type { Registry } from 'prom-client';
 import type { AmongOthers } from './among-others.ts';
-import type { Closing } from './close-all.ts';
+import type { Closing } from '@tradewind/host/close-all.ts';
 
 /** The readers of the log are woken for each record, so their polls only make up for a wakeup that was lost. */
 const LOG_POLL_MS = 1_000;

@@ -16,7 +16,7 @@ import { ServiceResources } from '@tradewind/service-runner/resources.ts';
 import type { StartupRetryWindow } from '@tradewind/service-runner/startup-retry.ts';
 import type { PostgresTasks } from '@tradewind/tasks/postgres/tasks.ts';
 import type { ServiceCalls } from './calls.ts';
-import type { Closing } from './close-all.ts';
+import type { Closing } from '@tradewind/host/close-all.ts';
 
 /** A service with its storage, and the component that starts it. */
 export type ComposedService = Awaited<ReturnType<typeof composeService>>;

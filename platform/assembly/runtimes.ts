@@ -4,7 +4,7 @@ import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { openTracer, type TracerOptions } from '@tradewind/tracing/open-tracer.ts';
 import { Registry } from 'prom-client';
-import type { Closing } from './close-all.ts';
+import type { Closing } from '@tradewind/host/close-all.ts';
 
 type RuntimesOptions = Omit<TracerOptions, 'service' | 'metrics'> & { logger: Logger; holder: string | undefined };
 

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import path from 'node:path';
-import { closeAll } from '@tradewind/assembly/close-all.ts';
+import { closeAll } from '@tradewind/host/close-all.ts';
 import type { LoadedSystem } from '@tradewind/declaration/system/load.ts';
 import { partnersOf } from '@tradewind/declaration/system/partners.ts';
 import { lockDataFolder } from '@tradewind/running-system/data-folder.ts';

@@ -1,4 +1,4 @@
-import { closeAll } from '@tradewind/assembly/close-all.ts';
+import { closeAll } from '@tradewind/host/close-all.ts';
 import { readStartLimits } from '@tradewind/assembly/start-limits.ts';
 import type { TokenVerifier } from '@tradewind/chassis/auth/token-verifier.ts';
 import { readConfig } from '@tradewind/chassis/config.ts';

@@ -9,7 +9,7 @@ import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { logUncaught } from '@tradewind/chassis/system/log-uncaught.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
 import type { System } from '@tradewind/declaration/system.ts';
-import { closeAll, type Closing } from '@tradewind/assembly/close-all.ts';
+import { closeAll, type Closing } from '@tradewind/host/close-all.ts';
 import { identityConfig } from '@tradewind/gateway/config.ts';
 import { frontOf } from '@tradewind/gateway/express/front.ts';
 import { createTokenVerifier } from '@tradewind/gateway/tokens/system/open.ts';

@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { lockDataFolder, type DataFolderLock } from '@tradewind/running-system/data-folder.ts';
 import { assertGatewayPortAvailable } from '@tradewind/running-system/gateway-port.ts';
-import { closeAll } from '@tradewind/assembly/close-all.ts';
+import { closeAll } from '@tradewind/host/close-all.ts';
 import { checkLeftDatabases, nameOnServer } from './postgres/left-databases.ts';
 import { supervisePostgres } from './postgres/supervise.ts';
 

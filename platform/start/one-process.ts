@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { assemble } from '@tradewind/assembly/assemble.ts';
-import { openStoppable, type Closing } from '@tradewind/assembly/close-all.ts';
+import { openStoppable, type Closing } from '@tradewind/host/close-all.ts';
 import { readStatusOf } from '@tradewind/assembly/status.ts';
 import { readConfig } from '@tradewind/chassis/config.ts';
 import { listen } from '@tradewind/chassis/http/express/listen.ts';

@@ -4,7 +4,7 @@ import { bodyRulesOf } from '@tradewind/chassis/http/body-rules.ts';
 import { signCallers, verifyCallers } from '@tradewind/chassis/http/caller-proof.ts';
 import { listen, type ListeningServer } from '@tradewind/chassis/http/express/listen.ts';
 import type { ServiceCalls } from '@tradewind/assembly/calls.ts';
-import type { Closing } from '@tradewind/assembly/close-all.ts';
+import type { Closing } from '@tradewind/host/close-all.ts';
 
 /** Gives each service a port behind the balancer, as separate services have. Anybody can reach a port, so callers are signed. */
 export function createSocketCalls(closing: Closing): ServiceCalls {

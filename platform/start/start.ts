@@ -1,6 +1,6 @@
 import { embeddedDatabasesOf } from '@tradewind/running-system/databases.ts';
 import type { Platform } from '@tradewind/running-system/platform.ts';
-import { closeAll } from '@tradewind/assembly/close-all.ts';
+import { closeAll } from '@tradewind/host/close-all.ts';
 import { disposableDatabasesOf } from './disposable-databases.ts';
 import { openHost } from './host.ts';
 import { startServices, toAnnouncement, type ServicesOptions } from './services.ts';

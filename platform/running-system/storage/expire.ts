@@ -1,4 +1,4 @@
-import { openStoppable } from '@tradewind/assembly/close-all.ts';
+import { openStoppable } from '@tradewind/host/close-all.ts';
 import type { Stoppable } from '@tradewind/chassis/service.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
