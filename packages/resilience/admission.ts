@@ -17,6 +17,7 @@ export interface AdmissionOptions {
 
 interface Waiting extends Alarm {
   handleEvent(): void;
+  since: number;
   priority: number;
   signal: AbortSignal | undefined;
   enter(): void;
@@ -44,6 +45,12 @@ export class Admission {
   /** Whether the next call gets a slot at once. */
   get isFree(): boolean {
     return this.#inFlight < this.#options.limit && this.#waiting.length === 0;
+  }
+
+  /** How long the call that is next has waited; 0 if none waits. */
+  get waitedMs(): number {
+    const [next] = this.#waiting;
+    return next ? this.#options.clock.elapsed() - next.since : 0;
   }
 
   get limit(): number {
@@ -104,8 +111,9 @@ export class Admission {
         this.#remove(waiting);
         reject(refuse());
       };
-      const dueAt = clock.elapsed() + deadline - clock.now();
-      const waiting: Waiting = { priority, signal, dueAt, enter: resolve, ring: giveUp, handleEvent: giveUp };
+      const since = clock.elapsed();
+      const dueAt = since + deadline - clock.now();
+      const waiting: Waiting = { priority, signal, since, dueAt, enter: resolve, ring: giveUp, handleEvent: giveUp };
       const later = this.#waiting.findLastIndex((each) => each.priority >= priority) + 1;
       this.#waiting.splice(later, 0, waiting);
       this.#timer.set(waiting);

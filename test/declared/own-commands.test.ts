@@ -125,6 +125,14 @@ test('a pod that is full of kept commands gives queued ones back, so that its st
   expect(seen.names).toHaveLength(4);
 });
 
+test('a command that was given back many times begins as soon as a slot is free', async () => {
+  const { seen, send, settle } = await startPod({ work: (call) => call <= 2 && bed.clock.sleep(8_000) });
+  await Promise.all([...[...'abcdef'].map((each) => send(each)), bed.clock.sleep(8_500)]);
+  expect(seen.names).toHaveLength(6);
+  await settle();
+  expect(seen.names).toHaveLength(6);
+});
+
 test('after a slow call, a worker gets its commands from the queue', async () => {
   const { seen, send, settle } = await startPod({ work: () => bed.clock.sleep(2_000) });
   for (const each of 'abc') await Promise.all([send(each), bed.clock.sleep(3_000)]);

@@ -1,6 +1,8 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import type { EventStore, OutgoingTask } from '@tradewind/event-store/port.ts';
+import { Admission } from '@tradewind/resilience/admission.ts';
+import { refusal } from '@tradewind/resilience/errors.ts';
 import type { Delivery, DeliveryOutcome, Tasks } from '@tradewind/tasks/port.ts';
 
 /** A command that gets no slot within this time goes to its queue, where another process can take it. */
@@ -8,7 +10,8 @@ const WAITS_FOR_SLOT_MS = 250;
 /** The broker cannot see the slots that kept commands take. So only a worker whose last call was this quick keeps any. */
 const QUICK_MS = 1_000;
 
-const NO_SLOT = { type: 'retry', reason: 'no slot was free', uncounted: true, postponed: true } as const;
+/** The delay is fixed, since the queue's own grows with each return, and would outlast the step's timeout. */
+const NO_SLOT = { type: 'retry', reason: 'no slot was free', delayMs: 100, uncounted: true, postponed: true } as const;
 
 type Handle = (delivery: Delivery) => Promise<DeliveryOutcome>;
 
@@ -59,14 +62,13 @@ export function keepOwnCommands<Ports extends { store?: EventStore | undefined; 
 class Line {
   readonly #handle: Handle;
   readonly #clock: Clock;
-  readonly #waiting = new Set<{ since: number; begin(): void }>();
+  readonly #slots: Admission;
   readonly #kept = new Set<Promise<unknown>>();
-  #free: number;
   #lastBeganAt = 0;
   #isQuick = false;
 
   constructor(slots: number, handle: Handle, clock: Clock) {
-    this.#free = slots;
+    this.#slots = new Admission({ clock, limit: slots, queue: Infinity, refuse: () => refusal('bulkhead-full', 0) });
     this.#handle = handle;
     this.#clock = clock;
   }
@@ -74,8 +76,7 @@ class Line {
   /** See `Tasks.delayOf`. */
   get delayMs(): number {
     if (!this.#isQuick) return Infinity;
-    const [first] = this.#waiting;
-    return this.#free > 0 ? 0 : 1 + this.#clock.elapsed() - Math.min(first?.since ?? Infinity, this.#lastBeganAt);
+    return this.#slots.isFree ? 0 : 1 + Math.max(this.#slots.waitedMs, this.#clock.elapsed() - this.#lastBeganAt);
   }
 
   keep(task: OutgoingTask, enqueue: (task: OutgoingTask) => Promise<unknown>): Promise<unknown> {
@@ -90,29 +91,19 @@ class Line {
   }
 
   async handle(delivery: Delivery): Promise<DeliveryOutcome> {
-    if (this.#free > 0) this.#free -= 1;
-    else if (!(await this.#waitForSlot())) return NO_SLOT;
+    const waiting = this.#slots.enter({ deadline: this.#clock.now() + WAITS_FOR_SLOT_MS });
+    const refused = waiting && (await waiting.catch(() => NO_SLOT));
+    if (refused) return refused;
     const beganAt = (this.#lastBeganAt = this.#clock.elapsed());
     try {
       return await this.#handle(delivery);
     } finally {
       this.#isQuick = this.#clock.elapsed() - beganAt <= QUICK_MS;
-      const [next] = this.#waiting;
-      if (next) next.begin();
-      else this.#free += 1;
+      this.#slots.leave();
     }
   }
 
   drained(): Promise<unknown> {
     return Promise.all(this.#kept);
-  }
-
-  #waitForSlot(): Promise<boolean> {
-    return new Promise((resolve) => {
-      const end = (hasSlot: boolean) => (this.#waiting.delete(own), cancel(), resolve(hasSlot));
-      const own = { since: this.#clock.elapsed(), begin: () => end(true) };
-      const cancel = this.#clock.after(WAITS_FOR_SLOT_MS, () => end(false));
-      this.#waiting.add(own);
-    });
   }
 }
