@@ -1,10 +1,14 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { HttpClient } from '@tradewind/chassis/http/client.ts';
+import { policyErrors } from '@tradewind/resilience/errors.ts';
 import { Gauge, type Registry } from 'prom-client';
 
 /** Failures are forgotten after this time without a call, since no call would show that the program is back. */
 const REMEMBER_MS = 300_000;
 const UNAVAILABLE = [502, 503, 504];
+/** A call says nothing about the program if a limit of this process refuses it, or if its caller leaves this soon. */
+const OWN_LIMITS = ['overloaded', 'bulkhead-full', 'rate-limited'] as const;
+const PATIENT_FROM_MS = 1_000;
 
 type Failures = Map<string, { calls: number; lastAt: number }>;
 
@@ -18,16 +22,21 @@ export function countFailures(
 ): HttpClient {
   if (!metrics) return http;
   const failures = registered.get(metrics) ?? register(metrics, clock);
+  const note = (program: string, hasFailed: boolean) => {
+    const calls = hasFailed ? (failures.get(program)?.calls ?? 0) + 1 : 0;
+    failures.set(program, { calls, lastAt: clock.elapsed() });
+  };
   return {
     async send(request) {
-      let hasFailed = true;
+      const sentAt = clock.elapsed();
       try {
         const answer = await http.send(request);
-        hasFailed = UNAVAILABLE.includes(answer.status);
+        note(request.service, UNAVAILABLE.includes(answer.status));
         return answer;
-      } finally {
-        const calls = hasFailed ? (failures.get(request.service)?.calls ?? 0) + 1 : 0;
-        failures.set(request.service, { calls, lastAt: clock.elapsed() });
+      } catch (error) {
+        const hasLeft = request.signal?.aborted && clock.elapsed() - sentAt < PATIENT_FROM_MS;
+        if (!hasLeft && !OWN_LIMITS.some((code) => policyErrors.is(error, code))) note(request.service, true);
+        throw error;
       }
     },
   };

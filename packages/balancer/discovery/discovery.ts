@@ -35,6 +35,7 @@ export class Discovery {
   readonly #closing = new AbortController();
   readonly #sources: Source[];
   #endpoints: readonly Endpoint[] = [];
+  #replicas: string[] | undefined;
   #calledAt: number;
   #catchingUp: Promise<unknown> | undefined;
   /** Resolves when each address has been looked up once, successfully or not. */
@@ -65,10 +66,7 @@ export class Discovery {
 
   /** The origins of the endpoints, without standbys; none if the only one is a fixed name, which may hide several replicas. */
   get replicas(): string[] {
-    const active = this.#sources.filter(({ address }) => address.tier === 0);
-    const origins = merge(active).map(({ origin }) => origin);
-    const isFixedName = ({ address }: Source) => address.type === 'origin' && !address.origin.includes('//127.');
-    return origins.length === 1 && active.some(isFixedName) ? [] : origins;
+    return (this.#replicas ??= listReplicas(this.#sources));
   }
 
   /**
@@ -116,6 +114,7 @@ export class Discovery {
       if (JSON.stringify(endpoints) === JSON.stringify(source.endpoints)) return;
       source.endpoints = endpoints;
       this.#endpoints = merge(this.#sources);
+      this.#replicas = undefined;
     } catch (error) {
       if (source.last !== 'failed')
         logger.warn({ err: error, address }, 'the lookup failed: the last known endpoints stay');
@@ -127,6 +126,13 @@ export class Discovery {
 /** Whether an address is looked up less often while its service is unused: a name that has addresses. */
 function mayRest(source: Source): source is Source & { address: ChangingAddress } {
   return source.address.type === 'dns' && source.last === 'found';
+}
+
+function listReplicas(sources: Source[]): string[] {
+  const active = sources.filter(({ address }) => address.tier === 0);
+  const origins = merge(active).map(({ origin }) => origin);
+  const isFixedName = ({ address }: Source) => address.type === 'origin' && !address.origin.includes('//127.');
+  return origins.length === 1 && active.some(isFixedName) ? [] : origins;
 }
 
 /** Merges the endpoints of all addresses. One that several addresses name is a standby only if all of them say so. */
