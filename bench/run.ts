@@ -8,7 +8,8 @@ import { machine, readAll, write } from './result.ts';
 /** `make bench`: measures all, or `ONLY=name`. `BENCH_SHORT=1` only checks that they work, and writes nothing. */
 const say = (line: string) => void process.stderr.write(`${line}\n`);
 const { ONLY: only, BENCH_SHORT: short, BENCH_LONG: long } = process.env;
-const names = Object.keys(benchmarks).filter((name) => !only || name === only || name.startsWith(`${only}/`));
+const inFolder = Object.keys(benchmarks).filter((name) => !only || name.startsWith(`${only}/`));
+const names = only && Object.hasOwn(benchmarks, only) ? [only] : inFolder;
 if (names.length === 0) {
   say(`ONLY=${only ?? ''} is not one of: ${Object.keys(benchmarks).join(', ')}`);
   process.exit(2);

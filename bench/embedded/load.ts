@@ -6,6 +6,8 @@ export interface Pressure {
   window: number;
   /** An optional cap on the sagas started per second. */
   perSecond?: number;
+  /** Guests of the hotel come at twice the best rate so far, whatever the window. A guest who is refused leaves. */
+  isOverload?: boolean;
   /** The one room that all guests of the hotel ask for. The suite takes one of them, and the dormitory all. */
   hot?: 'suite' | 'dormitory' | undefined;
 }

@@ -1,8 +1,8 @@
 import { measureProgram, type ProgramMeasurement, type MeasureOptions } from './measure-program.ts';
 import { describeStall } from './stall.ts';
 
-/** A program to measure, with its own options. */
-export type Side = Pick<MeasureOptions, 'program'> & Partial<Omit<MeasureOptions, 'seed' | 'phases'>>;
+/** A program to measure, with its own options. Its `phases` may leave out the last ones. */
+export type Side = Pick<MeasureOptions, 'program'> & Partial<Omit<MeasureOptions, 'seed'>>;
 
 /** The measurements of one phase by side, one for each turn. */
 export type PhaseResults = Map<string, ProgramMeasurement[]>;

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { percentile } from '@tradewind/host/percentile.ts';
-import { Client } from '../../test/bed/client.ts';
+import { Client, describeFailures } from '../../test/bed/client.ts';
 import type { Load, Pressure } from '../embedded/load.ts';
 
 /** One card in so many is declined. */
@@ -10,6 +10,7 @@ const LEAST_STOCK_PER_SECOND = 500;
 /** One guest books no more rooms a second than this. */
 const MAX_A_GUEST = 400;
 const STOCKING_AT_ONCE = 64;
+const REFUSED = 'refused';
 
 interface Stay {
   beganAt: number;
@@ -29,6 +30,7 @@ export class BookingLoad implements Load {
   #lateRooms = 0;
   #sent = 0;
   #bestRate = 0;
+  #isOverloaded = false;
   /** The guests who asked for the suite, and those who got it. */
   readonly #hot = { asked: 0, confirmed: 0 };
   #onSettled: () => void = () => undefined;
@@ -57,7 +59,9 @@ export class BookingLoad implements Load {
     await Promise.all(Array.from({ length: STOCKING_AT_ONCE }, stock));
   }
 
-  async runFor(ms: number, { window, perSecond, hot }: Pressure): Promise<void> {
+  async runFor(ms: number, { window, perSecond, hot, isOverload = false }: Pressure): Promise<void> {
+    this.#isOverloaded = isOverload;
+    if (isOverload) return this.#offer(ms, 2 * this.#bestRate);
     const settledBefore = this.settled;
     const fill = () => {
       while (this.unsettled < window && !this.#failure) this.#book(hot);
@@ -98,6 +102,13 @@ export class BookingLoad implements Load {
     await this.#client.close();
   }
 
+  /** Sends guests by the clock, so that a late timer does not lower their rate. */
+  async #offer(ms: number, perSecond: number): Promise<void> {
+    const began = performance.now();
+    for (let sent = 0; performance.now() - began < ms; await sleep(5))
+      for (; sent < ((performance.now() - began) * perSecond) / 1_000; sent += 1) this.#book(undefined);
+  }
+
   /** Half of the rooms are added by the process that will not book them, so no cache has more luck than in production. */
   #addNextRoom(): Promise<void> {
     this.#rooms += 1;
@@ -121,7 +132,7 @@ export class BookingLoad implements Load {
   async #stay(number: number, hot: Pressure['hot']): Promise<void> {
     const [beganAt, began] = [Date.now(), performance.now()];
     const outcome = await (hot ? this.#askForHotRoom(number, hot) : this.#askForFreeRoom(number));
-    this.#stays.push({ beganAt, tookMs: performance.now() - began, outcome });
+    if (outcome !== REFUSED) this.#stays.push({ beganAt, tookMs: performance.now() - began, outcome });
   }
 
   /** @throws Error unless the booking ends as its card says */
@@ -132,7 +143,7 @@ export class BookingLoad implements Load {
       await this.#addNextRoom();
     }
     const [card, expected] = number % DECLINE_EVERY === 0 ? ['expired', 'cancelled'] : ['visa', 'confirmed'];
-    return this.#ask(number, { roomId: `room-${room}`, card }, [expected]);
+    return this.#ask(number, { roomId: `room-${room}`, card }, [expected, REFUSED]);
   }
 
   async #askForHotRoom(number: number, roomId: string): Promise<string> {
@@ -151,8 +162,13 @@ export class BookingLoad implements Load {
   }
 
   /** @param turn chooses the process */
-  #post(turn: number, path: string, key: string, body: object): Promise<{ outcome?: string }> {
+  async #post(turn: number, path: string, key: string, body: object): Promise<{ outcome?: string }> {
     const origin = this.#origins[turn % this.#origins.length];
-    return this.#client.call(path, body, { origin, key, headers: { prefer: 'wait=30' } });
+    const isOnce = this.#isOverloaded && path === '/bookings';
+    const options = { origin, key, headers: { prefer: 'wait=30' }, ...(isOnce && { retryForMs: 0 }) };
+    const answer = await this.#client.send<{ outcome?: string }>(path, body, options);
+    if (isOnce && [429, 503].includes(answer.status)) return { outcome: REFUSED };
+    if (!answer.ok) throw new Error(describeFailures([answer]));
+    return answer.body;
   }
 }

@@ -22,6 +22,11 @@ const NEAR: Phase[] = [
   { window: 64, hot: 'suite', warmUpMs: 1_500, measureMs: 2_000, isWhole: true },
   { window: 64, hot: 'dormitory', warmUpMs: 1_000, measureMs: 2_000, isWhole: true },
 ];
+/** The capacity is measured again, now that all code is compiled. The peers refuse nobody, and are left out. */
+const OVERLOAD: Phase[] = [
+  { window: 64, warmUpMs: 500, measureMs: 2_000 },
+  { window: 64, isOverload: true, warmUpMs: 3_000, measureMs: 5_000 },
+];
 const FAR: Phase[] = [WARM_UP, { window: 1, warmUpMs: 500, measureMs: 2_000 }];
 const RATE = { DBOS: { ratio: 2.2 }, Restate: { ratio: 1.5 } };
 const both = (ratio: number) => ({ DBOS: { ratio }, Restate: { ratio } });
@@ -53,23 +58,37 @@ const HEADLINES = [
 export const hotel: Benchmark = async ({ short, say }) => {
   const runs = short ? 1 : 5;
   const roundTrips: number[] = [];
-  const [[, busy, crowded, alone, steady, suite, dormitory], [, far]] = await withBed('hotel', async (bed) => {
-    const { folder: PROJECT } = withDormitory(await installProject(bed, { example: 'hotel' }));
-    const sides = {
-      [OURS]: side('hotel/tradewind.ts'),
-      DBOS: side('hotel/dbos.ts'),
-      Restate: side('hotel/restate.ts'),
-    };
-    const inTurns = (DATABASE: string, phases: Phase[], openLoad: (subject: MeasuredProgram) => Promise<BookingLoad>) =>
-      measureInTurns({ runs, sides, say, phases, openLoad, env: { PROJECT, DATABASE } });
-    const near = await inTurns('near', NEAR, async (subject) => guestsOf(subject));
-    say('  With the database 1 ms away:');
-    const behindProxy = await inTurns('far', FAR, async (subject) => {
-      roundTrips.push(await measureRoundTrip(subject.site?.databaseUrl ?? ''));
-      return guestsOf(subject);
-    });
-    return [near, behindProxy];
-  });
+  const [[, busy, crowded, alone, steady, suite, dormitory, warm, overloaded], [, far]] = await withBed(
+    'hotel',
+    async (bed) => {
+      const { folder: PROJECT } = withDormitory(await installProject(bed, { example: 'hotel' }));
+      const sidesOf = (phases: Phase[]) => ({
+        [OURS]: side('hotel/tradewind.ts'),
+        DBOS: { ...side('hotel/dbos.ts'), phases },
+        Restate: { ...side('hotel/restate.ts'), phases },
+      });
+      const inTurns = (
+        DATABASE: string,
+        phases: Phase[],
+        openLoad: (subject: MeasuredProgram) => Promise<BookingLoad>,
+      ) =>
+        measureInTurns({
+          runs,
+          sides: sidesOf(phases.filter((each) => !OVERLOAD.includes(each))),
+          say,
+          phases,
+          openLoad,
+          env: { PROJECT, DATABASE },
+        });
+      const near = await inTurns('near', [...NEAR, ...OVERLOAD], async (subject) => guestsOf(subject));
+      say('  With the database 1 ms away:');
+      const behindProxy = await inTurns('far', FAR, async (subject) => {
+        roundTrips.push(await measureRoundTrip(subject.site?.databaseUrl ?? ''));
+        return guestsOf(subject);
+      });
+      return [near, behindProxy];
+    },
+  );
   const show = (results: PhaseResults | undefined, load: string, shown: Shown) => rows(results, load, shown, 'booking');
   return {
     title: 'The hotel from the package',
@@ -100,7 +119,14 @@ export const hotel: Benchmark = async ({ short, say }) => {
         grown: {},
       }),
       ...show(crowded, '500 in flight', { rate: RATE, cpu: {} }),
-      rateKept(busy, crowded),
+      rateKept('500 in flight: share of the rate at 64', crowded, [busy], 0.95),
+      rateKept('twice the capacity: share of the best rate', overloaded, [busy, crowded, warm], 0.9),
+      row({
+        what: 'twice the capacity: placed → settled, p50',
+        unit: 'ms',
+        better: 'lower',
+        ours: overloaded?.get(OURS)?.map(({ latency }) => latency.p50) ?? [],
+      }),
       ...show(suite, '64 in flight, one room', { rate: both(1.2), p99: {}, cpu: {} }),
       ...show(dormitory, '64 in flight, one dormitory', { rate: both(1.2), p99: {}, cpu: {} }),
     ],
@@ -117,17 +143,16 @@ function withDormitory(project: Project): Project {
   return project;
 }
 
-/** Divides our rate at 500 in flight by that at 64, turn by turn. */
-function rateKept(busy: PhaseResults | undefined, crowded: PhaseResults | undefined): BenchmarkRow {
+/** Divides our rate in a phase by the best of other phases, turn by turn. */
+function rateKept(
+  what: string,
+  phase: PhaseResults | undefined,
+  others: (typeof phase)[],
+  atLeast: number,
+): BenchmarkRow {
   const rates = (results: PhaseResults | undefined) => results?.get(OURS)?.map(({ perSecond }) => perSecond) ?? [];
-  const ours = rates(crowded).map((rate, turn) => rate / (rates(busy)[turn] ?? NaN));
-  return row({
-    what: '500 in flight: share of the rate at 64',
-    unit: '×',
-    better: 'higher',
-    ours,
-    goal: { atLeast: 0.95 },
-  });
+  const ours = rates(phase).map((rate, turn) => rate / Math.max(...others.map((each) => rates(each)[turn] ?? NaN)));
+  return row({ what, unit: '×', better: 'higher', ours, goal: { atLeast } });
 }
 
 const method = [
@@ -139,7 +164,8 @@ const method = [
     'in front of them; here each deploys the workflow under its own name, so Restate does not pay for that hop.',
   'PostgreSQL is reached by a Unix socket. For “1 ms away”, a proxy on loopback holds the data in both directions, and one row shows the round trip that it gave. ' +
     'Restate’s server and its log stay near. With “one room”, all guests ask for the same room, and exactly one must get it. ' +
-    'Our room stores an event for each refusal, while the peers only read its row. The “dormitory” takes every guest, so each booking changes it on all sides.',
+    'Our room stores an event for each refusal, while the peers only read its row. The “dormitory” takes every guest, so each booking changes it on all sides. ' +
+    'At “twice the capacity”, guests come for 8 s at twice the best rate of that turn, and one who is refused leaves. The last 5 s count.',
   'CPU and memory are those of a side’s two processes and its servers, without the proxy and the guests. Statements are counted by pg_stat_statements, background work included. ' +
     '`begin`, `commit` and our preface `select set_config` are left out. “Kept” is the growth of the tables and indexes whose rows stay, so it leaves out queues, timers and receipts. ' +
     'Statements, commits, rows, WAL and disk are PostgreSQL’s, so they leave out Restate’s own log and state.',

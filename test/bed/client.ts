@@ -24,6 +24,7 @@ export interface RequestOptions {
   /** These take the place of the client's own. */
   token?: string;
   origin?: string;
+  retryForMs?: number;
   signal?: AbortSignal;
 }
 
@@ -59,7 +60,7 @@ export class Client {
 
   /** Sends a GET, or a POST if there is a body. `null` stands for a POST without one. This never rejects. */
   async send<Body>(path: string, body?: object | null, options: RequestOptions = {}): Promise<Answer<Body>> {
-    const { retryForMs, retryOn, pauseMs } = this.options;
+    const { retryForMs, retryOn, pauseMs } = { ...this.options, ...options };
     const keyed = { ...options, key: options.key ?? randomUUID() };
     this.requests += 1;
     for (const end = performance.now() + retryForMs; ; await sleep(pauseMs)) {

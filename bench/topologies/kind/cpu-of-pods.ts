@@ -1,3 +1,4 @@
+import { cpus } from 'node:os';
 import { docker } from '@tradewind/compose/servers/docker.ts';
 import { kubectlJson, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import type { Pod } from '../../../e2e/kind/harness/pods.ts';
@@ -29,6 +30,13 @@ export async function startCpuMeter(cluster: Cluster): Promise<() => Promise<Map
     }
     return millicores;
   };
+}
+
+/** Begins to measure this machine. @returns a function that gives how busy its processors were since then, in percent */
+export function startMachineMeter(): () => number {
+  const idleMs = () => cpus().reduce((sum, { times }) => sum + times.idle, 0) / cpus().length;
+  const [start, idleBefore] = [performance.now(), idleMs()];
+  return () => 100 * (1 - (idleMs() - idleBefore) / (performance.now() - start));
 }
 
 /** Sums the CPU time of each pod's processes and of their children that have ended, by the pod's uid. */

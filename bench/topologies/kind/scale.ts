@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import type { Benchmark } from '../../benchmark.ts';
@@ -5,7 +6,7 @@ import { prepareLoad, type ClosedLoopLoad } from '../../embedded/closed-loop-loa
 import { figure, listed } from '../../pages/figures.ts';
 import { row, type BenchmarkRow } from '../../result.ts';
 import { median, valuesOf } from '../../statistics.ts';
-import { startCpuMeter } from './cpu-of-pods.ts';
+import { startCpuMeter, startMachineMeter } from './cpu-of-pods.ts';
 import { CHECKOUT } from './images.ts';
 import { ledgerRow, withInstallation, type Installation, type Shop } from './installation.ts';
 import { MONOLITH, MONOLITH_MILLICORES, startMonolith } from './monolith.ts';
@@ -47,10 +48,14 @@ interface Turn {
   /** The CPU of the pods that serve orders, in millicores, and the part of it that the limited service used. */
   millicores: number;
   limitedMillicores: number;
+  /** How busy all processors of the machine were, in percent. */
+  machine: number;
 }
 
 interface Size {
   pods: number;
+  /** The CPU of the limited service without any load. */
+  idleMillicores: number;
   services: Turn[];
   monolith: Turn[];
 }
@@ -89,10 +94,11 @@ async function measure(installation: Installation, limit: number, timing: typeof
     const window = pods * IN_FLIGHT_PER_POD;
     const turns = await takeTurns(cluster, ours, { ...timing.services, window });
     say(`${podsLabel(pods)}: ${describe(turns)}; ${SERVICE} used ${figure(median(turns, 'limitedMillicores'))}m`);
+    const idleMillicores = await measureIdle(cluster, timing.services);
     await monolith.workload.limitCpu(Math.max(MONOLITH_MILLICORES, 10 * Math.round(median(turns, 'millicores') / 10)));
     const beside = await takeTurns(monolith.cluster, theirs, { ...timing.monolith, window });
     say(`the monolith: ${describe(beside)}`);
-    sizes.unshift({ pods, services: turns, monolith: beside });
+    sizes.unshift({ pods, idleMillicores, services: turns, monolith: beside });
   }
   say('checking the ledgers');
   const placed = ({ settled }: ClosedLoopLoad) =>
@@ -121,18 +127,26 @@ async function takeTurns(
   const taken: Turn[] = [];
   while (taken.length < turns) {
     const readCpu = await underLoad(load, window, startCpuMeter(cluster));
-    const [settledBefore, start] = [load.settled, performance.now()];
+    const [settledBefore, start, readMachine] = [load.settled, performance.now(), startMachineMeter()];
     await load.runFor(turnMs, { window });
     const perSecond = (1_000 * (load.settled - settledBefore)) / (performance.now() - start);
     const used = await underLoad(load, window, readCpu());
     taken.push({
       perSecond,
+      machine: readMachine(),
       millicores: [...used].reduce((sum, [name, each]) => (BYSTANDERS.includes(name) ? sum : sum + each), 0),
       limitedMillicores: used.get(SERVICE) ?? 0,
     });
   }
   await load.drain(DRAIN_WITHIN_MS);
   return taken;
+}
+
+async function measureIdle(cluster: Cluster, { leadMs }: Timing): Promise<number> {
+  await sleep(leadMs / 2);
+  const readCpu = await startCpuMeter(cluster);
+  await sleep(leadMs);
+  return (await readCpu()).get(SERVICE) ?? 0;
 }
 
 /** Keeps the load going until some work has ended. */
@@ -222,10 +236,24 @@ function rowsOf(sizes: Size[], limit: number): BenchmarkRow[] {
       better: 'higher',
       ours: valuesOf(services, field).map((each) => (100 * each) / (pods * ofOnePod)),
     });
+  const cost = (what: string, unit: string, of: (size: Size) => number[]) =>
+    sizes.map((size) => row({ what: `${what}, ${podsLabel(size.pods)}`, unit, better: 'lower', ours: of(size) }));
   return [
     ...beside('Orders settled', 'a second', 'perSecond'),
+    row({
+      what: `Rate of ${podsLabel(MOST_PODS)} ÷ that of one`,
+      unit: '×',
+      better: 'higher',
+      ours: valuesOf(sizes.at(-1)?.services ?? [], 'perSecond').map((rate) => rate / single),
+      goal: { atLeast: 3 },
+    }),
     ...sizes.slice(1).map((size) => share('Efficiency', size, 'perSecond', single)),
     ...sizes.map((size) => share(`CPU that ${SERVICE} uses of its limit`, size, 'limitedMillicores', limit)),
+    ...cost(`CPU of ${SERVICE} when idle`, 'millicores', ({ idleMillicores }) => [idleMillicores]),
+    ...cost(`CPU of ${SERVICE} for an order, beyond idle`, 'ms', ({ services, idleMillicores }) =>
+      services.map(({ limitedMillicores, perSecond }) => (limitedMillicores - idleMillicores) / perSecond),
+    ),
+    ...cost('The machine is busy', '%', ({ services }) => valuesOf(services, 'machine')),
     ...beside('CPU of all pods', 'millicores', 'millicores', {
       noRatio: "The rows of CPU have none, since the monolith's CPU is limited to what the services used.",
     }),
