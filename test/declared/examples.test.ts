@@ -2,7 +2,7 @@ import path from 'node:path';
 import { expect, test } from '@jest/globals';
 import { createProgress } from '@tradewind/client/progress.ts';
 import { loadSystem } from '@tradewind/declaration/system/load.ts';
-import { restoresScenario } from '@tradewind/simulation/run-simulation.ts';
+import { platformScenario, restoresScenario } from '@tradewind/simulation/run-simulation.ts';
 import { toSimulated } from '@tradewind/simulation/simulated-system.ts';
 import { withWorkload } from '@tradewind/simulation/system/load.ts';
 import { listOutages } from '@tradewind/simulation/system/outages.ts';
@@ -42,6 +42,12 @@ test('a recovery owns up to the events that a restore loses right after a refill
   expect({ breaches, faults }).toMatchObject({ breaches: [], faults: { 'log-lost': 1, 'database-restored': 1 } });
   expect(counts['events lost']).toBeGreaterThan(0);
 });
+
+test('pods tell relays and waiting guests without a poll, and such a seed can be replayed', async () => {
+  const rush = platformScenario(await withWorkload(await loadSystem(path.join(ROOT, 'test/declared/rush/system.ts'))));
+  const { hash } = await rush.run(rush.createPlan(1));
+  expect(await rush.run(rush.createPlan(1))).toMatchObject({ breaches: [], hash });
+}, 120_000);
 
 test('steps that a simulated operator skips or answers have their effects once, in some seeds', async () => {
   const { lines } = await runCommand({

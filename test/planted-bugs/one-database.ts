@@ -10,9 +10,10 @@ const planted =
   });
 const [inShop, inFerry] = [planted(), planted('test/declared/ferry/system.ts')];
 const inHotel = planted('examples/hotel/system.ts');
+const inRush = planted('test/declared/rush/system.ts');
 const sharing = 'declaration/runtime/shared-commits/shared-commits.ts';
 
-/** Planted bugs in claims, shared commits, kept commands and batches. */
+/** Planted bugs in claims, shared commits, kept commands, batches and the signals between pods. */
 export const oneDatabaseBugs: Mutant[] = [
   inShop(
     'claim-without-a-lease',
@@ -78,5 +79,26 @@ export const oneDatabaseBugs: Mutant[] = [
     'engine/commands/batch.ts',
     'latest = execution.after ?? execution.before;',
     'latest = execution.after ? { ...execution.after, state: execution.before.state } : execution.before;',
+  ),
+  inRush(
+    'pods-hint-not-heard',
+    'the gateway notes which replica has hinted, and wakes nobody',
+    'gateway/http/replica-hints.ts',
+    'this.#origins.set(channel, origin); this.wake(channel);',
+    'this.#origins.set(channel, origin);',
+  ),
+  inRush(
+    'pods-busy-relay-looks-once',
+    'a relay tells the other pods to keep quiet, and then looks only once',
+    'event-store/relay/notices.ts',
+    'if (this.#clock.elapsed() < lane.looksUntil)',
+    'if (this.#clock.elapsed() < lane.quietUntil)',
+  ),
+  inRush(
+    'pods-backlog-taken-for-read',
+    "a saga takes the log's end for its own position, and sends commands again whose answers are unread",
+    'sagas/runtime/backlog.ts',
+    '[partitionName(each), each.committed]',
+    '[partitionName(each), each.next]',
   ),
 ];

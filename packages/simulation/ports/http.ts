@@ -52,7 +52,7 @@ export function servicesHttp(simulation: Simulation, process: SimulatedProcess):
 }
 
 /** Creates the HTTP client that sends each request to the replica that it names, subject to faults. */
-function faultyHttp(simulation: Simulation, process: SimulatedProcess): HttpClient {
+export function faultyHttp(simulation: Simulation, process: SimulatedProcess): HttpClient {
   const callPort = createPortCaller(process);
   return {
     send: (request) =>

@@ -2,19 +2,21 @@ import { signCallers, verifyCallers } from '@tradewind/chassis/http/caller-proof
 import { createServiceHandler } from '@tradewind/chassis/http/handler.ts';
 import type { Handler } from '@tradewind/chassis/http/raw.ts';
 import type { Service, ServiceRuntime } from '@tradewind/chassis/service.ts';
+import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import { accessOf, hasParkingLot, takesOwnSteps } from '@tradewind/declaration/access.ts';
 import type { ServicePorts } from '@tradewind/declaration/runtime/service-ports.ts';
 import { SharedCommits } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { createService } from '@tradewind/engine/create-service.ts';
 import { memoryEventStore } from '@tradewind/event-store/memory/store.ts';
+import { ReplicaHints } from '@tradewind/gateway/http/replica-hints.ts';
 import { gateway } from '@tradewind/gateway/service.ts';
 import { memoryParkingLot } from '@tradewind/log/parking/memory/lot.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import type { MemoryTasks } from '@tradewind/tasks/memory/tasks.ts';
 import { Registry } from 'prom-client';
 import { databaseOf } from '../plan/targets.ts';
-import { servicesHttp } from '../ports/http.ts';
+import { faultyHttp, servicesHttp } from '../ports/http.ts';
 import { faultyLog } from '../ports/log.ts';
 import { ownAdapters } from '../ports/own-ports.ts';
 import { faultyParkingLot } from '../ports/parking-lot.ts';
@@ -45,12 +47,15 @@ export function composeProcess(simulation: Simulation, process: SimulatedProcess
   const http = signCallers(servicesHttp(simulation, process), SECRET);
   const declared = simulation.declarationOf(name, version);
   if (!declared) {
-    const service = gateway(simulation.systemOf(version).manifest, { http, tokens: plainTextTokens(process) }, runtime);
+    const ports = { http, tokens: plainTextTokens(process), wakeup: hintsOf(simulation, process) };
+    const service = gateway(simulation.systemOf(version).manifest, ports, runtime);
     return { service, handler: service.handler, connection };
   }
   const access = accessOf(declared);
+  const outlet = simulation.pods?.add(process, name);
   const ports: ServicePorts = {
     ...storagePorts(simulation, process, declared, runtime),
+    ...(outlet && { wakeup: outlet }),
     tasks: access.tasks && tasks,
     sharedCommits: sharedCommitsOf(simulation, process, declared),
     http: access.calls.length > 0 ? http : undefined,
@@ -61,8 +66,16 @@ export function composeProcess(simulation: Simulation, process: SimulatedProcess
     runtime,
     simulation.settingsOf(name, version),
   );
-  const handler = verifyCallers(createServiceHandler(service, runtime), { secret: SECRET }, runtime);
+  const served = outlet ? { ...service, routes: [...service.routes, outlet.route] } : service;
+  const handler = verifyCallers(createServiceHandler(served, runtime), { secret: SECRET }, runtime);
   return { service, handler, connection };
+}
+
+function hintsOf(simulation: Simulation, process: SimulatedProcess): ReplicaHints | undefined {
+  if (!simulation.pods) return undefined;
+  const replicasOf = (service: string) => simulation.replicasOf(service).map(({ name }) => name);
+  const http = signCallers(faultyHttp(simulation, process), SECRET);
+  return new ReplicaHints({ http, replicasOf, clock: process.clock });
 }
 
 function sharedCommitsOf({ oneDatabase, stories }: Simulation, process: SimulatedProcess, declared: DeclaredService) {
@@ -83,7 +96,7 @@ export function storagePorts(
     ...databasePorts(simulation, process, declared),
     keys: declared.personal && simulation.durable.keys,
     restorable: simulation.plan.restorable === true,
-    log: accessOf(declared).log && faultyLog(simulation, process, declared.name),
+    log: accessOf(declared).log && simulation.aroundLog(faultyLog(simulation, process, declared.name)),
     adapters: ownAdapters(simulation, process, declared, runtime),
   };
 }
@@ -98,8 +111,9 @@ function databasePorts(
   const wakeup = simulation.wakeups.forProcess(process);
   const kept = simulation.durable.of(name);
   const enqueue = enqueueInCommit(simulation, process);
-  const store =
-    needs.store && memoryEventStore({ topic: topicOf(name), name, clock, wakeup, enqueue, durable: kept.store });
+  const open = (told: Wakeup) =>
+    memoryEventStore({ topic: topicOf(name), name, clock, wakeup: told, enqueue, durable: kept.store });
+  const store = needs.store && (simulation.pods?.openStore(process, open) ?? open(wakeup));
   const lot = hasParkingLot(declared) && memoryParkingLot({ clock, durable: kept.lot });
   return {
     wakeup,

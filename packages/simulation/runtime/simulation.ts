@@ -9,6 +9,7 @@ import type { System } from '@tradewind/declaration/system.ts';
 import type { Manifest, PublicRoute } from '@tradewind/engine/manifest.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import type { Task } from '@tradewind/tasks/port.ts';
+import type { Log } from '@tradewind/log/port.ts';
 import type { Breach } from '../checks/breach.ts';
 import { LimitWatch } from '../checks/limits.ts';
 import { ActiveFaults } from '../faults/active-faults.ts';
@@ -21,6 +22,7 @@ import { createClock } from '../time/process-clock.ts';
 import { Scheduler } from '../time/scheduler.ts';
 import type { DriverOptions, DriverRun } from './driver-run.ts';
 import { OneDatabase } from './one-database.ts';
+import { PodSignals } from './pod-signals.ts';
 import { SIMULATION_EPOCH_MS, type SimulatedProcess } from './process.ts';
 import { Replica } from './replica.ts';
 import { SimulatedSchedules } from './schedules.ts';
@@ -66,6 +68,7 @@ export class Simulation {
   readonly logger: Logger;
   readonly replicas: Replica[];
   readonly oneDatabase: OneDatabase | undefined;
+  readonly pods: PodSignals | undefined;
   /** Set if the run is traced. */
   readonly stories: SharedStories | undefined;
   /** The methods of user-defined ports that are not `async`, and were seen to return a promise. */
@@ -74,6 +77,8 @@ export class Simulation {
   readonly readers = new Map<string, Set<Version>>();
   /** Wraps each service's store, beneath the faults. */
   aroundStore: <Store extends EventStore>(store: Store, service: string) => Store = (store) => store;
+  /** Wraps each process's log, above the faults. */
+  aroundLog: (log: Log) => Log = (log) => log;
   /** The driver's run. It is set before the first process starts. */
   driven: DriverRun | undefined;
   /** Sends the webhooks of simulated ports. It is set before the first process starts. */
@@ -96,6 +101,7 @@ export class Simulation {
       .flatMap(([service, length]) => Array.from({ length }, (_, index) => ({ service, index })))
       .map((id, index) => new Replica(id, index, plan.release && 'old'));
     this.oneDatabase = plan.oneDatabase && !plan.release ? new OneDatabase(this.replicas) : undefined;
+    this.pods = system.driver.signalsAsPods && !this.oneDatabase ? new PodSignals() : undefined;
     this.stories = traced ? new SharedStories() : undefined;
   }
 

@@ -3237,6 +3237,22 @@ declare module 'tradewind/event-store/retry-on-conflict.ts' {
   }, work: (fresh: boolean) => Promise<T>): Promise<T | 'already-handled'>;
 }
 
+declare module 'tradewind/internal/chassis/hints/outlet.ts' {
+  import { z } from 'zod';
+  import type { Clock } from 'tradewind/chassis/clock.ts';
+  import type { Wakeup } from 'tradewind/chassis/wakeup.ts';
+  /** The `Wakeup` of a service in a process of its own. It streams the keyed hints of a family to each gateway that asks for them. */
+  export class HintOutlet implements Wakeup {
+    #private;
+    readonly listen: Wakeup['listen'];
+    readonly route: import("tradewind/chassis/http/route.ts").Route<z.ZodType<unknown, unknown, z.core.$ZodTypeInternals<unknown, unknown>>, z.ZodType<unknown, unknown, z.core.$ZodTypeInternals<unknown, unknown>>, z.ZodType<unknown, unknown, z.core.$ZodTypeInternals<unknown, unknown>>>;
+    constructor(local: Wakeup, clock: Clock);
+    wake(channel: string): void;
+    /** Ends all streams, so that the server can close. */
+    close(): void;
+  }
+}
+
 declare module 'tradewind/internal/chassis/http/keys-kept.ts' {
   /** How long the response to a request is kept under its key, unless a setting says otherwise. */
   export const DEFAULT_KEYS_KEPT = "24h";
@@ -7062,6 +7078,21 @@ declare module 'tradewind/internal/simulation/runtime/one-database.ts' {
     /** Lists the replicas in the same process as this one, itself included. */
     togetherWith(machine: SimulatedProcess['machine']): Replica[];
     sharedCommitsOf(process: SimulatedProcess, create: () => SharedCommits): SharedCommits;
+  }
+}
+
+declare module 'tradewind/internal/simulation/runtime/pod-signals.ts' {
+  import { HintOutlet } from 'tradewind/internal/chassis/hints/outlet.ts';
+  import { type Wakeup } from 'tradewind/chassis/wakeup.ts';
+  import { type Outbox } from 'tradewind/event-store/outbox.ts';
+  import type { SimulatedProcess } from 'tradewind/simulation/runtime/process.ts';
+  /** Connects processes as pods are: a wakeup stays in its process, but for the notices to a relay and the hints to a gateway. */
+  export class PodSignals {
+    #private;
+    /** Makes a process a pod until it ends. @returns its `Wakeup` */
+    add(process: SimulatedProcess, service: string): HintOutlet;
+    /** Opens a store that exchanges notices, as one on PostgreSQL does. @returns undefined if the process is no pod */
+    openStore<Store extends Outbox>(process: SimulatedProcess, open: (wakeup: Wakeup) => Store): Store | undefined;
   }
 }
 
@@ -12258,6 +12289,8 @@ declare module 'tradewind/simulation/runtime/driver-run.ts' {
     readonly settings?: Record<string, string> | undefined;
     /** The time at which each run begins, in epoch milliseconds. */
     readonly beginsAt?: number | undefined;
+    /** Plays the notices and the streams of hints of pods. Otherwise a wakeup reaches all services, and the gateway polls. */
+    readonly signalsAsPods?: boolean | undefined;
     /** Names of invariants whose breaches are not reported. */
     readonly ignore?: readonly string[] | undefined;
   }
@@ -12427,6 +12460,7 @@ declare module 'tradewind/simulation/runtime/simulation.ts' {
   import type { System } from 'tradewind/declaration/system.ts';
   import type { Manifest, PublicRoute } from 'tradewind/internal/engine/manifest.ts';
   import type { EventStore } from 'tradewind/event-store/port.ts';
+  import type { Log } from 'tradewind/log/port.ts';
   import type { Breach } from 'tradewind/simulation/checks/breach.ts';
   import { LimitWatch } from 'tradewind/internal/simulation/checks/limits.ts';
   import { ActiveFaults } from 'tradewind/simulation/faults/active-faults.ts';
@@ -12438,6 +12472,7 @@ declare module 'tradewind/simulation/runtime/simulation.ts' {
   import { Scheduler } from 'tradewind/simulation/time/scheduler.ts';
   import type { DriverOptions, DriverRun } from 'tradewind/simulation/runtime/driver-run.ts';
   import { OneDatabase } from 'tradewind/internal/simulation/runtime/one-database.ts';
+  import { PodSignals } from 'tradewind/internal/simulation/runtime/pod-signals.ts';
   import { type SimulatedProcess } from 'tradewind/simulation/runtime/process.ts';
   import { Replica } from 'tradewind/simulation/runtime/replica.ts';
   import { SimulatedSchedules } from 'tradewind/internal/simulation/runtime/schedules.ts';
@@ -12478,6 +12513,7 @@ declare module 'tradewind/simulation/runtime/simulation.ts' {
     readonly logger: Logger;
     readonly replicas: Replica[];
     readonly oneDatabase: OneDatabase | undefined;
+    readonly pods: PodSignals | undefined;
     /** Set if the run is traced. */
     readonly stories: SharedStories | undefined;
     /** The methods of user-defined ports that are not `async`, and were seen to return a promise. */
@@ -12486,6 +12522,8 @@ declare module 'tradewind/simulation/runtime/simulation.ts' {
     readonly readers: Map<string, Set<Version>>;
     /** Wraps each service's store, beneath the faults. */
     aroundStore: <Store extends EventStore>(store: Store, service: string) => Store;
+    /** Wraps each process's log, above the faults. */
+    aroundLog: (log: Log) => Log;
     /** The driver's run. It is set before the first process starts. */
     driven: DriverRun | undefined;
     /** Sends the webhooks of simulated ports. It is set before the first process starts. */
