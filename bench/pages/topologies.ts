@@ -33,8 +33,8 @@ a single database transaction could do without them, and was not measured.`;
 
 const CHOICE = `## When to choose which
 
-Begin with the monolith, and change when one of the lower rows applies. The declaration and the code stay the same. The stored
-data does not move by itself, so decide before you have data that you must keep, or plan its move.
+Begin with the monolith, and change when one of the lower rows applies. The declaration and the code stay the same. One command
+[moves the data](/docs/operate/move.md) of \`serve\` to services.
 
 | if | choose | since |
 |---|---|---|

@@ -113,7 +113,9 @@ async function measure(installation: Installation, limit: number, timing: typeof
 async function warmUp({ run, signal }: Installation, { client }: Shop, { warmUpMs }: Timing): Promise<ClosedLoopLoad> {
   signal.throwIfAborted();
   const load = await prepareLoad({ client, run, seed: 1, products: 100, customers: 50 });
-  await load.runFor(warmUpMs, { window: MOST_PODS * IN_FLIGHT_PER_POD });
+  // The full load on pods that have compiled nothing makes a small machine miss its probes.
+  for (const share of [0.1, 0.25, 1])
+    await load.runFor(warmUpMs / 3, { window: Math.ceil(share * MOST_PODS * IN_FLIGHT_PER_POD) });
   await load.drain(DRAIN_WITHIN_MS);
   return load;
 }
