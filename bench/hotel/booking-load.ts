@@ -31,6 +31,7 @@ export class BookingLoad implements Load {
   #sent = 0;
   #bestRate = 0;
   #isOverloaded = false;
+  #unanswered = 0;
   /** The guests who asked for the suite, and those who got it. */
   readonly #hot = { asked: 0, confirmed: 0 };
   #onSettled: () => void = () => undefined;
@@ -99,6 +100,8 @@ export class BookingLoad implements Load {
   async close(): Promise<void> {
     if (this.#lateRooms > 0)
       process.stderr.write(`  ${this.#lateRooms} guests had to add their room, and were slower.\n`);
+    if (this.#unanswered > 0)
+      process.stderr.write(`  Under overload, ${this.#unanswered} guests got neither an outcome nor a refusal.\n`);
     await this.#client.close();
   }
 
@@ -168,6 +171,10 @@ export class BookingLoad implements Load {
     const options = { origin, key, headers: { prefer: 'wait=30' }, ...(isOnce && { retryForMs: 0 }) };
     const answer = await this.#client.send<{ outcome?: string }>(path, body, options);
     if (isOnce && [429, 503].includes(answer.status)) return { outcome: REFUSED };
+    if (isOnce && [0, 202, 504].includes(answer.status)) {
+      this.#unanswered += 1;
+      return { outcome: REFUSED };
+    }
     if (!answer.ok) throw new Error(describeFailures([answer]));
     return answer.body;
   }

@@ -121,6 +121,7 @@ export const hotel: Benchmark = async ({ short, say }) => {
       ...show(crowded, '500 in flight', { rate: RATE, cpu: {} }),
       rateKept('500 in flight: share of the rate at 64', crowded, [busy], 0.95),
       rateKept('twice the capacity: share of the best rate', overloaded, [busy, crowded, warm], 0.9),
+      rateKept('twice the capacity: share of the rate at 64 just before', overloaded, [warm]),
       row({
         what: 'twice the capacity: placed → settled, p50',
         unit: 'ms',
@@ -148,11 +149,11 @@ function rateKept(
   what: string,
   phase: PhaseResults | undefined,
   others: (typeof phase)[],
-  atLeast: number,
+  atLeast?: number,
 ): BenchmarkRow {
   const rates = (results: PhaseResults | undefined) => results?.get(OURS)?.map(({ perSecond }) => perSecond) ?? [];
   const ours = rates(phase).map((rate, turn) => rate / Math.max(...others.map((each) => rates(each)[turn] ?? NaN)));
-  return row({ what, unit: '×', better: 'higher', ours, goal: { atLeast } });
+  return row({ what, unit: '×', better: 'higher', ours, ...(atLeast && { goal: { atLeast } }) });
 }
 
 const method = [
@@ -172,4 +173,4 @@ const method = [
 ].join('\n\n');
 
 const limits =
-  'A booking alone waits for two commits in a row. They write 8 events, 2 receipts, a claim, a timer and the stored answer, and its view adds about 10 rows. No function takes much of Node’s time. At 10 a second nothing is batched: each booking also pays for two commits of the view, for the hints and fetches between the processes, and for the polls of two processes that never rest. The peers keep neither events nor a view. Under load, the appends of a store take turns, so a slow flush holds all of them up.';
+  'A booking alone waits for two commits in a row. They write 8 events, 2 receipts, a claim, a timer and the stored answer, and its view adds about 10 rows. No function takes much of Node’s time. At 10 a second nothing is batched: each booking also pays for two commits of the view, for the hints and fetches between the processes, and for the polls of two processes that never rest. The peers keep neither events nor a view. Under load, the appends of a store take turns, so a slow flush holds all of them up. At twice the capacity, the same two cores also make the guests’ new connections and the refusals.';

@@ -67,6 +67,12 @@ export const listenErrors = errorCatalogue('listen', {
 /** The idle timeout of connections. It exceeds the 60 s that many proxies use, so that the proxy closes first. */
 export const KEEP_ALIVE_TIMEOUT_MS = 65_000;
 
+/**
+ * How many new connections the kernel holds. Node accepts one in each turn of its loop, so a crowd at a busy process overflows
+ * the default of 511, and gets timeouts in the place of a 503.
+ */
+const BACKLOG = 4_096;
+
 const SERVER_OPTIONS = {
   requestTimeout: 30_000,
   // By default Node keeps the first `authorization` or `content-type` and drops others. Joined, they are refused as
@@ -146,7 +152,7 @@ function toUrl(host: string, port: number): string {
 function bindServer(server: Server, port: number, host: string): Promise<void> {
   return new Promise((resolve, reject) => {
     server.once('error', (cause) => reject(toListenError(cause, `${host}:${port}`)));
-    server.listen(port, toBindHost(host), resolve);
+    server.listen(port, toBindHost(host), BACKLOG, resolve);
   });
 }
 
