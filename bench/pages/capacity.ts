@@ -9,6 +9,7 @@ const SERVER_CORES = 32;
 const SERVERS: Record<string, string> = { postgres: 'PostgreSQL', kafka: 'Kafka', rabbitmq: 'RabbitMQ' };
 /** The services whose pods share the partitions of topics. */
 const LOG_READERS = ['orders', 'order-history'];
+const SCALING_ROW = 'Rate of 4 pods ÷ that of one';
 const RELAY_ROW = 'a backlog of 200,000 drained, kafkajs';
 
 /** The median of one of the inputs of `topologies/cost`, which are all per order. */
@@ -51,7 +52,8 @@ export function calculatedCapacity(results: BenchmarkResult[]): string | undefin
     `topology](/bench/reports/monolith-or-services.md#services-cost-more) (${cost.at.slice(0, 10)} · ${cost.machine}). A pod of Node is counted as`,
     `one core, and every core as ${100 * UTILISATION} % busy. The cost of an order is taken as constant. Larger batches would lower it; replicas of the`,
     'brokers, more partitions, a real network and [more pods of a service](/bench/reports/monolith-or-services.md#parts-scale-alone) would raise it.',
-    'So each limit below assumes that four pods carry four times as much as one, which pods on two shared cores did not.',
+    'So each limit below assumes that four pods carry four times as much as one.',
+    ...describeScaling(results),
     'Read the result as an order of magnitude.',
     '',
     tableRow([
@@ -80,6 +82,13 @@ export function calculatedCapacity(results: BenchmarkResult[]): string | undefin
     'PostgreSQL and the lock on a product that all orders want are not calculated, and may come earlier.',
     '',
   ].join('\n');
+}
+
+function describeScaling(results: BenchmarkResult[]): string[] {
+  return results
+    .flatMap(({ rows }) => rows)
+    .filter(({ what }) => what === SCALING_ROW)
+    .map(({ ours }) => `On two shared cores, they carried ${figure(ours.min)} to ${figure(ours.max)} times as much.`);
 }
 
 /** Returns the limits that more pods do not lift, the lowest first. @param relayed events a second of one relay */

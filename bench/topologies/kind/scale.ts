@@ -210,8 +210,8 @@ function report(
     ],
     limits:
       `The limit is what makes ${SERVICE} the bottleneck, so the rates say nothing about what a cluster carries. ` +
-      `In a trace of the database, four pods sent 7 statements an order, and one pod 2.6. Answers are partitioned by their senders’ keys, so those of a saga reach different pods, which load it again ` +
-      `(1.3 statements) and share fewer commits (1.8 against 0.9). Pods that do not lead the relay notify the one that does (1.3). ` +
+      `Answers are partitioned by their senders’ keys, so those of a saga reach different pods, which load it again and share fewer commits: ` +
+      `[the hotel as services](/bench/reports/orders.md#the-hotel-as-services) has the counts. Idle work takes about a quarter of so small a limit. The spans of one size differ by up to a factor of two, so the ratios are rough. ` +
       `The larger sizes are measured first, when less of the code is compiled. Kubernetes and the load, which comes through a ` +
       `port-forward, share the machine with the pods, so the monolith may not reach its limit. The services also send traces if the ` +
       `installation has them on, as that of \`make up\` does.`,
