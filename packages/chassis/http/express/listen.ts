@@ -72,6 +72,7 @@ export const KEEP_ALIVE_TIMEOUT_MS = 65_000;
  * the default of 511, and gets timeouts in the place of a 503.
  */
 const BACKLOG = 4_096;
+const ACCEPTS_AT_STOP_MS = 500;
 
 const SERVER_OPTIONS = {
   requestTimeout: 30_000,
@@ -130,8 +131,9 @@ export async function listen(handler: Handler, options: ListenOptions): Promise<
     drain() {
       draining = true;
     },
-    stop() {
+    async stop() {
       stopping = true;
+      if (draining) await acceptWaiting(server, clock);
       return closeServer(server, clock, graceMs);
     },
   };
@@ -166,6 +168,15 @@ export function toListenError(cause: NodeJS.ErrnoException, address: string): Co
   return code === 'EADDRINUSE'
     ? listenErrors.error('port-in-use', `another program listens on ${address}`, { cause })
     : listenErrors.error('port-refused', `cannot listen on ${address} (${code ?? message})`, { cause });
+}
+
+/** Accepts the connections that the kernel holds, since a close would reset them. While a server drains, each request needs a new one. */
+async function acceptWaiting(server: Server, clock: Clock): Promise<void> {
+  const end = clock.elapsed() + ACCEPTS_AT_STOP_MS;
+  let quietTurns = 0;
+  server.on('connection', () => (quietTurns = 0));
+  // The first turn may be the rest of this one, in which Node does not look for connections.
+  for (; quietTurns < 2 && clock.elapsed() < end; quietTurns += 1) await new Promise((resolve) => setImmediate(resolve));
 }
 
 /** Closes idle connections at once, the others after their response, and what is left after `graceMs`. */

@@ -1,3 +1,6 @@
+import { once } from 'node:events';
+import { connect } from 'node:net';
+import { text } from 'node:stream/consumers';
 import { expect, test } from '@jest/globals';
 import { systemClock } from '../../system/clock.ts';
 import type { Handler } from '../raw.ts';
@@ -29,6 +32,18 @@ test('stop finishes requests in flight, closes idle connections and refuses new 
   expect(await (await answer).text()).toBe('done');
   expect((await answer).headers.get('connection')).toBe('close');
   await stopped;
+});
+
+test('a stop after draining answers the connections that Node has not accepted yet', async () => {
+  const clock = { ...systemClock, elapsed: () => 0 };
+  const server = await listen(async () => ({ status: 200, headers: {}, body: '' }), { ...options, clock });
+  server.drain();
+  const sockets = Array.from({ length: 20 }, () => connect(server.port, '127.0.0.1'));
+  const answers = sockets.map((socket) => text(socket).then((all) => all.split('\r')[0], String));
+  for (const socket of sockets) socket.write('GET / HTTP/1.1\r\nhost: a\r\n\r\n');
+  await Promise.all(sockets.map((socket) => once(socket, 'connect')));
+  await server.stop();
+  expect(await Promise.all(answers)).toEqual(sockets.map(() => 'HTTP/1.1 200 OK'));
 });
 
 test('stop waits for the response of a mounted page, and not for its connection', async () => {
