@@ -176,7 +176,8 @@ async function acceptWaiting(server: Server, clock: Clock): Promise<void> {
   let quietTurns = 0;
   server.on('connection', () => (quietTurns = 0));
   // The first turn may be the rest of this one, in which Node does not look for connections.
-  for (; quietTurns < 2 && clock.elapsed() < end; quietTurns += 1) await new Promise((resolve) => setImmediate(resolve));
+  for (; quietTurns < 2 && clock.elapsed() < end; quietTurns += 1)
+    await new Promise((resolve) => setImmediate(resolve));
 }
 
 /** Closes idle connections at once, the others after their response, and what is left after `graceMs`. */
