@@ -179,10 +179,10 @@ export function assembleSystem(
   checkStrictTables(declaration, services);
   const byName = new Map(services.map((each) => [each.name, each]));
   const external = externalContracts(declaration, names);
-  for (const each of services) checkPartners(each, byName, external);
-  checkUpstreams(declaration, [...RESERVED, ...names, ...external.keys()]);
   checkInvariants(declaration, [...names, ...external.keys()]);
   checkRetention(declaration, services);
+  for (const each of services) checkPartners(each, byName, external);
+  checkUpstreams(declaration, [...RESERVED, ...names, ...external.keys()]);
   return { ...declaration, services: inStartOrder(byName) };
 }
 

@@ -42,7 +42,7 @@ export const retentionBugs: Mutant[] = [
   {
     ...bug(
       'expired-taken-for-lost',
-      'a recovery undoes an expired saga, as if it were lost',
+      'a recovery takes an expired saga for lost',
       'recovery/sagas/kind.ts',
       ['!expired.has(stream)', 'true'],
     ),

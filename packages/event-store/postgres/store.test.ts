@@ -39,6 +39,7 @@ eventStoreConformance('PostgreSQL', async () => ({
       'answers',
       'timers',
       'snapshots',
+      'tombstones',
       'levels',
       'relay_leases',
       'pinned_partitions',

@@ -17,6 +17,7 @@ const INVARIANTS: Record<string, string> = {
   'the-release-rolls-out': 'each replica starts with the version that it is given',
   'each-stream-stays-readable': 'the version that stays can read all that the other one has stored',
   'ended-sagas-expire': 'an ended saga goes after the retention, with its receipts',
+  'expired-is-not-lost': 'a recovery takes nothing that has expired for lost',
   'rows-expire': 'a row goes with the saga or aggregate that its view expires with',
   'open-streams-stay': 'retention touches no open saga or aggregate',
   'receipts-stay-with-their-saga': 'a receipt stays as long as its saga',

@@ -20,9 +20,11 @@ import type { Simulation } from '../runtime/simulation.ts';
 export class ExpiryChecks {
   readonly #simulation: Simulation;
   readonly #before;
+  readonly #recoveries: number;
 
   constructor(simulation: Simulation) {
     this.#simulation = simulation;
+    this.#recoveries = simulation.restores.reports.length;
     this.#before = simulation.system.services.map((declared) => {
       const { store } = simulation.durable.of(declared.name);
       const events = store.events.map(({ event }) => event);
@@ -53,6 +55,7 @@ export class ExpiryChecks {
       for (const name of levels.filter((each) => !store.levels.has(each) && this.#isReceiptInUse(each)))
         yield { invariant: 'receipts-stay-with-their-saga', subject: name, detail: 'it is gone, and its saga is not' };
     }
+    yield* this.#findFalseLosses();
     yield* this.#findMissingStreams();
     yield* this.#findOvertakenGroups();
   }
@@ -77,6 +80,13 @@ export class ExpiryChecks {
     const command = level.startsWith(prefix) ? parseCommandId(level.slice(prefix.length)) : undefined;
     const [service = '', saga] = command?.saga.split('.') ?? [];
     return command && this.#simulation.durable.of(service).store.streams.has(`${saga}-${command.id}`);
+  }
+
+  *#findFalseLosses(): Iterable<Breach> {
+    const { reports } = this.#simulation.restores;
+    const known = reports.slice(0, this.#recoveries).flatMap(({ losses }) => losses.map(({ subject }) => subject));
+    for (const { subject, detail } of reports.slice(this.#recoveries).flatMap(({ losses }) => losses))
+      if (!known.includes(subject)) yield { invariant: 'expired-is-not-lost', subject, detail };
   }
 
   *#findMissingStreams(): Iterable<Breach> {
