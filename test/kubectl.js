@@ -4,6 +4,7 @@
  * gets a pod, whose log and exit code are those that `play.json` there says; `breaks` cuts the log off after so many lines, once, and `rotated` of them are gone
  * then; one that `hangs` does not end. A Job whose last argument is a key of `codes` ends with that code. `otherJobs` are only listed.
  */
+import { spawn } from 'node:child_process';
 import { appendFileSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import path from 'node:path';
@@ -124,6 +125,9 @@ switch (verb) {
     break;
   case 'delete':
     rmSync(file(...words[0].split('/')), { force: true });
+    break;
+  case 'exec':
+    spawn(words[2], words.slice(3), { stdio: ['ignore', 'inherit', 'ignore'], timeout: 60_000 });
     break;
   case 'port-forward':
     portForward();

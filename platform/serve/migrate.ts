@@ -1,3 +1,4 @@
+import { openKeyStore } from '@tradewind/privacy/keys/open.ts';
 import { requireDatabaseUrl } from '@tradewind/running-system/brokers.ts';
 import type { Environment } from '@tradewind/running-system/local-config.ts';
 import { readOneDatabaseConfig } from '@tradewind/running-system/one-database/config.ts';
@@ -27,6 +28,9 @@ export async function migrateSystem(system: System, env: Environment, signal: Ab
   try {
     await migrateLog(urlOf('brokers'));
     await migrateTasks(urlOf('brokers'));
+    const { personalKeys } = database.reach;
+    const needsKeys = config.PERSONAL_KEYS_IN_DATABASE === 'true' && system.services.some(({ personal }) => personal);
+    if (personalKeys && needsKeys) await (await openKeyStore(personalKeys)).close();
     for (const each of system.services)
       await migrateService(each, (variable) => urlOf(accessOf(each).databases[variable]), retryWindow);
   } finally {

@@ -3,10 +3,14 @@ import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { runProgram } from '@tradewind/cli/program.ts';
 import type { Terminal } from '@tradewind/cli/terminal.ts';
+import { checkDeletions } from '@tradewind/move/check-deletions.ts';
+import { openOldDatabase } from '@tradewind/move/old-database.ts';
+import { Session } from '@tradewind/move/session.ts';
+import { writeMoveRecord } from '@tradewind/move/tables/move-record.ts';
 import { openDatabaseIssuer } from '@tradewind/running-system/one-database/issuer.ts';
 import type { RunningSystem } from '@tradewind/serve/run-system.ts';
 import { Bed } from '../bed/bed.ts';
-import { sql, withClient } from '../database.ts';
+import { sql, testDatabase, withClient } from '../database.ts';
 import { OneDatabaseBed } from '../one-database.ts';
 import { waitUntil } from '../wait-until.ts';
 import kennels from './kennels.ts';
@@ -20,7 +24,7 @@ export class KennelsBed extends Bed {
   running!: RunningSystem;
   env: Record<string, string> = {};
 
-  static async with(env: Record<string, string>, work: (bed: KennelsBed) => Promise<void>): Promise<void> {
+  static async open(env: Record<string, string>): Promise<KennelsBed> {
     const bed = new KennelsBed('tenants');
     bed.database = await OneDatabaseBed.open();
     bed.defer(() => bed.database.close());
@@ -28,10 +32,8 @@ export class KennelsBed extends Bed {
       ? {}
       : { PERSONAL_KEYS_URL: pathToFileURL(`${bed.folder}/keys`).href };
     bed.env = { ...env, ...keys, DATABASE_URL: bed.database.url, TOPOLOGY: 'database', TRADEWIND_OPERATOR: 'olga' };
-    await bed
-      .serve()
-      .then(() => work(bed))
-      .finally(() => bed.close());
+    await bed.serve();
+    return bed;
   }
 
   async serve(): Promise<void> {
@@ -68,13 +70,19 @@ export class KennelsBed extends Bed {
     return answer.code ?? answer;
   }
 
-  /** Gives a tenant a dog whose stay has ended, and a bad one whose stay is open. Each value has `of-TENANT`. */
+  /** Gives a tenant a dog whose stay has ended, and a bad one whose stay is open, with snapshots and a dead letter. Each value has `of-TENANT`. */
   async fill(tenant: string): Promise<void> {
     for (const dogId of [`dog-of-${tenant}`, `bad-of-${tenant}`]) {
       await this.send(tenant, 'POST /dogs', { dogId, owner: `owner-of-${tenant}`, chip: `chip-${dogId}` });
       await this.send(tenant, 'POST /stays', { dogId });
     }
     await this.pay(tenant);
+    const envelope = { id: `walk-of-${tenant}`, type: 'walk.v1', correlationid: 'c', data: '\0', ...(tenant !== 'home' && { tenant }) };
+    await this.sql(`
+      insert into tradewind_kennel.snapshots select distinct stream, 1, 'other', '{}'::jsonb from tradewind_kennel.events where stream ~ '^dog-.*of-${tenant}';
+      insert into tradewind_kennel.levels values ('failure:${envelope.id}', 1, 0, 0, 0, '{}');
+      insert into tradewind_brokers__tasks.dead (queue, attempts, reason, task)
+      select id, 1, 'lame', '${JSON.stringify({ envelope })}' from tradewind_brokers__tasks.queues where name = 'kennel.walk'`);
     const count = async (table: string) =>
       (await this.sql(`select from tradewind_${table} t where t::text ~ 'of-${tenant}'`)).length;
     const counts = () => Promise.all(['office__tables.meals', 'office__parking.records', 'kennel.timers'].map(count));
@@ -101,6 +109,16 @@ export class KennelsBed extends Bed {
         await client.query(`select line from (${all.join(' union all ')}) rows where line ~ $1 order by 1`, [pattern])
       ).rows.map(({ line }) => line);
     });
+  }
+
+  /** Makes the check of a move's first round. @returns that of a later round */
+  async beginMove(): Promise<() => Promise<void>> {
+    const { url, drop } = await testDatabase();
+    const [old, target] = [await openOldDatabase(kennels, this.env), await Session.open(url, 'write')];
+    this.defer(() => Promise.all([old.close(), target.close()]).then(drop));
+    await writeMoveRecord(target, { source: 'kennels', move: 'first' });
+    const check = () => checkDeletions(kennels, old, target);
+    return check().then(() => check);
   }
 
   /** Copies all tables. @returns what stops the system, and puts them back */

@@ -69,7 +69,7 @@ const cards = projection('cards', {
         create table meals (tenant text, dog text, foreign key (tenant, dog) references cards on delete restrict);
         create table plans (customer text);
         comment on table plans is 'shared by all tenants';
-        insert into plans values ('north'), ('far-north')`,
+        insert into plans values ('home'), ('north'), ('far-north')`,
     },
   }),
   fills: ['cards', 'meals'],

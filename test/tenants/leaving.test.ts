@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
-import { expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { partitionForKey } from '@tradewind/log/partition.ts';
 import { KennelsBed } from './kennels-bed.ts';
 
@@ -9,114 +9,115 @@ jest.setTimeout(120_000);
 const TENANTS = ['home', 'north', 'far-north'];
 const says = (code: number, text: string) => ({ code, text: expect.stringContaining(text) });
 
-async function expectLedgerToHold(bed: KennelsBed) {
+let bed: KennelsBed;
+let restore: () => Promise<void>;
+
+async function expectLedgerToHold() {
   const result = JSON.parse((await bed.run(`ledger check --json --state ${bed.folder}/ledger`)).text);
   expect(result.invariants.filter(({ holds }: { holds: boolean }) => !holds)).toEqual([]);
   return result;
 }
 
-test.each([
-  ['north', { LOG_LAYOUT: 'stores', PERSONAL_KEYS_IN_DATABASE: 'true' }],
+// Each change waits some seconds for all processes, so the tests of a tenant build on each other.
+describe.each<[string, Record<string, string>]>([
   ['home', { LOG_LAYOUT: 'copies', PERSONAL_KEYS_IN_DATABASE: 'true' }],
-])('the deletion of %s takes all of its rows, and none of the others', (tenant, env) =>
-  KennelsBed.with(env, async (bed) => {
+  ['north', { LOG_LAYOUT: 'stores' }],
+])('when %s leaves', (tenant, env) => {
+  const remove = `tenants delete ${tenant} --confirm ${tenant}`;
+  const served = { items: [{}, {}] };
+
+  beforeAll(async () => {
+    bed = await KennelsBed.open(env);
     await Promise.all(TENANTS.map((each) => bed.fill(each)));
-    const remove = `tenants delete ${tenant} --confirm ${tenant}`;
-    expect(await bed.run(`tenants delete ${tenant} --confirm other`)).toEqual(says(2, 'cannot be undone'));
-    expect(await bed.run('tenants delete nroth --confirm nroth')).toEqual(says(2, 'check its spelling'));
-    expect(await bed.run(remove)).toEqual(says(2, 'is still served'));
-    await bed.run(`tenants suspend ${tenant}`);
-    await expectLedgerToHold(bed);
+    restore = await bed.backUp();
+    await bed.run(`personal-data backup-keys ${bed.folder}/saved`);
+  });
+  afterAll(() => bed.close());
+
+  test.each([
+    [`delete ${tenant} --confirm other`, 'cannot be undone'],
+    ['delete nroth --confirm nroth', 'check its spelling'],
+    [`delete ${tenant} --confirm ${tenant}`, 'is still served'],
+    [`export ${tenant} --output FOLDER/saved`, 'exists already'],
+    ['export nroth --output FOLDER/out', 'check its spelling'],
+    ['export org|42 --output FOLDER/out', '_.org.7C42'],
+  ])('%s is refused', async (line, why) => {
+    expect(await bed.run(`tenants ${line.replace('FOLDER', bed.folder)}`)).toEqual(says(2, why));
+    expect(readdirSync(bed.folder).filter((name) => name.startsWith('out'))).toEqual([]);
+  });
+
+  test('a suspension locks only its users out, until it is ended', async () => {
+    await Promise.all([bed.run(`tenants suspend ${tenant}`), bed.run('tenants suspend far-north')]);
+    expect(await bed.run('tenants resume far-north')).toEqual(says(0, 'is served again'));
+    expect(await bed.send(tenant, 'GET /dogs')).toBe('tenant-suspended');
+    expect(await bed.send(undefined, `GET /dogs?tenant=${tenant}`)).toMatchObject(served);
+    expect(await bed.send('far-north', 'GET /dogs')).toMatchObject(served);
+  });
+
+  test('its export has its data in clear, and no other', async () => {
+    const file = `${bed.folder}/export.ndjson`;
+    expect(await bed.run(`tenants export ${tenant} --output ${file}`)).toEqual(says(0, 'table meals'));
+    const text = readFileSync(file, 'utf8');
+    const lines = text.trimEnd().split('\n').map((line) => JSON.parse(line));
+    expect(new Set(text.match(/-of-[a-z-]+/g))).toEqual(new Set([`-of-${tenant}`]));
+    expect(text).toContain('9007199254740993');
+    const inClear = lines.filter(({ row, event }) => (row ?? event?.data)?.owner === `owner-of-${tenant}`);
+    expect(inClear.map(({ kind }) => kind)).toEqual(['event', 'event', 'view', 'view', 'table']);
+    const { length: events } = await bed.dump(`kennel.events .*of-${tenant}`);
+    expect(lines.at(-1).counts.map(({ rows }: { rows: number }) => rows)).toEqual([events, 2, 1, 2]);
+    expect(statSync(file).mode & 0o777).toBe(0o600);
+  });
+
+  test('a dry run changes nothing, and the deletion takes all of its rows and none of the others', async () => {
+    await expectLedgerToHold();
+    const checkMove = await bed.beginMove();
     const before = await bed.dump('-of-');
     const dryRun = await bed.run(`tenants delete ${tenant} --dry-run --json`);
     expect(dryRun).toEqual(says(1, 'has open sagas (1)'));
-    expect(JSON.parse(dryRun.text).mentions).toEqual(
-      tenant === 'north' ? [{ place: 'office', what: 'tradewind_office__tables.plans', rows: 1 }] : [],
-    );
+    expect(JSON.parse(dryRun.text).mentions).toEqual([{ place: 'office', what: 'tradewind_office__tables.plans', rows: 1 }]);
     expect(await bed.dump('-of-')).toEqual(before);
+    await checkMove();
 
     expect(await bed.run(`${remove} --abandon-sagas`)).toEqual(says(0, `The tenant ${tenant} is deleted`));
     expect(await bed.dump('-of-')).toEqual(before.filter((row) => !row.includes(`of-${tenant}`)));
-    expect((await expectLedgerToHold(bed)).reading).toEqual({ kind: 'full', why: 'a tenant was deleted' });
+    expect((await expectLedgerToHold()).reading).toEqual({ kind: 'full', why: 'a tenant was deleted' });
     expect(await bed.run('recover')).toEqual(says(0, 'Nothing to recover'));
-    expect(await bed.run('tenants list')).toEqual(says(0, 'deleted'));
+    await expect(checkMove()).rejects.toThrow('deleted after this move had begun');
+  });
+
+  test('it is refused from then on, and its unique values are free', async () => {
+    expect(JSON.parse((await bed.run('tenants list --json')).text)).toMatchObject([{ tenant, state: 'deleted' }]);
     expect(await bed.run(`tenants resume ${tenant}`)).toEqual(says(2, 'cannot be undone'));
     expect(await bed.send(undefined, `GET /dogs?tenant=${tenant}`)).toBe('tenant-deleted');
     expect(await bed.pay(tenant)).toEqual({ outcome: 'ignored' });
+    const admit = (of: string) => bed.send('south', 'POST /dogs', { dogId: of, owner: 'Ada', chip: `chip-dog-of-${of}` });
+    expect([await admit(tenant), await admit('far-north')]).toMatchObject([{ id: tenant }, 'value-taken']);
+  });
 
+  test('a listener gets a notice and no placeholder, and each placeholder has a key of its partition', async () => {
     const { events } = await bed.send(undefined, 'GET /log/kennel?limit=500');
-    expect(events.filter(({ type }: { type: string }) => type.includes('deleted'))).toMatchObject([
-      { data: { tenant, by: 'olga' } },
-    ]);
+    expect(events.filter(({ type }: { type: string }) => type.includes('deleted'))).toMatchObject([{ data: { tenant, by: 'olga' } }]);
     const placeholders = await bed.sql(`
       select partition, message::json ->> 'key' as key from (
         select partition, message from tradewind_kennel.log_records union all
         select partition, message from tradewind_brokers__log.records join tradewind_brokers__log.partitions using (partition_id)) records
        where message ~ 'event-deleted'`);
-    expect(new Set(placeholders.map(({ key, partition }) => partitionForKey(key, 4) - partition))).toEqual(
-      new Set([0]),
-    );
-    const admit = (of: string) =>
-      bed.send('south', 'POST /dogs', { dogId: of, owner: 'Ada', chip: `chip-dog-of-${of}` });
-    expect([await admit(tenant), await admit('far-north')]).toMatchObject([{ id: tenant }, 'value-taken']);
-  }),
-);
+    expect(new Set(placeholders.map(({ key, partition }) => partitionForKey(key, 4) - partition))).toEqual(new Set([0]));
+  });
 
-test('an export has one tenant in clear, and a suspension locks only its users out', () =>
-  KennelsBed.with({}, async (bed) => {
-    await Promise.all(TENANTS.map((each) => bed.fill(each)));
-    await bed.run('tenants suspend north');
-    const readAll = () =>
-      Promise.all([
-        bed.send('north', 'GET /dogs'),
-        bed.send('home', 'GET /dogs'),
-        bed.send(undefined, 'GET /dogs?tenant=north'),
-      ]);
-    const served = { items: [{}, {}] };
-    expect(await readAll()).toMatchObject(['tenant-suspended', served, served]);
-    for (const tenant of ['north', 'home']) {
-      const file = `${bed.folder}/${tenant}.ndjson`;
-      expect(await bed.run(`tenants export ${tenant} --output ${file}`)).toEqual(says(0, 'table meals'));
-      const text = readFileSync(file, 'utf8');
-      const lines = text
-        .trimEnd()
-        .split('\n')
-        .map((line) => JSON.parse(line));
-      expect(new Set(text.match(/-of-[a-z-]+/g))).toEqual(new Set([`-of-${tenant}`]));
-      expect(text).toContain('9007199254740993');
-      expect(
-        lines.filter(({ row, event }) => (row ?? event?.data)?.owner === `owner-of-${tenant}`).map(({ kind }) => kind),
-      ).toEqual(['event', 'event', 'view', 'view', 'table']);
-      const { length: events } = await bed.dump(`kennel.events .*of-${tenant}`);
-      expect(lines.at(-1).counts.map(({ rows }: { rows: number }) => rows)).toEqual([events, 2, 1, 2]);
-      expect(statSync(file).mode & 0o777).toBe(0o600);
-    }
-    expect(await bed.run(`tenants export home --output ${bed.folder}/north.ndjson`)).toEqual(says(2, 'exists already'));
-    expect(await bed.run(`tenants export nroth --output ${bed.folder}/x`)).toEqual(says(2, 'check its spelling'));
-    expect(await bed.run(`tenants export org|42 --output ${bed.folder}/x`)).toEqual(says(2, '_.org.7C42'));
-    expect(readdirSync(bed.folder).sort()).toEqual(['home.ndjson', 'keys', 'north.ndjson']);
-    await bed.run('tenants resume north');
-    expect(await readAll()).toMatchObject([served, served, served]);
-  }));
+  if (env['PERSONAL_KEYS_IN_DATABASE']) return;
 
-test('a restore of the data and of older keys does not bring a deleted tenant back', () =>
-  KennelsBed.with({}, async (bed) => {
-    await Promise.all(['north', 'home'].map((each) => bed.fill(each)));
-    const restore = await bed.backUp();
-    await bed.run(`personal-data backup-keys ${bed.folder}/saved`);
-    await bed.run('tenants suspend north');
-    await bed.run('tenants delete north --confirm north --abandon-sagas');
+  test('a restore of the data and of older keys does not bring it back', async () => {
     await restore();
-    expect(JSON.parse((await bed.run(`personal-data restore-keys ${bed.folder}/saved --json`)).text)).toMatchObject({
-      leftOut: 2,
-    });
-    await bed.sql(`update tradewind_kennel.timers set due_at = 0 where id ~ 'north'`);
+    expect(JSON.parse((await bed.run(`personal-data restore-keys ${bed.folder}/saved --json`)).text)).toMatchObject({ leftOut: 2 });
+    await bed.sql(`update tradewind_kennel.timers set due_at = 0 where id ~ 'of-north'`);
     await bed.serve();
-    expect(await bed.send('north', 'GET /dogs')).toBe('tenant-deleted');
+    expect(await bed.send(tenant, 'GET /dogs')).toBe('tenant-deleted');
     expect(await bed.run('ledger check')).toEqual(says(2, 'north may still have data in kennel, office'));
     expect(await bed.run('recover --dry-run')).toEqual(says(3, 'north may still have data'));
     expect(await bed.sql('select from tradewind_kennel.timers where due_at = 0')).toHaveLength(3);
     expect(await bed.run('recover')).toEqual(says(0, 'The tenant north is deleted'));
     expect(await bed.dump('of-north')).toEqual([]);
-    await expectLedgerToHold(bed);
-  }));
+    await expectLedgerToHold();
+  });
+});

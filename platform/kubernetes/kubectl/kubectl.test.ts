@@ -1,9 +1,11 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { Readable } from 'node:stream';
 import { afterAll, beforeAll, beforeEach, expect, jest, test } from '@jest/globals';
 import { runTradewind } from '../../../test/run-tradewind.ts';
 import { waitUntil } from '../../../test/wait-until.ts';
+import { handOver, SOCKET_VARIABLE } from '../../cli/commands/tenants/hand-over.ts';
 import { runJob } from '../job/run.ts';
 import { mapAdminPorts } from './admin-ports.ts';
 import { takeLease } from './lease.ts';
@@ -308,4 +310,17 @@ test('breaches that a Job lists are acknowledged in a ConfigMap, and nothing is 
   expect(stored()).toContain('abc');
   expect(await ledger('withdraw', '1', '--reason', 'it was not', '--by', 'olga')).toMatchObject({ code: 0 });
   expect(stored()).not.toContain('abc');
+});
+
+// Only Linux has the abstract sockets on which a Job hands an export over.
+(process.platform === 'linux' ? test : test.skip)("a tenant's export comes from its Job's socket", async () => {
+  put('play.json', { lines: [], breaks: 0, hangs: true });
+  const [file, lines] = [path.join(folder, 'north.ndjson'), [`"${'é'.repeat(300_000)}"\n`, '{"kind":"counts","counts":[]}\n']];
+  const running = runTradewind(folder, ['tenants', 'export', 'north', '--output', file, '--topology', 'kubernetes']);
+  await waitUntil('the command reads', () => existsSync(path.join(folder, 'calls')) && calls().flat().includes('exec'));
+  const findJob = () => readdirSync(folder).find((name) => name.startsWith('job-'));
+  const [{ env }] = JSON.parse(readFileSync(path.join(folder, findJob()!), 'utf8')).spec.template.spec.containers;
+  await handOver(Readable.from(lines), env.find(({ name }: { name: string }) => name === SOCKET_VARIABLE).value, AbortSignal.abort());
+  expect(await running).toMatchObject({ code: 0, err: '' });
+  expect([readFileSync(file, 'utf8'), findJob()]).toEqual([lines.join(''), undefined]);
 });

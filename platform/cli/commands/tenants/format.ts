@@ -1,4 +1,5 @@
-import { readDuration } from '@tradewind/messages/duration.ts';
+import { timesOf } from '@tradewind/declaration/retention/period.ts';
+import type { System } from '@tradewind/declaration/system.ts';
 import type { DeletionReport } from '@tradewind/running-system/tenants/delete.ts';
 import type { Count } from '@tradewind/running-system/tenants/sweep.ts';
 import { formatCount, formatNumber } from '../../number-format.ts';
@@ -14,9 +15,9 @@ export function formatCounts(counts: Count[]): string {
 /** Says who has data of a tenant after its deletion, and until when. */
 export function describeCopies(
   { at, hasKafka, hasKeyStore, erasedPeople }: Pick<DeletionReport, 'at' | 'hasKafka' | 'hasKeyStore' | 'erasedPeople'>,
-  { retention }: { name: string; retention?: string | number | undefined },
+  { retention }: Pick<System, 'retention'>,
 ): string[] {
-  const periodMs = typeof retention === 'string' ? readDuration(retention) : retention;
+  const periodMs = retention && timesOf(retention).periodMs;
   const until =
     periodMs === undefined
       ? 'for good, since the system declares no retention'
