@@ -15,7 +15,13 @@ await experiment(async (bed) => {
   const system = await launch(tickets, 'serve');
   const ofProduction = await system.connect({ retryForMs: 0 });
   const signUp = async (name: string, client = ofProduction) =>
-    (await client.send('/customers?tenant=north', { customerId: `c${name.length}`, name, email: `${name}@example.com` })).status;
+    (
+      await client.send('/customers?tenant=north', {
+        customerId: `c${name.length}`,
+        name,
+        email: `${name}@example.com`,
+      })
+    ).status;
   const hasName = async () => (await system.dump()).includes('Lovelace');
   await signUp('Lovelace');
   await waitUntil('the office has the name', hasName);
@@ -24,7 +30,10 @@ await experiment(async (bed) => {
   Object.assign(tickets.env, { PERSONAL_KEYS_URL: undefined, PERSONAL_KEYS_IN_DATABASE: 'true' });
   await system.add();
   const stalled = await signUp('Hopper');
-  report('without cures', { holds: stalled === 503, says: `production's token is accepted, and a sign-up gets ${stalled}` });
+  report('without cures', {
+    holds: stalled === 503,
+    says: `production's token is accepted, and a sign-up gets ${stalled}`,
+  });
 
   await system.processes.pop()?.stop();
   await sql(tickets.env.DATABASE_URL, 'drop schema tradewind_personal_keys cascade');
@@ -32,6 +41,9 @@ await experiment(async (bed) => {
   await system.add();
   await waitUntil('the name is gone', async () => !(await hasName()));
   const statuses = [await signUp('Hopper'), await signUp('Hopper', await system.connect())].join(' and ');
-  report('with them', { holds: statuses === '401 and 200', says: `a dump has no name; production's token and a new one get ${statuses}` });
+  report('with them', {
+    holds: statuses === '401 and 200',
+    says: `a dump has no name; production's token and a new one get ${statuses}`,
+  });
   report('ledger', await judgeLedger(tickets));
 });

@@ -22,12 +22,13 @@ export type OwnerAccess = (service: string) => ConnectionInfo;
 /**
  * Opens what each service stores, with that service's rights, for as long as `work` runs.
  * @param options `env` has the settings of the services. With `isExclusive`, the work holds the lock of a recovery.
+ *   With `skipsOwnPorts`, views, tables and other ports get no adapters, so none of the user's migrations runs.
  * @throws Error in one line if another command has that lock
  */
 export async function withOwnerPorts<Result>(
   system: System,
   accessAs: OwnerAccess,
-  { env, isExclusive }: { env: Environment; isExclusive: boolean },
+  { env, isExclusive, skipsOwnPorts }: { env: Environment; isExclusive: boolean; skipsOwnPorts?: boolean },
   work: (ports: Map<DeclaredService, ServicePorts>) => Promise<Result>,
 ): Promise<Result> {
   const resources = createToolResources('recover');
@@ -46,7 +47,8 @@ export async function withOwnerPorts<Result>(
       const access = accessOf(declared);
       const own = createToolResources(declared.name);
       await resources.open(declared.name, () => Promise.resolve(own));
-      const storage = await openStoredPorts(declared, accessAs(declared.name), env, own);
+      const opened = skipsOwnPorts ? withClosedPorts(declared) : declared;
+      const storage = await openStoredPorts(opened, accessAs(declared.name), env, own);
       const { log, tasks } = await brokersOf(declared);
       ports.set(declared, { ...storage, wakeup: own.wakeup, log: access.log && log, tasks: access.tasks && tasks });
     }
@@ -54,6 +56,11 @@ export async function withOwnerPorts<Result>(
   } finally {
     await resources.close();
   }
+}
+
+/** The ports stay declared, since a service may have its database only for them. */
+function withClosedPorts(declared: DeclaredService): DeclaredService {
+  return { ...declared, ports: declared.ports.map((port) => ({ ...port, open: () => undefined })) };
 }
 
 /**

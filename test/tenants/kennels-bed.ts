@@ -77,7 +77,13 @@ export class KennelsBed extends Bed {
       await this.send(tenant, 'POST /stays', { dogId });
     }
     await this.pay(tenant);
-    const envelope = { id: `walk-of-${tenant}`, type: 'walk.v1', correlationid: 'c', data: '\0', ...(tenant !== 'home' && { tenant }) };
+    const envelope = {
+      id: `walk-of-${tenant}`,
+      type: 'walk.v1',
+      correlationid: 'c',
+      data: '\0',
+      ...(tenant !== 'home' && { tenant }),
+    };
     await this.sql(`
       insert into tradewind_kennel.snapshots select distinct stream, 1, 'other', '{}'::jsonb from tradewind_kennel.events where stream ~ '^dog-.*of-${tenant}';
       insert into tradewind_kennel.levels values ('failure:${envelope.id}', 1, 0, 0, 0, '{}');

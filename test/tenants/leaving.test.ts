@@ -47,7 +47,8 @@ describe.each<[string, Record<string, string>]>([
   });
 
   test('a suspension locks only its users out, until it is ended', async () => {
-    await Promise.all([bed.run(`tenants suspend ${tenant}`), bed.run('tenants suspend far-north')]);
+    const both = await Promise.all([bed.run(`tenants suspend ${tenant}`), bed.run('tenants suspend far-north')]);
+    expect(both).toEqual([says(0, 'is suspended'), says(0, 'is suspended')]);
     expect(await bed.run('tenants resume far-north')).toEqual(says(0, 'is served again'));
     expect(await bed.send(tenant, 'GET /dogs')).toBe('tenant-suspended');
     expect(await bed.send(undefined, `GET /dogs?tenant=${tenant}`)).toMatchObject(served);
@@ -58,7 +59,10 @@ describe.each<[string, Record<string, string>]>([
     const file = `${bed.folder}/export.ndjson`;
     expect(await bed.run(`tenants export ${tenant} --output ${file}`)).toEqual(says(0, 'table meals'));
     const text = readFileSync(file, 'utf8');
-    const lines = text.trimEnd().split('\n').map((line) => JSON.parse(line));
+    const lines = text
+      .trimEnd()
+      .split('\n')
+      .map((line) => JSON.parse(line));
     expect(new Set(text.match(/-of-[a-z-]+/g))).toEqual(new Set([`-of-${tenant}`]));
     expect(text).toContain('9007199254740993');
     const inClear = lines.filter(({ row, event }) => (row ?? event?.data)?.owner === `owner-of-${tenant}`);
@@ -74,7 +78,9 @@ describe.each<[string, Record<string, string>]>([
     const before = await bed.dump('-of-');
     const dryRun = await bed.run(`tenants delete ${tenant} --dry-run --json`);
     expect(dryRun).toEqual(says(1, 'has open sagas (1)'));
-    expect(JSON.parse(dryRun.text).mentions).toEqual([{ place: 'office', what: 'tradewind_office__tables.plans', rows: 1 }]);
+    expect(JSON.parse(dryRun.text).mentions).toEqual([
+      { place: 'office', what: 'tradewind_office__tables.plans', rows: 1 },
+    ]);
     expect(await bed.dump('-of-')).toEqual(before);
     await checkMove();
 
@@ -90,26 +96,33 @@ describe.each<[string, Record<string, string>]>([
     expect(await bed.run(`tenants resume ${tenant}`)).toEqual(says(2, 'cannot be undone'));
     expect(await bed.send(undefined, `GET /dogs?tenant=${tenant}`)).toBe('tenant-deleted');
     expect(await bed.pay(tenant)).toEqual({ outcome: 'ignored' });
-    const admit = (of: string) => bed.send('south', 'POST /dogs', { dogId: of, owner: 'Ada', chip: `chip-dog-of-${of}` });
+    const admit = (of: string) =>
+      bed.send('south', 'POST /dogs', { dogId: of, owner: 'Ada', chip: `chip-dog-of-${of}` });
     expect([await admit(tenant), await admit('far-north')]).toMatchObject([{ id: tenant }, 'value-taken']);
   });
 
   test('a listener gets a notice and no placeholder, and each placeholder has a key of its partition', async () => {
     const { events } = await bed.send(undefined, 'GET /log/kennel?limit=500');
-    expect(events.filter(({ type }: { type: string }) => type.includes('deleted'))).toMatchObject([{ data: { tenant, by: 'olga' } }]);
+    expect(events.filter(({ type }: { type: string }) => type.includes('deleted'))).toMatchObject([
+      { data: { tenant, by: 'olga' } },
+    ]);
     const placeholders = await bed.sql(`
       select partition, message::json ->> 'key' as key from (
         select partition, message from tradewind_kennel.log_records union all
         select partition, message from tradewind_brokers__log.records join tradewind_brokers__log.partitions using (partition_id)) records
        where message ~ 'event-deleted'`);
-    expect(new Set(placeholders.map(({ key, partition }) => partitionForKey(key, 4) - partition))).toEqual(new Set([0]));
+    expect(new Set(placeholders.map(({ key, partition }) => partitionForKey(key, 4) - partition))).toEqual(
+      new Set([0]),
+    );
   });
 
   if (env['PERSONAL_KEYS_IN_DATABASE']) return;
 
   test('a restore of the data and of older keys does not bring it back', async () => {
     await restore();
-    expect(JSON.parse((await bed.run(`personal-data restore-keys ${bed.folder}/saved --json`)).text)).toMatchObject({ leftOut: 2 });
+    expect(JSON.parse((await bed.run(`personal-data restore-keys ${bed.folder}/saved --json`)).text)).toMatchObject({
+      leftOut: 2,
+    });
     await bed.sql(`update tradewind_kennel.timers set due_at = 0 where id ~ 'of-north'`);
     await bed.serve();
     expect(await bed.send(tenant, 'GET /dogs')).toBe('tenant-deleted');

@@ -35,31 +35,54 @@ const both = [north!, south!];
 test("a reader gets a placeholder at the offset of a deleted tenant's record", async () => {
   const log = hideDeleted(memoryLog({ clock }), gate);
   await log.ensureTopics([{ name: 'inn', partitions: 1 }]);
-  await log.publish('inn', both.map((envelope) => ({ key: envelope.partitionkey, envelope })));
+  await log.publish(
+    'inn',
+    both.map((envelope) => ({ key: envelope.partitionkey, envelope })),
+  );
   const read = await log.read('inn', 0, 0, 10);
-  expect(read).toMatchObject([{ offset: 0, envelope: { id: 'e0' } }, { offset: 1, envelope: south }]);
+  expect(read).toMatchObject([
+    { offset: 0, envelope: { id: 'e0' } },
+    { offset: 1, envelope: south },
+  ]);
   expect(JSON.stringify(read[0])).not.toMatch(/north|streamversion/);
   const delivered = Promise.withResolvers();
-  const subscription = await log.subscribe({ group: 'desk', topics: ['inn'] }, async (batch) => delivered.resolve(batch));
+  const subscription = await log.subscribe({ group: 'desk', topics: ['inn'] }, async (batch) =>
+    delivered.resolve(batch),
+  );
   expect(await delivered.promise.finally(() => subscription.stop())).toEqual(read);
   await log.close();
 });
 
 test("a deleted tenant's appends fail, and its timers hold up no others", async () => {
-  const { store } = stopDeleted({ wakeup, store: memoryEventStore({ topic: 'inn', name: 'inn', clock, wakeup }) }, gate);
+  const { store } = stopDeleted(
+    { wakeup, store: memoryEventStore({ topic: 'inn', name: 'inn', clock, wakeup }) },
+    gate,
+  );
   const appends = both.map((event) => store.append([{ stream: event.subject, expected: 0, events: [event] }]));
   expect(await Promise.allSettled(appends)).toMatchObject([{ reason: { code: 'tenant-deleted' } }, { value: [1] }]);
-  const set = ['north/1', 'north/2', 'north/3', 'south/1'].map((id, dueAt) => ({ id, dueAt, data: { saga: 'stay', id } }));
+  const set = ['north/1', 'north/2', 'north/3', 'south/1'].map((id, dueAt) => ({
+    id,
+    dueAt,
+    data: { saga: 'stay', id },
+  }));
   await store.append([], { timers: { set } });
   expect(await store.dueTimers(10, 2)).toMatchObject([{ id: 'south/1' }]);
 });
 
 test("a deleted tenant's commands reach no handler", async () => {
   const { tasks } = stopDeleted({ wakeup, tasks: memoryTasks({ clock, random }) }, gate);
-  await tasks.declare({ exchanges: [{ name: 'x', kind: 'direct' }], queues: [{ name: 'q' }], bindings: [{ exchange: 'x', queue: 'q', pattern: 'q' }] });
+  await tasks.declare({
+    exchanges: [{ name: 'x', kind: 'direct' }],
+    queues: [{ name: 'q' }],
+    bindings: [{ exchange: 'x', queue: 'q', pattern: 'q' }],
+  });
   await tasks.publish(both.map((envelope) => ({ exchange: 'x', routingKey: 'q', envelope })));
   const first = Promise.withResolvers();
-  const consumer = await tasks.consume('q', { prefetch: 1 }, async ({ envelope }) => (first.resolve(envelope.tenant), { type: 'done' }));
+  const consumer = await tasks.consume(
+    'q',
+    { prefetch: 1 },
+    async ({ envelope }) => (first.resolve(envelope.tenant), { type: 'done' }),
+  );
   expect(await first.promise.finally(() => consumer.stop())).toBe('south');
   await tasks.close();
 });

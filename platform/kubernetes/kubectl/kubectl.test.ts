@@ -315,12 +315,19 @@ test('breaches that a Job lists are acknowledged in a ConfigMap, and nothing is 
 // Only Linux has the abstract sockets on which a Job hands an export over.
 (process.platform === 'linux' ? test : test.skip)("a tenant's export comes from its Job's socket", async () => {
   put('play.json', { lines: [], breaks: 0, hangs: true });
-  const [file, lines] = [path.join(folder, 'north.ndjson'), [`"${'é'.repeat(300_000)}"\n`, '{"kind":"counts","counts":[]}\n']];
+  const [file, lines] = [
+    path.join(folder, 'north.ndjson'),
+    [`"${'é'.repeat(300_000)}"\n`, '{"kind":"counts","counts":[]}\n'],
+  ];
   const running = runTradewind(folder, ['tenants', 'export', 'north', '--output', file, '--topology', 'kubernetes']);
   await waitUntil('the command reads', () => existsSync(path.join(folder, 'calls')) && calls().flat().includes('exec'));
   const findJob = () => readdirSync(folder).find((name) => name.startsWith('job-'));
   const [{ env }] = JSON.parse(readFileSync(path.join(folder, findJob()!), 'utf8')).spec.template.spec.containers;
-  await handOver(Readable.from(lines), env.find(({ name }: { name: string }) => name === SOCKET_VARIABLE).value, AbortSignal.abort());
+  await handOver(
+    Readable.from(lines),
+    env.find(({ name }: { name: string }) => name === SOCKET_VARIABLE).value,
+    AbortSignal.abort(),
+  );
   expect(await running).toMatchObject({ code: 0, err: '' });
   expect([readFileSync(file, 'utf8'), findJob()]).toEqual([lines.join(''), undefined]);
 });

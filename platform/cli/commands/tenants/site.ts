@@ -41,6 +41,7 @@ export async function workOnTenants<Result>(
     const options = {
       env: { PERSONAL_KEYS_URL: personalKeys, ...context.env },
       isExclusive: work.isExclusive === true,
+      skipsOwnPorts: true,
     };
     const result = await withOwnerPorts(system, access, options, (ports) =>
       work.run(toTenantSite(system, access, ports, { signal, onProgress })),
