@@ -22,6 +22,7 @@ const RECORD = /^leaver\tdeleted\t|tenant-deleted[:.]|tradewind:tenant\/leaver/;
 const DELETE = ['tenants', 'delete', LEAVER, '--confirm', LEAVER, '--abandon-sagas'];
 
 let tickets: Project;
+let token: string;
 
 async function visit(client: Client, number: number): Promise<void> {
   const [id, startsAt] = [`${MARK}-${number}`, new Date(Date.now() + 86_420_000).toISOString()];
@@ -73,7 +74,7 @@ async function judge(when: string, system: Launched, exported: string[], orders:
     holds: left.length === 0,
     says: `${left.length} rows have the tenant. ${left.slice(0, 5).join('\n')}`,
   });
-  const client = await system.connect();
+  const client = await system.connect({ token });
   const { status } = await client.send(`/orders?tenant=${LEAVER}`);
   const feed = JSON.stringify(await client.call('/log/customers?limit=500'));
   report(`${when}, its requests`, { holds: status === 410, says: `get ${status}` });
@@ -91,7 +92,8 @@ async function findLeaver(system: Launched): Promise<string[]> {
 await experiment(async (bed) => {
   tickets = await installProject(bed, { example: 'tickets' });
   const system = await launch(tickets, topology, { processes: topology === 'serve' ? 2 : 1 });
-  const [ofOthers, ofLeaver] = [await system.connect(), await system.connect()];
+  token = await tickets.tradewind('token', '--role', 'operator');
+  const [ofOthers, ofLeaver] = [await system.connect({ token }), await system.connect({ token })];
   const buyers = new Buyers(ofOthers);
   // The leaver's load comes from an operator of the platform, so it goes on writing after the suspension.
   const stops = [buyers.start(perSecond), startLoad({ perSecond: perSecond / 2 }, (number) => visit(ofLeaver, number))];
