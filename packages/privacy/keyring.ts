@@ -140,6 +140,8 @@ export class Keyring {
    */
   start(atOnce: boolean): void {
     this.#started = true;
+    // A part that has started earlier may have caused a poll, which could record nothing in the journal.
+    this.#agreed = undefined;
     if (atOnce) this.#watch();
   }
 
