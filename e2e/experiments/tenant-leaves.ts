@@ -38,7 +38,11 @@ async function visit(client: Client, number: number): Promise<void> {
   await post('/subscriptions', { customerId: id, card: number % 4 ? 'visa' : 'expired' });
 }
 
-/** Exports tenants. @returns their events and rows, without the numbers of the rows that the load still adds to */
+/** Takes from a line what the load still changes: a sum in a table, and a view's row, which the ledger compares. */
+const toLasting = (line: string) =>
+  line.replace(/"seats":\d+,"cents":\d+/, '').replace(/^(\{"kind":"view".*?),"row":.*/, '$1');
+
+/** Exports tenants. @returns the lines of their events and rows */
 async function exportAll(tenants: string[]): Promise<string[]> {
   const lines: string[] = [];
   for (const tenant of tenants) {
@@ -46,7 +50,7 @@ async function exportAll(tenants: string[]): Promise<string[]> {
     await tickets.tradewind('tenants', 'export', tenant, '--output', file);
     lines.push(...tickets.read(file).split('\n').slice(1, -2));
   }
-  return lines.map((line) => line.replace(/"seats":\d+,"cents":\d+/, ''));
+  return lines;
 }
 
 async function deleteWithKill(): Promise<void> {
@@ -63,8 +67,8 @@ async function deleteWithKill(): Promise<void> {
 
 async function judge(when: string, system: Launched, exported: string[], orders: string[]): Promise<void> {
   report(`${when}, the ledger`, await judgeLedger(tickets, orders, '240s'));
-  const now = new Set(await exportAll(OTHERS));
-  const lost = exported.filter((line) => !now.has(line));
+  const now = new Set((await exportAll(OTHERS)).map(toLasting));
+  const lost = exported.filter((line) => !now.has(toLasting(line)));
   report(`${when}, the others' exports`, {
     holds: lost.length === 0,
     says: `${lost.length} of ${exported.length} lines are lost. ${lost[0] ?? ''}`,

@@ -39,6 +39,7 @@ export const SLOW = [
   'test/tables/given',
   'test/tables/planted',
   'test/tables/rolled-back',
+  'test/tenants/',
 ];
 
 /** With TESTS_SHORT=1, these files of over a minute each are left to `make release-check`. */

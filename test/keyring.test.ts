@@ -5,9 +5,9 @@ import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import { memoryEventStore } from '@tradewind/event-store/memory/store.ts';
 import { Registry } from 'prom-client';
-import { ErasureJournal } from './erasure-journal.ts';
-import { Keyring } from './keyring.ts';
-import { memoryKeyStore } from './keys/memory/store.ts';
+import { ErasureJournal } from '@tradewind/privacy/erasure-journal.ts';
+import { Keyring } from '@tradewind/privacy/keyring.ts';
+import { memoryKeyStore } from '@tradewind/privacy/keys/memory/store.ts';
 
 test('an erasure that a part has met before the start still reaches the journal', async () => {
   const runtime = { clock, random, logger: systemLogger({ level: 'silent' }), metrics: new Registry() };
