@@ -76,11 +76,11 @@ export async function playLongPause(bed: Bed): Promise<void> {
   report('ledger', await judgeLedger(hotel));
 }
 
-/** Lets the bookings of each release expire, and then starts that release again. The first release has no hotel. */
+/** Lets the bookings of each release expire, and then starts that release again. The first two had no declared systems. */
 export async function playReleases(bed: Bed): Promise<void> {
   const hotel = await installProject(bed, { example: 'hotel', name: 'upgraded' });
   declareRetention(hotel, '10s');
-  for (const release of releases.slice(1)) {
+  for (const release of releases.slice(2)) {
     const checkout = await versionOf(release);
     const old = new Project(bed, release.version, { checkout });
     const before = await launch(old, 'embedded', { args: [`${checkout.root}/examples/hotel/system.ts`] });
