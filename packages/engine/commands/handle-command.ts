@@ -84,12 +84,11 @@ async function handleInTurn(service: Service, delivered: Delivered, queue: strin
 /**
  * 2. Look for a receipt. Most commands are new, so the first attempt assumes that there is none, and its commit checks
  * that. The commit of a repeated command conflicts, and the next attempt reads the receipt.
- * @param mayBeNew a worker with limits reads the receipt first, so that a repeated command does not wait for them.
  */
 async function withReceipt(
   service: Service,
   delivered: Delivered,
-  mayBeNew = !(delivered.compensation ?? delivered.limit ?? delivered.oldSince),
+  mayBeNew = isLikelyNew(delivered),
 ): Promise<UnfinishedCommand | undefined> {
   const { context, early } = service;
   try {
@@ -105,6 +104,11 @@ async function withReceipt(
     // An early beginning that was recorded during this attempt must not let a later delivery skip the receipt.
     if (!delivered.compensation) early?.forget(delivered.receiptId);
   }
+}
+
+/** A worker with limits reads the receipt first, so that a repeated command does not wait for them. */
+function isLikelyNew({ compensation, limit, oldSince }: Delivered): boolean {
+  return !compensation && !limit && !oldSince;
 }
 
 /** Retention deletes receipts, so a command from before its horizon that has none may be a repeat. */

@@ -58,8 +58,7 @@ export class Streams {
       if (!event && !isOfEngine(envelope) && this.#isLoaded(service, envelope))
         (stream.unknown ??= this.#describeUnknown(service, envelope)).count += 1;
       stream.version = Math.max(stream.version, version);
-      if (this.#context.expiry?.mayBeGone(envelope)) noteLogged(stream, version);
-      else stream.hash = (stream.hash + hashOfEvent(envelope)) | 0;
+      this.#expectInLog(stream, version, envelope);
       this.#forgetExpired(service, envelope);
       this.set(service, envelope.subject, stream);
     },
@@ -69,6 +68,11 @@ export class Streams {
     this.#context = context;
     for (const { name, needs } of context.system.services)
       if (needs.store) this.#byService.set(name, context.keep(`streams of ${name}`));
+  }
+
+  #expectInLog(stream: StreamState, version: number, envelope: Envelope): void {
+    if (this.#context.expiry?.mayBeGone(envelope)) noteLogged(stream, version);
+    else stream.hash = (stream.hash + hashOfEvent(envelope)) | 0;
   }
 
   /** An earlier check may have read a stream that has expired since, and a worker's stream may begin again. */
