@@ -24,7 +24,6 @@ export const compose: Benchmark = async ({ short, say }) => {
         what: 'compose, 80 in flight: orders settled',
         label: 'Orders settled as seven processes on Kafka and RabbitMQ',
         peers: [],
-        readme: true,
       },
     ],
     rows: rows(busy, 'compose, 80 in flight', {

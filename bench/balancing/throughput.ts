@@ -46,7 +46,6 @@ export const throughput: Benchmark = ({ short, say }) =>
               what: 'requests a second and core',
               label: 'Requests that the gateway carries on one core',
               peers: [EXPRESS, 'HAProxy'],
-              readme: true,
             },
           ],
           method,

@@ -36,7 +36,6 @@ const HEADLINES = [
   {
     what: '1 in flight, database 1 ms away: placed → settled, p50',
     label: 'The same, with the database 1 ms away',
-    readme: true,
   },
   { what: '10 a second: CPU per booking', label: 'CPU per booking, at 10 a second', readme: true },
   { what: '64 in flight: bookings settled', label: 'Bookings settled, 64 in flight', readme: true },
@@ -45,10 +44,9 @@ const HEADLINES = [
   {
     what: '64 in flight, one dormitory: bookings settled',
     label: 'The same, when that room takes them all',
-    readme: true,
   },
   { what: '64 in flight: disk kept per booking', label: 'Bytes kept for good, per booking', readme: true },
-  { what: '64 in flight: memory, all processes (PSS)', label: 'Memory with the servers, 64 in flight', readme: true },
+  { what: '64 in flight: memory, all processes (PSS)', label: 'Memory with the servers, 64 in flight' },
 ];
 
 /**

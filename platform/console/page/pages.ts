@@ -1,6 +1,6 @@
-import type { ConsolePage } from './extension.d.ts';
 import type { PlatformStatus } from '../status.ts';
 import { AGGREGATES_PATH, AggregatesPage } from './aggregates.tsx';
+import type { ConsolePage } from './extension.d.ts';
 import { LedgerPage } from './ledger.tsx';
 import { MapPage } from './map/page.tsx';
 import { DeadLettersPage } from './queues/dead-letters.tsx';
@@ -9,6 +9,7 @@ import { QueuesPage } from './queues/queues.tsx';
 import { ReplicasPage } from './replicas.tsx';
 import { RoutesPage } from './routes/page.tsx';
 import { SagasPage } from './sagas/page.tsx';
+import { StoragePage } from './storage.tsx';
 import { TracesPage } from './traces/page.tsx';
 import { ViewsPage } from './views/page.tsx';
 

@@ -1620,12 +1620,14 @@ declare module 'tradewind/declaration/part.ts' {
   import type { Personal } from 'tradewind/privacy/personal-data.ts';
   import type { Tasks } from 'tradewind/tasks/port.ts';
   import type { z } from 'zod';
-  import type { SagaDirectory } from 'tradewind/internal/declaration/runtime/saga-directory.ts';
-  import type { ChangeSource } from 'tradewind/internal/declaration/runtime/live/change-source.ts';
-  import type { SharedCommits } from 'tradewind/internal/declaration/runtime/shared-commits/shared-commits.ts';
   import type { PartOutline } from 'tradewind/declaration/outline-types.ts';
   import type { PartRecovery } from 'tradewind/declaration/recovery.ts';
+  import type { Folds } from 'tradewind/internal/declaration/retention/expires-with.ts';
+  import type { Expiries } from 'tradewind/internal/declaration/retention/history.ts';
   import type { Served } from 'tradewind/internal/declaration/routes/served.ts';
+  import type { ChangeSource } from 'tradewind/internal/declaration/runtime/live/change-source.ts';
+  import type { SagaDirectory } from 'tradewind/internal/declaration/runtime/saga-directory.ts';
+  import type { SharedCommits } from 'tradewind/internal/declaration/runtime/shared-commits/shared-commits.ts';
   import type { Renamable } from 'tradewind/internal/declaration/stored-names.ts';
   import type { Tenants } from 'tradewind/internal/declaration/tenants/tenants.ts';
   import type { WatchCall } from 'tradewind/internal/declaration/workers/limits.ts';
@@ -1716,6 +1718,12 @@ declare module 'tradewind/declaration/part.ts' {
     needs?(contract: Contract): Needs;
     /** Returns what is allowed in the part's declaration, but probably a mistake. Each start and simulation says it. */
     warnings?(): string[];
+    /** Set for a saga or an aggregate that retention deletes. `idField` has its id. */
+    readonly expires?: {
+      idField: string;
+    } | undefined;
+    /** For a view or a projection: its events, and what becomes of its rows when those expire. */
+    readonly folds?: Folds | undefined;
     /** Names the code of the part that a simulation cannot run, such as `the projection desk`, for its summary. */
     readonly unplayed?: string | undefined;
     /** Describes a saga, view, schedule or reaction for the console's diagrams. */
@@ -1781,8 +1789,13 @@ declare module 'tradewind/declaration/part.ts' {
     readonly personal?: Personal | undefined;
     /** The tenants that the service declares, if any. */
     readonly tenants?: Tenants | undefined;
+    /** The retention that the service declares, if any. Only then has it `expiries`. */
+    readonly retention?: Duration | undefined;
+    readonly expiries?: Expiries | undefined;
     /** Set by a simulation, which checks the limits of workers. */
     readonly watchCall?: WatchCall | undefined;
+    /** Tells whether a tenant is deleted, for a part that reads tenants from its input. The first tenant is undefined. */
+    readonly isTenantDeleted?: ((tenant: string | undefined) => Promise<boolean>) | undefined;
     /** Carries hints within this process and, on one database, to the processes that wait for them. */
     readonly wakeup?: Wakeup | undefined;
     /** Lets sagas, aggregates and workers share commits: those of this service, or on one database those of all. */
@@ -1920,6 +1933,10 @@ declare module 'tradewind/declaration/parts/aggregate.ts' {
      * An entry is a function, or `{ value, version, acrossTenants }`.
      */
     unique?: Unique<NoInfer<State>>;
+    /** Whether the aggregate's life is over. With `retention`, it is deleted once it has been closed and unchanged for that long. */
+    closed?(state: NoInfer<State>, world: {
+      now: number;
+    }): boolean;
   }
   export interface Aggregate<Emits extends string = string, C extends Contract = Contract, State = unknown, Decides = string> extends Part<RunningAggregate, Emits>, Readable<State> {
     readonly kind: 'aggregate';
@@ -2388,6 +2405,8 @@ declare module 'tradewind/declaration/service.ts' {
     readonly abandoned?: readonly string[];
     /** The `tenants` of the service's system. */
     readonly tenants?: Tenants;
+    /** The `retention` of the service's system. */
+    readonly retention?: Duration;
   }
   /** What `remote` adds to a service: its program, and the options that all its workers have. */
   export interface Remote {
@@ -2444,8 +2463,10 @@ declare module 'tradewind/declaration/service.ts' {
 
 declare module 'tradewind/declaration/system.ts' {
   import { type Contract } from 'tradewind/messages/contract.ts';
+  import type { Duration } from 'tradewind/messages/duration.ts';
   import type { Objective } from 'tradewind/declaration/objective.ts';
   import type { Upstream } from 'tradewind/internal/declaration/programs/upstream.ts';
+  import type { Folds } from 'tradewind/internal/declaration/retention/expires-with.ts';
   import { type DeclaredService } from 'tradewind/declaration/service.ts';
   import type { StandIn } from 'tradewind/internal/declaration/stand-in.ts';
   import { type Tenants } from 'tradewind/internal/declaration/tenants/tenants.ts';
@@ -2455,6 +2476,7 @@ declare module 'tradewind/declaration/system.ts' {
     readonly kind: string;
     /** The contracts of the services whose events the invariant reads. */
     readonly from: readonly Contract[];
+    readonly folds?: Folds;
     /** What is probably a mistake in the invariant's options. */
     readonly warnings?: readonly string[];
   }
@@ -2470,6 +2492,8 @@ declare module 'tradewind/declaration/system.ts' {
     roles?: readonly string[];
     /** Gives all data to tenants, and keeps them apart. Each service needs the same option. */
     tenants?: Tenants;
+    /** How long ended sagas, closed aggregates and the log are kept, such as `90d`. Each service needs the same option. Default: for ever. */
+    retention?: Duration;
     /**
      * The role that an operator or a listener needs as well to reach all tenants, spelled as tokens spell it. Without this
      * option, a token reaches all tenants by naming none.
@@ -2534,7 +2558,7 @@ declare module 'tradewind/declaration/system.ts' {
    * Checks that services fit together. `manifestOf` checks their routes.
    * @throws CodedError `declaration-invalid`
    */
-  export function assembleSystem(declaration: SystemDeclaration, services: readonly DeclaredService[]): System;
+  export function assembleSystem(declaration: Omit<System, 'services'> & SystemDeclaration, services: readonly DeclaredService[]): System;
 }
 
 declare module 'tradewind/declaration/workload.ts' {
@@ -2654,6 +2678,8 @@ declare module 'tradewind/event-store/aggregates.ts' {
      * cached.
      */
     epoch?: number;
+    /** Set if retention has deleted the stream. The state is the initial one then. */
+    hasExpired?: true;
   }
   interface AggregatesOptions<State, Event> {
     store: EventStore;
@@ -2837,6 +2863,7 @@ declare module 'tradewind/event-store/memory/durable.ts' {
     readonly responses: Map<string, StoredResponse>;
     readonly timers: Map<string, Timer>;
     readonly levels: Map<string, Level>;
+    readonly tombstones: Set<string>;
     readonly snapshots: Map<string, Snapshot>;
     /** The rows of the outbox by id, in order. An event gets a row only if `relayPosition` moved past it unpublished. */
     readonly outbox: {
@@ -2944,7 +2971,7 @@ declare module 'tradewind/event-store/port.ts' {
   /** Number of events in a stream, and so the position of its last event; 0 if it has none. */
   export type Version = number;
   /** The port to one service's event store: its streams, and the effects that commit together with them. */
-  export interface EventStore {
+  export interface EventStore extends Partial<Removing> {
     /**
      * Appends events to streams, with effects that commit with them: all or none, in one round trip.
      * Each event then waits in the outbox for the topic of this store.
@@ -3017,6 +3044,29 @@ declare module 'tradewind/event-store/port.ts' {
     /** Rejects with `store-unavailable` when the database does not answer. */
     ping(): Promise<void>;
     close(): Promise<void>;
+  }
+  /** What retention needs of a store. */
+  export interface Removing {
+    /** Deletes all or nothing. @throws CodedError `stream-conflict` if a stream has a later event, or one that the log still reads */
+    remove(removal: Removal): Promise<void>;
+    /** Returns those of these streams that have expired. */
+    findTombstones(streams: string[]): Promise<string[]>;
+    /** Returns the highest position that one of these events has in `readAll`, or 0. */
+    lastPositionOf(places: Removal['streams']): Promise<number>;
+  }
+  export interface Removal {
+    streams: {
+      stream: string;
+      version: Version;
+    }[];
+    /** Whether each later append to these streams conflicts. */
+    leavesTombstones?: boolean;
+    levels?: string[];
+    /** An event that begins a new stream in the same commit. */
+    notice?: {
+      stream: string;
+      event: NewEvent;
+    };
   }
   export interface StreamWrite {
     stream: string;
@@ -3177,6 +3227,8 @@ declare module 'tradewind/event-store/port.ts' {
     version: Version;
     snapshot?: Snapshot;
     events: Envelope[];
+    /** Set if retention has deleted the stream, and left its tombstone. */
+    hasExpired?: true;
   }
   export interface Snapshot {
     version: Version;
@@ -3519,7 +3571,7 @@ declare module 'tradewind/internal/declaration/programs/remote.ts' {
   import { type Contract } from 'tradewind/messages/contract.ts';
   import { type DeclaredService, type Remote, type ServiceOptions } from 'tradewind/declaration/service.ts';
   import { type ProgramOptions } from 'tradewind/internal/declaration/programs/program.ts';
-  type RemoteOptions = ProgramOptions & Remote['calls'] & Pick<ServiceOptions, 'tenants' | 'abandoned'> & {
+  type RemoteOptions = ProgramOptions & Remote['calls'] & Pick<ServiceOptions, 'tenants' | 'retention' | 'abandoned'> & {
     /** Lets the program publish events of its own: their field with the id of the thing that they are about. */
     key?: string;
   };
@@ -3642,6 +3694,61 @@ declare module 'tradewind/internal/declaration/reactions/on.ts' {
    */
   export function on<Event extends EventType>(event: Event, options?: ReactionOptions): On<DataOf<Event>>;
   export {};
+}
+
+declare module 'tradewind/internal/declaration/retention/expires-with.ts' {
+  import type { EventType } from 'tradewind/messages/contract.ts';
+  import type { Envelope } from 'tradewind/messages/envelope.ts';
+  /** The sagas or aggregates whose ids are the keys of a view or an invariant, each as `SERVICE.NAME`. */
+  export type ExpiresWith = `${string}.${string}` | readonly `${string}.${string}`[];
+  /** A kind of saga or aggregate, by the name in its streams. */
+  export interface Expiring {
+    service: string;
+    name: string;
+  }
+  /** What a view, a projection or an invariant folds, and what becomes of its keys when events expire. */
+  export interface Folds {
+    /** Names it in an error, such as `the view status`. */
+    subject: string;
+    events: readonly EventType[];
+    /** With `never`, its rows outlive their events. `key` is the field of the events that has the id, if a field does. */
+    expiresWith: readonly (Expiring & {
+      key?: string | undefined;
+    })[] | 'never';
+  }
+  /** Returns those of a service's streams that have expired. */
+  export type FindTombstones = (service: string, streams: string[]) => Promise<string[]>;
+  /** @throws CodedError `declaration-invalid` */
+  export function readExpiresWith(subject: string, option: unknown, key?: unknown): Folds['expiresWith'];
+  export function expiringOf(folds: Pick<Folds, 'expiresWith'> | undefined): Exclude<Folds['expiresWith'], 'never'>;
+  /** Returns the services whose topics a fold needs: for its events, and for the notices that end its rows. */
+  export function servicesReadBy(folds: Folds | undefined): string[];
+  /** Returns the scoped ids of one kind that a notice declares expired. */
+  export function idsExpiredBy(envelope: Envelope, { service, name }: Expiring): string[];
+  /** Returns the scoped ids under which one of these kinds has expired. */
+  export function findExpiredIds(find: FindTombstones, kinds: readonly Expiring[], ids: readonly string[]): Promise<Set<string>>;
+}
+
+declare module 'tradewind/internal/declaration/retention/history.ts' {
+  import type { LogRecord } from 'tradewind/log/port.ts';
+  import type { Envelope } from 'tradewind/messages/envelope.ts';
+  import type { FindTombstones } from 'tradewind/internal/declaration/retention/expires-with.ts';
+  /**
+   * Under this partition, the log of a service with retention has the stored events that a topic has dropped. Their offsets are
+   * their positions in the store.
+   */
+  export const HISTORY_PARTITION = -1;
+  /** What a service with retention can ask the services whose events it folds. */
+  export interface Expiries {
+    findTombstones: FindTombstones;
+    /** Whether retention has begun to delete in a service. */
+    hasBegun(service: string): Promise<boolean>;
+  }
+  export function toHistoryRecord(topic: string, { position, event }: {
+    position: number;
+    event: Envelope;
+  }): LogRecord;
+  export function isHistory({ partition }: Pick<LogRecord, 'partition'>): boolean;
 }
 
 declare module 'tradewind/internal/declaration/routes/endpoint.ts' {
@@ -3830,6 +3937,7 @@ declare module 'tradewind/internal/declaration/runtime/service-ports.ts' {
   import type { Tasks } from 'tradewind/tasks/port.ts';
   import type { PartContext, Port } from 'tradewind/declaration/part.ts';
   import type { DeclaredService } from 'tradewind/declaration/service.ts';
+  import type { Closures } from 'tradewind/internal/declaration/tenants/closures.ts';
   /** The adapters that a topology gives a service. `accessOf` and `needs` say which of them are required. */
   export interface ServicePorts {
     /** Set by a simulation, which checks the limits of workers. */
@@ -3861,6 +3969,8 @@ declare module 'tradewind/internal/declaration/runtime/service-ports.ts' {
     lot?: ParkingLot | undefined;
     /** The encryption key of each person, for a service with personal data. */
     keys?: KeyStore | undefined;
+    /** The tenants that are suspended or deleted. Without this port, as in a simulation, all are served. */
+    closures?: Closures | undefined;
     http?: HttpClient | undefined;
     wakeup: Wakeup;
     /** The same for all services of the process, if their stores and the work queue are in one database. */
@@ -4079,6 +4189,9 @@ declare module 'tradewind/internal/declaration/state/fold.ts' {
     evolve: Record<string, (state: unknown, event: unknown) => unknown>;
     snapshots?: string;
     unique?: Unique<unknown>;
+    closed?(state: unknown, world: {
+      now: number;
+    }): boolean;
   }
   /** Builds the fold that turns an aggregate's events into its state, and changes no state that it is given. */
   export function foldOf(rules: AggregateRules): {
@@ -4122,6 +4235,29 @@ declare module 'tradewind/internal/declaration/stored-names.ts' {
   export function abandonPart(name: string): string;
   /** Returns the code by which a system gives up the data of a service. */
   export function abandonService(name: string): string;
+}
+
+declare module 'tradewind/internal/declaration/tenants/closures.ts' {
+  /** The states of a tenant that is closed, in the order in which it passes them. Only `suspended` can be undone. */
+  export const CLOSED_STATES: readonly ["suspended", "deleting", "deleted"];
+  /** The record that a tenant is suspended or deleted. A tenant without one is served. */
+  export interface Closure {
+    tenant: string;
+    state: (typeof CLOSED_STATES)[number];
+    /** Who has asked for it, and when, in RFC 3339 format. */
+    by: string;
+    at: string;
+  }
+  /** The port to the closures in one service's database. Each method may throw CodedError `store-unavailable`. */
+  export interface Closures {
+    list(): Promise<Closure[]>;
+    /** Stores a closure, unless its tenant has that state or a later one. */
+    advance(closure: Closure): Promise<void>;
+    /** Ends a suspension. */
+    resume(tenant: string): Promise<void>;
+    close(): Promise<void>;
+  }
+  export function isDeletion({ state }: Pick<Closure, 'state'>): boolean;
 }
 
 declare module 'tradewind/internal/declaration/tenants/tenants.ts' {
@@ -4424,6 +4560,7 @@ declare module 'tradewind/internal/engine/commands/delivered.ts' {
   import { type WireMessage } from 'tradewind/messages/codec.ts';
   import type { Named } from 'tradewind/messages/contract.ts';
   import type { Lineage, Envelope } from 'tradewind/messages/envelope.ts';
+  import { type CausedAt } from 'tradewind/internal/engine/retention/late-messages.ts';
   import type { WorkerCalls } from 'tradewind/internal/engine/workers/calls.ts';
   import { LimitedCall } from 'tradewind/internal/engine/workers/limited-call.ts';
   import type { Executor, Executors } from 'tradewind/internal/engine/commands/executor.ts';
@@ -4446,6 +4583,8 @@ declare module 'tradewind/internal/engine/commands/delivered.ts' {
     begun?: StoredReceipt | undefined;
     /** When the delivered message was sent. */
     time: string;
+    /** The time by which retention judges the message, if it is so old that its receipt may be gone. */
+    oldSince?: string | undefined;
     /** Set for a worker with limits. */
     limit: LimitedCall | undefined;
   }
@@ -4457,7 +4596,7 @@ declare module 'tradewind/internal/engine/commands/delivered.ts' {
     calls: WorkerCalls;
   }
   /** Describes a message of a queue, which has been decoded as `command`. */
-  export function toDelivered(service: DispatchContext, decoded: Pick<Delivered, 'command' | 'executor' | 'lineage'>, envelope: Envelope & UndoAttributes): Delivered;
+  export function toDelivered(service: DispatchContext, decoded: Pick<Delivered, 'command' | 'executor' | 'lineage'>, envelope: Envelope & UndoAttributes & CausedAt): Delivered;
   /** Describes the command that a compensation has found begun in its receipt. */
   export function begunCommandOf(service: DispatchContext, { receiptId, lineage, time }: Delivered, wire: WireMessage): Delivered;
   /** Names a begun command in its error, which would otherwise be shown as the error of the compensation. */
@@ -4712,6 +4851,20 @@ declare module 'tradewind/internal/engine/manifest.ts' {
   export function listOwnRoutes(declared: DeclaredService): Route[];
 }
 
+declare module 'tradewind/internal/engine/retention/late-messages.ts' {
+  import type { PartContext } from 'tradewind/declaration/part.ts';
+  /** The time of the event that a reaction's command is for. The command may be sent again much later, and is as old as that event. */
+  export interface CausedAt {
+    causedat?: string;
+  }
+  /** Whether a message is so old that retention may have deleted its receipt. */
+  export function isOld({ runtime, retention }: PartContext, time: string): boolean;
+  /** Whether a message is from before the horizon. That is stored before a receipt is deleted, so read the receipt first. */
+  export function hasExpired(context: PartContext, time: string): Promise<boolean>;
+  /** @throws OutcomeError that makes a dead letter of a command without a receipt, if it may have had one */
+  export function refuseIfExpired(context: PartContext, time: string): Promise<void>;
+}
+
 declare module 'tradewind/internal/engine/unique/stored-values.ts' {
   import { type ByField, type UniqueRules } from 'tradewind/internal/declaration/unique/rule.ts';
   import type { Contract, Named } from 'tradewind/messages/contract.ts';
@@ -4923,6 +5076,28 @@ declare module 'tradewind/internal/engine/workers/retries.ts' {
   export function postponedForLimit(ageMs: number, random: Random): OutcomeError;
 }
 
+declare module 'tradewind/internal/event-store/horizon.ts' {
+  import { TypedLevels } from 'tradewind/internal/event-store/levels/typed.ts';
+  import type { EventStore } from 'tradewind/event-store/port.ts';
+  /** How far retention has come in a service. It is stored before anything is deleted. */
+  export interface Horizon {
+    /** Events and receipts from before this time, in epoch milliseconds, may be gone. */
+    before: number;
+    /** Each event that the log has dropped has this position in the store, or a lower one. */
+    position: number;
+    /** The offset at which each partition of the service's topic was cut. */
+    firsts: number[];
+  }
+  export const horizonLevel: TypedLevels<Horizon>;
+  /** Returns the refusal of anything that names a saga or an aggregate which has expired. */
+  export function refuseExpired(): never;
+  /** Returns the time from which an empty partition would have its events, or Infinity unless our retention has emptied it. */
+  export function findEmptiedUntil(store: Pick<EventStore, 'findLevels'>, { partition, first }: {
+    partition: number;
+    first: number;
+  }): Promise<number>;
+}
+
 declare module 'tradewind/internal/event-store/joint-append.ts' {
   import { type AppendEffects, type EventStore, type LevelChange, type StreamWrite } from 'tradewind/event-store/port.ts';
   /** An append that has not been made yet. */
@@ -4953,7 +5128,7 @@ declare module 'tradewind/internal/event-store/levels/kinds.ts' {
     tenant: 'none' | 'in-key' | 'in-data';
     /**
      * How long the level is needed: for good, as long as its command can come again, as long as its stream exists, or while
-     * the processes run that wrote it. Nothing deletes a level yet.
+     * the processes run that wrote it.
      */
     lives: 'for-good' | 'with-command' | 'with-stream' | 'with-processes';
     /** Set if a service writes the level merely by starting. A move does not count such a level as data. */
@@ -5033,6 +5208,12 @@ declare module 'tradewind/internal/event-store/levels/kinds.ts' {
       readonly lives: "with-processes";
       readonly isWrittenAtStart: true;
     };
+    readonly tenantsDeleted: {
+      readonly name: "store:deleted:tenants";
+      readonly schema: "object";
+      readonly tenant: "none";
+      readonly lives: "for-good";
+    };
     readonly owner: {
       readonly name: "store:owner";
       readonly schema: "Owner";
@@ -5059,6 +5240,32 @@ declare module 'tradewind/internal/event-store/levels/kinds.ts' {
       readonly schema: "SourcePosition";
       readonly tenant: "none";
       readonly lives: "for-good";
+      readonly isWrittenAtStart: true;
+    };
+    readonly horizon: {
+      readonly name: "store:deleted:expiry";
+      readonly schema: "Horizon";
+      readonly tenant: "none";
+      readonly lives: "for-good";
+    };
+    readonly retentionProgress: {
+      readonly name: "retention:progress";
+      readonly schema: "RetentionProgress";
+      readonly tenant: "in-data";
+      readonly lives: "for-good";
+    };
+    readonly retentionPeriod: {
+      readonly name: "retention:period";
+      readonly schema: "Duration";
+      readonly tenant: "none";
+      readonly lives: "with-processes";
+      readonly isWrittenAtStart: true;
+    };
+    readonly retentionLease: {
+      readonly name: "retention:lease";
+      readonly schema: "Lease";
+      readonly tenant: "none";
+      readonly lives: "with-processes";
       readonly isWrittenAtStart: true;
     };
     readonly refill: {
@@ -5351,6 +5558,30 @@ declare module 'tradewind/internal/event-store/relay/worker.ts' {
     stop(): Promise<void>;
   }
   export {};
+}
+
+declare module 'tradewind/internal/ledger/expiry.ts' {
+  import type { FindTombstones } from 'tradewind/internal/declaration/retention/expires-with.ts';
+  import type { System } from 'tradewind/declaration/system.ts';
+  import type { Log } from 'tradewind/log/port.ts';
+  import type { Envelope } from 'tradewind/messages/envelope.ts';
+  import type { LedgerSources } from 'tradewind/ledger/sources.ts';
+  import type { KeptTable, StateTable } from 'tradewind/ledger/tables.ts';
+  /** Lets a check tell expired data from lost data, also while the job of retention runs. */
+  export interface LedgerExpiry {
+    /** Whether anything may have expired by the end of this check. */
+    hasBegun: boolean;
+    /** Whether the log may have dropped this event, and the store its stream. */
+    mayBeGone(event: Envelope): boolean;
+    /** A tombstone is stored before anything of its id goes, so ask after reading. */
+    findTombstones: FindTombstones;
+    /** Reads `HISTORY_PARTITION`. */
+    history: Pick<Log, 'read'>;
+  }
+  /** @returns undefined for a system without retention */
+  export function openExpiry({ retention, services }: System, sources: LedgerSources, now: number): Promise<LedgerExpiry | undefined>;
+  /** Looks up the keys of a table that seem wrong, in batches, and notes in `into` those that have expired. */
+  export function noteExpired<State>(table: KeptTable<State>, seemsWrong: (state: State) => boolean, find: (keys: string[]) => Promise<Iterable<string>>, into: StateTable<true>): Promise<void>;
 }
 
 declare module 'tradewind/internal/log/parking/read-types.ts' {
@@ -6008,14 +6239,18 @@ declare module 'tradewind/internal/privacy/known-values.ts' {
 declare module 'tradewind/internal/privacy/settings.ts' {
   import { z } from 'zod';
   import type { PersonalMessages } from 'tradewind/privacy/personal-messages.ts';
+  /** A service with tenants has this variable too, since the key store has their deletions on record. */
+  export const keyStoreSetting: {
+    PERSONAL_KEYS_URL: z.ZodOptional<z.ZodString>;
+  };
   /** Returns the environment variables of a service with these personal fields. */
   export function personalSettings({ fields }: PersonalMessages): z.ZodRawShape;
 }
 
 declare module 'tradewind/internal/privacy/system-keys.ts' {
   import type { Keyring } from 'tradewind/internal/privacy/keyring.ts';
-  /** The key store keeps the secret of unique values under this id, so that backups and moves of the keys include it. */
-  export const SYSTEM_SUBJECT = "tradewind:unique";
+  import { SYSTEM_SUBJECT } from 'tradewind/internal/privacy/tenant-erasure.ts';
+  export { SYSTEM_SUBJECT };
   /** What the runtime needs of the key store to keep personal values unique. */
   export interface SystemKeys {
     /**
@@ -6031,6 +6266,18 @@ declare module 'tradewind/internal/privacy/system-keys.ts' {
     learnErasures(): Promise<void>;
   }
   export function systemKeysOf(keyring: Keyring): SystemKeys;
+}
+
+declare module 'tradewind/internal/privacy/tenant-erasure.ts' {
+  /** The key store keeps the secret of unique values under this id, so that backups and moves of the keys include it. */
+  export const SYSTEM_SUBJECT = "tradewind:unique";
+  /** Returns the subject of the erasure that deletes a tenant. @param tenant as messages name it */
+  export function subjectOfTenant(tenant: string | undefined): string;
+  export function isTenantSubject(subject: string): boolean;
+  /** Returns the tenant that an erasure deletes; undefined if it erases a person. @param first the first tenant's name */
+  export function tenantErasedBy(subject: string, first: string | undefined): string | undefined;
+  /** Returns the subject whose erasure takes a key with it: for a person, that of their tenant. */
+  export function enclosingSubjectOf(subject: string): string;
 }
 
 declare module 'tradewind/internal/sagas/domain/choose-step.ts' {
@@ -7232,7 +7479,7 @@ declare module 'tradewind/internal/tables/port.ts' {
     read(): Promise<StoredState | undefined>;
     /** Reads the state, and keeps all other writers of the projection waiting until the transaction ends. */
     lock(): Promise<StoredState>;
-    /** Stores the state under the next revision, with the new versions of streams. */
+    /** Stores the state under the next revision, with the new versions of streams. The version 0 deletes a stream's row. */
     save(state: ProjectionState, streams?: ReadonlyMap<string, number>): Promise<void>;
     /** Returns the last folded version of each of these streams that has one. */
     versionsOf(streams: string[]): Promise<Map<string, number>>;
@@ -7299,6 +7546,14 @@ declare module 'tradewind/internal/tables/projection/definition.ts' {
      * personal fields, which are then in clear in the tables and in their backups.
      */
     erase?(db: NoInfer<Db>, id: string): PromiseLike<unknown>;
+    /**
+     * With `retention`: how the rows of a saga or an aggregate go, by its `SERVICE.NAME`. `key` is the field with its id, by which a
+     * rebuild skips the events that have outlived it. With `never`, rows outlive their events.
+     */
+    expiresWith?: Record<`${string}.${string}`, {
+      key: string;
+      remove(db: NoInfer<Db>, id: string): PromiseLike<unknown>;
+    }> | 'never';
   }
   export interface ProjectionDefinition<Db, C extends Contract, Name extends string> extends Filling<Db> {
     /** The contracts whose events the projection reads. */
@@ -7488,6 +7743,11 @@ declare module 'tradewind/internal/views/fold/changes.ts' {
     version: number;
     /** The event's effect on its row; undefined if the view skips the event. */
     step: Step | undefined;
+    /** For a notice of retention: the rows to delete, and the streams whose versions to forget. */
+    expired?: {
+      keys: string[];
+      streams: string[];
+    };
   }
   /** The loaded rows by scoped key, and the last folded version of each stream. Anything missing here does not exist. */
   export interface Known {
@@ -7518,6 +7778,8 @@ declare module 'tradewind/internal/views/fold/changes.ts' {
    * @returns undefined if nothing is to be remembered of the record
    */
   export function intentOf(fold: Fold, { topic, envelope }: Pick<LogRecord, 'topic' | 'envelope'>): Intent | undefined;
+  /** Returns the streams that a notice of retention declares deleted, as `streamOf` names them. */
+  export function streamsExpiredBy({ topic, envelope }: Pick<LogRecord, 'topic' | 'envelope'>): string[];
   /** Returns an event's place. One that the relay derived has no version, and counts as a stream of its own, by its id. */
   export function streamVersionOf({ topic, envelope }: Pick<LogRecord, 'topic' | 'envelope'>): Omit<Intent, 'step'>;
   /** Folds events in order, each once, up to the first that fails. `known` has their rows and streams, and stays as it is. */
@@ -7528,6 +7790,8 @@ declare module 'tradewind/internal/views/fold/changes.ts' {
    * @throws what the first event that cannot be folded throws; `known` then has the events before it
    */
   export function foldRecords(fold: Fold, records: readonly Pick<LogRecord, 'topic' | 'envelope'>[], known?: Known): Known;
+  /** Returns the scoped keys of the rows that a record changes. */
+  export function keysOfIntent(intent: Intent | undefined): string[];
 }
 
 declare module 'tradewind/internal/views/indexes/indexes.ts' {
@@ -7780,6 +8044,7 @@ declare module 'tradewind/ledger/audit.ts' {
   import type { Contract, EventIn, Named } from 'tradewind/messages/contract.ts';
   import type { Breaches } from 'tradewind/ledger/breaches.ts';
   import type { CheckResult, InvariantResult } from 'tradewind/ledger/check-result.ts';
+  import type { LedgerExpiry } from 'tradewind/internal/ledger/expiry.ts';
   import type { SagaProgress } from 'tradewind/ledger/saga-progress.ts';
   import type { LedgerSources, StoreRow } from 'tradewind/ledger/sources.ts';
   import type { KeptTable, StateTable } from 'tradewind/ledger/tables.ts';
@@ -7809,6 +8074,8 @@ declare module 'tradewind/ledger/audit.ts' {
   }
   export interface AuditContext extends Omit<LedgerSources, 'store' | 'stamps'> {
     readonly system: System;
+    /** Set if the system has `retention`. An audit must not judge what has expired. */
+    readonly expiry?: LedgerExpiry | undefined;
     /** Creates a table for states. Only states in tables can be spilled to disk. */
     table<State>(): StateTable<State>;
     /** Opens a table that is saved for the next check to continue from. Its name must be unique in the audit. */
@@ -8020,6 +8287,7 @@ declare module 'tradewind/ledger/check-result.ts' {
 
 declare module 'tradewind/ledger/invariant.ts' {
   import { type DataNamed, type EventFacts, type EventName, type FieldsOf } from 'tradewind/declaration/handled-events.ts';
+  import { type ExpiresWith } from 'tradewind/internal/declaration/retention/expires-with.ts';
   import type { Contract } from 'tradewind/messages/contract.ts';
   import type { Audit } from 'tradewind/ledger/audit.ts';
   type Key = string | number;
@@ -8053,6 +8321,8 @@ declare module 'tradewind/ledger/invariant.ts' {
     settled?(state: NoInfer<State>): boolean;
     /** Checks each key after each of its events, instead of once it has settled. All events must be of one service. */
     always?: boolean;
+    /** With `retention`: the saga or aggregate whose id is the key. Once it has expired, its key is not checked. With `never`, each is. */
+    expiresWith?: ExpiresWith | 'never';
     /** The invariant's name in reports and scripts. Default: the sentence, with hyphens. */
     name?: string;
     /** What the keys name, in the plural. Default `keys`. */
@@ -8083,6 +8353,8 @@ declare module 'tradewind/ledger/postgres/snapshot.ts' {
   export function snapshot<T>(url: string, read: (from: Snapshot) => AsyncIterable<T>): AsyncIterable<T>;
   /** Works like `snapshot`, for the platform's own tables. */
   export function standardSnapshot<T>(url: string, read: (from: Snapshot) => AsyncIterable<T>): AsyncIterable<T>;
+  /** Returns all rows of a query that has few. */
+  export function allRows<Row extends pg.QueryResultRow>(from: Snapshot, query: string, values?: unknown[]): Promise<Row[]>;
   /** Returns the first row of a query that has few. */
   export function firstRow<Row extends pg.QueryResultRow>(from: Snapshot, query: string, values?: unknown[]): Promise<Row | undefined>;
   /** Reads the rows of a query in batches, within the client's transaction. */
@@ -8100,7 +8372,8 @@ declare module 'tradewind/ledger/saga-progress.ts' {
 
 declare module 'tradewind/ledger/sources.ts' {
   import type { SystemMemory } from 'tradewind/declaration/runtime/memory-ports.ts';
-  import type { Level, StoredResponse } from 'tradewind/event-store/port.ts';
+  import type { Horizon } from 'tradewind/internal/event-store/horizon.ts';
+  import type { Level, StoredResponse, Removing, EventStore } from 'tradewind/event-store/port.ts';
   import type { ExcludedRecord } from 'tradewind/log/parking/port.ts';
   import type { Log } from 'tradewind/log/port.ts';
   import type { Envelope } from 'tradewind/messages/envelope.ts';
@@ -8113,6 +8386,7 @@ declare module 'tradewind/ledger/sources.ts' {
     /** Lists the records that the consumer groups of all services have parked or dropped. */
     setAside(): AsyncIterable<ExcludedRecord & {
       group: string;
+      eventId?: string | undefined;
     }>;
     open<Reader>(source: OwnSource<Reader>): Reader;
     /** Returns a fingerprint of each database, which changes whenever the database may have been restored. */
@@ -8134,6 +8408,12 @@ declare module 'tradewind/ledger/sources.ts' {
       stream: string;
       version: number;
     }>;
+    /** What retention has left. */
+    expiry?: Pick<Removing, 'findTombstones'> & {
+      readHorizon(): Promise<Horizon | undefined>;
+      /** Reads the events after a position that the log has dropped. */
+      readHistory(after: number, limit: number): ReturnType<EventStore['readAll']>;
+    };
     /** Whether the store still has this event at this position. */
     has?(event: NonNullable<StoreCursor['last']>): Promise<boolean>;
   }
@@ -9947,6 +10227,8 @@ declare module 'tradewind/privacy/keys/port.ts' {
     add(keys: PersonalKey[]): Promise<void>;
     /** Destroys the keys of people, and remembers that. The first erasure of a person stays on record. */
     erase(erasures: Erasure[]): Promise<void>;
+    /** Destroys the keys of a deleted tenant's people, and keeps no record of who they were. An adapter may lack the method. */
+    discard?(subjects: string[]): Promise<void>;
     erasures(): Promise<Erasure[]>;
     countErasures(): Promise<number>;
     /** Reads all keys, a page at a time, for a backup. */
@@ -11350,6 +11632,7 @@ declare module 'tradewind/sagas/saga.ts' {
     readonly kind = "saga";
     readonly name: string;
     readonly storedAs: string;
+    readonly expires: Part['expires'];
     readonly uses: readonly Part[];
     readonly definition: Draft;
     readonly emits?: Emits;
@@ -11757,6 +12040,8 @@ declare module 'tradewind/simulation/client/gateway-client.ts' {
   /** A simulated external client, which sends requests to the gateway and retries them until they are answered. */
   export class GatewayClient {
     #private;
+    /** The requests that have started a saga under an id of their own choice. */
+    readonly starts: GatewayRequest[];
     /** How many requests have no final answer yet. */
     waiting: number;
     /** Counts the final responses to named clients, by keys such as `POST /rooms/{roomId} 200`. */
@@ -12460,6 +12745,7 @@ declare module 'tradewind/simulation/runtime/simulation.ts' {
   import type { System } from 'tradewind/declaration/system.ts';
   import type { Manifest, PublicRoute } from 'tradewind/internal/engine/manifest.ts';
   import type { EventStore } from 'tradewind/event-store/port.ts';
+  import type { Task } from 'tradewind/tasks/port.ts';
   import type { Log } from 'tradewind/log/port.ts';
   import type { Breach } from 'tradewind/simulation/checks/breach.ts';
   import { LimitWatch } from 'tradewind/internal/simulation/checks/limits.ts';
@@ -12509,6 +12795,8 @@ declare module 'tradewind/simulation/runtime/simulation.ts' {
     readonly trace: Trace;
     /** The breaches that were seen during the run, including those without consequences. */
     readonly breaches: Breach[];
+    /** With retention: the commands that have reached a queue, which come again once they have expired. */
+    readonly sentCommands: Task[];
     readonly limits: LimitWatch;
     readonly logger: Logger;
     readonly replicas: Replica[];
@@ -13379,6 +13667,7 @@ declare module 'tradewind/views/declared-view.ts' {
 
 declare module 'tradewind/views/definition.ts' {
   import type { DataNamed, EventFacts, FieldsOf } from 'tradewind/declaration/handled-events.ts';
+  import type { ExpiresWith } from 'tradewind/internal/declaration/retention/expires-with.ts';
   import type { Renamable } from 'tradewind/internal/declaration/stored-names.ts';
   import type { Contract } from 'tradewind/messages/contract.ts';
   import type { z } from 'zod';
@@ -13441,6 +13730,8 @@ declare module 'tradewind/views/definition.ts' {
      * log. Default 1.
      */
     version?: number;
+    /** With `retention`: the saga or aggregate whose id is the key, and with which a row goes. With `never`, rows outlive their events. */
+    expiresWith?: ExpiresWith | 'never';
     /** A pure function for each event that changes a row. Other events are skipped. */
     on: {
       [N in Name]: HandlerOf<Schema, DataNamed<C, N>>;
@@ -13457,6 +13748,7 @@ declare module 'tradewind/views/definition.ts' {
     totals?: Record<string, TotalsDefinition>;
     sql?: boolean;
     version?: number;
+    expiresWith?: ExpiresWith | 'never';
     on: Record<string, (row: never, data: never, event: ViewedEvent) => unknown>;
   }
   export {};
@@ -13477,6 +13769,7 @@ declare module 'tradewind/views/fold/fold.ts' {
 }
 
 declare module 'tradewind/views/fold/step.ts' {
+  import type { Folds } from 'tradewind/internal/declaration/retention/expires-with.ts';
   import type { EventType } from 'tradewind/messages/contract.ts';
   import type { Envelope } from 'tradewind/messages/envelope.ts';
   import type { PersonalField } from 'tradewind/messages/personal.ts';
@@ -13484,7 +13777,8 @@ declare module 'tradewind/views/fold/step.ts' {
   export interface Fold {
     /** The events that have a handler. */
     readonly events: readonly EventType[];
-    /** The topics that carry the view's events. */
+    readonly folds?: Folds;
+    /** The topics that carry the view's events, and the notices with which its rows expire. */
     readonly topics: readonly string[];
     /**
      * Returns an event's effect on the view, after upcasting.
