@@ -1,11 +1,11 @@
+import { afterAll, beforeAll, beforeEach, expect, jest, test } from '@jest/globals';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { Readable } from 'node:stream';
-import { afterAll, beforeAll, beforeEach, expect, jest, test } from '@jest/globals';
 import { runTradewind } from '../../../test/run-tradewind.ts';
 import { waitUntil } from '../../../test/wait-until.ts';
-import { handOver, SOCKET_VARIABLE } from '../../cli/commands/tenants/hand-over.ts';
+import { handOver, SOCKET_VARIABLE } from '../job/hand-over.ts';
 import { runJob } from '../job/run.ts';
 import { mapAdminPorts } from './admin-ports.ts';
 import { takeLease } from './lease.ts';

@@ -1,11 +1,8 @@
-import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { databaseName } from '@tradewind/declaration/access.ts';
 import { isHistory } from '@tradewind/declaration/retention/history.ts';
 import { expiryIn } from '@tradewind/declaration/retention/notice.ts';
 import type { RecordLocation } from '@tradewind/log/parking/port.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
-import type { Envelope } from '@tradewind/messages/envelope.ts';
-import { messageErrors } from '@tradewind/messages/errors.ts';
 import { snapshotInDatabase, snapshotInMemory } from '@tradewind/views/audit.ts';
 import { groupOf, isView, type View } from '@tradewind/views/declared-view.ts';
 import { intentOf, keysOfIntent } from '@tradewind/views/fold/changes.ts';
@@ -20,29 +17,11 @@ import { hashOf } from '../../hash.ts';
 import { readPartition } from '../../read-partition.ts';
 import type { Counts, KeptTable, StateTable } from '../../tables.ts';
 import { lacksEvents, withOlderEvents, noteFolded } from './history.ts';
-import { explainRow, FAILED, foldStep, type Row } from './interleavings.ts';
+import { explainRow, foldStep } from './interleavings.ts';
 import { RowEvents } from './row-events.ts';
+import { differs, describe, describeFailure, type RowState } from './row-state.ts';
 
 type Tally = Pick<Finding, 'breaches' | 'judged' | 'inFlight'>;
-
-/** The stored and the recomputed row for one key of a view. */
-interface RowState {
-  /** The sequence number of the check that wrote this state. */
-  round: number;
-  /** The row as the view had stored it at the last check. A continued check folds the new events onto it. */
-  start?: Row;
-  stored: Row;
-  /** The row as recomputed from the log, up to the offsets that the view has stored, one partition after the other. */
-  folded: Row;
-  /** The event on which that fold failed, and why. */
-  failure?: string;
-  /** Set if the log has a record for this row that the view has not reached yet. */
-  lags?: true;
-  /** Set if a record for this row has a parked key, so the view may or may not have folded it. */
-  parked?: true;
-  /** The time of the newest record that the view has folded for this row, and whether that is the notice of its expiry. */
-  newest?: { time: string; isNotice: boolean };
-}
 
 /** How far the last check has folded a view. */
 interface ViewProgress {
@@ -56,8 +35,6 @@ interface ViewProgress {
 
 /** Whether a view has folded a record, has not reached it yet, or has parked it. */
 type Standing = 'folded' | 'lags' | 'parked';
-
-const SHOWN = 200;
 const KEYS_A_QUERY = 1_000;
 
 /** Checks that each view's rows equal the fold of the log, up to the log offsets that were stored with the rows. */
@@ -171,7 +148,8 @@ class ViewCheck {
   #fold(key: string, { envelope }: LogRecord, standing: Standing): void {
     const row = this.#inThisRound(this.#rows.get(key));
     const isNotice = expiryIn(envelope) !== undefined;
-if (standing === 'folded' && this.#context.expiry && envelope.time >= (row.newest?.time ?? '')) row.newest = { time: envelope.time, isNotice };
+    if (standing === 'folded' && this.#context.expiry && envelope.time >= (row.newest?.time ?? ''))
+      row.newest = { time: envelope.time, isNotice };
     if (standing === 'folded')
       row.folded = isNotice
         ? null
@@ -187,7 +165,12 @@ if (standing === 'folded' && this.#context.expiry && envelope.time >= (row.newes
     const [{ expiry }, expired] = [this.#context, this.#context.table<true>()];
     if (!expiry) return;
     const find = (keys: string[]) => findExpiredKeys(expiry.findTombstones, this.#view.fold, keys);
-    await noteExpired(this.#rows, (row) => differs(row) && !(row.newest?.isNotice && row.stored !== null), find, expired);
+    await noteExpired(
+      this.#rows,
+      (row) => differs(row) && !(row.newest?.isNotice && row.stored !== null),
+      find,
+      expired,
+    );
     for (const [key] of expired.entries()) {
       const row = this.#inThisRound(this.#rows.get(key));
       this.#rows.set(key, { ...row, folded: row.stored });
@@ -300,24 +283,6 @@ if (standing === 'folded' && this.#context.expiry && envelope.time >= (row.newes
     if (parkedKeys.get(key)) return 'parked';
     return record.offset < (this.#positions.get(partitionName(record)) ?? 0) ? 'folded' : 'lags';
   }
-}
-
-function differs({ stored, folded, parked }: RowState): boolean {
-  return !parked && stored !== folded;
-}
-
-function describe({ stored, folded, failure }: RowState): string {
-  const has = stored === null ? 'there is no row' : `the row is ${stored.slice(0, SHOWN)}`;
-  if (folded === FAILED) return `${has}, but the fold of the log fails on ${failure}`;
-  return `${has}, but the log gives ${folded?.slice(0, SHOWN) ?? 'none'}`;
-}
-
-function describeFailure({ type, subject, streamversion }: Envelope, error: unknown): string {
-  const position = streamversion === undefined ? '' : ` at position ${streamversion}`;
-  const cause = messageErrors.is(error, 'message-from-the-future')
-    ? 'its version is newer than this code knows'
-    : errorMessage(error).slice(0, SHOWN);
-  return `${type}${position} of ${subject}: ${cause}`;
 }
 
 function placeOf({ topic, partition, offset }: RecordLocation): string {

@@ -1,11 +1,12 @@
 import { existsSync } from 'node:fs';
 import { open, rename, rm } from 'node:fs/promises';
+import { handOver, SOCKET_VARIABLE } from '@tradewind/kubernetes/job/hand-over.ts';
 import type { Count } from '@tradewind/running-system/tenants/sweep.ts';
 import type { Command } from 'commander';
 import { addCommand } from '../../command-help.ts';
 import { INTERRUPTED, UserError, writeResult, type CommandContext } from '../../terminal.ts';
 import { formatCounts } from './format.ts';
-import { fetchFromJob, handOver, SOCKET_VARIABLE } from './hand-over.ts';
+import { fetchFromJob } from './hand-over.ts';
 import { readTenant, workOnTenants } from './site.ts';
 
 export function exportCommand(parent: Command, context: CommandContext): void {

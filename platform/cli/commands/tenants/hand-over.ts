@@ -1,19 +1,12 @@
 // A Job's output goes into the cluster's logs, which others read, and which drop old lines. So a Job offers an export
 // on a socket in its pod, and the command reads that by `kubectl exec`.
 import { randomUUID } from 'node:crypto';
-import { once } from 'node:events';
-import { createServer, type Socket } from 'node:net';
-import { pipeline } from 'node:stream/promises';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
+import { SOCKET_VARIABLE } from '@tradewind/kubernetes/job/hand-over.ts';
 import { kubectlLines, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import { runCommandInCluster } from '../../run-command-in-cluster.ts';
-import { UserError, type CommandContext } from '../../terminal.ts';
+import type { CommandContext } from '../../terminal.ts';
 
-/** The variable that gives the Job the name of its socket. The socket is abstract, so it needs no writable folder. */
-export const SOCKET_VARIABLE = 'TRADEWIND_EXPORT_SOCKET';
-const FETCHED_WITHIN_MS = 60_000;
-/** A pod's end cuts `kubectl exec` off, so the Job stays until the command deletes it, or for this long. */
-const LINGERS_MS = 300_000;
 /** A Job that has failed gets this long to say why. */
 const LAST_WORDS_MS = 10_000;
 
@@ -22,16 +15,6 @@ const READER = `(function read() {
   const socket = net.connect('\\0' + process.argv[1], () => socket.pipe(process.stdout));
   socket.on('error', ({ code }) => code === 'ECONNREFUSED' && setTimeout(read, 200));
 })()`;
-
-/** In the Job: gives some text to the first reader of the socket. */
-export async function handOver(texts: AsyncIterable<string>, name: string, signal?: AbortSignal): Promise<void> {
-  const server = createServer().listen(`\0${name}`);
-  const [socket] = (await once(server, 'connection', { signal: AbortSignal.timeout(FETCHED_WITHIN_MS) })
-    .catch(() => Promise.reject(new UserError('nothing has fetched the export: check your right to `kubectl exec`')))
-    .finally(() => server.close())) as [Socket];
-  await pipeline(texts, socket);
-  await systemClock.sleep(LINGERS_MS, signal);
-}
 
 /**
  * Runs the current command as a Job, and gives `take` the lines that it hands over.
