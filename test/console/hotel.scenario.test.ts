@@ -126,6 +126,7 @@ describeWith('chromium', () => {
           '#/traces': 'POST /bookings',
           '#/routes?for=operators': 'Send as somebody else',
           '#/queues': 'rooms.hold',
+          '#/_storage': 'events of the aggregate room',
           '#/parked': 'the <b>book</b> is wet',
           '#/dead-letters': 'the boiler is cold',
           '#/replicas': 'REPLICAS=3',
