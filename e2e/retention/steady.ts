@@ -47,18 +47,23 @@ export async function playSteadyLoad(bed: Bed, topology: 'serve' | 'compose', pe
     while (until(PERIODS) > 0) hits += Number(await kill());
     return hits;
   });
+  const scans: { from: number; to: number }[] = [];
   for (let periods = 0.5; periods <= PERIODS; periods += 0.5) {
     await sleep(Math.max(0, until(periods)));
+    const from = performance.now();
     const { total } = growthOf(empty, await measure());
+    scans.push({ from, to: performance.now() });
     console.log(
       `  ${periods.toFixed(1)} periods ${(total / 1e6).toFixed(1).padStart(5)} MB ${'█'.repeat(total / perSecond / 40_000)}`,
     );
   }
   const [orders, hits] = [await stopLoad(), await killing];
 
+  // Counting the bytes reads every table, so the orders of those moments say nothing about the job.
+  const calm = orders.filter(({ sentAt, at }) => scans.every(({ from, to }) => at < from || sentAt > to));
   const p99 = (from: number, to: number) =>
     percentile(
-      orders.filter(({ sentAt }) => sentAt > began + from && sentAt < began + to).map(({ at, sentAt }) => at - sentAt),
+      calm.filter(({ sentAt }) => sentAt > began + from && sentAt < began + to).map(({ at, sentAt }) => at - sentAt),
       0.99,
     );
   const [without, withJob] = [p99(WARM_UP_MS, PERIOD_MS), p99(1.2 * PERIOD_MS, 3 * PERIOD_MS)];
