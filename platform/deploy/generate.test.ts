@@ -150,6 +150,17 @@ describeWith('helm', () => {
     );
   });
 
+  test.each([
+    ['retention', {}],
+    ['sample-retention', { partOf: 'hotel' }],
+  ])('with retention, the CronJob %s runs each hour, and the servers let it in', (name, options) => {
+    const manifests = render({ ...one, retention: '90d', ...options }, 'production');
+    expect(findManifest(manifests, 'CronJob', name).spec).toMatchObject({ schedule: '17 * * * *', suspend: false });
+    expect(namesOf(manifests, 'KafkaUser')).toContain(name);
+    const policy = findManifest(manifests, 'NetworkPolicy', 'partOf' in options ? 'postgres-for-sample' : 'postgres');
+    expect(JSON.stringify(policy.spec)).toContain(`"${name}"`);
+  });
+
   test('Argo CD prunes no data, and waits for no claim that lacks a pod', () => {
     const listener = '{ topics: [tradewind.rooms], image: audit, storage: { size: 1Gi } }';
     folder.write(
