@@ -2,9 +2,10 @@ import { withBed, type Bed } from '../../test/bed/bed.ts';
 import { experiment } from '../../test/bed/experiment.ts';
 import { readNumber, readParts } from '../../test/bed/settings.ts';
 import { playLongPause, playReleases } from '../retention/hotel.ts';
+import { playMove } from '../retention/move.ts';
 import { playSteadyLoad } from '../retention/steady.ts';
 
-// Lets data expire under load, after a long pause, and from earlier releases: docs/evidence/runs.md.
+// Lets data expire under load, after a long pause, from earlier releases and across a move: docs/evidence/runs.md.
 
 const perSecond = readNumber('LOAD', 10);
 const PARTS = {
@@ -12,6 +13,7 @@ const PARTS = {
   compose: (bed: Bed) => playSteadyLoad(bed, 'compose', perSecond),
   pause: playLongPause,
   releases: playReleases,
+  move: playMove,
 };
 const parts = readParts(Object.keys(PARTS) as (keyof typeof PARTS)[]);
 

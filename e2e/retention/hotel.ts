@@ -19,7 +19,7 @@ const DUE_AFTER_MS = 13_000;
 const HEAP_MB = 128;
 const PRINT_PEAK = `data:text/javascript,process.on('exit',()=>console.error('peak',process.resourceUsage().maxRSS))`;
 
-function declareRetention(hotel: Project, retention: string): void {
+export function declareRetention(hotel: Project, retention: string): void {
   hotel.copyExample('hotel');
   for (const file of ['rooms.ts', 'bookings.ts', 'system.ts']) {
     const keyed = hotel.read(file).replace("key: 'bookingId',", "$& expiresWith: 'bookings.booking',");
@@ -32,7 +32,7 @@ function declareRetention(hotel: Project, retention: string): void {
   }
 }
 
-async function book(guests: Guests, count: number): Promise<void> {
+export async function book(guests: Guests, count: number): Promise<void> {
   const stop = startLoad({ inFlight: Math.min(32, count / 4) }, guests.visit);
   await waitUntil('all is booked', () => guests.bookings.size >= count, { withinMs: 600_000 });
   await stop();
