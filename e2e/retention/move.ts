@@ -32,7 +32,7 @@ export async function playMove(bed: Bed): Promise<void> {
   await book(guests, 20);
   await expireAll(served.databaseUrl('bookings'));
   await book(guests, guests.bookings.size + 20);
-  console.log(await old.tradewind('rehearse'));
+  console.log(await old.tradewind('rehearse', '--against', hotel.folder));
 
   await reserveCompose(hotel);
   const move = hotel.with({ DATABASE_URL: old.env.DATABASE_URL }).start('move', '--to', 'compose');

@@ -92,6 +92,9 @@ export async function playSteadyLoad(bed: Bed, topology: 'serve' | 'compose', pe
   });
   await judgeRows(project, client);
   report('ledger, at the end', await judgeLedger(project));
+  await project.tradewind('tenants', 'delete', 'north', '--confirm', 'north');
+  await project.tradewind('projections', 'rebuild', 'shows.seats');
+  report('ledger, once the tenant is deleted too', await judgeLedger(project));
 }
 
 /** Each show begins within a day, so an order's reminder is sent at once, and its saga ends. */
@@ -133,7 +136,7 @@ async function killJob(
 }
 
 async function judgeRows(project: Project, client: Client): Promise<void> {
-  const token = await project.tradewind('token', '--customer', 'olga', '--role', 'organiser', '--tenant', 'north');
+  const token = await project.tradewind('token', '--customer', 'olga', '--roles', 'organiser', '--tenant', 'north');
   const lists = await Promise.all(
     ['/order-counts', '/office/orders'].map((path) => client.call<{ items: object[] }>(path, undefined, { token })),
   );
