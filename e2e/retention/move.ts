@@ -16,7 +16,8 @@ const MOVE_WITHIN_MS = 600_000;
 /** Rehearses and moves a hotel whose first bookings have expired, and lets later ones expire on Kafka. */
 export async function playMove(bed: Bed): Promise<void> {
   const hotel = await installProject(bed, { example: 'hotel', name: 'moved' });
-  declareRetention(hotel, '30s');
+  const deployed = await installProject(bed, { example: 'hotel', name: 'deployed' });
+  for (const each of [hotel, deployed]) declareRetention(each, '30s');
   const [old, data] = [hotel.with({}), hotel.path('.tradewind')];
   lockDataFolder(data, 'hotel').release();
   const token = await (await trustIssuer(old, data, tokenIdentity.issuer)).issue({ operator: 'e2e' }, 3_600_000);
@@ -32,7 +33,7 @@ export async function playMove(bed: Bed): Promise<void> {
   await book(guests, 20);
   await expireAll(served.databaseUrl('bookings'));
   await book(guests, guests.bookings.size + 20);
-  console.log(await old.tradewind('rehearse', '--against', hotel.folder));
+  console.log(await old.tradewind('rehearse', '--against', deployed.folder));
 
   await reserveCompose(hotel);
   const move = hotel.with({ DATABASE_URL: old.env.DATABASE_URL }).start('move', '--to', 'compose');
