@@ -1,4 +1,4 @@
-/** What a system stores in PostgreSQL, as `tradewind storage` and the console show it. Bytes are those on disk, with indexes and free room. */
+/** What a system stores in PostgreSQL, as `tradewind storage show` and the console show it. Bytes are those on disk, with indexes and free room. */
 export interface StorageReport {
   retention: string | undefined;
   services: {

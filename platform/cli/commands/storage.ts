@@ -9,7 +9,7 @@ import type { Blocker } from '@tradewind/retention/blockers.ts';
 import type { ServiceCounts } from '@tradewind/retention/job.ts';
 import type { PassOptions, PassReport } from '@tradewind/retention/pass.ts';
 import type { Command } from 'commander';
-import { addCommand } from '../command-help.ts';
+import { addCommand, addCommandGroup } from '../command-help.ts';
 import { withConnectionInfo } from '../connection-info.ts';
 import { formatNumber } from '../number-format.ts';
 import { runCommandInCluster } from '../run-command-in-cluster.ts';
@@ -27,12 +27,17 @@ const HELD_BACK = 3;
 
 /** `tradewind storage`: shows what the services store, and runs a pass of retention. */
 export function storage(program: Command, context: CommandContext): void {
-  const shown = addCommand(program, 'storage', {
+  const group = addCommandGroup(program, 'storage', {
+    summary: 'see what is stored, and let old data expire',
+    examples: ['storage show', 'storage expire --dry-run'],
+  });
+
+  addCommand(group, 'show', {
     summary: 'show what each service stores, how fast that grows, and what retention deletes',
     description:
       'Shows the bytes in PostgreSQL by service and kind, what the last day has written, the sagas that are due to go, and what holds retention back. Large tables are measured by a sample.',
-    exits: {},
-    examples: ['storage', 'storage expire --dry-run'],
+    exits: { 0: 'shown' },
+    examples: ['storage show'],
   }).action(async ({ json }: { json?: true }, command: Command) => {
     const place = resolveTarget(command, context);
     if (place.type === 'kubernetes')
@@ -46,12 +51,14 @@ export function storage(program: Command, context: CommandContext): void {
     writeResult(context, json, report, () => formatStorage(report));
   });
 
-  addCommand(shown, 'expire [file]', {
+  addCommand(group, 'expire [file]', {
     summary: 'delete now what is older than the retention',
     description:
       'Runs a pass of retention, which otherwise runs each hour. It works in small batches while the services go on, and can be interrupted. [file] is as for `recover`.',
     examples: ['storage expire --dry-run', 'storage expire'],
     exits: {
+      0: 'the pass is done',
+      2: 'failed, and the error message says why; the next pass goes on',
       [HELD_BACK]: 'something still needs old data, and the output names it',
       [INTERRUPTED]: 'Ctrl-C ended it; the next pass goes on',
     },

@@ -84,7 +84,7 @@ describe('a retention of ten seconds', () => {
   test('a recovery finds nothing lost, and an operator sees what is stored', async () => {
     const [recovery, stored] = await Promise.all([
       project.tradewind('recover', '--dry-run', '--json'),
-      project.tradewind('storage'),
+      project.tradewind('storage', 'show'),
     ]);
     expect(JSON.parse(recovery)).toMatchObject({ needed: false, losses: [] });
     expect(stored).toMatch(/events of the aggregate locker +\d+ kB[^]*kept for 10s. The last pass was at/);
