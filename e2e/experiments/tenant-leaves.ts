@@ -6,7 +6,7 @@ import { launch } from '../../test/bed/launch.ts';
 import { startLoad } from '../../test/bed/load.ts';
 import type { Project } from '../../test/bed/project.ts';
 import { readChoice, readNumber } from '../../test/bed/settings.ts';
-import { waitUntil } from '../../test/wait-until.ts';
+import { askNumber } from '../retention/live-bytes.ts';
 import { backUp, dumpOf, type Launched } from '../tickets/backups.ts';
 import { Buyers } from '../tickets/buyers.ts';
 
@@ -20,6 +20,7 @@ const MARK = 'zzyzx';
 /** Matches the rows that are the record of the deletion. */
 const RECORD = /^leaver\tdeleted\t|tenant-deleted[:.]|tradewind:tenant\/leaver/;
 const DELETE = ['tenants', 'delete', LEAVER, '--confirm', LEAVER, '--abandon-sagas'];
+const DELETING = "select count(*) from closed_tenants where state = 'deleting'";
 
 let tickets: Project;
 let token: string;
@@ -53,11 +54,11 @@ async function exportAll(tenants: string[]): Promise<string[]> {
   return lines;
 }
 
-async function deleteWithKill(): Promise<void> {
+async function deleteWithKill(system: Launched): Promise<void> {
   const first = tickets.start(...DELETE);
-  const hasBegun = async () => (await tickets.tradewind('tenants', 'list')).includes('deleting');
-  await waitUntil('the deletion has begun', hasBegun, { withinMs: 120_000 });
-  await sleep(3_000 + 2_000 * Math.random());
+  const hasBegun = async () => (await askNumber(system.databaseUrl('sales'), DELETING)) > 0;
+  await first.waitUntil('the deletion has begun', hasBegun, 120_000);
+  await sleep(2_000 + 2_000 * Math.random());
   first.child.kill('SIGKILL');
   console.log(`The first deletion ended with ${(await first.ended).code ?? 'SIGKILL'}.`);
   const began = performance.now();
@@ -117,7 +118,7 @@ await experiment(async (bed) => {
   const { length: before } = await findLeaver(system);
   report('before, a dump', { holds: before > 0, says: `${before} rows have the tenant` });
 
-  await deleteWithKill();
+  await deleteWithKill(system);
   await sleep(5_000);
   await Promise.all(stops.map((stop) => stop()));
   const failed = [...ofOthers.failures, ...ofOthers.retried];

@@ -14,8 +14,10 @@ test.each([
 });
 
 test('each kind has one owner, which gives it the listed schema', () => {
-  const packages = new URL('../../', import.meta.url);
-  const sources = globSync('**/*.ts', { cwd: packages }).map((file) => readFileSync(new URL(file, packages), 'utf8'));
+  const root = new URL('../../../', import.meta.url);
+  const sources = globSync('{packages,platform}/**/*.ts', { cwd: root }).map((file) =>
+    readFileSync(new URL(file, root), 'utf8'),
+  );
   const owned = [...sources.join().matchAll(/new TypedLevels<([\w[\]]+)[^>]*>\(\s*'(\w+)'/g)].map(
     ([, schema, kind]) => [kind, schema],
   );

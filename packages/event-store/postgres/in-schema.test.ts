@@ -9,7 +9,8 @@ import { newEvent, TOPIC } from '../conformance/harness.ts';
 import { migrate } from './migrate.ts';
 import { openPostgresEventStore } from './store.ts';
 
-const TABLES = 'events outbox_log outbox_tasks inbox answers timers snapshots tombstones levels relay_leases pinned_partitions';
+const TABLES =
+  'events outbox_log outbox_tasks inbox answers timers snapshots tombstones levels relay_leases pinned_partitions';
 
 let database: Awaited<ReturnType<typeof testDatabase>>;
 let admin: pg.Client;
