@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Launched } from '@tradewind/host/launch.ts';
 import { percentile } from '@tradewind/host/percentile.ts';
 import { measureLiveBytes, growthOf, askNumber } from './live-bytes.ts';
 import type { Bed } from '../../test/bed/bed.ts';
@@ -8,8 +9,10 @@ import { installProject } from '../../test/bed/install.ts';
 import { launch } from '../../test/bed/launch.ts';
 import { startLoad } from '../../test/bed/load.ts';
 import type { Project } from '../../test/bed/project.ts';
+import { waitUntil } from '../../test/wait-until.ts';
 
 const [PERIOD_MS, PERIODS, WARM_UP_MS, SEATS_A_SHOW] = [50_000, 5, 15_000, 100];
+const BETWEEN_KILLS_MS = 8_000;
 const SERVICES = ['billing', 'sales', 'shows', 'office'];
 const LASTING = '(^|/)(show|till)-|^(seats|programme)\\.';
 const LEASE = "select data ->> 'until' from levels where name = 'retention:lease'";
@@ -36,15 +39,14 @@ export async function playSteadyLoad(bed: Bed, topology: 'serve' | 'compose', pe
   const until = (periods: number) => began + periods * PERIOD_MS - performance.now();
 
   const stopLoad = startLoad({ perSecond }, createBuyer(client));
+  const leaseUrl = system.databaseUrl('billing');
   const kill = () =>
-    killJob(
-      project,
-      system.databaseUrl('billing'),
-      topology === 'serve' ? (replica) => system.kill('', replica) : undefined,
-    );
+    'launched' in system
+      ? killCommand(project, leaseUrl, system.launched)
+      : killInPass(leaseUrl, () => system.kill('', Math.round(Math.random())));
   const killing = sleep(until(3)).then(async () => {
     let hits = 0;
-    while (until(PERIODS) > 0) hits += Number(await kill());
+    for (; until(PERIODS) > 0; await sleep(BETWEEN_KILLS_MS)) hits += Number(await kill());
     return hits;
   });
   const scans: { from: number; to: number }[] = [];
@@ -115,24 +117,32 @@ function createBuyer(client: Client) {
   };
 }
 
+const isLeased = async (url: string) => (await askNumber(url, LEASE)) > Date.now();
+
 /**
- * Kills a process that may be in a pass: one of `serve`, or else a command that competes for the lease.
- * @returns whether it was, which a lease shows that nobody has released
+ * Kills a process at a random moment after a pass has begun.
+ * @returns whether that process was in the pass, which a lease shows that nobody has released
  */
-async function killJob(
-  project: Project,
-  url: string,
-  killServing?: (replica: number) => Promise<void>,
-): Promise<boolean> {
-  const command = killServing ? undefined : project.start('storage', 'expire');
-  while ((await askNumber(url, LEASE)) < Date.now() && !command?.hasExited) await sleep(150);
+async function killInPass(url: string, kill: () => Promise<unknown>): Promise<boolean> {
+  await waitUntil('a pass has begun', () => isLeased(url), { withinMs: 120_000, everyMs: 150 });
   await sleep(Math.random() * 400);
-  const killed = killServing?.(Math.round(Math.random())) ?? command?.stop('SIGKILL');
+  const killed = kill();
   const lease = await sleep(100).then(() => askNumber(url, LEASE));
-  const isLeft =
-    lease > 0 && lease === (await sleep(Math.max(0, lease - Date.now() - 200)).then(() => askNumber(url, LEASE)));
-  await Promise.all([killed, sleep(8_000)]);
-  return isLeft;
+  await sleep(Math.max(0, lease - Date.now() - 200));
+  const isLeft = lease > 0 && lease === (await askNumber(url, LEASE));
+  return killed.then(() => isLeft);
+}
+
+/** Kills a `storage expire`. The command that runs compose is frozen meanwhile, since it would make the pass itself. */
+async function killCommand(project: Project, url: string, { child }: Launched): Promise<boolean> {
+  child.kill('SIGSTOP');
+  try {
+    await waitUntil('the lease is free', async () => !(await isLeased(url)), { everyMs: 150 });
+    const command = project.start('storage', 'expire');
+    return await killInPass(url, () => command.stop('SIGKILL'));
+  } finally {
+    child.kill('SIGCONT');
+  }
 }
 
 async function judgeRows(project: Project, client: Client): Promise<void> {
