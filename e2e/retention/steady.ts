@@ -94,6 +94,7 @@ export async function playSteadyLoad(bed: Bed, topology: 'serve' | 'compose', pe
   });
   await judgeRows(project, client);
   report('ledger, at the end', await judgeLedger(project));
+  await project.tradewind('tenants', 'suspend', 'north');
   await project.tradewind('tenants', 'delete', 'north', '--confirm', 'north');
   await project.tradewind('projections', 'rebuild', 'shows.seats');
   report('ledger, once the tenant is deleted too', await judgeLedger(project));
