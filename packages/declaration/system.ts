@@ -191,7 +191,11 @@ function checkRetention(declaration: Omit<System, 'services'>, all: readonly Dec
   const services = all.filter(({ name }) => !declaration.stoodInFor?.includes(name));
   checkSamePeriod(declaration, services);
   const { external = [], stoodInFor = [] } = declaration;
-  if (declaration.retention) checkFolds(services, declaration.invariants?.flatMap(({ folds }) => folds ?? []) ?? [], [...external.map(({ service }) => service), ...stoodInFor]);
+  if (declaration.retention)
+    checkFolds(services, declaration.invariants?.flatMap(({ folds }) => folds ?? []) ?? [], [
+      ...external.map(({ service }) => service),
+      ...stoodInFor,
+    ]);
 }
 
 function checkStrictTables({ name, strictTables }: SystemDeclaration, services: readonly DeclaredService[]): void {

@@ -40,12 +40,10 @@ export const retentionBugs: Mutant[] = [
     ['silence(record) : record', 'record : record'],
   ),
   {
-    ...bug(
-      'expired-taken-for-lost',
-      'a recovery takes an expired saga for lost',
-      'recovery/sagas/kind.ts',
-      ['!expired.has(stream)', 'true'],
-    ),
+    ...bug('expired-taken-for-lost', 'a recovery takes an expired saga for lost', 'recovery/sagas/kind.ts', [
+      '!expired.has(stream)',
+      'true',
+    ]),
     scenario: 'restores',
   },
 ];

@@ -50,7 +50,10 @@ export function createReaction(
   const consumer = createEventConsumer(context, { group, events: [event], wants, handle });
   return {
     ...consumer,
-    recovery: { review: (review) => reportLostCauses(review, { group, event, receiver: command.service, retention: context.retention }) },
+    recovery: {
+      review: (review) =>
+        reportLostCauses(review, { group, event, receiver: command.service, retention: context.retention }),
+    },
     start: async () => {
       since = await findSince(definition, context, group);
       return consumer.start();

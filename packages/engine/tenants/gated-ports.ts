@@ -80,8 +80,6 @@ function gateTasks(tasks: Tasks, gate: TenantGate): Tasks {
   };
 }
 
-
-
 /** Gives a tool the log as the services see it: with placeholders for the records of these tenants. */
 export function withoutDeleted(log: Log, deleted: Closure[] | undefined, tenants: Tenants | undefined): Log {
   const names = new Set<string | undefined>(deleted?.map(({ tenant }) => tenant));

@@ -57,7 +57,13 @@ export const LEVEL_KINDS = {
   // A level with the prefix `store:deleted:` keeps the processes of releases up to 0.5.0 from writing.
   horizon: { name: 'store:deleted:expiry', schema: 'Horizon', tenant: 'none', lives: 'for-good' },
   retentionProgress: { name: 'retention:progress', schema: 'RetentionProgress', tenant: 'in-data', lives: 'for-good' },
-  retentionPeriod: { name: 'retention:period', schema: 'Duration', tenant: 'none', lives: 'with-processes', isWrittenAtStart: true },
+  retentionPeriod: {
+    name: 'retention:period',
+    schema: 'Duration',
+    tenant: 'none',
+    lives: 'with-processes',
+    isWrittenAtStart: true,
+  },
   retentionLease: {
     name: 'retention:lease',
     schema: 'Lease',

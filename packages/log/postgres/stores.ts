@@ -15,7 +15,6 @@ const FIRST_SINCE = {
   text: 'select record_offset from log_records where partition = $1 and taken_at >= $2 order by record_offset limit 1',
 };
 
-
 /** A partition as the log's own tables have it. `next` is out of date if a store holds the partition. */
 interface KnownEnd {
   partition: number;
@@ -68,7 +67,6 @@ export class Stores {
     const [row] = await this.database(store).rows(FIRST_SINCE, [partition, Math.floor(time)]);
     return row && Number(row[0]);
   }
-
 
   async close(): Promise<void> {
     await Promise.all([...this.#databases.values()].map((each) => each.close()));

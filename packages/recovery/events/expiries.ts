@@ -21,13 +21,19 @@ export async function redoExpiries(run: Run, service: StoringService): Promise<H
     // A backup from before the cut lacks events for good, which is reported as a loss. Its ids are used up all the same.
     const { data: stored } = await horizonLevel.read(store);
     if (notice.horizon.before > stored.before || notice.horizon.position > stored.position)
-      await horizonLevel.replace(store, (horizon = notice.horizon.position > Math.max(own, end) ? { ...stored, before: notice.horizon.before } : notice.horizon));
+      await horizonLevel.replace(
+        store,
+        (horizon =
+          notice.horizon.position > Math.max(own, end) ? { ...stored, before: notice.horizon.before } : notice.horizon),
+      );
     const loaded = await store.load(notice.streams.map((stream) => ({ stream })));
     const streams = loaded.filter(({ events }) => events.every(({ time }) => Date.parse(time) < notice.horizon.before));
     const levels = await Promise.all(streams.map(({ stream }) => listUniqueLevels(store, stream)));
     // The receipts of a closed aggregate's webhooks and of other teams stay.
-const causes = streams.flatMap(({ events }) => events.map(({ causationid }) => causationid));
-const receipts = causes.filter((id) => run.storing.some(({ name }) => id.startsWith(`${name}.`))).map((id) => receiptLevels.nameOf(id));
+    const causes = streams.flatMap(({ events }) => events.map(({ causationid }) => causationid));
+    const receipts = causes
+      .filter((id) => run.storing.some(({ name }) => id.startsWith(`${name}.`)))
+      .map((id) => receiptLevels.nameOf(id));
     await store.remove?.({ streams, leavesTombstones: notice.tombstones, levels: [...levels.flat(), ...receipts] });
   }
   return horizon;

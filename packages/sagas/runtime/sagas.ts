@@ -235,7 +235,8 @@ export class Sagas implements Kin {
       return void (await this.#options.context.store.append([], { timers: { clear: [timerId] } }));
     }
     // Only a backup that is older than the retention has the timer of a saga that has expired.
-    if (this.peek(id).hasExpired) return void (await this.#options.context.store.append([], { timers: { clear: [timerId] } }));
+    if (this.peek(id).hasExpired)
+      return void (await this.#options.context.store.append([], { timers: { clear: [timerId] } }));
     // A restore can lose a nudge, so a saga that waits for its family also looks at it whenever its timer is due.
     const kinds = timer.awaited?.map(({ step }) => findStep(this.definition.steps, step)?.kind);
     const hasFamily = kinds?.some((kind) => kind === 'child' || kind === 'parent');

@@ -39,5 +39,9 @@ async function isAwaited(connection: Connection): Promise<boolean> {
 /** Whether a move is filling a database. Unlike a service, the caller does not tell the move that it waits. */
 export function isBeingFilled(url: string): Promise<boolean> {
   const has = async (connection: Connection, query: string) => (await connection.query(query)).rowCount === 1;
-  return withConnection(url, async (connection) => (await has(connection, HAS_STATE)) && has(connection, `select from ${MOVE_STATE} where handed_over is null`));
+  return withConnection(
+    url,
+    async (connection) =>
+      (await has(connection, HAS_STATE)) && has(connection, `select from ${MOVE_STATE} where handed_over is null`),
+  );
 }

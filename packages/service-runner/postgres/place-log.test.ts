@@ -161,7 +161,7 @@ test('nothing else changes a topic that a store holds, and an earlier release ca
   await place('stores');
   const message = { key: 'a', envelope: { ...newEvent(), subject: 'room-a' } };
   await expect(log.publish(TOPIC, [message])).rejects.toMatchObject({ code: 'log-forbidden' });
-  await expect(log.truncate(TOPIC, 0, 0)).rejects.toMatchObject({ code: 'log-forbidden' });
+  await expect(log.truncate(TOPIC, 0, 1)).rejects.toMatchObject({ code: 'log-forbidden' });
   const client = new pg.Client(ofStore);
   await client.connect();
   const insert = client.query(`insert into events (stream, version, envelope) values ('a', 1, $1)`, [newEvent()]);

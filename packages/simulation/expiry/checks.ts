@@ -124,13 +124,11 @@ export async function* findChangedViews({ system, durable }: Simulation): AsyncI
       const kinds = expiringOf(view.folds);
       const isExpired = (scoped: string) =>
         kinds.some((kind) => durable.of(kind.service).store.tombstones.has(`${kind.name}-${idOfKey(scoped)}`));
-      yield* (await listKeys(durable, name, view))
-        .filter(isExpired)
-        .map((key) => ({
-          invariant: 'rows-expire',
-          subject: describeKey(key),
-          detail: `it is still in ${name}.${view.name}`,
-        }));
+      yield* (await listKeys(durable, name, view)).filter(isExpired).map((key) => ({
+        invariant: 'rows-expire',
+        subject: describeKey(key),
+        detail: `it is still in ${name}.${view.name}`,
+      }));
       if (error)
         yield {
           invariant: 'a-rebuild-gives-the-same-rows',

@@ -178,7 +178,9 @@ export class Follower {
   ): AsyncIterable<LogRecord[]> {
     const { log, expiries } = this.#running;
     const ranges = ends.map((end) => ({ ...end, from: Math.max(end.first, positionIn(positions, end)), to: end.next }));
-    return expiries && phase.type === 'filling' ? withHistoryOf(this.#running, expiries, ranges, BATCH_SIZE) : readByTime(log, ranges, BATCH_SIZE);
+    return expiries && phase.type === 'filling'
+      ? withHistoryOf(this.#running, expiries, ranges, BATCH_SIZE)
+      : readByTime(log, ranges, BATCH_SIZE);
   }
 
   /** Says whether this process may write. It takes the tables from another version or projection when that is due. */

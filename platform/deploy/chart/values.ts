@@ -97,14 +97,18 @@ export function productionValues(project: Project): string {
     "# A starting point for production: three brokers, three RabbitMQ nodes, replicas, and a gateway that hands out no operators' tokens.",
     '# docs/operate/kubernetes.md lists the values that you must set yourself.',
     `${own}console: { replicas: 2, callers: [gateway, operator] }\n`,
-    readTemplate('production.yaml', { partitions: String(partitions ?? PARTITIONS) }) + leanReceipts(project) +
+    readTemplate('production.yaml', { partitions: String(partitions ?? PARTITIONS) }) +
+      leanReceipts(project) +
       (version === undefined ? '' : `  image:\n    # registry: registry.example.org/\n    ${toYaml({ tag: version })}`),
   ].join('\n');
 }
 
 /** Only a new project gets this setting, since an older one may have to go back to 0.3.0. */
 function leanReceipts({ root, chart }: Project): string {
-  const [file, line] = [path.join(root, chart, 'values-production.yaml'), '  env: [{ name: RECEIPTS, value: refer }]\n'];
+  const [file, line] = [
+    path.join(root, chart, 'values-production.yaml'),
+    '  env: [{ name: RECEIPTS, value: refer }]\n',
+  ];
   return !existsSync(file) || readFileSync(file, 'utf8').includes(line) ? line : '';
 }
 

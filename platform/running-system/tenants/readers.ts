@@ -6,7 +6,6 @@ import { hasClosures, LIST_CLOSURES } from '@tradewind/service-runner/tenants/cl
 import { joinClosures } from './standing.ts';
 import { requireFinished } from './unfinished.ts';
 
-
 /** Lists the deleted tenants as a user who may only read. @throws DeletionUnfinished */
 export async function readDeleted({ services }: System, url: (database: string) => string): Promise<Closure[]> {
   const byService = new Map<string, Closure[]>();

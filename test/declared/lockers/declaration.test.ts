@@ -12,13 +12,19 @@ import declared, { rentals } from './system.ts';
 const load = () => loadSystem(path.join(import.meta.dirname, 'system.ts'));
 
 async function assembleWith(options: object, ofService: object = { retention: '90d' }) {
-  const list = view('list', { from: [rentals], row: z.object({}), key: 'rentalId', on: { Charged: () => ({}) }, ...options });
+  const list = view('list', {
+    from: [rentals],
+    row: z.object({}),
+    key: 'rentalId',
+    on: { Charged: () => ({}) },
+    ...options,
+  });
   return assembleSystem(declared, [...(await load()).services, service(contract('desk'), [list], ofService)]);
 }
 
 test.each([
   [{}, "the view list reads rentals.Charged, which expires with 'rentals.rental' or 'rentals.fine'"],
-[{ expiresWith: 'lockers.locker', key: 'lockerId' }, "which expires with 'rentals.rental'"],
+  [{ expiresWith: 'lockers.locker', key: 'lockerId' }, "which expires with 'rentals.rental'"],
   [{ expiresWith: 'rental' }, "must name a saga or an aggregate as 'SERVICE.NAME'"],
   [{ expiresWith: 'rentals.rentel' }, 'expires with rentals.rentel, which never expires'],
   [{ expiresWith: 'rentels.rental' }, 'expires with rentels.rental, which never expires'],
@@ -37,23 +43,32 @@ test.each([
 });
 
 test('a retention of three minutes, which may have meant months, gets a warning', () => {
-  expect(system('brief', { services: ['./a.ts'], retention: '3m' }).warnings).toEqual([expect.stringContaining('suits only a test')]);
+  expect(system('brief', { services: ['./a.ts'], retention: '3m' }).warnings).toEqual([
+    expect.stringContaining('suits only a test'),
+  ]);
 });
 
 test('switching retention on closes the way back, and changing its period does not', async () => {
   const { services } = await load();
   const verdictAfter = (retention: '3650d' | undefined) =>
-    judgeRollback(services, { current: services.map(releaseRecordOf), recorded: services.map((each) => releaseRecordOf({ ...each, retention })) }).verdict;
+    judgeRollback(services, {
+      current: services.map(releaseRecordOf),
+      recorded: services.map((each) => releaseRecordOf({ ...each, retention })),
+    }).verdict;
   expect([verdictAfter(undefined), verdictAfter('3650d')]).toEqual(['closes', 'open']);
 });
 
-test.each([platformScenario, restoresScenario])('%p plays expiry without a breach', async (create) => {
-  const scenario = create(await withWorkload(await load()));
-  let expired = 0;
-  for (const seed of [1, 2, 3]) {
-    const { breaches, counts } = await scenario.run(scenario.createPlan(seed));
-    expect(breaches).toEqual([]);
-    expired += counts['expired sagas and aggregates'] ?? 0;
-  }
-  expect(expired).toBeGreaterThan(0);
-}, 120_000);
+test.each([platformScenario, restoresScenario])(
+  '%p plays expiry without a breach',
+  async (create) => {
+    const scenario = create(await withWorkload(await load()));
+    let expired = 0;
+    for (const seed of [1, 2, 3]) {
+      const { breaches, counts } = await scenario.run(scenario.createPlan(seed));
+      expect(breaches).toEqual([]);
+      expired += counts['expired sagas and aggregates'] ?? 0;
+    }
+    expect(expired).toBeGreaterThan(0);
+  },
+  120_000,
+);

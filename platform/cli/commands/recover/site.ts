@@ -67,7 +67,10 @@ export async function findSite(
 async function openOnOneDatabase(file: string | undefined, { edition, env }: CommandContext): Promise<Site> {
   const { openOneDatabase } = await import('@tradewind/running-system/one-database/open.ts');
   const pauses = await import('@tradewind/running-system/one-database/pause.ts');
-  const system = await loadSystemAt(chooseSystemFile(file ?? (env.TRADEWIND_SYSTEM || undefined)) ?? edition.system.file, edition);
+  const system = await loadSystemAt(
+    chooseSystemFile(file ?? (env.TRADEWIND_SYSTEM || undefined)) ?? edition.system.file,
+    edition,
+  );
   const database = await openOneDatabase(system, env);
   const { reach, close } = database;
   return {
