@@ -7,7 +7,7 @@ import { addCommand } from '../../command-help.ts';
 import { INTERRUPTED, UserError, writeResult, type CommandContext } from '../../terminal.ts';
 import { formatCounts } from './format.ts';
 import { fetchFromJob } from './hand-over.ts';
-import { readTenant, workOnTenants } from './site.ts';
+import { workOnTenants } from './site.ts';
 
 export function exportCommand(parent: Command, context: CommandContext): void {
   addCommand(parent, 'export', {
@@ -17,7 +17,7 @@ export function exportCommand(parent: Command, context: CommandContext): void {
     examples: ['tenants export north --output north.ndjson'],
     exits: { 0: 'the file is written', [INTERRUPTED]: 'Ctrl-C ended it, and there is no file' },
   })
-    .argument('<tenant>', 'the id of the tenant', readTenant)
+    .argument('<tenant>', 'the id of the tenant')
     .requiredOption('--output <file>', 'the new file')
     .action(async (tenant: string, { output, json }: { output: string; json?: true }, command: Command) => {
       const { exportTenant } = await import('@tradewind/running-system/tenants/export.ts');

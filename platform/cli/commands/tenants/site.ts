@@ -1,9 +1,7 @@
-import { subjectToId } from '@tradewind/chassis/auth/subject.ts';
 import { createProgress } from '@tradewind/client/progress.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { operatorName } from '@tradewind/host/operator-name.ts';
 import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
-import { id } from '@tradewind/messages/id.ts';
 import type { TenantSite } from '@tradewind/running-system/tenants/site.ts';
 import type { Command } from 'commander';
 import { formatNumber } from '../../number-format.ts';
@@ -75,8 +73,11 @@ async function workInCluster(
 }
 
 /** Checks the argument that names a tenant. @throws UserError */
-export function readTenant(given: string): string {
-  if (id.safeParse(given).success) return given;
+export async function checkTenant(given: string): Promise<void> {
+  // These modules load zod, which `--help` does not need.
+  const { id } = await import('@tradewind/messages/id.ts');
+  const { subjectToId } = await import('@tradewind/chassis/auth/subject.ts');
+  if (id.safeParse(given).success) return;
   throw new UserError(
     given === ''
       ? 'name the tenant'

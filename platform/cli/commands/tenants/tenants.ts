@@ -13,7 +13,7 @@ import {
 } from '../../terminal.ts';
 import { exportCommand } from './export.ts';
 import { describeCopies, formatDeletion } from './format.ts';
-import { readTenant, workOnTenants } from './site.ts';
+import { checkTenant, workOnTenants } from './site.ts';
 
 interface Options {
   json?: true;
@@ -31,6 +31,7 @@ export function tenants(program: Command, context: CommandContext): void {
     summary: 'export, suspend or delete a tenant',
     examples: ['tenants suspend north', 'tenants export north --output north.ndjson', 'tenants delete north --dry-run'],
   });
+  parent.hook('preAction', (_, { args: [tenant] }) => (tenant === undefined ? undefined : checkTenant(tenant)));
   for (const add of [list, exportCommand, suspend, resume, remove]) add(parent, context);
 }
 
@@ -62,7 +63,7 @@ function suspend(parent: Command, context: CommandContext): void {
     examples: ['tenants suspend north'],
     exits: { 0: 'the tenant is suspended', 2: 'it was refused or failed; it is safe to run it again' },
   })
-    .argument('<tenant>', 'the id of the tenant', readTenant)
+    .argument('<tenant>', 'the id of the tenant')
     .action((tenant: string, { json }: Options, command: Command) =>
       workOnTenants(command, context, {
         run: async (site) => (await loadStanding()).suspendTenant(site, tenant, askerOf(context)),
@@ -83,7 +84,7 @@ function resume(parent: Command, context: CommandContext): void {
     examples: ['tenants resume north'],
     exits: { 0: 'the tenant is served', 2: 'it was refused or failed; it is safe to run it again' },
   })
-    .argument('<tenant>', 'the id of the tenant', readTenant)
+    .argument('<tenant>', 'the id of the tenant')
     .action((tenant: string, { json }: Options, command: Command) =>
       workOnTenants(command, context, {
         run: async (site) => (await loadStanding()).resumeTenant(site, tenant),
@@ -111,7 +112,7 @@ function remove(parent: Command, context: CommandContext): void {
       [INTERRUPTED]: 'Ctrl-C ended it; run it again, and it goes on',
     },
   })
-    .argument('<tenant>', 'the id of the tenant', readTenant)
+    .argument('<tenant>', 'the id of the tenant')
     .option('--dry-run', 'say what would be deleted and what would stay, and change nothing')
     .option('--confirm <tenant>', 'the same id again: a deletion cannot be undone')
     .option('--abandon-sagas', 'delete open sagas as they are, without undoing their steps')
