@@ -34,9 +34,11 @@ step() { # name, command…
 }
 
 # Is like `step`, but notes a pass in the file $record, and does not repeat what has passed there.
+# If CHECKS is set, only the checks whose names match that regular expression run.
 check() { # name, command…
   local failed_before=$failed started=$SECONDS
   touch "$record"
+  [[ $1 =~ ${CHECKS:-.} ]] || return 0
   if cut -f 2 "$record" | grep -qxF -- "$1"; then
     passed=$((passed + 1))
     echo "── passed before: $1"
