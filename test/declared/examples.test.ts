@@ -43,6 +43,12 @@ test('a recovery owns up to the events that a restore loses right after a refill
   expect(counts['events lost']).toBeGreaterThan(0);
 });
 
+test('a view that has missed a write while the log was lost is whole after the recovery', async () => {
+  const ferry = await withWorkload(await loadSystem(path.join(ROOT, 'test/declared/ferry/system.ts')));
+  const scenario = restoresScenario(ferry);
+  expect(await scenario.run(scenario.createPlan(52))).toMatchObject({ breaches: [], faults: { 'log-lost': 1 } });
+});
+
 test('pods tell relays and waiting guests without a poll, and such a seed can be replayed', async () => {
   const rush = platformScenario(await withWorkload(await loadSystem(path.join(ROOT, 'test/declared/rush/system.ts'))));
   const { hash } = await rush.run(rush.createPlan(1));

@@ -33,6 +33,7 @@ export function injectDisaster(disaster: Fault & Disaster, context: OperatorCont
       else tell(simulation, disaster);
       await clock.sleep(disaster.recoverAfterMs);
       await recover(disaster, context);
+      restores.isLogLost = false;
       retryRequests(context);
     }));
   };
@@ -105,6 +106,7 @@ function noteRemoved({ durable, restores }: Simulation, service: string, removed
 /** Empties the log while its clients keep running, like a broker that restarts on an empty volume. */
 function loseLog(simulation: Simulation, disaster: Fault & Disaster): void {
   const { topics, groups } = simulation.durable.log;
+  simulation.restores.isLogLost = true;
   // The topic of a source is not the system's to recover.
   const foreign = simulation.system.services.flatMap(sourcesOf).map(({ topic }) => topic);
   for (const partition of [...topics].flatMap(([name, { partitions }]) => (foreign.includes(name) ? [] : partitions))) {

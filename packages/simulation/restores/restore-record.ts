@@ -17,6 +17,10 @@ export class RestoreRecord {
   readonly removed: { service: string; event: Envelope; wasPublished: boolean }[] = [];
   /** The services whose stores lack events of the log, until a recovery has ended. */
   readonly behind = new Set<string>();
+  /** Whether the log has lost its records, and is not filled again yet. A view may then miss events. */
+  isLogLost = false;
+  /** The visits that a view has answered in that time, when they asked for their own writes. */
+  readonly readersOfLostLog = new Set<string>();
   readonly keyedCommits: KeyedCommit[] = [];
   /** The commits that stored events together with an inbox row. `message` is the key of that row. */
   readonly handlingCommits: { service: string; message: string; eventIds: string[] }[] = [];

@@ -75,13 +75,14 @@ function* checkDuplicates({ durable, restores, clock }: Simulation, stored: Set<
 }
 
 /**
- * Whether a breach is excused by events that are lost for good. A response to a client about such events may be untrue.
+ * Whether a breach is excused by events that are lost for good. A response to a client about such events may be untrue,
+ * and so may a view's while the log is lost.
  * Any other invariant must hold, unless the recovery has reported the breach's subject for a person to settle.
  */
 function isExcused(simulation: Simulation, { subject, detail, ofAnswer }: Breach): boolean {
   const { restores } = simulation;
   const text = `${subject} ${detail}`;
-  if (ofAnswer) return restores.concernsVanished(text);
+  if (ofAnswer) return restores.concernsVanished(text) || restores.readersOfLostLog.has(subject);
   const left = restores.reports.flatMap(({ losses }) => losses).filter(({ kind }) => LEFT_TO_A_PERSON.includes(kind));
   return restores.vanished.some(
     ({ event: { correlationid: id } }) =>
