@@ -45,6 +45,12 @@ export const SLOW = [
 /** With TESTS_SHORT=1, these files of over a minute each are left to `make release-check`. */
 export const LEFT_OUT = (
   process.env.TESTS_SHORT === '1'
-    ? ['platform/simulator/hotel-mistakes.', 'services/shop/scenarios/console.', 'test/releases.scenario.']
+    ? [
+        'platform/simulator/hotel-mistakes.',
+        'services/shop/scenarios/console.',
+        'services/shop/scenarios/interrupted.',
+        'test/orphaned-data.scenario.',
+        'test/releases.scenario.',
+      ]
     : []
 ).map((start) => `<rootDir>/${start}`);
