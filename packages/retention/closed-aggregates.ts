@@ -13,8 +13,9 @@ import { doom, type Doomed } from './remove.ts';
 export async function findClosedAggregates(pass: Pass, keeper: Keeper, events: Envelope[]): Promise<Doomed[]> {
   const { store, declared } = keeper;
   const closed: Doomed[] = [];
+  const newest = [...new Map(events.map((event) => [event.subject, event])).values()];
   for (const aggregate of declared.parts.filter(isAggregate).filter(({ expires }) => expires)) {
-    const own = events.filter(({ subject }) => subject.startsWith(`${aggregate.storedAs}-`)).map(doom);
+    const own = newest.filter(({ subject }) => subject.startsWith(`${aggregate.storedAs}-`)).map(doom);
     const later =
       own.length > 0 ? await store.findEventIds(own.map((each) => ({ ...each, version: each.version + 1 }))) : [];
     for (const doomed of own.filter((_, at) => later[at] === undefined)) {
