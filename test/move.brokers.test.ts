@@ -29,7 +29,7 @@ import { waitUntil } from './wait-until.ts';
 // One story, told in order: the clinic goes from `serve` to servers that variables name, back, and there again.
 
 const COMMAND = path.join(import.meta.dirname, '../platform/cli/tradewind');
-const CLINIC = path.join(import.meta.dirname, 'sample-clinic.ts');
+const CLINIC = path.join(import.meta.dirname, 'sample-clinic-tables.ts');
 
 jest.setTimeout(240_000);
 
@@ -207,7 +207,7 @@ test('the system moves, and can go back while nothing new is written', async () 
   expect((await register(old, 'dan')).status).toBe(200);
 });
 
-test('it moves again with its keys, erasures, views, parked records and acknowledgements', async () => {
+test('it moves again with its keys, erasures, views, tables, parked records and acknowledgements', async () => {
   await register(old, 'eve', POISON);
   const countParked = (url: string | undefined, schema: string) =>
     inDatabase(url, async (session) => (await session.rows(`select from ${schema}.records`)).length);
@@ -216,12 +216,17 @@ test('it moves again with its keys, erasures, views, parked records and acknowle
   await withNewClient(async (client) => {
     expect(await read(client, '/patients/bob')).toMatchObject({ state: { name: '[erased]' } });
     expect(JSON.stringify(await read(client, '/directory/dan'))).toContain('Dear Name of dan');
+    await register(client, 'fay');
     const visit = { visitId: 'first', wardId: 'w', patientId: 'dan', name: 'Name of dan' };
     await client.send({ method: 'POST', path: '/visits', key: 'first', body: visit });
     await waitUntil('the visit has ended', async () =>
       /confirmed/.test(JSON.stringify(await read(client, '/visits/first'))),
     );
   });
+  const readCards = () =>
+    inDatabase(env.VISITS_DATABASE_URL, (session) => session.rows('select patient from tables.cards order by 1'));
+  await waitUntil('the projection has gone on', async () => (await readCards()).length >= 6);
+  expect(await readCards()).toEqual(['ada', 'bob', 'cyd', 'dan', 'eve', 'fay'].map((patient) => ({ patient })));
   expect(await countParked(env.VISITS_DATABASE_URL, 'parking')).toBe(1);
   expect(readFileSync(env.ACKNOWLEDGED_BREACHES_FILE!, 'utf8')).toContain('settled');
   expect(readFileSync(path.join(compose.data, 'logs/patients.log'), 'utf8')).not.toContain('tradewind recover');

@@ -68,14 +68,16 @@ export const patientsService = service(patients, [
   get('/wards/{wardId}', ward),
 ]);
 
-export const visitsService = service(visits, [
+export const visitParts = [
   greet,
   visiting,
   directory,
   post('/visits', visiting),
   get('/visits/{visitId}', visiting),
   get('/directory/{patientId}', directory),
-]);
+];
+
+export const visitsService = service(visits, visitParts);
 
 export const clinicWorkload = workload({
   count: 6,
