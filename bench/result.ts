@@ -34,6 +34,8 @@ export interface BenchmarkResult {
   title: string;
   /** A paragraph on how the figures were measured. */
   method: string;
+  /** The release that the measured code was on its way to. */
+  version: string;
   machine: string;
   /** When the figures were measured, in RFC 3339 format. */
   at: string;

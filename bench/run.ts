@@ -1,3 +1,4 @@
+import manifest from '../package.json' with { type: 'json' };
 import { benchmarks } from './benchmarks.ts';
 import { writePages } from './pages/files.ts';
 import { headlineTable } from './pages/overview.ts';
@@ -18,7 +19,7 @@ for (const name of names) {
   say(`Measuring ${name}`);
   const found = await benchmarks[name]?.({ short: short === '1', long: long === '1', say });
   if (!found) continue;
-  const result = { name, machine: machine(), at: new Date().toISOString(), ...found };
+  const result = { name, version: manifest.version, machine: machine(), at: new Date().toISOString(), ...found };
   process.stdout.write(`${section(result).join('\n')}\n`);
   if (short === '1') {
     headlineTable([result]); // This throws if a headline names no row.

@@ -1,12 +1,15 @@
-import { withBed } from '../../test/bed/bed.ts';
+import { isInHistory } from '../../compat/checkout.ts';
+import { releases } from '../../compat/releases.ts';
+import { withBed, type Bed } from '../../test/bed/bed.ts';
 import { installProject } from '../../test/bed/install.ts';
 import type { Project } from '../../test/bed/project.ts';
+import { versionOf } from '../../test/bed/versions.ts';
 import type { Benchmark } from '../benchmark.ts';
 import type { Phase } from '../embedded/measure-program.ts';
 import type { MeasuredProgram } from '../embedded/measured-program.ts';
 import { side } from '../embedded/peers.ts';
 import { describeLimits, OURS, rows, type Shown } from '../embedded/rows.ts';
-import { measureInTurns, type PhaseResults } from '../embedded/turns.ts';
+import { measureInTurns, type PhaseResults, type Side } from '../embedded/turns.ts';
 import { row, type BenchmarkRow } from '../result.ts';
 import { BookingLoad } from './booking-load.ts';
 import { measureRoundTrip } from './far-database.ts';
@@ -60,6 +63,7 @@ export const hotel: Benchmark = async ({ short, say }) => {
     'hotel',
     async (bed) => {
       const { folder: PROJECT } = withDormitory(await installProject(bed, { example: 'hotel' }));
+      const released = await releasedSide(bed);
       const sidesOf = (phases: Phase[]) => ({
         [OURS]: side('hotel/tradewind.ts'),
         DBOS: { ...side('hotel/dbos.ts'), phases },
@@ -72,7 +76,10 @@ export const hotel: Benchmark = async ({ short, say }) => {
       ) =>
         measureInTurns({
           runs,
-          sides: sidesOf(phases.filter((each) => !OVERLOAD.includes(each))),
+          sides: {
+            ...sidesOf(phases.filter((each) => !OVERLOAD.includes(each))),
+            ...(DATABASE === 'near' && released),
+          },
           say,
           phases,
           openLoad,
@@ -93,7 +100,7 @@ export const hotel: Benchmark = async ({ short, say }) => {
     method,
     runs,
     limits: `At 64 in flight: ${describeLimits(busy)} ${limits}`,
-    headlines: HEADLINES,
+    headlines: HEADLINES.map((each) => ({ ...each, peers: ['DBOS', 'Restate'] })),
     rows: [
       ...show(alone, '1 in flight', {
         p50: both(1.1),
@@ -133,6 +140,15 @@ export const hotel: Benchmark = async ({ short, say }) => {
 };
 
 const guestsOf = ({ site, token }: MeasuredProgram) => new BookingLoad(site?.origins ?? [], token);
+
+/** Returns the hotel of the newest release, if this copy has its commit. It tells a slower product from a slower machine. */
+async function releasedSide(bed: Bed): Promise<Record<string, Side>> {
+  const release = releases.at(-1);
+  if (!release || !isInHistory(release)) return {};
+  const project = await installProject(bed, { example: 'hotel', name: 'released', version: await versionOf(release) });
+  const env = { PROJECT: withDormitory(project).folder };
+  return { [release.version]: { ...side('hotel/tradewind.ts'), phases: NEAR, env } };
+}
 
 /** Gives the hotel one room that takes any number of guests. */
 function withDormitory(project: Project): Project {

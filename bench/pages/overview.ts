@@ -9,6 +9,7 @@ export function overview(results: BenchmarkResult[]): string[] {
     '# Benchmarks',
     '',
     'Tradewind beside its peers, in turns on one machine. Each figure links to its method, command, date and hardware.',
+    `This table has only figures of ${newestVersion(results)}. [The list below](#all-benchmarks) also has benchmarks that were last run for an earlier release.`,
     '',
     ...headlineTable(results),
     '',
@@ -24,8 +25,8 @@ export function overview(results: BenchmarkResult[]): string[] {
     '',
     '## All benchmarks',
     '',
-    '| topic | benchmark | goals that hold | undecided | missed |',
-    '|---|---|--:|--:|--:|',
+    '| topic | benchmark | last run for | goals that hold | undecided | missed |',
+    '|---|---|---|--:|--:|--:|',
     ...byTopic(results).flatMap(([topic, own]) =>
       own.map((result, index) =>
         indexLine(result, index === 0 ? `[${topic.title}](/bench/reports/${topic.file}.md)` : ''),
@@ -45,15 +46,15 @@ export function overview(results: BenchmarkResult[]): string[] {
 function indexLine(result: BenchmarkResult, topic: string): string {
   const count = (wanted: string) => String(result.rows.filter((row) => verdict(row) === wanted).length || '');
   const link = `<a id="${anchorOf(result)}"></a>[${result.title}](${addressOf(result)})`;
-  return tableRow([topic, link, count('holds'), count('undecided'), count('missed')]);
+  return tableRow([topic, link, result.version, count('holds'), count('undecided'), count('missed')]);
 }
 
 /**
- * Renders the table of headline figures.
+ * Renders the table of headline figures. It leaves out those of earlier releases.
  * @throws Error if a headline names a row that its benchmark does not have.
  */
 export function headlineTable(results: BenchmarkResult[], { readmeOnly = false } = {}): string[] {
-  const lines = byTopic(results)
+  const lines = byTopic(results.filter(({ version }) => version === newestVersion(results)))
     .flatMap(([, own]) => own)
     .flatMap((result) =>
       (result.headlines ?? [])
@@ -68,6 +69,10 @@ export function headlineTable(results: BenchmarkResult[], { readmeOnly = false }
     `|${['---', '--:', '--:', '--:', '---', '---'].slice(0, columns).join('|')}|`,
     ...lines.map((cells) => tableRow(cells.slice(0, columns))),
   ];
+}
+
+function newestVersion(results: BenchmarkResult[]): string {
+  return results.toSorted((a, b) => a.at.localeCompare(b.at)).at(-1)?.version ?? '';
 }
 
 function headlineCells(result: BenchmarkResult, { what, label, peers }: Headline, link: string): string[][] {

@@ -11,6 +11,7 @@ const result = (given: Partial<BenchmarkResult>): BenchmarkResult => ({
   name: 'embedded',
   title: 'An order, in one process',
   method: '',
+  version: '0.6.0',
   machine: '',
   at: '',
   runs: 1,
@@ -60,6 +61,13 @@ test('a headline shows the peers that it names, and is refused if it names no ro
     '| [Latency](/bench/reports/orders.md#an-order-in-one-process) | 10.0 ms | B 20.0 | 2.00× | | |',
   ]);
   expect(() => table('p99')).toThrow('names the row "p99"');
+});
+
+test('the headlines leave out what was last measured for an earlier release', () => {
+  const measured = (version: string, at: string) =>
+    result({ version, at, rows: [latency({})], headlines: [{ what: 'p50', label: version }] });
+  const table = headlineTable([measured('0.10.0', '2030-02-01'), measured('0.9.0', '2030-01-01')]);
+  expect(table.slice(2)).toEqual([expect.stringContaining('[0.10.0]')]);
 });
 
 test('the page on topologies has only the claims with a result, and calls a win only what every turn shows', () => {

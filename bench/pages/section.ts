@@ -20,8 +20,8 @@ export function section(result: BenchmarkResult): string[] {
 }
 
 /** Says by which command, when and where a result was measured. */
-export function provenance({ name, at, machine, runs }: BenchmarkResult): string {
-  return `\`make bench ONLY=${name}\` · ${at.slice(0, 10)} · ${machine} · ${runs} ${runs === 1 ? 'run' : 'runs'} each`;
+export function provenance({ name, version, at, machine, runs }: BenchmarkResult): string {
+  return `\`make bench ONLY=${name}\` · Tradewind ${version} · ${at.slice(0, 10)} · ${machine} · ${runs} ${runs === 1 ? 'run' : 'runs'} each`;
 }
 
 /** Renders a result's tables. @param sides the titles of our column and of the peer's */
