@@ -10,7 +10,7 @@ const CARDS = ['visa', 'visa', 'visa', 'expired'];
 interface SagaList {
   counts: Record<string, number>;
   sagas: unknown[];
-  ended: { confirmed: number; cancelled: number };
+  nextCursor?: string;
 }
 
 const VENUES = ['north', 'south'];
@@ -34,23 +34,32 @@ export class Buyers {
 
   /** Waits until all sagas have ended, and compares their numbers with the requests that were accepted. */
   async judge(): Promise<Verdict> {
-    const list = (saga: string) => this.#client.call<SagaList>(`/sagas/${saga}?limit=0&countEnded=true`);
+    const list = (saga: string) => this.#client.call<SagaList>(`/sagas/${saga}?limit=0`);
     const read = () => Promise.all([list('order'), list('reminder'), list('renewal')]);
     const haveEnded = async () =>
       (await read()).every(({ counts }) => Object.values(counts).every((open) => open === 0));
     await waitUntil('all sagas have ended', haveEnded, { withinMs: 240_000, everyMs: 2_000 });
-    const [{ ended: orders }, { ended: reminders }, { ended: renewals }] = await read();
-    const late = await this.#client.call<SagaList>('/sagas/order?state=cancelled&reason=step-timed-out&limit=200');
-    const expected = [this.orders.length, 2 * orders.confirmed, this.#members, 0];
-    const found = [orders.confirmed + orders.cancelled, reminders.confirmed, renewals.confirmed, this.#failures.length];
+    const confirmed = await this.#count('order?state=confirmed');
+    const cancelled = await this.#count('order?state=cancelled');
+    const late = await this.#count('order?state=cancelled&reason=step-timed-out');
+    const reminders = await this.#count('reminder?state=confirmed');
+    const renewals = await this.#count('renewal?state=confirmed');
+    const expected = [this.orders.length, 2 * confirmed, this.#members, 0];
+    const found = [confirmed + cancelled, reminders, renewals, this.#failures.length];
     return {
       holds: expected.join() === found.join(),
       says:
-        `${this.orders.length} orders accepted, ${orders.confirmed} confirmed and ${orders.cancelled} cancelled, ` +
-        `${late.sagas.length} of them by a timeout; ` +
-        `${reminders.confirmed} reminders for two shows each; ${renewals.confirmed} first fees of ${this.#members} members; ` +
+        `${this.orders.length} orders accepted, ${confirmed} confirmed and ${cancelled} cancelled, ` +
+        `${late} of them by a timeout; ` +
+        `${reminders} reminders for two shows each; ${renewals} first fees of ${this.#members} members; ` +
         `failed requests: ${describeFailures(this.#failures)}`,
     };
+  }
+
+  /** Counts sagas page by page, since `countEnded` gives up after two seconds. */
+  async #count(query: string, cursor?: string): Promise<number> {
+    const page = await this.#client.call<SagaList>(`/sagas/${query}&limit=200${cursor ? `&cursor=${cursor}` : ''}`);
+    return page.sagas.length + (page.nextCursor ? await this.#count(query, page.nextCursor) : 0);
   }
 
   /** Compares each order's row, and the seats of its shows, with what follows from its number. */
