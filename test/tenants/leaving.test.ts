@@ -18,6 +18,24 @@ async function expectLedgerToHold() {
   return result;
 }
 
+const triggerThat = (body: string) => `
+  create function public.mine() returns trigger language plpgsql as $$ begin ${body}; end $$;
+  create trigger mine before delete on CARDS for each row execute function public.mine()`;
+
+/** Runs commands beside a policy or a trigger called `mine`, as a role that does not bypass policies. */
+async function withObstacle<Result>(statement: string, work: () => Promise<Result>): Promise<Result> {
+  const run = (text: string) => bed.sql(text.replaceAll(/CARDS|MEALS/g, 'tradewind_office__tables.$&'));
+  const [url, role] = [new URL(bed.database.url), `plain_${process.pid}`];
+  await run(`create role ${role} login password 'plain' in role current_user; ${statement}`);
+  bed.env['DATABASE_URL'] = Object.assign(url, { username: role, password: 'plain' }).href;
+  return work().finally(() => {
+    bed.env['DATABASE_URL'] = bed.database.url;
+    return run(
+      `drop policy if exists mine on CARDS; drop policy if exists mine on MEALS; drop function if exists public.mine cascade; drop role ${role}`,
+    );
+  });
+}
+
 // Each change waits some seconds for all processes, so the tests of a tenant build on each other.
 describe.each<[string, Record<string, string>]>([
   ['home', { LOG_LAYOUT: 'copies', PERSONAL_KEYS_IN_DATABASE: 'true' }],
@@ -72,8 +90,39 @@ describe.each<[string, Record<string, string>]>([
     expect(statSync(file).mode & 0o777).toBe(0o600);
   });
 
+  if (!env['PERSONAL_KEYS_IN_DATABASE'])
+    test.each([
+      [
+        'create policy mine on MEALS as restrictive for select using (false)',
+        'the policy mine may hide rows of the table meals',
+      ],
+      ['create policy mine on MEALS as restrictive for delete using (false)', 'violates'],
+      ['create policy mine on CARDS as restrictive for delete using (false)', 'keeps rows in the table cards'],
+      [triggerThat('return null'), 'keeps rows in the table cards'],
+      [triggerThat("raise 'append-only'"), 'append-only; in '],
+    ])('the deletion does not begin after: %s', (statement, why) =>
+      withObstacle(statement, async () => {
+        expect(await bed.run(`${remove} --abandon-sagas`)).toEqual(says(2, why));
+        expect(await bed.send(tenant, 'GET /dogs')).toBe('tenant-suspended');
+      }),
+    );
+
+  test('an export refuses a policy that hides rows, unless it makes an exception', async () => {
+    const exportWith = (condition: string) =>
+      withObstacle(`create policy mine on MEALS as restrictive using (${condition})`, () =>
+        bed.run(`tenants export ${tenant} --output ${bed.folder}/hidden`),
+      );
+    expect(await exportWith('false')).toEqual(says(2, 'the policy mine may hide rows'));
+    expect(await exportWith("current_setting('tradewind.whole_tenant', true) = 'on'")).toEqual(says(0, 'table meals'));
+  });
+
   test('a dry run changes nothing, and the deletion takes all of its rows and none of the others', async () => {
     await expectLedgerToHold();
+    const example = tenant === 'home' ? 'dog-of-home' : 'dog-of-north of the tenant north';
+    const comparison = { equal: false, live: 1, candidate: 1, differing: 1, examples: [example] };
+    await bed.sql(
+      `update tradewind_kennel__views.catalogues set notes = jsonb_set(notes::jsonb, '{rebuild,comparison}', '${JSON.stringify(comparison)}')`,
+    );
     const checkMove = await bed.beginMove();
     const before = await bed.dump('-of-');
     const dryRun = await bed.run(`tenants delete ${tenant} --dry-run --json`);

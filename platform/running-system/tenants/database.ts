@@ -1,11 +1,18 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { schemaNamed, schemaOf } from '@tradewind/chassis/postgres/schema.ts';
+import { schemaOf } from '@tradewind/chassis/postgres/schema.ts';
 import { StandardClient } from '@tradewind/chassis/postgres/standard-client.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { sqlOfKinds } from '@tradewind/event-store/levels/kinds.ts';
-import { isTables } from '@tradewind/tables/definition.ts';
-import { progressSchemaOf } from '@tradewind/tables/postgres/progress.ts';
 import { POLICY, TENANT } from '@tradewind/tables/postgres/tenants/row-security.ts';
+import {
+  countRows,
+  deleteRows,
+  ownSchemaOf,
+  ownTablesQuery,
+  RowsOutOfReach,
+  WHOLE_TENANT,
+  type OwnTable,
+} from './own-tables.ts';
 import type { Rule } from './rules.ts';
 
 /** One statement goes through this many pages of a table, which are 1 MB. */
@@ -22,33 +29,6 @@ const PARTLY_RULED = [
   { table: /^timers$/, rest: `data ->> 'saga' is null` },
   { table: /parking\.records$/, rest: `envelope::text ~ '"type":"tradewind.log.'` },
 ];
-
-/**
- * Returns the query for a service's own tables that keep tenants apart: those of its schema, and those that its
- * migrations have made elsewhere.
- */
-export function ownTablesQuery(declared: DeclaredService, url: string): string {
-  const schema = ownSchemaOf(declared, url);
-  if (schema === undefined) return 'select where false';
-  return `
-    select case nspname when '${schema}' then '' else nspname || '.' end || relname as name,
-           case relkind when 'r' then 'only ' else '' end || format('%I.%I', nspname, relname) as rows
-      from pg_class c join pg_namespace n on n.oid = relnamespace join pg_policy on polrelid = c.oid and polname = '${POLICY}'
-     where not relispartition and (nspname = '${schema}' or format('%I.%I', nspname, relname) in (
-             select identity from ${progressSchemaOf(url)}.objects where catalog = 'pg_class' and is_made))
-     order by 1`;
-}
-
-export interface OwnTable {
-  name: string;
-  /** The table in SQL, without those that inherit from it. */
-  rows: string;
-}
-
-function ownSchemaOf({ ports }: DeclaredService, url: string): string | undefined {
-  const tables = ports.find(isTables);
-  return tables && (tables.definition.schema ?? schemaNamed(url, 'tables'));
-}
 
 /** A connection that counts or deletes one tenant's rows in one database. */
 export class TenantDatabase {
@@ -74,6 +54,7 @@ export class TenantDatabase {
         synchronous_commit: 'on',
         jit: 'off',
         [TENANT]: tenant,
+        [WHOLE_TENANT]: 'on',
       });
       return await work(database);
     } finally {
@@ -100,21 +81,30 @@ export class TenantDatabase {
     }
   }
 
-  /** Deletes the tenant's rows of a service's own tables. One statement takes all, so that no foreign key is in the way. */
+  /** Counts or deletes the tenant's rows of a service's own tables. @throws RowsOutOfReach */
   async clearOwnTables(declared: DeclaredService, isDryRun: boolean): Promise<{ name: string; rows: number }[]> {
     const { rows: tables } = await this.#client.query<OwnTable>(ownTablesQuery(declared, this.#url));
     if (tables.length === 0) return [];
-    const steps = tables.map(
-      ({ rows }, at) =>
-        `t${at} as (${isDryRun ? `select from ${rows} where tenant = $1::text` : `delete from ${rows} where tenant = $1::text returning 1`})`,
-    );
-    const statement = `with ${steps.join()} select array[${tables.map((_, at) => `(select count(*) from t${at})`).join()}]::float8[] as counts`;
     // The user's triggers find their tables by the search path.
     await this.#client.query(`select set_config('search_path', $1 || ', ' || current_setting('search_path'), false)`, [
       ownSchemaOf(declared, this.#url),
     ]);
-    const { rows } = await this.#client.query<{ counts: number[] }>(statement, [this.#tenant]);
-    return tables.map(({ name }, at) => ({ name, rows: rows[0]?.counts[at] ?? 0 }));
+    const counts = await (isDryRun ? countRows : deleteRows)(this.#client, tables, this.#tenant);
+    return tables.map(({ name }, at) => ({ name, rows: counts[at] ?? 0 }));
+  }
+
+  /** Clears a service's own tables, and rolls that back. @returns why it would fail */
+  async tryOwnTables(declared: DeclaredService): Promise<string[]> {
+    await this.#client.query('begin; set constraints all immediate');
+    try {
+      await this.clearOwnTables(declared, false);
+      return [];
+    } catch (error) {
+      if (error instanceof RowsOutOfReach) return [`in ${declared.name}, ${error.message}`];
+      throw error;
+    } finally {
+      await this.#client.query('rollback');
+    }
   }
 
   /** Deletes levels by their names. */

@@ -11,6 +11,7 @@ import { encode } from '@tradewind/messages/codec.ts';
 import { sourceOf } from '@tradewind/messages/names.ts';
 import { FORGOTTEN_WITHIN_MS } from '@tradewind/privacy/keyring.ts';
 import { enclosingSubjectOf, subjectOfTenant } from '@tradewind/privacy/tenant-erasure.ts';
+import { TenantDatabase } from './database.ts';
 import type { TenantSite } from './site.ts';
 import { findStanding, listStandings, type Standing } from './standing.ts';
 import { Sweep, type Count } from './sweep.ts';
@@ -61,6 +62,7 @@ export async function deleteTenant(site: TenantSite, request: DeletionRequest): 
   let { counts } = await counting().everything();
   const { total: openSagas } = await counting().openSagas();
   const obstacles = begun ? [] : findObstacles(site, request, { standing, counts, openSagas });
+  obstacles.push(...(await tryOwnTables(site, tenant)));
   if (!dryRun) {
     if (obstacles[0]) throw new Error(obstacles[0]);
     request.onBegin?.();
@@ -94,6 +96,13 @@ function findObstacles(
       !abandonSagas &&
       `${tenant} has open sagas (${openSagas}): let them end, cancel them, or delete them as they are with --abandon-sagas`,
   ].filter((each) => each !== false);
+}
+
+async function tryOwnTables({ services }: TenantSite, tenant: string): Promise<string[]> {
+  const obstacles: string[] = [];
+  for (const { url, declared } of services)
+    obstacles.push(...(await TenantDatabase.with(url, tenant, (database) => database.tryOwnTables(declared))));
+  return obstacles;
 }
 
 async function describeRest({ system, keys, reach }: TenantSite, tenant: string) {

@@ -7,7 +7,7 @@ import { TENANT } from '@tradewind/tables/postgres/tenants/row-security.ts';
 import { isView } from '@tradewind/views/declared-view.ts';
 import { suffixOf } from '@tradewind/views/store/postgres/scopes.ts';
 import { createToolResources } from '../stored-ports.ts';
-import { ownTablesQuery, type OwnTable } from './database.ts';
+import { ownTablesQuery, requireVisible, WHOLE_TENANT, type OwnTable } from './own-tables.ts';
 import { Ownership } from './ownership.ts';
 import type { StoringService, TenantSite } from './site.ts';
 import { requireUndeleted } from './standing.ts';
@@ -119,9 +119,14 @@ async function* readViews({
 }
 
 async function* readTables({ from, owns, url, declared }: Reading): AsyncIterable<Page> {
-  await firstRow(from, 'select set_config($1, $2, true)', [TENANT, owns.name]);
+  await firstRow(from, `select set_config($1, $2, true), set_config($3, 'on', true)`, [
+    TENANT,
+    owns.name,
+    WHOLE_TENANT,
+  ]);
   const tables: OwnTable[] = [];
   for await (const each of from.rows<OwnTable>(ownTablesQuery(declared, url))) tables.push(each);
+  requireVisible(tables);
   for (const { name: table, rows } of tables) {
     const query = `select row_to_json(t.*)::text as row from ${rows} t where tenant = $1::text`;
     for await (const page of inPages(from.rows<{ row: string }>(query, [owns.name])))

@@ -111,6 +111,7 @@ export function consumerRules(owns: Ownership, url: string): Rule[] {
     { what: 'indexes of views', table: `${views}.terms`, where: isOwnRow },
     { what: 'indexes of views', table: `${views}.totals`, where: isOwnRow },
     { what: 'notes of consumers', table: `${views}.streams`, where: isOwnStream },
+    examplesRule(owns, `${views}.catalogues`),
     { what: 'notes of consumers', table: `${projections}.streams`, where: isOwnStream },
     {
       what: 'notes of consumers',
@@ -118,6 +119,19 @@ export function consumerRules(owns: Ownership, url: string): Rule[] {
       where: owns.is(`nullif(substring(subject from '^([^/]*)/'), '.')`),
     },
   ];
+}
+
+/** The report of a view's last rebuild has the keys of some rows that differed. */
+function examplesRule(owns: Ownership, table: string): Rule {
+  const [notes, path] = [`${toReadable('notes')}::jsonb`, `'{rebuild,comparison,examples}'`];
+  const isOwn = owns.is(`substring(key from ' of the tenant ([^ ]+)$')`);
+  return {
+    what: 'notes of consumers',
+    table,
+    where: `exists (select from jsonb_array_elements_text(${notes} #> ${path}) key where ${isOwn})`,
+    change: (where) =>
+      `update ${table} t set revision = revision + 1, notes = jsonb_set(${notes}, ${path}, '[]') where ${where}`,
+  };
 }
 
 /** Lists the rules of a work queue in PostgreSQL. */

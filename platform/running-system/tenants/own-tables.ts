@@ -1,0 +1,89 @@
+import { errorMessage } from '@tradewind/chassis/error-message.ts';
+import { schemaNamed } from '@tradewind/chassis/postgres/schema.ts';
+import type { StandardClient } from '@tradewind/chassis/postgres/standard-client.ts';
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
+import { isTables } from '@tradewind/tables/definition.ts';
+import { progressSchemaOf } from '@tradewind/tables/postgres/progress.ts';
+import { POLICY } from '@tradewind/tables/postgres/tenants/row-security.ts';
+
+/** This setting is `on` while a tenant is exported or deleted, so that the user's policies and triggers can let that pass. */
+export const WHOLE_TENANT = 'tradewind.whole_tenant';
+const CURE = `make an exception for current_setting('${WHOLE_TENANT}', true) = 'on'`;
+
+export interface OwnTable {
+  name: string;
+  /** The table in SQL, without those that inherit from it. */
+  rows: string;
+  /** A policy of the user that may hide rows from this session. */
+  hiddenBy: string | null;
+}
+
+/** Something in the user's schema keeps an export or a deletion from reaching all rows of a tenant. */
+export class RowsOutOfReach extends Error {}
+
+/**
+ * Returns the query for a service's own tables that keep tenants apart: those of its schema, and those that its
+ * migrations have made elsewhere.
+ */
+export function ownTablesQuery(declared: DeclaredService, url: string): string {
+  const schema = ownSchemaOf(declared, url);
+  if (schema === undefined) return 'select where false';
+  return `
+    select case nspname when '${schema}' then '' else nspname || '.' end || relname as name,
+           case relkind when 'r' then 'only ' else '' end || format('%I.%I', nspname, relname) as rows,
+           (select min(p.polname::text) from pg_policy p
+             where p.polrelid = c.oid and not p.polpermissive and p.polcmd in ('r', '*') and row_security_active(c.oid)
+               and exists (select from unnest(p.polroles) r where case r when 0 then true else pg_has_role(r, 'usage') end)
+               and strpos(pg_get_expr(p.polqual, c.oid), '${WHOLE_TENANT}') = 0) as "hiddenBy"
+      from pg_class c join pg_namespace n on n.oid = relnamespace join pg_policy on polrelid = c.oid and polname = '${POLICY}'
+     where not relispartition and (nspname = '${schema}' or format('%I.%I', nspname, relname) in (
+             select identity from ${progressSchemaOf(url)}.objects where catalog = 'pg_class' and is_made))
+     order by 1`;
+}
+
+export function ownSchemaOf({ ports }: DeclaredService, url: string): string | undefined {
+  const tables = ports.find(isTables);
+  return tables && (tables.definition.schema ?? schemaNamed(url, 'tables'));
+}
+
+/** @throws RowsOutOfReach */
+export function requireVisible(tables: OwnTable[]): void {
+  for (const { name, hiddenBy } of tables)
+    if (hiddenBy) throw new RowsOutOfReach(`the policy ${hiddenBy} may hide rows of the table ${name}: ${CURE}`);
+}
+
+export function countRows(client: StandardClient, tables: OwnTable[], tenant: string): Promise<number[]> {
+  return countEach(client, tables, tenant, (rows) => `select from ${rows}`);
+}
+
+/**
+ * Deletes a tenant's rows. One statement takes all tables, so that no foreign key is in the way.
+ * @returns the number of each table
+ * @throws RowsOutOfReach
+ */
+export async function deleteRows(client: StandardClient, tables: OwnTable[], tenant: string): Promise<number[]> {
+  requireVisible(tables);
+  const before = await countRows(client, tables, tenant);
+  const deleted = await countEach(client, tables, tenant, (rows) => `delete from ${rows} returning 1`).catch(explain);
+  // Rows that a trigger has just written, such as an audit trail, go in the next pass.
+  const after = await countRows(client, tables, tenant);
+  const kept = tables.find((_, at) => Number(deleted[at]) < Number(before[at]) && after[at] !== 0);
+  if (kept) throw new RowsOutOfReach(`a trigger or a policy keeps rows in the table ${kept.name}: ${CURE}`);
+  return deleted;
+}
+
+function explain(error: unknown): never {
+  const { severity, where } = asRecord(error);
+  if (severity === undefined) throw error; // Only the server's errors have one.
+  const [trigger] = /(?<=function )\S+\(\)/.exec(String(where)) ?? [];
+  const cure = trigger ? `; in ${trigger}, ${CURE}` : '';
+  throw new RowsOutOfReach(`your tables refuse the deletion: ${errorMessage(error)}${cure}`, { cause: error });
+}
+
+async function countEach(client: StandardClient, tables: OwnTable[], tenant: string, toSql: (rows: string) => string) {
+  const steps = tables.map(({ rows }, at) => `t${at} as (${toSql(`${rows} where tenant = $1::text`)})`);
+  const counts = tables.map((_, at) => `(select count(*) from t${at})`);
+  const statement = `with ${steps.join()} select array[${counts.join()}]::float8[] as counts`;
+  return (await client.query<{ counts: number[] }>(statement, [tenant])).rows[0]?.counts ?? [];
+}
