@@ -102,11 +102,12 @@ interface Reader {
 
 /** Lists the declared groups, and those of listeners and other teams. A group that one of our services has given up needs nothing. */
 async function listReaders(
-  { system: { services, abandoned = [], external = [] } }: RetentionJob,
+  { system: { services, abandoned = [], external = [] }, isAbsent }: RetentionJob,
   log: Log,
 ): Promise<Reader[]> {
   const declared = services.flatMap(({ parts, contract }) =>
     parts.flatMap((part) => {
+      if (isAbsent?.(part)) return [];
       const { groups = [], reads = [] } = part.needs?.(contract) ?? {};
       const topics = topicsOfEvents([...reads, ...expiringOf(part.folds)]);
       return groups.map(({ name, topics: own }) => ({

@@ -1,4 +1,5 @@
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
+import type { Part } from '@tradewind/declaration/part.ts';
 import type { ServicePorts } from '@tradewind/declaration/runtime/service-ports.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
@@ -20,6 +21,8 @@ export interface RetentionJob {
   signal?: AbortSignal | undefined;
   /** Is called after each batch, with the counts so far. */
   onProgress?: ((counts: ServiceCounts[]) => void) | undefined;
+  /** Selects the parts that never run, as in a simulation. Their groups hold nothing back. */
+  isAbsent?(part: Part): boolean;
 }
 
 /** What a pass has deleted of one service, or would delete. */

@@ -1,6 +1,7 @@
 import { timesOf } from '@tradewind/declaration/retention/period.ts';
 import { horizonLevel } from '@tradewind/event-store/horizon.ts';
 import { compareNames } from '@tradewind/event-store/memory/compare-names.ts';
+import { storeErrors } from '@tradewind/event-store/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { findBlockers, findLongerPeriods, findLingering, type Blocker } from './blockers.ts';
 import { cutLog, findCutOf } from './cut-log.ts';
@@ -10,6 +11,8 @@ import { StoreSearch } from './search-store.ts';
 
 /** After each batch, a pass rests for as long as the batch took, and at most this long. */
 const LONGEST_REST_MS = 200;
+
+const ANOTHER_PASS: Blocker = { since: 0, why: 'Another pass is running.' };
 
 export interface PassOptions {
   /** Counts, and changes nothing. */
@@ -52,10 +55,15 @@ export async function runPass(job: RetentionJob, options: PassOptions = {}): Pro
   const isOld = ({ time }: Envelope) => Date.parse(time) < report.horizon - passMs;
   const pass = { ...job, keepers, horizon: report.horizon, isOld };
   if (options.dryRun) return preview({ ...pass, rest: createRest(job, report) }).then(() => report);
-  await lease.hold();
-  await expire({ ...pass, rest: createRest(job, report, lease) }, options);
-  await lease.release(startedAt, report.blockers);
-  return report;
+  try {
+    await lease.hold();
+    await expire({ ...pass, rest: createRest(job, report, lease) }, options);
+    await lease.release(startedAt, report.blockers);
+    return report;
+  } catch (error) {
+    if (!storeErrors.is(error, 'stream-conflict')) throw error;
+    return options.ifDue ? idle : { ...report, horizon: 0, blockers: [ANOTHER_PASS] };
+  }
 }
 
 async function listBlockers(
@@ -65,7 +73,7 @@ async function listBlockers(
   { dryRun }: PassOptions,
 ): Promise<Blocker[]> {
   const now = job.runtime.clock.now();
-  if (!dryRun && last.until > now) return [{ since: 0, why: 'Another pass is running.' }];
+  if (!dryRun && last.until > now) return [ANOTHER_PASS];
   const found = [...(dryRun ? [] : await findLongerPeriods(job, keepers)), ...(await findBlockers(job, keepers))];
   return [...found, ...findLingering(last.blockers, found, now, timesOf(job.system.retention).youngMs)];
 }

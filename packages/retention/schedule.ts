@@ -1,6 +1,5 @@
 import type { Stoppable } from '@tradewind/chassis/service.ts';
 import { timesOf } from '@tradewind/declaration/retention/period.ts';
-import { storeErrors } from '@tradewind/event-store/port.ts';
 import type { RetentionJob } from './job.ts';
 import { runPass } from './pass.ts';
 
@@ -20,8 +19,7 @@ export function startExpiry(job: RetentionJob): Stoppable {
       if (services.some(({ records }) => records > 0))
         logger.info({ services }, 'retention has deleted what had expired');
     } catch (err) {
-      if (!signal.aborted && !storeErrors.is(err, 'stream-conflict'))
-        logger.warn({ err }, 'a pass of retention has failed, and the next one goes on');
+      if (!signal.aborted) logger.warn({ err }, 'a pass of retention has failed, and the next one goes on');
     }
   };
   const ended = (async () => {

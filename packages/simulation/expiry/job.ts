@@ -31,8 +31,9 @@ export async function runExpiryJob(simulation: Simulation, run: number, killedAt
     ...storagePorts(simulation, process, declared, runtime),
     log: faultyLog(simulation, process, machine.name),
   });
-  runPass({ system, runtime, portsOf }).then(resolve, (error: unknown) =>
-    isOutage(error) ? resolve(undefined) : reject(error),
+  runPass({ system, runtime, portsOf, isAbsent: ({ unplayed }) => unplayed !== undefined }).then(
+    resolve,
+    (error: unknown) => (isOutage(error) ? resolve(undefined) : reject(error)),
   );
   const report = await promise.finally(() => process.end());
   const sagas = report?.services.reduce((sum, each) => sum + each.sagas, 0);

@@ -26,8 +26,8 @@ interface Filling<Db> {
    */
   erase?(db: NoInfer<Db>, id: string): PromiseLike<unknown>;
   /**
-   * With `retention`: how the rows of a saga or an aggregate go, by its `SERVICE.NAME`. `key` is the field with its id, by which a
-   * rebuild skips the events that have outlived it. With `never`, rows outlive their events.
+   * With `retention`: how the rows of a saga or an aggregate go, by its `SERVICE.NAME`. `key` is the field with its id. A rebuild
+   * calls `remove` after each event that has outlived it. With `never`, rows outlive their events.
    */
   expiresWith?:
     Record<`${string}.${string}`, { key: string; remove(db: NoInfer<Db>, id: string): PromiseLike<unknown> }> | 'never';

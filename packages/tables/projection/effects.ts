@@ -1,5 +1,5 @@
 import { toStreamId } from '@tradewind/declaration/commands/stream-id.ts';
-import { expiringOf, idsExpiredBy } from '@tradewind/declaration/retention/expires-with.ts';
+import { expiringOf, idsExpiredBy, type Expiring } from '@tradewind/declaration/retention/expires-with.ts';
 import { firstOf, type Tenants } from '@tradewind/declaration/tenants/tenants.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { Decoder, wireType } from '@tradewind/messages/codec.ts';
@@ -18,6 +18,9 @@ export interface Call {
   tenant: string | undefined;
   run(db: unknown): PromiseLike<unknown> | undefined;
 }
+
+/** A saga or an aggregate that has expired, with its scoped id. */
+export type Expired = Expiring & { id: string };
 
 /** What an event means for a projection. People are named as the key store names them. */
 export type Effect =
@@ -93,11 +96,16 @@ export class Effects {
   }
 
   #expiryOf(envelope: Envelope): Effect {
-    const {
-      folds,
-      definition: { expiresWith },
-    } = this.#projection;
-    const due = expiringOf(folds).flatMap((kind) => idsExpiredBy(envelope, kind).map((id) => ({ ...kind, id })));
+    const kinds = expiringOf(this.#projection.folds);
+    return this.removalOf(
+      envelope,
+      kinds.flatMap((kind) => idsExpiredBy(envelope, kind).map((id) => ({ ...kind, id }))),
+    );
+  }
+
+  /** Returns the calls of `remove`, for the tenant of an event. */
+  removalOf(envelope: Envelope, due: Expired[]): Effect {
+    const { expiresWith } = this.#projection.definition;
     if (due.length === 0 || typeof expiresWith !== 'object') return { type: 'none' };
     const run = async (db: unknown) => {
       for (const { service, name, id } of due) await expiresWith[`${service}.${name}`]?.remove(db, unscopedId(id));

@@ -2,26 +2,30 @@ import { expiringOf, findExpiredIds, servicesReadBy } from '@tradewind/declarati
 import { isHistory, type Expiries } from '@tradewind/declaration/retention/history.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
-import { silence, findShrinking } from '@tradewind/views/rebuild/expired-rows.ts';
+import { findShrinking } from '@tradewind/views/rebuild/expired-rows.ts';
 import { listDroppedIds, HistoryReader } from '@tradewind/views/rebuild/history-reader.ts';
 import type { OffsetRange } from '@tradewind/views/rebuild/read-by-time.ts';
+import type { Expired } from './effects.ts';
+import type { Event } from './fold.ts';
 import { findCut } from './log-ends.ts';
 import type { RunningProjection } from './writer.ts';
 
-/** Returns the batches that fill a projection with retention: the history too, and nothing of what has expired. */
+/** Returns the batches that fill a projection with retention: the history too, and with each event what it has outlived. */
 export async function* withHistoryOf(
   { projection, effects, log, parking }: RunningProjection,
   { findTombstones }: Expiries,
   ranges: OffsetRange[],
   batchSize: number,
-): AsyncIterable<LogRecord[]> {
+): AsyncIterable<(LogRecord & Event)[]> {
   const dropped = await listDroppedIds(parking);
   for await (const batch of new HistoryReader(log, projection.topics).read(ranges, batchSize)) {
-    let records = batch.filter((record) => !(isHistory(record) && dropped.has(record.envelope.id)));
+    const records = batch
+      .filter((record) => !(isHistory(record) && dropped.has(record.envelope.id)))
+      .map((record) => ({ ...record, outlived: new Array<Expired>() }));
     for (const kind of expiringOf(projection.folds)) {
       const ids = records.map(({ envelope }) => effects.idIn(envelope, kind.key ?? '') ?? '');
       const expired = await findExpiredIds(findTombstones, [kind], ids);
-      records = records.map((record, at) => (expired.has(ids[at] ?? '') ? silence(record) : record));
+      for (const [at, id] of ids.entries()) if (expired.has(id)) records[at]?.outlived.push({ ...kind, id });
     }
     yield records;
   }

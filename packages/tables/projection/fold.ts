@@ -4,7 +4,7 @@ import { streamVersionOf, streamsExpiredBy } from '@tradewind/views/fold/changes
 import { tableErrors } from '../errors.ts';
 import type { Progress, TableStore, TableTransaction } from '../port.ts';
 import type { Projection } from './definition.ts';
-import { isErasure, type Call, type Effect, type Effects } from './effects.ts';
+import { isErasure, type Call, type Effect, type Effects, type Expired } from './effects.ts';
 
 export interface Folding {
   projection: Projection;
@@ -21,7 +21,10 @@ export interface Folded {
   duplicates: number;
 }
 
-type Event = Pick<LogRecord, 'topic' | 'envelope'>;
+export interface Event extends Pick<LogRecord, 'topic' | 'envelope'> {
+  /** In a rebuild: what the event names, and has expired since. Its handler may bring those rows back, so they are removed again. */
+  outlived?: Expired[];
+}
 
 /**
  * Runs the user's code for each of these events that has not taken effect yet. The transaction must have the projection's lock.
@@ -35,7 +38,9 @@ export async function foldEvents(
   const { projection, effects, store } = folding;
   const progress = store.progressOf(projection.name, transaction);
   const { fresh, streams } = await withoutRepeats(progress, events);
-  const due = fresh.map(({ envelope }) => effects.of(envelope)).filter(({ type }) => type !== 'none');
+  const due = fresh
+    .flatMap(({ envelope, outlived = [] }) => [effects.of(envelope), effects.removalOf(envelope, outlived)])
+    .filter(({ type }) => type !== 'none');
   const erased = await progress.erasedAmong(due.flatMap((each) => (each.type === 'event' ? each.subjects : [])));
   const run = ({ tenant, run: work }: Call) => transaction.runFor(tenant, work);
   const { written } = store.contentsIn(transaction);

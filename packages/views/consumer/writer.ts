@@ -126,6 +126,13 @@ export class GenerationWriter {
     if (count < records.length) throw error;
   }
 
+  /** Deletes rows by their scoped keys, in a generation that is not live. */
+  async remove(keys: string[]): Promise<void> {
+    const stored = await this.#parts.store.load(this.#target.generation, { keys, streams: [] });
+    const rows = [...stored.rows].map(([key, before]) => ({ key, before, after: undefined }));
+    if (!(await this.#commit([], { rows, streams: [] }))) throw viewErrors.error('view-overtaken');
+  }
+
   /** Moves a position without folding anything. */
   async skipTo(position: Position): Promise<void> {
     await this.#commit([position], { rows: [], streams: [] });

@@ -107,9 +107,11 @@ export class Build {
       try {
         // A builder that has lost its lease may have moved the candidate further.
         if (candidate.positions.some((each) => each.next !== writer.positionOf(each))) throw new BuildInterrupted();
-        const rowsOf = (snapshot: typeof live) =>
-          expiries ? withoutExpired(expiries.findTombstones, view.fold, snapshot.rows()) : snapshot.rows();
-        return await compareRows(rowsOf(live), rowsOf(candidate), () => this.#attempt.reportIfDue(), view.fold.blank);
+        const rowsOf = (snapshot: typeof live, onExpired?: (keys: string[]) => Promise<void>) =>
+          expiries ? withoutExpired(expiries.findTombstones, view.fold, snapshot.rows(), onExpired) : snapshot.rows();
+        // A generation that has been idle for long has missed notices, which expire too.
+        const kept = rowsOf(candidate, (keys) => writer.remove(keys));
+        return await compareRows(rowsOf(live), kept, () => this.#attempt.reportIfDue(), view.fold.blank);
       } finally {
         await candidate.close();
       }

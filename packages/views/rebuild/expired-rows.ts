@@ -25,6 +25,7 @@ export async function* withoutExpired(
   find: FindTombstones,
   fold: Fold,
   rows: AsyncIterable<StoredRow>,
+  onExpired?: (keys: string[]) => Promise<void>,
 ): AsyncIterable<StoredRow> {
   const sift = async (page: StoredRow[]) => {
     const expired = await findExpiredKeys(
@@ -32,6 +33,7 @@ export async function* withoutExpired(
       fold,
       page.map(({ key }) => key),
     );
+    if (expired.size > 0) await onExpired?.([...expired]);
     return page.filter(({ key }) => !expired.has(key));
   };
   const page: StoredRow[] = [];
@@ -47,7 +49,7 @@ export async function silenceExpired(find: FindTombstones, fold: Fold, records: 
 }
 
 /** Returns a record that no handler takes, and that still advances its partition and its stream. */
-export function silence(record: LogRecord): LogRecord {
+function silence(record: LogRecord): LogRecord {
   return { ...record, envelope: { ...record.envelope, type: 'tradewind.engine.expired.v1', data: {} } };
 }
 

@@ -6,6 +6,7 @@ import { judgeLedger } from '../../bed/experiment.ts';
 import { launch } from '../../bed/launch.ts';
 import { Project } from '../../bed/project.ts';
 import { today } from '../../bed/versions.ts';
+import { sql } from '../../database.ts';
 import { waitUntil } from '../../wait-until.ts';
 
 const file = path.join(import.meta.dirname, 'system.ts');
@@ -24,6 +25,12 @@ describe('a retention of ten seconds', () => {
   };
   const until = (what: string, isDone: () => Promise<boolean>) =>
     waitUntil(what, isDone, { withinMs: 90_000, everyMs: 250 });
+  const rebuild = async (view: string, query = '') => {
+    const state = async () => (await client.call<{ state: string }>(`/views/rentals.${view}/rebuild`)).state;
+    await client.call(`/views/rentals.${view}/rebuild${query}`, {});
+    await until('the rebuild has ended', async () => (await state()) !== 'running');
+    return state();
+  };
 
   beforeAll(async () => {
     client = await (await launch(project, 'serve', { args: [file] })).connect();
@@ -32,6 +39,7 @@ describe('a retention of ten seconds', () => {
       client.call('/rentals', { rentalId, lockerId, days });
     await Promise.all([rent('r1', 'open'), rent('r2', 'closed'), rent('long', 'held', 30)]);
     await until('the lockers are held', async () => (await items('/uses')).length === 3);
+    await rebuild('uses');
     for (const lockerId of ['held', 'closed']) await client.call(`/lockers/${lockerId}/scrap`, {});
     await until(
       'the rows have expired',
@@ -58,14 +66,21 @@ describe('a retention of ten seconds', () => {
     await until('the fine is counted', async () => JSON.stringify(await items('/takings')) === '[{"charges":3}]');
   }, 100_000);
 
+  test('going back to a generation that has missed its notices brings no expired row back', async () => {
+    const notices = "select from tradewind_lockers.events where envelope::text ~ 'locker-closed'";
+    await until('the notice has expired', async () => (await sql(project.env.DATABASE_URL!, notices)).length === 0);
+    expect(await rebuild('uses', '?from=retired')).toBe('done');
+    expect(await items('/uses')).toMatchObject([{ lockerId: 'held' }, { lockerId: 'open' }]);
+  }, 100_000);
+
   test('a rebuild gives the same rows, and does not switch to a total that has shrunk', async () => {
-    const rebuild = async (view: string) => {
-      const state = async () => (await client.call<{ state: string }>(`/views/rentals.${view}/rebuild`)).state;
-      await client.call(`/views/rentals.${view}/rebuild`, {});
-      await until('the rebuild has ended', async () => (await state()) !== 'running');
-      return state();
-    };
-    expect(await Promise.all(['progress', 'uses', 'takings'].map(rebuild))).toEqual(['done', 'done', 'differs']);
+    expect(await Promise.all(['progress', 'uses', 'wear', 'takings'].map((each) => rebuild(each)))).toEqual([
+      'done',
+      'done',
+      'done',
+      'differs',
+    ]);
+    expect(await items('/marks')).toEqual([{ id: 'held' }, { id: 'long' }, { id: 'open' }]);
     expect(await items('/rentals')).toEqual([{ rentalId: 'long', lockerId: 'held', events: 2 }]);
     expect(await items('/uses')).toEqual([
       { lockerId: 'held', times: 1 },

@@ -7,9 +7,12 @@ import {
   on,
   port,
   post,
+  projection,
+  query,
   saga,
   service,
   system,
+  tables,
   view,
   worker,
   workload,
@@ -117,6 +120,25 @@ const takings = view('takings', {
   on: { Charged: (row) => ({ charges: (row?.charges ?? 0) + 1 }) },
 });
 
+/** One event writes a row that goes with its rental, and a row that stays with its locker. */
+const wear = projection('wear', {
+  from: [lockers],
+  into: tables({ migrations: { '1': 'create table marks (id text)' }, strict: true }),
+  fills: ['marks'],
+  expiresWith: {
+    'rentals.rental': { key: 'rentalId', remove: (db, of) => db.query('delete from marks where id = $1', [of]) },
+    'lockers.locker': { key: 'lockerId', remove: (db, of) => db.query('delete from marks where id = $1', [of]) },
+  },
+  on: { Held: (db, { rentalId, lockerId }) => db.query('insert into marks values ($1), ($2)', [rentalId, lockerId]) },
+});
+
+const marks = query('marks', {
+  from: wear,
+  input: z.object({}),
+  row: z.object({ id }),
+  run: (db) => db.query('select id from marks order by id'),
+});
+
 export default system('lockers', {
   ...kept,
   services: [
@@ -143,6 +165,7 @@ export default system('lockers', {
         post('/fines', fine),
         get('/rentals', progress),
         get('/uses', uses),
+        get('/marks', marks),
         ...(process.env.LOCKERS_RETENTION ? [get('/takings', takings)] : []),
       ],
       kept,
