@@ -28,7 +28,7 @@ import { openStoppable, type Closing } from '@tradewind/host/close-all.ts';
 import { composeService, type ComposedService } from './compose-services.ts';
 import { joinMetrics } from './metrics.ts';
 import { createRuntimes } from './runtimes.ts';
-import { readStartLimits } from './start-limits.ts';
+import { readStartLimits, watchBacklog } from './start-limits.ts';
 import { watchForWork } from './watch-for-work.ts';
 
 export interface AssemblyOptions extends Pick<TracerOptions, 'collect'> {
@@ -72,6 +72,7 @@ export function assemble(options: AssemblyOptions) {
       closing,
     );
     const brokers = await openBrokers({ ...options, clock, stir }, closing);
+    limits.starts.isBehind = watchBacklog(system, brokers.tasks);
     const calls = (options.openCalls ?? createDirectCalls)(closing);
     const shared = { ...brokers, calls, databases, env, amongOthers, adapters, sagaDirectory: new SagaDirectory() };
     const compose = async (each: DeclaredService) =>

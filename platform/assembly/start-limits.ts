@@ -1,8 +1,13 @@
 import type { Environment } from '@tradewind/running-system/local-config.ts';
 import { count, readConfig } from '@tradewind/chassis/config.ts';
+import { taskTopologyOf } from '@tradewind/declaration/access.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import type { StartLimits } from '@tradewind/gateway/http/starts.ts';
+import type { Tasks } from '@tradewind/tasks/port.ts';
 import { z } from 'zod';
+
+/** A process is behind if a command has waited this long for a slot, while the event loop was this busy. */
+const BEHIND = { delayMs: 100, utilization: 0.8, judgedEveryMs: 100 };
 
 export const startsConfig = {
   STARTS_IN_FLIGHT: count
@@ -18,5 +23,17 @@ export function readStartLimits({ services }: System, env: Environment): StartLi
   return {
     paths: served.filter(({ action }) => action === 'start').map(({ route }) => route.path),
     inFlight: readConfig(z.object(startsConfig), env).STARTS_IN_FLIGHT,
+  };
+}
+
+/** Creates `StartLimits.isBehind`. Commands also wait for a slow provider, but that leaves the event loop idle. */
+export function watchBacklog({ services }: System, tasks: Tasks): () => boolean {
+  const queues = services.flatMap((each) => taskTopologyOf(each).queues);
+  let [since, isBusy] = [performance.eventLoopUtilization(), false];
+  return () => {
+    const { active, idle, utilization } = performance.eventLoopUtilization(since);
+    if (active + idle >= BEHIND.judgedEveryMs)
+      [since, isBusy] = [performance.eventLoopUtilization(), utilization >= BEHIND.utilization];
+    return isBusy && queues.some(({ name }) => (tasks.delayOf?.(name) ?? 0) >= BEHIND.delayMs);
   };
 }

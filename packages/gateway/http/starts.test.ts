@@ -4,10 +4,10 @@ import { VirtualClock } from '../../../test/virtual-clock.ts';
 import { createStartLines } from './starts.ts';
 
 /** Sets up a service that works on 10 starts at a time, for 100 ms each: 100 a second. */
-function setUp() {
+function setUp(isBehind?: () => boolean) {
   const clock = new VirtualClock();
   const route = { method: 'POST', path: '/bookings', service: 'bookings' } as const;
-  const lineOf = createStartLines({ paths: [route.path], inFlight: 10 }, clock);
+  const lineOf = createStartLines({ paths: [route.path], inFlight: 10, isBehind }, clock);
   const load = { now: 0, most: 0 };
   const send = async () => {
     load.most = Math.max(load.most, (load.now += 1));
@@ -55,6 +55,18 @@ test('at twice its capacity a line keeps its rate, refuses the rest at once, and
   expect(started.filter(({ at }) => at - begun <= 15_000).length).toBeGreaterThanOrEqual(1_490);
   expect(Math.max(...started.map(({ ms }) => ms))).toBeLessThan(3_500);
   expect(new Set(overloaded.map(({ ms }) => ms))).toEqual(new Set([0]));
+});
+
+test('a line slows down while the sagas that have begun are behind, and then speeds up again', async () => {
+  let isBehind = true;
+  const { clock, start, load } = setUp(() => isBehind);
+  const sent = Promise.all(Array.from({ length: 100 }, () => start()));
+  await clock.sleep(250);
+  expect(load.now).toBe(3);
+  isBehind = false;
+  await clock.sleep(100);
+  expect(load.now).toBe(10);
+  expect(new Set((await sent).map(({ answer }) => answer))).toEqual(new Set(['started']));
 });
 
 test('a start whose client has gone leaves the line', async () => {

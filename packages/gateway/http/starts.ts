@@ -8,6 +8,8 @@ import { refusal } from '@tradewind/resilience/errors.ts';
 const SHARE_OF_TIME = { expected: 0.3, atMost: 0.8 };
 /** The pace of a line is judged only after this long, so that a burst or a short stall refuses nothing. */
 const JUDGED_AFTER_MS = 1_000;
+/** The part of the limit that holds while the process is behind. */
+const SHARE_WHILE_BEHIND = 0.25;
 const RETRY_AFTER_MS = 1_000;
 
 export interface StartLimits {
@@ -15,6 +17,8 @@ export interface StartLimits {
   paths: string[];
   /** How many starts a service works on at a time. */
   inFlight: number;
+  /** Whether the sagas that have begun are short of CPU. Fewer new ones then begin. */
+  isBehind?(): boolean;
 }
 
 /** Returns the function that finds the line of a route, if the route starts a saga. Each service has one line. */
@@ -22,7 +26,7 @@ export function createStartLines(limits: StartLimits | undefined, clock: Clock) 
   const [paths, lines] = [new Set(limits?.paths), new Map<string, StartLine>()];
   return ({ method, path, service }: PublicRoute): StartLine | undefined => {
     if (!limits || method !== 'POST' || !paths.has(path)) return undefined;
-    if (!lines.has(service)) lines.set(service, new StartLine(limits.inFlight, clock));
+    if (!lines.has(service)) lines.set(service, new StartLine(limits, clock));
     return lines.get(service);
   };
 }
@@ -32,15 +36,17 @@ export function createStartLines(limits: StartLimits | undefined, clock: Clock) 
  * of requests do not bound the work that it leaves behind. Unpaced, starts fill each commit, and few sagas end.
  */
 class StartLine {
+  readonly #limits: StartLimits;
   readonly #clock: Clock;
   readonly #admission: Admission;
   /** When each waiting start has come, and how many had passed by then. The oldest is first. */
   readonly #waiting = new Set<{ since: number; passed: number }>();
   #passed = 0;
 
-  constructor(limit: number, clock: Clock) {
+  constructor(limits: StartLimits, clock: Clock) {
+    this.#limits = limits;
     this.#clock = clock;
-    this.#admission = new Admission({ clock, limit, queue: Infinity, refuse });
+    this.#admission = new Admission({ clock, limit: limits.inFlight, queue: Infinity, refuse });
   }
 
   /**
@@ -55,6 +61,8 @@ class StartLine {
       return await send();
     } finally {
       this.#passed += 1;
+      const share = this.#limits.isBehind?.() ? SHARE_WHILE_BEHIND : 1;
+      this.#admission.resize(Math.ceil(share * this.#limits.inFlight), Infinity);
       this.#admission.leave();
     }
   }
