@@ -16,8 +16,9 @@ export function findLocalPlatform(command: Command, { env }: Terminal): LocalPla
   const { data } = command.optsWithGlobals<{ data?: string }>();
   const platform = readLocalPlatform(data, env);
   if (platform) return platform;
+  const ofServe = env.DATABASE_URL ? '; for `tradewind serve`, add --topology database' : '';
   throw new UserError(
-    `no platform is running on ${dataFolder(data, env)}; start one (tradewind start, tradewind demo, make up-compose) or name its folder with --data`,
+    `no platform is running on ${dataFolder(data, env)}; start one (tradewind start, tradewind demo, make up-compose) or name its folder with --data${ofServe}`,
   );
 }
 

@@ -25,12 +25,13 @@ function missingIn(output: string, shown: string[]): string[] {
   return shown.filter((line) => line.trim() !== '…' && !lines.has(blur(line)));
 }
 
-/** Asserts only on the broken invariant, since the seed and the faults that find the bug change with the simulation. */
+/** A reader replays the seed of the page. If a change of the simulation moves it, paste the new story there and into the README. */
 function expectBreach(command: string, shown: string[]): void {
   const { status, stdout } = project.spawn('sh', ['-c', command]);
   expect({ status, stdout }).toEqual({ status: 1, stdout: expect.stringContaining(BROKEN) });
   expect(shown.join('\n')).toContain(BROKEN);
   failedSeed = /--seed (\d+)/.exec(stdout)?.[1];
+  expect(shown).toContain(`Replay: npx tradewind simulate --seed ${failedSeed}`);
 }
 
 async function run(command: string, shown: string[]): Promise<void> {

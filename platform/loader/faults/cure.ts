@@ -18,7 +18,7 @@ const CURES = Object.entries({
 /** Returns what to do about a mistake that is common in a first project, or in TypeScript that runs without a compiler. */
 export function cureOf(error: unknown): string | undefined {
   if (startupErrors.is(error, 'data-orphaned'))
-    return 'if you only try things out, stop the system and delete its data folder';
+    return 'if you only try things out, stop the system and delete its data folder (.tradewind, unless --data or DATA names another)';
   const failed = failedImportOf(error);
   const message = errorMessage(error);
   return CURES.find(([text]) => message.includes(text))?.[1] ?? (failed && cureOfImport(failed, message));
