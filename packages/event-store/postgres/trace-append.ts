@@ -1,9 +1,10 @@
-import { endWith, type Tracer } from '@tradewind/chassis/tracer.ts';
+import { endWith, noTracer, type Tracer } from '@tradewind/chassis/tracer.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 import type { AppendEffects, EventStore, StreamWrite } from '../port.ts';
 
 /** Records a span of an append in each trace that its events or commands belong to. */
 export function traceAppend(append: EventStore['append'], tracer: Tracer, database: string): EventStore['append'] {
+  if (tracer === noTracer) return append;
   return async (writes, effects) => {
     const parents = traceparentsOf(writes, effects).filter((parent) => tracer.mayRecord(parent));
     if (parents.length === 0) return append(writes, effects);
