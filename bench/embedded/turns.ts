@@ -18,7 +18,7 @@ interface TurnsOptions extends Omit<MeasureOptions, 'program' | 'seed'> {
 export async function measureInTurns({ runs, sides, say, ...options }: TurnsOptions): Promise<PhaseResults[]> {
   const found = options.phases.map((): PhaseResults => new Map(Object.keys(sides).map((name) => [name, []])));
   for (let run = 1; run <= runs; run += 1)
-    for (const [name, side] of Object.entries(sides)) {
+    for (const [name, side] of rotate(Object.entries(sides), run - 1)) {
       const phases = await measureProgram({ ...options, ...side, seed: run });
       phases.forEach((measured, phase) => {
         say(`  ${name}, turn ${run} of ${runs}: ${describeMeasurement(measured)}`);
@@ -27,6 +27,11 @@ export async function measureInTurns({ runs, sides, say, ...options }: TurnsOpti
       });
     }
   return found;
+}
+
+/** Each turn begins with another side, since a shared machine may be slow at regular times, and always for the same side. */
+function rotate<Item>(items: Item[], by: number): Item[] {
+  return [...items.slice(by % items.length), ...items.slice(0, by % items.length)];
 }
 
 export function describeMeasurement(measured: ProgramMeasurement): string {

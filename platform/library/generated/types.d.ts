@@ -7547,8 +7547,8 @@ declare module 'tradewind/internal/tables/projection/definition.ts' {
      */
     erase?(db: NoInfer<Db>, id: string): PromiseLike<unknown>;
     /**
-     * With `retention`: how the rows of a saga or an aggregate go, by its `SERVICE.NAME`. `key` is the field with its id, by which a
-     * rebuild skips the events that have outlived it. With `never`, rows outlive their events.
+     * With `retention`: how the rows of a saga or an aggregate go, by its `SERVICE.NAME`. `key` is the field with its id. A rebuild
+     * calls `remove` after each event that has outlived it. With `never`, rows outlive their events.
      */
     expiresWith?: Record<`${string}.${string}`, {
       key: string;
@@ -12532,6 +12532,10 @@ declare module 'tradewind/simulation/restores/restore-record.ts' {
     }[];
     /** The services whose stores lack events of the log, until a recovery has ended. */
     readonly behind: Set<string>;
+    /** Whether the log has lost its records, and is not filled again yet. A view may then miss events. */
+    isLogLost: boolean;
+    /** The visits that a view has answered in that time, when they asked for their own writes. */
+    readonly readersOfLostLog: Set<string>;
     readonly keyedCommits: KeyedCommit[];
     /** The commits that stored events together with an inbox row. `message` is the key of that row. */
     readonly handlingCommits: {
