@@ -11,4 +11,4 @@ export interface BenchmarkOptions {
 /** Runs one benchmark. If a prerequisite is missing, it prints a line about that and returns undefined. */
 export type Benchmark = (
   options: BenchmarkOptions,
-) => Promise<Omit<BenchmarkResult, 'name' | 'machine' | 'at'> | undefined>;
+) => Promise<Omit<BenchmarkResult, 'name' | 'version' | 'machine' | 'at'> | undefined>;

@@ -55,15 +55,17 @@ export async function runPass(job: RetentionJob, options: PassOptions = {}): Pro
   const isOld = ({ time }: Envelope) => Date.parse(time) < report.horizon - passMs;
   const pass = { ...job, keepers, horizon: report.horizon, isOld };
   if (options.dryRun) return preview({ ...pass, rest: createRest(job, report) }).then(() => report);
-  try {
-    await lease.hold();
-    await expire({ ...pass, rest: createRest(job, report, lease) }, options);
-    await lease.release(startedAt, report.blockers);
-    return report;
-  } catch (error) {
-    if (!storeErrors.is(error, 'stream-conflict')) throw error;
-    return options.ifDue ? idle : { ...report, horizon: 0, blockers: [ANOTHER_PASS] };
-  }
+  return lease
+    .hold()
+    .then(() => expire({ ...pass, rest: createRest(job, report, lease) }, options))
+    .then(() => lease.release(startedAt, report.blockers))
+    .then(
+      () => report,
+      (error: unknown) => {
+        if (!storeErrors.is(error, 'stream-conflict')) throw error;
+        return options.ifDue ? idle : { ...report, horizon: 0, blockers: [ANOTHER_PASS] };
+      },
+    );
 }
 
 async function listBlockers(

@@ -73,8 +73,7 @@ export class GatewayClient {
     const reply = await this.#retry(asked).finally(() => (this.waiting -= 1));
     Object.assign(answer, { status: reply.status, code: reply.status >= 400 ? asRecord(reply.body).code : undefined });
     this.#noteStart(asked, reply);
-    const { isLogLost, readersOfLostLog } = this.#simulation.restores;
-    if (isLogLost && who !== undefined && /[?&]after=/.test(path)) readersOfLostLog.add(who);
+    this.#simulation.restores.noteAnswer(who, path);
     const name = `${method} ${route?.path ?? '(no route)'} ${reply.status}`;
     if (who !== undefined) this.answers.set(name, (this.answers.get(name) ?? 0) + 1);
     return reply;

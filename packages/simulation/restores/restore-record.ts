@@ -52,6 +52,11 @@ export class RestoreRecord {
     return identity;
   }
 
+  /** Notes that a visit has got its answer for a path. */
+  noteAnswer(who: string | undefined, path: string): void {
+    if (this.isLogLost && who !== undefined && /[?&]after=/.test(path)) this.readersOfLostLog.add(who);
+  }
+
   /** Whether a text names a saga or aggregate that has lost an event for good. */
   concernsVanished(text: string): boolean {
     return this.vanished.some(({ event }) => mentions(text, event.correlationid) || mentions(text, event.partitionkey));

@@ -25,7 +25,7 @@ export async function* withHistoryOf(
     for (const kind of expiringOf(projection.folds)) {
       const ids = records.map(({ envelope }) => effects.idIn(envelope, kind.key ?? '') ?? '');
       const expired = await findExpiredIds(findTombstones, [kind], ids);
-      for (const [at, id] of ids.entries()) if (expired.has(id)) records[at]?.outlived.push({ ...kind, id });
+      ids.forEach((id, at) => expired.has(id) && records[at]?.outlived.push({ ...kind, id }));
     }
     yield records;
   }

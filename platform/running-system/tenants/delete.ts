@@ -62,7 +62,7 @@ export async function deleteTenant(site: TenantSite, request: DeletionRequest): 
   let { counts } = await counting().everything();
   const { total: openSagas } = await counting().openSagas();
   const obstacles = begun ? [] : findObstacles(site, request, { standing, counts, openSagas });
-  if (dryRun || obstacles.length === 0) obstacles.push(...(await tryOwnTables(site, tenant)));
+  if (obstacles.length === 0) obstacles.push(...(await tryOwnTables(site, tenant)));
   if (!dryRun) {
     if (obstacles[0]) throw new Error(obstacles[0]);
     request.onBegin?.();
