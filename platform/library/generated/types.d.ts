@@ -12556,6 +12556,8 @@ declare module 'tradewind/simulation/restores/restore-record.ts' {
     /** The statistics of the run, keyed by what they count. */
     get counts(): Record<string, number>;
     identityOf(service: string): MemoryIdentity;
+    /** Notes that a visit has got its answer for a path. */
+    noteAnswer(who: string | undefined, path: string): void;
     /** Whether a text names a saga or aggregate that has lost an event for good. */
     concernsVanished(text: string): boolean;
     /** The events that are lost for good: a restore removed them before they were published. */
