@@ -7,7 +7,7 @@ import { EVENTS } from './pair.ts';
 
 /** The tables that a service changes merely by running, or whose rows it can derive again. */
 const OF_STORE = /^public\.(relay_\w+|outbox_(log|tasks)|published_ahead|pinned_partitions|snapshots)$/;
-const OF_VIEWS = /^views\./;
+const OF_CONSUMERS = /^(views\.|projections\.(states|streams)$|parking\.groups$)/;
 /** The tables of a store from which a service deletes old rows, and the one that it also keeps its own notes in. */
 const PRUNED = ['public.inbox', 'public.answers'];
 const LEVELS = 'public.levels';
@@ -47,7 +47,7 @@ export async function findNewWrite(target: Session, since: string): Promise<stri
 function selectDataTables(catalog: Catalog, condition: string): { table: Table; condition: string }[] {
   const isStore = hasEventStore(catalog);
   return catalog.tables
-    .filter(({ name }) => !OF_VIEWS.test(name) && !(isStore && OF_STORE.test(name)))
+    .filter(({ name }) => !OF_CONSUMERS.test(name) && !(isStore && OF_STORE.test(name)))
     .map((table) => ({
       table,
       condition: isStore && table.name === LEVELS ? `${condition} and ${IS_NO_NOTE}` : condition,
