@@ -1,4 +1,5 @@
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
+import { sqlstate } from '@tradewind/chassis/postgres/errors.ts';
 import { schemaNamed } from '@tradewind/chassis/postgres/schema.ts';
 import type { StandardClient } from '@tradewind/chassis/postgres/standard-client.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
@@ -74,9 +75,8 @@ export async function deleteRows(client: StandardClient, tables: OwnTable[], ten
 }
 
 function explain(error: unknown): never {
-  const { severity, where } = asRecord(error);
-  if (severity === undefined) throw error; // Only the server's errors have one.
-  const [trigger] = /(?<=function )\S+\(\)/.exec(String(where)) ?? [];
+  if (sqlstate(error) === undefined) throw error;
+  const [trigger] = /(?<=function )\S+\(\)/.exec(String(asRecord(error).where)) ?? [];
   const cure = trigger ? `; in ${trigger}, ${CURE}` : '';
   throw new RowsOutOfReach(`your tables refuse the deletion: ${errorMessage(error)}${cure}`, { cause: error });
 }
