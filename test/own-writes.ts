@@ -15,7 +15,7 @@ export async function expectOwnWritesShown(running: RunningPlatform): Promise<vo
       ['', '/events', `?minVersion=${headers['etag']}`].map((end) => running.request('GET', path + end, { as })),
     );
     for (const each of [order, tagged]) expect(each?.body['version']).toBeGreaterThanOrEqual(body.version);
-    expect(trail?.body['items']).toContainEqual(expect.objectContaining({ event }));
+    expect(trail?.body).toMatchObject({ items: expect.arrayContaining([expect.objectContaining({ event })]) });
   };
   const place = () => running.placeOrder({ customerId: as, lines });
   for (let time = 0; time < 5; time += 1) await readBack(await place(), 'OrderPlaced');

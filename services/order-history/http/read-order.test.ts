@@ -153,8 +153,15 @@ test("while orders hangs, reads show the view after half a second, or half of th
   orders = () => new Promise(() => undefined);
   await publish(store('o1', 'placed'));
   expect(await get('/orders/o1')).toMatchObject({ status: 200, ms: 500 });
-  expect(await get('/orders/o9')).toMatchObject({ status: 404, ms: 500 });
+  expect(await get('/orders/o9')).toMatchObject({ status: 404, ms: 2_000 });
   expect(await get('/orders/o1', { 'x-deadline': String(clock.now() + 200) })).toMatchObject({ status: 200, ms: 100 });
+});
+
+test('while orders and the view are both slow, a new order is waited for, and not called unknown', async () => {
+  orders = (request) => clock.sleep(800).then(() => workingOrders(request));
+  const events = store('o1', 'placed');
+  clock.after(1_020, () => void publish(events));
+  expect(await get('/orders/o1/events')).toMatchObject({ status: 200, ms: 1_020 });
 });
 
 test('without the address of orders, the view gets a moment for a new order', async () => {

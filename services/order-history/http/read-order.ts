@@ -8,10 +8,10 @@ import type { PlainReadOutcome, ReadMetrics } from './metrics.ts';
 import { fetchNewerEvents } from './newer-events.ts';
 import { waitForVersion, type VersionWaitParts } from './wait-for-version.ts';
 
-/** The longest time that a read without `minVersion` spends on asking orders and on waiting for the view, together. */
+/** The longest time that a read without `minVersion` spends on asking orders and on waiting for what it reports. */
 const CATCH_UP_MS = 500;
 /**
- * While the orders service does not answer, a read waits this long for an order to appear in the view before it reports
+ * While the orders service is down or refuses, a read waits this long for an order to appear in the view before it reports
  * the order as unknown.
  */
 const GRACE_MS = 250;
@@ -82,11 +82,13 @@ async function readCurrent(parts: ReadOrderParts, read: OrderRead): Promise<Plai
   if (view && view.status !== 'placed') return { outcome: 'settled', order: view };
   const began = parts.clock.now();
   // Half of the caller's time is left for the response, so that the wait does not become a timeout.
-  const until = began + Math.min(CATCH_UP_MS, (read.deadline - began) / 2);
+  const endOf = (waitMs: number) => began + Math.min(waitMs, (read.deadline - began) / 2);
+  const until = endOf(CATCH_UP_MS);
   const query = { orderId, after: view?.version ?? 0, deadline: Math.ceil(until), traceparent };
   const newer = parts.http && (await fetchNewerEvents(parts.http, query));
   if (!newer) {
-    const graceUntil = Math.min(until, began + GRACE_MS);
+    // An orders service that is only slow still accepts orders, and the view may be as slow.
+    const graceUntil = endOf(parts.clock.now() - began > GRACE_MS ? parts.readTimeoutMs : GRACE_MS);
     const order = await waitForVersion(parts, { orderId, version: 1, until: graceUntil });
     return { outcome: 'unchecked', order };
   }
