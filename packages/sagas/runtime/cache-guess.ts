@@ -11,6 +11,7 @@ export function guessState<State, Event>(
   { begins, inbox }: { begins?: boolean; inbox?: object | undefined },
 ): Promise<VersionedState<State>> | undefined {
   const known = states.cachedOrInitial(stream);
-  if (begins) return Promise.resolve(known);
+  // A start of a known saga is refused without an append, and only the store knows whether that saga has expired.
+  if (begins) return known.version === 0 ? Promise.resolve(known) : undefined;
   return inbox && known.version > 0 ? states.loadOne(stream) : undefined;
 }

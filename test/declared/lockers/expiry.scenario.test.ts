@@ -50,9 +50,10 @@ describe('a retention of ten seconds', () => {
   afterAll(() => bed.close());
 
   test('an ended saga and a closed aggregate are gone, and their ids are refused', async () => {
-    expect(await answer('/rentals/r1')).toBe('410 id-expired');
+    // The writes come first, since a read would correct what the process has cached.
     expect(await answer('/rentals', { rentalId: 'r1', lockerId: 'open', days: 0 })).toBe('410 id-expired');
     expect(await answer('/lockers', { lockerId: 'closed', label: 'other' })).toBe('410 id-expired');
+    expect(await answer('/rentals/r1')).toBe('410 id-expired');
     expect(await answer('/lockers/closed')).toBe('410 id-expired');
   });
 
