@@ -170,13 +170,17 @@ test('a second move is refused while one runs, and Ctrl-C leaves `serve` in char
 });
 
 test('a switch that takes too long is called off, and the new services go on waiting', async () => {
-  // A process that hangs holds each pause up for longer than this.
-  const run = move('--max-pause', '2500ms');
-  await waitUntil('the history is copied', () => run.said().includes('Copied'));
-  serve.kill('SIGSTOP');
-  const refused = expectRefusal(run, 'the last copy did not end within 2.5 s').finally(() => serve.kill('SIGCONT'));
-  const whileStarting = () => refused.then(() => Promise.reject(new Error('the move has ended')));
-  await expect(startCompose({ ...compose, whileStarting })).rejects.toThrow('the move has ended');
+  await inDatabase(database.url, async (session) => {
+    // This is the lock of a process that does not end its work. It holds each pause up for three seconds.
+    await session.run(`select pg_advisory_lock_shared(${lockOf('tradewind', 'running')})`);
+    const run = move('--max-pause', '2500ms');
+    await waitUntil('the history is copied', () => run.said().includes('Copied'));
+    const whileStarting = () =>
+      expectRefusal(run, 'the last copy did not end within 2.5 s').then(() =>
+        Promise.reject(new Error('the move has ended')),
+      );
+    await expect(startCompose({ ...compose, whileStarting })).rejects.toThrow('the move has ended');
+  });
   expect((await register(old, 'cyd')).headers['idempotent-replay']).toBe('true');
 });
 

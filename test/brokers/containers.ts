@@ -51,7 +51,13 @@ export async function startKafka(
   through?: number,
 ): Promise<KafkaServer> {
   const [port = 0, proxied = 0] = await findFreePorts(2);
-  const all = { ...listeners(port, through), 'group.min.session.timeout.ms': '500', ...settings };
+  const all = {
+    ...listeners(port, through),
+    'group.min.session.timeout.ms': '500',
+    // The first group waits until Kafka has created and loaded these partitions, of which it would make 50.
+    'offsets.topic.num.partitions': '2',
+    ...settings,
+  };
   const variables = Object.entries(all).flatMap(([key, value]) => [
     '-e',
     `KAFKA_${key.replaceAll('_', '___').replaceAll('-', '__').replaceAll('.', '_').toUpperCase()}=${value}`,
