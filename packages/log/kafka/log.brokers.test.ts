@@ -22,6 +22,7 @@ for (const client of ['kafkajs', 'platformatic'] as const)
             clock: systemClock,
             random: systemRandom,
             sessionMs: 20_000,
+            tryMs: 30_000, // A new broker answers for its first group only after some seconds.
           });
           clients.push(log);
           return log;
