@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { formatCheckResult } from '@tradewind/ledger/format.ts';
+import { IN_FLIGHT_MS } from '@tradewind/recovery/databases.ts';
 import type { SystemReport } from '@tradewind/recovery/system/report.ts';
 import { waitUntil } from '../../test/wait-until.ts';
 import { Orders } from '../harness/orders.ts';
@@ -109,7 +110,9 @@ class Drill<Site> {
     const lostAt = performance.now();
     const isLog = this.#case.lost.includes('log');
     const [held, reason] = isLog ? [STORES, 'log-behind-store'] : [this.#behind, 'store-behind-log'];
-    if (held.length === 0 || this.#case.isHidden) return sleep(EXPOSED_MS);
+    // While all services work, `recover` takes what is younger than this for work in flight.
+    if (held.length === 0) return sleep(IN_FLIGHT_MS);
+    if (this.#case.isHidden) return sleep(EXPOSED_MS);
     const isHeld = () => this.#findHeld(held, reason).then((found) => held.every((service) => found.includes(service)));
     await waitUntil(`${held.join(', ')} to be unready with ${reason}`, isHeld, { withinMs: NOTICED_WITHIN_MS }).then(
       () => (this.outcome.noticedMs = performance.now() - lostAt),

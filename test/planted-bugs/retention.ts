@@ -2,11 +2,11 @@ import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
 
 const system = 'test/declared/lockers/system.ts';
 
-const bug = (name: string, description: string, file: string, [find, replace]: [string, string]): Mutant => ({
+const bug = (name: string, description: string, file: string, ...edits: [string, string][]): Mutant => ({
   name: `retention-${name}`,
   description,
   system,
-  patches: [{ file: `packages/${file}`, find, replace }],
+  patches: edits.map(([find, replace]) => ({ file: `packages/${file}`, find, replace })),
 });
 
 /** Planted bugs by which expiry changes more than it should. */
@@ -35,9 +35,10 @@ export const retentionBugs: Mutant[] = [
   ),
   bug(
     'half-a-row-returns',
-    "a rebuild folds an expired saga's events that an aggregate has kept",
+    "a rebuild folds an expired saga's events that an aggregate has kept, and keeps the row",
     'views/rebuild/expired-rows.ts',
     ['silence(record) : record', 'record : record'],
+    ['if (expired.size > 0) await onExpired', 'if (false) await onExpired'],
   ),
   {
     ...bug('expired-taken-for-lost', 'a recovery takes an expired saga for lost', 'recovery/sagas/kind.ts', [

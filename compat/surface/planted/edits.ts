@@ -94,7 +94,7 @@ export const plantedBreaks: PlantedBreak[] = [
   },
   {
     name: 'a variable of a make target',
-    files: CODE,
+    files: '{services,e2e}/**/*.ts',
     from: "'ROUNDS'",
     to: "'TURNS'",
     reported: /^variables: \$ROUNDS: is gone$/,
@@ -146,7 +146,7 @@ export const plantedBreaks: PlantedBreak[] = [
     files: CODE,
     from: 'settleAll',
     to: 'awaitAll',
-    reported: /^exports: @tradewind\/chassis\/settle-all\.js settleAll: is gone$/,
+    reported: /^exports: tradewind\/chassis\/settle-all\.ts settleAll: is gone$/,
   },
   {
     name: 'an import path',
@@ -169,7 +169,7 @@ export const plantedAdditions: Edit[] = [
   after(CODE, "help: 'Register the customer first.' },", "late: { status: 409, title: 'Late', help: 'Hurry.' },"),
   after(CODE, ".option('--dropped', 'list the dropped records instead')", ".option('--newest', 'newest first')"),
   after(CODE, '{ gateway: origin, folder', ', ready: true'),
-  after(CODE, "describe('Timeout of each call to the payment provider'),", 'PROVIDER_NAME: z.string().optional(),'),
+  after(CODE, "describe('Timeout of each call to the payment provider'),", 'PROVIDER_CALLS: count.optional(),'),
   after(CODE, "labelNames: ['deployment', 'signal'", ", 'zone'"),
   after(CODE, "describe('Least number of replicas; 0: none while nothing waits.'),", 'note: z.string().optional(),'),
   after(CODE, 'export async function settleAll', '2(): Promise<void> {}\nexport async function settleAll'),
