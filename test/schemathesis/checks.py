@@ -1,10 +1,26 @@
 """Hooks and checks that teach schemathesis about this API. schemathesis.toml loads them."""
 
 import itertools
+from collections.abc import Mapping
+from urllib.parse import quote
 
 import schemathesis
 
 REFUSED_FORMS = ("request-invalid", "malformed-json", "media-type-unsupported", "idempotency-key-missing")
+
+# These rules are not in the document's schemas. Each is known by a part of its refusal.
+UNWRITTEN_RULES = (
+    # Not every language's patterns can express these.
+    "visible character",
+    "An id is a text of",
+    "holds the character NUL",
+    # These depend on a setting, on the topic's events, and on another field.
+    "LARGE_AMOUNTS=true",
+    "This topic has no such type",
+    "Give either ids or all",
+)
+# A longer query may pass the limit on headers. The server then answers 431 before it knows the operation.
+MAX_QUERY_BYTES = 12_000
 
 calls = itertools.count(1)
 
@@ -13,6 +29,9 @@ calls = itertools.count(1)
 def before_call(ctx, case, kwargs):
     """Adjusts generated requests, so that most get past the first checks and reach the business logic."""
     call = next(calls)
+    cursor = case.query.get("cursor") if isinstance(case.query, Mapping) else None
+    if isinstance(cursor, str) and len(quote(cursor, errors="replace")) > MAX_QUERY_BYTES:
+        case.query["cursor"] = "x" * min(len(cursor), MAX_QUERY_BYTES)
     if case.meta is None or not case.meta.generation.mode.is_positive:
         return
     # Most requests get a new key: with the same few keys, nearly every request would be `idempotency-key-reused`.
@@ -38,7 +57,6 @@ def valid_by_schema_is_valid(ctx, response, case):
     if "problem+json" not in response.headers.get("content-type", [""])[0]:
         return
     problem = response.json()
-    # The rule about visible characters is not in the document, since not every language's patterns can express it.
-    invisible = all("visible character" in error["detail"] for error in problem.get("errors", [{"detail": ""}]))
-    if problem["code"] in REFUSED_FORMS and not invisible:
+    unwritten = all(any(rule in error["detail"] for rule in UNWRITTEN_RULES) for error in problem.get("errors", [{"detail": ""}]))
+    if problem["code"] in REFUSED_FORMS and not unwritten:
         raise AssertionError(f"the document allows what is refused as {problem['code']}: {problem.get('errors', problem.get('detail'))}")
