@@ -68,8 +68,12 @@ export default workload({
       const [orders, statement] = [await ordersOf(get), await use(bank).statement(tenant)];
       const booked = (id: string) => sum(statement.filter(({ account }) => account === id).map(({ amount }) => amount));
       const sold = orders.flatMap(({ bought }) => bought);
+      const unordered = statement.filter(
+        ({ account }) => account.startsWith('buyer-') && !orders.some(({ orderId }) => orderId === account),
+      );
       const owed = [
         ...orders.map(({ orderId, bought }) => ({ id: orderId, amount: sum(bought.map(({ price }) => price)) })),
+        ...unordered.map(({ account }) => ({ id: account, amount: 0 })),
         ...SHOWS.map((show) => ({ id: show.showId, amount: show.price * sold.filter((each) => each === show).length })),
       ];
       const wrong = owed.find(({ id, amount }) => booked(id) !== amount);

@@ -3,6 +3,7 @@ import { decodeMessage } from '@tradewind/log/message.ts';
 import type { DataOf } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
+import { tenantOf, unscopedId } from '@tradewind/messages/tenant.ts';
 import type { Loss } from '@tradewind/recovery/report.ts';
 import { engine } from '@tradewind/sagas/domain/events.ts';
 import type { Breach } from '../checks/breach.ts';
@@ -84,10 +85,11 @@ function isExcused(simulation: Simulation, { subject, detail, ofAnswer }: Breach
   const text = `${subject} ${detail}`;
   if (ofAnswer) return restores.concernsVanished(text) || restores.readersOfLostLog.has(subject);
   const left = restores.reports.flatMap(({ losses }) => losses).filter(({ kind }) => LEFT_TO_A_PERSON.includes(kind));
+  // A workload's check has its tenant as the subject, and knows ids without that tenant.
+  const isAbout = (id: string) => mentions(text, id) || (tenantOf(id) === subject && mentions(detail, unscopedId(id)));
   return restores.vanished.some(
     ({ event: { correlationid: id } }) =>
-      left.some((loss) => mentions(loss.subject, id)) &&
-      withAncestors(simulation, id).some((each) => mentions(text, each)),
+      left.some((loss) => mentions(loss.subject, id)) && withAncestors(simulation, id).some(isAbout),
   );
 }
 
