@@ -163,8 +163,16 @@ async function execute(
   if (limit && !executed && (await limit.admit(stored.receipt)) === 'waited')
     return attempt(service, delivered, await findReceipt(service, delivered), reloads);
   // A call is noted in the receipt before it begins. For a repeated command that note conflicts, so no call is made.
+  const hasGoneBack = watchForRestore(service);
   const called = await callWorker(service, delivered, stored, reloads);
+  if (hasGoneBack()) return attempt(service, delivered, await findReceipt(service, delivered), true);
   return void (await commit(service, toExecutedStep(service, delivered, called.stored, called.execution)));
+}
+
+/** After a restore, another receipt can have the revision that was read before it, and the commit would not conflict. */
+function watchForRestore({ context: { store } }: Service): () => boolean {
+  const epoch = store.epoch?.();
+  return () => store.epoch?.() !== epoch;
 }
 
 /**
