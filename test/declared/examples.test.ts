@@ -49,13 +49,21 @@ test('a view that has missed a write while the log was lost is whole after the r
   expect(await scenario.run(scenario.createPlan(52))).toMatchObject({ breaches: [], faults: { 'log-lost': 1 } });
 });
 
-test("a tenant's check may name a lost order that the recovery has left to a person", async () => {
-  const tickets = await withWorkload(await loadSystem(path.join(ROOT, 'examples/tickets/system.ts')));
-  const scenario = restoresScenario(tickets);
-  const { breaches, counts } = await scenario.run(scenario.createPlan(132));
-  expect(breaches).toEqual([]);
-  expect(counts['events lost']).toBeGreaterThan(0);
-}, 120_000);
+test.each([
+  ["a tenant's check may name a lost order that the recovery has left to a person", 'tickets', 132],
+  ["a worker's call that outlasts a restore stores no second answer", 'parcels/shipping', 57],
+  ['a recovery starts no saga for an unpublished event, which the next restore loses', 'parcels/billing', 195],
+])(
+  '%s',
+  async (_, example, seed) => {
+    const system = await loadSystem(path.join(ROOT, 'examples', example, 'system.ts'), { withStandIns: true });
+    const scenario = restoresScenario(await withWorkload(system));
+    const { breaches, counts } = await scenario.run(scenario.createPlan(seed));
+    expect(breaches).toEqual([]);
+    expect(counts['events lost']).toBeGreaterThan(0);
+  },
+  120_000,
+);
 
 test('pods tell relays and waiting guests without a poll, and such a seed can be replayed', async () => {
   const rush = platformScenario(await withWorkload(await loadSystem(path.join(ROOT, 'test/declared/rush/system.ts'))));

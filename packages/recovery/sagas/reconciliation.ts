@@ -43,6 +43,8 @@ export class Reconciliation {
   readonly #all: (readonly [Investigation, Sagas])[];
   /** The rows of each service's outbox whose commands have been answered. */
   readonly #sent = new Map<string, number[]>();
+  /** The ids of the events that wait in an outbox. */
+  readonly #unpublished = new Set<string>();
 
   constructor(run: Run, times: Times) {
     this.#run = run;
@@ -97,6 +99,7 @@ export class Reconciliation {
   async #readOutboxes(): Promise<Map<string, { service: string; id: number }[]>> {
     const waiting = new Map<string, { service: string; id: number }[]>();
     for (const { name: service, store } of this.#run.storing) {
+      for (const { envelope } of await readOutbox(store, 'log')) this.#unpublished.add(envelope.id);
       const rows = await readOutbox(store);
       for (const { id, envelope } of rows)
         waiting.set(envelope.id, [...(waiting.get(envelope.id) ?? []), { service, id }]);
@@ -196,6 +199,8 @@ export class Reconciliation {
   async #repair(kind: SagaKind, id: string, evidence: Evidence, logCompleteFrom: number): Promise<void> {
     const saga = await kind.load(id);
     const { traces, trigger } = evidence;
+    // The log will start this saga. Until then its event has only one copy, which another restore may take away.
+    if (saga.version === 0 && traces.length === 0 && trigger && this.#unpublished.has(trigger.envelope.id)) return;
     if (saga.version > 0 || trigger) {
       if (!this.#isMoving(saga, evidence)) await catchUp(kind, saga, evidence, this.#isAlone);
     } else if (traces.some(wasSent) && (await compensate(kind, id, traces, logCompleteFrom)))

@@ -11,11 +11,14 @@ const COPIES_WITHIN_MS = 0.9 * GIVE_BACK_AFTER_MS;
 /** Reading a queue ends after this long without a new message. Any delayed retry is delivered within this time. */
 const QUIET_MS = DEFAULT_RETRY.maxDelayMs + 5_000;
 
-/** Reads the tasks that wait in an outbox, with the ids of their rows. */
-export async function readOutbox(outbox: Outbox): Promise<{ id: number; envelope: Envelope }[]> {
+/** Reads the tasks or events that wait in an outbox, with the ids of their rows. */
+export async function readOutbox(
+  outbox: Outbox,
+  lane: 'tasks' | 'log' = 'tasks',
+): Promise<{ id: number; envelope: Envelope }[]> {
   const rows: { id: number; envelope: Envelope }[] = [];
   for (;;) {
-    const page = await outbox.scan('tasks', rows.at(-1)?.id ?? 0, PAGE);
+    const page = await outbox.scan(lane, rows.at(-1)?.id ?? 0, PAGE);
     rows.push(...page);
     if (page.length < PAGE) return rows;
   }
