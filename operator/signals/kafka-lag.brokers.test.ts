@@ -253,6 +253,8 @@ describe.each(['kafkajs', 'platformatic'] as const)('the lag of a group, read th
     expect(await readSignal()).toMatchObject({ value: 6 });
     await admin.deleteTopics({ topics: [deleted] });
     await waitUntil('the topic is gone', async () => !(await admin.listTopics()).includes(deleted));
+    // The broker drops the topic's name, partitions and offsets one after another, and a reading in between may fail.
+    await waitUntil('the lag can be read', async () => (await readSignal()).state === 'read');
     expect(await readSignal()).toMatchObject(waiting(1));
   });
 
