@@ -87,8 +87,7 @@ async function readCurrent(parts: ReadOrderParts, read: OrderRead): Promise<Plai
   const query = { orderId, after: view?.version ?? 0, deadline: Math.ceil(until), traceparent };
   const newer = parts.http && (await fetchNewerEvents(parts.http, query));
   if (!newer) {
-    // An orders service that is only slow still accepts orders, and the view may be as slow.
-    const graceUntil = endOf(parts.clock.now() - began > GRACE_MS ? parts.readTimeoutMs : GRACE_MS);
+    const graceUntil = endOf(graceAfter(parts.clock.now() - began, parts));
     const order = await waitForVersion(parts, { orderId, version: 1, until: graceUntil });
     return { outcome: 'unchecked', order };
   }
@@ -96,6 +95,11 @@ async function readCurrent(parts: ReadOrderParts, read: OrderRead): Promise<Plai
   if (!current || newer.length === 0) return { outcome: 'current', order: current };
   const order = await waitForVersion(parts, { orderId, version: current.version, until });
   return order ? { outcome: 'waited', order } : { outcome: 'folded', order: current, ahead: newer };
+}
+
+/** An orders service that is only slow still accepts orders, and the view may be as slow. So that case gets more time. */
+function graceAfter(askedForMs: number, { readTimeoutMs }: ReadOrderParts): number {
+  return askedForMs > GRACE_MS ? readTimeoutMs : GRACE_MS;
 }
 
 /**
