@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { resolveCluster } from '@tradewind/kubernetes/kubectl/cluster.ts';
-import { kubectl } from '@tradewind/kubernetes/kubectl.ts';
+import { kubectl, kubectlJson } from '@tradewind/kubernetes/kubectl.ts';
 
 const cluster = resolveCluster('kind', process.env);
 
@@ -40,17 +40,38 @@ const ATTEMPTS = `
   process.exit(0);
 `;
 
+/** A service's image has only its bundle. So the script runs in a copy of its pod, which has the platform's image. */
+async function runAsCustomers(script: string): Promise<string> {
+  type Template = { metadata: object; spec: { containers: [{ image: string }] } };
+  const deployment = await kubectlJson<{ spec: { template: Template } }>(cluster, ['get', 'deployment', 'customers']);
+  const { metadata, spec } = deployment.spec.template;
+  const [own] = spec.containers;
+  const image = own.image.replace('/customers:', '/platform:');
+  const containers = [
+    { ...own, image, command: ['node'], args: ['--no-warnings', '--input-type=module', '-e', script] },
+  ];
+  const pod = {
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { ...metadata, name: 'attempts' },
+    spec: { ...spec, containers, initContainers: [], restartPolicy: 'Never' },
+  };
+  await kubectl(cluster, ['create', '--filename', '-'], JSON.stringify(pod));
+  try {
+    await kubectl(cluster, [
+      'wait',
+      'pod/attempts',
+      '--for=jsonpath={.status.containerStatuses[0].state.terminated.reason}',
+      '--timeout=90s',
+    ]);
+    return await kubectl(cluster, ['logs', 'attempts']);
+  } finally {
+    await kubectl(cluster, ['delete', 'pod', 'attempts']);
+  }
+}
+
 test("a service's users work on its own topic and queues, and on nobody else's", async () => {
-  const said = await kubectl(cluster, [
-    'exec',
-    'deployment/customers',
-    '--',
-    'node',
-    '--input-type=module',
-    '-e',
-    ATTEMPTS,
-  ]);
-  expect(JSON.parse(said)).toEqual({
+  expect(JSON.parse(await runAsCustomers(ATTEMPTS))).toEqual({
     ownTopic: 'ok',
     otherTopic: 'log-forbidden',
     otherGroup: 'log-forbidden',

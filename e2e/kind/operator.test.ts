@@ -51,7 +51,7 @@ const ready = (name: string, reason: string) =>
   kubectl(testBed.cluster, [
     'wait',
     `resilientservice/${name}`,
-    `--for=jsonpath={.status.conditions[0].reason}=${reason}`,
+    `--for=jsonpath={.status.conditions[?(@.type=="Ready")].reason}=${reason}`,
     '--timeout=30s',
   ]);
 
