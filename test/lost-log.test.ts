@@ -15,6 +15,8 @@ import { lastPosition } from '@tradewind/recovery/log/pages.ts';
 import { surveyTopic } from '@tradewind/recovery/log/survey.ts';
 import { formatReport } from '@tradewind/recovery/system/format.ts';
 import { recoverSystem, type SystemRecoveryOptions } from '@tradewind/recovery/system/recover.ts';
+import { viewStore } from '@tradewind/views/store/declared-port.ts';
+import type { DurableViews } from '@tradewind/views/store/memory/store.ts';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
 
@@ -104,6 +106,21 @@ describe('an inn with bookings', () => {
     await loseLog();
     await recover();
     expect([await idsOf(ROOMS), (await recover()).needed]).toEqual([ids, false]);
+  });
+
+  test('builds a view again that a backup has brought back from before a refill, and no other', async () => {
+    await bed.stop();
+    const views = bed.memory.of('desk').ports.get(viewStore) as DurableViews;
+    const backup = { catalogues: structuredClone(views.catalogues), generations: new Map(views.generations) };
+    await loseLog();
+    await recover();
+    await expectWhole();
+    await bed.stop();
+    Object.assign(views, backup);
+    expect((await recover()).consumers).toEqual([{ group: 'desk.view.latest.v1', action: 'rebuilt' }]);
+    await bed.open();
+    expect(broken(await bed.settle())).toEqual({});
+    expect(await recover()).toMatchObject({ needed: false });
   });
 
   test('gets a lost log back as it was, and no saga acts twice; a dry run only says so', async () => {

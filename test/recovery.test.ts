@@ -19,6 +19,7 @@ import { provider } from '@tradewind/payments/service.ts';
 import { recoverDatabases } from '@tradewind/recovery/databases.ts';
 import type { RecoveryOptions } from '@tradewind/recovery/options.ts';
 import type { RecoveryReport } from '@tradewind/recovery/report.ts';
+import { readQueue } from '@tradewind/recovery/sagas/waiting-commands.ts';
 import { formatReport, needsPerson } from '@tradewind/recovery/system/format.ts';
 import { recoverSystem } from '@tradewind/recovery/system/recover.ts';
 import { saga, type Saga } from '@tradewind/sagas/saga.ts';
@@ -739,14 +740,60 @@ describe('a declared system', () => {
     expect(happened('bookings', 'cut')).toEqual(['charged', 'confirmed']);
   });
 
+  /** Takes the last event of a room out of the log. */
+  function unlog(stream: string): void {
+    for (const { records } of bed.memory.log.topic(topicOf('rooms')).partitions) {
+      const at = records.findLastIndex(({ line }) => line.includes(`"subject":"${stream}"`));
+      if (at >= 0) records.splice(at, 1);
+    }
+  }
+
+  /** Books a room while its service is away, so that the saga sends its command twice. @returns the copies. */
+  async function bookTwice(roomId: string): Promise<Envelope[]> {
+    await bed.stop();
+    bed.down = ['rooms'];
+    await bed.open();
+    await book('forgotten', roomId);
+    await bed.clock.sleep(15_000);
+    await bed.stop();
+    const { tasks } = bed.portsOf(bed.options().system.services[0]!);
+    const { messages } = await readQueue(tasks!, rooms.Hold.queue, { ...bed.runtime, signal: undefined });
+    bed.down = [];
+    await bed.open();
+    await bed.clock.sleep(20_000);
+    return messages;
+  }
+
+  test('a lost event is named even if the answer to a repeated command has quoted it', async () => {
+    await open();
+    const putBack = bed.save('rooms');
+    expect(await bookTwice('1')).toHaveLength(2);
+    await putBack();
+    unlog('room-1');
+    expect(losses(await bed.recover())).toEqual(['effect booking-forgotten']);
+  });
+
+  test.each([
+    { lost: 'room-0', named: ['effect booking-forgotten'] },
+    { lost: 'nothing', named: [] },
+  ])('a rejected command that still waits is named if its rejection is lost: $lost', async ({ lost, named }) => {
+    await open();
+    const putBack = bed.save('rooms');
+    const [envelope] = await bookTwice('0');
+    await putBack();
+    unlog(lost);
+    const { store } = bed.portsOf(bed.options().system.services[1]!);
+    await store!.append([], { tasks: [{ exchange: 'any', routingKey: rooms.Hold.queue, envelope: envelope! }] });
+    expect(losses(await recoverDatabases(bed.options()))).toEqual(named);
+  });
+
   test('a step whose event neither the participant nor the log has is named, and asked for again', async () => {
     await open('1h');
     const putBack = bed.save('rooms');
     await book('forgotten');
     await bed.clock.sleep(1_000);
     await putBack();
-    for (const { records } of bed.memory.log.topic(topicOf('rooms')).partitions)
-      if (records.at(-1)?.line.includes('forgotten')) records.pop();
+    unlog('room-1');
 
     const report = await bed.recover();
     expect([repairs(report), losses(report)]).toEqual([['asked-again forgotten hold'], ['effect booking-forgotten']]);

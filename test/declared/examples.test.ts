@@ -7,6 +7,7 @@ import { toSimulated } from '@tradewind/simulation/simulated-system.ts';
 import { withWorkload } from '@tradewind/simulation/system/load.ts';
 import { listOutages } from '@tradewind/simulation/system/outages.ts';
 import { runCommand } from '@tradewind/simulator/run-command.ts';
+import { loadScenario } from '@tradewind/simulator/threads/load-scenario.ts';
 
 const ROOT = path.resolve(import.meta.dirname, '../..');
 
@@ -53,14 +54,35 @@ test('a view that has missed a write while the log was lost is whole after the r
 });
 
 test.each([
-  ["a tenant's check may name a lost order that the recovery has left to a person", 'tickets', 132],
-  ["a worker's call that outlasts a restore stores no second answer", 'parcels/shipping', 57],
-  ['a recovery starts no saga for an unpublished event, which the next restore loses', 'parcels/billing', 195],
+  [
+    "a tenant's check may name a lost order that the recovery has left to a person",
+    'tickets',
+    132,
+    { 'database-restored': 1 },
+  ],
+  [
+    "a worker's call that outlasts a restore stores no second answer",
+    'parcels/shipping',
+    57,
+    { 'database-restored': 1 },
+  ],
+  [
+    'a view from a backup that is older than a refill is built again',
+    'parcels/shipping',
+    58,
+    { 'log-lost': 1, 'database-restored': 1 },
+  ],
+  [
+    'a recovery starts no saga for an unpublished event, which the next restore loses',
+    'parcels/billing',
+    195,
+    { 'database-restored': 1 },
+  ],
 ])(
   '%s',
-  async (_, example, seed) => {
-    const { lines } = await play(`examples/${example}`, 'restores', { from: seed, count: 1 });
-    expect(lines.at(-1)).toMatch(/no breach$/);
+  async (_, example, seed, faults) => {
+    const { scenario } = await loadScenario('restores', path.join(ROOT, 'examples', example, 'system.ts'));
+    expect(await scenario.run(scenario.createPlan(seed))).toMatchObject({ breaches: [], faults });
   },
   120_000,
 );

@@ -1,3 +1,4 @@
+import type { Outbox, OutboxLane } from '@tradewind/event-store/outbox.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import { logErrors, type Log, type LogRecord, type PartitionEnds } from '@tradewind/log/port.ts';
 
@@ -10,6 +11,15 @@ export interface Watch {
   signal?: AbortSignal | undefined;
   /** Called with the size of each page that was read. */
   onPage?: ((size: number) => void) | undefined;
+}
+
+/** Reads the events or tasks that wait in an outbox. */
+export async function* outboxRows(outbox: Outbox, lane: OutboxLane) {
+  for (let after: number | undefined = 0; after !== undefined;) {
+    const page = await outbox.scan(lane, after, PAGE_SIZE);
+    yield* page;
+    after = page[PAGE_SIZE - 1]?.id;
+  }
 }
 
 /** Reads the events of a store whose positions are above `after` and at most `until`. */

@@ -9,7 +9,7 @@ import { isRaiseNotice } from '@tradewind/log/raise-notice.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { PARTITIONS, topicOf } from '@tradewind/messages/names.ts';
 import { extendRun, PartitionDamage, type LoggedRun } from './damage.ts';
-import { endsOf, lastPosition, partitionPages, storePages, type StoredEvent, type Watch } from './pages.ts';
+import { endsOf, lastPosition, outboxRows, partitionPages, storePages, type StoredEvent, type Watch } from './pages.ts';
 
 /** The most streams that one pass keeps in memory, about 80 MB. A store with more is compared in several passes. */
 const MAX_STREAMS = 500_000;
@@ -126,10 +126,9 @@ async function countStreams(store: EventStore, { signal }: Watch): Promise<numbe
 /** Returns, for each stream with unpublished events in the outbox, the first such version. */
 async function readWaiting(outbox: Outbox, isMine: (stream: string) => boolean): Promise<Map<string, number>> {
   const waiting = new Map<string, number>();
-  for (let rows = await outbox.scan('log', 0, PAGE_SIZE); rows.length > 0;) {
-    for (const { subject, streamversion = 0 } of rows.map(({ envelope }) => envelope))
-      if (isMine(subject) && !waiting.has(subject)) waiting.set(subject, streamversion);
-    rows = rows.length < PAGE_SIZE ? [] : await outbox.scan('log', rows.at(-1)?.id ?? 0, PAGE_SIZE);
+  for await (const { envelope } of outboxRows(outbox, 'log')) {
+    const { subject, streamversion = 0 } = envelope;
+    if (isMine(subject) && !waiting.has(subject)) waiting.set(subject, streamversion);
   }
   return waiting;
 }

@@ -1,4 +1,6 @@
 import { BloomFilter } from '@tradewind/chassis/bloom-filter.ts';
+import { CommandAnswered } from '@tradewind/declaration/commands/engine-events.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { SagaKind } from './kind.ts';
 import { wasSent, type Evidence, type Trace } from './trace.ts';
@@ -12,6 +14,8 @@ export class Investigation {
   /** The evidence by the saga's id. */
   readonly cases = new Map<string, Evidence>();
   readonly #answered = new BloomFilter();
+  /** The steps whose commands wait in an outbox or a queue, by the saga's id. */
+  readonly #waiting = new Map<string, Set<string>>();
 
   constructor(kind: SagaKind) {
     this.kind = kind;
@@ -32,6 +36,7 @@ export class Investigation {
       const named = kind.findCommand(envelope.id);
       return named ? [{ id: named.id, step: named.instance, type: 'command', commandId: envelope.id, envelope }] : [];
     });
+    for (const { id, step } of traces) this.#waiting.set(id, (this.#waiting.get(id) ?? new Set<string>()).add(step));
     await this.#keep(traces);
   }
 
@@ -42,7 +47,7 @@ export class Investigation {
       events.filter((event) => kind.parts.inputs.concerns(event) || kind.findCause(event)),
     );
     const traces = opened.flatMap((event) => kind.tracesIn(event));
-    for (const { id, step } of traces) this.#answered.add(`${step} ${id}`);
+    for (const { id, step, envelope } of traces) if (!repeatsEvents(envelope)) this.#answered.add(`${step} ${id}`);
     await this.#keep(traces);
   }
 
@@ -68,10 +73,20 @@ export class Investigation {
     return this.#answered.has(`${step} ${id}`);
   }
 
+  /** Returns the steps of a saga whose commands still wait, and will be taken for new ones. */
+  waitingSteps(id: string): string[] {
+    return [...(this.#waiting.get(id) ?? [])].filter((step) => !this.hasAnswer(id, step));
+  }
+
   async #keep(traces: Trace[]): Promise<void> {
     const unknown = traces.filter(({ id, step }) => !this.cases.has(id) && this.kind.commandStep(step));
     const absent = await this.kind.findAbsent(unknown.map(({ id }) => id));
     for (const trace of traces)
       if (this.cases.has(trace.id) || absent.has(trace.id)) this.follow(trace.id).traces.push(trace);
   }
+}
+
+/** The answer to a repeated command only quotes events. It is in another partition, and can outlast their loss. */
+function repeatsEvents({ type, data }: Envelope): boolean {
+  return type.startsWith(CommandAnswered.definition.type) && asRecord(data).outcome === 'events';
 }

@@ -7,6 +7,7 @@ import type { Sagas } from '@tradewind/sagas/runtime/sagas.ts';
 import { isNudge, type TimerData } from '@tradewind/sagas/runtime/timer.ts';
 import { isSaga } from '@tradewind/sagas/saga.ts';
 import { findCompleteFrom } from '../events/topic.ts';
+import { outboxRows } from '../log/pages.ts';
 import type { Run } from '../run.ts';
 import { catchUp } from './catch-up.ts';
 import { compensate, LOST_DETAIL } from './compensate.ts';
@@ -14,7 +15,7 @@ import { finishCommit } from './finish-commit.ts';
 import { Investigation } from './investigation.ts';
 import { RECOVERY, SagaKind, type LoadedSaga } from './kind.ts';
 import { wasSent, type Evidence } from './trace.ts';
-import { readDeadLetters, readOutbox, readQueue } from './waiting-commands.ts';
+import { readDeadLetters, readQueue } from './waiting-commands.ts';
 
 /** This many sagas are loaded and repaired at once. */
 const WIDTH = 100;
@@ -99,11 +100,13 @@ export class Reconciliation {
   async #readOutboxes(): Promise<Map<string, { service: string; id: number }[]>> {
     const waiting = new Map<string, { service: string; id: number }[]>();
     for (const { name: service, store } of this.#run.storing) {
-      for (const { envelope } of await readOutbox(store, 'log')) this.#unpublished.add(envelope.id);
-      const rows = await readOutbox(store);
-      for (const { id, envelope } of rows)
+      for await (const { envelope } of outboxRows(store, 'log')) this.#unpublished.add(envelope.id);
+      const commands: Envelope[] = [];
+      for await (const { id, envelope } of outboxRows(store, 'tasks')) {
+        commands.push(envelope);
         waiting.set(envelope.id, [...(waiting.get(envelope.id) ?? []), { service, id }]);
-      for (const [investigation] of this.#all) await investigation.noteCommands(rows.map(({ envelope }) => envelope));
+      }
+      for (const [investigation] of this.#all) await investigation.noteCommands(commands);
     }
     return waiting;
   }
@@ -167,7 +170,21 @@ export class Reconciliation {
     if (envelope.streamversion === 1 && envelope.causationid === RECOVERY && time >= this.#times.begunAt)
       kind.lost(id, 'saga', LOST_DETAIL);
     // A restore may bring back a saga whose answers another service has let expire.
-    if (time >= (this.#times.expiredBefore ?? 0)) this.#checkAnswer(investigation, id, envelope);
+    if (time < (this.#times.expiredBefore ?? 0)) return;
+    this.#checkAnswer(investigation, id, envelope);
+    this.#checkRejection(investigation, id, envelope);
+  }
+
+  /** A participant that has lost its rejection decides anew on a copy of the command, and may then accept it. */
+  #checkRejection(investigation: Investigation, id: string, envelope: Envelope): void {
+    const { kind } = investigation;
+    if (envelope.causationid === RECOVERY) return;
+    for (const instance of investigation.waitingSteps(id)) {
+      const participant = kind.commandStep(instance)?.send.service ?? '';
+      if (!this.#run.storeOf(participant) || !kind.isRejectedIn(envelope, instance)) continue;
+      const detail = `The saga has the step ${instance} as rejected, but ${participant} has no event of that. A copy of the command still waits, and may take effect.`;
+      kind.lost(id, 'effect', detail);
+    }
   }
 
   #checkAnswer(investigation: Investigation, id: string, envelope: Envelope): void {

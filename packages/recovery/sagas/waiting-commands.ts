@@ -1,28 +1,13 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
-import type { Outbox } from '@tradewind/event-store/outbox.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { DEFAULT_RETRY, tasksErrors, type Tasks } from '@tradewind/tasks/port.ts';
 
-const PAGE = 1_000;
 const DEAD_LETTERS = 10_000;
 const LOOK_INTERVAL_MS = 250;
 const GIVE_BACK_AFTER_MS = 1_000;
 const COPIES_WITHIN_MS = 0.9 * GIVE_BACK_AFTER_MS;
 /** Reading a queue ends after this long without a new message. Any delayed retry is delivered within this time. */
 const QUIET_MS = DEFAULT_RETRY.maxDelayMs + 5_000;
-
-/** Reads the tasks or events that wait in an outbox, with the ids of their rows. */
-export async function readOutbox(
-  outbox: Outbox,
-  lane: 'tasks' | 'log' = 'tasks',
-): Promise<{ id: number; envelope: Envelope }[]> {
-  const rows: { id: number; envelope: Envelope }[] = [];
-  for (;;) {
-    const page = await outbox.scan(lane, rows.at(-1)?.id ?? 0, PAGE);
-    rows.push(...page);
-    if (page.length < PAGE) return rows;
-  }
-}
 
 /** Reads a queue's dead letters. A queue that is lost has none. */
 export async function readDeadLetters(tasks: Tasks, queue: string): Promise<Envelope[]> {

@@ -21,8 +21,8 @@ export interface Findings {
   queued?: string[];
   /** The services whose databases would give new events the positions of stored ones. They refuse work too. */
   lagging: string[];
-  /** The consumer groups whose offset is beyond the end of a partition. */
-  ahead: string[];
+  /** The consumer groups whose offset is beyond the end of a partition, or from before a refill. */
+  astray: string[];
   /** The services whose consumers are to be rewound on request (the option `rewind`). */
   asked: readonly string[];
 }
@@ -45,7 +45,7 @@ export function planConsumers(consumers: GroupConsumer[], findings: Findings): C
   );
   return consumers.flatMap((consumer): ConsumerPlan[] => {
     const refilled = consumer.topics.filter((topic) => lost.has(topic));
-    const isAstray = findings.ahead.includes(consumer.group) || findings.asked.includes(consumer.service);
+    const isAstray = findings.astray.includes(consumer.group) || findings.asked.includes(consumer.service);
     // A consumer that stores its offsets in its own database needs nothing after a restore of that database alone: the
     // offsets were restored together with its data.
     if (consumer.positions)

@@ -6,8 +6,9 @@ import {
   findReplacement,
 } from '@tradewind/event-store/continuity/recovery.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
-import { isAhead, type GroupConsumer } from '../consumers/consumer.ts';
+import { isAhead } from '../consumers/consumer.ts';
 import { clearParked, relocateParked } from '../consumers/parked.ts';
+import { noteRefills, predatesRefill, readRefills } from '../consumers/refills.ts';
 import { restoreInbox, rewindGroup } from '../consumers/rewind.ts';
 import { recoverDatabases } from '../databases.ts';
 import { beginRefill, endRefill, fillTopic } from '../log/fill.ts';
@@ -79,7 +80,7 @@ class SystemRecovery {
   }
 
   async look(): Promise<{ findings: Findings; databases: RecoveryReport }> {
-    const { publishers, consumers } = this.#members;
+    const { publishers } = this.#members;
     const isAlone = !this.#options.dryRun && !this.#options.stopServices;
     const lagging = await this.#listLagging();
     const newlyReplaced = await findNewReplacements(publishers);
@@ -97,7 +98,7 @@ class SystemRecovery {
       // as one that needs a refill.
       if (mismatch?.type === 'log-behind-store') Object.assign(topics.get(each.service) ?? {}, { unfinished: true });
     }
-    const ahead = await listAhead(consumers);
+    const astray = await listAstray(this.#members);
     const { rewind: asked = [] } = this.#options;
     return {
       databases,
@@ -110,7 +111,7 @@ class SystemRecovery {
         newlyReplaced,
         queued,
         lagging,
-        ahead,
+        astray,
         asked,
       },
     };
@@ -155,6 +156,7 @@ class SystemRecovery {
    */
   async repair(found: Findings): Promise<SystemReport> {
     const { publishers, consumers } = this.#members;
+    const stoppedAt = this.#clock.now();
     await this.#hold(found);
     await this.#advancePositions(found.lagging);
     for (const plan of planConsumers(consumers, { ...found, topics: new Map() })) await this.#place(plan);
@@ -171,6 +173,7 @@ class SystemRecovery {
     await this.#hold(findings);
     const published = await this.#fill(topics);
     for (const plan of planConsumers(consumers, findings)) if (plan.refilled.length > 0) await this.#place(plan);
+    await noteRefills(free, [...published.keys()].map(topicOf), stoppedAt);
     await noteReplacements(free, found.newlyReplaced);
     for (const each of free) await endRefill(each, this.#clock.now());
     for (const each of free) await endRecovery(each);
@@ -271,10 +274,12 @@ class SystemRecovery {
   }
 }
 
-async function listAhead(consumers: GroupConsumer[]): Promise<string[]> {
-  const ahead: string[] = [];
-  for (const each of consumers) if (await isAhead(each)) ahead.push(each.group);
-  return ahead;
+async function listAstray({ publishers, consumers }: Members): Promise<string[]> {
+  const refills = await readRefills(publishers);
+  const astray: string[] = [];
+  for (const each of consumers)
+    if ((await isAhead(each)) || (await predatesRefill(each, refills))) astray.push(each.group);
+  return astray;
 }
 
 async function listReplaced(publishers: Publisher[]): Promise<Findings['replaced']> {

@@ -102,6 +102,7 @@ function storedPositions(group: string, running: RunningProjection | undefined):
   return {
     group,
     list: async () => (await read())?.positions ?? [],
+    builtAt: async () => (await read())?.phase.startedAt,
     async forget() {
       if (!running || !(await read())) return;
       const now = running.runtime.clock.now();

@@ -13,6 +13,7 @@ export function storedPositions({ store, catalogues, parking }: RunningView): St
       const { live } = await catalogues.own();
       return live === undefined ? [] : store.positions(live);
     },
+    builtAt: async () => (await catalogues.own()).rebuild.startedAt,
     async forget() {
       for (const version of (await catalogues.all()).keys())
         await catalogues.change((is) => dropIfUnusedSince(is, Infinity), version);

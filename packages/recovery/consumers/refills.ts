@@ -1,0 +1,31 @@
+import { TypedLevels } from '@tradewind/event-store/levels/typed.ts';
+import type { Publisher } from '../log/survey.ts';
+import type { GroupConsumer } from './consumer.ts';
+
+/** When each topic was last filled again, in epoch milliseconds. */
+export type Refills = Record<string, number>;
+
+/** Every store has the refills of all topics, so that a restore of one database does not take that knowledge back. */
+const refillsLevel = new TypedLevels<Refills>('refills', {});
+
+export async function readRefills(publishers: Publisher[]): Promise<Refills> {
+  const refills: Refills = {};
+  for (const { store } of publishers)
+    for (const [topic, at] of Object.entries((await refillsLevel.read(store)).data))
+      refills[topic] = Math.max(at, refills[topic] ?? 0);
+  return refills;
+}
+
+/** Notes that these topics were filled again. A restored store also gets back the earlier refills. */
+export async function noteRefills(publishers: Publisher[], topics: string[], at: number): Promise<void> {
+  const refills = await readRefills(publishers);
+  for (const topic of topics) refills[topic] = Math.floor(at);
+  if (Object.keys(refills).length > 0) for (const { store } of publishers) await refillsLevel.replace(store, refills);
+}
+
+/** Whether a consumer has offsets from before a refill. A refill deletes them, so a backup has brought them back. */
+export async function predatesRefill({ positions }: GroupConsumer, refills: Refills): Promise<boolean> {
+  if (!positions || Object.keys(refills).length === 0) return false;
+  const builtAt = (await positions.builtAt?.()) ?? Infinity;
+  return (await positions.list()).some(({ topic, next }) => next > 0 && builtAt < (refills[topic] ?? 0));
+}
