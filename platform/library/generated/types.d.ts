@@ -1762,6 +1762,8 @@ declare module 'tradewind/declaration/part.ts' {
       partition: number;
       next: number;
     }[]>;
+    /** Returns when the consumer last began to read the log from its beginning, in epoch milliseconds. */
+    builtAt?(): Promise<number | undefined>;
     /**
      * Deletes the offsets and all data that was built from the log up to them, so that the next start reads the log from
      * its beginning. No process of the service runs meanwhile.
@@ -5271,6 +5273,12 @@ declare module 'tradewind/internal/event-store/levels/kinds.ts' {
     readonly refill: {
       readonly name: "tradewind:refill";
       readonly schema: "RefillMark";
+      readonly tenant: "none";
+      readonly lives: "for-good";
+    };
+    readonly refills: {
+      readonly name: "recovery:refills";
+      readonly schema: "Refills";
       readonly tenant: "none";
       readonly lives: "for-good";
     };
