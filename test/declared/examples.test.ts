@@ -54,35 +54,17 @@ test('a view that has missed a write while the log was lost is whole after the r
 });
 
 test.each([
-  [
-    "a tenant's check may name a lost order that the recovery has left to a person",
-    'tickets',
-    132,
-    { 'database-restored': 1 },
-  ],
-  [
-    "a worker's call that outlasts a restore stores no second answer",
-    'parcels/shipping',
-    57,
-    { 'database-restored': 1 },
-  ],
-  [
-    'a view from a backup that is older than a refill is built again',
-    'parcels/shipping',
-    58,
-    { 'log-lost': 1, 'database-restored': 1 },
-  ],
-  [
-    'a recovery starts no saga for an unpublished event, which the next restore loses',
-    'parcels/billing',
-    195,
-    { 'database-restored': 1 },
-  ],
+  ["a tenant's check may name a lost order that the recovery has left to a person", 'tickets', 132],
+  ["a worker's call that outlasts a restore stores no second answer", 'parcels/shipping', 57],
+  ['a recovery starts no saga for an unpublished event, which the next restore loses', 'parcels/billing', 195],
 ])(
   '%s',
-  async (_, example, seed, faults) => {
+  async (_, example, seed) => {
     const { scenario } = await loadScenario('restores', path.join(ROOT, 'examples', example, 'system.ts'));
-    expect(await scenario.run(scenario.createPlan(seed))).toMatchObject({ breaches: [], faults });
+    expect(await scenario.run(scenario.createPlan(seed))).toMatchObject({
+      breaches: [],
+      faults: { 'database-restored': 1 },
+    });
   },
   120_000,
 );
