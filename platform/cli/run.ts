@@ -8,15 +8,27 @@ import { INTERRUPTED } from './terminal.ts';
 
 const { env, stdout, stderr } = process;
 
-/** The prefix for each line of standard error, set where standard output and error are merged, as in a pod's log. */
-const mark = env.MARK_ERRORS ?? '';
-const toStderr = (text: string): void => void stderr.write(text.replace(/^(?=.)/gm, mark));
+/**
+ * Puts a prefix before each line of standard error, where it is merged with standard output, as in a pod's log. That
+ * includes the warnings of Node.js and of the user's code, which would otherwise spoil the output of `--json`.
+ */
+function markErrors(mark: string): void {
+  const write = stderr.write.bind(stderr);
+  stderr.write = (chunk: string | Uint8Array, ...rest: unknown[]) =>
+    write(
+      Buffer.from(chunk)
+        .toString()
+        .replace(/^(?=.)/gm, mark),
+      ...(rest as []),
+    );
+}
 
 /** How long the process may linger after the command. A user's system may leave a timer or a socket behind. */
 const LINGER_MS = 1_000;
 
 /** Runs the command line as this process. */
 export async function runCommandLine(edition: Edition): Promise<void> {
+  if (env.MARK_ERRORS) markErrors(env.MARK_ERRORS);
   acceptUserModules();
   exitOnUncaught('tradewind');
   let interruption: AbortController | undefined;
@@ -41,8 +53,8 @@ export async function runCommandLine(edition: Edition): Promise<void> {
     {
       env,
       out: (text) => void stdout.write(`${text}\n`),
-      err: (text) => toStderr(`${text}\n`),
-      screen: mark ? { write: toStderr } : stderr,
+      err: (text) => void stderr.write(`${text}\n`),
+      screen: stderr,
       colour: stdout.isTTY && stdout.hasColors(env),
       interrupted() {
         if (!interruption) {

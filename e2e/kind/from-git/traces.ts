@@ -39,6 +39,7 @@ export async function checkUnsettledTraces(client: Client, consoleOrigin: string
 /** Checks that a histogram's exemplars of the last minute lead to traces in the console. */
 export async function checkExemplars(histogram: string, prometheus: string, consoleOrigin: string): Promise<string> {
   const ids = [...new Set(await findTraces(prometheus, histogram))];
+  assert.notEqual(ids.length, 0, `${histogram} has no exemplars. Does Prometheus have the feature exemplar-storage?`);
   const kept = await countTraced(consoleOrigin, ids);
   const seen = `the console has ${kept} of the ${ids.length} traces that the exemplars of ${histogram} name`;
   assert.ok(kept > 0, seen);
