@@ -160,7 +160,7 @@ export interface StoredPositions {
   group: string;
   /** Returns the next offset to read in each partition that has one. */
   list(): Promise<{ topic: string; partition: number; next: number }[]>;
-  /** Returns when the consumer last began to read the log from its beginning, in epoch milliseconds. */
+  /** Returns since when the consumer has kept offsets, in epoch milliseconds. */
   builtAt?(): Promise<number | undefined>;
   /**
    * Deletes the offsets and all data that was built from the log up to them, so that the next start reads the log from

@@ -2,6 +2,8 @@ import { BloomFilter } from '@tradewind/chassis/bloom-filter.ts';
 import { CommandAnswered } from '@tradewind/declaration/commands/engine-events.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
+import type { Plan } from '@tradewind/sagas/domain/events.ts';
+import { compensationOf } from '@tradewind/sagas/domain/transition.ts';
 import type { SagaKind } from './kind.ts';
 import { wasSent, type Evidence, type Trace } from './trace.ts';
 
@@ -16,6 +18,8 @@ export class Investigation {
   readonly #answered = new BloomFilter();
   /** The steps whose commands wait in an outbox or a queue, by the saga's id. */
   readonly #waiting = new Map<string, Set<string>>();
+  /** The plans that those sagas have started with. */
+  readonly #plans = new Map<string, Plan>();
 
   constructor(kind: SagaKind) {
     this.kind = kind;
@@ -73,9 +77,26 @@ export class Investigation {
     return this.#answered.has(`${step} ${id}`);
   }
 
-  /** Returns the steps of a saga whose commands still wait, and will be taken for new ones. */
-  waitingSteps(id: string): string[] {
-    return [...(this.#waiting.get(id) ?? [])].filter((step) => !this.hasAnswer(id, step));
+  /**
+   * Returns the steps that an event of a saga takes for rejected, although their commands still wait and have no answer.
+   * It must get the saga's events in their order.
+   */
+  findLostRejections(id: string, envelope: Envelope): string[] {
+    const waiting = this.#waiting.get(id);
+    const event = waiting && this.kind.journalEvent(envelope);
+    if (!event) return [];
+    const steps = [...waiting].filter((step) => !this.hasAnswer(id, step));
+    if (event.type === 'SagaStarted') this.#plans.set(id, event.data.plan);
+    if (event.type === 'SagaStepTolerated') {
+      waiting.delete(event.data.step);
+      // A step that an operator has answered is withdrawn, so its command has no effect.
+      return steps.filter((step) => step === event.data.step && event.data.answer && !event.data.byHand);
+    }
+    const plan = this.#plans.get(id);
+    if (!plan || event.type !== 'SagaCompensating') return [];
+    // Of the steps that were sent, a cancellation leaves out the undo of the rejected one.
+    const isLeftOut = (undo: string | undefined) => undo !== undefined && !event.data.steps.includes(undo);
+    return steps.filter((step) => isLeftOut(compensationOf(plan, step)));
   }
 
   async #keep(traces: Trace[]): Promise<void> {

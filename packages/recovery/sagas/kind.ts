@@ -8,7 +8,6 @@ import { sourceOf } from '@tradewind/messages/names.ts';
 import type { CommandStep, SagaDefinition } from '@tradewind/sagas/definition.ts';
 import { baseOf } from '@tradewind/sagas/domain/instance.ts';
 import { absent, type PendingStep, type SagaState, type Underway } from '@tradewind/sagas/domain/state.ts';
-import { compensationOf } from '@tradewind/sagas/domain/transition.ts';
 import { Journal } from '@tradewind/sagas/journal.ts';
 import { qualifiedName } from '@tradewind/sagas/needs.ts';
 import { parseCommandId } from '@tradewind/sagas/runtime/commands.ts';
@@ -112,19 +111,11 @@ export class SagaKind {
 
   /** If an event of a saga's stream records a command step as done, returns that step. */
   stepDoneIn(envelope: Envelope): Omit<Sender, 'id'> | undefined {
-    const event = this.#journalEvent(envelope);
+    const event = this.journalEvent(envelope);
     // The participant has no event of a step that an operator has ended.
     if (event?.type !== 'SagaStepDone' || event.data.byHand) return undefined;
     const step = this.commandStep(event.data.step);
     return step && { step, instance: event.data.step };
-  }
-
-  /** Whether an event of a saga's stream takes a sent step for rejected, so that the saga will not undo it. */
-  isRejectedIn(envelope: Envelope, instance: string): boolean {
-    const event = this.#journalEvent(envelope);
-    if (event?.type === 'SagaStepTolerated') return event.data.step === instance && event.data.answer !== undefined;
-    const undo = compensationOf(this.definition.plan, instance);
-    return event?.type === 'SagaCompensating' && undo !== undefined && !event.data.steps.includes(undo);
   }
 
   /** Returns the sagas that an event starts, with their inputs. */
@@ -209,7 +200,8 @@ export class SagaKind {
     this.#run.findings.lost({ kind, service: this.service.name, subject: this.streamOf(id), detail });
   }
 
-  #journalEvent(envelope: Envelope) {
+  /** Reads an event of a saga's own stream. */
+  journalEvent(envelope: Envelope) {
     try {
       return this.journal.read(this.journal.decode(envelope));
     } catch {

@@ -179,9 +179,9 @@ export class Reconciliation {
   #checkRejection(investigation: Investigation, id: string, envelope: Envelope): void {
     const { kind } = investigation;
     if (envelope.causationid === RECOVERY) return;
-    for (const instance of investigation.waitingSteps(id)) {
+    for (const instance of investigation.findLostRejections(id, envelope)) {
       const participant = kind.commandStep(instance)?.send.service ?? '';
-      if (!this.#run.storeOf(participant) || !kind.isRejectedIn(envelope, instance)) continue;
+      if (!this.#run.storeOf(participant)) continue;
       const detail = `The saga has the step ${instance} as rejected, but ${participant} has no event of that. A copy of the command still waits, and may take effect.`;
       kind.lost(id, 'effect', detail);
     }

@@ -33,6 +33,8 @@ export interface Generations {
    * that it can be switched, and consumers wait.
    */
   builder?: { holder: string; until: number; sealed: boolean } | undefined;
+  /** When the first build was requested. No generation has read the log before that. */
+  firstBuiltAt?: number | undefined;
   /** When a process of this version was last seen. */
   usedAt: number;
 }
@@ -65,7 +67,7 @@ export function hasWork({ rebuild, builder }: Generations): boolean {
 export function noteUse(is: Generations, now: number): Generations {
   if (is.live === undefined && !hasWork(is)) {
     const rebuild = requestRebuild(is.rebuild, { from: 'scratch' }, { candidate: false, retired: false }, now);
-    return { ...is, rebuild, usedAt: now };
+    return { ...is, rebuild, firstBuiltAt: now, usedAt: now };
   }
   return Math.abs(now - is.usedAt) < USE_NOTED_EVERY_MS ? is : { ...is, usedAt: now };
 }

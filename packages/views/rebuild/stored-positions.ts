@@ -13,7 +13,10 @@ export function storedPositions({ store, catalogues, parking }: RunningView): St
       const { live } = await catalogues.own();
       return live === undefined ? [] : store.positions(live);
     },
-    builtAt: async () => (await catalogues.own()).rebuild.startedAt,
+    async builtAt() {
+      const { firstBuiltAt, rebuild } = await catalogues.own();
+      return firstBuiltAt ?? rebuild.startedAt;
+    },
     async forget() {
       for (const version of (await catalogues.all()).keys())
         await catalogues.change((is) => dropIfUnusedSince(is, Infinity), version);
