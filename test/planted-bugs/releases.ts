@@ -88,7 +88,7 @@ export const releases = {
     patch('billing.ts', 'billing.Credited(credit)', 'billing.Credited({ ...credit, fee: 0 })'),
   ],
   removedStep: [patch('orders.ts', '.waitUntil(({ startsAt }) => Date.parse(startsAt) - DAY_MS)', '')],
-  changedKey: [patch('sales.ts', "key: 'orderId', by: ['customerId'],", "key: 'customerId', by: ['customerId'],")],
+  changedKey: [patch('sales.ts', "key: 'orderId',", "key: 'customerId',")],
 } satisfies Record<string, Patch[]>;
 
 /** Copies examples/tickets into a new temporary folder, in which `tradewind` is installed. */

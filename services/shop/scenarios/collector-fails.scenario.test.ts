@@ -20,7 +20,8 @@ beforeAll(async () => {
     OTEL_EXPORTER_OTLP_ENDPOINT: `http://127.0.0.1:${(collector.address() as AddressInfo).port}`,
     OTEL_BSP_MAX_QUEUE_SIZE: String(QUEUE),
     OTEL_BSP_MAX_EXPORT_BATCH_SIZE: '32',
-    OTEL_BSP_EXPORT_TIMEOUT: '500',
+    // A batch leaves the queue at each timeout, and even a slow machine must fill the queue faster than that.
+    OTEL_BSP_EXPORT_TIMEOUT: '5000',
     OTEL_BSP_SCHEDULE_DELAY: '100',
   };
   process.env = { ...environment, ...env };

@@ -62,6 +62,12 @@ class Load {
       if (Date.now() > until) throw new Error(`only ${running.acknowledged.size} of ${goal} orders were accepted`);
   }
 
+  /** Resolves once a write and a read were refused, or after five seconds. */
+  async refused(): Promise<void> {
+    const countKinds = () => new Set(this.answers.flatMap(({ what, status }) => (status >= 300 ? what : []))).size;
+    for (const until = Date.now() + 5_000; countKinds() < 2 && Date.now() < until;) await sleep(10);
+  }
+
   stop(): Promise<void[]> {
     this.#over = true;
     return Promise.all(this.#clients);
@@ -99,28 +105,19 @@ class Load {
 
 const postmaster = () => Number(readFileSync(path.join(running.dataFolder, 'postmaster.pid'), 'utf8').split('\n')[0]);
 
-test.each<[string, () => Promise<void>]>([
-  [
-    'killed',
-    async () => {
-      process.kill(postmaster(), 'SIGKILL');
-    },
-  ],
-  [
-    'stopped for two seconds',
-    async () => {
-      chmodSync(running.dataFolder, 0o777); // PostgreSQL refuses to start on a folder that others can write to
-      process.kill(postmaster(), 'SIGINT');
-      await sleep(2_000);
-      chmodSync(running.dataFolder, 0o700);
-    },
-  ],
+test.each([
+  ['killed', 'SIGKILL', 0],
+  ['stopped for two seconds', 'SIGINT', 2_000],
 ])(
   'while PostgreSQL is %s, clients are told to come again, and nothing is lost',
-  async (_, strike) => {
+  async (_, signal, awayMs) => {
     const load = await Load.start();
     await load.accepted(20);
-    await strike();
+    chmodSync(running.dataFolder, 0o777); // PostgreSQL refuses to start on a folder that others can write to
+    process.kill(postmaster(), signal);
+    await sleep(awayMs);
+    await load.refused();
+    chmodSync(running.dataFolder, 0o700);
     await load.accepted(40);
     await load.stop();
     const refused = load.answers.filter(({ status }) => status >= 300);
