@@ -98,8 +98,7 @@ async function measure(
   await load.prepareFor?.(phase.warmUpMs + phase.measureMs, phase);
   const endWatch = watchForStall(load);
   await load.runFor(phase.warmUpMs, phase);
-  // A short warm-up can end before a cold program has settled its first order.
-  if (phase.isWhole || load.settled === 0) await load.drain(60_000);
+  if (phase.isWhole) await load.drain(60_000);
   await hooks.begun?.(subject);
   const endCounting = phase.counted ? await startCounting(subject) : undefined;
   const before = await observe();

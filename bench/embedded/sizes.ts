@@ -9,5 +9,6 @@ const SHORT = { runs: 1, products: 100, customers: 30 };
  */
 export function sizes(short: boolean, phases: Phase[]): typeof FULL & { phases: Phase[] } {
   if (!short) return { ...FULL, phases };
-  return { ...SHORT, phases: phases.map((phase) => ({ ...phase, warmUpMs: 1_000, measureMs: 3_000 })) };
+  // On a cold program, one wave of orders can take longer than such a short phase.
+  return { ...SHORT, phases: phases.map((phase) => ({ ...phase, warmUpMs: 1_000, measureMs: 3_000, isWhole: true })) };
 }
