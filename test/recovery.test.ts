@@ -8,6 +8,7 @@ import { service, type DeclaredService } from '@tradewind/declaration/service.ts
 import { assembleSystem, system, type System } from '@tradewind/declaration/system.ts';
 import { readCheckpoint, writeCheckpoint } from '@tradewind/event-store/continuity/checkpoint.ts';
 import { endRecovery, findMismatch } from '@tradewind/event-store/continuity/recovery.ts';
+import { horizonLevel } from '@tradewind/event-store/horizon.ts';
 import { DurableState } from '@tradewind/event-store/memory/durable.ts';
 import { logErrors, type Log } from '@tradewind/log/port.ts';
 import { contract } from '@tradewind/messages/contract.ts';
@@ -503,7 +504,7 @@ describe('a declared system', () => {
     run: (given, { undoes = '' }) => (charges.delete(undoes), bookings.Refunded(given)),
   });
 
-  async function open(waitsFor?: '1h'): Promise<void> {
+  async function open(waitsFor?: '1h', retention?: '30d'): Promise<void> {
     charges = new Set();
     const held = saga(bookings, 'booking', {
       input: stay,
@@ -517,8 +518,11 @@ describe('a declared system', () => {
       .step(bookings.Charge, { done: bookings.Charged })
       .undo(bookings.Refund, { done: bookings.Refunded });
     const routes = [post('/bookings', booking), post('/bookings/{bookingId}/cancel', booking.cancel)];
-    const services = [service(rooms, [room]), service(bookings, [charge, refund, booking, ...routes])];
-    bed = await new RestoreTestBed(assembleSystem(system('hotel', { services }), services)).open();
+    const services = [
+      service(rooms, [room], { retention }),
+      service(bookings, [charge, refund, booking, ...routes], { retention }),
+    ];
+    bed = await new RestoreTestBed(assembleSystem(system('hotel', { services, retention }), services)).open();
     await book('first', '0');
     await bed.clock.sleep(1_000);
     charges.clear();
@@ -774,16 +778,20 @@ describe('a declared system', () => {
   });
 
   test.each([
-    { lost: 'room-0', named: ['effect booking-forgotten'] },
-    { lost: 'nothing', named: [] },
-  ])('a rejected command that still waits is named if its rejection is lost: $lost', async ({ lost, named }) => {
-    await open();
+    { lost: 'room-0', beginsBeforeHorizon: false, named: ['effect booking-forgotten'] },
+    { lost: 'room-0', beginsBeforeHorizon: true, named: ['effect booking-forgotten'] },
+    { lost: 'nothing', beginsBeforeHorizon: false, named: [] },
+  ])('a waiting command is named if its rejection is lost: %j', async ({ lost, beginsBeforeHorizon, named }) => {
+    await open(undefined, beginsBeforeHorizon ? '30d' : undefined);
     const putBack = bed.save('rooms');
     const [envelope] = await bookTwice('0');
     await putBack();
     unlog(lost);
     const { store } = bed.portsOf(bed.options().system.services[1]!);
     await store!.append([], { tasks: [{ exchange: 'any', routingKey: rooms.Hold.queue, envelope: envelope! }] });
+    const start = bed.stored('bookings').find(({ subject }) => subject === 'booking-forgotten');
+    if (beginsBeforeHorizon)
+      await horizonLevel.replace(store!, { before: Date.parse(start!.time) + 1, position: 0, firsts: [] });
     expect(losses(await recoverDatabases(bed.options()))).toEqual(named);
   });
 

@@ -73,20 +73,25 @@ export class Investigation {
     for (const { id, ...trigger } of starts) if (absent.has(id)) this.follow(id).trigger ??= trigger;
   }
 
+  /** Notes the plan in a saga's first event, if a command of that saga waits. */
+  noteStart(id: string, envelope: Envelope): void {
+    const event = this.#waiting.has(id) ? this.kind.journalEvent(envelope) : undefined;
+    if (event?.type === 'SagaStarted') this.#plans.set(id, event.data.plan);
+  }
+
   hasAnswer(id: string, step: string): boolean {
     return this.#answered.has(`${step} ${id}`);
   }
 
   /**
    * Returns the steps that an event of a saga takes for rejected, although their commands still wait and have no answer.
-   * It must get the saga's events in their order.
+   * It must get the saga's events in their order, after `noteStart`.
    */
   findLostRejections(id: string, envelope: Envelope): string[] {
     const waiting = this.#waiting.get(id);
     const event = waiting && this.kind.journalEvent(envelope);
     if (!event) return [];
     const steps = [...waiting].filter((step) => !this.hasAnswer(id, step));
-    if (event.type === 'SagaStarted') this.#plans.set(id, event.data.plan);
     if (event.type === 'SagaStepTolerated') {
       waiting.delete(event.data.step);
       // A step that an operator has answered is withdrawn, so its command has no effect.

@@ -169,6 +169,7 @@ export class Reconciliation {
     if (id === undefined || (time >= startedAt && this.#run.dryRun)) return;
     if (envelope.streamversion === 1 && envelope.causationid === RECOVERY && time >= this.#times.begunAt)
       kind.lost(id, 'saga', LOST_DETAIL);
+    investigation.noteStart(id, envelope);
     // A restore may bring back a saga whose answers another service has let expire.
     if (time < (this.#times.expiredBefore ?? 0)) return;
     this.#checkAnswer(investigation, id, envelope);
