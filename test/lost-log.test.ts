@@ -15,8 +15,10 @@ import { lastPosition } from '@tradewind/recovery/log/pages.ts';
 import { surveyTopic } from '@tradewind/recovery/log/survey.ts';
 import { formatReport } from '@tradewind/recovery/system/format.ts';
 import { recoverSystem, type SystemRecoveryOptions } from '@tradewind/recovery/system/recover.ts';
+import { Catalogues } from '@tradewind/views/rebuild/catalogues.ts';
+import { requestRebuild } from '@tradewind/views/rebuild/state.ts';
 import { viewStore } from '@tradewind/views/store/declared-port.ts';
-import type { DurableViews } from '@tradewind/views/store/memory/store.ts';
+import { memoryViewStore, type DurableViews } from '@tradewind/views/store/memory/store.ts';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
 
@@ -108,20 +110,29 @@ describe('an inn with bookings', () => {
     expect([await idsOf(ROOMS), (await recover()).needed]).toEqual([ids, false]);
   });
 
-  test('builds a view again that a backup has brought back from before a refill, and no other', async () => {
-    await bed.stop();
-    const views = bed.memory.of('desk').ports.get(viewStore) as DurableViews;
-    const backup = { catalogues: structuredClone(views.catalogues), generations: new Map(views.generations) };
-    await loseLog();
-    await recover();
-    await expectWhole();
-    await bed.stop();
-    Object.assign(views, backup);
-    expect((await recover()).consumers).toEqual([{ group: 'desk.view.latest.v1', action: 'rebuilt' }]);
-    await bed.open();
-    expect(broken(await bed.settle())).toEqual({});
-    expect(await recover()).toMatchObject({ needed: false });
-  });
+  test.each([{ rebuildRequested: false }, { rebuildRequested: true }])(
+    'rebuilds only a view from a backup that is older than a refill: %j',
+    async ({ rebuildRequested }) => {
+      await bed.stop();
+      const views = bed.memory.of('desk').ports.get(viewStore) as DurableViews;
+      const backup = { catalogues: structuredClone(views.catalogues), generations: new Map(views.generations) };
+      await loseLog();
+      await recover();
+      await expectWhole();
+      await bed.stop();
+      Object.assign(views, backup);
+      const [storedAs = ''] = views.catalogues.keys();
+      if (rebuildRequested)
+        await new Catalogues(memoryViewStore(views), { storedAs, version: 1 }).change((is) => ({
+          ...is,
+          rebuild: requestRebuild(is.rebuild, {}, { candidate: false, retired: false }, bed.clock.now()),
+        }));
+      expect((await recover()).consumers).toEqual([{ group: 'desk.view.latest.v1', action: 'rebuilt' }]);
+      await bed.open();
+      expect(broken(await bed.settle())).toEqual({});
+      expect(await recover()).toMatchObject({ needed: false });
+    },
+  );
 
   test('gets a lost log back as it was, and no saga acts twice; a dry run only says so', async () => {
     await bed.stop();

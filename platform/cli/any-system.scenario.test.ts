@@ -75,13 +75,19 @@ const until = (line: string, wanted: RegExp) =>
 const refusal = (says: string) => ({ code: 2, out: '', err: expect.stringContaining(says) });
 
 /** Runs a command in a separate process, which can load the user's files. */
-function inProject(line: string): Promise<{ code: unknown; out: string; err: string }> {
+function inProject(line: string, variables = {}): Promise<{ code: unknown; out: string; err: string }> {
   return new Promise((resolve) =>
-    execFile(LAUNCHER, line.split(' '), { cwd: project, env }, (error, out, err) =>
+    execFile(LAUNCHER, line.split(' '), { cwd: project, env: { ...env, ...variables } }, (error, out, err) =>
       resolve({ code: error?.code ?? 0, out, err }),
     ),
   );
 }
+
+test("a warning of the user's code gets the mark that tells it from the output in a pod's log", async () => {
+  save('noisy.ts', "console.warn('one\\ntwo');\nexport { default } from './system.ts';\n");
+  const { err } = await inProject('asyncapi noisy.ts', { MARK_ERRORS: 'stderr| ' });
+  expect(err).toContain('stderr| one\nstderr| two\n');
+});
 
 test('routes are listed, and called with a token and an idempotency key', async () => {
   expect(await printed('routes')).toMatch(/^POST +\/bookings +\[bookingId\] roomId card +Start a booking\.$/m);
