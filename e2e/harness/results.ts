@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { cpus, totalmem } from 'node:os';
 import path from 'node:path';
+import manifest from '../../package.json' with { type: 'json' };
 import { renderResultsPage } from './results-page.ts';
 import type { FaultResults, FaultRow } from './row.ts';
 
@@ -17,7 +18,7 @@ export function saveResult(name: string, load: number, rows: FaultRow[]): void {
 
 /**
  * Saves one row of a result that several files share. It replaces the row of the same fault. The other rows keep their
- * dates, and are dropped if they are of another load, machine or version of Node.js.
+ * dates, and are dropped if they are of another load, release, machine or version of Node.js.
  */
 export function saveRow(name: string, load: number, row: FaultRow): void {
   const saved = readResults().find((each) => each.name === name && each.load === load && each.machine === machine());
@@ -36,9 +37,10 @@ export function readResults(): FaultResults[] {
         .map((file) => JSON.parse(readFileSync(path.join(FOLDER, file), 'utf8')) as FaultResults);
 }
 
+/** Names the release and the machine that it runs on, for a table's caption. */
 export function machine(): string {
   const processors = cpus();
-  return `${processors.length} × ${processors[0]?.model ?? 'unknown'}, ${Math.round(totalmem() / 1e9)} GB, ${process.platform} ${process.arch}, Node ${process.versions.node}`;
+  return `Tradewind ${manifest.version} on ${processors.length} × ${processors[0]?.model ?? 'unknown'}, ${Math.round(totalmem() / 1e9)} GB, ${process.platform} ${process.arch}, Node ${process.versions.node}`;
 }
 
 export function today(): string {
