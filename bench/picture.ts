@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { parse, View } from 'vega';
 import { compile, type TopLevelSpec } from 'vega-lite';
+import manifest from '../package.json' with { type: 'json' };
 
 /** A chart of a result, in Vega-Lite's terms: `results/NAME.json` holds it with its data. */
 export interface Picture {
@@ -31,8 +32,12 @@ const STYLE: TopLevelSpec['config'] = {
   view: { stroke: null },
 };
 
+const CAPTION = { orient: 'bottom', anchor: 'end', fontSize: 11, fontWeight: 'normal', color: COLOURS.quiet } as const;
+
+/** Guides show a picture without its report, so the picture itself names the release that was measured. */
 async function draw({ alt, chart }: Picture): Promise<string> {
-  const { spec } = compile({ ...chart, padding: 12, config: { ...STYLE, ...chart.config } });
+  const title = { text: `Measured with Tradewind ${manifest.version}`, ...CAPTION };
+  const { spec } = compile({ title, ...chart, padding: 12, config: { ...STYLE, ...chart.config } });
   const view = new View(parse(spec), { renderer: 'none' });
   const svg = await view.toSVG();
   view.finalize();
