@@ -73,10 +73,11 @@ export class Investigation {
     for (const { id, ...trigger } of starts) if (absent.has(id)) this.follow(id).trigger ??= trigger;
   }
 
-  /** Notes the plan in a saga's first event, if a command of that saga waits. */
-  noteStart(id: string, envelope: Envelope): void {
+  /** Notes the plan and the tolerated steps of a saga whose commands wait. It must get that saga's events in their order. */
+  noteSagaEvent(id: string, envelope: Envelope): void {
     const event = this.#waiting.has(id) ? this.kind.journalEvent(envelope) : undefined;
     if (event?.type === 'SagaStarted') this.#plans.set(id, event.data.plan);
+    if (event?.type === 'SagaStepTolerated') this.#waiting.get(id)?.delete(event.data.step);
   }
 
   hasAnswer(id: string, step: string): boolean {
@@ -85,7 +86,7 @@ export class Investigation {
 
   /**
    * Returns the steps that an event of a saga takes for rejected, although their commands still wait and have no answer.
-   * It must get the saga's events in their order, after `noteStart`.
+   * The saga's earlier events must have been noted, and this one not yet.
    */
   findLostRejections(id: string, envelope: Envelope): string[] {
     const waiting = this.#waiting.get(id);
@@ -93,7 +94,6 @@ export class Investigation {
     if (!event) return [];
     const steps = [...waiting].filter((step) => !this.hasAnswer(id, step));
     if (event.type === 'SagaStepTolerated') {
-      waiting.delete(event.data.step);
       // A step that an operator has answered is withdrawn, so its command has no effect.
       return steps.filter((step) => step === event.data.step && event.data.answer && !event.data.byHand);
     }

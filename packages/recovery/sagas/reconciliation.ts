@@ -169,11 +169,12 @@ export class Reconciliation {
     if (id === undefined || (time >= startedAt && this.#run.dryRun)) return;
     if (envelope.streamversion === 1 && envelope.causationid === RECOVERY && time >= this.#times.begunAt)
       kind.lost(id, 'saga', LOST_DETAIL);
-    investigation.noteStart(id, envelope);
     // A restore may bring back a saga whose answers another service has let expire.
-    if (time < (this.#times.expiredBefore ?? 0)) return;
-    this.#checkAnswer(investigation, id, envelope);
-    this.#checkRejection(investigation, id, envelope);
+    if (time >= (this.#times.expiredBefore ?? 0)) {
+      this.#checkAnswer(investigation, id, envelope);
+      this.#checkRejection(investigation, id, envelope);
+    }
+    investigation.noteSagaEvent(id, envelope);
   }
 
   /** A participant that has lost its rejection decides anew on a copy of the command, and may then accept it. */
