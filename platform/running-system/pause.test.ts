@@ -38,3 +38,16 @@ test('the request of a command that has died is removed, and the services run ag
   await waitUntil('the start', () => calls.length === 2);
   expect([calls, existsSync(request())]).toEqual([['pause', 'resume'], false]);
 });
+
+test('Ctrl-C while the services start again ends the wait for them, and is no failure', async () => {
+  startPlatform();
+  const interruption = new AbortController();
+  const services = requestPauses(folder, process.pid, interruption.signal);
+  await services.pause();
+  await platform.stop();
+  writeFileSync(path.join(folder, 'pause.granted'), String(process.pid)); // The start does not end.
+  const resuming = services.resume();
+  interruption.abort();
+  await expect(resuming).resolves.toBeUndefined();
+  expect(existsSync(request())).toBe(false);
+});

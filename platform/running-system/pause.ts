@@ -75,7 +75,7 @@ export function requestPauses(folder: string, platformPid: number, signal: Abort
     },
     async resume() {
       rmSync(request, { force: true });
-      if (!signal.aborted) await waitUntil(() => !isGranted(), 'start');
+      await waitUntil(() => signal.aborted || !isGranted(), 'start');
     },
   };
 }

@@ -127,7 +127,10 @@ async function recoverAt(
     if (progress.hasBegun) context.err('The recovery is not finished. Run it again, and it goes on.');
     context.exit(INTERRUPTED);
   } finally {
-    if (progress.isPaused) await services?.resume();
+    if (progress.isPaused)
+      await services?.resume().catch((error: unknown) => {
+        throw progress.hasBegun ? new UncertainOutcome(firstLine(error)) : error;
+      });
   }
 }
 
