@@ -71,7 +71,7 @@ export const processConfig = {
     .refine((ms) => ms > 0, 'must be 1 or more')
     .default(10)
     .describe(
-      'Time between two samples of `nodejs_eventloop_lag_*`, 1 or more. An idle service reports this much lag. At 100, an idle service takes about a quarter less CPU',
+      'Time between two samples of `nodejs_eventloop_lag_*`, 1 or more. An idle service reports this much lag. At 100, an idle service takes less CPU',
     ),
   KEEP_ALIVE_TIMEOUT_MS: milliseconds
     .min(1_000, 'must be from 1000 to 86400000 milliseconds')
