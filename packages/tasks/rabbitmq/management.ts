@@ -114,9 +114,11 @@ export class ManagementApi {
         },
       );
       request.on('timeout', () => request.destroy(new Error(`no answer within ${this.#timeoutMs} ms`)));
-      request.on('error', (error) =>
-        reject(unavailableError(`the management API does not answer: ${error.message}`, error)),
-      );
+      request.on('error', (error: NodeJS.ErrnoException) => {
+        // The server may close an idle connection just as a request takes it.
+        if (request.reusedSocket && (error.code === 'ECONNRESET' || error.code === 'EPIPE')) resolve(this.#get(path));
+        else reject(unavailableError(`the management API does not answer: ${error.message}`, error));
+      });
       request.end();
     });
   }
