@@ -75,9 +75,10 @@ export function readAcknowledgementsFile(env: NodeJS.ProcessEnv): string {
  * @throws CodedError `config-invalid`
  */
 export function readOwnerAccess(databases: { name: string }[], env: NodeJS.ProcessEnv): OwnerAccess {
-  return (service) => {
+  return (service, undeclared) => {
     const own = { ...env, RABBITMQ_URL: env[rabbitmqVariable(service)] ?? env.RABBITMQ_URL };
-    const reach = readConnectionInfo(databases, own);
+    const more = undeclared && env[databaseVariable(undeclared.database)] ? [{ name: undeclared.database }] : [];
+    const reach = readConnectionInfo([...databases, ...more], own);
     if (reach.topology === 'embedded') return reach;
     const { kafka, rabbitmq } = reach.operator;
     return { ...reach, operator: { kafka, rabbitmq: { ...rabbitmq, management: '' } } };

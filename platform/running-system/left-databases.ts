@@ -12,6 +12,34 @@ const TABLES = `
     from pg_tables where $1::text is null or schemaname = $1 or starts_with(schemaname, $1 || '__')) as tables
   where schema not in ('pg_catalog', 'information_schema', 'parking') and name not like '%migrations'`;
 
+/** Lists the schemas that stand for databases of the system in `$1`, without those of a system whose name begins alike. */
+const SCHEMAS = `
+  select substr(nspname, length($1) + 2) as name from pg_namespace n
+  where starts_with(nspname, $1 || '_') and strpos(nspname, '__') = 0 and not exists (
+    select from pg_tables where tablename = 'platform_migrations' and length(schemaname) > length($1)
+      and starts_with(n.nspname || '_', schemaname || '_'))
+  order by 1`;
+
+const DATABASES = `select substr(datname, length($1) + 1) as name from pg_database where starts_with(datname, $1) order by 1`;
+
+/** On the server of `tradewind start`, the name of each database of the system begins with this. */
+export const EMBEDDED_PREFIX = 'tradewind_';
+
+/** Lists the databases for which a system on one database has schemas. @param platform its `DATABASE_SCHEMA` */
+export function listSchemas(url: string, platform: string): Promise<string[]> {
+  return listNames(url, SCHEMAS, platform);
+}
+
+/** Lists the databases on the server of `tradewind start`, by their names in the system. */
+export function listDatabases(url: string): Promise<string[]> {
+  return listNames(url, DATABASES, EMBEDDED_PREFIX);
+}
+
+async function listNames(url: string, text: string, prefix: string): Promise<string[]> {
+  const { rows } = await withConnection(url, (each) => each.query<{ name: string }>({ text, values: [prefix] }));
+  return rows.map(({ name }) => name);
+}
+
 /** Lists the databases whose data a system or one of its services gives up. */
 export function abandonedDatabasesOf({ abandoned = [], services }: System): string[] {
   return [...abandoned, ...services.flatMap((each) => each.abandoned ?? [])].map(databaseName);

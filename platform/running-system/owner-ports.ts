@@ -16,8 +16,13 @@ export const RECOVERY_LOCK = 1_702_260_401;
 /**
  * Returns connection details with a service's rights. The broker user `operator` in them may also write and truncate
  * every topic.
+ * @param undeclared asks for one more database, which is included if there are credentials for it. `owner` is the role
+ *   that owns it, if it is on the server of a declared one.
  */
-export type OwnerAccess = (service: string) => ConnectionInfo;
+export type OwnerAccess = (
+  service: string,
+  undeclared?: { database: string; owner: string | undefined },
+) => ConnectionInfo;
 
 /**
  * Opens what each service stores, with that service's rights, for as long as `work` runs.

@@ -8,20 +8,12 @@ import { configErrors } from '@tradewind/chassis/config.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import { inSchema } from '@tradewind/chassis/postgres/schema.ts';
 import type { System } from '@tradewind/declaration/system.ts';
-import { abandonedDatabasesOf, judgeLeftDatabases } from '@tradewind/running-system/left-databases.ts';
+import { abandonedDatabasesOf, judgeLeftDatabases, listSchemas } from '@tradewind/running-system/left-databases.ts';
 import { PERSONAL_KEYS } from '@tradewind/privacy/keys/port.ts';
 import { startupErrors } from '@tradewind/service-runner/errors.ts';
 import { checkSettings } from '@tradewind/service-runner/postgres/check-settings.ts';
 import { withConnection } from '@tradewind/service-runner/postgres/with-connection.ts';
 import { retryUntilOpen, type StartupRetryWindow } from '@tradewind/service-runner/startup-retry.ts';
-
-/** Lists the schemas that stand for databases of the system in `$1`, without those of a system whose name begins alike. */
-const SCHEMAS = `
-  select substr(nspname, length($1) + 2) as name from pg_namespace n
-  where starts_with(nspname, $1 || '_') and strpos(nspname, '__') = 0 and not exists (
-    select from pg_tables where tablename = 'platform_migrations' and length(schemaname) > length($1)
-      and starts_with(n.nspname || '_', schemaname || '_'))
-  order by 1`;
 
 interface OpenOptions extends Pick<ConnectOptions, 'config' | 'keys' | 'watch'> {
   retryWindow: StartupRetryWindow;
@@ -61,11 +53,9 @@ export async function openForServing(system: System, { retryWindow, ...options }
 }
 
 async function checkLeftSchemas(system: System, config: OneDatabaseConfig, logger: Logger): Promise<void> {
-  const { rows } = await withConnection(platformUrlOf(config), (connection) =>
-    connection.query<{ name: string }>({ text: SCHEMAS, values: [config.DATABASE_SCHEMA] }),
-  );
+  const schemas = await listSchemas(platformUrlOf(config), config.DATABASE_SCHEMA);
   const names = {
-    existing: rows.map(({ name }) => name).filter((name) => name !== PERSONAL_KEYS),
+    existing: schemas.filter((name) => name !== PERSONAL_KEYS),
     wanted: embeddedDatabasesOf(system),
     abandoned: abandonedDatabasesOf(system),
   };

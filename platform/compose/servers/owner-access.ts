@@ -15,8 +15,11 @@ export function composeOwnerAccess(system: System, dataFolder: string, ports: Se
   const folder = path.join(dataFolder, 'compose');
   const generated = { passwords: openPasswords(folder, []), caFile: path.join(folder, 'ca.pem') };
   const { database, brokers } = createServerAccess(generated, ports);
-  const databases = Object.fromEntries(databasesOf(system).map(({ name, owner }) => [name, database(name, owner)]));
-  return (service) => {
+  return (service, undeclared) => {
+    const databases = Object.fromEntries(databasesOf(system).map(({ name, owner }) => [name, database(name, owner)]));
+    const user = undeclared?.owner?.replaceAll('_', '-') ?? '';
+    if (undeclared && generated.passwords('postgres', user))
+      databases[undeclared.database] = database(undeclared.database, user);
     const operator = { kafka: brokers('admin').kafka, rabbitmq: { ...brokers(service).rabbitmq, management: '' } };
     return { topology: 'compose', databases, operator, ledger: operator };
   };

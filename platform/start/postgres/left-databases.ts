@@ -1,12 +1,8 @@
-import { judgeLeftDatabases } from '@tradewind/running-system/left-databases.ts';
-import { withConnection } from '@tradewind/service-runner/postgres/with-connection.ts';
+import { EMBEDDED_PREFIX, judgeLeftDatabases, listDatabases } from '@tradewind/running-system/left-databases.ts';
 
-const PREFIX = 'tradewind_';
-
-const DATABASES = `select substr(datname, length($1) + 1) as name from pg_database where starts_with(datname, $1) order by 1`;
 /** Returns the name that a system's database has on the embedded server. */
 export function nameOnServer(database: string): string {
-  return `${PREFIX}${database}`;
+  return `${EMBEDDED_PREFIX}${database}`;
 }
 
 /**
@@ -18,9 +14,6 @@ export async function checkLeftDatabases(
   wanted: string[],
   abandoned: string[],
 ): Promise<string[]> {
-  const { rows } = await withConnection(url('postgres'), (connection) =>
-    connection.query<{ name: string }>({ text: DATABASES, values: [PREFIX] }),
-  );
-  const existing = rows.map(({ name }) => name);
+  const existing = await listDatabases(url('postgres'));
   return judgeLeftDatabases({ existing, wanted, abandoned }, (name) => url(nameOnServer(name)));
 }
