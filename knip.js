@@ -14,7 +14,7 @@ export default {
         'scripts/docs-generator/generate.ts',
         'scripts/package/{build,release}.ts',
         'compat/behaviour/**/*.compat.ts',
-        'compat/behaviour/{main,clients/**/*.*.*,ferry/*,marina/*,harness/publish-program}.ts',
+        'compat/behaviour/{main,clients/**/*.*.*,ferry/*,laundry/*,marina/*,harness/publish-program}.ts',
         'e2e/rate.ts',
         'e2e/{experiments,notes}/*.ts',
         'e2e/tickets/skaffold.ts',

@@ -8,7 +8,6 @@ import { Shop } from './clients/shop.ts';
 import { GROUPS, listDeadLetters, publishPoison, waitForParked, type DeadLetter } from './harness/poison.ts';
 import { say } from './harness/progress.ts';
 import { startVersion, type RunningVersion } from './harness/running-version.ts';
-import { isShort } from './harness/scope.ts';
 
 const EXTENSION = { region: 'north' };
 
@@ -38,7 +37,7 @@ const isExtended = (envelope: Envelope) => 'region' in envelope;
 const namesOf = (envelopes: Envelope[], part: 'type' | 'source') =>
   [...new Set(envelopes.map((envelope) => envelope[part]))].sort();
 
-const versions = isShort ? [today] : [...(await Promise.all(releases.map(versionOf))), today];
+const versions = [...(await Promise.all(releases.map(versionOf))), today];
 
 describe.each(versions)('messages with an attribute that $name does not know', (version) => {
   let running: RunningVersion;
