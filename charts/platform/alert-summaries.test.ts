@@ -32,6 +32,28 @@ describeWith('helm', () => {
       ).toContain('SUCCESS');
     });
 
+    test('the alert for a pending retention says what will go, and when', () => {
+      const input_series = Object.entries({ until: '2027-01-02T00:00:00.5Z', before: '2026-10-04' }).map(
+        ([name, date]) => ({
+          series: `retention_pending_${name}_timestamp_seconds{${ofPod('orders')}}`,
+          values: `${Date.parse(date) / 1_000}x9`,
+        }),
+      );
+      const exp_labels = { namespace: 'tradewind', service: 'orders', severity: 'warning' };
+      const exp_annotations = {
+        summary:
+          'From 2027-01-02 00:00:00.5 +0000 UTC on, a new retention deletes the data of orders from before 2026-10-04 00:00:00 +0000 UTC: tradewind storage expire --dry-run',
+        runbook_url: 'https://git.example.org/alerts.md#tradewindretentionpending',
+      };
+      const alert_rule_test = [
+        { eval_time: '5m', alertname: 'TradewindRetentionPending', exp_alerts: [{ exp_labels, exp_annotations }] },
+      ];
+      const rules = readRules('--set', 'alerts.runbooks=https://git.example.org/alerts.md');
+      expect(
+        runPromtool(rules, { evaluation_interval: '1m', tests: [{ interval: '1m', input_series, alert_rule_test }] }),
+      ).toContain('SUCCESS');
+    });
+
     test('an alert says in its summary who is concerned, and leads to its section', () => {
       const exp_alerts = ['orders', 'payments'].map((service) => ({
         exp_labels: { namespace: 'tradewind', service, severity: 'critical' },

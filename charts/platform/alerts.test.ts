@@ -244,6 +244,16 @@ const scenarios: [what: string, series: GivenSeries, firing: Record<string, stri
     { '14m': ['TradewindLedgerBreached critical'], '60m': ['TradewindLedgerBreached critical'], '90m': [] },
   ],
   [
+    'a scheduled check of the ledger shows a breach for one scrape, and succeeds',
+    { ...busy, [ledgerJob.replace('kube_job_status_failed', 'ledger_job_breached')]: '0x4 1 stale' },
+    { '8m': [], '14m': ['TradewindLedgerBreached critical'], '60m': ['TradewindLedgerBreached critical'], '90m': [] },
+  ],
+  [
+    'a shorter retention waits, and is taken back',
+    { ...busy, [`retention_pending_until_timestamp_seconds{${ofPod('orders')}}`]: meanwhile(0, 86_400) },
+    { '8m': [], '26m': ['TradewindRetentionPending warning'], '44m': [] },
+  ],
+  [
     'the ledger has no time',
     { ...busy, [ledgerJob.replace('}', ', reason="BackoffLimitExceeded"}')]: meanwhile(0, 1) },
     { '26m': [] },

@@ -1,10 +1,12 @@
 import { expect, test } from '@jest/globals';
 import { parse } from 'yaml';
 import { describeWith } from '../../test/describe-with.ts';
+import { services } from '../test/alert-rules.ts';
 import { findBlocked } from '../test/find-blocked.ts';
+import { findUnmadeSecrets } from '../test/find-unmade-secrets.ts';
 import { ONE_DATABASE, renderManifests, valueArguments } from '../test/helm.ts';
 import { findManifest, podOf } from '../test/manifest.ts';
-import { readRecipes } from '../test/recipes.ts';
+import { readRecipes, withoutNamed } from '../test/recipes.ts';
 
 // platform/deploy/generate.test.ts renders the recipes that name a service of the hotel, or a program.
 const recipes = readRecipes('operate/*.md', 'build/listeners.md').filter(
@@ -13,12 +15,16 @@ const recipes = readRecipes('operate/*.md', 'build/listeners.md').filter(
 const render = (values: string) =>
   renderManifests(
     values.includes('oneDatabase:') ? [ONE_DATABASE] : [],
-    ...valueArguments(parse(values) as Record<string, unknown>),
+    ...valueArguments(parse(values, { merge: true }) as Record<string, unknown>),
   );
 
 describeWith('helm', () => {
   test.each(recipes)('with the values of $place, each pod may reach the addresses that it is given', ({ values }) => {
     expect(findBlocked(render(values))).toEqual([]);
+  });
+
+  test.each(recipes)('with the values of $place, each Secret of a pod is made, or named there', ({ values }) => {
+    expect(withoutNamed(findUnmadeSecrets(render(values)), values, services)).toEqual([]);
   });
 
   test('a Kafka without peers is blocked', () => {

@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (e5b11ae4). Put your changes into a file of values.
+# Written by `tradewind generate` (f14a958a). Put your changes into a file of values.
 
 # -- The only entry for clients. It also serves the console, which hands an operator's token to whoever may forward a port: set `settings.CONSOLE_URL` to "" in production. This and the following services take the values of charts/service.
 # @default -- its dependencies
@@ -167,6 +167,7 @@ recover:
   workload: CronJob
   args: [platform/cli/main.ts, recover, --dry-run]
   users: { postgres: ledger, rabbitmq: ledger }
+  borrowsCredentials: true
   databases:
     CUSTOMERS_DATABASE_URL: customers
     INVENTORY_DATABASE_URL: inventory

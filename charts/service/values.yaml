@@ -103,6 +103,8 @@ showsTraces: false
 findsRoutes: false
 # -- Whether the pods read the acknowledged breaches of the ledger, from the ConfigMap `ledger-acknowledgements` (docs/build/invariants.md).
 checksLedger: false
+# -- Whether a `CronJob` logs in as other workloads of its system. The system's chart then renders it, with the Secrets that their `credentials` name.
+borrowsCredentials: false
 
 # -- Clients that may reach the HTTP port: values of `app.kubernetes.io/name` in the same namespace.
 callers: []
@@ -222,7 +224,7 @@ migration:
   args: []
 
 monitor:
-  # -- Whether there is a ServiceMonitor, provided that `global.monitoring.enabled` is set.
+  # -- Whether there is a ServiceMonitor, provided that `global.monitoring.enabled` is set. Without one, a breach fails the scheduled Job of a ledger.
   enabled: true
   # -- Scrape interval.
   interval: 15s

@@ -12,3 +12,10 @@ export function readRecipes(...pages: string[]): { place: string; values: string
       .filter(({ values }) => !/^(apiVersion|spec|status|ignoreDifferences):/m.test(values) && /^\w/m.test(values));
   });
 }
+
+/** Leaves out the Secrets that a recipe names, as a value or in its comment "Required". */
+export function withoutNamed(secrets: string[], recipe: string, services: string[]): string[] {
+  const required = /# Required: .*/.exec(recipe)?.[0].replace('each service', services.join()) ?? '';
+  const words = new Set(`${recipe.replaceAll(/#.*|[\w-]+:/g, '')} ${required}`.match(/[\w-]+/g));
+  return secrets.filter((name) => !words.has(name));
+}

@@ -1,18 +1,21 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
+import { aggregate } from '@tradewind/declaration/parts/aggregate.ts';
 import { settings } from '@tradewind/declaration/parts/settings.ts';
 import { remote } from '@tradewind/declaration/programs/remote.ts';
 import { upstream } from '@tradewind/declaration/programs/upstream.ts';
 import { service } from '@tradewind/declaration/service.ts';
 import { assembleSystem, system as declareSystem, type System } from '@tradewind/declaration/system.ts';
 import { contract } from '@tradewind/messages/contract.ts';
+import { personal } from '@tradewind/messages/personal.ts';
 import { z } from 'zod';
 import { inPhase } from '../../charts/test/argo.ts';
 import { findBlocked } from '../../charts/test/find-blocked.ts';
+import { findUnmadeSecrets } from '../../charts/test/find-unmade-secrets.ts';
 import { KUBERNETES, parseManifests } from '../../charts/test/helm.ts';
 import { findManifest, podOf, type Manifest } from '../../charts/test/manifest.ts';
-import { readRecipes } from '../../charts/test/recipes.ts';
+import { readRecipes, withoutNamed } from '../../charts/test/recipes.ts';
 import { billing, bookingService, roomService } from '@tradewind/ledger/conformance/inn.ts';
 import { describeWith } from '../../test/describe-with.ts';
 import { sampleSystem } from '../../test/sample-system.ts';
@@ -119,6 +122,16 @@ test('compose takes listeners and partitions from the values', () => {
   });
 });
 
+/** Builds a system with retention, whose one aggregate has personal data. */
+function withMembers(rules: { closed?: () => boolean }): System {
+  const data = z.object({ memberId: z.string(), address: personal(z.string(), { subject: 'memberId' }) });
+  const members = contract('members', { commands: { Join: data }, events: { Joined: data } });
+  const decide = { Join: (joined: z.output<typeof data>) => members.Joined(joined) };
+  const member = aggregate(members, 'member', { id: 'memberId', initial: {}, decide, evolve: {}, ...rules });
+  const services = [service(members, [member], { retention: '90d' })];
+  return assembleSystem(declareSystem('sample', { services, retention: '90d' }), services);
+}
+
 describeWith('helm', () => {
   function render(system: System, ...profiles: string[]): Manifest[] {
     generate(folder.projectOf(system));
@@ -160,6 +173,36 @@ describeWith('helm', () => {
     const policy = findManifest(manifests, 'NetworkPolicy', 'partOf' in options ? 'postgres-for-sample' : 'postgres');
     expect(JSON.stringify(policy.spec)).toContain(`"${name}"`);
   });
+
+  test.each(readRecipes('operate/cluster.md').filter(({ values }) => values.includes('credentials:')))(
+    'with retention and the servers of $place, each Secret of a pod is made, or named there',
+    ({ values }) => {
+      folder.write('deploy/values.yaml', values.replaceAll(/orders|payments/g, 'members'));
+      const unmade = findUnmadeSecrets(render(withMembers({ closed: () => true })));
+      expect(withoutNamed(unmade, folder.read('deploy/values.yaml'), ['members'])).toEqual([]);
+    },
+  );
+
+  test("the CronJobs of a part take its services' own Secrets, and otherwise need only the first release's", () => {
+    const first = render(one).filter(({ kind }) => /^(Secret|Kafka|KafkaUser)$/.test(kind));
+    folder.write('deploy/values.yaml', 'members: { credentials: { postgres: mine, rabbitmq: mine } }');
+    const part = render({ ...withMembers({ closed: () => true }), partOf: 'hotel' });
+    expect(findUnmadeSecrets([...first, ...part])).toEqual(['mine']);
+  });
+
+  test.each([
+    [{ closed: () => true }, 'members-credentials'],
+    [{}, undefined],
+  ])(
+    'for an aggregate with personal data and %p, the job of retention reads keys by the Secret %s',
+    (rules, secret) => {
+      const [container] =
+        podOf(findManifest(render(withMembers(rules)), 'CronJob', 'retention'))?.spec.containers ?? [];
+      expect(container?.env?.find(({ name }) => name === 'PERSONAL_KEYS_URL')?.valueFrom?.secretKeyRef?.name).toBe(
+        secret,
+      );
+    },
+  );
 
   test('Argo CD prunes no data, and waits for no claim that lacks a pod', () => {
     const listener = '{ topics: [tradewind.rooms], image: audit, storage: { size: 1Gi } }';
@@ -230,9 +273,11 @@ describeWith('helm', () => {
       'PodDisruptionBudget serve',
       'PrometheusRule tradewind',
       'Service serve',
+      'Service serve-ledger',
       'ServiceAccount serve',
       'ServiceAccount serve-ledger',
       'ServiceMonitor serve',
+      'ServiceMonitor serve-ledger',
     ]);
     expect(JSON.stringify(manifests.filter(({ kind }) => kind === 'ConfigMap'))).not.toMatch(/balancer_|Ledger/);
     const selectors = JSON.stringify(manifests)

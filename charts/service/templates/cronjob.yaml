@@ -1,50 +1,16 @@
-{{- if eq .Values.workload "CronJob" }}
-# Without a schedule the CronJob is suspended, and serves as a template for `kubectl create job --from=cronjob/NAME` and the command
-# line.
-apiVersion: batch/v1
-kind: CronJob
+{{- if and (eq .Values.workload "CronJob") (not .Values.borrowsCredentials) }}
+{{- include "service.cronJob" . }}
+{{- end }}
+{{- if include "service.reportsBreaches" . }}
+---
+# Prometheus finds the pods of the Jobs by this Service.
+apiVersion: v1
+kind: Service
 metadata:
   name: {{ include "service.name" . }}
   labels: {{- include "service.labels" . | nindent 4 }}
 spec:
-  schedule: {{ .Values.schedule | default "0 0 1 1 *" | quote }}
-  suspend: {{ empty .Values.schedule }}
-  concurrencyPolicy: {{ include "service.hasStorage" . | empty | ternary "Allow" "Forbid" }}
-  jobTemplate:
-    metadata:
-      labels: {{- include "service.labels" . | nindent 8 }}
-    spec:
-      backoffLimit: 0
-      activeDeadlineSeconds: {{ int .Values.deadlineSeconds }}
-      ttlSecondsAfterFinished: 600
-      # Exit code 1 reports a finding, such as a breach. It fails the Job with the reason `PodFailurePolicy`, by which an alert tells it
-      # from a command that could not run.
-      podFailurePolicy:
-        rules:
-          - { action: FailJob, onExitCodes: { operator: In, values: [1] } }
-      template:
-        metadata:
-          labels: {{- include "service.podLabels" . | nindent 12 }}
-          {{- with .Values.podAnnotations }}
-          annotations: {{- toYaml . | nindent 12 }}
-          {{- end }}
-        spec:
-          {{- include "service.podSecurity" . | nindent 10 }}
-          restartPolicy: Never
-          containers:
-            - name: {{ include "service.name" . }}
-              image: {{ include "service.image" . }}
-              imagePullPolicy: {{ .Values.global.image.pullPolicy }}
-              {{- with .Values.command }}
-              command: {{- toYaml . | nindent 16 }}
-              {{- end }}
-              {{- with concat .Values.args (empty .Values.schedule | ternary list .Values.scheduledArgs) }}
-              args: {{- toYaml . | nindent 16 }}
-              {{- end }}
-              env: {{- include "service.environment" . | trim | nindent 16 }}
-              {{- include "service.envFrom" . | nindent 14 }}
-              resources: {{- include "service.resources" . | nindent 16 }}
-              {{- include "service.containerSecurity" . | nindent 14 }}
-              {{- include "service.volumeMounts" . | nindent 14 }}
-          {{- include "service.volumes" . | nindent 10 }}
+  clusterIP: None
+  selector: {{- include "service.selector" . | nindent 4 }}
+  ports: [{ name: admin, port: 9090, targetPort: admin }]
 {{- end }}

@@ -1,4 +1,4 @@
-{{- if and (eq .Values.workload "Deployment") .Values.monitor.enabled .Values.global.monitoring.enabled }}
+{{- if and (or (eq .Values.workload "Deployment") (include "service.reportsBreaches" .)) .Values.monitor.enabled .Values.global.monitoring.enabled }}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:

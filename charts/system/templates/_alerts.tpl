@@ -115,6 +115,17 @@
   for: 30m
   labels: { severity: warning }
   annotations: { summary: "{{ "{{ $labels.service }}" }} keeps data beyond its retention" }
+{{- $pending := printf "retention_pending_until_timestamp_seconds{%s}" $here }}
+{{- $doomed := printf "max(retention_pending_before_timestamp_seconds{%s} and %s == %%f)" $here $pending }}
+- alert: TradewindRetentionPending
+  expr: max by (service) ({{ $pending }}) > 0
+  for: 1m
+  labels: { severity: warning }
+  annotations:
+    summary: >-
+      From {{ "{{ $value | humanizeTimestamp }}" }} on, a new retention deletes the data of {{ "{{ $labels.service }}" }}
+      {{- printf "{{ with printf `%s` $value | query }} from before {{ . | first | value | humanizeTimestamp }}{{ end }}" $doomed }}:
+      tradewind storage expire --dry-run
 - alert: TradewindTokenKeysOld
   expr: min by (service, issuer) (token_keys_current{ {{- $here }}}) == 0
   for: 10m
@@ -172,9 +183,12 @@
 {{- define "platform.ledgerAlerts" -}}
 {{- $here := printf "namespace=%q" .Release.Namespace }}
 {{- $checker := .Subcharts.ledger | default .Subcharts.oneDatabaseLedger | include "service.name" }}
-# Exit code 1, a breach, is the only failure of the Job for which kube-state-metrics reports an empty `reason`.
+# A scheduled Job shows a breach as a gauge. Any other Job ends with code 1, and so does one whose gauge was not read. That is the only
+# failure of a Job for which kube-state-metrics reports an empty `reason`.
 - alert: TradewindLedgerBreached
-  expr: max by (job_name) (kube_job_status_failed{ {{- $here }}, job_name=~"{{ $checker }}-.+", reason=""}) > 0
+  expr: >-
+    max by (job_name) (max_over_time(ledger_job_breached{ {{- $here }}, job_name=~"{{ $checker }}-.+"}[10m])) > 0
+    or max by (job_name) (kube_job_status_failed{ {{- $here }}, job_name=~"{{ $checker }}-.+", reason=""}) > 0
   for: 1m
   keep_firing_for: 1h
   labels: { severity: critical }

@@ -6,8 +6,7 @@
 {{- $secrets = append $secrets (printf "%s-credentials" (include "service.name" $scope)) }}
 {{- if and $scope.Values.activePassive (not $.Values.resilience.enabled) }}{{ fail (printf "%s.activePassive needs resilience.enabled: the operator says which pod is active" $name) }}{{ end }}
 {{- if and $scope.Values.activePassive (dig "services" $name "failover" "label" "" $.Values.resilience) }}{{ fail (printf "resilience.services.%s.failover.label: with %s.activePassive, the Service selects tradewind.dev/role; leave the label out" $name $name) }}{{ end }}
-{{- /* The Job `recover` is not checked: it runs only on demand, and must not block an upgrade. */}}
-{{- range $server, $user := eq $name "recover" | ternary dict $scope.Values.users }}
+{{- range $server, $user := empty $scope.Values.borrowsCredentials | ternary $scope.Values.users dict }}
 {{- range $other, $owner := $.Subcharts }}
 {{- if and $user (eq $user (include "service.name" $owner)) (get $owner.Values.credentials $server) (not (get $scope.Values.credentials $server)) }}
 {{- fail (printf "%s.credentials.%s is missing: it is %s's user, whose Secret %s.credentials.%s names" $name $server $user $other $server) }}

@@ -2,14 +2,14 @@
 {{- define "platform.system" }}
 {{- include "platform.documents" (list . "formChecks") }}
 {{- if include "platform.runsServices" . }}
-{{- include "platform.documents" (list . "checks" "postgres" "rabbitmq" "kafka" "gateway" "partners" "listeners" "collector" "resilience") }}
+{{- include "platform.documents" (list . "checks" "postgres" "rabbitmq" "kafka" "gateway" "borrowers" "partners" "listeners" "collector" "resilience") }}
 {{- end }}
 {{- include "platform.documents" (list . "programs" "alerts" "dashboards") }}
 {{- end }}
 
 {{/* All resources of a release that is part of another system, and uses that system's servers and gateway. */}}
 {{- define "platform.part" }}
-{{- include "platform.documents" (list . "part" "partners" "accounts" "listeners" "resilience" "alerts" "dashboards") }}
+{{- include "platform.documents" (list . "part" "borrowers" "partners" "accounts" "listeners" "resilience" "alerts" "dashboards") }}
 {{- end }}
 
 {{/* Whether this release is part of another system. Its chart has no values for a gateway. */}}

@@ -2,6 +2,7 @@ import { createProgress } from '@tradewind/client/progress.ts';
 import { describeRetention, formatBytes, type StorageReport } from '@tradewind/console/storage.ts';
 import { checkPeriod } from '@tradewind/declaration/retention/period.ts';
 import type { System } from '@tradewind/declaration/system.ts';
+import { isScheduledJob } from '@tradewind/kubernetes/job/scheduled.ts';
 import { retentionCronJobOf } from '@tradewind/kubernetes/releases.ts';
 import { escapeControls } from '@tradewind/loader/escape-controls.ts';
 import type { Duration } from '@tradewind/messages/duration.ts';
@@ -99,7 +100,7 @@ async function expire({ system, access }: Site, options: ExpireOptions, context:
   try {
     const report = await runPass({ ...job, signal, onProgress }, options).finally(() => progress.end());
     writeResult(context, options.json, report, () => formatPass(report, options));
-    if (report.blockers.length > 0) context.exit(HELD_BACK);
+    if (report.blockers.length > 0 && !isScheduledJob(context.env.TRADEWIND_JOB, Date.now())) context.exit(HELD_BACK);
   } catch (error) {
     if (!signal.aborted) throw error;
     context.exit(INTERRUPTED);

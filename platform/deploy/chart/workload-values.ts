@@ -1,3 +1,4 @@
+import { isAggregate } from '@tradewind/declaration/parts/aggregate.ts';
 import { upstreamSettings } from '@tradewind/declaration/programs/upstream.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { ServiceManifest } from '@tradewind/engine/manifest.ts';
@@ -106,6 +107,7 @@ function partLedgerValues({ system, declared }: Project): Values {
   const ofDatabases = declared.services.flatMap(secretsOf).filter(([variable]) => variable.endsWith('_DATABASE_URL'));
   return {
     name: ledgerCronJobOf(system),
+    borrowsCredentials: true,
     // On RabbitMQ, `ledger` may read the dead letters of the first release only.
     users: { postgres: 'ledger', kafka: 'ledger', rabbitmq: 'operator' },
     secrets: { ...Object.fromEntries(ofDatabases), ...keySecretOf(system.services) },
@@ -119,8 +121,8 @@ function keyStoreOf(services: readonly DeclaredService[]): Record<string, string
 }
 
 /**
- * Gives the Job `recover` a service's credentials for the store of personal keys. The Job needs them to build a saga's
- * commands from the saga's sealed (encrypted) input.
+ * Gives a Job a service's credentials for the store of personal keys, of which `ledger` sees only the ids. The Job `recover`
+ * needs them to build a saga's commands from the saga's sealed (encrypted) input.
  */
 function keySecretOf(services: readonly DeclaredService[]): Values {
   const holder = services.find((each) => KEYS_VARIABLE in keyStoreOf([each]));
@@ -132,11 +134,9 @@ function toolValues(project: Project): Record<string, Values> {
   const { system } = project;
   const brokers = { RABBITMQ_MANAGEMENT_URL: 'https://rabbitmq:15671', ...externalTopics(system.external) };
   const toRabbitmq = { podSelector: { matchLabels: { 'app.kubernetes.io/name': 'rabbitmq' } } };
+  const databases = Object.fromEntries(databasesOf(system).map(({ name }) => [databaseVariable(name), name]));
   const reader = {
-    databases: {
-      ...Object.fromEntries(databasesOf(system).map(({ name }) => [databaseVariable(name), name])),
-      ...keyStoreOf(system.services),
-    },
+    databases: { ...databases, ...keyStoreOf(system.services) },
     kafka: true,
     rabbitmq: true,
     scratch: true,
@@ -172,7 +172,7 @@ function toolValues(project: Project): Record<string, Values> {
       ...issuer,
       settings: { ...settings, TOPOLOGY: 'environment' },
     },
-    ...ownerJobValues(project, reader.databases, brokers),
+    ...ownerJobValues(project, databases, brokers),
   };
 }
 
@@ -183,18 +183,25 @@ function ownerJobValues({ system, declared }: Project, databases: Values, broker
     workload: 'CronJob',
     args: ['platform/cli/main.ts', 'recover', '--dry-run'],
     users: { postgres: 'ledger', rabbitmq: 'ledger' },
-    databases,
+    borrowsCredentials: true,
+    databases: { ...databases, ...keyStoreOf(system.services) },
     kafka: true,
     rabbitmq: true,
     secrets: { ...secrets, ...keySecretOf(system.services) },
     settings: { TOPOLOGY: 'environment', ...brokers },
     resources: { limits: { memory: '1Gi' } },
   };
-  const args = ['platform/cli/main.ts', 'storage', 'expire'];
-  return {
-    recover,
-    retention: { ...recover, name: retentionCronJobOf(system), args, schedule: '17 * * * *', secrets },
+  // The job of retention reads personal keys only to show `closed` the real state.
+  const closing = system.services.filter(({ parts }) => parts.some((part) => isAggregate(part) && part.rules.closed));
+  const retention = {
+    ...recover,
+    name: retentionCronJobOf(system),
+    args: ['platform/cli/main.ts', 'storage', 'expire'],
+    schedule: '17 * * * *',
+    databases,
+    secrets: { ...secrets, ...keySecretOf(closing) },
   };
+  return { recover, retention };
 }
 
 /**

@@ -6,6 +6,7 @@ import { createProgress } from '@tradewind/client/progress.ts';
 import { formatCheckResult } from '@tradewind/ledger/format.ts';
 import { exitCode } from '@tradewind/ledger/check-result.ts';
 import { waitUntilSettled } from '@tradewind/ledger/wait.ts';
+import { openBreachGauge, type BreachGauge } from '@tradewind/kubernetes/job/breach-gauge.ts';
 import { ledgerJob } from '@tradewind/kubernetes/job/ledger.ts';
 import { Option, type Command } from 'commander';
 import { addCommand } from '../../command-help.ts';
@@ -67,10 +68,19 @@ export function check(parent: Command, context: CommandContext): void {
         .argParser(parseDuration)
         .default(parseDuration(FULL_EVERY), FULL_EVERY),
     )
-    .action((options: Options, command: Command) => run(resolveTarget(command, context), options, context));
+    .action(async (options: Options, command: Command) => {
+      const place = resolveTarget(command, context);
+      const gauge = await openBreachGauge(context.env, systemClock);
+      await run(place, options, context, gauge).finally(gauge?.close);
+    });
 }
 
-async function run(place: PlatformTarget, options: Options, context: CommandContext): Promise<void> {
+async function run(
+  place: PlatformTarget,
+  options: Options,
+  context: CommandContext,
+  gauge?: BreachGauge,
+): Promise<void> {
   const { wait, allowInFlight, json } = options;
   const ids = options.acknowledged?.flatMap(readIds);
   const state = stateOf(place, options, context);
@@ -94,7 +104,8 @@ async function run(place: PlatformTarget, options: Options, context: CommandCont
   });
   shown.end();
   writeResult(context, json, verdict, () => formatCheckResult(verdict));
-  context.exit(allowInFlight && verdict.holds ? 0 : exitCode(verdict));
+  const passes = verdict.holds ? allowInFlight : await gauge?.report();
+  context.exit(passes ? 0 : exitCode(verdict));
 }
 
 function stateOf(place: PlatformTarget, { state, fullEvery }: Options, { edition }: CommandContext) {
