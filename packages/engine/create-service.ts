@@ -11,6 +11,7 @@ import { isSettings } from '@tradewind/declaration/parts/settings.ts';
 import { timesOf } from '@tradewind/declaration/retention/period.ts';
 import { defaultsOf, type ServicePorts, type SettingValues } from '@tradewind/declaration/runtime/service-ports.ts';
 import { warningsIn, type DeclaredService } from '@tradewind/declaration/service.ts';
+import { horizonLevel } from '@tradewind/event-store/horizon.ts';
 import { pinSpread } from '@tradewind/event-store/pin-spread.ts';
 import { startPruning, pruningFor, type PruningSettings } from '@tradewind/event-store/pruning.ts';
 import { startRelay, type RelayOptions } from '@tradewind/event-store/relay/relay.ts';
@@ -166,7 +167,8 @@ function startWorkers(
   const pinnedLog = { features: log.features, publish: watch.publish };
   const relaying = { outbox: store, log: pinnedLog, tasks, wakeup, name, ...options };
   const relay = pausable ? pausable.startRelay(relaying) : startRelay(relaying);
-  return [watch, startPruning({ store, ...options }, pruning), relay];
+  const readLogStart = async () => (await horizonLevel.read(store)).data.before;
+  return [watch, startPruning({ store, ...options }, { ...pruning, readLogStart }), relay];
 }
 
 /** Creates the part that redrives the dead letters which an older process of the service could not read. */

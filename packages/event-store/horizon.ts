@@ -10,6 +10,8 @@ export interface Horizon {
   position: number;
   /** The offset at which each partition of the service's topic was cut. */
   firsts: number[];
+  /** The span of the dates of dropped records that a wrong clock had dated later than `before`. */
+  misdated?: { from: number; to: number } | undefined;
 }
 
 export const horizonLevel = new TypedLevels<Horizon>('horizon', { before: 0, position: 0, firsts: [] });

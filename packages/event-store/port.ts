@@ -6,7 +6,7 @@ import { errorCatalogue } from '@tradewind/messages/errors.ts';
 export type Version = number;
 
 /** The port to one service's event store: its streams, and the effects that commit together with them. */
-export interface EventStore extends Partial<Removing> {
+export interface EventStore extends Partial<Removing>, Partial<StoreClock> {
   /**
    * Appends events to streams, with effects that commit with them: all or none, in one round trip.
    * Each event then waits in the outbox for the topic of this store.
@@ -96,6 +96,13 @@ export interface Removing {
   findTombstones(streams: string[]): Promise<string[]>;
   /** Returns the highest position that one of these events has in `readAll`, or 0. */
   lastPositionOf(places: Removal['streams']): Promise<number>;
+}
+
+/** The clock of a store's database, in epoch milliseconds. What deletes by age asks it, since a process's clock may be wrong. */
+export interface StoreClock {
+  readClock(): Promise<number>;
+  /** Returns when each event was stored; undefined if it is gone, or from a release that did not note the time. */
+  findStoredTimes(places: Removal['streams']): Promise<(number | undefined)[]>;
 }
 
 export interface Removal {

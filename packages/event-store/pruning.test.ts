@@ -35,3 +35,14 @@ test('a store that does not answer is asked again in the next round', async () =
   expect(asked).toBe(2);
   await upkeep.stop();
 });
+
+test('neither a clock that is ahead nor a period that has not cut the log yet prunes anything sooner', async () => {
+  const clock = new VirtualClock();
+  const [now, pruned] = [clock.now() - 86_400_000, [] as object[]];
+  const store = { readClock: async () => now, prune: async (before: object) => void pruned.push(before) };
+  const settings = { responseRetentionMs: 1_000, inboxRetentionMs: 2_000, intervalMs: 100 };
+  const upkeep = startPruning({ store, clock, logger }, { ...settings, readLogStart: async () => now - 9_000 });
+  await clock.sleep(150);
+  expect(pruned).toEqual([{ answers: now - 1_000, inbox: now - 9_000 }]);
+  await upkeep.stop();
+});

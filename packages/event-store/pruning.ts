@@ -13,7 +13,11 @@ export interface PruningSettings {
   inboxRetentionMs: number;
   /** The interval between two prunings. Default 10 minutes. */
   intervalMs: number;
+  /** Returns the time from which inbox rows must stay for the default time, although `inboxRetentionMs` is shorter. */
+  readLogStart?(): Promise<number>;
 }
+
+type PrunedStore = Pick<EventStore, 'prune' | 'readClock'>;
 
 const HOUR_MS = 3_600_000;
 export const INBOX_RETENTION_MS = 7 * 24 * HOUR_MS;
@@ -48,21 +52,25 @@ export function pruningFor(keysKept: string, retention: { periodMs: number; pass
 
 /** Deletes old inbox rows and responses at an interval. Several replicas may do so at once. */
 export function startPruning(
-  { store, clock, logger }: { store: Pick<EventStore, 'prune'>; clock: Clock; logger: Logger },
+  { store, clock, logger }: { store: PrunedStore; clock: Clock; logger: Logger },
   settings: Partial<PruningSettings> = {},
 ): Stoppable {
-  const { responseRetentionMs, inboxRetentionMs, intervalMs } = { ...DEFAULTS, ...settings };
+  const { responseRetentionMs, inboxRetentionMs, intervalMs, readLogStart } = { ...DEFAULTS, ...settings };
   const stopping = new AbortController();
+  const prune = async () => {
+    // A clock that is ahead would forget keys and messages that can still come again.
+    const now = Math.min(clock.now(), (await store.readClock?.()) ?? Infinity);
+    const logStart = readLogStart && inboxRetentionMs < INBOX_RETENTION_MS ? await readLogStart() : now;
+    const inbox = Math.min(now - inboxRetentionMs, Math.max(logStart, now - INBOX_RETENTION_MS));
+    await store.prune({ inbox, answers: now - responseRetentionMs });
+  };
   const run = async () => {
     while (!stopping.signal.aborted) {
       await clock.sleep(intervalMs, stopping.signal);
       if (stopping.signal.aborted) return;
-      const now = clock.now();
-      await store
-        .prune({ inbox: now - inboxRetentionMs, answers: now - responseRetentionMs })
-        .catch((error: unknown) =>
-          logger.warn({ err: error }, 'old inbox rows and responses stay until the next round'),
-        );
+      await prune().catch((error: unknown) =>
+        logger.warn({ err: error }, 'old inbox rows and responses stay until the next round'),
+      );
     }
   };
   const loop = run();

@@ -32,15 +32,18 @@ export async function openExpiry(
   const stores = new Map(
     services.filter(({ needs }) => needs.store).map(({ name }) => [topicOf(name), sources.store(name).expiry]),
   );
-  const horizons = await Promise.all(
-    [...stores.values()].map(async (each) => (await each?.readHorizon())?.before ?? 0),
-  );
+  const stored = await Promise.all([...stores.values()].map(async (each) => each?.readHorizon()));
+  const horizons = stored.map((each) => each?.before ?? 0);
+  // The log drops a record by the database's clock if the event's was ahead.
+  const misdated = stored.flatMap((each) => each?.misdated ?? []);
   const { periodMs, youngMs } = timesOf(retention);
   const before = Math.max(0, ...horizons, Number.isFinite(now) ? now - periodMs + youngMs : 0);
   return {
     hasBegun: horizons.some((each) => each > 0),
-    // The log drops a record by its own clock if the event's was far ahead.
-    mayBeGone: ({ time }) => Date.parse(time) < before || Date.parse(time) > now + periodMs,
+    mayBeGone(event) {
+      const time = Date.parse(event.time);
+      return time < before || time > now + periodMs || misdated.some(({ from, to }) => from <= time && time <= to);
+    },
     findTombstones: async (service, streams) => (await stores.get(topicOf(service))?.findTombstones(streams)) ?? [],
     history: {
       read: async (topic, _partition, from, limit) =>

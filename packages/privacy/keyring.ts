@@ -19,6 +19,8 @@ const LOOK_EVERY_MS = 2_000;
 export const FORGOTTEN_WITHIN_MS = 5_000;
 const MAX_CACHED_PEOPLE = 50_000;
 
+type Runtime = Pick<ServiceRuntime, 'clock' | 'random' | 'logger'>;
+
 /** A person's secrets by the ids of their keys. */
 export type Secrets = ReadonlyMap<string, string> | 'erased';
 
@@ -29,7 +31,7 @@ export type Secrets = ReadonlyMap<string, string> | 'erased';
 export class Keyring {
   readonly #store: KeyStore;
   readonly #journal: ErasureJournal | undefined;
-  readonly #runtime: ServiceRuntime;
+  readonly #runtime: Runtime;
   readonly #cache = new Map<string, Secrets>();
   readonly #erased = new Map<string, Erasure | undefined>();
   readonly #turns = new KeyedQueue();
@@ -48,7 +50,7 @@ export class Keyring {
   #looking: Promise<void> | undefined;
   #watching: Promise<void> | undefined;
 
-  constructor(store: KeyStore, journal: ErasureJournal | undefined, runtime: ServiceRuntime) {
+  constructor(store: KeyStore, journal: ErasureJournal | undefined, runtime: Runtime) {
     this.#store = store;
     this.#journal = journal;
     this.#runtime = runtime;

@@ -151,7 +151,7 @@ function createPersonal(
 }
 
 /** A stand-in for the key store of a service that has none configured, in case it reads an encrypted value. */
-function absentKeyStore(): KeyStore {
+export function absentKeyStore(): KeyStore {
   const detail = `a value is sealed, and ${KEYS_VARIABLE} is not set`;
   return { ...memoryKeyStore(), find: () => Promise.reject(privacyErrors.error('keys-unavailable', detail)) };
 }

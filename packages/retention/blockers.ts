@@ -1,7 +1,5 @@
 import { expiringOf } from '@tradewind/declaration/retention/expires-with.ts';
-import { timesOf } from '@tradewind/declaration/retention/period.ts';
 import { sourcesOf } from '@tradewind/declaration/sources/source.ts';
-import { startedPeriod } from '@tradewind/engine/retention/progress.ts';
 import { findMismatch } from '@tradewind/event-store/continuity/recovery.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
@@ -22,7 +20,7 @@ export interface Blocker {
   why: string;
   /** Set if it is a reaction, whose commands are as old as their events. */
   isReaction?: boolean;
-  /** For a cause that has ended: until when it still counts. */
+  /** For a cause that ends by itself: until when it counts. */
   until?: number;
 }
 
@@ -46,24 +44,6 @@ export async function findBlockers(job: RetentionJob, keepers: Keeper[]): Promis
   return blockers;
 }
 
-/** Finds the services that run with a longer retention than the job has, as after an edit that is not released. */
-export async function findLongerPeriods(
-  { system: { retention } }: RetentionJob,
-  keepers: Keeper[],
-): Promise<Blocker[]> {
-  for (const { service, store } of keepers) {
-    const { data: started } = await startedPeriod.read(store);
-    if (timesOf(started).periodMs > timesOf(retention).periodMs)
-      return [
-        {
-          since: 0,
-          why: `${service} has last started with ${started ?? 'no retention'}, and not with ${retention}: release that first.`,
-        },
-      ];
-  }
-  return [];
-}
-
 /** A reaction that has caught up has sent commands for old events. It holds the horizon for a while, so that those can still run. */
 export function findLingering(last: Blocker[], found: Blocker[], now: number, lingersMs: number): Blocker[] {
   return last
@@ -81,7 +61,8 @@ function ofGroup(group: string, blocker: Blocker): Blocker {
 }
 
 async function findInStore(keeper: Keeper): Promise<Blocker[]> {
-  const { service, store, deleted } = keeper;
+  const { service, store, deleted, isAbandoned } = keeper;
+  if (isAbandoned) return [];
   if (deleted?.some(({ state }) => state === 'deleting'))
     return [{ since: 0, why: 'The deletion of a tenant is not finished.' }];
   if (await findMismatch(keeper))

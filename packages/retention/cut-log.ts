@@ -1,10 +1,10 @@
 import { NOTICE_PREFIX, expiryIn } from '@tradewind/declaration/retention/notice.ts';
+import { placeOf } from '@tradewind/engine/retention/progress.ts';
 import { isEventOf } from '@tradewind/event-store/continuity/compare.ts';
 import { horizonLevel, type Horizon } from '@tradewind/event-store/horizon.ts';
 import type { Log, PartitionEnds } from '@tradewind/log/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
-import { timeOf } from './blockers.ts';
 import type { Pass, Keeper } from './job.ts';
 import { toNotice } from './remove.ts';
 
@@ -27,7 +27,13 @@ export async function cutLog(pass: Pass, keeper: Keeper): Promise<void> {
     const cut = await findCutOf(pass, keeper, PAGES_A_CUT);
     const before = Math.max(old.before, pass.horizon);
     if (!cut.isWorthIt) return horizonLevel.write(store, revision, { ...old, before });
-    const horizon = { before, position: Math.max(old.position, cut.position), firsts: cut.firsts };
+    const recent = old.misdated && old.misdated.to >= before ? old.misdated : undefined;
+    const horizon = {
+      before,
+      position: Math.max(old.position, cut.position),
+      firsts: cut.firsts,
+      misdated: widen(recent, Object.values(cut.misdated ?? {})),
+    };
     const { stream, event } = toNotice(
       pass,
       keeper,
@@ -49,10 +55,13 @@ export async function findCutOf(pass: Pass, { service, store, log }: Keeper, max
   for (const ends of await log.ends(topicOf(service))) {
     let pages = 0;
     cut.firsts[ends.partition] = ends.first;
-    for await (const { records, next } of readOld(log, { topic: topicOf(service), ...ends }, pass.horizon)) {
+    for await (const { records, next } of readOld(log, { topic: topicOf(service), ...ends }, pass)) {
       const own = records.map(({ envelope }) => envelope).filter((event) => isEventOf(service, event));
-      const places = own.map(({ subject: stream, streamversion: version = 0 }) => ({ stream, version }));
-      cut.position = Math.max(cut.position, await store.lastPositionOf(places));
+      cut.misdated = widen(
+        cut.misdated,
+        own.map(({ time }) => Date.parse(time)).filter((time) => time >= pass.horizon),
+      );
+      cut.position = Math.max(cut.position, await store.lastPositionOf(own.map(placeOf)));
       cut.firsts[ends.partition] = next;
       cut.records += records.length;
       cut.isWorthIt ||= own.length === 0 || !own.every(isAboutNotices);
@@ -65,15 +74,17 @@ export async function findCutOf(pass: Pass, { service, store, log }: Keeper, max
   return cut;
 }
 
+/** A record that is dated in the future is as old as the next one behind it, or older. */
 async function* readOld(
   log: Log,
   { topic, partition, first, next: end }: PartitionEnds & { topic: string },
-  horizon: number,
+  { horizon, runtime: { clock } }: Pass,
 ) {
   for (let from = first; from < end;) {
     const page = await log.read(topic, partition, from, PAGE);
-    const young = page.find((record) => timeOf(record) >= horizon);
-    const next = young?.offset ?? (page.at(-1)?.offset ?? from - 1) + 1;
+    const young = page.find(({ at }) => at >= horizon && at <= clock.now());
+    const last = page.findLast(({ at, offset }) => at < horizon && offset < (young?.offset ?? Infinity));
+    const next = last ? (page.find(({ offset }) => offset > last.offset)?.offset ?? last.offset + 1) : from;
     if (next === from) return;
     yield { records: page.filter(({ offset }) => offset < next), next };
     from = young ? end : next;
@@ -82,4 +93,9 @@ async function* readOld(
 
 function isAboutNotices(event: Envelope): boolean {
   return expiryIn(event)?.streams.every((stream) => stream.startsWith(NOTICE_PREFIX)) ?? false;
+}
+
+function widen(span: Horizon['misdated'], times: number[]): Horizon['misdated'] {
+  const all = [...Object.values(span ?? {}), ...times];
+  return all.length > 0 ? { from: Math.min(...all), to: Math.max(...all) } : undefined;
 }

@@ -1,16 +1,24 @@
 import type { LoadedStream } from '@tradewind/event-store/port.ts';
-import { wireType } from '@tradewind/messages/codec.ts';
+import { Decoder, wireType } from '@tradewind/messages/codec.ts';
+import type { EventType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { SagaDefinition } from '@tradewind/sagas/definition.ts';
-import { engine } from '@tradewind/sagas/domain/events.ts';
-import { pendingSteps, parentOf, underway, childOf, type SagaState } from '@tradewind/sagas/domain/state.ts';
+import { engine, type EngineEvent } from '@tradewind/sagas/domain/events.ts';
+import {
+  absent,
+  evolve,
+  pendingSteps,
+  parentOf,
+  underway,
+  childOf,
+  type SagaState,
+} from '@tradewind/sagas/domain/state.ts';
 import { findStep } from '@tradewind/sagas/find-step.ts';
-import { sagaFold } from '@tradewind/sagas/journal.ts';
-import { qualifiedName } from '@tradewind/sagas/needs.ts';
 import { toCommandId } from '@tradewind/sagas/runtime/commands.ts';
 import { isSaga } from '@tradewind/sagas/saga.ts';
 import type { Pass, Keeper } from './job.ts';
 import { doom, type Doomed } from './remove.ts';
+import { isStillFolded } from './removed-parts.ts';
 
 /** A saga as retention sees it. */
 export interface SagaLife {
@@ -19,17 +27,23 @@ export interface SagaLife {
   doomed: Doomed | undefined;
   /** The streams of its parent and its children. */
   kin: string[];
-  /** The commands that it may have sent. */
-  commands: { service: string; id: string }[];
+  /** The commands that it may have sent. The receiver of a step that is no longer declared is unknown. */
+  commands: { service: string | undefined; id: string }[];
 }
 
 const ENDED = wireType(engine.events.SagaEnded.definition);
+const decoder = new Decoder(Object.values<EventType>(engine.events));
 const LOADED_AT_ONCE = 50;
 
-/** Finds the sagas that these events end, with their families. A family goes once its last member is old, since they read each other. */
-export async function findEndedSagas(pass: Pass, keeper: Keeper, events: Envelope[]): Promise<SagaLife[]> {
+/** Returns the streams of the sagas that these events end. */
+export function sagasEndedBy(events: Envelope[]): string[] {
+  return events.filter(({ type }) => type === ENDED).map(({ subject }) => subject);
+}
+
+/** Finds those of these sagas that can go, with their families. A family goes once its last member is old, since they read each other. */
+export async function findEndedSagas(pass: Pass, keeper: Keeper, streams: string[]): Promise<SagaLife[]> {
   const lives = new Map<string, SagaLife | undefined>();
-  for (let wanted = events.filter(({ type }) => type === ENDED).map(({ subject }) => subject); wanted.length > 0;) {
+  for (let wanted = [...streams]; wanted.length > 0;) {
     const loaded = await keeper.store.load(wanted.splice(0, LOADED_AT_ONCE).map((stream) => ({ stream })));
     for (const each of loaded) lives.set(each.stream, toLife(pass, keeper, each));
     const kin = loaded.flatMap(({ stream }) => (lives.get(stream)?.doomed ? (lives.get(stream)?.kin ?? []) : []));
@@ -40,36 +54,59 @@ export async function findEndedSagas(pass: Pass, keeper: Keeper, events: Envelop
   return [...lives].flatMap(([stream, life]) => (life && !staying.has(stream) ? life : []));
 }
 
-/** @returns undefined for a saga that is gone, or that the service no longer declares */
-function toLife({ isOld }: Pass, { declared }: Keeper, { stream, events }: LoadedStream): SagaLife | undefined {
-  const saga = declared.parts.filter(isSaga).find(({ storedAs }) => stream.startsWith(`${storedAs}-`));
-  const last = events.at(-1);
-  if (!saga || !last) return undefined;
-  const id = stream.slice(saga.storedAs.length + 1);
-  const life: SagaLife = { id, doomed: undefined, kin: [], commands: [] };
-  const fold = sagaFold(saga);
-  const noted = new Set<string>();
-  let state = fold.initial;
+/** @returns undefined for a saga that is gone, or whose kind is neither declared nor given up */
+function toLife(pass: Pass, keeper: Keeper, { stream, events }: LoadedStream): SagaLife | undefined {
+  const sagas = keeper.declared.parts.filter(isSaga);
+  const names = [...sagas.map(({ storedAs }) => storedAs), ...keeper.givenUp];
   // The other events only announce the saga, and their types may be retired.
-  for (const event of events.filter(({ type }) => type.startsWith('tradewind.engine.'))) {
-    state = fold.evolve(state, event);
+  const own = events.filter(({ type }) => type.startsWith('tradewind.engine.'));
+  const [last, name] = [events.at(-1), names.find((each) => stream === `${each}-${own[0]?.partitionkey}`)];
+  if (!name || !last) return undefined;
+  const saga = sagas.find(({ storedAs }) => storedAs === name);
+  const { state, life } = replay(own, {
+    saga: `${keeper.service}.${name}`,
+    id: stream.slice(name.length + 1),
+    steps: saga?.definition.steps,
+    names,
+  });
+  if (state.status !== 'ended' || !events.every(pass.isOld) || keeper.lasting.includes(name)) return life;
+  const mayGo = saga ? saga.expires : !isStillFolded(pass, keeper, events);
+  return mayGo ? { ...life, doomed: doom(last) } : life;
+}
+
+interface StoredSaga {
+  saga: string;
+  id: string;
+  steps: SagaDefinition['steps'] | undefined;
+  /** The names of the service's sagas. A step that is no longer declared may have started any of them. */
+  names: string[];
+}
+
+function replay(events: Envelope[], stored: StoredSaga): { state: SagaState; life: SagaLife } {
+  const { saga, id } = stored;
+  const life: SagaLife = { id, doomed: undefined, kin: [], commands: [] };
+  const noted = new Set<string>();
+  let state: SagaState = absent;
+  for (const event of events) {
+    state = evolve(state, decoder.decode(event) as EngineEvent);
     for (const pending of pendingSteps(state)) {
-      const commandId = toCommandId({ saga: qualifiedName(saga.definition), id, ...pending });
-      if (noted.size < noted.add(commandId).size)
-        noteStep(life, saga.definition, { state, instance: pending.step, commandId });
+      const commandId = toCommandId({ saga, id, ...pending });
+      if (noted.size < noted.add(commandId).size) noteStep(life, stored, { state, instance: pending.step, commandId });
     }
   }
   const parent = parentOf(state);
   if (parent) life.kin.push(`${parent.saga}-${parent.id}`);
-  return saga.expires && state.status === 'ended' && events.every(isOld) ? { ...life, doomed: doom(last) } : life;
+  return { state, life };
 }
 
 function noteStep(
   life: SagaLife,
-  { steps }: SagaDefinition,
+  { steps, names }: StoredSaga,
   sent: { state: SagaState; instance: string; commandId: string },
 ): void {
-  const [step, saga] = [findStep(steps, sent.instance), underway(sent.state)];
-  if (step?.kind === 'command') life.commands.push({ service: step.send.service, id: sent.commandId });
-  if (step?.kind === 'child' && saga) life.kin.push(`${step.saga.definition.name}-${childOf(saga, sent.instance)}`);
+  const [step, saga] = [steps && findStep(steps, sent.instance), underway(sent.state)];
+  const child = saga && childOf(saga, sent.instance);
+  if (!step || step.kind === 'command') life.commands.push({ service: step?.send.service, id: sent.commandId });
+  if (child)
+    life.kin.push(...(step?.kind === 'child' ? [step.saga.definition.name] : names).map((name) => `${name}-${child}`));
 }

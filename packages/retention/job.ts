@@ -3,19 +3,20 @@ import type { Part } from '@tradewind/declaration/part.ts';
 import type { ServicePorts } from '@tradewind/declaration/runtime/service-ports.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
-import { isDeletion, type Closure } from '@tradewind/declaration/tenants/closures.ts';
-import { withoutDeleted } from '@tradewind/engine/tenants/gated-ports.ts';
+import type { Closure } from '@tradewind/declaration/tenants/closures.ts';
 import type { Outbox } from '@tradewind/event-store/outbox.ts';
-import type { EventStore, Removing } from '@tradewind/event-store/port.ts';
+import type { EventStore, Removing, StoreClock } from '@tradewind/event-store/port.ts';
 import type { Log } from '@tradewind/log/port.ts';
-import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
+import type { Sealer } from '@tradewind/privacy/sealer.ts';
 
 /** The job of retention, with the stores and the log of a whole system. */
 export interface RetentionJob {
-  system: Pick<System, 'services' | 'retention' | 'abandoned' | 'external'>;
+  system: Pick<System, 'services' | 'retention' | 'abandoned' | 'external' | 'invariants'>;
   /** Returns a service's adapters, without sealing. The log must allow `truncate`. */
-  portsOf(declared: DeclaredService): Pick<ServicePorts, 'store' | 'continuity' | 'log' | 'lot' | 'closures'>;
+  portsOf(declared: DeclaredService): Pick<ServicePorts, 'store' | 'continuity' | 'log' | 'lot' | 'closures' | 'keys'>;
+  /** Asks the databases, for one pass, what they store beyond the declaration. */
+  openRemoved?(): Promise<Removed>;
   runtime: Pick<ServiceRuntime, 'clock' | 'random' | 'logger'>;
   /** Ends a pass between two batches. The next one goes on from there. */
   signal?: AbortSignal | undefined;
@@ -23,6 +24,15 @@ export interface RetentionJob {
   onProgress?: ((counts: ServiceCounts[]) => void) | undefined;
   /** Selects the parts that never run, as in a simulation. Their groups hold nothing back. */
   isAbsent?(part: Part): boolean;
+}
+
+/** What is stored of services, views and projections that the system no longer declares. */
+export interface Removed {
+  /** Each store has a declaration without parts. Only an abandoned one is given up: another release may run the others. */
+  stores: { declared: DeclaredService; store: EventStore; isAbandoned: boolean }[];
+  /** Drops the abandoned views that have not run since the horizon. @returns a sentence for each thing that stays */
+  expire(pass: Pick<Pass, 'horizon' | 'dryRun' | 'signal'>): Promise<string[]>;
+  stop(): Promise<void>;
 }
 
 /** What a pass has deleted of one service, or would delete. */
@@ -40,11 +50,23 @@ export interface ServiceCounts {
 export interface Keeper {
   service: string;
   declared: DeclaredService;
-  store: EventStore & Outbox & Removing;
+  store: EventStore & Outbox & Removing & StoreClock;
   log: Log;
   /** The tenants that are deleted, or being deleted. */
   deleted: Closure[] | undefined;
+  /** Opens personal values. */
+  sealer: Sealer;
+  /** Set if the service is gone, so that nothing publishes its notices. */
+  isAbandoned: boolean;
+  /** The stored names of the parts that are gone, and whose data is given up. */
+  givenUp: string[];
+  /** The stored names of the sagas and aggregates that some running process keeps for good. */
+  lasting: string[];
   counts: ServiceCounts;
+  /** The causes by which old data stays, each with one such event. */
+  left: Map<string, Envelope>;
+  /** The last events of streams that wait for others, which this pass may yet delete. */
+  waiting: Envelope[];
 }
 
 /** One pass of the job. */
@@ -52,33 +74,10 @@ export interface Pass extends RetentionJob {
   keepers: Keeper[];
   /** The log is cut before this time, in epoch milliseconds. */
   horizon: number;
-  /** Whether an event is before the horizon by a margin, so that the log has surely dropped it. */
+  /** Set if the pass only counts. */
+  dryRun?: boolean | undefined;
+  /** Whether an event is before the horizon by a margin, by its writer's clock and by the database's, so that the log has surely dropped it. */
   isOld(event: Envelope): boolean;
   /** Leaves the databases to the services for a moment. @throws the signal's reason */
   rest(): Promise<void>;
-}
-
-/** Opens the stores of a pass. Each refuses further calls if its database is restored meanwhile. */
-export async function openKeepers({ system, portsOf }: RetentionJob): Promise<Keeper[]> {
-  const keepers: Keeper[] = [];
-  for (const declared of system.services.filter(({ needs, retention }) => needs.store && retention)) {
-    const [{ name: service }, { log, continuity, closures, store: unbound }] = [declared, portsOf(declared)];
-    const store = continuity ? continuity.bind((await continuity.identify()).run) : unbound;
-    if (!log || !canRemove(store))
-      refuseDeclaration(`retention needs the log of ${service}, and a store that can delete`);
-    const deleted = await closures?.list().then((all) => all.filter(isDeletion));
-    keepers.push({
-      service,
-      declared,
-      store,
-      log: withoutDeleted(log, deleted, declared.tenants),
-      deleted,
-      counts: { service, records: 0, sagas: 0, aggregates: 0, otherStreams: 0, receipts: 0 },
-    });
-  }
-  return keepers;
-}
-
-function canRemove(store: ServicePorts['store']): store is Keeper['store'] {
-  return store?.remove !== undefined;
 }

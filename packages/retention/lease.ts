@@ -9,6 +9,8 @@ export interface Lease {
   /** When the last whole pass began. */
   passedAt: number;
   blockers: Blocker[];
+  /** The causes by which old data has stayed. */
+  left?: string[];
 }
 
 export const leaseLevel = new TypedLevels<Lease>('retentionLease', { until: 0, passedAt: 0, blockers: [] });
@@ -38,8 +40,8 @@ export class PassLease {
     if (this.#stored.data.until < now + this.#lastsMs / 2) await this.#write({ until: now + this.#lastsMs });
   }
 
-  release(passedAt: number, blockers: Blocker[]): Promise<void> {
-    return this.#write({ until: 0, passedAt, blockers });
+  release(passedAt: number, blockers: Blocker[], left: string[]): Promise<void> {
+    return this.#write({ until: 0, passedAt, blockers, left });
   }
 
   async #write(change: Partial<Lease>): Promise<void> {

@@ -86,3 +86,17 @@ export async function removeReceipts({ store, counts }: Keeper, commandIds: stri
     counts.receipts += found.filter(({ name }) => name.startsWith(receipt.name)).length;
   }
 }
+
+/** Returns those of these events that are the last of their streams. */
+export async function findLastEvents({ store }: Keeper, events: Envelope[]): Promise<Envelope[]> {
+  const newest = [...new Map(events.map((event) => [event.subject, event])).values()];
+  const next = newest.map(doom).map(({ stream, version }) => ({ stream, version: version + 1 }));
+  const later = next.length > 0 ? await store.findEventIds(next) : [];
+  return newest.filter((_, at) => later[at] === undefined);
+}
+
+/** Loads one stream. @returns undefined unless it has events, and all of them are old */
+export async function loadIfOld({ isOld }: Pass, { store }: Keeper, stream: string): Promise<Envelope[] | undefined> {
+  const events = (await store.load([{ stream }])).flatMap((each) => each.events);
+  return events.length > 0 && events.every(isOld) ? events : undefined;
+}

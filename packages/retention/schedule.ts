@@ -14,8 +14,10 @@ export function startExpiry(job: RetentionJob): Stoppable {
   const pause = () => clock.sleep(Math.min(LOOK_EVERY_MS, timesOf(job.system.retention).passMs / 2), signal);
   const pass = async () => {
     try {
-      const { blockers, services } = await runPass({ ...job, signal }, { ifDue: true });
+      const { blockers, left, services } = await runPass({ ...job, signal }, { ifDue: true });
       for (const { why } of blockers) logger.warn({ code: 'retention-blocked' }, `retention is held back. ${why}`);
+      for (const { why, stream } of left)
+        logger.warn({ code: 'retention-incomplete', stream }, `retention leaves old data. ${why}`);
       if (services.some(({ records }) => records > 0))
         logger.info({ services }, 'retention has deleted what had expired');
     } catch (err) {

@@ -4,6 +4,7 @@ import type { OpenContext, Port } from '@tradewind/declaration/part.ts';
 import { closeAdapter, openOwnPorts } from '@tradewind/declaration/runtime/own-ports.ts';
 import type { ServicePorts, SettingValues } from '@tradewind/declaration/runtime/service-ports.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import { registerProcess } from '@tradewind/engine/retention/processes.ts';
 import { openPostgresEventStore, type PostgresEventStoreOptions } from '@tradewind/event-store/postgres/store.ts';
 import { openPostgresParkingLot } from '@tradewind/log/parking/postgres/lot.ts';
 import type { PostgresLog } from '@tradewind/log/postgres/log.ts';
@@ -41,18 +42,22 @@ export type Storage = Pick<
  * Opens a service's own storage in any topology: its event store, its parking lot, personal keys and its own ports.
  * @throws CodedError `database-taken` · `data-orphaned` · `server-refused` · `server-unreachable`, or what an adapter throws
  */
-export function openStorage(
+export async function openStorage(
   declared: DeclaredService,
   options: StorageOptions,
   resources: ServiceResources,
 ): Promise<Storage> {
-  const { url, isTool, settings } = options;
+  const { url, isTool, settings, embedded = false } = options;
   const servesAnyway = settings['ON_ORPHANED_DATA'] === 'serve';
   const { logger } = resources.runtime;
   const retry = (work: () => Promise<void>) => resources.retry('PostgreSQL', work);
-  return admit({ declared, opener: isTool ? 'tool' : 'service', url, logger, retry, servesAnyway }, () =>
+  const storage = await admit({ declared, opener: isTool ? 'tool' : 'service', url, logger, retry, servesAnyway }, () =>
     openAdapters(declared, options, resources),
   );
+  const { store } = storage;
+  if (store && !isTool)
+    await resources.open('PostgreSQL', () => registerProcess(declared, store, resources.runtime, embedded));
+  return storage;
 }
 
 async function openAdapters(

@@ -89,7 +89,7 @@ export function assemble(options: AssemblyOptions) {
     closing.push(running.stop, () => door.interruptWaits?.());
     if (rest) closing.push(watchForWork(rest, listWork(services, brokers), amongOthers).stop, stir);
 
-    await startRetention(system, services, { ...brokers, logger, stir }, closing);
+    await startRetention(options, services, { ...brokers, logger, stir }, closing);
     const served = [...services, { service: door, metrics: runtime.metrics }];
     return {
       gateway: { ...door, handler: stirOnWrites(door.handler, stir) },
@@ -103,17 +103,24 @@ export function assemble(options: AssemblyOptions) {
 
 /** Starts the job of retention. Its timer must not rest, and what it writes ends a rest, so that the views read its notices. */
 async function startRetention(
-  system: System,
+  { system, databases }: AssemblyOptions,
   services: ComposedService[],
   { log, logger, stir }: { log: Log; logger: Logger; stir: () => void },
   closing: Closing,
 ): Promise<void> {
   if (!system.retention) return;
   const { startExpiry } = await import('@tradewind/retention/schedule.ts');
+  const removed = await import('@tradewind/running-system/storage/removed.ts');
+  const openRemoved = () => removed.openRemoved(system, () => ({ topology: 'embedded', databases }));
   const portsOf = ({ name }: DeclaredService) => ({ ...services.find(({ declared }) => declared.name === name), log });
   closing.push(
-    startExpiry({ system, portsOf, runtime: { clock: systemClock, random: systemRandom, logger }, onProgress: stir })
-      .stop,
+    startExpiry({
+      system,
+      portsOf,
+      openRemoved,
+      runtime: { clock: systemClock, random: systemRandom, logger },
+      onProgress: stir,
+    }).stop,
   );
 }
 

@@ -1,5 +1,6 @@
 import { shortenQueueName } from '@tradewind/console/queue-name.ts';
 import { describePartners, type Partners } from '@tradewind/declaration/system/partners.ts';
+import { describePending, type PendingPeriod } from '@tradewind/engine/retention/grace.ts';
 import { describeMissing, findMissing, type ReleasedWorkload } from '@tradewind/kubernetes/releases.ts';
 import type { QueueDepth } from '@tradewind/tasks/port.ts';
 import { isRetiredGroup } from '@tradewind/log/view-groups.ts';
@@ -24,6 +25,8 @@ export interface PlatformSummary extends Partners {
   openSagas?: Record<string, Record<string, number> | null> | undefined;
   /** The kinds of sagas of which some need an operator, each with the one that has waited longest, and its last error. */
   needOperator?: { saga: string; count: number; oldest: string; why: string }[];
+  /** A new or shorter retention that deletes nothing yet. */
+  pendingRetention?: PendingPeriod;
   queues?: QueueDepth[];
   /** The lag of each consumer group, and its parked records if the processes report them. */
   groups?: { group: string; lag: number; parked?: number }[];
@@ -167,12 +170,14 @@ function listTroubles({
   groups = [],
   processes = [],
   sources = [],
+  pendingRetention,
 }: PlatformSummary): string[] {
   const reports = processes.flatMap((each) => ('error' in each ? [] : [each]));
   const overdue = reports.flatMap((each) => each.overdue ?? []);
   const counted = (count: number | null | undefined, noun: string) =>
     `${formatNumber(count ?? 0)} ${noun}${count === 1 ? '' : 's'}`;
   return [
+    ...(pendingRetention ? [describePending(pendingRetention)] : []),
     ...processes.flatMap(troublesOf),
     ...[...Map.groupBy(overdue, ({ worker }) => worker)].map(([worker, each]) => {
       const calls = each.reduce((sum, { calls }) => sum + calls, 0);

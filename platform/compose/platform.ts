@@ -166,9 +166,11 @@ async function start(given: StartOptions): Promise<ComposePlatform> {
     // The set-up is repeated after a pause: if Kafka has lost its volume, it has lost its ACLs too.
     beforeResume: setUp,
   });
-  const expiry = await startRetention(system, composeOwnerAccess(system, folder, project.ports)).catch(
-    (error: unknown) => fleet.stop().then(() => Promise.reject(error)),
-  );
+  const expiry = await startRetention(
+    system,
+    composeOwnerAccess(system, folder, project.ports),
+    fleet.personalKeys,
+  ).catch((error: unknown) => fleet.stop().then(() => Promise.reject(error)));
   held.announce({
     ...reach,
     pid: process.pid,

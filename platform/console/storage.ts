@@ -13,6 +13,10 @@ export interface StorageReport {
   /** When the last pass of retention began, in epoch milliseconds, and what held it back. */
   passedAt?: number;
   blockers: { since: number; why: string }[];
+  /** Why the last pass has left old data, a sentence for each cause. */
+  left?: string[];
+  /** Says what a new or shorter period will delete, and when. */
+  pending?: string;
 }
 
 export interface StoredKind {

@@ -12,7 +12,12 @@ const schema = z.object({
       "True for sagas and aggregates, whose ids are never used again. A worker's stream may begin again at version 1.",
   }),
   horizon: z
-    .object({ before: z.number(), position: z.int(), firsts: z.array(z.int()) })
+    .object({
+      before: z.number(),
+      position: z.int(),
+      firsts: z.array(z.int()),
+      misdated: z.object({ from: z.number(), to: z.number() }).optional(),
+    })
     .meta({ description: 'How far retention has come in this service, for a recovery.' }),
 });
 

@@ -21,6 +21,11 @@ export function timesOf(retention: Duration | undefined) {
   };
 }
 
+/** No period, by which everything is kept, is the longest. */
+export function isLonger(period: Duration | undefined, other: Duration | undefined): boolean {
+  return timesOf(period).periodMs > timesOf(other).periodMs;
+}
+
 /** @throws CodedError `declaration-invalid` */
 export function checkPeriod({ name, retention }: HasRetention): void {
   if (retention !== undefined && toMilliseconds(retention, `the retention of ${name}`) < SHORTEST_MS)

@@ -20,6 +20,11 @@ export function toWire({ type, data, tenant }: WireMessage): WireMessage {
   return { type, data, ...tenantField(tenant) };
 }
 
+/** Returns an answer that has only the types of its events, and their place in a stream. */
+export function referTo(place: NonNullable<RecordedAnswer['place']>, events: { type: string }[]): RecordedAnswer {
+  return { outcome: 'events', events: events.map(({ type }) => ({ type, data: undefined })), place };
+}
+
 /** Keeps the receipts of a service, as levels of its event store. */
 export class ReceiptStore {
   readonly #context: { readonly store: EventStore };
@@ -64,8 +69,7 @@ export class ReceiptStore {
   /** Returns the answer that a receipt keeps for the events of a write. */
   toRecorded({ stream, expected, events }: StreamWrite): RecordedAnswer {
     if (!this.#refers) return { outcome: 'events', events: events.map(toWire) };
-    const types = events.map(({ type }) => ({ type, data: undefined }));
-    return { outcome: 'events', events: types, place: { stream, after: expected === 'any' ? 0 : expected } };
+    return referTo({ stream, after: expected === 'any' ? 0 : expected }, events);
   }
 
   /** Returns the answer to give to a repeated command, with the events that its receipt only refers to. */

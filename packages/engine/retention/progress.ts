@@ -2,6 +2,9 @@ import { timesOf } from '@tradewind/declaration/retention/period.ts';
 import { TypedLevels } from '@tradewind/event-store/levels/typed.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import type { Duration } from '@tradewind/messages/duration.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+
+const PAGE = 1_000;
 
 /** How far the job of retention has searched a store. */
 export interface RetentionProgress {
@@ -13,6 +16,8 @@ export interface RetentionProgress {
   pending: string[];
   /** The horizon of the last pass that came to its end, in epoch milliseconds. */
   reached: number;
+  /** For each cause by which old data stays, the position of one such event. Each pass looks at these again. */
+  left?: number[];
 }
 
 export const retentionProgress = new TypedLevels<RetentionProgress>('retentionProgress', {
@@ -25,10 +30,25 @@ export const retentionProgress = new TypedLevels<RetentionProgress>('retentionPr
 /** Returns for how many milliseconds the job should have looked at a store's oldest data already. */
 export async function readOverdueMs(store: EventStore, retention: Duration | undefined, now: number): Promise<number> {
   const { reached } = (await retentionProgress.read(store)).data;
-  const [oldest] = reached > 0 ? [] : await store.readAll(0, 1, { inBackground: true });
-  const since = reached || (oldest ? Date.parse(oldest.event.time) : now);
-  return Math.max(0, now - timesOf(retention).periodMs - since);
+  return Math.max(0, now - timesOf(retention).periodMs - (reached || (await readOldestTime(store, now))));
 }
 
-/** The retention with which a service has last started. No pass deletes by a shorter one. */
-export const startedPeriod = new TypedLevels<Duration | undefined>('retentionPeriod', undefined);
+/** Returns the time of a store's first event, by its writer's clock or the database's, whichever is earlier. Dates in the future do not count. */
+export async function readOldestTime(store: EventStore, now: number): Promise<number> {
+  for (let after = 0; ;) {
+    const page = await store.readAll(after, after === 0 ? 1 : PAGE, { inBackground: true });
+    const last = page.at(-1);
+    if (!last) return now;
+    const stored = (await store.findStoredTimes?.(page.map(({ event }) => placeOf(event)))) ?? [];
+    const oldest = Math.min(...page.flatMap(({ event }, at) => [Date.parse(event.time), stored[at] ?? Infinity]));
+    if (oldest <= now) return oldest;
+    after = last.position;
+  }
+}
+
+export function placeOf({ subject: stream, streamversion: version = 0 }: Envelope): {
+  stream: string;
+  version: number;
+} {
+  return { stream, version };
+}

@@ -39,6 +39,18 @@ export function removals(open: OpenStore): void {
       ]);
     });
 
+    test("an event's time of storing is by the store's clock, whatever the event says", async () => {
+      const before = await it.store.readClock!();
+      await it.store.append([
+        { stream: 'a', expected: 0, events: [{ ...newEvent(1), time: '1999-01-01T00:00:00.000Z' }] },
+      ]);
+      const [absent, stored] = await it.store.findStoredTimes!([2, 1].map((version) => ({ stream: 'a', version })));
+
+      expect(absent).toBeUndefined();
+      expect(stored).toBeGreaterThanOrEqual(before);
+      expect(Math.floor(stored!)).toBeLessThanOrEqual(await it.store.readClock!());
+    });
+
     test('a stream without a tombstone begins again', async () => {
       await append('a', 0, 2);
       await remove({ streams: [{ stream: 'a', version: 2 }] });

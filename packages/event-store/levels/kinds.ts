@@ -64,6 +64,20 @@ export const LEVEL_KINDS = {
     lives: 'with-processes',
     isWrittenAtStart: true,
   },
+  retentionGrace: {
+    name: 'retention:grace',
+    schema: 'Grace',
+    tenant: 'none',
+    lives: 'for-good',
+    isWrittenAtStart: true,
+  },
+  retentionProcess: {
+    name: 'retention:process:',
+    schema: 'RunningProcess',
+    tenant: 'none',
+    lives: 'with-processes',
+    isWrittenAtStart: true,
+  },
   retentionLease: {
     name: 'retention:lease',
     schema: 'Lease',

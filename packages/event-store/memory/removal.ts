@@ -1,10 +1,10 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
-import { storeErrors, type Removing } from '../port.ts';
+import { storeErrors, type Removing, type StoreClock } from '../port.ts';
 import { append } from './append.ts';
 import type { DurableState } from './durable.ts';
 
 /** @param noticed is called after the commit of a notice. */
-export function memoryRemoval(durable: DurableState, clock: Clock, noticed: () => void): Removing {
+export function memoryRemoval(durable: DurableState, clock: Clock, noticed: () => void): Removing & StoreClock {
   return {
     async remove({ streams, leavesTombstones, levels = [], notice }) {
       if (streams.some(({ stream, version }) => durable.version(stream) > version))
@@ -22,6 +22,11 @@ export function memoryRemoval(durable: DurableState, clock: Clock, noticed: () =
       if (notice) noticed();
     },
     findTombstones: async (streams) => streams.filter((stream) => durable.tombstones.has(stream)),
+    readClock: async () => Math.floor(clock.now()),
+    async findStoredTimes(places) {
+      const times = new Map<string | undefined, number>(durable.events.map(({ event, at }) => [event.id, at]));
+      return places.map(({ stream, version }) => times.get(durable.streams.get(stream)?.[version - 1]?.id));
+    },
     async lastPositionOf(places) {
       const wanted = new Set(places.map(({ stream, version }) => durable.streams.get(stream)?.[version - 1]?.id));
       return durable.events.findLast(({ event }) => wanted.has(event.id))?.position ?? 0;

@@ -1,4 +1,4 @@
-import type { Removing, Removal } from '../port.ts';
+import type { Removing, Removal, StoreClock } from '../port.ts';
 import { storableMessageJson } from '../storable.ts';
 import type { Database } from './database.ts';
 import { lockKeys } from './prepare.ts';
@@ -17,8 +17,20 @@ const LAST_POSITION = {
     from unnest($1::text[], $2::int[]) as w(stream, version)`,
 };
 
+const READ_CLOCK = {
+  name: 'read-clock',
+  text: 'select floor(extract(epoch from clock_timestamp()) * 1000)::float8 as now',
+};
+
+const STORED_TIMES = {
+  name: 'stored-times',
+  text: `
+    select (select floor(extract(epoch from at) * 1000)::float8 from events e where e.stream = w.stream and e.version = w.version) as at
+    from unnest($1::text[], $2::int[]) with ordinality as w(stream, version, k) order by w.k`,
+};
+
 /** @param noticed is called after the commit of a notice. */
-export function postgresRemoval(database: Database, noticed: () => void): Removing {
+export function postgresRemoval(database: Database, noticed: () => void): Removing & StoreClock {
   const columnsOf = (places: Removal['streams']) =>
     [places.map(({ stream }) => stream), places.map(({ version }) => version)] as const;
   return {
@@ -38,6 +50,11 @@ export function postgresRemoval(database: Database, noticed: () => void): Removi
     },
     findTombstones: async (streams) =>
       (await database.query<{ stream: string }>(FIND_TOMBSTONES, [streams])).map(({ stream }) => stream),
+    readClock: async () => (await database.query<{ now: number }>(READ_CLOCK, []))[0]?.now ?? 0,
+    findStoredTimes: async (places) =>
+      (await database.query<{ at: number | null }>(STORED_TIMES, [...columnsOf(places)])).map(
+        ({ at }) => at ?? undefined,
+      ),
     lastPositionOf: async (places) =>
       (await database.query<{ position: number }>(LAST_POSITION, [...columnsOf(places)]))[0]?.position ?? 0,
   };

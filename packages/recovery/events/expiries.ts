@@ -1,5 +1,6 @@
 import { expiryIn, type ExpiryNotice } from '@tradewind/declaration/retention/notice.ts';
 import { receiptLevels } from '@tradewind/engine/commands/receipt-store.ts';
+import { dropReceiptCopies } from '@tradewind/engine/retention/receipt-copies.ts';
 import { listUniqueLevels } from '@tradewind/engine/unique/levels.ts';
 import { beginRecovery } from '@tradewind/event-store/continuity/recovery.ts';
 import { horizonLevel, type Horizon } from '@tradewind/event-store/horizon.ts';
@@ -29,8 +30,10 @@ export async function redoExpiries(run: Run, service: StoringService): Promise<H
     const loaded = await store.load(notice.streams.map((stream) => ({ stream })));
     const streams = loaded.filter(({ events }) => events.every(({ time }) => Date.parse(time) < notice.horizon.before));
     const levels = await Promise.all(streams.map(({ stream }) => listUniqueLevels(store, stream)));
-    // The receipts of a closed aggregate's webhooks and of other teams stay.
-    const causes = streams.flatMap(({ events }) => events.map(({ causationid }) => causationid));
+    // The receipts of a closed aggregate's webhooks and of other teams stay, without their copies of its events.
+    const events = streams.flatMap((each) => each.events);
+    await dropReceiptCopies(store, events);
+    const causes = events.map(({ causationid }) => causationid);
     const receipts = causes
       .filter((id) => run.storing.some(({ name }) => id.startsWith(`${name}.`)))
       .map((id) => receiptLevels.nameOf(id));

@@ -57,7 +57,8 @@ export class ScheduleRuns {
       decider: scheduleFold,
       decode: (envelope) => ownEvents.decode(envelope) as ScheduleEvent,
       snapshotSchema: 'schedule.1',
-      cacheSize: 1_000,
+      // A stream that has expired may begin again, and reach the version of a cached state.
+      cacheSize: context.retention ? 0 : 1_000,
     });
   }
 

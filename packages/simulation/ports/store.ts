@@ -1,5 +1,5 @@
 import type { OutboxLane, Outbox } from '@tradewind/event-store/outbox.ts';
-import type { AppendEffects, EventStore, StreamWrite, Removing } from '@tradewind/event-store/port.ts';
+import type { AppendEffects, EventStore, StreamWrite, Removing, StoreClock } from '@tradewind/event-store/port.ts';
 import { PLANTED_BUG } from '../faults/poison-records.ts';
 import { createPortCaller } from '../runtime/port-call.ts';
 import { portOperations } from '../runtime/port-operation.ts';
@@ -16,6 +16,7 @@ const operationsOn = (name: string) =>
       'findEventIds',
       'findTombstones',
       'lastPositionOf',
+      'findStoredTimes',
       'findLevels',
       'listLevels',
       'findResponse',
@@ -59,7 +60,7 @@ export function faultyStore(
     name,
     process,
   );
-  const faulty = faultyMethods(callPort, told as typeof told & Removing, operations, {
+  const faulty = faultyMethods(callPort, told as typeof told & Removing & StoreClock, operations, {
     append: describeAppend,
     load: (wanted) => wanted.map(({ stream }) => stream).join(' '),
     findLevels: (names) => names.join(' '),
@@ -99,6 +100,7 @@ export function faultyStore(
       );
       return removal;
     },
+    readClock: async () => Math.floor(simulation.clock.now()),
     close: () => store.close(),
   };
 }

@@ -1,7 +1,7 @@
 import type { View } from '../declared-view.ts';
 import { viewErrors } from '../errors.ts';
 import type { StoredCatalogue, ViewStore } from '../store/port.ts';
-import { noGenerations, writableOf, type Generations } from './generations.ts';
+import { forgetGarbage, noGenerations, writableOf, type Generations } from './generations.ts';
 
 /** The most attempts to update a catalogue that other processes change at the same time. */
 const MAX_ATTEMPTS = 20;
@@ -42,6 +42,15 @@ export class Catalogues {
       if (await this.#store.saveCatalogue({ view, version }, catalogue, stored?.revision ?? 0)) return next;
     }
     throw viewErrors.error('view-overtaken', `other processes keep changing the generations of ${view}`);
+  }
+
+  /** Deletes the rows of the generations that these versions have dropped. */
+  async purge(all: Map<number, Generations>, signal?: AbortSignal): Promise<void> {
+    for (const [version, { garbage }] of all)
+      for (const generation of garbage) {
+        while (await this.#store.purge(generation)) if (signal?.aborted) return;
+        await this.change((is) => forgetGarbage(is, generation), version);
+      }
   }
 }
 

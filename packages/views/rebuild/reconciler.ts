@@ -13,7 +13,6 @@ import {
   discardCandidate,
   dropIfUnusedSince,
   dropRetired,
-  forgetGarbage,
   hasWork,
   isEmpty,
   LEASE_MS,
@@ -102,7 +101,7 @@ export class RebuildReconciler implements Rebuildable<Comparison> {
       runtime.logger.warn({ err: error, group: this.#running.parking.group }, 'SQL view not brought up to date'),
     );
     if (own.live !== undefined) await this.#dropUnusedVersions(all, KEEP_UNUSED_VERSION_MS);
-    await this.#purge(all, signal);
+    await this.#running.catalogues.purge(all, signal);
     await this.#respelling.runIfDue(own, signal);
     if (own.live === undefined || hasWork(own)) return own.rebuild.error ? 'watchful' : 'busy';
     return [...all].every(([version, each]) => version === view.version || isEmpty(each)) ? 'settled' : 'watchful';
@@ -146,17 +145,6 @@ export class RebuildReconciler implements Rebuildable<Comparison> {
       if (version === view.version || drop(generations) === generations) continue;
       const dropped = await catalogues.change(drop, version);
       if (isEmpty(dropped)) await clearParked(parking.lot, groupOf(service, { ...view, version }));
-    }
-  }
-
-  async #purge(all: Map<number, Generations>, signal: AbortSignal): Promise<void> {
-    const { store, catalogues } = this.#running;
-    const dropped = [...all].flatMap(([version, { garbage }]) =>
-      garbage.map((generation) => ({ version, generation })),
-    );
-    for (const { version, generation } of dropped) {
-      while (await store.purge(generation)) if (signal.aborted) return;
-      await catalogues.change((is) => forgetGarbage(is, generation), version);
     }
   }
 }

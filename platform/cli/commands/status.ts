@@ -1,4 +1,5 @@
 import { partnersOf, type Partners } from '@tradewind/declaration/system/partners.ts';
+import type { Grace } from '@tradewind/engine/retention/grace.ts';
 import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import { readReleases } from '@tradewind/kubernetes/releases.ts';
 import type { Log } from '@tradewind/log/port.ts';
@@ -76,11 +77,12 @@ async function askGateway(command: Command, context: CommandContext, place: Plat
     command,
     context,
     async (api) => {
-      const [services, counts, needOperator = [], sources = []] = await Promise.all([
+      const [services, counts, needOperator = [], sources = [], pendingRetention] = await Promise.all([
         fetchReadiness(api),
         describeCounts(api, place, context),
         findNeeds(api).catch(() => undefined),
         fetchSources(api).catch(() => undefined),
+        fetchPendingRetention(api).catch(() => undefined),
       ]);
       return {
         gateway: api.origin,
@@ -90,6 +92,7 @@ async function askGateway(command: Command, context: CommandContext, place: Plat
         ...(await findPartners(place, context)),
         ...(needOperator.length > 0 && { needOperator }),
         ...(sources.length > 0 && { sources }),
+        ...(pendingRetention && { pendingRetention }),
       };
     },
     { retryWindowMs: 0 },
@@ -180,6 +183,13 @@ async function fetchSources(api: OperatorApi): Promise<SourceSummary[]> {
     return { source, ...(status === 200 ? (body as object) : { fault: 'its service does not answer' }) };
   });
   return Promise.all(found);
+}
+
+/** Finds a new or shorter period that waits. Nothing goes by it before the wait of each service has ended. */
+async function fetchPendingRetention(api: OperatorApi): Promise<Grace['pending']> {
+  const routes = (await fetchRoutes(api)).filter(({ path }) => /^\/log\/[^/{]+\/retention$/.test(path));
+  const answers = await Promise.all(routes.map(({ path }) => api.send({ method: 'GET', path })));
+  return answers.flatMap(({ body }) => (body as Grace).pending ?? []).sort((a, b) => b.until - a.until)[0];
 }
 
 /** Fetches the system's counts; undefined while the service that provides them does not answer. */

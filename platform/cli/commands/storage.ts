@@ -21,9 +21,9 @@ import { writeResult, INTERRUPTED, UserError, type CommandContext } from '../ter
 import { chooseLedgerCronJob } from './ledger/running.ts';
 import { findSite, type Site } from './recover/site.ts';
 
-type ExpireOptions = Pick<PassOptions, 'dryRun' | 'whole'> & { json?: true; retention?: Duration };
+type ExpireOptions = Pick<PassOptions, 'dryRun' | 'whole'> & { json?: true; retention?: Duration; confirm?: string };
 
-/** The exit code of a pass that something has held back. */
+/** The exit code of a pass that something has held back, or that has left old data. */
 const HELD_BACK = 3;
 
 /** `tradewind storage`: shows what the services store, and runs a pass of retention. */
@@ -60,12 +60,13 @@ export function storage(program: Command, context: CommandContext): void {
     exits: {
       0: 'the pass is done',
       2: 'failed, and the error message says why; the next pass goes on',
-      [HELD_BACK]: 'something still needs old data, and the output names it',
+      [HELD_BACK]: 'old data stays, and the output says why',
       [INTERRUPTED]: 'Ctrl-C ended it; the next pass goes on',
     },
   })
     .option('--dry-run', 'only count what would go')
     .option('--retention <period>', 'with --dry-run: count for this period, such as 90d')
+    .option('--confirm <period>', 'delete by this new period now, without its wait of 24 hours')
     .option('--whole', 'look at all old events again, as after a change of `closed`')
     .action(async (file: string | undefined, _: unknown, command: Command) => {
       const site = await findSite(command, context, { file, servicesStopped: undefined });
@@ -81,15 +82,29 @@ function requireRetention({ name, retention }: System): void {
     throw new UserError(`${name} keeps everything: give it and each service the option retention, such as '90d'`);
 }
 
-async function expire({ system, access }: Site, options: ExpireOptions, context: CommandContext): Promise<void> {
+function checkOptions(system: System, { retention, dryRun, confirm }: ExpireOptions): void {
+  if (retention && !dryRun) throw new UserError('--retention only counts: add --dry-run');
+  if (confirm === undefined) return;
+  if (dryRun) throw new UserError('a dry run confirms nothing: leave out --confirm or --dry-run');
+  if (confirm !== system.retention)
+    throw new UserError(
+      `the retention of ${system.name} is ${system.retention}, not ${JSON.stringify(confirm)}, so nothing is confirmed`,
+    );
+}
+
+async function expire(
+  { system, access, personalKeys }: Site,
+  options: ExpireOptions,
+  context: CommandContext,
+): Promise<void> {
   requireRetention(system);
   const { retention = system.retention } = options;
-  if (options.retention && !options.dryRun) throw new UserError('--retention only counts: add --dry-run');
+  checkOptions(system, options);
   checkPeriod({ ...system, retention });
   const { openRetentionJob } = await import('@tradewind/running-system/storage/expire.ts');
   const { runPass } = await import('@tradewind/retention/pass.ts');
   const [job, signal, progress] = [
-    await openRetentionJob({ ...system, retention }, access),
+    await openRetentionJob({ ...system, retention }, access, personalKeys ?? context.env['PERSONAL_KEYS_URL']),
     context.interrupted(),
     createProgress(context.screen),
   ];
@@ -98,9 +113,13 @@ async function expire({ system, access }: Site, options: ExpireOptions, context:
     progress.show(`${sum('records')} records of the log and ${sum('sagas')} sagas so far`);
   };
   try {
-    const report = await runPass({ ...job, signal, onProgress }, options).finally(() => progress.end());
+    const report = await runPass(
+      { ...job, signal, onProgress },
+      { ...options, confirms: options.confirm !== undefined },
+    ).finally(() => progress.end());
     writeResult(context, options.json, report, () => formatPass(report, options));
-    if (report.blockers.length > 0 && !isScheduledJob(context.env.TRADEWIND_JOB, Date.now())) context.exit(HELD_BACK);
+    const hasFindings = report.blockers.length + report.left.length > 0;
+    if (hasFindings && !isScheduledJob(context.env.TRADEWIND_JOB, Date.now())) context.exit(HELD_BACK);
   } catch (error) {
     if (!signal.aborted) throw error;
     context.exit(INTERRUPTED);
@@ -124,10 +143,11 @@ function formatStorage(report: StorageReport): string {
     '',
     describeRetention(report),
     ...report.blockers.map(formatBlocker),
+    ...[report.pending ?? [], report.left ?? []].flat().map(escapeControls),
   ].join('\n');
 }
 
-function formatPass({ horizon, services, blockers }: PassReport, { dryRun }: ExpireOptions): string {
+function formatPass({ horizon, services, blockers, left, waits = [] }: PassReport, { dryRun }: ExpireOptions): string {
   const heads = ['SERVICE', 'RECORDS', 'SAGAS', 'AGGREGATES', ...(dryRun ? [] : ['OTHER STREAMS', 'RECEIPTS'])];
   const rows = services.map((each) =>
     [
@@ -142,7 +162,8 @@ function formatPass({ horizon, services, blockers }: PassReport, { dryRun }: Exp
           formatTable(heads, rows),
         ]
       : [];
-  return [...done, ...blockers.map(formatBlocker)].join('\n');
+  const staying = left.map(({ why, stream }) => escapeControls(stream ? `${why} One of them is ${stream}.` : why));
+  return [...done, ...blockers.map(formatBlocker), ...staying, ...waits.map((why) => `Not yet: ${why}`)].join('\n');
 }
 
 function formatBlocker({ since, why }: Blocker): string {

@@ -18,6 +18,9 @@ export function StoragePage() {
       {report.blockers.map(({ since, why }) => (
         <Failure key={why} error={`Nothing from ${formatTime(since)} on can expire. ${why}`} />
       ))}
+      {[report.pending ?? [], report.left ?? []].flat().map((why) => (
+        <Failure key={why} error={why} />
+      ))}
       {report.services.map(({ service, bytes, bytesADay, dueSagas, kinds }) => (
         <Panel key={service} title={service} aside={formatBytes(bytes)}>
           {bytesADay !== undefined && (

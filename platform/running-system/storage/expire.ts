@@ -5,6 +5,7 @@ import { systemLogger } from '@tradewind/chassis/system/logger.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
+import { openKeyStore } from '@tradewind/privacy/keys/open.ts';
 import type { RetentionJob } from '@tradewind/retention/job.ts';
 import { startExpiry } from '@tradewind/retention/schedule.ts';
 import { isBeingFilled } from '@tradewind/service-runner/postgres/await-move.ts';
@@ -12,9 +13,10 @@ import { openBrokers, requireDatabaseUrl } from '../brokers.ts';
 import { databasesOf } from '../databases.ts';
 import type { OwnerAccess } from '../recovery.ts';
 import { createToolResources, openStoredPorts } from '../stored-ports.ts';
+import { openRemoved } from './removed.ts';
 
-/** Opens the job of retention for a platform that runs in other processes. It opens no view, no table and no key. */
-export function openRetentionJob(system: System, accessAs: OwnerAccess) {
+/** Opens the job of retention for a platform that runs in other processes. It opens the personal keys only if a `closed` may need them. */
+export function openRetentionJob(system: System, accessAs: OwnerAccess, keysUrl?: string) {
   return openStoppable(async (closing): Promise<RetentionJob> => {
     for (const { name, owner } of databasesOf(system))
       if (await isBeingFilled(requireDatabaseUrl(accessAs(owner).databases, name)))
@@ -22,6 +24,11 @@ export function openRetentionJob(system: System, accessAs: OwnerAccess) {
     const storing = system.services.find(({ needs }) => needs.store);
     const brokers = storing && (await openBrokers(accessAs(storing.name)));
     closing.push(async () => brokers?.close());
+    const logger = systemLogger({ level: 'warn' });
+    const keys = await openKeys(system, keysUrl).catch(
+      (err: unknown) => void logger.warn({ err }, 'the personal keys cannot be opened'),
+    );
+    closing.push(async () => keys?.close());
     const ports = new Map<DeclaredService, ReturnType<RetentionJob['portsOf']>>();
     for (const declared of system.services) {
       const resources = createToolResources(declared.name);
@@ -29,20 +36,29 @@ export function openRetentionJob(system: System, accessAs: OwnerAccess) {
       ports.set(declared, {
         ...(await openStoredPorts({ ...declared, ports: [] }, accessAs(declared.name), {}, resources)),
         log: brokers?.log,
+        keys,
       });
     }
     return {
       system,
       portsOf: (declared) => ports.get(declared) ?? {},
-      runtime: { clock, random, logger: systemLogger({ level: 'warn' }) },
+      runtime: { clock, random, logger },
+      openRemoved: () => openRemoved(system, accessAs),
     };
   });
 }
 
+async function openKeys({ services }: System, url: string | undefined) {
+  const isNeeded = services.some(
+    ({ personal, parts }) => personal && parts.some(({ kind, expires }) => kind === 'aggregate' && expires),
+  );
+  return url && isNeeded ? openKeyStore(url) : undefined;
+}
+
 /** Runs the passes of retention in this process, if the system has it. */
-export async function startRetention(system: System, accessAs: OwnerAccess): Promise<Stoppable> {
+export async function startRetention(system: System, accessAs: OwnerAccess, keysUrl?: string): Promise<Stoppable> {
   if (!system.retention) return { stop: async () => undefined };
-  const job = await openRetentionJob(system, accessAs);
+  const job = await openRetentionJob(system, accessAs, keysUrl);
   const passes = startExpiry(job);
   return { stop: () => passes.stop().finally(job.stop) };
 }

@@ -4,6 +4,9 @@ import { databaseName } from '@tradewind/declaration/access.ts';
 import { timesOf } from '@tradewind/declaration/retention/period.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
+import { asOf, describePending } from '@tradewind/engine/retention/grace.ts';
+import { graceLevel } from '@tradewind/engine/retention/periods.ts';
+import type { TypedLevels } from '@tradewind/event-store/levels/typed.ts';
 import { standardSnapshot, allRows, firstRow, type Snapshot } from '@tradewind/ledger/postgres/snapshot.ts';
 import { leaseLevel } from '@tradewind/retention/lease.ts';
 import type { ConnectionInfo } from '../connection-info.ts';
@@ -66,15 +69,26 @@ export async function measureStorage(
       const kinds = tables
         .filter((each) => each !== events)
         .map((each) => ({ kind: kindOf(each, url), bytes: each.bytes }));
-      const last =
-        events &&
-        (await firstRow<{ data: Pick<StorageReport, 'passedAt' | 'blockers'> }>(from, LEVEL, [leaseLevel.nameOf()]));
-      if (last?.data.passedAt) Object.assign(report, { passedAt: last.data.passedAt, blockers: last.data.blockers });
+      if (events && system.retention) Object.assign(report, await readRetention(from, now));
       yield sumUp(declared?.name ?? name, kinds, ofEvents);
     });
     for await (const each of measured) report.services.push(each);
   }
   return report;
+}
+
+/** Reads what the last pass has found, which one store has, and a period that waits. */
+async function readRetention(from: Snapshot, now: number): Promise<Partial<StorageReport>> {
+  const read = async <Data>(level: TypedLevels<Data>) =>
+    ((await firstRow<{ data: Data }>(from, LEVEL, [level.nameOf()])) ?? level.absent).data;
+  const { passedAt, blockers, left = [] } = await read(leaseLevel);
+  const { pending } = asOf(await read(graceLevel), now);
+  // The wait that has held the last pass back may have been confirmed or taken back since.
+  const others = blockers.filter(({ until, isReaction }) => until === undefined || isReaction);
+  return {
+    ...(passedAt > 0 && { passedAt, blockers: others, left }),
+    ...(pending && { pending: describePending(pending) }),
+  };
 }
 
 /** Shares the bytes of the table `events` among the parts whose streams it has. */
