@@ -1,73 +1,26 @@
-import { randomUUID } from 'node:crypto';
 import path from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { runProgram } from '@tradewind/cli/program.ts';
-import type { Terminal } from '@tradewind/cli/terminal.ts';
 import { checkDeletions } from '@tradewind/move/check-deletions.ts';
 import { openOldDatabase } from '@tradewind/move/old-database.ts';
 import { Session } from '@tradewind/move/session.ts';
 import { writeMoveRecord } from '@tradewind/move/tables/move-record.ts';
-import { openDatabaseIssuer } from '@tradewind/running-system/one-database/issuer.ts';
-import type { RunningSystem } from '@tradewind/serve/run-system.ts';
-import { Bed } from '../bed/bed.ts';
-import { sql, testDatabase, withClient } from '../database.ts';
-import { OneDatabaseBed } from '../one-database.ts';
+import { testDatabase } from '../database.ts';
 import { waitUntil } from '../wait-until.ts';
 import kennels from './kennels.ts';
-
-const EDITION = { system: { name: 'kennels', file: path.join(import.meta.dirname, 'kennels.ts') }, commands: [] };
-const TABLES = `select schemaname || '.' || tablename as name from pg_tables where schemaname ^@ 'tradewind_'`;
+import { ServedBed, TABLES } from './served-bed.ts';
 
 /** The kennels on one database, with their command line. */
-export class KennelsBed extends Bed {
-  database!: OneDatabaseBed;
-  running!: RunningSystem;
-  env: Record<string, string> = {};
+export class KennelsBed extends ServedBed {
+  checkout = { name: 'kennels', file: path.join(import.meta.dirname, 'kennels.ts') };
 
   static async open(env: Record<string, string>): Promise<KennelsBed> {
     const bed = new KennelsBed('tenants');
-    bed.database = await OneDatabaseBed.open();
-    bed.defer(() => bed.database.close());
-    const keys: object = env['PERSONAL_KEYS_IN_DATABASE']
-      ? {}
-      : { PERSONAL_KEYS_URL: pathToFileURL(`${bed.folder}/keys`).href };
-    bed.env = { ...env, ...keys, DATABASE_URL: bed.database.url, TOPOLOGY: 'database', TRADEWIND_OPERATOR: 'olga' };
+    await bed.openDatabase(env);
     await bed.serve();
     return bed;
   }
 
   async serve(): Promise<void> {
     this.running = await this.database.serve(kennels, this.env);
-  }
-
-  async run(line: string, more: Partial<Terminal> = {}) {
-    const lines: string[] = [];
-    const say = (text: string) => void lines.push(text);
-    const quiet = {
-      screen: { write: () => undefined },
-      colour: false,
-      interrupted: () => new AbortController().signal,
-    };
-    const code = await runProgram(EDITION, line.split(' '), { env: this.env, out: say, err: say, ...quiet, ...more });
-    return { code, text: lines.join('\n') };
-  }
-
-  /** Sends a request as the operator of a tenant, or of the platform. @returns its problem's code, or else its body */
-  async send(tenant: string | undefined, line: string, body?: object) {
-    const [method = '', target = ''] = line.split(' ');
-    const token = await (await openDatabaseIssuer(this.running.database.url)).issue({ operator: 'olga', tenant });
-    const headers = {
-      authorization: `Bearer ${token}`,
-      'idempotency-key': randomUUID(),
-      'content-type': 'application/json',
-    };
-    const answer = JSON.parse(
-      String(
-        (await this.running.handler({ method, path: target, headers, body: Buffer.from(JSON.stringify(body) ?? '') }))
-          .body,
-      ),
-    );
-    return answer.code ?? answer;
   }
 
   /** Gives a tenant a dog whose stay has ended, and a bad one whose stay is open, with snapshots and a dead letter. Each value has `of-TENANT`. */
@@ -99,22 +52,6 @@ export class KennelsBed extends Bed {
 
   pay(account: string) {
     return this.send(undefined, 'POST /webhooks/bank', { dogId: `dog-of-${account}`, account });
-  }
-
-  sql(statement: string) {
-    return sql(this.database.url, statement);
-  }
-
-  /** Lists the rows of all tables that match a pattern, each after the name of its table. */
-  dump(pattern: string): Promise<string[]> {
-    return withClient(this.database.url, async (client) => {
-      const all = (await client.query(TABLES)).rows.map(
-        ({ name }) => `select '${name} ' || t::text as line from ${name} t`,
-      );
-      return (
-        await client.query(`select line from (${all.join(' union all ')}) rows where line ~ $1 order by 1`, [pattern])
-      ).rows.map(({ line }) => line);
-    });
   }
 
   /** Makes the check of a move's first round. @returns that of a later round */
