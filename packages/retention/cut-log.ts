@@ -49,8 +49,14 @@ export async function cutLog(pass: Pass, keeper: Keeper): Promise<void> {
   }
 }
 
+/** Counts the records that `cutLog` would drop. */
+export async function countCut(pass: Pass, keeper: Keeper): Promise<number> {
+  const { isWorthIt, records } = await findCutOf(pass, keeper, Infinity);
+  return isWorthIt ? records : 0;
+}
+
 /** Reads the records of a topic that are before the horizon. */
-export async function findCutOf(pass: Pass, { service, store, log }: Keeper, maxPages = Infinity): Promise<Cut> {
+async function findCutOf(pass: Pass, { service, store, log }: Keeper, maxPages: number): Promise<Cut> {
   const cut: Cut = { position: 0, firsts: [], records: 0, isWorthIt: false, hasMore: false };
   for (const ends of await log.ends(topicOf(service))) {
     let pages = 0;

@@ -6,7 +6,7 @@ import { storeErrors } from '@tradewind/event-store/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { findBlockers, findLingering, type Blocker } from './blockers.ts';
 import { readClocks } from './clocks.ts';
-import { cutLog, findCutOf } from './cut-log.ts';
+import { countCut, cutLog } from './cut-log.ts';
 import type { ServiceCounts, RetentionJob, Keeper, Pass, Removed } from './job.ts';
 import { openKeepers } from './keepers.ts';
 import { PassLease, type Lease } from './lease.ts';
@@ -171,7 +171,7 @@ async function hasOldData(keepers: Keeper[], horizon: number, now: number): Prom
 /** Every service has its new horizon before any receipt goes, and the log is cut before any stream goes. */
 async function expire(pass: Pass, { whole }: PassOptions): Promise<void> {
   for (const keeper of pass.keepers)
-    if (pass.dryRun) keeper.counts.records = (await findCutOf(pass, keeper)).records;
+    if (pass.dryRun) keeper.counts.records = await countCut(pass, keeper);
     else await cutLog(pass, keeper);
   // A service comes after those that it sends commands to. Its sagas must go first, since their aggregates wait for them.
   const searches = pass.keepers.toReversed().map((keeper) => new StoreSearch(pass, keeper));

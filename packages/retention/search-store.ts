@@ -26,6 +26,8 @@ export class StoreSearch {
   readonly #countedFamilies = new Set<string | undefined>();
   #before = retentionProgress.absent.data;
   #pagesScanned = 0;
+  /** Set if a cause by which data was left has ended. That data may be anywhere in the store. */
+  #hasCure = false;
 
   constructor(pass: Pass, keeper: Keeper) {
     this.#pass = pass;
@@ -41,6 +43,7 @@ export class StoreSearch {
       const page = await store.readAll(position - 1, 1, { inBackground: true });
       await this.#visit(page.filter((each) => each.position === position));
     }
+    this.#hasCure = this.#keeper.left.size < left.length;
     for await (const { page, position } of this.#readOld(scanned)) {
       await this.#visit(page);
       await this.#save({ scanned: position, pending: [] });
@@ -56,14 +59,18 @@ export class StoreSearch {
   }
 
   /** Looks again at some older events: an aggregate may have closed by the clock, or have waited for a saga that was younger. */
-  async sweep(whole = false): Promise<void> {
+  async sweep(isAskedForAll = false): Promise<void> {
+    const whole = isAskedForAll || this.#hasCure;
     const { swept, scanned } = this.#before;
     let pages = whole ? Infinity : this.#mayHavePassedOver() ? PAGES_SWEPT + 2 * this.#pagesScanned : 1;
     // A dry run has deleted nothing of what its scan has counted.
-    for await (const { page, position } of this.#readOld(whole ? 0 : swept, this.#pass.dryRun ? scanned : Infinity)) {
+    for await (const { page, position, isLast } of this.#readOld(
+      whole ? 0 : swept,
+      this.#pass.dryRun ? scanned : Infinity,
+    )) {
       await this.#visit(page);
       await this.#save({ swept: position, pending: [] });
-      if ((pages -= 1) === 0) break;
+      if (!isLast && (pages -= 1) === 0) break;
     }
     const { store, left } = this.#keeper;
     const examples = await Promise.all([...left.values()].map((event) => store.lastPositionOf([placeOf(event)])));
@@ -83,7 +90,7 @@ export class StoreSearch {
   }
 
   /** Yields the events up to the first that is not old. One that a wrong clock has dated later does not end that. */
-  async *#readOld(from: number, to = Infinity): AsyncIterable<{ page: Page; position: number }> {
+  async *#readOld(from: number, to = Infinity): AsyncIterable<{ page: Page; position: number; isLast: boolean }> {
     const { isOld, rest, dryRun } = this.#pass;
     const { scanned, left = [] } = this.#before;
     const isEnd = ({ event, position }: Page[number]) =>
@@ -97,8 +104,9 @@ export class StoreSearch {
       yield {
         page: page.filter(({ position }) => !dryRun || !left.includes(position)),
         position: (after = last.position),
+        isLast: page.length < PAGE,
       };
-      if (end >= 0) return;
+      if (page.length < PAGE) return;
     }
   }
 
@@ -115,7 +123,7 @@ export class StoreSearch {
     await (pass.dryRun ? countExpiring(pass, keeper, old, this.#countedFamilies) : this.#expire(old));
     await noteRemovedParts(keeper, old);
     keeper.waiting.splice(MAX_WAITING);
-    const misdated = events.find(
+    const misdated = events.findLast(
       (event) => !pass.isOld(event) && this.#isMisdated(event) && !keeper.lasting.includes(ownerOf(event)?.name ?? ''),
     );
     if (misdated)

@@ -36,6 +36,7 @@ export const SLOW = [
   'test/personal-data',
   'test/planted-bugs/',
   'test/recovery',
+  'test/retention/',
   'test/tables/given',
   'test/tables/planted',
   'test/tables/rolled-back',

@@ -54,12 +54,13 @@ export abstract class ServedBed extends Bed {
       'idempotency-key': randomUUID(),
       'content-type': 'application/json',
     };
-    const answer = JSON.parse(
-      String(
-        (await this.running.handler({ method, path: target, headers, body: Buffer.from(JSON.stringify(body) ?? '') }))
-          .body,
-      ),
-    );
+    const response = await this.running.handler({
+      method,
+      path: target,
+      headers,
+      body: Buffer.from(JSON.stringify(body) ?? ''),
+    });
+    const answer = JSON.parse(String(response.body) || '{}');
     return answer.code ?? answer;
   }
 
