@@ -80,15 +80,13 @@ export async function runPass(job: RetentionJob, options: PassOptions = {}): Pro
   const last = await lease.read();
   if (options.ifDue && (Math.abs(now - last.passedAt) < passMs || last.until > now)) return idle;
   const removed = await job.openRemoved?.();
-  try {
-    return await runDuePass(job, { keepers, now, lease, last, removed }, options);
-  } catch (error) {
-    if (error instanceof HeldBack) return { ...idle, blockers: [{ since: 0, why: error.message }] };
-    if (!storeErrors.is(error, 'stream-conflict')) throw error;
-    return options.ifDue ? idle : heldBy([ANOTHER_PASS]);
-  } finally {
-    await removed?.stop();
-  }
+  return runDuePass(job, { keepers, now, lease, last, removed }, options)
+    .catch((error: unknown) => {
+      if (error instanceof HeldBack) return { ...idle, blockers: [{ since: 0, why: error.message }] };
+      if (!storeErrors.is(error, 'stream-conflict')) throw error;
+      return options.ifDue ? idle : heldBy([ANOTHER_PASS]);
+    })
+    .finally(() => removed?.stop());
 }
 
 async function runDuePass(job: RetentionJob, opening: Opening, options: PassOptions): Promise<PassReport> {

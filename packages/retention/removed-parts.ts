@@ -15,21 +15,27 @@ export function ownerOf({ subject, partitionkey: id }: Envelope): { name: string
 export async function noteRemovedParts(keeper: Keeper, events: Envelope[]): Promise<void> {
   const { service, declared, store, givenUp, left } = keeper;
   const isHandWritten = declared.parts.some(({ kind }) => HAND_WRITTEN.includes(kind));
-  for (const [name, event] of new Map(events.map((each) => [ownerOf(each)?.name, each]))) {
+  const firsts = events.filter(({ streamversion }) => streamversion === 1);
+  for (const [name, own] of Map.groupBy(firsts, (each) => ownerOf(each)?.name)) {
     if (!name || declared.parts.some(({ storedAs }) => storedAs === name)) continue;
-    const what = `The old streams of ${service}.${name} stay`;
-    if (!givenUp.includes(name)) {
-      if (!isHandWritten)
-        left.set(`${what}, since the service neither has that part nor lists it as abandoned.`, event);
-    } else if (ownerOf(event)?.separator === '-') {
-      const whole = (await store.load([{ stream: event.subject }])).flatMap((each) => each.events);
-      if (whole.length > 0 && !whole.some(({ type }) => type.startsWith('tradewind.engine.saga-')))
-        left.set(
-          `${what}, since nothing tells whether an abandoned aggregate is closed: declare it with closed until they are gone.`,
-          event,
-        );
-    }
+    const note = (event: Envelope | undefined, why: string) =>
+      event && left.set(`Old streams of ${service}.${name} stay, since ${why}.`, event);
+    if (givenUp.includes(name))
+      note(
+        await findUnended(store, own),
+        'that part is abandoned, and they have not ended: declare it again, an aggregate with closed, until they are gone',
+      );
+    else if (!isHandWritten) note(own[0], 'the service neither has that part nor lists it as abandoned');
   }
+}
+
+/** Finds the first event of an aggregate or of an open saga. */
+async function findUnended(store: Keeper['store'], firsts: Envelope[]): Promise<Envelope | undefined> {
+  for (const first of firsts.filter((each) => ownerOf(each)?.separator === '-')) {
+    const whole = (await store.load([{ stream: first.subject }])).flatMap(({ events }) => events);
+    if (whole.length > 0 && !whole.some(({ type }) => type.startsWith('tradewind.engine.saga-ended.'))) return first;
+  }
+  return undefined;
 }
 
 /**

@@ -62,7 +62,7 @@ export class StoreSearch {
   async sweep(isAskedForAll = false): Promise<void> {
     const whole = isAskedForAll || this.#hasCure;
     const { swept, scanned } = this.#before;
-    let pages = whole ? Infinity : this.#mayHavePassedOver() ? PAGES_SWEPT + 2 * this.#pagesScanned : 1;
+    let pages = whole ? Infinity : this.#countPagesToSweep();
     // A dry run has deleted nothing of what its scan has counted.
     for await (const { page, position, isLast } of this.#readOld(
       whole ? 0 : swept,
@@ -81,12 +81,12 @@ export class StoreSearch {
     });
   }
 
-  #mayHavePassedOver(): boolean {
+  #countPagesToSweep(): number {
     const { declared, givenUp } = this.#keeper;
     const mayWait = declared.parts.some(
       ({ kind, expires }) => kind === 'schedule' || (kind === 'aggregate' && expires),
     );
-    return mayWait || givenUp.length > 0 || Boolean(this.#before.left?.length);
+    return mayWait || givenUp.length > 0 || this.#before.left?.length ? PAGES_SWEPT + 2 * this.#pagesScanned : 1;
   }
 
   /** Yields the events up to the first that is not old. One that a wrong clock has dated later does not end that. */

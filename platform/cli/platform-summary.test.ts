@@ -121,3 +121,10 @@ test('a source has the lag that its service reports, or a line that says why it 
   expect(summary.groups).toEqual([{ group, lag: 12 }]);
   expect(formatPlatformSummary(summary, NOW)).toMatch(/The source weights reads nothing: its brokers do not answer.$/);
 });
+
+test('a retention that waits is named with its time', () => {
+  const summary = { services: { orders: 'ready' }, pendingRetention: { period: '6m', until: NOW } } as const;
+  expect(formatPlatformSummary(summary, NOW)).toContain(
+    'The new retention of 6 minutes waits until 2026-03-01T03:00:00Z.',
+  );
+});

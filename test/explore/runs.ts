@@ -1,3 +1,7 @@
+import { execFile } from 'node:child_process';
+import path from 'node:path';
+import { promisify } from 'node:util';
+
 /**
  * Returns the parameters of a machine search for fast-check. `make test` plays a few runs of a fixed seed, and
  * `make explore` plays many of another seed each time.
@@ -10,3 +14,9 @@ export function searchRuns({ quick, long }: { quick: number; long: number }): { 
 
 /** The timeout of a search's test, in milliseconds. */
 export const SEARCH_TIMEOUT_MS = process.env['EXPLORE'] ? 86_400_000 : 120_000;
+
+/** Runs a search with a planted bug, in a process of its own. @returns what the search has found */
+export async function searchWithBug(name: string, seed: number): Promise<string> {
+  const script = path.join(import.meta.dirname, 'play-planted.ts');
+  return (await promisify(execFile)(process.execPath, [script, name, String(seed)])).stdout;
+}

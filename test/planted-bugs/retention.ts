@@ -48,3 +48,34 @@ export const retentionBugs: Mutant[] = [
     scenario: 'restores',
   },
 ];
+
+/** Planted bugs by which data goes or stays wrongly. The search on PostgreSQL must find them. */
+export const wrongEndings: Mutant[] = [
+  bug('closed-sees-placeholder', 'closed sees placeholders for personal values', 'retention/closed-aggregates.ts', [
+    'personal.replace(each, open)',
+    'personal.blank(each)',
+  ]),
+  bug('trusts-own-clock', 'a pass goes by the clock of its process', 'retention/clocks.ts', [
+    'await store.readClock()',
+    'clock.now()',
+  ]),
+  bug(
+    'trusts-writer',
+    'an event is as old as its writer says',
+    'retention/stored-times.ts',
+    ['storedAt ?? ', ''],
+    ['times[index] ?? ', ''],
+  ),
+  bug('no-wait', 'a shorter period deletes at once', 'engine/retention/grace.ts', [
+    'return isAtStake ?',
+    'return false ?',
+  ]),
+  bug('dry-run-misses-aggregates', 'a dry run leaves out the aggregates that wait for a saga', 'retention/causes.ts', [
+    'pass.dryRun',
+    'false',
+  ]),
+  bug('schedule-keeps-copy', "an ended schedule keeps its aggregate's event", 'retention/ended-schedules.ts', [
+    'gone.every(Boolean)',
+    'false',
+  ]),
+];

@@ -121,7 +121,7 @@ test('the old data of removed parts is named, and goes once it is abandoned and 
 
   await bed.release({ retention: '90d', removed: ['survey', 'notes', 'poll', 'chat', 'book'] });
   await age(91);
-  for (const _ of ['first', 'again'])
+  for (let passes = 0; passes < 2; passes += 1)
     expect(await bed.expire()).toMatchObject(held(/^[^:]*desk.poll stay.*sales stay[^:]*:[^:]*$/));
   await bed.sql('truncate tradewind_till__tables.sales');
   expect(await marks()).toEqual(['polls']);

@@ -20,7 +20,7 @@ test.each([
     400,
     { inForce: '90d', pending: { period: '6m', until: now + DAY } },
   ],
-] as const)('%s', (_, before, period, days, after) => {
+] as const)('%s', (...[, before, period, days, after]) => {
   expect(withPeriod(before, period, { now, oldest: now - days * DAY })).toEqual(after);
 });
 

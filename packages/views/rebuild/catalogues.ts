@@ -46,11 +46,13 @@ export class Catalogues {
 
   /** Deletes the rows of the generations that these versions have dropped. */
   async purge(all: Map<number, Generations>, signal?: AbortSignal): Promise<void> {
-    for (const [version, { garbage }] of all)
-      for (const generation of garbage) {
-        while (await this.#store.purge(generation)) if (signal?.aborted) return;
-        await this.change((is) => forgetGarbage(is, generation), version);
-      }
+    const dropped = [...all].flatMap(([version, { garbage }]) =>
+      garbage.map((generation) => ({ version, generation })),
+    );
+    for (const { version, generation } of dropped) {
+      while (await this.#store.purge(generation)) if (signal?.aborted) return;
+      await this.change((is) => forgetGarbage(is, generation), version);
+    }
   }
 }
 

@@ -21,7 +21,7 @@ const era = fc.record({
   /** Each pass comes after some days, and may be from another checkout, or from a machine with a wrong clock. */
   passes: fc.array(
     fc.record({
-      afterDays: fc.constantFrom(0, 0.6, 2, 40, 100),
+      afterDays: fc.constantFrom<number>(0, 0.6, 2, 40, 100),
       period: fc.constantFrom(undefined, undefined, 30),
       skewDays,
       confirms: fc.constantFrom(false, false, true),
