@@ -24,6 +24,7 @@ import type { KnownValues } from '@tradewind/privacy/known-values.ts';
 import { countDeliveries, registerQueueMetrics } from '@tradewind/tasks/metrics.ts';
 import { startRedrivingUnreadable } from '@tradewind/tasks/unreadable-letters.ts';
 import { z } from 'zod';
+import { createPersonSearch } from '@tradewind/privacy/personal-data.ts';
 import { attributeRoute } from './attribution.ts';
 import { createChangesRoute } from './changes-route.ts';
 import { createDeadLetters } from './dead-letters/create.ts';
@@ -69,6 +70,7 @@ export function createService(
     changes,
     createRetention(declared, ports.store, runtime),
     takeUpCommands(declared, ports, runtime),
+    searchPeople(declared, ports, runtime),
     createDeadLetters(declared, ports, runtime),
   ];
   const { store, tasks } = ports;
@@ -115,6 +117,17 @@ export function createService(
       return [...new Set(reasons.flat())];
     },
   };
+}
+
+/** A service with personal data has this route anyway, and the topic of one without retention has all its events. */
+function searchPeople(
+  { contract, needs, personal, retention, tenants }: DeclaredService,
+  ports: ServicePorts,
+  runtime: ServiceRuntime,
+): CreatedPart {
+  return needs.store && retention && !personal
+    ? createPersonSearch({ contract, ports, runtime }, tenants !== undefined)
+    : {};
 }
 
 /** An error that is no answer is logged, so it must not quote personal values. */

@@ -9,7 +9,8 @@ import { keepOwnCommands } from './commands/own-commands.ts';
 import { keepFailures } from './dead-letters/failures.ts';
 import { makePausable } from './pausable-service.ts';
 import { withHistory } from './retention/history-client.ts';
-import { openGate, stopDeleted } from './tenants/gated-ports.ts';
+import { hideDeleted, openGate, stopDeleted } from './tenants/gated-ports.ts';
+import type { TenantGate } from './tenants/gate.ts';
 
 /**
  * Puts on every wrapper that stands between a part and the adapter of the event store, from the inside out. So a part's
@@ -36,7 +37,9 @@ export function wrapPorts(
   // 2. Attribution names the principal in each new event and command.
   // Failures are kept beneath the sealing, which takes personal values out of their errors.
   const queues = declared.needs.handles.filter(hasOwnQueue).map(({ queue }) => queue);
-  const attributed = attributePorts(keepFailures(withHistory(declared, keeping, runtime.clock), queues, runtime));
+  const attributed = attributePorts(
+    keepFailures(withGatedHistory(declared, keeping, gate, runtime), queues, runtime, gate),
+  );
 
   // 3. Sealing encrypts personal fields on their way out, and decrypts them on their way in, if the service has any.
   const sealing = messages && createPersonalData({ contract, messages, ports: attributed, runtime, settings });
@@ -55,6 +58,17 @@ export function wrapPorts(
     /** Completes the fourth wrapper. The parts get their store before their hooks exist. */
     addHooksOf: (part: CreatedPart) => hooked?.add(part),
   };
+}
+
+/** The events that a rebuild reads from a store, since the log has dropped them, must pass the gate too. */
+function withGatedHistory(
+  declared: DeclaredService,
+  given: ServicePorts,
+  gate: TenantGate | undefined,
+  { clock }: ServiceRuntime,
+) {
+  const ports = withHistory(declared, given, clock);
+  return gate && declared.retention && ports.log ? { ...ports, log: hideDeleted(ports.log, gate) } : ports;
 }
 
 function withHooks(inner: EventStore) {

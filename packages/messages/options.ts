@@ -1,5 +1,6 @@
 import { asRecord } from './as-record.ts';
 import { refuseDeclaration } from './declaration-error.ts';
+import { differByOneSlip } from './near-names.ts';
 
 /**
  * All options of a declaration. A `guard` is an option whose absence allows more, or checks less. The compiler keeps
@@ -39,13 +40,4 @@ function looksLike(name: string, meant: string): boolean {
   const [whole, right] = [name.toLowerCase().replaceAll(/[_-]/g, ''), meant.toLowerCase()];
   if (right.length < 4) return whole === right;
   return [whole, whole.replace(FILLER, '')].some((each) => each === `${right}ed` || differByOneSlip(each, right));
-}
-
-/** Whether at most one letter is added, left out or replaced, or two neighbours are swapped. */
-function differByOneSlip(one: string, other: string): boolean {
-  let at = 0;
-  while (at < one.length && one[at] === other[at]) at += 1;
-  const [a, b] = [one.slice(at), other.slice(at)];
-  const isSwapped = a[0] === b[1] && a[1] === b[0] && a.slice(2) === b.slice(2);
-  return isSwapped || a.slice(1) === b.slice(1) || a.slice(1) === b || a === b.slice(1);
 }

@@ -15,7 +15,7 @@ import { privacyErrors, privacyProblems } from './errors.ts';
 import { Keyring } from './keyring.ts';
 import { memoryKeyStore } from './keys/memory/store.ts';
 import { KEYS_VARIABLE, type KeyStore } from './keys/port.ts';
-import type { PersonalMessages } from './personal-messages.ts';
+import { PersonalMessages } from './personal-messages.ts';
 import { SealedBrokers } from './ports/brokers.ts';
 import { sealedStore } from './ports/store.ts';
 import { personalDataRoutes } from './routes.ts';
@@ -96,6 +96,7 @@ export function createPersonalData({ contract, messages, ports, runtime, setting
     },
     /** Takes personal values out of error texts. */
     known: sealer.known,
+    keyring,
     personal: createPersonal(messages, sealer, store, keys !== undefined),
     part: {
       routes: personalDataRoutes({ contract, store, messages, sealer, hasKeys: keys !== undefined, runtime }),
@@ -111,6 +112,12 @@ export function createPersonalData({ contract, messages, ports, runtime, setting
       },
     },
   };
+}
+
+/** Creates the route that finds a person's events in a service without marks, whose topic may have dropped some of them. */
+export function createPersonSearch(options: Omit<PersonalDataOptions, 'messages' | 'settings'>, hasTenants: boolean) {
+  const { part } = createPersonalData({ ...options, messages: PersonalMessages.none(hasTenants), settings: {} });
+  return { routes: part.routes.filter(({ method }) => method === 'GET'), problems: part.problems };
 }
 
 function createPersonal(

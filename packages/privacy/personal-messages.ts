@@ -42,6 +42,11 @@ export class PersonalMessages {
   readonly #byType: Map<string, PersonalField[]>;
   readonly #inputs: { prefix: string; byType: Map<string, PersonalField[]> }[];
 
+  /** Describes a service that marks no field. */
+  static none(hasTenants: boolean): PersonalMessages {
+    return new PersonalMessages({ messages: [], inputs: [], rows: [], hasTenants });
+  }
+
   /** @throws CodedError `declaration-invalid` */
   constructor({ messages, inputs, rows, hasTenants = false }: Described) {
     this.hasTenants = hasTenants;

@@ -9,18 +9,19 @@ import { Decoder } from '@tradewind/messages/codec.ts';
 import type { Contract } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { pascalCase } from '@tradewind/messages/names.ts';
-import { scopedId, scopedText } from '@tradewind/messages/tenant.ts';
+import { scopedId, scopedText, unscopedId } from '@tradewind/messages/tenant.ts';
 import { z } from 'zod';
+import { findNearNames } from '@tradewind/messages/near-names.ts';
 import { isSealed } from './cipher.ts';
 import { isSealedWithoutTenant } from './earlier-names.ts';
 import { erasureSchema } from './erasure-journal.ts';
-import { privacyErrors } from './errors.ts';
 import { mentions } from './mentions.ts';
 import { valuesOf, type PersonalMessages } from './personal-messages.ts';
 import type { Sealer } from './sealer.ts';
 import { subjectSchema } from './subject.ts';
 import { SYSTEM_SUBJECT } from './system-keys.ts';
 import { isTenantSubject } from './tenant-erasure.ts';
+import { describeUnmarked, orSealed, sealedIn } from './unmarked-values.ts';
 
 /** One request reads the store in this many pages at most, and no further page once it has found enough events. */
 const SCAN = { pages: 5, pageSize: 1_000, enough: 100 };
@@ -47,6 +48,10 @@ const pageSchema = z.strictObject({
   key: z.enum(['live', 'none', 'erased']),
   erasure: erasureSchema.optional(),
   found: z.array(foundSchema),
+  near: z
+    .array(z.string())
+    .optional()
+    .meta({ description: 'On an empty page: people of the same tenant whose ids are like this one.' }),
   read: z.int().meta({ description: 'How many events were searched for this page.' }),
   next: z.int().optional().meta({ description: '`after` for the next page; absent on the last.' }),
 });
@@ -76,12 +81,13 @@ function findRoute(parts: RouteParts): Route {
     async handle({ query, tenant }) {
       // The events are those of one tenant, so in them either spelling names this person.
       const names = [scopedText(tenant, query.subject, parts.messages.hasTenants), scopedId(tenant, query.subject)];
-      const { events, ...rest } = await scan(parts, { ...query, tenant }, names);
+      const { events, seen, ...rest } = await scan(parts, { ...query, tenant }, names);
       const sealedAs = events.flatMap((event) => parts.messages.keysIn(event)).map((key) => key.subject);
       const state = await keyStateOf(parts, names.find((name) => sealedAs.includes(name)) ?? names[0] ?? '');
       const found = await Promise.all(events.map((event) => describe(parts, event, names)));
       const key = typeof state === 'string' ? { key: state } : { key: 'erased' as const, erasure: state };
-      return { status: 200, body: { ...key, found, ...rest } };
+      const near = found.length > 0 ? [] : findNearNames(query.subject, seen);
+      return { status: 200, body: { ...key, found, ...(near.length > 0 && { near }), ...rest } };
     },
   });
 }
@@ -146,34 +152,32 @@ async function scan(
   names: string[],
 ) {
   const { subject: id, after, tenant } = asked;
+  const seen = new Set<string>();
+  const peopleIn = (event: Envelope) => {
+    const people = [...valuesOf((replace) => messages.replace(event, replace)), ...sealedIn(event.data)].map(
+      (each) => each.subject,
+    );
+    for (const each of people) seen.add(tenant === undefined ? each : unscopedId(each));
+    return people;
+  };
   const concerns = (event: Envelope) =>
-    event.tenant === tenant &&
-    (mentions(event.data, id) ||
-      valuesOf((replace) => messages.replace(event, replace)).some((found) => names.includes(found.subject)));
+    event.tenant === tenant && (mentions(event.data, id) || peopleIn(event).some((each) => names.includes(each)));
   const events: Envelope[] = [];
   let [next, read] = [after, 0];
   for (let pages = 0; pages < SCAN.pages && events.length < SCAN.enough; pages += 1) {
     const page = (await store?.readAll(next, SCAN.pageSize)) ?? [];
-    if (page.length === 0) return { events, read };
+    if (page.length === 0) return { events, seen, read };
     events.push(...page.map(({ event }) => event).filter(concerns));
     [next, read] = [page.at(-1)?.position ?? next, read + page.length];
   }
-  return { events, read, next };
+  return { events, seen, read, next };
 }
 
 /** Decrypts one person's values in an event. The values of other people become their placeholders. */
 async function describe(parts: RouteParts, stored: Envelope, names: string[]): Promise<FoundEvent> {
   const { messages, sealer } = parts;
   const own = messages.replace(stored, ({ field, subject: of, value }) => (names.includes(of) ? value : field.erased));
-  const event = await sealer
-    .open((replace) => messages.replace(own, replace))
-    .catch((error: unknown) => {
-      // A value that cannot be decrypted is shown encrypted, so that it does not keep an administrator from erasing the
-      // person.
-      if (privacyErrors.is(error, 'personal-key-unavailable') || privacyErrors.is(error, 'sealed-value-invalid'))
-        return own;
-      throw error;
-    });
+  const event = await sealer.open((replace) => messages.replace(own, replace)).catch(orSealed(own));
   const valuesIn = (message: Envelope) => valuesOf((replace) => messages.replace(message, replace));
   const before = valuesIn(own);
   const values = before.length > 0 ? valuesIn(event) : valuesIn(upcast(parts, own));
@@ -182,7 +186,9 @@ async function describe(parts: RouteParts, stored: Envelope, names: string[]): P
       ? []
       : [{ field: field.name, kept: isSealed(before[at]?.value) ? ('sealed' as const) : ('clear' as const), value }],
   );
-  return { event, personal };
+  if (personal.some(({ value }) => isSealed(value))) return { event, personal };
+  const rest = await describeUnmarked(event, sealer.keyring, names);
+  return { event: rest.event, personal: [...personal, ...rest.personal] };
 }
 
 /**

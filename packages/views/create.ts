@@ -6,6 +6,7 @@ import { firstOf } from '@tradewind/declaration/tenants/tenants.ts';
 import { Parking } from '@tradewind/log/parking/parking.ts';
 import { parkingRoutes } from '@tradewind/log/parking/routes.ts';
 import { pascalCase } from '@tradewind/messages/names.ts';
+import { createTenantCheck } from './consumer/deleted-tenants.ts';
 import { parkingKey } from './consumer/fold-or-park.ts';
 import { groupOf, type View, type ViewReader } from './declared-view.ts';
 import { viewProblems } from './problems.ts';
@@ -32,6 +33,7 @@ export function createView(declared: View, context: PartContext): CreatedPart<Vi
   const arrivals = new Arrivals(`${service}.${declared.storedAs}`, runtime.clock, context.wakeup ?? localWakeup());
   const running: RunningView = {
     firstTenant: firstOf(context.tenants),
+    checkTenants: createTenantCheck(context),
     expiries: context.expiries,
     view: declared,
     service,

@@ -33,10 +33,12 @@ export async function runCommandLine(edition: Edition): Promise<void> {
   exitOnUncaught('tradewind');
   let interruption: AbortController | undefined;
   let unread = false;
+  let mustFinish = false;
   let unwritten: Error | undefined;
   void waitForClosedOutput(stdout, stderr).then(() => {
     unread = true;
-    if (!interruption) process.exit(); // The reader of the output, such as `head` or `less`, has closed the pipe.
+    // The reader of the output, such as `head` or `less`, has closed the pipe.
+    if (!interruption) process.exit(mustFinish ? 2 : process.exitCode);
     interruption.abort();
   });
   stdout.on('error', (error: NodeJS.ErrnoException) => {
@@ -54,6 +56,7 @@ export async function runCommandLine(edition: Edition): Promise<void> {
       env,
       out: (text) => void stdout.write(`${text}\n`),
       err: (text) => void stderr.write(`${text}\n`),
+      mustFinish: () => void (mustFinish = true),
       screen: stderr,
       colour: stdout.isTTY && stdout.hasColors(env),
       interrupted() {
@@ -71,7 +74,7 @@ export async function runCommandLine(edition: Edition): Promise<void> {
     },
     ends,
   );
-  process.exitCode = unread && code === INTERRUPTED ? 0 : code;
+  process.exitCode = unread && !mustFinish && code === INTERRUPTED ? 0 : code;
   // After Ctrl-C the process exits at once, since it might keep retrying against a platform that has gone.
   if (code === INTERRUPTED) process.exit();
   setTimeout(() => process.exit(), LINGER_MS).unref();

@@ -45,6 +45,7 @@ export function partsIn(routes: readonly RouteName[]) {
   const withTables = find('POST', /^\/personal-data\/([^/{]+)\/remnants$/);
   const groups = find('POST', /^\/parked\/([^/{]+)\/redrive$/);
   const personal = find('POST', /^\/personal-data\/([^/{]+)\/erasures$/);
+  const searchable = find('GET', /^\/personal-data\/([^/{]+)\/events$/);
   const archives = find('POST', /^\/dead-letters\/([^/{]+)\/archive$/);
   const aggregates = find('GET', /^\/aggregates\/([^/{]+\.[^/{]+)\/\{id\}$/);
   const sources = groups.some((name) => name.includes('.source.'))
@@ -53,7 +54,7 @@ export function partsIn(routes: readonly RouteName[]) {
   const roots = [
     ...sources.map((name) => `/sources/${name}/`),
     ...aggregates.map((name) => `/aggregates/${name}/`),
-    ...personal.map((name) => `/personal-data/${name}/`),
+    ...[...personal, ...searchable].map((name) => `/personal-data/${name}/`),
     ...find('GET', /^(\/log\/[^/{]+)$/).map((path) => `${path}/`),
     ...sagas.map((name) => `/sagas/${name}/`),
     ...[...views, ...projections].map((name) => `/views/${name}/`),
@@ -61,5 +62,17 @@ export function partsIn(routes: readonly RouteName[]) {
     ...groups.map((name) => `/parked/${name}/`),
   ];
   const isGenerated = ({ path }: RouteName): boolean => roots.some((root) => `${path}/`.startsWith(root));
-  return { sagas, aggregates, views, projections, withTables, groups, sources, personal, archives, isGenerated };
+  return {
+    sagas,
+    aggregates,
+    views,
+    projections,
+    withTables,
+    groups,
+    sources,
+    personal,
+    searchable,
+    archives,
+    isGenerated,
+  };
 }

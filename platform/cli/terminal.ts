@@ -15,6 +15,8 @@ export interface Terminal {
    * @throws Error if writing failed
    */
   written?(): Promise<void>;
+  /** Says that the command has failed if a closed pipe ends it early. By default, it has printed all that was wanted. */
+  mustFinish?(): void;
   /** The stream on which long-running work shows its progress. */
   screen: Screen;
   /** Whether `out` shows colours. */

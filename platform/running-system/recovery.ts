@@ -13,7 +13,7 @@ import type { Environment } from './local-config.ts';
 import { withOwnerPorts, type OwnerAccess } from './owner-ports.ts';
 import { readGivenSettings } from './stored-ports.ts';
 import { recoverWithoutDeleted } from './tenants/recover.ts';
-import { toTenantSite } from './tenants/site.ts';
+import { withTenantSite } from './tenants/site.ts';
 
 export { RECOVERY_LOCK, type OwnerAccess } from './owner-ports.ts';
 
@@ -45,7 +45,7 @@ export async function recoverPlatform(
       return recoverSystem({ ...request, ...stopping, system, runtime, portsOf, settingsOf });
     };
     if (!system.tenants) return recover();
-    return recoverWithoutDeleted(toTenantSite(system, accessAs, ports, { signal }), request, recover);
+    return withTenantSite({ system, accessAs, signal }, ports, (site) => recoverWithoutDeleted(site, request, recover));
   });
 }
 

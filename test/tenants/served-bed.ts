@@ -4,6 +4,8 @@ import { runProgram } from '@tradewind/cli/program.ts';
 import type { Terminal } from '@tradewind/cli/terminal.ts';
 import { openDatabaseIssuer } from '@tradewind/running-system/one-database/issuer.ts';
 import type { RunningSystem } from '@tradewind/serve/run-system.ts';
+import { listen } from '@tradewind/chassis/http/express/listen.ts';
+import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { Bed } from '../bed/bed.ts';
 import { sql, withClient } from '../database.ts';
 import { OneDatabaseBed } from '../one-database.ts';
@@ -78,5 +80,12 @@ export abstract class ServedBed extends Bed {
         await client.query(`select line from (${all.join(' union all ')}) rows where line ~ $1 order by 1`, [pattern])
       ).rows.map(({ line }) => line);
     });
+  }
+
+  /** Gives the process a port on loopback, for the commands that ask the gateway. */
+  async listen(): Promise<void> {
+    const server = await listen((request) => this.running.handler(request), { port: 0, clock: systemClock });
+    this.defer(() => server.stop());
+    this.env['GATEWAY_URL'] = server.url;
   }
 }

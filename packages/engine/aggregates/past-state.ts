@@ -12,6 +12,7 @@ import { storedNameOf } from '@tradewind/declaration/stored-names.ts';
 import { describeRoute } from '@tradewind/declaration/routes/describe-route.ts';
 import { toTenantedSpec } from '@tradewind/declaration/routes/route.ts';
 import { streamId } from '@tradewind/declaration/routes/write-request.ts';
+import { explainUnknownId } from '@tradewind/event-store/unknown-id.ts';
 
 const SHOWN_EVENTS = 20;
 const VERSION = /^\d{1,9}$/;
@@ -70,7 +71,10 @@ export function pastStateRoute(rules: AggregateRules, context: PartContext): Rou
       const [{ events: all = [] } = {}] = await context.store.load([
         { stream: `${storedNameOf(rules)}-${scopedId(tenant, id)}` },
       ]);
-      if (all.length === 0) throw new Problem('aggregate-unknown', `There is no such ${rules.name}.`);
+      if (all.length === 0) {
+        const why = await explainUnknownId(context.store, storedNameOf(rules), tenant, id);
+        throw new Problem('aggregate-unknown', `There is no such ${rules.name}.${why}`);
+      }
       const past = all.slice(0, versionAt(all, at));
       const state = past.reduce((before, event) => evolve(before, decoder.decode(event)), initial);
       const events = past.slice(-SHOWN_EVENTS).map((event, place, shown) => ({

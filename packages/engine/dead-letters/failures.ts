@@ -5,6 +5,7 @@ import { TypedLevels } from '@tradewind/event-store/levels/typed.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import type { Delivery, DeliveryOutcome, Tasks } from '@tradewind/tasks/port.ts';
 import { Gauge } from 'prom-client';
+import type { TenantGate } from '../tenants/gate.ts';
 
 /** A failure is kept from this attempt on, or once its message is this old. Most failures have passed before that. */
 const FROM_ATTEMPT = 3;
@@ -17,6 +18,8 @@ const MAX_LABEL_LENGTH = 160;
 interface Failure {
   error: string;
   at: number;
+  /** The command's tenant as messages name it, or `.` for the first. The id of a reaction's command does not tell it. */
+  tenant?: string;
 }
 
 export const failureLevels = new TypedLevels<Failure | undefined>('failure', undefined);
@@ -30,6 +33,7 @@ export function keepFailures<Ports extends { store?: EventStore | undefined; tas
   ports: Ports,
   queues: string[],
   { clock, logger, metrics }: ServiceRuntime,
+  gate?: TenantGate,
 ): Ports {
   const { store, tasks } = ports;
   if (!store || !tasks || queues.length === 0) return ports;
@@ -37,7 +41,13 @@ export function keepFailures<Ports extends { store?: EventStore | undefined; tas
   registerLastFailures(metrics, lastByQueue);
   const keep = async (delivery: Delivery, outcome: DeliveryOutcome): Promise<DeliveryOutcome> => {
     if (outcome.type === 'done' || !isLasting(delivery, outcome, clock.now())) return outcome;
-    const failure = { error: toDetail(outcome.reason), at: clock.now() };
+    if (gate) await gate.refresh();
+    if (gate?.hides(delivery.envelope)) return outcome;
+    const failure = {
+      error: toDetail(outcome.reason),
+      at: clock.now(),
+      ...(gate && { tenant: delivery.envelope.tenant ?? '.' }),
+    };
     lastByQueue.set(delivery.queue, failure);
     if (!outcome.reason.startsWith('store-'))
       await write(store, delivery.envelope.id, failure).catch((error: unknown) =>

@@ -57,6 +57,10 @@ export class TenantGate {
     await (ageMs >= 2 * READ_EVERY_MS ? this.#reading : undefined);
   }
 
+  get hasDeletions(): boolean {
+    return this.#deleted.size > 0;
+  }
+
   isSuspended(tenant: string): boolean {
     return this.#suspended.has(tenant);
   }

@@ -8,6 +8,10 @@ import { toPlaceholder } from '@tradewind/declaration/tenants/deletion-events.ts
 import { memoryEventStore } from '@tradewind/event-store/memory/store.ts';
 import { memoryLog } from '@tradewind/log/memory/log.ts';
 import { memoryTasks } from '@tradewind/tasks/memory/tasks.ts';
+import { memoryParkingLot } from '@tradewind/log/parking/memory/lot.ts';
+import { waitsBehind } from '@tradewind/log/parking/port.ts';
+import { Registry } from 'prom-client';
+import { keepFailures } from '../dead-letters/failures.ts';
 import { TenantGate } from './gate.ts';
 import { hideDeleted, stopDeleted } from './gated-ports.ts';
 
@@ -54,10 +58,8 @@ test("a reader gets a placeholder at the offset of a deleted tenant's record", a
 });
 
 test("a deleted tenant's appends fail, and its timers hold up no others", async () => {
-  const { store } = stopDeleted(
-    { wakeup, store: memoryEventStore({ topic: 'inn', name: 'inn', clock, wakeup }) },
-    gate,
-  );
+  const raw = memoryEventStore({ topic: 'inn', name: 'inn', clock, wakeup });
+  const { store } = stopDeleted({ wakeup, store: raw }, gate);
   const appends = both.map((event) => store.append([{ stream: event.subject, expected: 0, events: [event] }]));
   expect(await Promise.allSettled(appends)).toMatchObject([{ reason: { code: 'tenant-deleted' } }, { value: [1] }]);
   const set = ['north/1', 'north/2', 'north/3', 'south/1'].map((id, dueAt) => ({
@@ -66,6 +68,8 @@ test("a deleted tenant's appends fail, and its timers hold up no others", async 
     data: { saga: 'stay', id },
   }));
   await store.append([], { timers: { set } });
+  expect(await raw.listTimers('', 9)).toMatchObject([{ id: 'south/1' }]);
+  await raw.append([], { timers: { set } });
   expect(await store.dueTimers(10, 2)).toMatchObject([{ id: 'south/1' }]);
 });
 
@@ -85,4 +89,48 @@ test("a deleted tenant's commands reach no handler", async () => {
   );
   expect(await first.promise.finally(() => consumer.stop())).toBe('south');
   await tasks.close();
+});
+
+test('late work leaves no receipt, error, snapshot or parked record of a deleted tenant', async () => {
+  const [raw, queue] = [memoryEventStore({ topic: 'inn', name: 'inn', clock, wakeup }), memoryTasks({ clock, random })];
+  const { store, lot } = stopDeleted({ wakeup, store: raw, lot: memoryParkingLot({ clock }) }, gate);
+  for (const [offset, envelope] of both.entries()) {
+    const { tenant, subject: key } = envelope;
+    await raw.append([{ stream: key, expected: 0, events: [envelope] }]);
+    await store.saveSnapshot(key, { version: 1, schema: 's', state: tenant });
+    await lot.park('desk', {
+      record: { topic: 'inn', partition: 0, offset, key, envelope, at: 0 },
+      key,
+      failure: waitsBehind(0),
+      at: 0,
+    });
+    for (const [id, data] of [
+      [`inn.stay:pay:0:${key}`, {}],
+      [`inn.on.held:${envelope.id}`, { begun: { tenant } }],
+    ] as const)
+      await store.append([], { levels: [{ name: `receipt:${id}`, expected: 0, data }] }).catch(nothing);
+  }
+  const runtime = { clock, random, logger: systemLogger({ level: 'silent' }), metrics: new Registry() };
+  const { tasks } = keepFailures({ store, tasks: queue }, ['q'], runtime, gate);
+  await tasks.declare({
+    exchanges: [{ name: 'x', kind: 'direct' }],
+    queues: [{ name: 'q' }],
+    bindings: [{ exchange: 'x', queue: 'q', pattern: 'q' }],
+  });
+  await tasks.publish(both.map((envelope) => ({ exchange: 'x', routingKey: 'q', envelope })));
+  const last = Promise.withResolvers<void>();
+  const consumer = await tasks.consume('q', { prefetch: 1 }, async ({ envelope }) => {
+    if (envelope.tenant === 'south') last.resolve();
+    return { type: 'dead', reason: 'refused' };
+  });
+  await last.promise.then(() => consumer.stop()).then(() => tasks.close());
+
+  expect((await raw.listLevels('', '', 9)).map(({ name }) => name)).toEqual([
+    'failure:e1',
+    'receipt:inn.on.held:e1',
+    'receipt:inn.stay:pay:0:south/1',
+  ]);
+  const loaded = await raw.load(both.map(({ subject: stream }) => ({ stream, snapshotSchema: 's' })));
+  expect(loaded.map(({ snapshot }) => snapshot?.state)).toEqual([undefined, 'south']);
+  expect(await lot.list('desk', { limit: 9 })).toMatchObject([{ key: 'south/1' }]);
 });

@@ -4,13 +4,12 @@ import type { ServicePorts } from '@tradewind/declaration/runtime/service-ports.
 import type { Closure } from '@tradewind/declaration/tenants/closures.ts';
 import { ownerOf, toPlaceholder } from '@tradewind/declaration/tenants/deletion-events.ts';
 import type { Tenants } from '@tradewind/declaration/tenants/tenants.ts';
-import type { EventStore, Timer } from '@tradewind/event-store/port.ts';
+import type { EventStore } from '@tradewind/event-store/port.ts';
+import type { ParkingLot } from '@tradewind/log/parking/port.ts';
 import type { Log, LogRecord } from '@tradewind/log/port.ts';
-import { asRecord } from '@tradewind/messages/as-record.ts';
-import { tenantOf } from '@tradewind/messages/tenant.ts';
-import type { TimerData } from '@tradewind/sagas/runtime/timer.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
 import { TenantGate } from './gate.ts';
+import { answersDeleted, isLiveTimer, withoutDeletedEffects } from './late-effects.ts';
 
 /** Creates the gate of a service that has closures, and puts it before the log. */
 export function openGate(tenants: Tenants | undefined, ports: ServicePorts, runtime: ServiceRuntime) {
@@ -36,31 +35,39 @@ export function hideDeleted(log: Log, gate: Pick<TenantGate, 'hides'> & Partial<
   };
 }
 
-/** Stops the work of deleted tenants: their commands are dropped, their timers are never due, and their appends fail. */
+/** Stops the work of deleted tenants: their commands and failed records are dropped, their timers are never due, and their appends fail. */
 export function stopDeleted<Ports extends ServicePorts>(ports: Ports, gate: TenantGate | undefined): Ports {
-  const { store, tasks } = ports;
+  const { store, tasks, lot } = ports;
   if (!gate) return ports;
-  return { ...ports, store: store && { ...store, ...gateStore(store, gate) }, tasks: tasks && gateTasks(tasks, gate) };
+  return {
+    ...ports,
+    store: store && { ...store, ...gateStore(store, gate) },
+    tasks: tasks && gateTasks(tasks, gate),
+    lot: lot && gateLot(lot, gate),
+  };
 }
 
-function gateStore(store: EventStore, gate: TenantGate): Pick<EventStore, 'append' | 'dueTimers'> {
-  const isLive = ({ data }: Timer) => {
-    const { saga, nudge, id = nudge?.ids[0] } = asRecord(data) as TimerData;
-    return saga === undefined || typeof id !== 'string' || !gate.isDeleted(tenantOf(id));
-  };
+function gateStore(store: EventStore, gate: TenantGate): Pick<EventStore, 'append' | 'saveSnapshot' | 'dueTimers'> {
   return {
     async append(writes, effects) {
       await gate.refresh();
-      if (writes.some(({ events }) => events.some((each) => gate.hides(each))))
+      if (!gate.hasDeletions) return store.append(writes, effects);
+      if (writes.some(({ events }) => events.some((each) => gate.hides(each))) || answersDeleted(effects ?? {}, gate))
         throw new Problem('tenant-deleted', 'The tenant is deleted.');
-      return store.append(writes, effects);
+      return store.append(writes, effects && withoutDeletedEffects(effects, gate));
+    },
+    // A stream's name does not tell its tenant for certain, but its last event does.
+    async saveSnapshot(stream, snapshot) {
+      await gate.refresh();
+      const loaded = gate.hasDeletions ? await store.load([{ stream, after: snapshot.version - 1 }]) : [];
+      if (loaded.every(({ events: [last] }) => last && !gate.hides(last))) await store.saveSnapshot(stream, snapshot);
     },
     // The timers of a deleted tenant stay due until they are deleted, and must not fill the page.
     async dueTimers(now, limit) {
       for (let asked = limit; ; asked *= 4) {
         const due = await store.dueTimers(now, asked);
         if (due.length > 0) await gate.refresh();
-        const live = due.filter(isLive);
+        const live = due.filter((timer) => isLiveTimer(timer, gate));
         if (live.length >= limit || due.length < asked) return live.slice(0, limit);
       }
     },
@@ -73,10 +80,24 @@ function gateTasks(tasks: Tasks, gate: TenantGate): Tasks {
     consume: (queue, options, handle) =>
       tasks.consume(queue, options, async (delivery) => {
         await gate.refresh();
-        const outcome = gate.hides(delivery.envelope) ? undefined : await handle(delivery);
+        if (gate.hides(delivery.envelope)) return { type: 'done' };
+        const handling = handle(delivery);
+        if ((await handling.catch(() => undefined))?.type === 'done') return handling;
         // A command whose tenant was deleted during its call must not become a dead letter.
-        return outcome && !gate.hides(delivery.envelope) ? outcome : { type: 'done' };
+        await gate.refresh();
+        return gate.hides(delivery.envelope) ? { type: 'done' } : handling;
       }),
+  };
+}
+
+/** A record is parked after its last attempt, which may be long after it was read. */
+function gateLot(lot: ParkingLot, gate: TenantGate): ParkingLot {
+  return {
+    ...lot,
+    async park(group, request) {
+      await gate.refresh();
+      return gate.hides(request.record.envelope) ? 'dropped' : lot.park(group, request);
+    },
   };
 }
 

@@ -65,6 +65,17 @@ export async function allRows<Row extends pg.QueryResultRow>(
   return rows;
 }
 
+/** Works like `allRows`, on a read-only connection of its own. */
+export async function readRows<Row extends pg.QueryResultRow>(
+  url: string,
+  query: string,
+  values?: unknown[],
+): Promise<Row[]> {
+  const rows: Row[] = [];
+  for await (const row of standardSnapshot(url, (from) => from.rows<Row>(query, values))) rows.push(row);
+  return rows;
+}
+
 /** Returns the first row of a query that has few. */
 export async function firstRow<Row extends pg.QueryResultRow>(
   from: Snapshot,

@@ -9,6 +9,7 @@ import { toRouteSpec } from '@tradewind/declaration/routes/route.ts';
 import { streamId, toLineage } from '@tradewind/declaration/routes/write-request.ts';
 import { scopedId, unscopedId } from '@tradewind/messages/tenant.ts';
 import { z } from 'zod';
+import { explainUnknownId } from '@tradewind/event-store/unknown-id.ts';
 import type { SagaState } from '../domain/state.ts';
 import { SagaInspector, type ListCursor } from '../inspection/inspector.ts';
 import { INTERVENTION_PATHS, MAX_IDS, type InterventionAction } from '../inspection/intervene-all.ts';
@@ -62,7 +63,7 @@ export function operatorRoutes(context: PartContext, sagas: Sagas): Route[] {
     // A list has the sagas of all tenants, with scoped ids.
     tenanted: tail.startsWith('/{id}'),
   });
-  const unknown = () => new Problem('saga-unknown', `There is no such ${name}.`);
+  const unknown = (why = '') => new Problem('saga-unknown', `There is no such ${name}.${why}`);
   const check = ({ status }: SagaState): void => {
     if (status === 'absent') throw unknown();
     const cure =
@@ -118,7 +119,7 @@ export function operatorRoutes(context: PartContext, sagas: Sagas): Route[] {
         // The query keeps its tenant only in a system that has none.
         if ('tenant' in query) throw unknown();
         const story = await inspector.story(scopedId(tenant, id));
-        if (!story) throw unknown();
+        if (!story) throw unknown(await explainUnknownId(context.store, sagas.definition.name, tenant, id));
         return { status: 200, body: story };
       },
     }),

@@ -11,6 +11,7 @@ import { viewProblems } from '@tradewind/views/problems.ts';
 import { Arrivals } from '@tradewind/views/reading/arrivals.ts';
 import { awaitWrites, readWrites } from '@tradewind/views/reading/own-writes.ts';
 import { viewMetrics, viewSettings } from '@tradewind/views/shared-parts.ts';
+import { createTenantCheck } from '@tradewind/views/consumer/deleted-tenants.ts';
 import { storeOf } from '../definition.ts';
 import { isProjection, type Freshness, type Projection } from './definition.ts';
 import { Effects } from './effects.ts';
@@ -31,6 +32,7 @@ export function createProjection(projection: Projection, context: PartContext): 
   const events = projection.handlers.map(({ event }) => event);
   const running: RunningProjection | undefined = store && {
     projection,
+    checkTenants: createTenantCheck(context),
     expiries: context.expiries,
     effects: new Effects(projection, context.tenants),
     store,

@@ -1,6 +1,7 @@
 import type { LogRecord } from '@tradewind/log/port.ts';
 import { parkingKey } from '@tradewind/views/consumer/fold-or-park.ts';
 import { streamVersionOf, streamsExpiredBy } from '@tradewind/views/fold/changes.ts';
+import type { CheckTenants } from '@tradewind/views/consumer/deleted-tenants.ts';
 import { tableErrors } from '../errors.ts';
 import type { Progress, TableStore, TableTransaction } from '../port.ts';
 import type { Projection } from './definition.ts';
@@ -10,6 +11,7 @@ export interface Folding {
   projection: Projection;
   effects: Effects;
   store: TableStore;
+  checkTenants?: CheckTenants | undefined;
 }
 
 export interface Folded {
@@ -57,6 +59,7 @@ export async function foldEvents(
     }
   }
   if (due.length > 0) checkWritten(projection, await written(), excused);
+  await folding.checkTenants?.(fresh);
   return { streams, count: events.length, applied: due.length, duplicates: events.length - fresh.length };
 }
 

@@ -10,6 +10,7 @@ import { totalChangesOf } from '../indexes/totals.ts';
 import { partitionName, type Changes, type Position, type Target, type ViewStore } from '../store/port.ts';
 import { foldSealed } from './fold-sealed.ts';
 import { checksAll, WriterMemory, type Names } from './memory.ts';
+import type { CheckTenants } from './deleted-tenants.ts';
 
 /** The most attempts to commit a batch whose rows other processes keep changing. */
 const MAX_ATTEMPTS = 20;
@@ -33,6 +34,7 @@ interface Batch {
 
 /** The dependencies that all writers of a view share in one process. */
 export interface WriterParts {
+  checkTenants?: CheckTenants | undefined;
   view: Pick<View, 'name' | 'storedAs' | 'version' | 'by' | 'indexes' | 'fold'>;
   store: Pick<ViewStore, 'load' | 'commit' | 'positions'>;
   /** Batches that touch the same row take turns, so that only other processes cause conflicts. */
@@ -158,6 +160,7 @@ export class GenerationWriter {
       .slice(0, folded.count)
       .filter((record) => !isHistory(record))
       .map((record) => ({ ...record, next: record.offset + 1 }));
+    if (this.#parts.checkTenants) await this.#parts.checkTenants(records);
     if (!(await this.#commit(reached, folded))) return false;
     this.#memory?.keep(wanted, before, folded);
     this.#parts.onFolded?.(folded);

@@ -13,6 +13,7 @@ import { namesOf } from '../system-names.ts';
 import { resolveTarget } from '../target.ts';
 import { INTERRUPTED, flushOutput, type CommandContext } from '../terminal.ts';
 import { wholeNumberParser } from '../whole-number.ts';
+import { MissedCorrelation } from './missed-correlation.ts';
 import { pastState } from './past-state.ts';
 
 const POLL_INTERVAL_MS = 250;
@@ -94,8 +95,13 @@ function tail(parent: Command, context: CommandContext, filters: readonly EventF
           await Promise.all(wanted.map(async (topic) => (await log.ends(topic)).map((end) => ({ topic, ...end }))))
         ).flat();
         const fits = createFilter(options, filters);
-        const last = (await Promise.all(places.map((place) => readLast(log, place, options.lines, fits)))).flat();
+        const missed =
+          options.correlation && options.lines > 0 ? new MissedCorrelation(options.correlation) : undefined;
+        const noting = (record: LogRecord) => (missed?.note(record.envelope), fits(record));
+        const last = (await Promise.all(places.map((place) => readLast(log, place, options.lines, noting)))).flat();
         print(context, options, last.sort(byTime).slice(-options.lines || last.length));
+        const doubt = missed?.explain(places.some(({ first }) => first > 0));
+        if (doubt) context.err(doubt);
         if (options.follow)
           await follow(log, places, (records) => print(context, options, records.filter(fits)), context);
       }),

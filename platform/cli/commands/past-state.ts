@@ -5,6 +5,7 @@ import { scopedTarget } from '@tradewind/messages/tenant.ts';
 import type { Command } from 'commander';
 import { apiPath, withApi } from '../api.ts';
 import { addCommand } from '../command-help.ts';
+import { withHint } from '../id-hints.ts';
 import { fetchRoutes, unknownName } from '../served-routes.ts';
 import { partsIn } from '../system-names.ts';
 import { formatTable } from '../table.ts';
@@ -27,7 +28,9 @@ export function pastState(parent: Command, context: CommandContext): void {
       withApi(command, context, async (api) => {
         const name = chooseAggregate(given, partsIn(await fetchRoutes(api)).aggregates);
         const path = scopedTarget(id, (own) => apiPath`/aggregates/${name}/` + own, { at });
-        const past = await api.request<PastState>({ method: 'GET', path });
+        const past = await api
+          .request<PastState>({ method: 'GET', path })
+          .catch(async (error: unknown) => Promise.reject(await withHint(api, id, error)));
         writeResult(context, json, past, () => formatPastState(past));
       }),
     );

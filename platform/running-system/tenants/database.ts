@@ -1,25 +1,19 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { schemaOf } from '@tradewind/chassis/postgres/schema.ts';
 import { StandardClient } from '@tradewind/chassis/postgres/standard-client.ts';
-import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { sqlOfKinds } from '@tradewind/event-store/levels/kinds.ts';
-import { POLICY, TENANT } from '@tradewind/tables/postgres/tenants/row-security.ts';
-import {
-  countRows,
-  deleteRows,
-  ownSchemaOf,
-  ownTablesQuery,
-  RowsOutOfReach,
-  WHOLE_TENANT,
-  type OwnTable,
-} from './own-tables.ts';
+import { POLICY, SHARED, TENANT } from '@tradewind/tables/postgres/tenants/row-security.ts';
+import { ownSchemaOf } from '../undeclared/own-tables.ts';
+import { countRows, deleteRows, ownTablesQuery, RowsOutOfReach, WHOLE_TENANT, type OwnTable } from './own-tables.ts';
 import type { Rule } from './rules.ts';
+import type { StoringService } from './site.ts';
 
 /** One statement goes through this many pages of a table, which are 1 MB. */
 const PAGES = 128;
 
 /** The tables that hold the record of a deletion, or nothing that a tenant has written. */
-const NOT_SEARCHED = /(^|\.)(closed_tenants|\w+_migrations)$/;
+const NOT_SEARCHED =
+  /(^|\.)(closed_tenants|\w+_migrations|relay_(leases|mode))$|(^|__)(views|projections)\.|(^|__)parking\.(?!records$)/;
 /** In these tables, hand-written parts and sources keep rows of which no rule can tell the tenant. */
 const PARTLY_RULED = [
   {
@@ -82,25 +76,25 @@ export class TenantDatabase {
   }
 
   /** Counts or deletes the tenant's rows of a service's own tables. @throws RowsOutOfReach */
-  async clearOwnTables(declared: DeclaredService, isDryRun: boolean): Promise<{ name: string; rows: number }[]> {
-    const { rows: tables } = await this.#client.query<OwnTable>(ownTablesQuery(declared, this.#url));
+  async clearOwnTables(service: StoringService, isDryRun: boolean): Promise<{ name: string; rows: number }[]> {
+    const { rows: tables } = await this.#client.query<OwnTable>(ownTablesQuery(service), [service.tables]);
     if (tables.length === 0) return [];
     // The user's triggers find their tables by the search path.
     await this.#client.query(`select set_config('search_path', $1 || ', ' || current_setting('search_path'), false)`, [
-      ownSchemaOf(declared, this.#url),
+      ownSchemaOf(service),
     ]);
     const counts = await (isDryRun ? countRows : deleteRows)(this.#client, tables, this.#tenant);
     return tables.map(({ name }, at) => ({ name, rows: counts[at] ?? 0 }));
   }
 
   /** Clears a service's own tables, and rolls that back. @returns why it would fail */
-  async tryOwnTables(declared: DeclaredService): Promise<string[]> {
+  async tryOwnTables(service: StoringService): Promise<string[]> {
     await this.#client.query('begin; set constraints all immediate');
     try {
-      await this.clearOwnTables(declared, false);
+      await this.clearOwnTables(service, false);
       return [];
     } catch (error) {
-      if (error instanceof RowsOutOfReach) return [`in ${declared.name}, ${error.message}`];
+      if (error instanceof RowsOutOfReach) return [`in ${service.declared.name}, ${error.message}`];
       throw error;
     } finally {
       await this.#client.query('rollback');
@@ -115,27 +109,28 @@ export class TenantDatabase {
   /**
    * Lists the rows of which no rule can tell the tenant, and that have the tenant's name: in shared tables, and in what
    * hand-written parts keep.
-   * @param declared the service, if this is its main database
+   * @param service the service, if this is its main database
    */
-  async listSearches(rules: Rule[], declared?: DeclaredService): Promise<Rule[]> {
+  async listSearches(rules: Rule[], service?: StoringService): Promise<(Rule & { isShared: boolean })[]> {
     const listing = `
-      select c.oid::regclass::text as sql from pg_class c join pg_namespace n on n.oid = relnamespace
+      select c.oid::regclass::text as sql, obj_description(coalesce(pg_partition_root(c.oid), c.oid), 'pg_class') ^@ '${SHARED}' is true as "isShared"
+        from pg_class c join pg_namespace n on n.oid = relnamespace
        where relkind = 'r' and has_schema_privilege(n.oid, 'usage') and has_table_privilege(c.oid, 'select')
          and not exists (select from pg_policy where polrelid = c.oid and polname = '${POLICY}')
          and (coalesce(split_part(nspname, '__', 1) = $1, nspname !~ '^(pg_|information_schema$)') or nspname = $2) order by 1`;
-    const { rows } = await this.#client.query<{ sql: string }>(listing, [
+    const { rows } = await this.#client.query<{ sql: string; isShared: boolean }>(listing, [
       schemaOf(this.#url),
-      declared && ownSchemaOf(declared, this.#url),
+      service && ownSchemaOf(service),
     ]);
     const name = this.#tenant.replaceAll('.', '[.]');
     const hasName = String.raw`row_to_json(t.*)::text ~ '"${name}\\*"(?!:)|["/: -]${name}/'`;
-    return rows.flatMap(({ sql }) => {
+    return rows.flatMap(({ sql, isShared }) => {
       const rest = rules.some(({ table }) => table === sql)
         ? PARTLY_RULED.find(({ table }) => table.test(sql))?.rest
         : 'true';
       return rest === undefined || NOT_SEARCHED.test(sql)
         ? []
-        : { what: sql, table: sql, where: `${rest} and ${hasName}` };
+        : { what: sql, table: sql, isShared, where: `${rest} and ${hasName}` };
     });
   }
 }

@@ -11,8 +11,10 @@ import { encode } from '@tradewind/messages/codec.ts';
 import { sourceOf } from '@tradewind/messages/names.ts';
 import { FORGOTTEN_WITHIN_MS } from '@tradewind/privacy/keyring.ts';
 import { enclosingSubjectOf, subjectOfTenant } from '@tradewind/privacy/tenant-erasure.ts';
+import { describeUnreached } from '../undeclared/out-of-reach.ts';
 import { TenantDatabase } from './database.ts';
-import type { TenantSite } from './site.ts';
+import { explainUnknown } from './known-names.ts';
+import { hasLiveStore, outOfReachOf, type TenantSite } from './site.ts';
 import { findStanding, listStandings, type Standing } from './standing.ts';
 import { Sweep, type Count } from './sweep.ts';
 
@@ -43,6 +45,10 @@ export interface DeletionReport {
   counts: Count[];
   /** The rows that stay, and have the tenant's name. */
   mentions: Count[];
+  /** Why the system's own databases may still have rows of the tenant. Tables that are marked as shared do not count. */
+  left: string[];
+  /** The places elsewhere that may have its data. */
+  outOfReach: string[];
   /** How many of the tenant's people were erased before. The journal of erasures keeps their ids. */
   erasedPeople: number;
   hasKeyStore: boolean;
@@ -61,7 +67,7 @@ export async function deleteTenant(site: TenantSite, request: DeletionRequest): 
   const closure = begun ?? { tenant, state: 'deleting', by, at: new Date().toISOString() };
   let { counts } = await counting().everything();
   const { total: openSagas } = await counting().openSagas();
-  const obstacles = begun ? [] : findObstacles(site, request, { standing, counts, openSagas });
+  const obstacles = await findObstacles(site, request, { standing, counts, openSagas });
   if (obstacles.length === 0) obstacles.push(...(await tryOwnTables(site, tenant)));
   if (!dryRun) {
     if (obstacles[0]) throw new Error(obstacles[0]);
@@ -69,7 +75,6 @@ export async function deleteTenant(site: TenantSite, request: DeletionRequest): 
     counts = await purge(site, [closure]);
     await announceDeletions(site);
   }
-  const { counts: mentions } = await counting().mentions();
   return {
     tenant,
     dryRun,
@@ -77,20 +82,21 @@ export async function deleteTenant(site: TenantSite, request: DeletionRequest): 
     obstacles,
     openSagas,
     counts,
-    mentions,
+    ...(await findLeft(site, tenant)),
     ...(await describeRest(site, tenant)),
   };
 }
 
-function findObstacles(
-  { system, keys }: TenantSite,
+async function findObstacles(
+  site: TenantSite,
   { tenant, abandonSagas }: DeletionRequest,
   { standing, counts, openSagas }: { standing: Standing | undefined; counts: Count[]; openSagas: number },
-): string[] {
-  const seals = system.services.some(({ personal }) => personal?.fields.some(({ setting }) => setting === undefined));
+): Promise<string[]> {
+  const ofKeys = await checkKeyStore(site, tenant, standing);
+  if (standing && isDeletion(standing)) return ofKeys;
   return [
-    counts.length === 0 && `no data belongs to a tenant ${tenant}: check its spelling`,
-    seals && !keys && 'the personal keys must be deleted too: set PERSONAL_KEYS_URL to their store',
+    counts.length === 0 && (await explainUnknown(site, tenant)),
+    ...ofKeys,
     standing?.pendingIn.length !== 0 && `${tenant} is still served: run \`tradewind tenants suspend ${tenant}\` first`,
     openSagas > 0 &&
       !abandonSagas &&
@@ -98,10 +104,31 @@ function findObstacles(
   ].filter((each) => each !== false);
 }
 
+/** A part that was removed, or a setting, may have sealed values of which the declaration says nothing. */
+async function checkKeyStore(site: TenantSite, tenant: string, standing: Standing | undefined): Promise<string[]> {
+  if (site.keys || standing?.state === 'deleted') return [];
+  const seals =
+    site.system.services.some(({ personal }) => personal?.fields.some(({ setting }) => setting === undefined)) ||
+    (await new Sweep(site, tenant, 'count').sealedEvents()).total > 0;
+  return seals ? ['the personal keys must be deleted too: set PERSONAL_KEYS_URL to their store'] : [];
+}
+
+async function findLeft(
+  site: TenantSite,
+  tenant: string,
+): Promise<Pick<DeletionReport, 'mentions' | 'left' | 'outOfReach'>> {
+  const sweep = await new Sweep(site, tenant, 'count').mentions('others');
+  const named = sweep.counts.map(
+    ({ place, what }) => `${what} in ${place} has rows with its name: delete those that are its own`,
+  );
+  const { counts: mentions } = await sweep.mentions('shared');
+  return { mentions, left: [...named, ...site.unreached.map(describeUnreached)], outOfReach: outOfReachOf(site) };
+}
+
 async function tryOwnTables({ services }: TenantSite, tenant: string): Promise<string[]> {
   const obstacles: string[] = [];
-  for (const { url, declared } of services)
-    obstacles.push(...(await TenantDatabase.with(url, tenant, (database) => database.tryOwnTables(declared))));
+  for (const service of services)
+    obstacles.push(...(await TenantDatabase.with(service.url, tenant, (database) => database.tryOwnTables(service))));
   return obstacles;
 }
 
@@ -117,7 +144,9 @@ export async function purge(site: TenantSite, deletions: Closure[]): Promise<Cou
   if (deletions.length === 0) return [];
   for (const closure of deletions) await record(site, closure);
   // A process that has not heard of the erasure would take a discarded key for a lost one.
-  await sleep(system.services.some(({ personal }) => personal) ? FORGOTTEN_WITHIN_MS : CLOSED_WITHIN_MS, undefined, {
+  const maySeal =
+    system.services.some(({ personal }) => personal) || services.some(({ undeclared }) => undeclared === 'not-loaded');
+  await sleep(maySeal ? FORGOTTEN_WITHIN_MS : CLOSED_WITHIN_MS, undefined, {
     signal,
   });
   const counts: Count[] = [];
@@ -155,7 +184,7 @@ export async function announceDeletions(site: TenantSite): Promise<void> {
     declared: { name: service, tenants },
     store,
     log,
-  } of deleted.length > 0 ? site.services : []) {
+  } of deleted.length > 0 ? site.services.filter(hasLiveStore) : []) {
     if (!store || !log) continue;
     const ids = await store.findEventIds(
       deleted.map(({ tenant }) => ({ stream: NOTICE_STREAMS + tenant, version: 1 })),

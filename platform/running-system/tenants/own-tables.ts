@@ -1,12 +1,9 @@
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { sqlstate } from '@tradewind/chassis/postgres/errors.ts';
-import { schemaNamed } from '@tradewind/chassis/postgres/schema.ts';
 import type { StandardClient } from '@tradewind/chassis/postgres/standard-client.ts';
-import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
-import { isTables } from '@tradewind/tables/definition.ts';
-import { progressSchemaOf } from '@tradewind/tables/postgres/progress.ts';
-import { POLICY } from '@tradewind/tables/postgres/tenants/row-security.ts';
+import { ownSchemaOf } from '../undeclared/own-tables.ts';
+import type { StoringService } from './site.ts';
 
 /** This setting is `on` while a tenant is exported or deleted, so that the user's policies and triggers can let that pass. */
 export const WHOLE_TENANT = 'tradewind.whole_tenant';
@@ -23,29 +20,18 @@ export interface OwnTable {
 /** Something in the user's schema keeps an export or a deletion from reaching all rows of a tenant. */
 export class RowsOutOfReach extends Error {}
 
-/**
- * Returns the query for a service's own tables that keep tenants apart: those of its schema, and those that its
- * migrations have made elsewhere.
- */
-export function ownTablesQuery(declared: DeclaredService, url: string): string {
-  const schema = ownSchemaOf(declared, url);
-  if (schema === undefined) return 'select where false';
+/** Returns the query for a service's own tables, whose names it takes as `$1`. */
+export function ownTablesQuery(service: StoringService): string {
   return `
-    select case nspname when '${schema}' then '' else nspname || '.' end || relname as name,
+    select case nspname when '${ownSchemaOf(service)}' then '' else nspname || '.' end || relname as name,
            case relkind when 'r' then 'only ' else '' end || format('%I.%I', nspname, relname) as rows,
            (select min(p.polname::text) from pg_policy p
              where p.polrelid = c.oid and not p.polpermissive and p.polcmd in ('r', '*') and row_security_active(c.oid)
                and exists (select from unnest(p.polroles) r where case r when 0 then true else pg_has_role(r, 'usage') end)
                and strpos(pg_get_expr(p.polqual, c.oid), '${WHOLE_TENANT}') = 0) as "hiddenBy"
-      from pg_class c join pg_namespace n on n.oid = relnamespace join pg_policy on polrelid = c.oid and polname = '${POLICY}'
-     where not relispartition and (nspname = '${schema}' or format('%I.%I', nspname, relname) in (
-             select identity from ${progressSchemaOf(url)}.objects where catalog = 'pg_class' and is_made))
+      from pg_class c join pg_namespace n on n.oid = relnamespace
+     where format('%I.%I', nspname, relname) = any ($1)
      order by 1`;
-}
-
-export function ownSchemaOf({ ports }: DeclaredService, url: string): string | undefined {
-  const tables = ports.find(isTables);
-  return tables && (tables.definition.schema ?? schemaNamed(url, 'tables'));
 }
 
 /** @throws RowsOutOfReach */

@@ -2,6 +2,7 @@ import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { OF_NO_TENANT } from '@tradewind/declaration/tenants/deletion-events.ts';
 import { toStoredTenant, type Tenants } from '@tradewind/declaration/tenants/tenants.ts';
 import { id } from '@tradewind/messages/id.ts';
+import { TENANT_IN } from '@tradewind/engine/tenants/late-effects.ts';
 
 /** Builds the SQL conditions for what belongs to one tenant. Each argument is an SQL expression. */
 export class Ownership {
@@ -37,12 +38,12 @@ export class Ownership {
 
   /** For `TENANT/ID`, or the scope of an idempotency key. */
   scopedId(text: string): string {
-    return `(${text} <> '' and ${this.is(`substring(${text} from '^([^:/ ]+)/')`)})`;
+    return `(${text} <> '' and ${this.is(`substring(${text} from '${TENANT_IN.scope}')`)})`;
   }
 
   /** For the id of a delivery, or of a saga's or a schedule's command. That of a reaction has one colon, and no tenant. */
   commandId(text: string): string {
-    const pattern = `case when ${text} ~ '^(webhook|source):' then '^[a-z]+:([^:/]+)/' else ':([^:/]+)/[^/]*$' end`;
+    const pattern = `case when ${text} ~ '^(webhook|source):' then '${TENANT_IN.deliveryId}' else '${TENANT_IN.commandId}' end`;
     return `(${text} ~ ':.*:' and ${this.is(`substring(${text} from ${pattern})`)})`;
   }
 

@@ -1,9 +1,10 @@
 import { schemaNamed } from '@tradewind/chassis/postgres/schema.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { PLACEHOLDER_STREAMS, toPlaceholder } from '@tradewind/declaration/tenants/deletion-events.ts';
-import { LEVEL_KINDS } from '@tradewind/event-store/levels/kinds.ts';
+import { LEVEL_KINDS, sqlOfKinds } from '@tradewind/event-store/levels/kinds.ts';
 import { partitionForKey } from '@tradewind/log/partition.ts';
 import { progressSchemaOf } from '@tradewind/tables/postgres/progress.ts';
+import { HEARTBEATS } from '@tradewind/engine/tenants/late-effects.ts';
 import { toReadable, type Ownership } from './ownership.ts';
 
 /** Says which rows of one of Tradewind's tables belong to a tenant, and what becomes of them. */
@@ -40,6 +41,8 @@ export function storeRules(owns: Ownership, service: DeclaredService, partitions
     { what: 'receipts', table: 'inbox', where: owns.commandId('message_id') },
     { what: 'snapshots', table: 'snapshots', where: owns.stream('t.stream', service) },
     ...levelRules(owns, service),
+    heartbeatRule(owns),
+    uniqueProgressRule(owns, service),
     {
       what: 'events',
       table: 'events',
@@ -57,12 +60,17 @@ function levelRules(owns: Ownership, service: DeclaredService): Rule[] {
   const holders = `json_array_elements_text(t.data -> 'streams') as holder`;
   const isOwnHolder = owns.stream('holder', service);
   const others = `select holder from ${holders} where not ${isOwnHolder}`;
-  // The receipt of a reaction's command has no event yet while its worker is called.
-  const hasBegun = `(data -> 'begun' is not null and ${owns.is(`data #>> '{begun,tenant}'`)})`;
+  // The id of a reaction's command names no tenant, but the messages in its receipt do, and so does its last error.
+  const namesTenant = [
+    ...['begun', 'answer,events,0'].map(
+      (at) => `data #> '{${at},data}' is not null and ${owns.is(`data #>> '{${at},tenant}'`)}`,
+    ),
+    `data ->> 'tenant' = '${owns.stored ?? '.'}'`,
+  ].join(' or ');
   return [
     {
       what: 'receipts',
-      ...ofKinds([receipt, failure], (key) => `${owns.commandId(key)} or ${key} !~ '/' and ${hasBegun}`),
+      ...ofKinds([receipt, failure], (key) => `${owns.commandId(key)} or ${key} !~ '/' and (${namesTenant})`),
     },
     { what: 'dead letters', ...ofKinds([archivedLetter, supersededLetter], () => owns.message('data', 'envelope')) },
     { what: 'unique values', ...ofKinds([uniqueHolding], (key) => owns.stream(key, service)) },
@@ -77,6 +85,35 @@ function levelRules(owns: Ownership, service: DeclaredService): Rule[] {
         delete from levels t where case when ${where} then not exists (${others}) end and ${where}`,
     },
   ];
+}
+
+/** A process that has died leaves its last heartbeat, which names sagas and the keys of limits. */
+function heartbeatRule({ stored }: Ownership): Rule {
+  const { kinds, fields, mask } = HEARTBEATS;
+  const rest = String.raw`/(?:[^"\\]|\\.)*`;
+  const text = stored === undefined ? String.raw`(?:[^"\\/]|\\.)+|[.]${rest}` : stored.replaceAll('.', '[.]') + rest;
+  const masked = String.raw`regexp_replace(data::text, '("(?:${fields.join('|')})": ?)"(?:${text})"', '\1"${mask}"', 'g')`;
+  return {
+    what: 'notes of workers',
+    table: 'levels',
+    where: `case when ${sqlOfKinds((kind) => kinds.some((each) => each === kind))} then ${masked} <> data::text end`,
+    change: (where) => `update levels t set revision = revision + 1, data = ${masked}::json where ${where}`,
+  };
+}
+
+/** The progress of a unique rule lists the streams that break it. */
+function uniqueProgressRule(owns: Ownership, service: DeclaredService): Rule {
+  const lists = ['duplicated', 'unreadable'];
+  const streams = (list: string, isOwn: boolean) =>
+    `select listed from json_array_elements_text(t.data -> '${list}') listed where ${owns.stream('listed', service)} is ${isOwn}`;
+  const rest = lists.map((list) => `'${list}', array(${streams(list, false)})`).join();
+  return {
+    what: 'unique values',
+    table: 'levels',
+    where: `case when name ^@ '${LEVEL_KINDS.uniqueProgress.name}' then ${lists.map((list) => `exists (${streams(list, true)})`).join(' or ')} end`,
+    change: (where) =>
+      `update levels t set revision = revision + 1, data = (data::jsonb || jsonb_build_object(${rest}))::json where ${where}`,
+  };
 }
 
 /** An event that is a record of the log becomes a placeholder in a stream of its own, since offsets have no gaps. */

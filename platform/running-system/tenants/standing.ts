@@ -3,7 +3,7 @@ import { CLOSED_STATES, isDeletion, type Closure } from '@tradewind/declaration/
 import { NOTICE_STREAMS } from '@tradewind/declaration/tenants/deletion-events.ts';
 import { CLOSED_WITHIN_MS, readJournal } from '@tradewind/engine/tenants/gate.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
-import type { TenantSite } from './site.ts';
+import { mayRun, type StoringService, type TenantSite } from './site.ts';
 
 const PAGE = 500;
 
@@ -38,11 +38,23 @@ export function joinClosures(byService: Map<string, Closure[]>, others: Closure[
 export async function listStandings({ system, services, keys }: TenantSite): Promise<Standing[]> {
   const byService = new Map<string, Closure[]>();
   const others = await readJournal(keys, system.tenants);
-  for (const { declared, closures, store } of services) {
+  for (const { declared, closures, store } of services.filter(({ undeclared }) => !undeclared)) {
     byService.set(declared.name, await closures.list());
     if (store) for await (const each of readNotices(store)) others.push(each);
   }
-  return joinClosures(byService, others);
+  const standings = joinClosures(byService, others);
+  for (const service of services) if (service.undeclared) await notePending(standings, service);
+  return standings;
+}
+
+/** A service that is not declared closes no tenant for the others, since its list may be outdated. But it can lack a closure. */
+async function notePending(standings: Standing[], service: StoringService): Promise<void> {
+  const own = new Map((await service.closures.list()).map(({ tenant, state }) => [tenant, state]));
+  for (const each of standings) {
+    if (isDeletion(each) ? own.get(each.tenant) === 'deleted' : own.has(each.tenant) || !mayRun(service)) continue;
+    each.pendingIn.push(service.declared.name);
+    if (isDeletion(each)) each.state = 'deleting';
+  }
 }
 
 export async function findStanding(site: TenantSite, tenant: string): Promise<Standing | undefined> {
@@ -73,14 +85,14 @@ export async function suspendTenant(site: TenantSite, tenant: string, by: string
     by,
     at: new Date().toISOString(),
   };
-  for (const { closures } of site.services) await closures.advance(closure);
+  for (const { closures } of site.services.filter(mayRun)) await closures.advance(closure);
   await sleep(CLOSED_WITHIN_MS);
 }
 
 /** Ends a suspension, and resolves when all processes serve the tenant. @returns whether there was one */
 export async function resumeTenant(site: TenantSite, tenant: string): Promise<boolean> {
-  if (!(await requireUndeleted(site, tenant))) return false;
+  const standing = await requireUndeleted(site, tenant);
   for (const { closures } of site.services) await closures.resume(tenant);
-  await sleep(CLOSED_WITHIN_MS);
-  return true;
+  if (standing) await sleep(CLOSED_WITHIN_MS);
+  return standing !== undefined;
 }

@@ -1,17 +1,17 @@
-import { accessOf, taskTopologyOf } from '@tradewind/declaration/access.ts';
-import { ownerOf } from '@tradewind/declaration/tenants/deletion-events.ts';
+import { schemaNamed } from '@tradewind/chassis/postgres/schema.ts';
+import { databaseName, taskTopologyOf } from '@tradewind/declaration/access.ts';
 import { LEVEL_KINDS } from '@tradewind/event-store/levels/kinds.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import { enclosingSubjectOf, subjectOfTenant } from '@tradewind/privacy/tenant-erasure.ts';
-import { endsOf } from '@tradewind/recovery/log/pages.ts';
-import { tasksErrors } from '@tradewind/tasks/port.ts';
+import { readRows } from '@tradewind/ledger/postgres/snapshot.ts';
 import { requireDatabaseUrl } from '../brokers.ts';
+import { databasesOf } from '../databases.ts';
 import { TenantDatabase } from './database.ts';
+import { findLetters } from './dead-letters.ts';
+import { forgetQueued, forgetReactions } from './reactions.ts';
 import { Ownership } from './ownership.ts';
 import { consumerRules, openSagas, queueRules, storeRules, topicRule, type Rule } from './rules.ts';
-import type { StoringService, TenantSite } from './site.ts';
-
-const LETTERS = 1_000;
+import { hasLiveStore, type StoringService, type TenantSite } from './site.ts';
 
 /** The number of a tenant's rows of one kind, in a service, the log, the work queue or the key store. */
 export interface Count {
@@ -41,82 +41,80 @@ export class Sweep {
   async everything(): Promise<this> {
     const { services, reach } = this.#site;
     await this.#keys();
-    for (const service of services) await this.#service(service);
+    if (!this.#isDryRun) for (const forget of [forgetQueued, forgetReactions]) await forget(this.#site, this.#owns);
+    const topics = await this.#topics();
+    for (const service of services) await this.#service(service, topics.get(topicOf(service.declared.name)) ?? 0);
     if (reach.topology !== 'embedded') return this;
     const log = requireDatabaseUrl(reach.databases, 'brokers');
     const { tasksUrl = log } = reach;
     await this.#apply('work queue', tasksUrl, () => queueRules(this.#owns, tasksUrl));
-    for (const service of services.filter(({ store }) => store))
-      await this.#apply('log', log, async () => [
-        topicRule(this.#owns, log, topicOf(service.declared.name), await this.#partitionsOf(service)),
-      ]);
+    await this.#apply('log', log, () =>
+      [...topics].map(([topic, partitions]) => topicRule(this.#owns, log, topic, partitions)),
+    );
     return this;
   }
 
   async openSagas(): Promise<this> {
+    for (const { declared, url } of this.#site.services.filter(hasLiveStore))
+      await this.#apply(declared.name, url, () => [openSagas(this.#owns)]);
+    return this;
+  }
+
+  /** Counts the events that need the key store. */
+  async sealedEvents(): Promise<this> {
+    const where = `strpos(envelope::text, '{"$sealed":') > 0 and ${this.#owns.message('envelope')}`;
     for (const { declared, url, store } of this.#site.services)
-      if (store) await this.#apply(declared.name, url, () => [openSagas(this.#owns)]);
+      if (store) await this.#apply(declared.name, url, () => [{ what: 'events', table: 'events', where }]);
     return this;
   }
 
-  /** Searches the rows of which no rule can tell the tenant. */
-  async mentions(): Promise<this> {
-    const { system, reach } = this.#site;
-    for (const declared of system.services)
-      for (const [variable, name] of Object.entries(accessOf(declared).databases)) {
-        const url = requireDatabaseUrl(reach.databases, name);
-        const rules = [
-          ...(declared.needs.store ? storeRules(this.#owns, declared, 0) : []),
-          ...consumerRules(this.#owns, url),
-        ];
-        await this.#apply(name, url, (database) =>
-          variable === 'DATABASE_URL' ? database.listSearches(rules, declared) : database.listSearches([]),
-        );
-      }
+  /** Searches the rows of which no rule can tell the tenant: in the tables that are marked as shared, or in all others. */
+  async mentions(tables: 'shared' | 'others'): Promise<this> {
+    const { system, reach, services, others } = this.#site;
+    const search = (place: string, url: string, rules: Rule[] = [], service?: StoringService) =>
+      this.#apply(place, url, async (database) =>
+        (await database.listSearches(rules, service)).filter(({ isShared }) => isShared === (tables === 'shared')),
+      );
+    for (const service of services) {
+      const { declared, url, store } = service;
+      const rules = [...(store ? storeRules(this.#owns, declared, 0) : []), ...consumerRules(this.#owns, url)];
+      await search(databaseName(declared.name), url, rules, service);
+    }
+    for (const { name } of databasesOf(system))
+      if (!services.some(({ declared }) => databaseName(declared.name) === name))
+        await search(name, requireDatabaseUrl(reach.databases, name));
+    for (const { database, url } of others) await search(database, url);
     return this;
   }
 
-  async #service(service: StoringService): Promise<void> {
+  async #service(service: StoringService, partitions: number): Promise<void> {
     const { declared, url, store } = service;
     for (const { name } of taskTopologyOf(declared).queues) await this.#deadLetters(service, name);
-    const ofStore = store ? storeRules(this.#owns, declared, await this.#partitionsOf(service)) : [];
+    const ofStore = store ? storeRules(this.#owns, declared, partitions) : [];
     await this.#apply(declared.name, url, () => [...ofStore, ...consumerRules(this.#owns, url)]);
     const tables = await TenantDatabase.with(url, this.#owns.name, (each) =>
-      each.clearOwnTables(declared, this.#isDryRun),
+      each.clearOwnTables(service, this.#isDryRun),
     );
     for (const { name, rows } of tables) this.#add(declared.name, `table ${name}`, rows);
   }
 
   /** The id of a reaction's command names no tenant, so its last error is found by its dead letter. */
   async #deadLetters(service: StoringService, queue: string): Promise<void> {
-    const { tasks, store, url } = service;
-    const ids = await this.#findLetters(service, queue);
     // The rules of a queue in PostgreSQL count and delete its letters.
-    const isBroker = this.#site.reach.topology !== 'embedded';
-    if (isBroker) this.#add('work queue', 'dead letters', ids.length);
-    if (this.#isDryRun || ids.length === 0) return;
-    const levels = ids.flatMap(({ command }) => [
-      LEVEL_KINDS.failure.name + command,
-      LEVEL_KINDS.receipt.name + command,
+    if (this.#site.reach.topology === 'embedded') return;
+    const { tasks, store, url } = service;
+    const letters = await findLetters(service, queue, this.#owns.name);
+    this.#add('work queue', 'dead letters', letters.length);
+    if (this.#isDryRun || letters.length === 0) return;
+    const levels = letters.flatMap(({ envelope }) => [
+      LEVEL_KINDS.failure.name + envelope.id,
+      LEVEL_KINDS.receipt.name + envelope.id,
     ]);
     if (store) await TenantDatabase.with(url, this.#owns.name, (database) => database.deleteLevels(levels));
-    if (isBroker)
-      await tasks?.discard?.(
-        queue,
-        ids.map(({ letter }) => letter),
-      );
-  }
-
-  async #findLetters(
-    { tasks, declared }: StoringService,
-    queue: string,
-  ): Promise<{ letter: string; command: string }[]> {
-    const ifUnknown = (error: unknown) => (tasksErrors.is(error, 'queue-unknown') ? [] : Promise.reject(error));
-    for (let limit = LETTERS; ; limit *= 4) {
-      const letters = (await tasks?.deadLetters(queue, limit).catch(ifUnknown)) ?? [];
-      const own = letters.filter(({ envelope }) => ownerOf(envelope, declared.tenants) === this.#owns.name);
-      if (letters.length < limit) return own.map(({ id, envelope }) => ({ letter: id, command: envelope.id }));
-    }
+    await tasks?.discard?.(
+      queue,
+      letters.map(({ id }) => id),
+    );
   }
 
   async #keys(): Promise<void> {
@@ -129,8 +127,20 @@ export class Sweep {
     }
   }
 
-  async #partitionsOf({ declared, log }: StoringService): Promise<number> {
-    return log && this.#site.reach.topology === 'embedded' ? (await endsOf(log, topicOf(declared.name))).length : 0;
+  /** Returns the number of partitions of each topic in PostgreSQL. A topic outlives the database of its service. */
+  async #topics(): Promise<Map<string, number>> {
+    const { reach, services, system } = this.#site;
+    if (reach.topology !== 'embedded') return new Map();
+    const url = requireDatabaseUrl(reach.databases, 'brokers');
+    const log = schemaNamed(url, 'log');
+    const listing = `select name, count(*)::int as partitions from ${log}.topics join ${log}.partitions using (topic_id)
+      where name ~ '^${topicOf('[a-z0-9-]+')}$' group by name order by name`;
+    const all = await readRows<{ name: string; partitions: number }>(url, listing);
+    // Services that run apart may share their log with another release.
+    const own = [...services.map(({ declared }) => declared.name), ...(system.abandoned ?? [])].map(topicOf);
+    return new Map(
+      all.filter(({ name }) => !reach.tasksUrl || own.includes(name)).map(({ name, partitions }) => [name, partitions]),
+    );
   }
 
   #apply(place: string, url: string, list: (database: TenantDatabase) => Rule[] | Promise<Rule[]>): Promise<void> {

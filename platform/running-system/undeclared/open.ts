@@ -1,7 +1,7 @@
 import { part } from '@tradewind/declaration/parts/custom.ts';
+import type { ServicePorts } from '@tradewind/declaration/runtime/service-ports.ts';
 import { service, type DeclaredService } from '@tradewind/declaration/service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
-import type { EventStore } from '@tradewind/event-store/port.ts';
 import { openPostgresEventStore } from '@tradewind/event-store/postgres/store.ts';
 import { contract } from '@tradewind/messages/contract.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
@@ -17,7 +17,7 @@ export async function openUndeclared(
   { name, url, hasStore }: UndeclaredService,
   { tenants, retention }: System,
   resources: ServiceResources,
-): Promise<{ declared: DeclaredService; store: EventStore | undefined }> {
+): Promise<{ declared: DeclaredService; store: ServicePorts['store'] }> {
   const declared = service(contract(name), [part({ store: hasStore, create: () => ({}) })], { tenants, retention });
   const { wakeup, watch, runtime } = resources;
   const options = { url, name, topic: topicOf(name), clock: runtime.clock, wakeup, watch, notify: false };

@@ -7,19 +7,20 @@ import { formatCount } from '../../number-format.ts';
 import { fetchRoutes } from '../../served-routes.ts';
 import { partsIn } from '../../system-names.ts';
 import type { Holding, Person } from './search.ts';
+import type { Unserved } from './unserved.ts';
 
 /** A shorter value identifies nobody. */
 const MIN_LENGTH = 3;
 
 /** What an erasure leaves in the tables of one service. */
-export type TablesReport = TableSearch & { service: string; isKeyGone?: true };
+export type TablesReport = TableSearch & { service: string; isKeyGone?: true; isRemoved?: true };
 
 /** Searches the services' own tables for the values that a person's key has opened. */
 export async function searchTables(
   api: OperatorApi,
   { id, tenant }: Person,
   holdings: Holding[],
-  dryRun: boolean,
+  { dryRun, search: stored }: Unserved & { dryRun: boolean },
 ): Promise<TablesReport[]> {
   const values = holdings.flatMap(({ found }) => found.flatMap(({ personal }) => personal.map(({ value }) => value)));
   const texts = [...new Set(textsIn(values))].filter(
@@ -42,7 +43,11 @@ export async function searchTables(
   const { FORGOTTEN_WITHIN_MS } = await import('@tradewind/privacy/keyring.ts');
   // Until every process has forgotten the key, a step can begin with the person's data.
   if (withTables.length > 0 && !dryRun) await sleep(FORGOTTEN_WITHIN_MS);
-  return Promise.all(withTables.map(search));
+  const removed = (await stored?.tables(withTables, texts)) ?? [];
+  return [
+    ...(await Promise.all(withTables.map(search))),
+    ...removed.map(([service, remnants]) => ({ service, waiting: [], remnants, isRemoved: true as const })),
+  ];
 }
 
 /** Whether the person's data is in the tables for certain, or nobody can say that it is not. */
@@ -50,7 +55,7 @@ export function isUnclean({ error, waiting, remnants }: TablesReport): boolean {
   return error !== undefined || waiting.length > 0 || remnants.some(({ namesPerson }) => namesPerson);
 }
 
-export function formatTables({ service, error, isKeyGone, waiting, remnants }: TablesReport): string[] {
+export function formatTables({ service, error, isKeyGone, isRemoved, waiting, remnants }: TablesReport): string[] {
   return [
     ...(error === undefined ? [] : [`The tables of ${service} may NOT be erased: ${error}`]),
     ...(isKeyGone
@@ -62,6 +67,8 @@ export function formatTables({ service, error, isKeyGone, waiting, remnants }: T
     ),
     ...remnants.map(({ table, column, rows, namesPerson }) => {
       const place = `${table}.${column} of ${service} has a personal text in ${formatCount(rows, 'row')}`;
+      if (isRemoved)
+        return `${namesPerson ? 'NOT erased' : 'Check by hand'}: ${place}. No service has that table any more: change it by SQL, or drop it.`;
       return namesPerson
         ? `NOT erased: ${place}. Cover it in the \`erase\` of a projection, and rebuild that.`
         : `Check by hand: ${place} without this person's id. It is a namesake's, or a copy: cover that in the \`erase\` of a projection, and repeat this command.`;

@@ -1,6 +1,7 @@
 import { createProgress } from '@tradewind/client/progress.ts';
 import type { Erasure } from '@tradewind/privacy/keys/port.ts';
 import type { Command } from 'commander';
+import { operatorName } from '@tradewind/host/operator-name.ts';
 import { Refused, withApi, type OperatorApi } from '../../api.ts';
 import { addCommand, addCommandGroup, tenantOption } from '../../command-help.ts';
 import { formatNumber } from '../../number-format.ts';
@@ -8,7 +9,9 @@ import { UserError, writeResult, type CommandContext } from '../../terminal.ts';
 import { assess, formatReport, type ErasureReport } from './erasure-report.ts';
 import { backupKeys, restoreKeys } from './keys.ts';
 import { isUnclean, searchTables } from './own-tables.ts';
-import { PersonSearch, type Holding, type Person } from './search.ts';
+import { gatherExport } from './gather.ts';
+import { erasureIn, explainAbsence, inTurn, PersonSearch, type Holding, type Person } from './search.ts';
+import { withUnserved, type Unserved } from './unserved.ts';
 
 /** `tradewind personal-data`: exports and erases a person, and saves and restores the keys. */
 export function personalData(program: Command, context: CommandContext): void {
@@ -34,17 +37,20 @@ function exportPerson(parent: Command, context: CommandContext): void {
     .addOption(tenantOption('the tenant of the person'))
     .action((id: string, { tenant }: { tenant?: string }, command: Command) =>
       withApi(command, context, async (api) => {
-        const held = await withSearch(api, { id, tenant }, context, async (search) => {
-          const { personal, others, views } = await search.places();
-          const holdings = await inTurn(personal, (service) => search.inStore(service));
-          const events = [
-            ...holdings.map(({ service, found }) => [service, found.map(({ event }) => event)] as const),
-            ...(await inTurn(others, async (service) => [service, await search.inTopic(service)] as const)),
-          ];
-          const rows = await inTurn(views, async (view) => [view, await search.inView(view)] as const);
-          return { erasure: erasureIn(holdings), events: withoutEmpty(events), views: withoutEmpty(rows) };
-        });
-        writeResult(context, true, { subject: id, tenant, exportedAt: new Date().toISOString(), ...held }, () => '');
+        context.mustFinish?.();
+        const person = { id, tenant };
+        const { held, holdings, notIncluded } = await withUnserved(command, context, person, (unserved) =>
+          withSearch(api, person, context, (search) => gatherExport(search, unserved)),
+        );
+        const rest = notIncluded.length > 0 && { notIncluded };
+        writeResult(
+          context,
+          true,
+          { subject: id, tenant, exportedAt: new Date().toISOString(), ...held, ...rest },
+          () => '',
+        );
+        if (Object.keys({ ...held.events, ...held.views }).length === 0)
+          context.err(`No data of ${JSON.stringify(id)} was found.${explainAbsence(person, holdings)}`);
       }),
     );
 }
@@ -74,20 +80,49 @@ function erasePerson(parent: Command, context: CommandContext): void {
         const person = { id: subject, tenant };
         if (!dryRun) requireConfirmation(subject, confirm);
         return withApi(command, context, async (api) => {
-          const holdings = await findHoldings(api, person, context);
-          const erasure = dryRun ? erasureIn(holdings) : await erase(api, person, holdings);
-          const tables = await searchTables(api, person, holdings, dryRun);
-          const report: ErasureReport = {
-            ...assess(subject, holdings),
-            dryRun,
-            ...(erasure && { erasure }),
-            ...(tables.length > 0 && { tables }),
-          };
+          const { report, isWhole } = await withUnserved(command, context, person, async (unserved) => ({
+            report: await eraseEverywhere(api, person, context, { ...unserved, dryRun }),
+            isWhole: unserved.unreached.length === 0,
+          }));
           writeResult(context, json, report, () => formatReport(report));
-          if (report.notErased.length > 0 || tables.some(isUnclean)) context.exit(1);
+          if (!isWhole || report.notErased.length > 0 || report.tables?.some(isUnclean)) context.exit(1);
         });
       },
     );
+}
+
+async function eraseEverywhere(
+  api: OperatorApi,
+  person: Person,
+  context: CommandContext,
+  options: Unserved & { dryRun: boolean },
+): Promise<ErasureReport> {
+  const { dryRun, unreached, outOfReach } = options;
+  const { served, holdings } = await findHoldings(api, person, context, options);
+  const erasure = dryRun
+    ? erasureIn(served)
+    : await (served.length > 0 ? erase(api, person, served) : eraseKey(options, context));
+  const tables = await searchTables(api, person, holdings, options);
+  const assessed = assess(person.id, holdings);
+  return {
+    ...assessed,
+    outOfReach: [...assessed.outOfReach, ...outOfReach, ...unreached],
+    dryRun,
+    ...(erasure && { erasure }),
+    ...(tables.length > 0 && { tables }),
+  };
+}
+
+/** Destroys the key itself, where the last service with personal data has been removed. */
+async function eraseKey({ keys, search }: Unserved, { env }: CommandContext): Promise<Erasure | undefined> {
+  if (!search || !keys || !(await keys.findIds([search.subject])).has(search.subject))
+    throw new UserError(
+      'a removed service has sealed data of the person: set PERSONAL_KEYS_URL to the store of its keys',
+    );
+  await keys.erase([
+    { subject: search.subject, by: `operator:${operatorName(env) ?? 'cli'}`, at: new Date().toISOString() },
+  ]);
+  return (await keys.erasures()).find(({ subject }) => subject === search.subject);
 }
 
 function requireConfirmation(subject: string, confirm: string | undefined): void {
@@ -103,17 +138,24 @@ function requireConfirmation(subject: string, confirm: string | undefined): void
  * Fetches what each service holds about a person.
  * @throws UserError if no service has a key or data for this id, so that a mistyped id is not erased for ever.
  */
-async function findHoldings(api: OperatorApi, person: Person, context: CommandContext): Promise<Holding[]> {
-  const holdings = await withSearch(api, person, context, async (search) =>
-    inTurn((await search.places()).personal, (service) => search.inStore(service)),
-  );
-  if (holdings.length === 0)
+async function findHoldings(api: OperatorApi, person: Person, context: CommandContext, { search: stored }: Unserved) {
+  const { served, removed } = await withSearch(api, person, context, async (search) => {
+    const { personal, searchable, others } = await search.places();
+    return {
+      served: await inTurn(personal, (service) => search.inStore(service)),
+      removed: (await stored?.events([...searchable, ...others])) ?? [],
+    };
+  });
+  const holdings = [...served, ...removed.map(([service, found]): Holding => ({ service, key: 'none', found }))];
+  if (served.length === 0 && !holdings.some(({ found }) => found.some(({ personal }) => personal.length > 0)))
     throw new UserError(
       'no field of this system is marked as personal; docs/build/personal-data.md says how to mark one',
     );
   if (holdings.every(({ key, found }) => key === 'none' && found.length === 0))
-    throw new UserError(`there is no key and no personal data of ${JSON.stringify(person.id)}`);
-  return holdings;
+    throw new UserError(
+      `there is no key and no personal data of ${JSON.stringify(person.id)}.${explainAbsence(person, holdings)}`,
+    );
+  return { served, holdings };
 }
 
 /**
@@ -147,18 +189,4 @@ function withSearch<Result>(
   const shown = createProgress(screen);
   const search = new PersonSearch(api, person, (where, read) => shown.show(`${where}: ${formatNumber(read)} searched`));
   return work(search).finally(() => shown.end());
-}
-
-async function inTurn<Item, Result>(items: Item[], work: (item: Item) => Promise<Result>): Promise<Result[]> {
-  const results: Result[] = [];
-  for (const item of items) results.push(await work(item));
-  return results;
-}
-
-function erasureIn(holdings: Holding[]): Erasure | undefined {
-  return holdings.find(({ erasure }) => erasure)?.erasure;
-}
-
-function withoutEmpty(lists: (readonly [string, unknown[]])[]): Record<string, unknown[]> {
-  return Object.fromEntries(lists.filter(([, found]) => found.length > 0));
 }

@@ -2,12 +2,13 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { mentions } from '@tradewind/privacy/mentions.ts';
 import type { FoundEvent, FoundPage } from '@tradewind/privacy/routes.ts';
 import { tenantField } from '@tradewind/messages/tenant.ts';
+import { askIfMeant, findNearNames } from '@tradewind/messages/near-names.ts';
 import type { OperatorApi } from '../../api.ts';
 import { fetchRoutes } from '../../served-routes.ts';
 import { partsIn } from '../../system-names.ts';
 
 /** What one service with personal data holds about a person. */
-export interface Holding extends Pick<FoundPage, 'key' | 'erasure'> {
+export interface Holding extends Pick<FoundPage, 'key' | 'erasure' | 'near'> {
   service: string;
   found: FoundEvent[];
 }
@@ -15,6 +16,33 @@ export interface Holding extends Pick<FoundPage, 'key' | 'erasure'> {
 export interface Person {
   id: string;
   tenant: string | undefined;
+}
+
+/** Says why no event of a person was found, in sentences with a space before each. */
+export function explainAbsence({ id, tenant }: Person, holdings: Holding[]): string {
+  if (holdings.some(({ key }) => key === 'erased')) return ' The person was erased.';
+  if (holdings.some(({ key }) => key === 'live'))
+    return ' The person has a key, so their data has expired, or was never stored.';
+  const near = askIfMeant(
+    findNearNames(
+      id,
+      holdings.flatMap((each) => each.near ?? []),
+    ),
+  );
+  return (
+    near ||
+    ` Check the spelling of the id, and ${tenant === undefined ? 'whether it needs --tenant' : `of the tenant ${tenant}`}.`
+  );
+}
+
+export async function inTurn<Item, Result>(items: Item[], work: (item: Item) => Promise<Result>): Promise<Result[]> {
+  const results: Result[] = [];
+  for (const item of items) results.push(await work(item));
+  return results;
+}
+
+export function erasureIn(holdings: Holding[]): Holding['erasure'] {
+  return holdings.find(({ erasure }) => erasure)?.erasure;
 }
 
 interface LogPage {
@@ -42,25 +70,35 @@ export class PersonSearch {
     this.#onProgress = onProgress;
   }
 
-  /** Lists the services that have personal data, the other services that have events, and the views. */
-  async places(): Promise<{ personal: string[]; others: string[]; views: string[] }> {
+  /** Lists the system's parts, and as `others` the services that have events and no route that searches them. */
+  async places() {
     const routes = await fetchRoutes(this.#api);
-    const { personal, views } = partsIn(routes);
+    const parts = partsIn(routes);
     const publishers = routes.flatMap(({ path }) => /^\/log\/([^/{]+)$/.exec(path)?.[1] ?? []);
-    return { personal, views, others: publishers.filter((service) => !personal.includes(service)) };
+    return { ...parts, others: publishers.filter((service) => !parts.searchable.includes(service)) };
   }
 
-  /** Searches the store of a service that has personal data. */
+  /** Searches the store of a service that has personal data or retention. */
   async inStore(service: string): Promise<Holding> {
     const found: FoundEvent[] = [];
+    const near: string[] = [];
+    let first: Holding['key'] | undefined;
     for (let after = 0, read = 0; ;) {
       const query = { subject: this.#subject, after: String(after), ...this.#tenant };
       const { key, erasure, next, ...page } = await this.#get<FoundPage>(`/personal-data/${service}/events`, query);
+      if (first === undefined || first === 'none') first = key;
       found.push(...page.found);
+      near.push(...(page.near ?? []));
       this.#onProgress(service, (read += page.read));
-      if (next === undefined) return { service, key, ...(erasure && { erasure }), found };
+      if (next === undefined) return { service, key: first, ...(erasure && { erasure }), found, near };
       after = next;
     }
+  }
+
+  /** Asks only for the state of the person's key. The service refuses that once their tenant is deleted. */
+  async keyIn(service: string): Promise<Holding['key']> {
+    const query = { subject: this.#subject, after: String(Number.MAX_SAFE_INTEGER), ...this.#tenant };
+    return (await this.#get<FoundPage>(`/personal-data/${service}/events`, query)).key;
   }
 
   /** Searches the topic of a service that declares no personal data, for events that mention the person's id. */

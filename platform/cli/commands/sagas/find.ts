@@ -5,6 +5,7 @@ import { Option } from 'commander';
 import { Refused, type OperatorApi } from '../../api.ts';
 import { tenantOption } from '../../command-help.ts';
 import { suggest } from '../../completion/suggest.ts';
+import { hintAtForm, reasonIn, withHint } from '../../id-hints.ts';
 import { unknownName, type ServedRoute } from '../../served-routes.ts';
 import { partsIn } from '../../system-names.ts';
 import { UserError, type CommandContext } from '../../terminal.ts';
@@ -37,16 +38,23 @@ export function kindsIn(routes: ServedRoute[], saga: string | undefined): string
  * @throws UserError unless exactly one of the kinds has a saga of that id.
  */
 export async function findStory(api: OperatorApi, kinds: string[], id: string): Promise<SagaStory> {
+  const reasons = new Set<string>();
   const asked = kinds.map((kind) =>
     api
       .request<SagaStory>({ method: 'GET', path: scopedTarget(id, (own) => `/sagas/${kind}/${own}`) })
-      .catch((error: unknown) => {
-        if (error instanceof Refused && error.status === 404) return [];
-        throw error;
+      .catch(async (error: unknown) => {
+        if (!(error instanceof Refused && error.status === 404)) throw await withHint(api, id, error);
+        reasons.add(reasonIn(error));
+        return [];
       }),
   );
   const [story, ...others] = (await Promise.all(asked)).flat();
-  if (!story) throw new UserError(`there is no ${kinds.join(' or ') || 'saga'} ${JSON.stringify(id)} (saga-unknown)`);
+  if (!story) {
+    const why = [...reasons].sort().join('') || (await hintAtForm(api, id));
+    throw new UserError(
+      `there is no ${kinds.join(' or ') || 'saga'} ${JSON.stringify(id)} (saga-unknown)${why && '.'}${why}`,
+    );
+  }
   if (others.length === 0) return story;
   const names = [story, ...others].map(({ name }) => name);
   throw new UserError(`several sagas have this id: say which with --saga ${names.join(' or ')}`);

@@ -1,13 +1,19 @@
 import { existsSync } from 'node:fs';
 import { open, rename, rm } from 'node:fs/promises';
 import { handOver, SOCKET_VARIABLE } from '@tradewind/kubernetes/job/hand-over.ts';
-import type { Count } from '@tradewind/running-system/tenants/sweep.ts';
+import type { ExportSummary } from '@tradewind/running-system/tenants/export.ts';
 import type { Command } from 'commander';
 import { addCommand } from '../../command-help.ts';
 import { INTERRUPTED, UserError, writeResult, type CommandContext } from '../../terminal.ts';
-import { formatCounts } from './format.ts';
+import { formatCounts, section } from './format.ts';
 import { fetchFromJob } from './hand-over.ts';
 import { workOnTenants } from './site.ts';
+
+interface Options {
+  output: string;
+  json?: true;
+  withCopies?: true;
+}
 
 export function exportCommand(parent: Command, context: CommandContext): void {
   addCommand(parent, 'export', {
@@ -19,20 +25,25 @@ export function exportCommand(parent: Command, context: CommandContext): void {
   })
     .argument('<tenant>', 'the id of the tenant')
     .requiredOption('--output <file>', 'the new file')
-    .action(async (tenant: string, { output, json }: { output: string; json?: true }, command: Command) => {
+    .option('--with-copies', 'add its receipts, errors, timers, commands, dead letters and parked records')
+    .action(async (tenant: string, { output, json, withCopies }: Options, command: Command) => {
+      context.mustFinish?.();
       const { exportTenant } = await import('@tradewind/running-system/tenants/export.ts');
       const socket = context.env[SOCKET_VARIABLE];
-      const print = (counts: Count[] | void) =>
-        counts &&
-        writeResult(
-          context,
-          json,
-          { tenant, file: output, counts },
-          () => `${output} has this of ${tenant}:\n${formatCounts(counts)}`,
+      const print = (summary: ExportSummary | void) =>
+        summary &&
+        writeResult(context, json, { tenant, file: output, ...summary }, () =>
+          [
+            `${output} has this of ${tenant}:`,
+            formatCounts(summary.counts),
+            ...section('Not included', summary.notIncluded),
+          ].join('\n'),
         );
       await workOnTenants(command, context, {
-        run: (site): Promise<Count[] | void> =>
-          socket ? handOver(exportTenant(site, tenant), socket, site.signal) : save(exportTenant(site, tenant), output),
+        run(site): Promise<ExportSummary | void> {
+          const lines = exportTenant(site, tenant, withCopies);
+          return socket ? handOver(lines, socket, site.signal) : save(lines, output);
+        },
         print,
         inCluster: async (cluster) => print(await fetchFromJob(cluster, context, (lines) => save(lines, output))),
       });
@@ -43,7 +54,7 @@ export function exportCommand(parent: Command, context: CommandContext): void {
  * Writes an export into a new file, which appears only if the export ends with its counts.
  * @param texts whole lines, of which the last comes alone
  */
-async function save(texts: AsyncIterable<string>, file: string): Promise<Count[]> {
+async function save(texts: AsyncIterable<string>, file: string): Promise<ExportSummary> {
   if (existsSync(file)) throw new UserError(`${file} exists already: name a new file`);
   const unfinished = `${file}.${process.pid}.unfinished`;
   const handle = await open(unfinished, 'wx', 0o600).catch(({ code }: NodeJS.ErrnoException) => {
@@ -52,13 +63,13 @@ async function save(texts: AsyncIterable<string>, file: string): Promise<Count[]
   try {
     let last = '';
     for await (last of texts) await handle.writeFile(last);
-    if (!last.startsWith('{"kind":"counts"'))
+    if (!last.startsWith('{"kind":"counts"') || !last.endsWith(']}\n'))
       throw new UserError('the export broke off: check your right to `kubectl exec`, and run it again');
+    const { counts, notIncluded = [] } = JSON.parse(last) as ExportSummary;
     await handle.sync();
     await rename(unfinished, file);
-    return (JSON.parse(last) as { counts: Count[] }).counts;
+    return { counts, notIncluded };
   } finally {
-    await handle.close();
-    await rm(unfinished, { force: true });
+    await handle.close().finally(() => rm(unfinished, { force: true }));
   }
 }

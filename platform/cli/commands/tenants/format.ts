@@ -34,20 +34,26 @@ export function describeCopies(
   ].filter((each) => each !== false);
 }
 
+export function section(title: string, lines: string[] = []): string[] {
+  return lines.length > 0 ? ['', title, ...lines.map((line) => `  ${line}`)] : [];
+}
+
 export function formatDeletion(
-  { tenant, dryRun, counts, mentions, obstacles, openSagas }: DeletionReport,
+  { tenant, dryRun, counts, mentions, obstacles, openSagas, left, outOfReach }: DeletionReport,
   copies: string[],
 ): string {
-  const section = (title: string, lines: string[]) =>
-    lines.length > 0 ? ['', title, ...lines.map((line) => `  ${line}`)] : [];
   return [
-    dryRun ? `A dry run; nothing was changed. This would be deleted of ${tenant}:` : `The tenant ${tenant} is deleted.`,
+    dryRun
+      ? `A dry run; nothing was changed. This would be deleted of ${tenant}:`
+      : `The tenant ${tenant} is deleted${left.length > 0 ? ', but rows of it may be left' : ''}.`,
     counts.length > 0 ? formatCounts(counts) : 'No row of it was found.',
     ...(openSagas > 0 ? [`That includes ${formatCount(openSagas, 'open saga')}, whose steps are not undone.`] : []),
     ...section(
       "Check by hand: these rows stay, since their tenant is unknown, but they have this one's name",
       mentions.map(({ place, what, rows }) => `${place}, ${what}: ${formatCount(rows, 'row')}`),
     ),
+    ...section("NOT deleted in the system's own databases", left),
+    ...section('Out of reach: delete its data there yourself', outOfReach),
     ...section('What remains', copies),
     ...section('The deletion would be refused', obstacles),
   ].join('\n');

@@ -35,14 +35,14 @@ export async function workOnTenants<Result>(
     if (!system.tenants) throw new UserError(`the system ${system.name} has no tenants: see docs/build/tenants.md`);
     // These modules are slow to load, so they are imported lazily to keep `--help` fast.
     const { withOwnerPorts } = await import('@tradewind/running-system/owner-ports.ts');
-    const { toTenantSite } = await import('@tradewind/running-system/tenants/site.ts');
+    const { withTenantSite } = await import('@tradewind/running-system/tenants/site.ts');
     const options = {
       env: { PERSONAL_KEYS_URL: personalKeys, ...context.env },
       isExclusive: work.isExclusive === true,
       skipsOwnPorts: true,
     };
     const result = await withOwnerPorts(system, access, options, (ports) =>
-      work.run(toTenantSite(system, access, ports, { signal, onProgress })),
+      withTenantSite({ system, accessAs: access, signal, onProgress }, ports, work.run),
     ).finally(() => shown.end());
     work.print(result, system);
   } catch (error) {

@@ -23,6 +23,7 @@ interface Options {
 }
 
 const loadStanding = () => import('@tradewind/running-system/tenants/standing.ts');
+const loadNames = () => import('@tradewind/running-system/tenants/known-names.ts');
 const askerOf = ({ env }: CommandContext) => operatorName(env) ?? 'cli';
 
 /** `tradewind tenants`: exports, suspends and deletes a tenant. */
@@ -66,14 +67,22 @@ function suspend(parent: Command, context: CommandContext): void {
     .argument('<tenant>', 'the id of the tenant')
     .action((tenant: string, { json }: Options, command: Command) =>
       workOnTenants(command, context, {
-        run: async (site) => (await loadStanding()).suspendTenant(site, tenant, askerOf(context)),
-        print: () =>
+        async run(site) {
+          await (await loadStanding()).suspendTenant(site, tenant, askerOf(context));
+          return (await loadNames()).doubtTenant(site, tenant);
+        },
+        print(warning) {
           writeResult(
             context,
             json,
-            { tenant, state: 'suspended' },
+            { tenant, state: 'suspended', warning },
             () => `The tenant ${tenant} is suspended. Its sagas, schedules, webhooks and sources go on.`,
-          ),
+          );
+          if (warning)
+            context.err(
+              `Warning: ${warning}\nTo take the suspension back, run \`tradewind tenants resume ${tenant}\`.`,
+            );
+        },
       }),
     );
 }
@@ -87,14 +96,22 @@ function resume(parent: Command, context: CommandContext): void {
     .argument('<tenant>', 'the id of the tenant')
     .action((tenant: string, { json }: Options, command: Command) =>
       workOnTenants(command, context, {
-        run: async (site) => (await loadStanding()).resumeTenant(site, tenant),
-        print: (wasSuspended) =>
+        async run(site) {
+          const wasSuspended = await (await loadStanding()).resumeTenant(site, tenant);
+          return {
+            wasSuspended,
+            warning: wasSuspended ? undefined : await (await loadNames()).doubtTenant(site, tenant),
+          };
+        },
+        print({ wasSuspended, warning }) {
           writeResult(
             context,
             json,
-            { tenant, state: 'served', wasSuspended },
+            { tenant, state: 'served', wasSuspended, warning },
             () => `The tenant ${tenant} ${wasSuspended ? 'is served again' : 'was not suspended'}.`,
-          ),
+          );
+          if (warning) context.err(`Warning: ${warning}`);
+        },
       }),
     );
 }
@@ -107,7 +124,7 @@ function remove(parent: Command, context: CommandContext): void {
     examples: ['tenants delete north --dry-run', 'tenants delete north --confirm north'],
     exits: {
       0: 'the tenant is deleted; with --dry-run, it can be',
-      1: 'with --dry-run: the deletion would be refused, and the report says why',
+      1: "rows of it may be left in the system's own databases; with --dry-run: the deletion would be refused, and the report says why",
       [UNCERTAIN]: 'it failed midway; run it again, and it goes on',
       [INTERRUPTED]: 'Ctrl-C ended it; run it again, and it goes on',
     },
@@ -122,6 +139,7 @@ function remove(parent: Command, context: CommandContext): void {
           `a deletion cannot be undone: see what it does with --dry-run, then repeat the tenant's id as --confirm`,
         );
       const { deleteTenant } = await import('@tradewind/running-system/tenants/delete.ts');
+      context.mustFinish?.();
       let hasBegun = false;
       const request = { tenant, by: askerOf(context), dryRun, abandonSagas, onBegin: () => (hasBegun = true) };
       await workOnTenants(command, context, {
@@ -130,7 +148,7 @@ function remove(parent: Command, context: CommandContext): void {
         print(report, system) {
           const copies = describeCopies(report, system);
           writeResult(context, json, { ...report, copies }, () => formatDeletion(report, copies));
-          if (report.obstacles.length > 0) context.exit(1);
+          if ((dryRun ? report.obstacles : report.left).length > 0) context.exit(1);
         },
       }).catch((error: unknown) => {
         throw hasBegun
