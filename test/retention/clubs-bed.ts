@@ -59,6 +59,7 @@ export class ClubsBed extends ServedBed {
   async settle(): Promise<void> {
     const { services, brokers } = this.running.current()!;
     const isBusy = async ({ store, declared }: (typeof services)[number]) => {
+      if ((await store!.backlog('log')).rows > 0) return true;
       const timers = await store!.listTimers('', 1_000);
       const lags = await Promise.all(
         declared.needs.groups.map(({ name, topics }) => totalLag(brokers.log, name, topics)),
