@@ -42,6 +42,9 @@ export interface Log {
   /** Lists the consumer groups that have positions. */
   groups(): Promise<string[]>;
 
+  /** Lists the groups of all kinds, and says what the user's rights hide. A log that hides no group lacks the method. */
+  surveyGroups?(): Promise<GroupSurvey>;
+
   /** Moves a group's positions, so that it reads on from there. @throws CodedError `group-active` while it has members. */
   seek(group: string, topic: string, to: SeekTarget): Promise<void>;
 
@@ -100,6 +103,13 @@ export interface PartitionEnds {
   first: number;
   next: number;
 }
+export interface GroupSurvey {
+  /** Which groups are listed: all, all but those that a rule denies to the user, or only those that a rule allows. */
+  listed: 'all' | 'undenied' | 'allowed';
+  /** A group lacks `positions` if the log does not show them. */
+  groups: { group: string; positions: Omit<GroupLag, 'next'>[] | undefined }[];
+}
+
 export interface GroupLag {
   topic: string;
   partition: number;

@@ -169,7 +169,10 @@ describeWith('helm', () => {
   ])('with retention, the CronJob %s runs each hour, and the servers let it in', (name, options) => {
     const manifests = render({ ...one, retention: '90d', ...options }, 'production');
     expect(findManifest(manifests, 'CronJob', name).spec).toMatchObject({ schedule: '17 * * * *', suspend: false });
-    expect(namesOf(manifests, 'KafkaUser')).toContain(name);
+    expect(JSON.stringify(findManifest(manifests, 'KafkaUser', name))).toContain('{"type":"cluster"}');
+    expect(findManifest(manifests, 'KafkaTopic', 'tradewind.rooms').spec).toMatchObject({
+      config: { 'segment.ms': '604800000' },
+    });
     const policy = findManifest(manifests, 'NetworkPolicy', 'partOf' in options ? 'postgres-for-sample' : 'postgres');
     expect(JSON.stringify(policy.spec)).toContain(`"${name}"`);
   });

@@ -2,7 +2,14 @@ import type { Logger } from '@tradewind/chassis/logger.ts';
 import { logErrors, type TopicSpec } from '../port.ts';
 import type { KafkaCluster } from './cluster.ts';
 import { requireSuccess } from './failure.ts';
-import { differingSettings, topicSettings, UNCLEAN_ELECTION, type Setting } from './topic-settings.ts';
+import {
+  differingSettings,
+  MAX_SEGMENT_MS,
+  SEGMENT_LIMIT,
+  topicSettings,
+  UNCLEAN_ELECTION,
+  type Setting,
+} from './topic-settings.ts';
 
 interface Context {
   cluster: KafkaCluster;
@@ -14,7 +21,7 @@ interface Context {
  * @throws CodedError `log-unavailable`
  */
 export async function correctSettings(context: Context, spec: TopicSpec): Promise<void> {
-  const values = await readSettings(context, spec);
+  const values = await readSettings(context, spec.name, topicSettings(spec));
   if (!values) return;
   const differing = differingSettings(spec, values);
   // A request fails as a whole, so the setting that policies reject gets a request of its own.
@@ -30,20 +37,34 @@ export async function correctSettings(context: Context, spec: TopicSpec): Promis
     );
 }
 
+/**
+ * Shortens a topic's segments if they span more than a week. A topic is created without that setting, since the broker's default
+ * is mostly right, and the policy of a managed cluster may reject any value.
+ * @throws CodedError `log-unavailable`
+ */
+export async function limitSegments({ cluster, logger }: Context, topic: string): Promise<void> {
+  const [name] = SEGMENT_LIMIT;
+  const values = await readSettings({ cluster }, topic, [SEGMENT_LIMIT]);
+  if (Number(values?.get(name) ?? 0) <= MAX_SEGMENT_MS) return;
+  const err = await alter(cluster, topic, [SEGMENT_LIMIT]);
+  if (err) logger?.warn({ err, topic }, `${name} is over a week, so deleted records stay longer on the brokers' disks`);
+}
+
 /** Reads the effective values of a topic's settings. The result is undefined if the user may not read them. */
 async function readSettings(
   { cluster, logger }: Context,
-  spec: TopicSpec,
+  topic: string,
+  wanted: Setting[],
 ): Promise<Map<string, string | null> | undefined> {
-  const names = topicSettings(spec).map(([name]) => name);
+  const names = wanted.map(([name]) => name);
   try {
     return await cluster.retry(async () => {
-      const answer = await cluster.callAnyBroker((connection) => connection.describeTopicConfig(spec.name, names));
-      return requireSuccess(answer, `settings of ${spec.name}`).values;
+      const answer = await cluster.callAnyBroker((connection) => connection.describeTopicConfig(topic, names));
+      return requireSuccess(answer, `settings of ${topic}`).values;
     });
   } catch (error) {
     if (!logErrors.is(error, 'log-forbidden')) throw error;
-    logger?.warn({ err: error, topic: spec.name }, 'settings of the topic not checked');
+    logger?.warn({ err: error, topic }, 'settings of the topic not checked');
     return undefined;
   }
 }

@@ -18,6 +18,7 @@ import {
 } from './broker-connection.ts';
 import { ConnectionPool } from './connection-pool.ts';
 import { GroupInspector } from './group-inspector.ts';
+import { surveyGroups } from './group-survey.ts';
 import { KafkaGroupMember } from './member.ts';
 import {
   fetchCommittedOffsets,
@@ -128,6 +129,7 @@ export async function openKafkaLog(options: KafkaLogOptions): Promise<KafkaLog> 
     },
     read: (topic, partition, from, limit) => readPartition(cluster, { topic, partition }, from, limit),
     ...kafkaPositions(cluster),
+    surveyGroups: () => surveyGroups(cluster),
     truncate: (topic, partition, before) => truncatePartition(cluster, { topic, partition }, before),
     addPartitions: (topic, total) => addPartitions(cluster, topic, total),
     async close() {

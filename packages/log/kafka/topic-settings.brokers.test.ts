@@ -8,6 +8,7 @@ import { messageNumber, messages, readTopic } from '../conformance/harness.ts';
 /** Broker defaults that would lose or refuse records unless a topic overrides them. */
 const HARMFUL = {
   'log.retention.ms': '1000',
+  'log.roll.hours': '8760',
   'log.retention.bytes': '1',
   'log.cleanup.policy': 'compact',
   'log.message.timestamp.type': 'CreateTime',
@@ -21,6 +22,7 @@ const HARMFUL = {
 const NEEDED = {
   'retention.ms': '-1',
   'retention.bytes': '-1',
+  'segment.ms': '604800000',
   'cleanup.policy': 'delete',
   'message.timestamp.type': 'LogAppendTime',
   'max.message.bytes': '1048588',

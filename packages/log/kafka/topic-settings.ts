@@ -7,7 +7,9 @@ export type Setting = [name: string, value: string];
  * than the retention.
  */
 const SEGMENTS_PER_RETENTION = 4;
-const MAX_SEGMENT_MS = 7 * 24 * 3_600_000;
+/** A segment spans at most this time, which is Kafka's default. A deleted record stays on disk until its whole segment is deleted. */
+export const MAX_SEGMENT_MS = 7 * 24 * 3_600_000;
+export const SEGMENT_LIMIT: Setting = ['segment.ms', String(MAX_SEGMENT_MS)];
 
 /** Kafka's default limit for a batch, which our largest batch and message fit. */
 const MAX_BATCH_BYTES = 1_048_588;

@@ -2,7 +2,7 @@ import type { Logger } from '@tradewind/chassis/logger.ts';
 import { requireAcceptedCount } from '../partition-count.ts';
 import type { TopicSpec } from '../port.ts';
 import type { KafkaCluster } from './cluster.ts';
-import { correctSettings } from './correct-settings.ts';
+import { correctSettings, limitSegments } from './correct-settings.ts';
 import type { KafkaErrorCode } from './error-codes.ts';
 import { BrokerError, requireSuccess } from './failure.ts';
 import { topicSettings, UNCLEAN_ELECTION, type Setting } from './topic-settings.ts';
@@ -31,6 +31,7 @@ export async function ensureTopics(options: EnsureTopicsOptions, specs: TopicSpe
     const configured = await cluster.retry(() => createIfMissing(options, spec));
     requireAcceptedCount(spec, await cluster.retry(() => countLedPartitions(cluster, spec.name)));
     if (!configured) await correctSettings(options, spec);
+    if (spec.retentionMs === undefined) await limitSegments(options, spec.name);
   }
 }
 

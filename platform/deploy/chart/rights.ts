@@ -4,7 +4,7 @@ import { externalQueues, rabbitDefinitions } from '@tradewind/compose/servers/ra
 import { accessOf } from '@tradewind/declaration/access.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { retentionCronJobOf } from '@tradewind/kubernetes/releases.ts';
-import { topicSettings } from '@tradewind/log/kafka/topic-settings.ts';
+import { SEGMENT_LIMIT, topicSettings } from '@tradewind/log/kafka/topic-settings.ts';
 import { PARTITIONS, topicOf } from '@tradewind/messages/names.ts';
 import { databasesOf } from '@tradewind/running-system/databases.ts';
 import { workloadNameOf } from '../programs.ts';
@@ -28,12 +28,11 @@ export function serverRights({ system, declared }: Pick<Project, 'system' | 'dec
       topics,
       readable: [...topics, ...external.map(topicOf)],
       partitions: PARTITIONS,
-      config: Object.fromEntries(topicSettings({})),
-      users: kafkaUsers(
-        [...kafkaAclsOf(system), ...recoveryAcls(system, topics)]
-          .filter(({ user }) => isOwn(user))
-          .concat(retentionAcls(system, topics)),
-      ),
+      config: Object.fromEntries([...topicSettings({}), ...(system.retention ? [SEGMENT_LIMIT] : [])]),
+      users: {
+        ...kafkaUsers([...kafkaAclsOf(system), ...recoveryAcls(system, topics)].filter(({ user }) => isOwn(user))),
+        ...retentionUser(system, topics),
+      },
     },
     rabbitmq: rabbitRights(system, isOwn),
     postgres: databaseOwners(system),
@@ -55,14 +54,16 @@ function recoveryAcls({ services }: System, topics: string[]): KafkaAcl[] {
 }
 
 /** The job of retention may cut the system's topics, and must see the positions of all groups, so that it overtakes none. */
-function retentionAcls(system: System, topics: string[]): KafkaAcl[] {
-  if (!system.retention) return [];
+function retentionUser(system: System, topics: string[]): Record<string, object[]> {
+  if (!system.retention) return {};
   const user = retentionCronJobOf(system);
-  return [
+  const acls: KafkaAcl[] = [
     { user, resource: 'topic', name: 'tradewind.', prefix: true, operations: ['read', 'describe'] },
     ...topics.map((name): KafkaAcl => ({ user, resource: 'topic', name, operations: ['delete'] })),
     { user, resource: 'group', name: '*', operations: ['describe'] },
   ];
+  // Only with the right on the cluster does Kafka also list a group that a rule denies to this user.
+  return { [user]: [...acls.map(strimziAcl), { resource: { type: 'cluster' }, operations: ['Describe'] }] };
 }
 
 /** Groups Kafka ACLs by user, in the format of a KafkaUser's `acls`. */
