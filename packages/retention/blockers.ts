@@ -1,11 +1,12 @@
 import { expiringOf } from '@tradewind/declaration/retention/expires-with.ts';
 import { sourcesOf } from '@tradewind/declaration/sources/source.ts';
 import { findMismatch } from '@tradewind/event-store/continuity/recovery.ts';
-import type { Log } from '@tradewind/log/port.ts';
+import type { GroupSurvey, Log } from '@tradewind/log/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { topicsOfEvents, topicOf } from '@tradewind/messages/names.ts';
 import { endsOf } from '@tradewind/recovery/log/pages.ts';
 import { isSaga } from '@tradewind/sagas/saga.ts';
+import { findForeignGroups } from './foreign-groups.ts';
 import type { RetentionJob, Keeper } from './job.ts';
 
 /** A relay that starts again repeats old events, so the oldest unread record need not be the first. It is among this many. */
@@ -30,7 +31,9 @@ export async function findBlockers(job: RetentionJob, keepers: Keeper[]): Promis
   for (const keeper of keepers) blockers.push(...(await findInStore(keeper)));
   const log = keepers[0]?.log;
   if (!log) return blockers;
-  for (const reader of await listReaders(job, log))
+  const { seen, doubts } = await findForeignGroups(job, log);
+  blockers.push(...doubts.map((why) => ({ since: 0, why })));
+  for (const reader of listReaders(job, seen))
     blockers.push(...(await findUnread(log, reader)).map((each) => ofGroup(reader.group, each)));
   for (const declared of job.system.services)
     for (const { name } of declared.needs.groups.filter(
@@ -74,18 +77,15 @@ async function findInStore(keeper: Keeper): Promise<Blocker[]> {
   );
 }
 
-interface Reader {
+interface Reader extends Partial<GroupSurvey['groups'][number]> {
   group: string;
   topics: readonly string[];
   /** Whether the system declares the group, which then needs each partition, also before it has a position there. */
   isDeclared: boolean;
 }
 
-/** Lists the declared groups, and those of listeners and other teams. A group that one of our services has given up needs nothing. */
-async function listReaders(
-  { system: { services, abandoned = [], external = [] }, isAbsent }: RetentionJob,
-  log: Log,
-): Promise<Reader[]> {
+/** Lists the declared groups and the foreign ones, each with the topics that it may need. */
+function listReaders({ system: { services }, isAbsent }: RetentionJob, foreign: GroupSurvey['groups']): Reader[] {
   const declared = services.flatMap(({ parts, contract }) =>
     parts.flatMap((part) => {
       if (isAbsent?.(part)) return [];
@@ -98,17 +98,12 @@ async function listReaders(
       }));
     }),
   );
-  const ours = [
-    ...services.map(({ name }) => name),
-    ...abandoned.filter((name) => !external.some(({ service }) => service === name)),
-  ];
-  const foreign = (await log.groups()).filter((group) => !ours.includes(group.split('.')[0] ?? ''));
   const topics = services.flatMap(({ name, needs }) => (needs.store ? topicOf(name) : []));
-  return [...declared, ...foreign.map((group) => ({ group, topics, isDeclared: false }))];
+  return [...declared, ...foreign.map((each) => ({ ...each, topics, isDeclared: false }))];
 }
 
-async function findUnread(log: Log, { group, topics, isDeclared }: Reader): Promise<Blocker[]> {
-  const positions = await log.lag(group);
+async function findUnread(log: Log, { group, topics, isDeclared, positions: surveyed }: Reader): Promise<Blocker[]> {
+  const positions = surveyed ?? (await log.lag(group));
   const cure = isDeclared ? 'see that its service runs' : 'start that consumer, or delete its group';
   const blockers: Blocker[] = [];
   for (const topic of topics) {

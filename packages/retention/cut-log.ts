@@ -7,6 +7,7 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import type { Pass, Keeper } from './job.ts';
 import { toNotice } from './remove.ts';
+import { keepSegmentOnDisk, rollSegments } from './segments.ts';
 
 const PAGE = 1_000;
 /** The log is cut after at most this many pages of each partition, so that a killed job has not read much in vain. */
@@ -21,6 +22,11 @@ interface Cut extends Omit<Horizon, 'before'> {
 
 /** Stores a service's new horizon, and then drops the records of its topic from before it. */
 export async function cutLog(pass: Pass, keeper: Keeper): Promise<void> {
+  await cutRecords(pass, keeper);
+  await rollSegments(pass, keeper);
+}
+
+async function cutRecords(pass: Pass, keeper: Keeper): Promise<void> {
   const { service, store, log, counts } = keeper;
   for (let hasMore = true; hasMore;) {
     const { revision, data: old } = await horizonLevel.read(store);
@@ -70,7 +76,7 @@ async function findCutOf(pass: Pass, { service, store, log }: Keeper, maxPages: 
       cut.position = Math.max(cut.position, await store.lastPositionOf(own.map(placeOf)));
       cut.firsts[ends.partition] = next;
       cut.records += records.length;
-      cut.isWorthIt ||= own.length === 0 || !own.every(isAboutNotices);
+      cut.isWorthIt ||= own.length === 0 || !own.every(isAboutNotices) || keepSegmentOnDisk(pass, log, records);
       await pass.rest();
       if ((pages += 1) < maxPages) continue;
       cut.hasMore = cut.isWorthIt = true;

@@ -22,6 +22,8 @@ export interface RetentionJob {
   signal?: AbortSignal | undefined;
   /** Is called after each batch, with the counts so far. */
   onProgress?: ((counts: ServiceCounts[]) => void) | undefined;
+  /** Lets the log be cut although Kafka hides some groups from the job. */
+  ignoresUnseenGroups?: boolean | undefined;
   /** Selects the parts that never run, as in a simulation. Their groups hold nothing back. */
   isAbsent?(part: Part): boolean;
 }

@@ -27,6 +27,8 @@ export interface SecuredKafka {
   issue(name: string, flaw?: 'expired' | 'untrusted'): Promise<ClientCertificate>;
   addScramUser(user: KafkaSasl): Promise<void>;
   administer<Result>(work: (admin: kafkajs.Admin) => Promise<Result>): Promise<Result>;
+  /** Runs a command in the broker's container, where `localhost:9095` needs no login. */
+  exec(...command: string[]): Promise<string>;
   remove(): Promise<void>;
 }
 
@@ -79,6 +81,7 @@ export async function startSecuredKafka(
     mutualTlsAndPlain: [both],
     ca: authority.certificate,
     client,
+    exec: server.exec,
     async issue(name, flaw) {
       const { certificate, key } = await openServerCertificate(
         place(Date.now() - (flaw === 'expired' ? THREE_YEARS_MS : 0)),

@@ -1,9 +1,13 @@
 import { timesOf } from '@tradewind/declaration/retention/period.ts';
 import type { System } from '@tradewind/declaration/system.ts';
+import { MAX_SEGMENT_MS } from '@tradewind/log/kafka/topic-settings.ts';
 import type { DeletionReport } from '@tradewind/running-system/tenants/delete.ts';
 import type { Count } from '@tradewind/running-system/tenants/sweep.ts';
 import { formatCount, formatNumber } from '../../number-format.ts';
 import { formatTable } from '../../table.ts';
+
+/** A record leaves the brokers' disks with the last one of its segment. That may be cut a day late, and a second day is the margin. */
+const ON_DISK_MS = MAX_SEGMENT_MS + 2 * 86_400_000;
 
 export function formatCounts(counts: Count[]): string {
   return formatTable(
@@ -21,7 +25,7 @@ export function describeCopies(
   const until =
     periodMs === undefined
       ? 'for good, since the system declares no retention'
-      : `until ${new Date(Date.parse(at) + periodMs).toISOString()}, or longer if the job of retention is held up`;
+      : `until ${new Date(Date.parse(at) + periodMs + ON_DISK_MS).toISOString()}, or longer if the job of retention is held up or a topic's segment.ms is over a week`;
   return [
     hasKafka && `Kafka has its events ${until}. The services skip them, and their sealed fields have no keys.`,
     'Backups have its data, and backups of the personal keys have its keys, until you delete those from before the deletion.',
