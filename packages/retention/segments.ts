@@ -19,8 +19,8 @@ export function keepSegmentOnDisk({ horizon, system }: Pass, log: Log, records: 
 
 /** Writes a notice for each partition whose records are all cut, so that the brokers close its last segment. */
 export async function rollSegments(pass: Pass, keeper: Keeper): Promise<void> {
-  const { service, store, log } = keeper;
-  if (!hasSegments(log)) return;
+  const { service, store, log, isAbandoned } = keeper;
+  if (!hasSegments(log) || isAbandoned) return;
   const ends = await log.ends(topicOf(service));
   const emptied = ends.filter(({ first, next }) => first > 0 && first === next);
   if (emptied.length === 0) return;

@@ -21,7 +21,12 @@ import { writeResult, INTERRUPTED, UserError, type CommandContext } from '../ter
 import { chooseLedgerCronJob } from './ledger/running.ts';
 import { findSite, type Site } from './recover/site.ts';
 
-type ExpireOptions = Pick<PassOptions, 'dryRun' | 'whole'> & { json?: true; retention?: Duration; confirm?: string };
+type ExpireOptions = Pick<PassOptions, 'dryRun' | 'whole'> & {
+  json?: true;
+  retention?: Duration;
+  confirm?: string;
+  ignoreUnseenGroups?: true;
+};
 
 /** The exit code of a pass that something has held back, or that has left old data. */
 const HELD_BACK = 3;
@@ -68,6 +73,7 @@ export function storage(program: Command, context: CommandContext): void {
     .option('--retention <period>', 'with --dry-run: count for this period, such as 90d')
     .option('--confirm <period>', 'delete by this new period now, without its wait of 24 hours')
     .option('--whole', 'look at all old events again, as after a change of `closed`')
+    .option('--ignore-unseen-groups', 'cut the log although Kafka hides groups, which may then miss records')
     .action(async (file: string | undefined, _: unknown, command: Command) => {
       const site = await findSite(command, context, { file, servicesStopped: undefined });
       if (!('cluster' in site)) return expire(site, command.optsWithGlobals(), context).finally(() => site.close());
@@ -114,7 +120,7 @@ async function expire(
   };
   try {
     const report = await runPass(
-      { ...job, signal, onProgress },
+      { ...job, signal, onProgress, ignoresUnseenGroups: options.ignoreUnseenGroups },
       { ...options, confirms: options.confirm !== undefined },
     ).finally(() => progress.end());
     writeResult(context, options.json, report, () => formatPass(report, options));

@@ -2973,7 +2973,7 @@ declare module 'tradewind/event-store/port.ts' {
   /** Number of events in a stream, and so the position of its last event; 0 if it has none. */
   export type Version = number;
   /** The port to one service's event store: its streams, and the effects that commit together with them. */
-  export interface EventStore extends Partial<Removing> {
+  export interface EventStore extends Partial<Removing>, Partial<StoreClock> {
     /**
      * Appends events to streams, with effects that commit with them: all or none, in one round trip.
      * Each event then waits in the outbox for the topic of this store.
@@ -3055,6 +3055,12 @@ declare module 'tradewind/event-store/port.ts' {
     findTombstones(streams: string[]): Promise<string[]>;
     /** Returns the highest position that one of these events has in `readAll`, or 0. */
     lastPositionOf(places: Removal['streams']): Promise<number>;
+  }
+  /** The clock of a store's database, in epoch milliseconds. What deletes by age asks it, since a process's clock may be wrong. */
+  export interface StoreClock {
+    readClock(): Promise<number>;
+    /** Returns when each event was stored; undefined if it is gone, or from a release that did not note the time. */
+    findStoredTimes(places: Removal['streams']): Promise<(number | undefined)[]>;
   }
   export interface Removal {
     streams: {
@@ -4681,6 +4687,10 @@ declare module 'tradewind/internal/engine/commands/receipt-store.ts' {
   export const receiptLevels: TypedLevels<Receipt>;
   /** Returns a message as a receipt embeds it. It keeps its tenant, whose keys seal its personal fields. */
   export function toWire({ type, data, tenant }: WireMessage): WireMessage;
+  /** Returns an answer that has only the types of its events, and their place in a stream. */
+  export function referTo(place: NonNullable<RecordedAnswer['place']>, events: {
+    type: string;
+  }[]): RecordedAnswer;
   /** Keeps the receipts of a service, as levels of its event store. */
   export class ReceiptStore {
     #private;
@@ -5089,6 +5099,11 @@ declare module 'tradewind/internal/event-store/horizon.ts' {
     position: number;
     /** The offset at which each partition of the service's topic was cut. */
     firsts: number[];
+    /** The span of the dates of dropped records that a wrong clock had dated later than `before`. */
+    misdated?: {
+      from: number;
+      to: number;
+    } | undefined;
   }
   export const horizonLevel: TypedLevels<Horizon>;
   /** Returns the refusal of anything that names a saga or an aggregate which has expired. */
@@ -5259,6 +5274,20 @@ declare module 'tradewind/internal/event-store/levels/kinds.ts' {
     readonly retentionPeriod: {
       readonly name: "retention:period";
       readonly schema: "Duration";
+      readonly tenant: "none";
+      readonly lives: "with-processes";
+      readonly isWrittenAtStart: true;
+    };
+    readonly retentionGrace: {
+      readonly name: "retention:grace";
+      readonly schema: "Grace";
+      readonly tenant: "none";
+      readonly lives: "for-good";
+      readonly isWrittenAtStart: true;
+    };
+    readonly retentionProcess: {
+      readonly name: "retention:process:";
+      readonly schema: "RunningProcess";
       readonly tenant: "none";
       readonly lives: "with-processes";
       readonly isWrittenAtStart: true;
@@ -6184,6 +6213,7 @@ declare module 'tradewind/internal/privacy/keyring.ts' {
    * A process uses cached keys, and values decrypted with them, for at most this long after its last poll for erasures.
    */
   export const FORGOTTEN_WITHIN_MS = 5000;
+  type Runtime = Pick<ServiceRuntime, 'clock' | 'random' | 'logger'>;
   /** A person's secrets by the ids of their keys. */
   export type Secrets = ReadonlyMap<string, string> | 'erased';
   /**
@@ -6192,7 +6222,7 @@ declare module 'tradewind/internal/privacy/keyring.ts' {
    */
   export class Keyring {
     #private;
-    constructor(store: KeyStore, journal: ErasureJournal | undefined, runtime: ServiceRuntime);
+    constructor(store: KeyStore, journal: ErasureJournal | undefined, runtime: Runtime);
     /** Returns a number that changes whenever values that were decrypted before may no longer be used. */
     epoch(): number;
     /** Drops all keys, and begins a new epoch. */
@@ -6222,6 +6252,7 @@ declare module 'tradewind/internal/privacy/keyring.ts' {
     start(atOnce: boolean): void;
     stop(): Promise<void>;
   }
+  export {};
 }
 
 declare module 'tradewind/internal/privacy/known-values.ts' {
@@ -8363,6 +8394,8 @@ declare module 'tradewind/ledger/postgres/snapshot.ts' {
   export function standardSnapshot<T>(url: string, read: (from: Snapshot) => AsyncIterable<T>): AsyncIterable<T>;
   /** Returns all rows of a query that has few. */
   export function allRows<Row extends pg.QueryResultRow>(from: Snapshot, query: string, values?: unknown[]): Promise<Row[]>;
+  /** Works like `allRows`, on a read-only connection of its own. */
+  export function readRows<Row extends pg.QueryResultRow>(url: string, query: string, values?: unknown[]): Promise<Row[]>;
   /** Returns the first row of a query that has few. */
   export function firstRow<Row extends pg.QueryResultRow>(from: Snapshot, query: string, values?: unknown[]): Promise<Row | undefined>;
   /** Reads the rows of a query in batches, within the client's transaction. */
@@ -9079,6 +9112,8 @@ declare module 'tradewind/log/port.ts' {
     lag(group: string): Promise<GroupLag[]>;
     /** Lists the consumer groups that have positions. */
     groups(): Promise<string[]>;
+    /** Lists the groups of all kinds, and says what the user's rights hide. A log that hides no group lacks the method. */
+    surveyGroups?(): Promise<GroupSurvey>;
     /** Moves a group's positions, so that it reads on from there. @throws CodedError `group-active` while it has members. */
     seek(group: string, topic: string, to: SeekTarget): Promise<void>;
     /**
@@ -9131,6 +9166,15 @@ declare module 'tradewind/log/port.ts' {
     partition: number;
     first: number;
     next: number;
+  }
+  export interface GroupSurvey {
+    /** Which groups are listed: all, all but those that a rule denies to the user, or only those that a rule allows. */
+    listed: 'all' | 'undenied' | 'allowed';
+    /** A group lacks `positions` if the log does not show them. */
+    groups: {
+      group: string;
+      positions: Omit<GroupLag, 'next'>[] | undefined;
+    }[];
   }
   export interface GroupLag {
     topic: string;
@@ -9968,6 +10012,7 @@ declare module 'tradewind/platform/cli/system-names.ts' {
     groups: string[];
     sources: string[];
     personal: string[];
+    searchable: string[];
     archives: string[];
     isGenerated: ({ path }: RouteName) => boolean;
   };
@@ -9999,6 +10044,8 @@ declare module 'tradewind/platform/cli/terminal.ts' {
      * @throws Error if writing failed
      */
     written?(): Promise<void>;
+    /** Says that the command has failed if a closed pipe ends it early. By default, it has printed all that was wanted. */
+    mustFinish?(): void;
     /** The stream on which long-running work shows its progress. */
     screen: Screen;
     /** Whether `out` shows colours. */
@@ -10275,8 +10322,9 @@ declare module 'tradewind/privacy/personal-data.ts' {
   import type { Contract, EventType } from 'tradewind/messages/contract.ts';
   import { type PersonalField } from 'tradewind/messages/personal.ts';
   import type { Tasks } from 'tradewind/tasks/port.ts';
+  import { Keyring } from 'tradewind/internal/privacy/keyring.ts';
   import { type KeyStore } from 'tradewind/privacy/keys/port.ts';
-  import type { PersonalMessages } from 'tradewind/privacy/personal-messages.ts';
+  import { PersonalMessages } from 'tradewind/privacy/personal-messages.ts';
   import { type SystemKeys } from 'tradewind/internal/privacy/system-keys.ts';
   export { personalSettings } from 'tradewind/internal/privacy/settings.ts';
   /** The ports that may store personal data, and the key store. */
@@ -10339,6 +10387,7 @@ declare module 'tradewind/privacy/personal-data.ts' {
     };
     /** Takes personal values out of error texts. */
     known: import("tradewind/internal/privacy/known-values.ts").KnownValues;
+    keyring: Keyring;
     personal: Personal;
     part: {
       routes: import("tradewind/chassis/http/route.ts").Route<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>>, import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>>, import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>>>[];
@@ -10346,6 +10395,13 @@ declare module 'tradewind/privacy/personal-data.ts' {
       start(): Stoppable[];
     };
   };
+  /** Creates the route that finds a person's events in a service without marks, whose topic may have dropped some of them. */
+  export function createPersonSearch(options: Omit<PersonalDataOptions, 'messages' | 'settings'>, hasTenants: boolean): {
+    routes: import("tradewind/chassis/http/route.ts").Route<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>>, import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>>, import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>>>[];
+    problems: import("tradewind/chassis/http/problem.ts").ProblemKinds;
+  };
+  /** A stand-in for the key store of a service that has none configured, in case it reads an encrypted value. */
+  export function absentKeyStore(): KeyStore;
 }
 
 declare module 'tradewind/privacy/personal-messages.ts' {
@@ -10378,6 +10434,8 @@ declare module 'tradewind/privacy/personal-messages.ts' {
     /** All personal fields of the service. */
     readonly fields: readonly PersonalField[];
     readonly hasTenants: boolean;
+    /** Describes a service that marks no field. */
+    static none(hasTenants: boolean): PersonalMessages;
     /** @throws CodedError `declaration-invalid` */
     constructor({ messages, inputs, rows, hasTenants }: Described);
     /**
