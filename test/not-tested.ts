@@ -4,6 +4,7 @@ const SOURCES = {
   kubeconform: 'https://github.com/yannh/kubeconform/releases, or `brew install kubeconform`',
   prometheus: '`apt-get install prometheus`, or `brew install prometheus`',
   promtool: 'it comes with Prometheus: `apt-get install prometheus`, or `brew install prometheus`',
+  nginx: '`apt-get install nginx-light`, or `brew install nginx`',
   chromium: '`apt-get install chromium`, or Google Chrome',
 };
 

@@ -38,6 +38,8 @@ import type { StreamLimits } from './live/open-streams.ts';
 import { prefersEventStream } from './live/request.ts';
 import { createUpstreamForwarding, type Upstreams } from './upstreams/forward.ts';
 import type { Admitted } from './upstreams/request.ts';
+import { withBearer } from './upstreams/websockets/token.ts';
+import { Tunnels } from './upstreams/websockets/tunnels.ts';
 
 /** The parts of a system's manifest that the gateway reads. */
 export type GatewayManifest = PublicApi &
@@ -95,6 +97,9 @@ const DEFAULTS: GatewaySettings = {
   clientHeader: 'x-forwarded-for',
 };
 
+/** With upstreams, a request may take this long to arrive, which lets 16 MiB pass a line of 0.5 Mbit/s. */
+const UPLOAD_MS = 300_000;
+
 /** What is known of a request when it arrives. */
 interface Arrival {
   trace: TraceContext;
@@ -137,8 +142,8 @@ export function gateway(
   let id: string | undefined;
 
   const serve = async (entry: FoundRoute, raw: RawRequest, arrival: Arrival): Promise<RawResponse> => {
-    const asked = await requests.identify(() => prepare(entry, raw, arrival));
-    return toClientResponse(await forward(entry, asked), prefix.of(raw));
+    const asked = await requests.identify(() => prepare(entry, entry.upstream ? withBearer(raw) : raw, arrival));
+    return toClientResponse(await forward(entry, asked), prefix.of(raw), entry);
   };
 
   const route = (raw: RawRequest): RoutedRequest => {
@@ -170,7 +175,12 @@ export function gateway(
     routes: [],
     problems: {},
     handler: createBaseHandler({ name: 'gateway', problems: {} }, runtime, route, refusals.noteResponse),
-    bodies: { limitOf: (request) => router().limitOf(request), unfinishedBytes, onRefused: refusals.noteProblem },
+    bodies: {
+      limitOf: (request) => router().limitOf(request),
+      unfinishedBytes,
+      withinMs: manifest.upstreams && UPLOAD_MS,
+      onRefused: refusals.noteProblem,
+    },
     prefix,
     start: async () => warnOfOmission(manifest, runtime),
     stop: () => Promise.resolve(),
@@ -193,7 +203,8 @@ function createForwarding(
   const { clock } = runtime;
   const sendLogged = createLoggedSend(runtime);
   const ask = (request: HttpRequest, caller: Caller) => sendLogged(http, request, caller);
-  const toUpstream = createUpstreamForwarding(upstreams, { clock, proxies, clientHeader });
+  const tunnels = new Tunnels(clock, streams);
+  const toUpstream = createUpstreamForwarding(upstreams, { clock, tunnels, timeoutMs, proxies, clientHeader });
   const logReaders = new LogReaders({ http, ask, clock, timeoutMs });
   const reads = new ReadWaits({ clock, wakeup, limit });
   const outcomes = new OutcomeWaits({ ask, clock, timeoutMs, wakeup, limit });
@@ -225,7 +236,10 @@ function createForwarding(
       : send(request));
     return entry.idempotent && isOutcomePending(answer) ? outcomes.wait({ ...asked, party }, answer) : answer;
   };
-  return { forward, interruptWaits: () => [logReaders, outcomes, live].forEach((waits) => waits.interruptWaits()) };
+  return {
+    forward,
+    interruptWaits: () => [logReaders, outcomes, live, tunnels].forEach((waits) => waits.interruptWaits()),
+  };
 }
 
 /** Creates the function that admits a request, and builds the request to its service. It throws as `admit`. */
@@ -267,9 +281,15 @@ function jsonResponse(body: string): RawResponse {
   return { status: 200, headers: { 'content-type': 'application/json' }, body };
 }
 
-function toClientResponse({ status, headers, body, cookies, rest }: HttpResponse, prefix: string): RawResponse {
+function toClientResponse(
+  { status, headers, body, cookies, repeated, rest }: HttpResponse,
+  prefix: string,
+  { upstream }: FoundRoute,
+): RawResponse {
   const response: RawResponse = { status, headers: prefixLinks(endToEndHeaders(headers), prefix), body };
   if (cookies) response.cookies = cookies;
+  if (repeated && upstream) response.repeated = repeated;
+  if (upstream?.verbatim) response.isVerbatim = true;
   if (rest) response.rest = rest;
   return response;
 }

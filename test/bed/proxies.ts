@@ -38,9 +38,14 @@ export async function startPgBouncer(
 /**
  * Starts an NGINX in front of some ports. It sends no request a second time that a process may have got, so it hides no
  * failure. Each response names the addresses that were tried, in `x-upstream`.
+ * @param settings further directives for its server and its location.
  * @returns its origin
  */
-export async function startNginx(bed: Bed, upstreams: { port: number }[]): Promise<string> {
+export async function startNginx(
+  bed: Bed,
+  upstreams: { port: number }[],
+  settings = { server: '', location: '' },
+): Promise<string> {
   const [files, [port = 0]] = [new Project(bed, 'nginx'), await findFreePorts(1)];
   const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((kind) => `${kind}_temp_path ${kind};`);
   files.write(
@@ -50,9 +55,9 @@ export async function startNginx(bed: Bed, upstreams: { port: number }[]): Promi
       access_log off; ${temporary.join(' ')}
       upstream system { ${upstreams.map((each) => `server 127.0.0.1:${each.port} max_fails=0;`).join(' ')} keepalive 16; }
       server {
-        listen 127.0.0.1:${port};
+        listen 127.0.0.1:${port}; ${settings.server}
         add_header x-upstream $upstream_addr always;
-        location / { proxy_pass http://system; proxy_http_version 1.1; proxy_set_header Connection ""; }
+        location / { proxy_pass http://system; proxy_http_version 1.1; proxy_set_header Connection ""; ${settings.location} }
       }
     }`,
   );

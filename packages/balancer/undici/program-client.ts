@@ -15,12 +15,15 @@ export function openProgramClient(
   options: Omit<ServicesClientOptions, 'endpointsOf'>,
 ): HttpClient & { close(): Promise<void> } {
   const discovery = new Discovery(parseAddresses(url), { look: createLook(), ...options });
-  const client = openServicesClient({ ...options, endpointsOf: () => discovery.endpoints }, (probes) => ({
-    async send(probe) {
-      const answer = await probes.send({ ...probe, path: health ?? probe.path });
-      return answer.status < (health ? 300 : 502) ? { ...answer, status: 200 } : answer;
-    },
-  }));
+  const client = openServicesClient(
+    { ...options, isForeign: true, endpointsOf: () => discovery.endpoints },
+    (probes) => ({
+      async send(probe) {
+        const answer = await probes.send({ ...probe, path: health ?? probe.path });
+        return answer.status < (health ? 300 : 502) ? { ...answer, status: 200 } : answer;
+      },
+    }),
+  );
   const counted = countFailures(client, options);
   return {
     async send(request) {

@@ -1,5 +1,5 @@
 import type { HttpClient } from '@tradewind/chassis/http/client.ts';
-import { createUndiciHttpClient } from '@tradewind/chassis/http/undici/client.ts';
+import { createUndiciHttpClient, type UndiciOptions } from '@tradewind/chassis/http/undici/client.ts';
 import { createServicesClient, type ServicesClient, type ServicesClientOptions } from '../services-client.ts';
 
 /**
@@ -13,13 +13,13 @@ const MAX_CONNECTIONS = 10_000;
  * @param adaptProbes for replicas that tell their health in another way than by `/health/ready`.
  */
 export function openServicesClient(
-  options: ServicesClientOptions,
+  options: ServicesClientOptions & Pick<UndiciOptions, 'isForeign'>,
   adaptProbes = (probes: HttpClient) => probes,
 ): ServicesClient {
-  const { clock } = options;
+  const { clock, isForeign } = options;
   const onHangUp = (origin: string): void => client.observeHangUp(origin);
-  const http = createUndiciHttpClient({ clock, connections: MAX_CONNECTIONS, onHangUp });
-  const probes = createUndiciHttpClient({ clock, connections: 2, onHangUp });
+  const http = createUndiciHttpClient({ clock, connections: MAX_CONNECTIONS, isForeign, onHangUp });
+  const probes = createUndiciHttpClient({ clock, connections: 2, isForeign, onHangUp });
   const client = createServicesClient({ ...options, http, probes: adaptProbes(probes), lightSignals: true });
   return {
     ...client,

@@ -19,6 +19,8 @@ export interface ClaimMapping {
 export interface DeclaredCallers {
   roles?: readonly string[] | undefined;
   tenants?: unknown;
+  /** With upstreams, a caller also gets the claims as they were written. */
+  upstreams?: readonly unknown[] | undefined;
   /** The role that an operator or a listener needs as well to reach all tenants. */
   platformRole?: string | undefined;
 }
@@ -59,10 +61,17 @@ export function lacksPlatformRole(payload: object, mapping: ClaimMapping, declar
 
 function readCaller(payload: object, mapping: ClaimMapping, declared: DeclaredCallers): Caller | undefined {
   const subject = findClaim(payload, mapping.id);
-  const tenant = declared.tenants ? readTenant(payload, mapping.tenant ?? TENANT_CLAIM) : {};
+  const tenantClaim = mapping.tenant ?? TENANT_CLAIM;
+  const tenant = declared.tenants ? readTenant(payload, tenantClaim) : {};
   if (!isSubject(subject) || !tenant) return undefined;
   const caller = withRoles(subjectToId(subject), [findClaim(payload, mapping.role)].flat(), mapping, declared);
-  return caller && { ...caller, ...(caller.role === 'operator' && actorOf(payload)), ...tenant };
+  const claimed = declared.upstreams && claimedOf(subject, tenant.tenant && String(findClaim(payload, tenantClaim)));
+  return caller && { ...caller, ...(caller.role === 'operator' && actorOf(payload)), ...tenant, ...claimed };
+}
+
+function claimedOf(subject: string, tenant: string | undefined): Membership {
+  const claimed = { subject, ...(tenant && { tenant }) };
+  return Object.values(claimed).every((each) => subjectToId(each) === each) ? {} : { claimed };
 }
 
 function withRoles(

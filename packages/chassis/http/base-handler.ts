@@ -74,14 +74,15 @@ export function createBaseHandler(
         { ...seen, path: splitTarget(raw.path).path, ...describeRequest({ ...trace, correlationId }) },
         'request',
       );
-    const response = finalizeResponse(answer, toResponseHeaders(answer.headers, headers, trace), raw.method === 'HEAD');
+    const response = finalizeResponse(answer, toResponseHeaders(answer, headers, trace), raw.method === 'HEAD');
     if (answer.status >= 400) onFailed?.(raw, answer);
     return withExtras(response, answer);
   };
 }
 
-function withExtras(response: RawResponse, { cookies, again }: RawResponse): RawResponse {
+function withExtras(response: RawResponse, { cookies, repeated, again }: RawResponse): RawResponse {
   if (cookies) response.cookies = cookies;
+  if (repeated) response.repeated = repeated;
   if (again) response.again = again;
   return response;
 }
@@ -99,10 +100,11 @@ function describeRequest({ correlationId, ...trace }: RequestFields): object {
 }
 
 function toResponseHeaders(
-  own: RawResponse['headers'],
+  { headers: own, isVerbatim }: RawResponse,
   added: RoutedRequest['headers'],
   { requestId, traceparent }: TraceContext,
 ): RawResponse['headers'] {
+  if (isVerbatim) return { ...added, 'x-request-id': requestId, traceparent, ...own };
   const all: RawResponse['headers'] = { 'cache-control': 'no-store', 'x-content-type-options': 'nosniff' };
   Object.assign(all, own, added);
   all['x-request-id'] = requestId;

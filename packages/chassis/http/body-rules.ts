@@ -18,6 +18,8 @@ export interface BodyRules {
   limitOf(request: RequestLine): number;
   /** The most bytes that the server holds of all bodies that have not arrived in full. Default 64 MB. */
   unfinishedBytes?: number | undefined;
+  /** How long a request may take to arrive with its body. Default 30 s. */
+  withinMs?: number | undefined;
   /** Is called when the server refuses a request for its body. */
   onRefused?(request: RequestLine, problem: Problem): void;
 }

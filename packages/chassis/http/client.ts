@@ -37,8 +37,10 @@ export interface HttpRequest {
   isWithinShare?: boolean;
   /** Whether a large response may be streamed as `rest`. The caller must then read or cancel that stream. */
   acceptsRest?: boolean;
-  /** With `acceptsRest`: a successful response of unknown length is streamed from its first byte. */
+  /** With `acceptsRest`: a successful response of unknown length is streamed from its first byte, and any other if it is slow. */
   streamsAtOnce?: boolean;
+  /** Asks for a WebSocket. The `rest` of a response with the status 101 is the socket. */
+  opensWebSocket?: true;
   /** The `again` of the response that this same request got before. An adapter that uses sockets ignores it. */
   again?: RawResponse['again'] | undefined;
 }
@@ -48,6 +50,8 @@ export interface HttpResponse {
   headers: Record<string, string>;
   /** The values of `Set-Cookie`, which cannot be joined as those of other headers are (RFC 9110, 5.3). */
   cookies?: string[];
+  /** The lines of each other header that came more than once. `headers` has them joined. */
+  repeated?: Record<string, string[]>;
   body: Buffer;
   /** The streamed remainder, after `body`, of a large or endless response. */
   rest?: Readable;

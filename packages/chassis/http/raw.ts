@@ -13,6 +13,8 @@ export interface RawRequest {
   remote?: string;
   /** Aborts when the client leaves before it has the whole answer. */
   signal?: AbortSignal;
+  /** Set for the handshake of a WebSocket that the server can hand over. The answer may then be 101, with a Duplex as `rest`. */
+  opensWebSocket?: true;
   /** Set if the request repeats one of this process: the `again` of its response. */
   again?: RoutedRequest | undefined;
 }
@@ -22,6 +24,10 @@ export interface RawResponse {
   headers: Record<string, string>;
   /** The values of `Set-Cookie`, which cannot be joined as those of other headers are (RFC 9110, 5.3). */
   cookies?: string[];
+  /** The lines of each other header that came more than once. `headers` has them joined. */
+  repeated?: Record<string, string[]>;
+  /** Set if the response gets no default headers, and none of its own is replaced. */
+  isVerbatim?: true;
   body: Buffer | string;
   /** The streamed remainder, after `body`, of a large or endless response. The receiver must read or destroy it. */
   rest?: Readable;

@@ -25,6 +25,8 @@ export interface Membership {
   roles?: readonly string[];
   /** Set at the gateway if the caller reaches all tenants only because their token names none. */
   byOmission?: true;
+  /** Set at the gateway if the caller's id or tenant is encoded: those claims as the identity provider wrote them. */
+  claimed?: { subject: string; tenant?: string };
 }
 
 export type Role = Caller['role'];

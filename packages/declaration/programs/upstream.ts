@@ -18,14 +18,22 @@ interface UpstreamOptions extends ProgramOptions {
   deadline?: Duration;
   /** Says that the program applies each `Idempotency-Key` once, so that the gateway may repeat a write that has one. */
   idempotent?: boolean;
+  /** Gives the program the caller's token, with which it could call every other service as that caller. */
+  passToken?: boolean;
+  /** Leaves the headers of answers as they are. Otherwise they get `Cache-Control: no-store` and `nosniff` as defaults. */
+  verbatim?: boolean;
 }
 
 /** An existing HTTP service behind the gateway, as JSON. */
-export interface Upstream extends Required<Omit<UpstreamOptions, keyof ProgramOptions | 'deadline'>> {
+export interface Upstream extends Required<
+  Omit<UpstreamOptions, keyof ProgramOptions | 'deadline' | 'passToken' | 'verbatim'>
+> {
   roles: string[];
   kind: 'upstream';
   program: Program;
   deadlineMs?: number;
+  passToken?: true;
+  verbatim?: true;
   /** What is probably a mistake in the upstream's options. */
   warnings: string[];
 }
@@ -38,6 +46,8 @@ const OPTIONS: KnownOptions<UpstreamOptions> = {
   bodyLimit: 'plain',
   deadline: 'plain',
   idempotent: 'plain',
+  passToken: 'plain',
+  verbatim: 'plain',
 };
 
 /**
@@ -52,8 +62,7 @@ export function upstream(name: string, options: UpstreamOptions): Upstream {
   if (!Array.isArray(roles)) refuseDeclaration(`${subject} needs a list of roles. An empty one lets everybody in`);
   if (!/^(\/|(\/[\w~-][\w.~-]*)+)$/.test(path))
     refuseDeclaration(`the path of ${subject} must be like /claims, without parameters and without a slash at its end`);
-  if (!(Number.isInteger(bodyLimit) && bodyLimit > 0 && bodyLimit <= MAX_BODY_LIMIT))
-    refuseDeclaration(`the bodyLimit of ${subject} must be a number of bytes, from 1 to ${MAX_BODY_LIMIT}`);
+  checkBodyLimit(subject, bodyLimit);
   return {
     kind: 'upstream',
     program: toProgram(name, 'gateway', options),
@@ -63,8 +72,15 @@ export function upstream(name: string, options: UpstreamOptions): Upstream {
     strip: strip === true,
     idempotent: idempotent === true,
     ...(deadline !== undefined && { deadlineMs: toMilliseconds(deadline, `the deadline of ${subject}`) }),
+    ...(options.passToken === true && { passToken: true }),
+    ...(options.verbatim === true && { verbatim: true }),
     warnings,
   };
+}
+
+function checkBodyLimit(subject: string, bodyLimit: number): void {
+  if (!(Number.isInteger(bodyLimit) && bodyLimit > 0 && bodyLimit <= MAX_BODY_LIMIT))
+    refuseDeclaration(`the bodyLimit of ${subject} must be a number of bytes, from 1 to ${MAX_BODY_LIMIT}`);
 }
 
 /** Returns the schemas of the gateway's variables for the upstreams of a system or a manifest. */

@@ -22,5 +22,10 @@ const EXPOSED_HEADERS = [
  */
 export function createCors(origins: string[]): Middleware[] {
   if (origins.length === 0) return [];
-  return [cors({ origin: origins.includes('*') ? '*' : origins, exposedHeaders: EXPOSED_HEADERS, maxAge: 600 })];
+  const options = { origin: origins.includes('*') ? '*' : origins, exposedHeaders: EXPOSED_HEADERS, maxAge: 600 };
+  const [answering, passing] = [cors(options), cors({ ...options, preflightContinue: true })];
+  // An `OPTIONS` that is no preflight may be for an upstream, as in WebDAV.
+  return [
+    (request, ...rest) => (request.headers['access-control-request-method'] ? answering : passing)(request, ...rest),
+  ];
 }

@@ -33,14 +33,15 @@ export class RequestsInFlight {
   }
 
   /**
-   * Sends a request, which holds a slot until all of its answer has been passed on.
+   * Sends a request, which holds a slot until all of its answer has been passed on. A WebSocket holds it for its handshake.
    * @throws Problem `service-unavailable`, or as `send`
    */
   async send(party: Party, request: HttpRequest, send: (request: HttpRequest) => Promise<HttpResponse>) {
     const isWithinShare = this.#shares.standingOf(party) > 0;
     const leave = this.#shares.enter(party, request.priority);
     if (!leave) throw tooMany();
-    return releaseAfter(() => send(isWithinShare ? { ...request, isWithinShare } : request), leave);
+    const ask = () => send(isWithinShare ? { ...request, isWithinShare } : request);
+    return request.opensWebSocket ? ask().finally(leave) : releaseAfter(ask, leave);
   }
 }
 

@@ -7,12 +7,14 @@ export interface StreamLimits {
   ofCaller: number;
 }
 
-/** Counts the event streams of each caller, and bounds them. */
+/** Counts the event streams or the WebSockets of each caller, and bounds them. */
 export class OpenStreams {
   readonly #limits: StreamLimits;
+  readonly #noun: string;
   readonly #shares: Shares;
 
-  constructor(limits: StreamLimits) {
+  constructor(limits: StreamLimits, noun = 'event streams') {
+    this.#noun = noun;
     this.#limits = limits;
     this.#shares = new Shares(limits.inAll);
   }
@@ -25,9 +27,9 @@ export class OpenStreams {
   enter(party: Party): () => void {
     const { inAll, ofCaller } = this.#limits;
     if (this.#shares.takenBy(party) >= ofCaller)
-      throw new Problem('rate-limited', `A caller may have ${ofCaller} event streams at a time.`);
+      throw new Problem('rate-limited', `A caller may have ${ofCaller} ${this.#noun} at a time.`);
     const leave = this.#shares.enter(party);
-    if (!leave) throw new Problem('overloaded', `The gateway takes ${inAll} event streams at a time.`);
+    if (!leave) throw new Problem('overloaded', `The gateway takes ${inAll} ${this.#noun} at a time.`);
     return leave;
   }
 }

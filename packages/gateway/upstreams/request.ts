@@ -44,7 +44,7 @@ export function toUpstreamRequest(
   const { raw, caller, request } = admitted;
   const { program, strip, idempotent, deadlineMs } = upstream;
   const headers = {
-    ...passedHeaders(admitted, target),
+    ...passedHeaders(admitted, target, upstream),
     ...request.headers,
     ...forwardedHeaders(raw, way),
     ...callerHeaders(caller, { audience: program.name, secret: target.secret, now: way.now }),
@@ -54,18 +54,30 @@ export function toUpstreamRequest(
     path: strip ? raw.path.slice(prefixOf(upstream).length).replace(/^(?!\/)/, '/') : raw.path,
     headers,
     streamsAtOnce: true,
+    ...(raw.opensWebSocket && { opensWebSocket: true }),
     ...(deadlineMs !== undefined && { deadline: way.now + deadlineMs }),
     ...(idempotent && headers['idempotency-key'] && { repeatable: true }),
   };
 }
 
-/** A valid token stays at the gateway, since the program could call every other service with it. */
-function passedHeaders({ raw, caller }: Admitted, { keepsHost }: UpstreamTarget): Record<string, string> {
-  const withheld = [...(keepsHost ? [] : ['host']), ...(caller.role === 'anonymous' ? [] : ['authorization'])];
+/** By default a valid token stays at the gateway, since the program could call every other service with it. */
+function passedHeaders(
+  { raw, caller }: Admitted,
+  { keepsHost }: UpstreamTarget,
+  { passToken }: Upstream,
+): Record<string, string> {
+  const withheld = [
+    ...(keepsHost ? [] : ['host']),
+    ...(caller.role === 'anonymous' || passToken ? [] : ['authorization']),
+  ];
   // Servers with CGI's names read `x_caller_id` and `x.caller.id` as `x-caller-id`.
   const mayPass = (name: string) =>
     !NOT_FROM_CLIENTS.test(name.replaceAll(/[^a-z0-9]/g, '-')) && !withheld.includes(name);
-  return Object.fromEntries(Object.entries(endToEndHeaders(raw.headers)).filter(([name]) => mayPass(name)));
+  // A server writes the `Date` of an answer itself, but that of a request may be signed.
+  const { date } = raw.headers;
+  return Object.fromEntries(
+    Object.entries({ ...endToEndHeaders(raw.headers), ...(date && { date }) }).filter(([name]) => mayPass(name)),
+  );
 }
 
 function forwardedHeaders({ headers }: RawRequest, { address, isProxied }: Way): Record<string, string> {
@@ -85,11 +97,31 @@ function callerHeaders(
   if (caller.role === 'anonymous') return {};
   const sub = caller.role === 'customer' ? caller.customerId : caller.name;
   const [roles, { tenant }] = [rolesOf(caller), caller];
-  const plain = { 'x-caller-id': sub, 'x-caller-roles': roles.join(','), ...(tenant && { 'x-caller-tenant': tenant }) };
+  const { subject, tenant: tenantClaim } = caller.claimed ?? { subject: sub, tenant };
+  const plain = {
+    'x-caller-id': sub,
+    'x-caller-subject': toHeaderValue(subject),
+    ...(tenantClaim && { 'x-caller-tenant-claim': toHeaderValue(tenantClaim) }),
+    'x-caller-roles': roles.join(','),
+    ...(tenant && { 'x-caller-tenant': tenant }),
+  };
   if (secret === undefined) return plain;
-  const claims = { sub, roles, tenant, aud: audience, exp: Math.floor(now / 1_000) + TOKEN_LIFE_S };
+  const claims = {
+    sub,
+    subject,
+    roles,
+    tenant,
+    tenant_claim: tenantClaim,
+    aud: audience,
+    exp: Math.floor(now / 1_000) + TOKEN_LIFE_S,
+  };
   const signed = [{ alg: 'HS256', typ: 'JWT' }, claims]
     .map((part) => Buffer.from(JSON.stringify(part)).toString('base64url'))
     .join('.');
   return { ...plain, 'x-caller-token': `${signed}.${createHmac('sha256', secret).update(signed).digest('base64url')}` };
+}
+
+/** Percent-encodes only `%`, blanks and what is no printable ASCII, so that the usual subjects arrive as they are. */
+function toHeaderValue(claim: string): string {
+  return claim.replaceAll(/[^!-$&-~]+/g, encodeURIComponent);
 }

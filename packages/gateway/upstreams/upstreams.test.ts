@@ -4,34 +4,20 @@ import { once } from 'node:events';
 import { createServer, request, type IncomingMessage, type RequestListener, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
-import { tokenErrors } from '@tradewind/chassis/auth/token-verifier.ts';
-import { decodeCaller } from '@tradewind/chassis/http/caller.ts';
-import { listen } from '@tradewind/chassis/http/express/listen.ts';
-import { createInProcessHttpClient } from '@tradewind/chassis/http/in-process-client.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
-import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { upstream } from '@tradewind/declaration/programs/upstream.ts';
-import { pino } from 'pino';
-import { Registry } from 'prom-client';
+import { SECRET, startGateway, tokenWith, type UpstreamOptions } from '../../../test/upstream-gateway.ts';
 import { waitUntil } from '../../../test/wait-until.ts';
-import { gateway } from '../service.ts';
-import { openUpstreams } from './system/open.ts';
 
-const SECRET = 's'.repeat(32);
 const ADA = { authorization: 'Bearer customer:ada;tenant=acme;roles=merchant' };
 const closing: (() => unknown)[] = [];
 afterEach(() => Promise.all(closing.splice(0).map((close) => close())));
 
-async function verify(token: string) {
-  if (!token.includes(':')) throw tokenErrors.error('token-invalid', 'the token is malformed');
-  return decodeCaller(token);
-}
-
 const ok: RequestListener = (_, response) => response.end('ok');
 
-async function open(options: Partial<Parameters<typeof upstream>[1]> = {}, replicas = [ok]) {
+async function open(options: UpstreamOptions = {}, replicas = [ok]) {
   const seen: (Pick<IncomingMessage, 'url' | 'headers' | 'method'> & { body: Buffer })[] = [];
-  const origins = replicas.map(async (answer) => {
+  const ports = replicas.map(async (answer) => {
     const server = createServer(async (asked, response) => {
       const { url, headers, method } = asked;
       if (url === '/health/ready') return void response.writeHead(404).end();
@@ -40,21 +26,12 @@ async function open(options: Partial<Parameters<typeof upstream>[1]> = {}, repli
     });
     await once(server.listen(0, '127.0.0.1'), 'listening');
     closing.push(() => server.close().closeAllConnections());
-    return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    return (server.address() as AddressInfo).port;
   });
-  const manifest = {
-    name: 'post',
-    services: [{ name: 'own' }],
-    routes: [{ method: 'GET' as const, path: '/claims/moved', service: 'own' }],
-    upstreams: [upstream('claims', { roles: ['merchant'], ...options })],
-  };
-  const runtime = { clock, random, logger: pino({ level: 'silent' }), metrics: new Registry() };
-  const env = { CLAIMS_PROGRAM_URL: (await Promise.all(origins)).join(), CLAIMS_PROGRAM_SECRET: SECRET };
-  const upstreams = await openUpstreams(manifest, env, runtime);
-  const http = createInProcessHttpClient(() => async () => ({ status: 200, headers: {}, body: 'ours' }), clock);
-  const door = gateway(manifest, { http, upstreams, tokens: { verify } }, runtime);
-  const { port, stop } = await listen(door.handler, { port: 0, clock, bodies: door.bodies, lightSignals: true });
-  closing.push(stop, upstreams.close);
+  const { port, metrics, stop } = await startGateway(await Promise.all(ports), options, {
+    origins: ['https://shop.example'],
+  });
+  closing.push(stop);
   const begin = async (line: string, headers: object = ADA, body?: Buffer) => {
     const [method, path] = line.split(' ');
     const sent = request({ host: '127.0.0.1', port, method, path, headers: { ...headers }, agent: false }).end(body);
@@ -64,7 +41,7 @@ async function open(options: Partial<Parameters<typeof upstream>[1]> = {}, repli
     const answer = await begin(...args);
     return { status: answer.statusCode, headers: answer.headers, text: (await buffer(answer)).toString() };
   };
-  return { begin, send, seen, metrics: runtime.metrics };
+  return { begin, send, seen, metrics };
 }
 
 test('a caller needs a token with the role, and cannot name itself in any spelling', async () => {
@@ -98,6 +75,49 @@ test('a caller needs a token with the role, and cannot name itself in any spelli
   });
 });
 
+test.each([
+  ['ada', 'ada'],
+  ['auth0|64b1f0', 'auth0|64b1f0'],
+  [`${'k'.repeat(70)}+a@example.org`, `${'k'.repeat(70)}+a@example.org`],
+  ['Zoë 5%\r\n', 'Zo%C3%AB%205%25%0D%0A'],
+])('the program learns the subject %j as the provider wrote it', async (sub, header) => {
+  const { send, seen } = await open();
+  await send('GET /claims', { authorization: `Bearer ${tokenWith({ sub, tenant: 'org|42' })}` });
+  const { headers } = seen[0]!;
+  expect(headers).toMatchObject({
+    'x-caller-subject': header,
+    'x-caller-tenant': '_.org.7C42',
+    'x-caller-tenant-claim': 'org|42',
+  });
+  const claims = JSON.parse(Buffer.from(String(headers['x-caller-token']).split('.')[1]!, 'base64url').toString());
+  expect(claims).toMatchObject({ sub: headers['x-caller-id'], subject: sub, tenant_claim: 'org|42' });
+});
+
+test('with passToken, the program gets the token that the gateway has checked', async () => {
+  const { send, seen } = await open({ passToken: true });
+  await send('GET /claims', { authorization: 'Bearer forged' });
+  await send('GET /claims');
+  expect(seen).toMatchObject([{ headers: { ...ADA, 'x-caller-id': 'ada' } }]);
+});
+
+test('past a limit, the problem names it', async () => {
+  const { send } = await open({ deadline: '1s' }, [
+    ({ url }, response) => url === '/claims/wide' && response.setHeader('a', 'a'.repeat(20_000)).end(),
+  ]);
+  expect((await send('GET /claims/slow')).text).toContain('within its deadline of 1000 ms');
+  expect((await send('POST /claims/wide')).text).toContain('more than 16 KiB of headers');
+  expect((await send('GET /claims', { a: 'a'.repeat(20_000) })).text).toContain('may have 16384 bytes');
+});
+
+test('no write goes out on a connection that the program may be about to close', async () => {
+  const { send } = await open({}, [
+    ({ socket }, response) => response.setHeader('connection', 'keep-alive').end(String(socket.remotePort)),
+  ]);
+  const first = await send('POST /claims');
+  await clock.sleep(950);
+  expect((await send('POST /claims')).text).not.toBe(first.text);
+});
+
 test('an open upstream keeps its own login, and its 401 is its own', async () => {
   const { send, seen } = await open({ roles: [] }, [(_, response) => response.writeHead(401).end('who?')]);
   for (const authorization of ['Basic YTpi', 'Bearer its-own', ADA.authorization])
@@ -119,6 +139,7 @@ test("paths pass as they are, none leads out of the prefix, and a service's rout
     'DELETE /claims/a%2Fb//c/?q=..&q=%zz',
     'OPTIONS /claims/a..b',
     'HEAD /claims',
+    'PROPFIND /claims/',
     'PUT /claims/moved',
   ];
   for (const line of passing) await send(line);
@@ -164,17 +185,23 @@ test('an upload passes up to the limit of its upstream', async () => {
   expect(seen.map(({ body }) => body.equals(photo))).toEqual([true]);
 });
 
-test('an answer of unknown length comes piece by piece, outlasts the deadline, and ends when its client leaves', async () => {
-  let served: ServerResponse | undefined;
-  const streams: RequestListener = (_, response) => (served = response).write('one');
-  const answer = await (await open({ deadline: '2s' }, [streams])).begin('GET /claims');
-  expect(String(await once(answer, 'data'))).toBe('one');
-  await clock.sleep(2_100);
-  served!.write('two');
-  expect(String(await once(answer, 'data'))).toBe('two');
-  answer.destroy();
-  await once(served!, 'close');
-});
+test.each([
+  [200, {}],
+  [404, { 'content-length': 9 }],
+])(
+  'an answer %i with %j comes piece by piece, outlasts the deadline, and ends when its client leaves',
+  async (status, headers) => {
+    let served: ServerResponse | undefined;
+    const streams: RequestListener = (_, response) => (served = response).writeHead(status, headers).write('one');
+    const answer = await (await open({ deadline: '2s' }, [streams])).begin('GET /claims');
+    expect(String(await once(answer, 'data'))).toBe('one');
+    await clock.sleep(2_100);
+    served!.write('two');
+    expect(String(await once(answer, 'data'))).toBe('two');
+    answer.destroy();
+    await once(served!, 'close');
+  },
+);
 
 test.each([
   ['POST', false, 'k', 1],

@@ -1,5 +1,5 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import type { AddressInfo, Socket } from 'node:net';
 import { errorCatalogue, type CodedError } from '@tradewind/messages/errors.ts';
 import type { Express } from 'express';
 import type { Clock } from '../../clock.ts';
@@ -12,6 +12,7 @@ import { exchange } from '../node/exchange.ts';
 import { acceptHead, chain, type Middleware } from '../node/middleware.ts';
 import { toOriginForm } from '../node/target.ts';
 import { UnfinishedBodies } from '../node/unfinished-bodies.ts';
+import { acceptHandshakes, isHandshake } from '../node/upgrade.ts';
 import type { Handler } from '../raw.ts';
 
 // An import would read all exports of the module, and one of those loads Node's `fetch`.
@@ -75,10 +76,10 @@ const BACKLOG = 4_096;
 const ACCEPTS_AT_STOP_MS = 500;
 
 const SERVER_OPTIONS = {
-  requestTimeout: 30_000,
   // By default Node keeps the first `authorization` or `content-type` and drops others. Joined, they are refused as
   // invalid.
   joinDuplicateHeaders: true,
+  shouldUpgradeCallback: isHandshake,
 };
 
 /**
@@ -123,6 +124,7 @@ export async function listen(handler: Handler, options: ListenOptions): Promise<
   });
   server.on('clientError', respondToClientError);
   server.on('connect', refuseTunnel);
+  const upgraded = acceptHandshakes(server);
   await (options.bind?.(server) ?? bindServer(server, options.port, host));
   const { port, address } = server.address() as AddressInfo;
   return {
@@ -134,13 +136,14 @@ export async function listen(handler: Handler, options: ListenOptions): Promise<
     async stop() {
       stopping = true;
       if (draining) await acceptWaiting(server, clock);
-      return closeServer(server, clock, graceMs);
+      return closeServer(server, upgraded, clock, graceMs);
     },
   };
 }
 
-function timeoutsOf({ headersTimeoutMs = 10_000, keepAliveTimeoutMs = KEEP_ALIVE_TIMEOUT_MS }: ListenOptions) {
+function timeoutsOf({ headersTimeoutMs = 10_000, keepAliveTimeoutMs = KEEP_ALIVE_TIMEOUT_MS, bodies }: ListenOptions) {
   return {
+    requestTimeout: bodies?.withinMs ?? 30_000,
     headersTimeout: headersTimeoutMs,
     connectionsCheckingInterval: headersTimeoutMs / 2,
     keepAliveTimeout: keepAliveTimeoutMs,
@@ -181,9 +184,12 @@ async function acceptWaiting(server: Server, clock: Clock): Promise<void> {
 }
 
 /** Closes idle connections at once, the others after their response, and what is left after `graceMs`. */
-function closeServer(server: Server, clock: Clock, graceMs: number): Promise<void> {
+function closeServer(server: Server, upgraded: ReadonlySet<Socket>, clock: Clock, graceMs: number): Promise<void> {
   return new Promise((resolve) => {
-    const cut = clock.after(graceMs, () => server.closeAllConnections());
+    const cut = clock.after(graceMs, () => {
+      server.closeAllConnections();
+      for (const socket of upgraded) socket.destroy();
+    });
     server.close(() => {
       cut();
       resolve();

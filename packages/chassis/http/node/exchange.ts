@@ -66,11 +66,12 @@ function signalOfLeaving(response: ServerResponse, isLight = false): AbortSignal
 }
 
 function toRawRequest(
-  { method = 'GET', url = '/', headers, socket }: IncomingMessage,
+  { method = 'GET', url = '/', headers, socket, upgrade }: IncomingMessage & { upgrade?: boolean },
   body: Buffer,
   signal: AbortSignal,
 ): RawRequest {
   const raw: RawRequest = { method, path: url, headers: toPlainHeaders(headers), body, signal };
+  if (upgrade) raw.opensWebSocket = true;
   const remote = socket.remoteAddress;
   // A socket for both families reports a client of IPv4 as `::ffff:10.0.0.1`.
   if (remote !== undefined) raw.remote = remote.startsWith('::') ? remote.replace(/^::ffff:(?=\d+\.)/, '') : remote;

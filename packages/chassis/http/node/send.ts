@@ -1,6 +1,7 @@
 import type { ServerResponse } from 'node:http';
-import { pipeline, type Readable } from 'node:stream';
+import { Duplex, pipeline, type Readable } from 'node:stream';
 import type { RawResponse } from '../raw.ts';
+import { switchToWebSocket } from './upgrade.ts';
 
 /** Up to this size, head and body go out in one piece. */
 const ONE_WRITE_BYTES = 8 * 1024;
@@ -14,12 +15,16 @@ export function sendResponse(response: ServerResponse, answer: RawResponse, last
   const { status, body, rest } = answer;
   if (response.destroyed || response.headersSent) return void rest?.destroy();
   if (answer.cookies) response.setHeader('set-cookie', answer.cookies);
-  response.writeHead(status, toHeaders(response, answer, last));
+  if (status === 101 && rest instanceof Duplex) return switchToWebSocket(response, answer.headers, rest);
+  response.writeHead(status, toLines(toHeaders(response, answer, last), answer.repeated));
   if (rest) {
     response.setTimeout(patienceMs, () => response.destroy());
     sendPieces(response, body, rest);
-  } else if (typeof body !== 'string' && body.length <= ONE_WRITE_BYTES)
-    response.end(body.toString('latin1'), 'latin1');
+  } else sendWhole(response, body);
+}
+
+function sendWhole(response: ServerResponse, body: RawResponse['body']): void {
+  if (typeof body !== 'string' && body.length <= ONE_WRITE_BYTES) response.end(body.toString('latin1'), 'latin1');
   else response.end(body);
 }
 
@@ -34,13 +39,26 @@ function toHeaders(response: ServerResponse, answer: RawResponse, last: boolean)
   return all;
 }
 
+function toLines(
+  headers: Record<string, string>,
+  repeated: RawResponse['repeated'],
+): Record<string, string | string[]> {
+  if (!repeated && headers['content-disposition'] === undefined) return headers;
+  // Browsers read only one challenge of a joined `WWW-Authenticate`.
+  const unchanged = Object.entries(repeated ?? {}).filter(([name, lines]) => headers[name] === lines.join(', '));
+  // Node takes a `Content-Disposition` for UTF-8 if it follows the length, so the length comes last.
+  const { 'content-length': length, ...others } = headers;
+  return { ...others, ...Object.fromEntries(unchanged), ...(length !== undefined && { 'content-length': length }) };
+}
+
 function hasLength({ status, rest }: RawResponse): boolean {
   return !rest && status !== 204 && status !== 304;
 }
 
 /** Streams a response. If `rest` breaks off, so does the connection: the client must not take a part for the whole. */
 function sendPieces(response: ServerResponse, first: RawResponse['body'], rest: Readable): void {
-  if (first.length) response.write(first);
-  else response.flushHeaders();
+  // Node writes the head in UTF-8 if it flushes it alone or with a string, which would encode each byte above 127 again.
+  response.write(typeof first === 'string' ? Buffer.from(first) : first);
+  if (response.req.method === 'HEAD') response.flushHeaders();
   pipeline(rest, response, () => undefined);
 }

@@ -13,6 +13,8 @@ export interface UndiciOptions {
   connections?: number;
   /** The timeout for opening a connection. Default 1 s. */
   connectTimeoutMs?: number;
+  /** Set for servers that are not ours. They get HTTP/1.1 only, and no connection that has been idle for long. */
+  isForeign?: boolean | undefined;
   /** Called when a server has closed or reset a connection that this client would have kept, even an idle one. */
   onHangUp?: (origin: string) => void;
 }
@@ -22,6 +24,8 @@ export interface UndiciOptions {
  * are that coarse, so a server never closes an idle connection just as we send on it.
  */
 const IDLE_TIMEOUT_MS = 2_000;
+/** Other servers close an idle connection after a second or two, and announce that in no header. */
+const FOREIGN_IDLE_TIMEOUT_MS = 500;
 
 /** A streamed response fails when its server sends nothing for this long. Event streams send comments to stay alive. */
 const SILENCE_MS = 60_000;
@@ -38,14 +42,17 @@ export function createUndiciHttpClient({
   clock,
   connections = 64,
   connectTimeoutMs = 1_000,
+  isForeign,
   onHangUp,
 }: UndiciOptions): HttpClient & { close(): Promise<void> } {
+  const idleMs = isForeign ? FOREIGN_IDLE_TIMEOUT_MS : IDLE_TIMEOUT_MS;
+  const connecting = { timeout: connectTimeoutMs, ...(isForeign && { allowH2: false }) };
   const agent = new Agent({
     connections,
     pipelining: 1,
-    keepAliveTimeout: IDLE_TIMEOUT_MS,
-    keepAliveMaxTimeout: IDLE_TIMEOUT_MS,
-    connect: onHangUp ? createWatchingConnector(connectTimeoutMs, onHangUp) : { timeout: connectTimeoutMs },
+    keepAliveTimeout: idleMs,
+    keepAliveMaxTimeout: idleMs,
+    connect: onHangUp ? createWatchingConnector(connecting, onHangUp) : connecting,
     // The request's deadline is the only timeout, except for streamed responses.
     headersTimeout: 0,
     bodyTimeout: 0,
@@ -81,8 +88,11 @@ export function createUndiciHttpClient({
  * Creates a connector that reports a hang-up as soon as the socket fails. undici's own `disconnect` event comes too
  * late: after the requests of that event loop turn have been sent.
  */
-function createWatchingConnector(timeout: number, onHangUp: (origin: string) => void): buildConnector.connector {
-  const connect = buildConnector({ timeout });
+function createWatchingConnector(
+  connecting: buildConnector.BuildOptions,
+  onHangUp: (origin: string) => void,
+): buildConnector.connector {
+  const connect = buildConnector(connecting);
   return (options, connected) =>
     connect(options, (...result) => {
       result[1]?.once('error', ({ code = '' }: NodeJS.ErrnoException) => {
@@ -93,7 +103,7 @@ function createWatchingConnector(timeout: number, onHangUp: (origin: string) => 
 }
 
 function toDispatchOptions(
-  { method, path, headers, body, deadline, acceptsRest }: HttpRequest,
+  { method, path, headers, body, deadline, acceptsRest, opensWebSocket }: HttpRequest,
   origin: string,
 ): Agent.DispatchOptions {
   const list = ['x-deadline', String(deadline)];
@@ -108,6 +118,7 @@ function toDispatchOptions(
     method,
     headers: list,
     body: body ?? null,
+    upgrade: opensWebSocket ? 'websocket' : null,
     blocking: false,
     bodyTimeout: acceptsRest ? SILENCE_MS : 0,
   };

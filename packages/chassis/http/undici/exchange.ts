@@ -1,10 +1,13 @@
-import { Readable } from 'node:stream';
+import { Readable, type Duplex } from 'node:stream';
 import type { Dispatcher } from 'undici';
 import { httpErrors, type HttpRequest, type HttpResponse } from '../client.ts';
 
 /** Responses up to this size are buffered whole, so that a request whose response breaks off can be retried. */
 const MAX_WHOLE_BYTES = 256 * 1024;
+/** With `streamsAtOnce`, a response is streamed if its body takes longer than this. */
+const WHOLE_WITHIN_MS = 100;
 
+type Headers = Record<string, string | string[] | undefined>;
 type Controller = Dispatcher.DispatchController;
 
 /** Collects the response to one request. */
@@ -19,6 +22,8 @@ export class HttpExchange implements Dispatcher.DispatchHandler {
   #status = 0;
   #headers: Record<string, string> = {};
   #cookies: string[] | undefined;
+  #repeated: Record<string, string[]> | undefined;
+  #patience: NodeJS.Timeout | undefined;
   #controller: Controller | undefined;
   #rest: Readable | undefined;
   #failure: Error | undefined;
@@ -40,6 +45,8 @@ export class HttpExchange implements Dispatcher.DispatchHandler {
   }
 
   expire(): void {
+    if (this.#patience) this.#continueInPieces();
+    if (this.#rest) return;
     this.#abandon(httpErrors.error('http-timeout', `${this.#request.service} did not answer in time`));
   }
 
@@ -54,16 +61,27 @@ export class HttpExchange implements Dispatcher.DispatchHandler {
     if (this.#failure) controller.abort(this.#failure);
   }
 
-  onResponseStart(_: Controller, status: number, headers: Record<string, string | string[] | undefined>): void {
+  onResponseStart(_: Controller, status: number, headers: Headers): void {
     if (status < 200) return; // The headers of an interim response are not those of the final one (RFC 9110, 15.2).
+    this.#noteHead(status, headers);
+    if (this.#isStream) this.#continueInPieces();
+    else if (this.#request.streamsAtOnce) this.#patience = setTimeout(() => this.#continueInPieces(), WHOLE_WITHIN_MS);
+  }
+
+  onRequestUpgrade(_: Controller, status: number, headers: Headers, socket: Duplex): void {
+    this.#noteHead(status, headers);
+    socket.on('error', () => undefined); // The socket may fail before it has a reader.
+    this.#settle(() => this.#resolve({ ...this.#response(), rest: socket }));
+  }
+
+  #noteHead(status: number, headers: Headers): void {
     this.#status = status;
     for (const name in headers) {
       const value = headers[name];
       if (value === undefined) continue;
       if (name === 'set-cookie') this.#cookies = [value].flat();
-      else this.#headers[name] = typeof value === 'string' ? value : value.join(', ');
+      else this.#headers[name] = typeof value === 'string' ? value : ((this.#repeated ??= {})[name] = value).join(', ');
     }
-    if (this.#isStream) this.#continueInPieces();
   }
 
   get #isStream(): boolean {
@@ -120,6 +138,7 @@ export class HttpExchange implements Dispatcher.DispatchHandler {
     this.#chunks = [];
     const body = (chunks.length === 1 ? chunks[0] : undefined) ?? Buffer.concat(chunks);
     const response: HttpResponse = { status: this.#status, headers: this.#headers, body };
+    if (this.#repeated) response.repeated = this.#repeated;
     if (this.#cookies) response.cookies = this.#cookies;
     return response;
   }
@@ -133,6 +152,7 @@ export class HttpExchange implements Dispatcher.DispatchHandler {
 
   #settle(how: () => void): void {
     this.#request.signal?.removeEventListener('abort', this);
+    clearTimeout(this.#patience);
     this.#onSettled();
     how();
   }

@@ -1,0 +1,68 @@
+import { callerFromClaims, defaultClaims } from '@tradewind/chassis/auth/claims.ts';
+import { tokenErrors } from '@tradewind/chassis/auth/token-verifier.ts';
+import { decodeCaller } from '@tradewind/chassis/http/caller.ts';
+import { listen } from '@tradewind/chassis/http/express/listen.ts';
+import { createInProcessHttpClient } from '@tradewind/chassis/http/in-process-client.ts';
+import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
+import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
+import { upstream } from '@tradewind/declaration/programs/upstream.ts';
+import { createCors } from '@tradewind/gateway/express/cors.ts';
+import { gateway, type GatewaySettings } from '@tradewind/gateway/service.ts';
+import { openUpstreams } from '@tradewind/gateway/upstreams/system/open.ts';
+import { pino } from 'pino';
+import { Registry } from 'prom-client';
+
+export const SECRET = 's'.repeat(32);
+
+export type UpstreamOptions = Partial<Parameters<typeof upstream>[1]>;
+
+/** Returns a merchant's token with these claims, which the gateway of `startGateway` takes without a signature. */
+export function tokenWith(claims: object): string {
+  return `unsigned.${Buffer.from(JSON.stringify({ sub: 'ada', role: 'merchant', ...claims })).toString('base64url')}`;
+}
+
+async function verify(token: string) {
+  if (token.includes(':')) return decodeCaller(token);
+  const [kind, claims = ''] = token.split('.');
+  if (kind !== 'unsigned') throw tokenErrors.error('token-invalid', 'the token is malformed');
+  return callerFromClaims(JSON.parse(Buffer.from(claims, 'base64url').toString()), defaultClaims, {
+    roles: ['merchant'],
+    tenants: true,
+    upstreams: ['claims'],
+  })!;
+}
+
+/** Starts a gateway whose upstream `claims` has its replicas on these ports of loopback. */
+export async function startGateway(
+  ports: number[],
+  options: UpstreamOptions,
+  { origins = [], ...settings }: Partial<GatewaySettings> & { origins?: string[] } = {},
+) {
+  const manifest = {
+    name: 'post',
+    services: [{ name: 'own' }],
+    routes: [{ method: 'GET' as const, path: '/claims/moved', service: 'own' }],
+    upstreams: [upstream('claims', { roles: ['merchant'], ...options })],
+  };
+  const runtime = { clock, random, logger: pino({ level: 'silent' }), metrics: new Registry() };
+  const env = {
+    CLAIMS_PROGRAM_URL: ports.map((port) => `http://127.0.0.1:${port}`).join(),
+    CLAIMS_PROGRAM_SECRET: SECRET,
+  };
+  const upstreams = await openUpstreams(manifest, env, runtime);
+  const http = createInProcessHttpClient(() => async () => ({ status: 200, headers: {}, body: 'ours' }), clock);
+  const door = gateway(manifest, { http, upstreams, tokens: { verify } }, runtime, settings);
+  const { port, stop } = await listen(door.handler, {
+    port: 0,
+    clock,
+    bodies: door.bodies,
+    lightSignals: true,
+    middleware: createCors(origins),
+  });
+  let stopped: Promise<void> | undefined;
+  return {
+    port,
+    metrics: runtime.metrics,
+    stop: () => (door.interruptWaits?.(), (stopped ??= stop().then(upstreams.close))),
+  };
+}
