@@ -106,7 +106,7 @@ export interface PartitionEnds {
 export interface GroupSurvey {
   /** Which groups are listed: all, all but those that a rule denies to the user, or only those that a rule allows. */
   listed: 'all' | 'undenied' | 'allowed';
-  /** A group lacks `positions` if the log does not show them. */
+  /** A group lacks `positions` if the log does not show them. A share group that has read all of a partition is at `Infinity` there. */
   groups: { group: string; positions: Omit<GroupLag, 'next'>[] | undefined }[];
 }
 

@@ -1,7 +1,7 @@
 import { expiringOf } from '@tradewind/declaration/retention/expires-with.ts';
 import { sourcesOf } from '@tradewind/declaration/sources/source.ts';
 import { findMismatch } from '@tradewind/event-store/continuity/recovery.ts';
-import type { GroupSurvey, Log } from '@tradewind/log/port.ts';
+import type { GroupLag, GroupSurvey, Log } from '@tradewind/log/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { topicsOfEvents, topicOf } from '@tradewind/messages/names.ts';
 import { endsOf } from '@tradewind/recovery/log/pages.ts';
@@ -33,8 +33,10 @@ export async function findBlockers(job: RetentionJob, keepers: Keeper[]): Promis
   if (!log) return blockers;
   const { seen, doubts } = await findForeignGroups(job, log);
   blockers.push(...doubts.map((why) => ({ since: 0, why })));
-  for (const reader of listReaders(job, seen))
-    blockers.push(...(await findUnread(log, reader)).map((each) => ofGroup(reader.group, each)));
+  for (const reader of listReaders(job, seen)) {
+    const { group, positions = await log.lag(group) } = reader;
+    blockers.push(...(await findUnread(log, { ...reader, positions })).map((each) => ofGroup(group, each)));
+  }
   for (const declared of job.system.services)
     for (const { name } of declared.needs.groups.filter(
       (each) => each.parks && !sourcesOf(declared).some(({ group }) => group === each.name),
@@ -102,8 +104,10 @@ function listReaders({ system: { services }, isAbsent }: RetentionJob, foreign: 
   return [...declared, ...foreign.map((each) => ({ ...each, topics, isDeclared: false }))];
 }
 
-async function findUnread(log: Log, { group, topics, isDeclared, positions: surveyed }: Reader): Promise<Blocker[]> {
-  const positions = surveyed ?? (await log.lag(group));
+async function findUnread(
+  log: Log,
+  { group, topics, isDeclared, positions }: Reader & { positions: Omit<GroupLag, 'next'>[] },
+): Promise<Blocker[]> {
   const cure = isDeclared ? 'see that its service runs' : 'start that consumer, or delete its group';
   const blockers: Blocker[] = [];
   for (const topic of topics) {

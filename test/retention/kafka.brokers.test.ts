@@ -116,15 +116,10 @@ async function startNotes(name: string, client: 'kafkajs' | 'platformatic') {
   };
 }
 
-function moveShareGroup(group: string, topic: string, to: 'earliest' | 'latest'): Promise<string> {
-  const tool = [
-    'java',
-    '-cp',
-    '/opt/kafka/lib/*:/opt/kafka/libs/*',
-    'org.apache.kafka.tools.consumer.group.ShareGroupCommand',
-  ];
-  const move = ['--group', group, '--topic', topic, '--reset-offsets', `--to-${to}`, '--execute'];
-  return server.exec(...tool, '--bootstrap-server', 'localhost:9095', ...move);
+/** Runs one of Kafka's own tools for the share group `sharing`. */
+function runShareTool(tool: string, topic: string, ...args: string[]): Promise<string> {
+  const java = ['java', '-cp', '/opt/kafka/lib/*:/opt/kafka/libs/*', `org.apache.kafka.tools.consumer.${tool}`];
+  return server.exec(...java, '--bootstrap-server', 'localhost:9095', '--group', 'sharing', '--topic', topic, ...args);
 }
 
 async function findFilesWith(text: string): Promise<string[]> {
@@ -155,9 +150,9 @@ describe.each(['kafkajs', 'platformatic'] as const)('retention through %s', (cli
   });
 
   test('a share group holds back what it has not read', async () => {
-    await moveShareGroup('sharing', notes.topic, 'earliest');
+    await runShareTool('group.ShareGroupCommand', notes.topic, '--reset-offsets', '--to-earliest', '--execute');
     expect(await notes.pass('wide')).toEqual({ records: 0, causes: [`sharing has not read all of ${notes.topic}`] });
-    await moveShareGroup('sharing', notes.topic, 'latest');
+    await runShareTool('ConsoleShareConsumer', notes.topic, '--max-messages', '20');
     expect(await notes.pass('wide')).toEqual({ records: 20, causes: [] });
   });
 

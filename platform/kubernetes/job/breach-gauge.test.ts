@@ -6,11 +6,11 @@ const NOW = Date.parse('2027-01-01T03:17:00Z');
 const SCHEDULED = `ledger-${NOW / 60_000}`;
 
 test.each([
-  ['a scheduled Job succeeds once its breach was read', SCHEDULED, '/metrics', true, ['0', '1']],
-  ['a scheduled Job fails if its breach was not read', SCHEDULED, '/', false, ['0']],
-  ['a Job that a user has made fails at once', 'ledger-20270101', '/metrics', false, ['0']],
-  ['a Job of the command line fails at once', 'ledger-4051729386', '/metrics', false, ['0']],
-])('%s', async (_, job, askedMeanwhile, succeeds, values) => {
+  ['a scheduled Job succeeds once its breach was read', SCHEDULED, '/metrics', { succeeds: true, values: ['0', '1'] }],
+  ['a scheduled Job fails if its breach was not read', SCHEDULED, '/', { succeeds: false, values: ['0'] }],
+  ['a Job that a user has made fails at once', 'ledger-20270101', '/metrics', { succeeds: false, values: ['0'] }],
+  ['a Job of the command line fails at once', 'ledger-4051729386', '/metrics', { succeeds: false, values: ['0'] }],
+])('%s', async (_, job, askedMeanwhile, { succeeds, values }) => {
   const [port] = await findFreePorts(1);
   const read: string[] = [];
   const ask = async (path: string) => {
