@@ -120,8 +120,8 @@ export interface Part<Value = unknown, Emits extends string = string> {
   needs?(contract: Contract): Needs;
   /** Returns what is allowed in the part's declaration, but probably a mistake. Each start and simulation says it. */
   warnings?(): string[];
-  /** Set for a saga or an aggregate that retention deletes. `idField` has its id. */
-  readonly expires?: { idField: string } | undefined;
+  /** Set for a saga or an aggregate that retention deletes. `idField` has its id, and a saga's `writers` make its own events. */
+  readonly expires?: { idField: string; writers?: readonly unknown[] } | undefined;
   /** For a view or a projection: its events, and what becomes of its rows when those expire. */
   readonly folds?: Folds | undefined;
   /** Names the code of the part that a simulation cannot run, such as `the projection desk`, for its summary. */

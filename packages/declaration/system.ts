@@ -14,6 +14,7 @@ import type { StandIn } from './stand-in.ts';
 import { checkAbandoned } from './stored-names.ts';
 import { checkSameTenants, type Tenants } from './tenants/tenants.ts';
 import type { Workload } from './workload.ts';
+import { warnOfOutlived, warnOfOwnFolds } from './retention/outlived.ts';
 
 /** An invariant that must hold for a whole system. The ledger package defines and checks invariants. */
 export interface SystemInvariant {
@@ -183,7 +184,17 @@ export function assembleSystem(
   checkRetention(declaration, services);
   for (const each of services) checkPartners(each, byName, external);
   checkUpstreams(declaration, [...RESERVED, ...names, ...external.keys()]);
-  return { ...declaration, services: inStartOrder(byName) };
+  return { ...withFoldWarnings(declaration, services), services: inStartOrder(byName) };
+}
+
+/** Adds the warnings about views, projections and invariants that only the whole system shows. */
+function withFoldWarnings(declaration: SystemDeclaration, services: readonly DeclaredService[]): SystemDeclaration {
+  const { retention, invariants = [], warnings = [] } = declaration;
+  if (!retention) return declaration;
+  const all = [...services.flatMap(({ parts }) => parts), ...invariants].flatMap(({ folds }) => folds ?? []);
+  const told = services.flatMap(warnOfOwnFolds);
+  const untold = warnOfOutlived(all, services).filter((each) => !told.includes(each));
+  return { ...declaration, warnings: [...new Set([...warnings, ...untold])] };
 }
 
 /** A stand-in keeps everything. */

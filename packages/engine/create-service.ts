@@ -25,6 +25,7 @@ import { countDeliveries, registerQueueMetrics } from '@tradewind/tasks/metrics.
 import { startRedrivingUnreadable } from '@tradewind/tasks/unreadable-letters.ts';
 import { z } from 'zod';
 import { createPersonSearch } from '@tradewind/privacy/personal-data.ts';
+import { warnOfOwnFolds } from '@tradewind/declaration/retention/outlived.ts';
 import { attributeRoute } from './attribution.ts';
 import { createChangesRoute } from './changes-route.ts';
 import { createDeadLetters } from './dead-letters/create.ts';
@@ -90,7 +91,7 @@ export function createService(
     routes: routes.map((route) => pausable?.wrapRoute(route) ?? route),
     problems: Object.assign({}, ...created.map(({ problems }) => problems)) as Service['problems'],
     async start(retry = (_, step) => step()) {
-      for (const warning of [...warningsIn(declared), ...doubts])
+      for (const warning of [...warningsIn(declared), ...warnOfOwnFolds(declared), ...doubts])
         runtime.logger.warn({ code: 'declaration-doubtful' }, warning);
       if (declared.tenants) await startTenants(declared.name, declared.tenants, { ...given, ...wrapped });
       await declareBrokers(declared, ports, retry);

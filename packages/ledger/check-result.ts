@@ -64,6 +64,8 @@ export interface InvariantResult {
    * flight.
    */
   waiting?: number;
+  /** Why the verdict does not rest on all events. */
+  caveat?: string;
   /**
    * The number of breaches, and the first ten with their stream, key or id. Those that are acknowledged are counted
    * apart.

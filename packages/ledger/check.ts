@@ -195,7 +195,7 @@ async function conclude(
 }
 
 function toResult(
-  { name, says, kind, judged, of, inFlight, waiting, breaches: all }: Finding,
+  { name, says, kind, judged, of, inFlight, waiting, caveat, breaches: all }: Finding,
   sieve: BreachSieve,
 ): InvariantResult {
   const breaches = sieve.sift(name, all);
@@ -203,6 +203,7 @@ function toResult(
     name,
     says,
     kind,
+    ...(caveat && { caveat }),
     holds: breaches.count === 0,
     judged,
     of,

@@ -45,11 +45,12 @@ function notes({ acknowledgedBreaches: count, reading }: CheckResult): string[] 
   return lines;
 }
 
-function omissions({ unchecked, notCaughtUp, alsoRunning }: CheckResult): string[] {
+function omissions({ unchecked, notCaughtUp, alsoRunning, invariants }: CheckResult): string[] {
   const about = (names: string[] | undefined, say: (listed: string) => string) =>
     names?.length ? [say(names.join(', '))] : [];
   const leftOut = formatCount(unchecked?.invariants ?? 0, 'invariants');
   return [
+    ...invariants.flatMap(({ name, caveat }) => (caveat ? `The check of ${name} is not whole: ${caveat}.` : [])),
     ...about(unchecked?.services, (names) => `Not checked, since they are external: the stores of ${names}.`),
     ...about(unchecked?.reasons, (why) => `Not checked: ${leftOut} of yours, since ${why}.`),
     ...about(notCaughtUp, (why) => `Some keys do not hold yet. They count as in flight, since ${why}.`),

@@ -89,6 +89,7 @@ export function invariant<C extends Contract, State, Name extends EventName<C>>(
     subject,
     events: handled.map(({ event }) => event),
     expiresWith: readExpiresWith(subject, rest.expiresWith, rest.key),
+    keyOf: rest.key,
   };
   const fold = { ...rest, folds, subject, says, name, of, always, handled } as KeyedFold;
   return {

@@ -7,6 +7,7 @@ import type { EventType } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { scopedText } from '@tradewind/messages/tenant.ts';
+import { outlivesEvents } from '@tradewind/declaration/retention/outlived.ts';
 import type { AuditContext, AuditRun, Finding, Handlers } from './audit.ts';
 import type { Breach } from './breaches.ts';
 import { Correlations } from './correlations.ts';
@@ -106,7 +107,18 @@ export class KeyedRun implements AuditRun {
       return { counts: { [progress]: 1 }, open: progress !== 'ended' || problem !== undefined };
     });
     const { ended: judged = 0, waiting = 0, 'in-flight': inFlight = 0 } = sums;
-    return [{ name, says, kind: always ? 'always' : 'settled', judged, of, inFlight, waiting, breaches }];
+    return [
+      { name, says, kind: always ? 'always' : 'settled', judged, of, inFlight, waiting, breaches, ...this.#caveat() },
+    ];
+  }
+
+  #caveat(): Pick<Finding, 'caveat'> {
+    const { expiry, system } = this.#context;
+    if (expiry?.hasBegun && outlivesEvents(this.#fold.folds, system.services))
+      return { caveat: 'its keys outlive their events, so it may have judged them without those that have expired' };
+    return this.#oldest?.get('')
+      ? { caveat: 'it leaves out the keys of which an external service may have dropped events' }
+      : {};
   }
 
   async #findExpired(): Promise<StateTable<true>> {

@@ -112,8 +112,9 @@ export class Saga<
   constructor(definition: Draft) {
     this.name = definition.title;
     this.storedAs = definition.name;
+    const writers = [definition.started, definition.confirmed, definition.cancelled].filter(Boolean);
     // Hand-written code may read the stream of a saga with a format or a subject.
-    this.expires = (definition.format ?? definition.subject) ? undefined : { idField: definition.id };
+    this.expires = (definition.format ?? definition.subject) ? undefined : { idField: definition.id, writers };
     const children = [...definition.steps.values()].flatMap((step) => (step.kind === 'child' ? [step.saga] : []));
     this.uses = [definition.subject, definition.dormant, sagaHost, ...new Set(children)].filter(
       (part) => part !== undefined,

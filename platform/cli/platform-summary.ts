@@ -4,6 +4,7 @@ import { describePending, type PendingPeriod } from '@tradewind/engine/retention
 import { describeMissing, findMissing, type ReleasedWorkload } from '@tradewind/kubernetes/releases.ts';
 import type { QueueDepth } from '@tradewind/tasks/port.ts';
 import { isRetiredGroup } from '@tradewind/log/view-groups.ts';
+import { describeGap, type Gap } from '@tradewind/views/rebuild/gap.ts';
 import { formatNeed } from './commands/sagas/format.ts';
 import { formatNumber } from './number-format.ts';
 import { formatProcessReports, type ServiceProcessReport } from './process-reports.ts';
@@ -27,6 +28,8 @@ export interface PlatformSummary extends Partners {
   needOperator?: { saga: string; count: number; oldest: string; why: string }[];
   /** A new or shorter retention that deletes nothing yet. */
   pendingRetention?: PendingPeriod;
+  /** The views and projections that are not whole, or not current. */
+  gaps?: (Gap & { view: string })[];
   queues?: QueueDepth[];
   /** The lag of each consumer group, and its parked records if the processes report them. */
   groups?: { group: string; lag: number; parked?: number }[];
@@ -98,6 +101,7 @@ export function formatPlatformSummary(summary: PlatformSummary, now: number): st
     ...(groups ? [formatGroups(groups)] : []),
     ...(processes ? [formatProcessReports(processes, now)] : []),
     ...describePartners({ stoodInFor: summary.stoodInFor }),
+    describeGaps(summary, false).join('\n'),
     ...(services ? [formatVerdict(summary)] : []),
   ]
     .filter(Boolean)
@@ -153,11 +157,20 @@ function formatCounts(counts: Record<string, number> | null | undefined, none: s
   );
 }
 
+/** Rows that stand still need an operator. Events that are gone cannot be brought back, so they stay out of the verdict. */
+function describeGaps({ gaps = [] }: PlatformSummary, areUrgent: boolean): string[] {
+  return gaps.filter(({ kind }) => (kind === 'not-current') === areUrgent).map((gap) => describeGap(gap.view, gap));
+}
+
 function formatVerdict(summary: PlatformSummary): string {
   const { releases, missing } = summary;
   const [unready, troubles] = [
     findUnready(summary),
-    [...(releases ? describeMissing(missing) : describePartners({ missing })), ...listTroubles(summary)],
+    [
+      ...(releases ? describeMissing(missing) : describePartners({ missing })),
+      ...describeGaps(summary, true),
+      ...listTroubles(summary),
+    ],
   ];
   if (unready.length > 0) return [`Not ready: ${unready.join(', ')}.`, ...troubles].join('\n');
   return troubles.length > 0 ? troubles.join('\n') : 'Every service is ready.';

@@ -49,9 +49,21 @@ describe('after its services are gone from the declaration', () => {
   });
 
   test.each([
-    ['office__projections.states set state = replace(state::text', 'whole', 'emptying', 'is being rebuilt'],
-    ['kennel.levels set data = replace(data::text', '"marks"', '"recovering":true,"marks"', 'lacks events'],
-  ])('an export fails while %s has %s as %s', async (update, right, wrong, why) => {
+    [
+      'a rebuild',
+      'office__projections.states set state = replace(state::text',
+      'whole',
+      'emptying',
+      'is being rebuilt',
+    ],
+    [
+      'a recovery',
+      'kennel.levels set data = replace(data::text',
+      '"marks"',
+      '"recovering":true,"marks"',
+      'lacks events',
+    ],
+  ])('an export fails during %s', async (_, ...[update, right, wrong, why]) => {
     await bed.sql(`update tradewind_${update}, '${right}', '${wrong}')::json`);
     expect(await exportNorth()).toEqual(says(2, why));
     await bed.sql(`update tradewind_${update}, '${wrong}', '${right}')::json`);

@@ -22,6 +22,8 @@ export interface Folds {
   events: readonly EventType[];
   /** With `never`, its rows outlive their events. `key` is the field of the events that has the id, if a field does. */
   expiresWith: readonly (Expiring & { key?: string | undefined })[] | 'never';
+  /** The option `key`, which may be a function. */
+  keyOf?: unknown;
 }
 
 /** Returns those of a service's streams that have expired. */

@@ -14,10 +14,11 @@ import { readOverdueMs } from './progress.ts';
 
 /** Creates what a service with retention serves. The job runs elsewhere, and may not run at all, so the service reports its delay. */
 export function createRetention(
-  { name, retention, needs }: DeclaredService,
+  declared: DeclaredService,
   store: EventStore | undefined,
   runtime: ServiceRuntime,
 ): CreatedPart {
+  const { name, retention, needs } = declared;
   if (!retention || !needs.store || !store) return {};
   const readClock = async () => (await store.readClock?.()) ?? runtime.clock.now();
   const readGrace = async () => asOf((await graceLevel.read(store)).data, await readClock());
@@ -31,7 +32,7 @@ export function createRetention(
     if (grace.pending) runtime.logger.warn({ code: 'declaration-doubtful' }, describePending(grace.pending));
   };
   return {
-    routes: [createHistoryRoute(store), createGraceRoute(name, readGrace)],
+    routes: [createHistoryRoute(declared, store), createGraceRoute(name, readGrace)],
     start: () => retryOnConflict(runtime, notePeriod).then(() => []),
   };
 }

@@ -6,6 +6,7 @@ import type { ServicePorts } from '@tradewind/declaration/runtime/service-ports.
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { logErrors, type Log } from '@tradewind/log/port.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
+import { outlineOf } from '@tradewind/declaration/retention/outlived.ts';
 import { readHistory, MAX_NAMES, HISTORY_PATH, type HistoryAnswer, type HistoryRequest } from './history-route.ts';
 
 const TIMEOUT_MS = 10_000;
@@ -21,21 +22,27 @@ export function withHistory<Ports extends ServicePorts>(
   if (!declared.retention || !log) return ports;
   const ask = (service: string, request: HistoryRequest) =>
     service === declared.name && store
-      ? readHistory(store, request)
+      ? readHistory(store, request, declared)
       : send({ ...ports, clock, from: declared.name }, service, request);
   const owners = new Map(
     declared.parts.flatMap(({ folds }) => servicesReadBy(folds)).map((each) => [topicOf(each), each]),
   );
 
+  // The owner of a whole topic is not asked, so a build does not wait for a partner that is absent.
+  const isWhole = async (topic: string) => (await log.ends(topic)).every(({ first }) => first === 0);
   const read: Log['read'] = async (topic, partition, from, limit) => {
     if (partition !== HISTORY_PARTITION) return log.read(topic, partition, from, limit);
-    // The owner of a whole topic is not asked, so a build does not wait for a partner that is absent.
-    if ((await log.ends(topic)).every(({ first }) => first === 0)) return [];
+    if (await isWhole(topic)) return [];
     const { events } = await ask(owners.get(topic) ?? topic, { after: Math.max(0, from - 1) });
     return events.slice(0, limit).map((each) => toHistoryRecord(topic, each));
   };
   const expiries: Expiries = {
     hasBegun: async (service) => (await ask(service, {})).hasBegun,
+    async hasOutlived(service, folds) {
+      if (await isWhole(topicOf(service))) return false;
+      const { hasBegun, isOutlived = false } = await ask(service, { fold: outlineOf(folds) });
+      return hasBegun && isOutlived;
+    },
     async findTombstones(service, streams) {
       const found: string[] = [];
       for (let at = 0; at < streams.length; at += MAX_NAMES)

@@ -3,6 +3,8 @@ import { horizonLevel } from '@tradewind/event-store/horizon.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { z } from 'zod';
+import { findOutlived } from '@tradewind/declaration/retention/outlived.ts';
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
 
 const MAX_EVENTS = 500;
 /** A page ends after the event that takes it beyond this many UTF-16 units. */
@@ -19,19 +21,28 @@ const requestSchema = z.object({
     .optional()
     .meta({ description: 'Asks for the events after this position that the log has dropped.' }),
   streams: z.array(z.string()).max(MAX_NAMES).optional().meta({ description: 'Asks which of these have expired.' }),
+  fold: z
+    .object({
+      events: z.array(z.object({ name: z.string(), keyFields: z.array(z.string()).optional() })),
+      expiresWith: z.array(z.object({ service: z.string(), name: z.string() })).readonly(),
+    })
+    .optional()
+    .meta({ description: 'Asks whether the keys of this view or projection outlive events of the service.' }),
 });
 
 export type HistoryRequest = z.output<typeof requestSchema>;
 
 export interface HistoryAnswer {
   hasBegun: boolean;
+  /** A service of release 0.6.0 leaves this out. */
+  isOutlived?: boolean;
   /** The events as they are stored, so with sealed personal values. */
   events: { position: number; event: Envelope }[];
   tombstones: string[];
 }
 
 /** Creates the route by which another service's rebuild reads what the log no longer has. It has no right to this store. */
-export function createHistoryRoute(store: EventStore): Route {
+export function createHistoryRoute(declared: DeclaredService, store: EventStore): Route {
   return defineRoute({
     method: 'POST',
     path: HISTORY_PATH,
@@ -44,13 +55,14 @@ export function createHistoryRoute(store: EventStore): Route {
     body: requestSchema,
     responses: { 200: { description: 'The answer.', schema: z.looseObject({ hasBegun: z.boolean() }) } },
     problems: [],
-    handle: async ({ body }) => ({ status: 200, body: await readHistory(store, body) }),
+    handle: async ({ body }) => ({ status: 200, body: await readHistory(store, body, declared) }),
   });
 }
 
 export async function readHistory(
   store: EventStore,
-  { after = Infinity, streams }: HistoryRequest,
+  { after = Infinity, streams, fold }: HistoryRequest,
+  declared?: DeclaredService,
 ): Promise<HistoryAnswer> {
   const { data: horizon } = await horizonLevel.read(store);
   const page = after < horizon.position ? await store.readAll(after, MAX_EVENTS, { inBackground: true }) : [];
@@ -62,6 +74,7 @@ export async function readHistory(
   }
   return {
     hasBegun: horizon.before > 0,
+    ...(fold && declared && { isOutlived: findOutlived(fold, [declared]) !== undefined }),
     events,
     tombstones: (streams && (await store.findTombstones?.(streams))) ?? [],
   };

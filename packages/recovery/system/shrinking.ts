@@ -1,3 +1,4 @@
+import { outlivesEvents } from '@tradewind/declaration/retention/outlived.ts';
 import { horizonLevel } from '@tradewind/event-store/horizon.ts';
 import type { RecoveryOptions } from '../options.ts';
 import type { SystemReport } from './report.ts';
@@ -10,7 +11,9 @@ export async function findShrinkingFolds(
   const rebuilt = consumers.flatMap(({ group, action }) => (action === 'rebuilt' ? group : []));
   const subjects = system.services.flatMap(({ contract, parts }) =>
     parts.flatMap((part) =>
-      part.folds?.expiresWith === 'never' && part.needs?.(contract).groups?.some(({ name }) => rebuilt.includes(name))
+      part.folds &&
+      outlivesEvents(part.folds, system.services) &&
+      part.needs?.(contract).groups?.some(({ name }) => rebuilt.includes(name))
         ? part.folds.subject
         : [],
     ),

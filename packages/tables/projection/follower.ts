@@ -5,7 +5,6 @@ import { noTracer } from '@tradewind/chassis/tracer.ts';
 import { isOutage } from '@tradewind/log/parking/redelivery.ts';
 import { startRedriver } from '@tradewind/log/parking/redriver.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
-import { nameOf } from '@tradewind/messages/contract.ts';
 import { viewErrors } from '@tradewind/views/errors.ts';
 import { readByTime } from '@tradewind/views/rebuild/read-by-time.ts';
 import type { Position } from '@tradewind/views/store/port.ts';
@@ -14,6 +13,7 @@ import { findLoss, withHistoryOf } from './expiry.ts';
 import { readEnds } from './log-ends.ts';
 import { advance, askRebuild, countBehind, positionIn, type StoredState } from './state.ts';
 import { ProjectionWriter, redrive, type RunningProjection } from './writer.ts';
+import { findNewHandlers, reviewBuild } from './gaps.ts';
 
 /** The most records in one commit. */
 const BATCH_SIZE = 200;
@@ -106,13 +106,14 @@ export class Follower {
 
   async #warnOfGaps(newTables: string[]): Promise<void> {
     const { projection, runtime } = this.#running;
-    const { version, handled } = (await this.#load()).state;
-    const added = projection.handlers.filter(({ event }) => handled?.includes(event.definition.type) === false);
+    const { state } = await this.#load();
+    // The review may ask another service, which must not hold up the start.
+    reviewBuild(this.#running, state).catch(() => undefined);
     const gaps = [
-      ...added.map(({ event }) => `a handler for ${nameOf(event)}`),
+      ...findNewHandlers(this.#running, state).map((each) => `a handler for ${each}`),
       ...newTables.map((each) => `the table ${each}`),
     ];
-    if (version !== projection.version || gaps.length === 0) return;
+    if (state.version !== projection.version || gaps.length === 0) return;
     runtime.logger.warn(
       { code: 'declaration-doubtful' },
       `the projection ${projection.name} was built without ${gaps.join(', ')}: to fold the earlier events, raise its version`,

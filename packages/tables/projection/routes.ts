@@ -4,10 +4,11 @@ import { groupOf } from '@tradewind/views/declared-view.ts';
 import { rebuildErrors } from '@tradewind/views/rebuild/errors.ts';
 import { rebuildQuery, toRebuildBody } from '@tradewind/views/rebuild/routes.ts';
 import { neverRebuilt, type RebuildState } from '@tradewind/views/rebuild/state.ts';
-import { rebuildSchema, statusSchema, viewSchema } from '@tradewind/views/rebuild/view-routes.ts';
+import { rebuildSchema, statusSchema, viewQuery, viewSchema } from '@tradewind/views/rebuild/view-routes.ts';
 import type { z } from 'zod';
 import type { Projection } from './definition.ts';
 import { findLoss } from './expiry.ts';
+import { findProjectionGaps } from './gaps.ts';
 import { readEnds } from './log-ends.ts';
 import { askRebuild, countBehind, type ProjectionState } from './state.ts';
 import { commitChange, type RunningProjection } from './writer.ts';
@@ -49,9 +50,16 @@ export function projectionRoutes({ service, projection, operation, running, onAs
       operationId: `get${operation}`,
       summary: `How far the projection ${name} is behind the log, and its last rebuild.`,
       responses: { 200: { description: 'Its state.', schema: viewSchema } },
-      handle: async () => ({
+      query: viewQuery,
+      handle: async ({ query }) => ({
         status: 200,
-        body: { service, name, version, group: groupOf(service, projection), ...(await describe(running)) },
+        body: {
+          service,
+          name,
+          version,
+          group: groupOf(service, projection),
+          ...(await describe(running, query.brief === 'true')),
+        },
       }),
     }),
     defineRoute({
@@ -108,20 +116,29 @@ async function requestRebuild(running: RunningProjection, { from, acceptDifferen
   return stored.state;
 }
 
-async function describe(running: RunningProjection | undefined) {
+async function describe(running: RunningProjection | undefined, isBrief = false) {
   const state = (await running?.store.progressOf(running.projection.name).read())?.state;
+  if (!running || !state) return { behind: 0, rebuild: toRebuildBody(neverRebuilt), generations: [] };
+  return describeStored(running, state, isBrief);
+}
+
+async function describeStored(running: RunningProjection, state: ProjectionState, isBrief: boolean) {
   const rebuild = toRebuildBody(toRebuildState(state));
-  if (!running || !state) return { behind: 0, rebuild, generations: [] };
-  const { store, log, projection, parking } = running;
+  const { log, projection, parking } = running;
   const { records: parked } = await parking.lot.standing(parking.group);
   if (parked > 0)
     rebuild.error = { code: 'events-parked', detail: `The tables lack parked events: ${parked}. See \`parked list\`.` };
   const ends = await readEnds(log, projection.topics);
   const cut = state.version !== projection.version && (await findLoss(running));
   if (cut) rebuild.error = { code: 'log-incomplete', detail: cut };
+  const gaps = await findProjectionGaps(running, state, Boolean(cut));
+  const generations = isBrief ? [] : [await describeRows(running, state)];
+  return { behind: countBehind(state.positions, ends), rebuild, generations, ...(gaps.length > 0 && { gaps }) };
+}
+
+async function describeRows({ store, projection }: RunningProjection, { version, positions }: ProjectionState) {
   const rows = await store.transact('read', (transaction) =>
     store.contentsIn(transaction).count(projection.definition.fills),
   );
-  const live = { version: state.version, name: 'live', rows, records: countBehind([], state.positions) };
-  return { behind: countBehind(state.positions, ends), rebuild, generations: [live] };
+  return { version, name: 'live', rows, records: countBehind([], positions) };
 }

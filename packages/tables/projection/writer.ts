@@ -5,6 +5,7 @@ import { isOutage } from '@tradewind/log/parking/redelivery.ts';
 import type { Log, LogRecord } from '@tradewind/log/port.ts';
 import { viewErrors } from '@tradewind/views/errors.ts';
 import type { Position } from '@tradewind/views/store/port.ts';
+import { BUILT_WITHOUT, warnOfGaps, wouldLackEvents } from '@tradewind/views/rebuild/lost-events.ts';
 import type { TableTransaction } from '../port.ts';
 import { foldEvents, orderKey, type Folded, type Folding } from './fold.ts';
 import { advance, emptied, positionIn, type ProjectionState, type StoredState } from './state.ts';
@@ -95,6 +96,7 @@ export class ProjectionWriter {
   /** Empties the tables. It first releases the parked records, since the rebuild meets them again, in their order. */
   async empty(ends: Position[]): Promise<void> {
     const { store, projection, parking, runtime } = this.#running;
+    const lacksEvents = await wouldLackEvents(this.#running, projection.folds);
     while (this.stored.state.phase.type === 'emptying')
       await this.change(async (state, transaction) => {
         const parked = await parking.lot.list(parking.group, { state: 'parked', limit: RELEASED_AT_ONCE });
@@ -102,8 +104,10 @@ export class ProjectionWriter {
         if (parked.length > 0) return { state };
         await store.contentsIn(transaction).empty(projection.definition.fills);
         await store.progressOf(projection.name, transaction).reset();
-        return { state: emptied({ ...state, handled: parking.types?.own ?? [] }, ends, runtime.clock.now()) };
+        const lack = { build: state.build + 1, lacksEvents };
+        return { state: emptied({ ...state, lack, handled: parking.types?.own ?? [] }, ends, runtime.clock.now()) };
       });
+    if (lacksEvents) warnOfGaps(runtime.logger, `the projection ${projection.name}`, [BUILT_WITHOUT]);
     await parking.refresh();
   }
 

@@ -39,6 +39,7 @@ function createPlainFold(view: string, { from, row: schema, key, on, expiresWith
     subject: `the view ${view}`,
     events,
     expiresWith: readExpiresWith(`the view ${view}`, expiresWith, key),
+    keyOf: key,
   };
   const decoder = new Decoder(handled);
   const parseRow = createRowParser(

@@ -2,7 +2,7 @@ import type { FindTombstones } from '@tradewind/declaration/retention/expires-wi
 import { isHistory } from '@tradewind/declaration/retention/history.ts';
 import { recordName } from '@tradewind/log/parking/parking-cache.ts';
 import type { ParkingLot } from '@tradewind/log/parking/port.ts';
-import type { LogRecord } from '@tradewind/log/port.ts';
+import type { LogRecord, PartitionEnds } from '@tradewind/log/port.ts';
 import { isUnreadable, refuseUnreadable } from '@tradewind/log/unreadable.ts';
 import { foldOrPark } from '../consumer/fold-or-park.ts';
 import { GenerationWriter } from '../consumer/writer.ts';
@@ -15,7 +15,8 @@ import { eventNamesOf, ownTypesOf } from './changed-events.ts';
 import { compareRows, type Comparison } from './compare.ts';
 import { rebuildErrors } from './errors.ts';
 import { findShrinking, withoutExpired, silenceExpired } from './expired-rows.ts';
-import { prepareCandidate, switchOver, type Generations } from './generations.ts';
+import { BUILT_WITHOUT, warnOfGaps, wouldLackEvents } from './lost-events.ts';
+import { noteLack, prepareCandidate, switchOver, type Generations } from './generations.ts';
 import { HistoryReader, listDroppedIds } from './history-reader.ts';
 import { readByTime } from './read-by-time.ts';
 
@@ -46,7 +47,7 @@ export class Build {
    * folded · the ports' errors
    */
   async run(is: Generations): Promise<Generations['rebuild']> {
-    return (await (is.live === undefined ? this.#buildFirst(is) : this.#rebuild(is.live))).rebuild;
+    return (await (is.live === undefined ? this.#buildFirst(is) : this.#rebuild(is, is.live))).rebuild;
   }
 
   /** Builds the first generation of a version from the log, and parks records as a consumer does. */
@@ -58,14 +59,20 @@ export class Build {
     const { writer } = await this.#prepare();
     await parking.refresh();
     const follower = this.#follower(writer, (records) => foldOrPark(records, writer, parking));
-    await this.#approach(async () => this.#attempt.follow(follower, await endsOfLog(log, view.fold.topics)));
-    return this.#change((it) => this.#switch(it, { ...it.rebuild, state: 'done', endedAt: runtime.clock.now() }));
+    let hasDropped = false;
+    const noteEnds = (ends: PartitionEnds[]) => (hasDropped ||= ends.some(({ first }) => first > 0));
+    await this.#approach(async () => this.#attempt.follow(follower, await endsOfLog(log, view.fold.topics, noteEnds)));
+    const lacks = hasDropped && (await this.#warnIfLacking());
+    return this.#change((it) =>
+      this.#switch(noteLack(it, lacks), { ...it.rebuild, state: 'done', endedAt: runtime.clock.now() }),
+    );
   }
 
   /** Builds a new generation up to the live generation's log offsets, skipping the records that that one skipped. */
-  async #rebuild(live: string): Promise<Generations> {
+  async #rebuild(before: Generations, live: string): Promise<Generations> {
     const { store } = this.#running;
     const { writer, candidate } = await this.#prepare();
+    const isWhole = candidate in (before.lacksEvents ?? {}) && (await this.#isWholeAgain(before, candidate, writer));
     const followLive = async () => this.#replay(writer, await store.positions(live));
     await this.#approach(followLive);
     const comparison = await this.#compare(writer, { live, candidate });
@@ -73,11 +80,29 @@ export class Build {
     const judge = (is: Generations) => this.#attempt.judge(is.rebuild, comparison);
     const judged = await this.#change((is) => (judge(is).state === 'done' ? is : { ...is, rebuild: judge(is) }));
     if (judged.rebuild.state === 'differs') return judged;
+    const lacks = comparison.equal ? undefined : !isWhole && (await this.#warnIfLacking());
     await this.#approach(followLive);
     await this.#change((is) => ({ ...is, builder: is.builder && { ...is.builder, sealed: true } }));
     await followLive();
     await this.#attempt.checkNoRedrive();
-    return this.#change((is) => this.#switch(is, judge(is)));
+    return this.#change((is) => this.#switch(noteLack(is, lacks), judge(is)));
+  }
+
+  async #warnIfLacking(): Promise<boolean> {
+    const { view, runtime } = this.#running;
+    const lacks = await wouldLackEvents(this.#running, view.fold.folds);
+    if (lacks) warnOfGaps(runtime.logger, `the view ${view.name}`, [BUILT_WITHOUT]);
+    return lacks;
+  }
+
+  /** A generation that was whole when it was retired is so again, if the log still has all that it has missed since. */
+  async #isWholeAgain({ lacksEvents }: Generations, candidate: string, writer: GenerationWriter): Promise<boolean> {
+    if (lacksEvents?.[candidate] !== false) return false;
+    const { log, view } = this.#running;
+    for (const topic of view.fold.topics)
+      if ((await log.ends(topic)).some(({ partition, first }) => writer.positionOf({ topic, partition }) < first))
+        return false;
+    return true;
   }
 
   #switch(is: Generations, rebuild: Generations['rebuild']): Generations {

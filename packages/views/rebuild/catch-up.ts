@@ -1,4 +1,4 @@
-import type { Log } from '@tradewind/log/port.ts';
+import type { Log, PartitionEnds } from '@tradewind/log/port.ts';
 import { rebuildErrors } from './errors.ts';
 import type { OffsetRange } from './read-by-time.ts';
 
@@ -41,8 +41,15 @@ export async function catchUp(
 }
 
 /** Reads the position after the last record of each partition of these topics. */
-export async function endsOfLog(log: Pick<Log, 'ends'>, topics: readonly string[]): Promise<Position[]> {
-  const ofTopic = async (topic: string) =>
-    (await log.ends(topic)).map(({ partition, next }) => ({ topic, partition, next }));
+export async function endsOfLog(
+  log: Pick<Log, 'ends'>,
+  topics: readonly string[],
+  onRead?: (ends: PartitionEnds[]) => void,
+): Promise<Position[]> {
+  const ofTopic = async (topic: string) => {
+    const ends = await log.ends(topic);
+    onRead?.(ends);
+    return ends.map(({ partition, next }) => ({ topic, partition, next }));
+  };
   return (await Promise.all(topics.map(ofTopic))).flat();
 }

@@ -58,9 +58,9 @@ export async function findShrinking(
   expiries: Expiries | undefined,
   folds: Folds | undefined,
 ): Promise<string | undefined> {
-  if (folds?.expiresWith !== 'never') return undefined;
+  if (!folds || !expiries) return undefined;
   for (const service of servicesReadBy(folds))
-    if (await expiries?.hasBegun(service))
+    if (await (folds.expiresWith === 'never' ? expiries.hasBegun(service) : expiries.hasOutlived?.(service, folds)))
       return `Events of ${service} have expired, so ${folds.subject} would be built without them. Accept the differences to build it anyway.`;
   return undefined;
 }

@@ -25,6 +25,8 @@ export interface Generations {
   reads?: string[] | undefined;
   /** The wire types of all events that the view's own service has declared while this version ran. */
   known?: string[] | undefined;
+  /** Whether the live and the retired generation were built after events had gone, by their names, if that is known. */
+  lacksEvents?: Record<string, boolean> | undefined;
   /** Set once this version has asked for an SQL view, so that a version without one knows to drop it. */
   published?: true | undefined;
   rebuild: RebuildState<Comparison>;
@@ -105,6 +107,17 @@ export function prepareCandidate(is: Generations, prefix: string): Generations {
 export function switchOver(is: Generations, rebuild: Generations['rebuild']): Generations {
   const { candidate: live, live: retired } = is;
   return { ...withGarbage(is, is.retired), live, retired, candidate: undefined, builder: undefined, rebuild };
+}
+
+/**
+ * Notes whether the candidate lacks events, before it becomes live.
+ * @param lacks is undefined if the candidate equals the live generation.
+ */
+export function noteLack(is: Generations, lacks: boolean | undefined): Generations {
+  const { live = '', candidate = '', lacksEvents: before = {} } = is;
+  const notes = { [live]: before[live], [candidate]: lacks ?? before[live] };
+  const known = Object.entries(notes).flatMap(([name, note]) => (note === undefined ? [] : [[name, note] as const]));
+  return { ...is, lacksEvents: Object.fromEntries(known) };
 }
 
 export function discardCandidate(is: Generations, now: number): Generations {

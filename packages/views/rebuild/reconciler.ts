@@ -27,6 +27,7 @@ import { reconcileSqlView } from './publish.ts';
 import { Respelling } from './respelling.ts';
 import type { ExistingGenerations } from './state.ts';
 import { RebuildWorker } from './worker.ts';
+import { reviewBuild } from './view-gaps.ts';
 
 /**
  * How long the start waits for a view's first build. A small view is then ready, and a large one must not hold up the
@@ -64,6 +65,8 @@ export class RebuildReconciler implements Rebuildable<Comparison> {
     const stored = await catalogues.own();
     if (!isEmpty(stored)) checkIndexes(view, stored);
     if (stored.live !== undefined) await checkEvents(this.#running, stored);
+    // The review may ask another service, which must not hold up the start.
+    if (stored.live !== undefined) reviewBuild(this.#running, stored).catch(() => undefined);
     const ready = new AbortController();
     this.#onReady = () => ready.abort('ready');
     if (stored.live !== undefined) await this.#consume(true);

@@ -3,10 +3,15 @@ import { totalLag } from '@tradewind/log/total-lag.ts';
 import { z } from 'zod';
 import { groupOf } from '../declared-view.ts';
 import type { RunningView } from '../running-view.ts';
+import { partitionName } from '../store/port.ts';
 import type { Comparison } from './compare.ts';
 import { rebuildRoutes, rebuildSchemaWith, toRebuildBody } from './routes.ts';
 import { neverRebuilt } from './state.ts';
 import type { RebuildWorker } from './worker.ts';
+import { endsOfLog } from './catch-up.ts';
+import { gapKinds } from './gap.ts';
+import type { Generations } from './generations.ts';
+import { findServed, findViewGaps } from './view-gaps.ts';
 
 const generationNames = ['live', 'candidate', 'retired'] as const;
 const count = z.int().min(0);
@@ -39,8 +44,16 @@ export const viewSchema = z
     behind: count.meta({ description: 'Records of the log that it has yet to read.' }),
     rebuild: rebuildSchema,
     generations: statusSchema.shape.generations,
+    gaps: z
+      .array(z.strictObject({ kind: z.enum(gapKinds), detail: z.string() }))
+      .optional()
+      .meta({ description: 'Why its rows take no new events, or lack earlier ones.' }),
   })
   .meta({ id: 'ViewStatus' });
+
+export const viewQuery = z.looseObject({
+  brief: z.string().optional().meta({ description: 'With `true`, no rows are counted, and `generations` is empty.' }),
+});
 
 export type ViewStatus = z.infer<typeof viewSchema>;
 
@@ -62,7 +75,8 @@ export function viewRoutes(running: RunningView, worker: RebuildWorker<Compariso
       operationId: `get${operation}`,
       summary: `How far ${name} is behind the log, its generations and its last rebuild.`,
       responses: { 200: { description: 'Its state.', schema: viewSchema } },
-      handle: async () => ({ status: 200, body: await describeView(running) }),
+      query: viewQuery,
+      handle: async ({ query }) => ({ status: 200, body: await describeView(running, query.brief === 'true') }),
     }),
     ...rebuildRoutes({
       ...shared,
@@ -76,23 +90,48 @@ export function viewRoutes(running: RunningView, worker: RebuildWorker<Compariso
         dropRetired: `dropRetired${operation}`,
       },
       schema: rebuildSchema,
-      status: { schema: statusSchema, read: () => statusOf(running) },
+      status: { schema: statusSchema, read: async () => statusOf(running, await running.catalogues.all()) },
       alsoDropped: 'those of versions that no longer run',
     }),
   ];
 }
 
-async function describeView(running: RunningView): Promise<ViewStatus> {
-  const { service, view, log } = running;
-  const group = groupOf(service, view);
-  const [{ version, generations, ...rebuild }, behind] = await Promise.all([statusOf(running), totalLag(log, group)]);
-  return { service, name: view.name, version, group, behind, rebuild, generations };
+async function describeView(running: RunningView, isBrief: boolean): Promise<ViewStatus> {
+  const { service, view, catalogues } = running;
+  const all = await catalogues.all();
+  const [{ version, generations, ...rebuild }, behind, gaps] = await Promise.all([
+    statusOf(running, all, isBrief),
+    countBehind(running, all),
+    findViewGaps(running, all),
+  ]);
+  return {
+    service,
+    name: view.name,
+    version,
+    group: groupOf(service, view),
+    behind,
+    rebuild,
+    generations,
+    ...(gaps.length > 0 && { gaps }),
+  };
 }
 
-async function statusOf({ view, store, catalogues }: RunningView): Promise<z.infer<typeof statusSchema>> {
-  const all = await catalogues.all();
+/** A version that is not built has no consumer group yet, so the lag is that of the rows which are read in its place. */
+async function countBehind({ service, view, log, store }: RunningView, all: Map<number, Generations>): Promise<number> {
+  const served = all.get(view.version)?.live === undefined && findServed(all)?.[1].live;
+  if (!served) return totalLag(log, groupOf(service, view));
+  const reached = new Map((await store.positions(served)).map((each) => [partitionName(each), each.next]));
+  const ends = await endsOfLog(log, view.fold.topics);
+  return ends.reduce((sum, end) => sum + Math.max(0, end.next - (reached.get(partitionName(end)) ?? 0)), 0);
+}
+
+async function statusOf(
+  { view, store }: RunningView,
+  all: Map<number, Generations>,
+  isBrief = false,
+): Promise<z.infer<typeof statusSchema>> {
   const generations: z.infer<typeof statusSchema>['generations'] = [];
-  for (const [version, each] of all)
+  for (const [version, each] of isBrief ? [] : all)
     for (const name of generationNames) {
       const generation = each[name];
       if (generation === undefined) continue;

@@ -6,6 +6,7 @@ import type { Log } from '@tradewind/log/port.ts';
 import { totalLag } from '@tradewind/log/total-lag.ts';
 import type { SagaList } from '@tradewind/sagas/inspection/schemas.ts';
 import type { Command } from 'commander';
+import type { Gap } from '@tradewind/views/rebuild/gap.ts';
 import { withApi, type OperatorApi } from '../api.ts';
 import { withBrokers } from '../brokers.ts';
 import { colourStates } from '../colour-states.ts';
@@ -77,12 +78,13 @@ async function askGateway(command: Command, context: CommandContext, place: Plat
     command,
     context,
     async (api) => {
-      const [services, counts, needOperator = [], sources = [], pendingRetention] = await Promise.all([
+      const [services, counts, needOperator = [], sources = [], pendingRetention, gaps] = await Promise.all([
         fetchReadiness(api),
         describeCounts(api, place, context),
         findNeeds(api).catch(() => undefined),
         fetchSources(api).catch(() => undefined),
         fetchPendingRetention(api).catch(() => undefined),
+        fetchGaps(api).catch(() => []),
       ]);
       return {
         gateway: api.origin,
@@ -93,6 +95,7 @@ async function askGateway(command: Command, context: CommandContext, place: Plat
         ...(needOperator.length > 0 && { needOperator }),
         ...(sources.length > 0 && { sources }),
         ...(pendingRetention && { pendingRetention }),
+        ...(gaps.length > 0 && { gaps }),
       };
     },
     { retryWindowMs: 0 },
@@ -190,6 +193,17 @@ async function fetchPendingRetention(api: OperatorApi): Promise<Grace['pending']
   const routes = (await fetchRoutes(api)).filter(({ path }) => /^\/log\/[^/{]+\/retention$/.test(path));
   const answers = await Promise.all(routes.map(({ path }) => api.send({ method: 'GET', path })));
   return answers.flatMap(({ body }) => (body as Grace).pending ?? []).sort((a, b) => b.until - a.until)[0];
+}
+
+/** Asks each view and projection whether it is whole and current. */
+async function fetchGaps(api: OperatorApi): Promise<NonNullable<PlatformSummary['gaps']>> {
+  const { views, projections } = partsIn(await fetchRoutes(api));
+  const found = [...views, ...projections].map(async (view) => {
+    const reply = await api.send({ method: 'GET', path: `/views/${view}?brief=true` }).catch(() => undefined);
+    const { gaps = [] } = reply?.status === 200 ? (reply.body as { gaps?: Gap[] }) : {};
+    return gaps.map((gap) => ({ view, ...gap }));
+  });
+  return (await Promise.all(found)).flat();
 }
 
 /** Fetches the system's counts; undefined while the service that provides them does not answer. */

@@ -1718,9 +1718,10 @@ declare module 'tradewind/declaration/part.ts' {
     needs?(contract: Contract): Needs;
     /** Returns what is allowed in the part's declaration, but probably a mistake. Each start and simulation says it. */
     warnings?(): string[];
-    /** Set for a saga or an aggregate that retention deletes. `idField` has its id. */
+    /** Set for a saga or an aggregate that retention deletes. `idField` has its id, and a saga's `writers` make its own events. */
     readonly expires?: {
       idField: string;
+      writers?: readonly unknown[];
     } | undefined;
     /** For a view or a projection: its events, and what becomes of its rows when those expire. */
     readonly folds?: Folds | undefined;
@@ -3723,6 +3724,8 @@ declare module 'tradewind/internal/declaration/retention/expires-with.ts' {
     expiresWith: readonly (Expiring & {
       key?: string | undefined;
     })[] | 'never';
+    /** The option `key`, which may be a function. */
+    keyOf?: unknown;
   }
   /** Returns those of a service's streams that have expired. */
   export type FindTombstones = (service: string, streams: string[]) => Promise<string[]>;
@@ -3740,7 +3743,7 @@ declare module 'tradewind/internal/declaration/retention/expires-with.ts' {
 declare module 'tradewind/internal/declaration/retention/history.ts' {
   import type { LogRecord } from 'tradewind/log/port.ts';
   import type { Envelope } from 'tradewind/messages/envelope.ts';
-  import type { FindTombstones } from 'tradewind/internal/declaration/retention/expires-with.ts';
+  import type { FindTombstones, Folds } from 'tradewind/internal/declaration/retention/expires-with.ts';
   /**
    * Under this partition, the log of a service with retention has the stored events that a topic has dropped. Their offsets are
    * their positions in the store.
@@ -3751,6 +3754,8 @@ declare module 'tradewind/internal/declaration/retention/history.ts' {
     findTombstones: FindTombstones;
     /** Whether retention has begun to delete in a service. */
     hasBegun(service: string): Promise<boolean>;
+    /** Whether a service may have deleted events that a fold's keys outlive, although its `expiresWith` names other kinds. */
+    hasOutlived?(service: string, folds: Folds): Promise<boolean>;
   }
   export function toHistoryRecord(topic: string, { position, event }: {
     position: number;
@@ -7671,6 +7676,11 @@ declare module 'tradewind/internal/tables/projection/state.ts' {
     tables: readonly string[];
     /** The events that had a handler when the tables were last emptied, by their wire types. */
     handled?: readonly string[];
+    /** Whether a build began after events had gone. Release 0.6.0 builds without noting that. */
+    lack?: {
+      build: number;
+      lacksEvents: boolean;
+    };
     positions: Position[];
     phase: Phase;
   }
@@ -8307,6 +8317,8 @@ declare module 'tradewind/ledger/check-result.ts' {
      * flight.
      */
     waiting?: number;
+    /** Why the verdict does not rest on all events. */
+    caveat?: string;
     /**
      * The number of breaches, and the first ten with their stream, key or id. Those that are acknowledged are counted
      * apart.
@@ -13927,7 +13939,7 @@ declare module 'tradewind/views/rebuild/attempt.ts' {
 }
 
 declare module 'tradewind/views/rebuild/catch-up.ts' {
-  import type { Log } from 'tradewind/log/port.ts';
+  import type { Log, PartitionEnds } from 'tradewind/log/port.ts';
   import type { OffsetRange } from 'tradewind/internal/views/rebuild/read-by-time.ts';
   /** The next offset to fold in a partition of the log. */
   export type Position = Pick<OffsetRange, 'topic' | 'partition'> & {
@@ -13949,7 +13961,7 @@ declare module 'tradewind/views/rebuild/catch-up.ts' {
    */
   export function catchUp(follower: Follower, log: Pick<Log, 'ends'>, targets: Position[], onBatch?: () => Promise<void>): Promise<void>;
   /** Reads the position after the last record of each partition of these topics. */
-  export function endsOfLog(log: Pick<Log, 'ends'>, topics: readonly string[]): Promise<Position[]>;
+  export function endsOfLog(log: Pick<Log, 'ends'>, topics: readonly string[], onRead?: (ends: PartitionEnds[]) => void): Promise<Position[]>;
 }
 
 declare module 'tradewind/views/rebuild/errors.ts' {

@@ -42,6 +42,18 @@ test.each([
   await expect(assembleWith({ expiresWith: 'never' }, options)).rejects.toThrow(says);
 });
 
+test.each([
+  [{ expiresWith: 'rentals.rental' }, 'rentals.fine'],
+  [{ expiresWith: ['rentals.rental', 'rentals.fine'] }, undefined],
+  [{ expiresWith: 'rentals.fine', on: { Confirmed: () => ({}) } }, 'rentals.rental'],
+  [{ expiresWith: ['rentals.rental', 'rentals.fine'], key: () => 'all' }, 'rentals.rental'],
+  [{ expiresWith: ['rentals.rental', 'rentals.fine'], key: (data: { rentalId: string }) => data.rentalId }, undefined],
+  [{ expiresWith: 'never' }, undefined],
+])('a view with %j is warned that it outlives the events of: %s', async (options, kind) => {
+  const { warnings } = await assembleWith(options);
+  expect(warnings).toEqual(kind ? [expect.stringContaining(`expires with '${kind}' while its key stays`)] : []);
+});
+
 test('a retention of three minutes, which may have meant months, gets a warning', () => {
   expect(system('brief', { services: ['./a.ts'], retention: '3m' }).warnings).toEqual([
     expect.stringContaining('suits only a test'),

@@ -1,3 +1,4 @@
+import { outlivesEvents } from '@tradewind/declaration/retention/outlived.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import { findCut } from '@tradewind/tables/projection/log-ends.ts';
@@ -9,7 +10,7 @@ import type { StateTable } from '../../tables.ts';
 
 /** Whether a view's rows cannot be computed any more: they outlive events that have expired, or another team has cut its topic. */
 export async function lacksEvents({ fold }: View, { expiry, system, log }: AuditContext): Promise<boolean> {
-  if (expiry?.hasBegun && fold.folds?.expiresWith === 'never') return true;
+  if (expiry?.hasBegun && outlivesEvents(fold.folds, system.services)) return true;
   const external = (system.external ?? []).map(({ service }) => topicOf(service));
   return (
     (await findCut(

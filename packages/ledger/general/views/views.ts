@@ -46,10 +46,15 @@ export function viewsEqualFold(context: AuditContext): AuditRun {
     async findings() {
       if (views.length === 0) return [];
       const tally = { breaches: context.breaches(), judged: 0, inFlight: 0 };
+      const skipped: string[] = [];
       for (const { name, view } of views)
-        if (!(await lacksEvents(view, context))) await new ViewCheck(name, view, context).addTo(tally);
+        if (await lacksEvents(view, context)) skipped.push(`${name}.${view.name}`);
+        else await new ViewCheck(name, view, context).addTo(tally);
       const says = 'each view equals the fold of the log';
-      return [{ name: 'views-equal-their-fold', says, kind: 'settled', of: 'rows', ...tally }];
+      const caveat = skipped.length > 0 && {
+        caveat: `it leaves out ${skipped.join(', ')}, whose rows outlive their events`,
+      };
+      return [{ name: 'views-equal-their-fold', says, kind: 'settled', of: 'rows', ...tally, ...caveat }];
     },
   };
 }

@@ -1,6 +1,7 @@
 import { totalLag } from '@tradewind/log/total-lag.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import type { Command } from 'commander';
+import { describeGap, type Gap } from '@tradewind/views/rebuild/gap.ts';
 import { withApi, type OperatorApi } from '../../api.ts';
 import { withBrokers } from '../../brokers.ts';
 import { formatNumber } from '../../number-format.ts';
@@ -16,6 +17,7 @@ interface Listed {
   behind: number;
   rebuild: Rebuild;
   generations: Generation[];
+  gaps?: Gap[];
 }
 
 export function list(parent: Command, context: CommandContext, projections: Projections): void {
@@ -68,5 +70,6 @@ function formatListed(listed: Listed[], all: Projection[]): string {
     ...listed.flatMap(({ name, rebuild: { error } }) =>
       error && ['events-parked', 'log-incomplete'].includes(error.code) ? `${name}: ${error.detail}` : [],
     ),
+    ...listed.flatMap(({ name, gaps = [] }) => gaps.map((gap) => describeGap(name, gap))),
   ].join('\n\n');
 }

@@ -1,0 +1,44 @@
+import type { Logger } from '@tradewind/chassis/logger.ts';
+import { servicesReadBy, type Folds } from '@tradewind/declaration/retention/expires-with.ts';
+import type { Expiries } from '@tradewind/declaration/retention/history.ts';
+import type { Log } from '@tradewind/log/port.ts';
+import { isCut } from '@tradewind/log/raise-notice.ts';
+import { topicOf } from '@tradewind/messages/names.ts';
+import { findShrinking } from './expired-rows.ts';
+import { describeGap, type Gap } from './gap.ts';
+
+export const BUILT_WITHOUT: Gap = {
+  kind: 'not-whole',
+  detail: 'It was built after events had expired or left the log, and counts only the others.',
+};
+
+export const MAY_BE_BUILT_WITHOUT: Gap = {
+  kind: 'perhaps-not-whole',
+  detail:
+    'Events have expired or left the log. It lacks them if it was built after that, which its release has not recorded.',
+};
+
+/** @param subject such as `the view takings` */
+export function warnOfGaps(logger: Logger, subject: string, gaps: Gap[]): void {
+  for (const gap of gaps) logger.warn({ code: 'log-incomplete' }, describeGap(subject, gap));
+}
+
+/** Describes the events that a fold has a handler for now, and had none for when it was built. */
+export function gapsOfHandlers(added: string[]): Gap[] {
+  const detail = `It was built without a handler for ${added.join(', ')}. If there were such events, raise its version.`;
+  return added.length > 0 ? [{ kind: 'perhaps-not-whole', detail }] : [];
+}
+
+/** Whether a build would now lack events that count for its rows. A topic that retention has cut has its history in the store. */
+export async function wouldLackEvents(
+  { log, expiries }: { log: Pick<Log, 'ends' | 'read'>; expiries?: Expiries | undefined },
+  folds: Folds | undefined,
+): Promise<boolean> {
+  for (const service of servicesReadBy(folds)) {
+    const topic = topicOf(service);
+    const cuts = await Promise.all((await log.ends(topic)).map((each) => isCut(log, topic, each)));
+    if (cuts.includes(true) && (!(await expiries?.hasBegun(service)) || (await findShrinking(expiries, folds))))
+      return true;
+  }
+  return false;
+}
