@@ -27,6 +27,8 @@ export interface ServiceCallsOptions {
   random: Random;
   /** The limit on concurrent calls. Default: no limit. */
   maxInFlight?: InFlightLimit | undefined;
+  /** With `unreachable`, the breaker counts only the calls that reached no replica. */
+  breaksOn?: 'unreachable' | undefined;
   /** Whether `http` accepts a LightSignal. */
   lightSignals?: boolean | undefined;
   onBreaker?(status: BreakerState['status']): void;
@@ -107,7 +109,7 @@ export class ServiceCalls {
       clock,
       ...BREAKER,
       forgetMs: BREAKER_FORGETS_MS,
-      isFailure: hasFailed,
+      isFailure: options.breaksOn ? wasUnreachable : hasFailed,
       onChange: ({ status }) => onBreaker?.(status),
     });
     this.#admission = compose(this.#limit, this.#breaker, budget);
@@ -181,4 +183,10 @@ function isAnswer(outcome: Outcome): boolean {
 function hasFailed(outcome: Outcome): boolean {
   if (outcome.status === 'rejected') return outcome.reason instanceof CodedError;
   return isFailure(outcome.value as HttpResponse);
+}
+
+function wasUnreachable(outcome: Outcome): boolean {
+  return (
+    outcome.status === 'rejected' && outcome.reason instanceof CodedError && outcome.reason.code === 'http-unreachable'
+  );
 }

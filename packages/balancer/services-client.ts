@@ -18,6 +18,8 @@ export interface ServicesClientOptions extends Omit<ServiceRuntime, 'metrics'> {
   strategy?: StrategyName | undefined;
   /** The limit on concurrent requests to one service. Default: no limit. */
   maxInFlight?: InFlightLimit | undefined;
+  /** With `unreachable`, the breaker counts only the calls that reached no replica. */
+  breaksOn?: 'unreachable' | undefined;
   metrics?: ServiceRuntime['metrics'];
 }
 
@@ -136,6 +138,7 @@ class Peer {
       clock,
       random,
       maxInFlight,
+      breaksOn: options.breaksOn,
       lightSignals,
       onBreaker: (status) => {
         if (status === 'open') this.#openings += 1;

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { ClientRequest } from '@tradewind/client/client.ts';
 import { errorReason } from '@tradewind/host/error-text.ts';
+import { parseExactJson } from '@tradewind/messages/large-integers.ts';
 import { firstLine, UserError } from './terminal.ts';
 
 const METHODS = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE'];
@@ -58,7 +59,7 @@ function readBody(file: string): string {
 
 function parseJson(text: string, what: string): unknown {
   try {
-    return JSON.parse(text);
+    return parseExactJson(text);
   } catch (error) {
     throw new UserError(`${what} is not JSON: ${firstLine(error)}`);
   }

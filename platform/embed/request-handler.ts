@@ -2,12 +2,16 @@ import type { IncomingMessage, OutgoingHttpHeader, ServerResponse } from 'node:h
 import type { BodyRules } from '@tradewind/chassis/http/body-rules.ts';
 import { exchange } from '@tradewind/chassis/http/node/exchange.ts';
 import { UnfinishedBodies } from '@tradewind/chassis/http/node/unfinished-bodies.ts';
+import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { Handler, RawRequest } from '@tradewind/chassis/http/raw.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { parsePathPrefix } from '@tradewind/gateway/http/path-prefix.ts';
 import { answerRequest, readPrefix, withoutPrefix, type HandlerContext } from './answer-request.ts';
 import { StreamCloser } from './stream-closer.ts';
 import type { AppRequest, AppResponse, HandlerOptions } from './types.ts';
+
+const ROUNDED =
+  "The application's JSON parser may have rounded an integer beyond 2^53. Send it as a text, or mount the handler before that parser.";
 
 /**
  * Creates the handler that passes an application's requests to the gateway. It answers every request, and never rejects.
@@ -27,6 +31,7 @@ export function createRequestHandler<Request extends AppRequest>(
     const isRead = incoming.readableEnded;
     const toOwnPath = (target: string) => (baseUrl === '' ? withoutPrefix(target, prefix) : target);
     const handler: Handler = async (raw) => {
+      if (isRead && hasLostDigits(parsed)) throw new Problem('request-invalid', ROUNDED);
       const own = { ...raw, path: toOwnPath(raw.path), headers: isRead ? withoutEncoding(raw.headers) : raw.headers };
       const answer = await answerRequest(context, own, { findCaller: () => options.caller(request), mountedAt });
       if (answer.rest) streams.add(answer.rest, incoming);
@@ -56,6 +61,14 @@ function toBytes({ headers }: IncomingMessage, parsed: unknown): Buffer {
   if (!wasSent || parsed === undefined) return Buffer.alloc(0);
   if (Buffer.isBuffer(parsed)) return parsed;
   return Buffer.from(typeof parsed === 'string' ? parsed : JSON.stringify(parsed));
+}
+
+/** Whether a parsed body has a number of the size of 64-bit ids, whose last digits nobody can know any more. */
+function hasLostDigits(value: unknown): boolean {
+  if (typeof value === 'number') return Math.abs(value) > Number.MAX_SAFE_INTEGER && Math.abs(value) <= 2 ** 64;
+  return (
+    typeof value === 'object' && value !== null && !Buffer.isBuffer(value) && Object.values(value).some(hasLostDigits)
+  );
 }
 
 /** A parser has inflated the body that it read. */

@@ -12,7 +12,8 @@ export {
 } from '@tradewind/messages/contract.ts';
 export { versions } from '@tradewind/messages/versions.ts';
 export { personal } from '@tradewind/messages/personal.ts';
-export { id } from '@tradewind/messages/id.ts';
+export { id, int64 } from '@tradewind/messages/id.ts';
+export { parseExactJson } from '@tradewind/messages/large-integers.ts';
 export { money, type Money } from '@tradewind/messages/money.ts';
 export type { Duration } from '@tradewind/messages/duration.ts';
 

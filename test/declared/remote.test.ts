@@ -13,6 +13,7 @@ import { closeAdapter, openOwnPorts } from '@tradewind/declaration/runtime/own-p
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { assembleSystem } from '@tradewind/declaration/system.ts';
 import { createService } from '@tradewind/engine/create-service.ts';
+import { openRemote } from '@tradewind/engine/programs/open.ts';
 import { check } from '@tradewind/ledger/check.ts';
 import { memorySources } from '@tradewind/ledger/memory/sources.ts';
 import { addStandIns } from '@tradewind/loader/stand-ins/add.ts';
@@ -91,7 +92,10 @@ async function startBank(bug = '', before: (call: number) => unknown = () => und
     const [body, signature] = [await text(request), request.headers['tradewind-signature']];
     if (!body || (signature !== hmac(body) && bug !== 'verifies')) return void response.writeHead(401).end();
     const instead = await before(calls.push(JSON.parse(body)));
-    if (typeof instead === 'number') return void response.writeHead(instead, { 'retry-after': '0' }).end();
+    if (typeof instead === 'number')
+      return void response
+        .writeHead(instead, { 'retry-after': '0' })
+        .end(`{"detail":"no w\\u00e4y","trace":"${'x'.repeat(400)}"}`);
     const answered = JSON.stringify(instead ?? (await answer(JSON.parse(body))));
     response
       .writeHead(200, { 'tradewind-signature': hmac((bug === 'signs' ? '' : signature) + answered) })
@@ -164,6 +168,41 @@ test('a call that hangs, and wakes after the undo, has no effect', async () => {
   hang.resolve();
   await clock.sleep(10);
   expect([effects, calls.at(-1)!.undoes]).toEqual([['charge', 'refund'], calls[0]!.id]);
+});
+
+test("an answer in Go's spelling is read, and one that cannot be read is undone all the same", async () => {
+  const charged = (Number: unknown) => ({
+    Events: [{ Type: 'tradewind.bank.charged.v1', Data: { OrderID: 'a', Number } }],
+    Refusal: { Code: '', Detail: '' },
+  });
+  const { url, calls } = await startBank('', (call) => (call > 3 ? undefined : charged(call === 1 ? 1 : 'two')));
+  const { toShop, settle } = await startServices(url);
+  await toShop('/sales', { orderId: 'a' });
+  expect(await settle()).toEqual(['charged']);
+  await toShop('/sales', { orderId: 'b' });
+  await waitUntil('the unreadable answer', () => calls.length > 1);
+  await toShop('/sales/b/cancel', {});
+  expect([await settle(), calls.at(-1)!.undoes]).toEqual([['charged', 'refunded'], calls[1]!.id]);
+});
+
+test("commands that always get 502 fail with the program's reason, and keep no other from it", async () => {
+  const { url } = await startBank('', (call) => (call <= 60 ? 502 : undefined));
+  const runtime = { clock, random, logger: pino({ level: 'silent' }), metrics: new Registry() };
+  const client = await openRemote(
+    bank,
+    banking.remote!.program,
+    { BANK_PROGRAM_URL: url, BANK_PROGRAM_SECRET: SECRET },
+    runtime,
+  );
+  closing.push(client.close!);
+  const charge = (key: string) =>
+    client.perform(
+      { command: bank.Charge, data: { orderId: key }, key, correlationid: key },
+      new AbortController().signal,
+    );
+  for (let n = 0; n < 60; n += 1)
+    await expect(charge('bad')).rejects.toThrow(/with 502: \{"detail":"no wäy","trace":"x{272}…$/);
+  expect(await charge('good')).toMatchObject([{ type: 'Charged' }]);
 });
 
 test('a refusal rejects the step, which is then not undone', async () => {

@@ -1,3 +1,4 @@
+import { parseExactJson } from '@tradewind/messages/large-integers.ts';
 import { requestInvalid, jsonPointer } from './validation.ts';
 import { Problem } from './problem.ts';
 
@@ -20,7 +21,7 @@ export function parseJson(bytes: Uint8Array): unknown {
   const text = decode(bytes);
   let value: unknown;
   try {
-    value = JSON.parse(text);
+    value = parseExactJson(text);
   } catch {
     throw new Problem('malformed-json', 'The body is not valid JSON.');
   }

@@ -1,3 +1,4 @@
+import { explainIssue, findRounded, TOO_LARGE } from '@tradewind/messages/large-integers.ts';
 import type { z } from 'zod';
 import { Problem } from './problem.ts';
 
@@ -30,9 +31,14 @@ export function validate<Schema extends z.ZodType>(
   part: 'path' | 'query' | 'body',
 ): z.infer<Schema> {
   const parsed = schema.safeParse(value);
+  const rounded = findRounded(value, parsed.data);
+  if (rounded) throw requestInvalid([{ pointer: jsonPointer([part, ...rounded]), detail: TOO_LARGE }]);
   if (parsed.success) return parsed.data;
   throw requestInvalid(
-    parsed.error.issues.map((issue) => ({ pointer: jsonPointer([part, ...issue.path]), detail: issue.message })),
+    parsed.error.issues.map((issue) => ({
+      pointer: jsonPointer([part, ...issue.path]),
+      detail: explainIssue(issue, value),
+    })),
   );
 }
 

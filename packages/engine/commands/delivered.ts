@@ -21,6 +21,8 @@ export interface Delivered {
   /** The id under which the receipt is stored: the command's own id, or that of the command that it undoes. */
   receiptId: string;
   compensation?: Compensation;
+  /** Set if the command runs only so that it can be undone. */
+  isBeingUndone?: true;
   /** The result of a worker, which is kept so that a conflict at its commit does not run the worker again. */
   executed?: Execution;
   /** Whether the call for `executed` was confined, so that its result can still be rolled back whole. */
@@ -70,7 +72,15 @@ export function begunCommandOf(
   const found = all.find((each) => each.command.type === command.type);
   if (!found) throw new Error(`${wire.type} was decoded, and has no executor`);
   const ofCommand = { ...lineage, causationid: receiptId };
-  return withLimit(service, { command, wire, executor: found.executor, receiptId, time, lineage: ofCommand });
+  return withLimit(service, {
+    command,
+    wire,
+    executor: found.executor,
+    receiptId,
+    time,
+    lineage: ofCommand,
+    isBeingUndone: true,
+  });
 }
 
 /** Names a begun command in its error, which would otherwise be shown as the error of the compensation. */

@@ -1,6 +1,6 @@
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import type { WorkerCalls } from '../workers/calls.ts';
-import { workerErrors } from '../workers/errors.ts';
+import { isAfterEffect, workerErrors } from '../workers/errors.ts';
 import { afterFailure } from '../workers/retries.ts';
 import type { Execution, ExecutionContext } from '@tradewind/declaration/commands/execution.ts';
 import type { Delivered, DispatchContext } from './delivered.ts';
@@ -60,6 +60,7 @@ async function run(
     const call = () => executor.execute(command, { ...context, confined, onLateEnd: () => void onEnd() });
     return (delivered.executed = await (limit ? limit.run(call) : call()));
   } catch (error) {
+    if (delivered.isBeingUndone && isAfterEffect(error)) return (delivered.executed = {});
     const { clock, random } = service.context.runtime;
     const next = afterFailure(error, backoff ?? {}, { policy: executor.retry, now: clock.now(), random });
     await (next ? recordEnd(service, receiptId, { backoff: next.backoff }) : onEnd());

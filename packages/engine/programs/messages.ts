@@ -11,19 +11,23 @@ import {
   SIGNATURE_HEADER,
 } from '@tradewind/declaration/programs/protocol.ts';
 import { RetryAfter } from '@tradewind/declaration/workers/retries.ts';
-import { Decoder, wireType } from '@tradewind/messages/codec.ts';
+import { Decoder, parseWireType, wireType } from '@tradewind/messages/codec.ts';
 import type { Contract, Named } from '@tradewind/messages/contract.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
 import { CONTENT_TYPE } from '@tradewind/messages/envelope.ts';
+import { parseExactJson } from '@tradewind/messages/large-integers.ts';
 import { z } from 'zod';
+import { fitTo, fromDialect } from './dialects.ts';
 import { programErrors } from './errors.ts';
+import { reasonIn } from './reason.ts';
 
 const message = z.object({ type: z.string(), data: z.unknown() });
 /** Many languages write null for an empty list, and for a field that is not set. */
 const answerBody = z.object({
   events: z.array(message).nullish(),
   answer: z.unknown().optional(),
-  refusal: refusal.nullish(),
+  // Go writes a struct that is not set with empty fields.
+  refusal: refusal.nullish().or(z.object({ code: z.literal('') }).transform(() => undefined)),
 });
 const ownEvent = eventAttributes.extend(message.shape);
 
@@ -54,7 +58,7 @@ export function toRequest(
 export function readAnswer(request: ReturnType<typeof toRequest>, response: HttpResponse, secret: string) {
   const { headers, body, rest } = response;
   rest?.destroy();
-  checkStatus(request.path, response);
+  checkStatus(request, response);
   if (rest) throw programErrors.error('program-answer-invalid', 'the answer is larger than 256 KB');
   if (!isSignature(headers[SIGNATURE_HEADER], sign(secret, body, request.headers[SIGNATURE_HEADER])))
     throw programErrors.error(
@@ -67,12 +71,18 @@ export function readAnswer(request: ReturnType<typeof toRequest>, response: Http
   throw new Refusal(answer.refusal.code, answer.refusal.detail ?? '');
 }
 
-function checkStatus(path: string, { status, headers }: HttpResponse): void {
+function checkStatus(
+  { path, body: sent }: { path: string; body: string },
+  { status, headers, body }: HttpResponse,
+): void {
   if (status === 200 || status === 201) return;
   const told = `the program answers POST ${path} with ${status}`;
+  const explained = [told, reasonIn(body, sent)].filter(Boolean).join(': ');
   if (LATER.includes(status)) throw new RetryAfter(headers['retry-after'] ?? '1s', { cause: new Error(told) });
   if (status === 401) throw programErrors.error('program-unavailable', `${told}: give both sides the same secret`);
-  throw programErrors.error(status === 502 || status === 504 ? 'program-unavailable' : 'program-failed', told);
+  throw programErrors.error(status === 502 || status === 504 ? 'program-unavailable' : 'program-failed', explained, {
+    details: { told },
+  });
 }
 
 /**
@@ -100,7 +110,9 @@ export function readOwnEvent(contract: Contract, body: Buffer, rules: { key: str
 
 function decode({ service, events }: Contract, written: z.infer<typeof message>): Named {
   const decoder = new Decoder(Object.values(events));
-  if (decoder.find(written)) return decoder.decode(written);
+  const versions = decoder.find(written)?.definition.versions;
+  if (versions)
+    return decoder.decode({ ...written, data: fitTo(versions[parseWireType(written.type).version - 1], written.data) });
   const known = Object.values(events).map(({ definition }) => wireType(definition));
   const fault = `${service} has no event of the type ${written.type.slice(0, 100)}, only ${known.join(', ')}`;
   throw programErrors.error('program-answer-invalid', fault);
@@ -108,7 +120,7 @@ function decode({ service, events }: Contract, written: z.infer<typeof message>)
 
 function parse<Body>(schema: z.ZodType<Body>, body: Buffer): Body {
   try {
-    return schema.parse(JSON.parse(body.toString()));
+    return schema.parse(fromDialect(schema, parseExactJson(body.toString().replace(/^\uFEFF/, ''))));
   } catch (error) {
     const [issue] = error instanceof z.ZodError ? error.issues : [];
     const fault = issue ? `${issue.path.join('.') || 'the body'}: ${issue.message}` : 'the body is not JSON';

@@ -1,6 +1,7 @@
 import { httpErrors } from '@tradewind/chassis/http/client.ts';
 import { LogThrottle } from '@tradewind/chassis/log-throttle.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
+import { checkEvents } from '@tradewind/declaration/commands/own-events.ts';
 import type { Program } from '@tradewind/declaration/programs/program.ts';
 import {
   COMMANDS_PATH,
@@ -9,8 +10,10 @@ import {
   type RemoteClient,
 } from '@tradewind/declaration/programs/protocol.ts';
 import { LONGEST_WAIT_MS, RetryAfter } from '@tradewind/declaration/workers/retries.ts';
-import type { Contract } from '@tradewind/messages/contract.ts';
+import type { Contract, Named } from '@tradewind/messages/contract.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
+import { afterEffect } from '../workers/errors.ts';
+import { fitTo } from './dialects.ts';
 import { programErrors } from './errors.ts';
 import { eventsIn, readAnswer, toRequest } from './messages.ts';
 
@@ -26,7 +29,8 @@ export async function openRemote(
 ): Promise<RemoteClient> {
   const { openProgramClient } = await import('@tradewind/balancer/undici/program-client.ts');
   const { clock, logger } = runtime;
-  const http = openProgramClient({ url, health }, runtime);
+  // A command may fail for its own data, and is repeated far more often than others come. So only an absent program opens the breaker.
+  const http = openProgramClient({ url, health }, { ...runtime, breaksOn: 'unreachable' });
   const outages = new LogThrottle(clock, LOG_INTERVAL_MS);
 
   const call = async (request: ReturnType<typeof toRequest>, withinMs: number, signal?: AbortSignal) => {
@@ -42,29 +46,45 @@ export async function openRemote(
     } catch (cause) {
       if (!isOutage(cause)) throw cause;
       const error = programErrors.error('program-unavailable', cause.message, { cause });
+      // The program's own words may have personal values, which this logger does not hide.
       if (outages.count())
-        logger.warn({ code: error.code }, `the work of ${name} waits for its program: ${cause.message}`);
+        logger.warn(
+          { code: error.code },
+          `the work of ${name} waits for its program: ${String(cause.details?.['told'] ?? cause.message)}`,
+        );
       throw error;
     }
   };
 
   return {
     // The worker's deadline ends the call, by its signal.
-    perform: async (command, signal) =>
-      eventsIn(
-        contract,
-        await call(toRequest(COMMANDS_PATH, toCommandEvent(command), secret), LONGEST_WAIT_MS, signal),
+    perform: (command, signal) =>
+      call(toRequest(COMMANDS_PATH, toCommandEvent(command), secret), LONGEST_WAIT_MS, signal).then(
+        (answer) => readEvents(contract, answer),
+        (error: unknown) =>
+          Promise.reject(programErrors.is(error, 'program-answer-invalid') ? afterEffect(error) : error),
       ),
     async ask(type, data, tenant) {
       const question = { type, tenant, data };
       try {
-        return (await call(toRequest(QUESTIONS_PATH, question, secret), QUESTION_WITHIN_MS)).answer;
+        const { answer } = await call(toRequest(QUESTIONS_PATH, question, secret), QUESTION_WITHIN_MS);
+        return fitTo(contract.questions?.[type]?.answer, answer);
       } catch (cause) {
         throw cause instanceof RetryAfter ? programErrors.error('program-unavailable', 'it is busy', { cause }) : cause;
       }
     },
     close: () => http.close(),
   };
+}
+
+function readEvents(contract: Contract, answer: ReturnType<typeof readAnswer>): Named[] {
+  try {
+    const events = eventsIn(contract, answer);
+    checkEvents(contract, events);
+    return events;
+  } catch (error) {
+    throw afterEffect(error);
+  }
 }
 
 /** An outage uses up no attempt. A broken connection does, since the command itself may crash the program. */

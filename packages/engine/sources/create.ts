@@ -21,7 +21,12 @@ const KEYS_AT_ONCE = 32;
 
 const RECORD_INVALID = { status: 422, title: 'The record does not fit its schema', help: '`detail` names the field.' };
 
-type Take<Item> = (item: Item, facts: RecordFacts, traceparent: string | undefined) => ReturnType<Deliveries['take']>;
+type Take<Item> = (
+  item: Item,
+  facts: RecordFacts,
+  traceparent: string | undefined,
+  sent?: Buffer,
+) => ReturnType<Deliveries['take']>;
 
 /** Creates the consumer of a source. Each record is taken as a webhook's delivery is, or parked as an event is. */
 export function createSource<Item>(
@@ -33,18 +38,18 @@ export function createSource<Item>(
   const { lot, runtime, use } = context;
   const { tracer } = runtime;
   const deliveries = new Deliveries(context, { ...definition, kind: 'source', name, storedAs });
-  const take: Take<Item> = (item, facts, traceparent) => {
+  const take: Take<Item> = (item, facts, traceparent, sent) => {
     const entry = {
       id: () => definition.id(item, facts),
       tenant: () => definition.tenant?.(item, facts),
       messages: () => definition.handle(item, facts),
     };
-    return deliveries.take([entry], traceparent);
+    return deliveries.take([entry], traceparent, sent);
   };
   const plain = async ({ envelope }: LogRecord) => {
     const read = await readRecord(envelope, definition, use);
     const principal = { authtype: 'service_account', authid: name } as const;
-    if (read) await actAs(principal, () => take(read.item, read.facts, envelope.traceparent));
+    if (read) await actAs(principal, () => take(read.item, read.facts, envelope.traceparent, read.value));
   };
   const handle = tracer ? traceHandling(plain, { tracer, system: 'kafka', group }) : plain;
   const parking = new Parking({ lot, group, ...runtime });

@@ -3,6 +3,7 @@ import type { RecordFacts, SourceDefinition } from '@tradewind/declaration/sourc
 import { RetryAfter } from '@tradewind/declaration/workers/retries.ts';
 import { unwrapForeign } from '@tradewind/log/foreign.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { explainIssue, parseExactJson } from '@tradewind/messages/large-integers.ts';
 import type { z } from 'zod';
 import { sourceErrors } from './errors.ts';
 
@@ -18,7 +19,7 @@ export async function readRecord<Item>(
   envelope: Envelope,
   { record: schema, decode = decodeJson }: SourceDefinition<Item, unknown, unknown>,
   use: PartContext['use'],
-): Promise<{ item: Item; facts: RecordFacts } | undefined> {
+): Promise<{ item: Item; facts: RecordFacts; value: Buffer } | undefined> {
   const { key, value, headers, at } = unwrapForeign(envelope);
   if (value === null) return undefined;
   const texts = Object.fromEntries(headers.map(([name, bytes]) => [name, bytes.toString()]));
@@ -31,20 +32,22 @@ export async function readRecord<Item>(
       ? sourceErrors.error('source-unavailable', 'decode asks to wait', { cause })
       : cause;
   }
-  return decoded === undefined ? undefined : { item: checkRecord(schema, decoded), facts };
+  return decoded === undefined ? undefined : { item: checkRecord(schema, decoded), facts, value };
 }
 
 /** @throws CodedError `record-invalid` */
 export function checkRecord<Item>(schema: z.ZodType<Item>, decoded: unknown): Item {
   const parsed = schema.safeParse(decoded);
   if (parsed.success) return parsed.data;
-  const faults = parsed.error.issues.map(({ path, message }) => `${path.join('.') || 'the record'}: ${message}`);
+  const faults = parsed.error.issues.map(
+    (issue) => `${issue.path.join('.') || 'the record'}: ${explainIssue(issue, decoded)}`,
+  );
   throw sourceErrors.error('record-invalid', faults.slice(0, 3).join('; '));
 }
 
 function decodeJson(value: Buffer): unknown {
   try {
-    return JSON.parse(utf8.decode(value));
+    return parseExactJson(utf8.decode(value));
   } catch {
     const hint =
       value[0] === 0 ? ', and begins as those of a schema registry do: give the source a function decode' : '';

@@ -32,7 +32,7 @@ export function createWebhook<Header extends string, Delivery extends object, It
     const principal = { authtype: 'service_account', authid: name } as const;
     return {
       status: 200,
-      body: { outcome: await actAs(principal, () => deliveries.take(entries, request.traceparent)) },
+      body: { outcome: await actAs(principal, () => deliveries.take(entries, request.traceparent, request.raw?.body)) },
     };
   };
   const post = defineRoute({

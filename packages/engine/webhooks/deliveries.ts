@@ -14,6 +14,7 @@ import { Refusal } from '@tradewind/messages/decider.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
+import { listRoundings } from '@tradewind/messages/large-integers.ts';
 import { scopedId, tenantField } from '@tradewind/messages/tenant.ts';
 import { findAggregate } from '../aggregates/routes.ts';
 import type { Executor } from '../commands/executor.ts';
@@ -75,14 +76,16 @@ export class Deliveries {
   /**
    * Takes the entries of a request. Those about one thing keep their order. An entry that fails holds up no other,
    * since a provider may put it into every further batch.
+   * @param sent the bytes from which the user's code has read the entries.
    * @throws the error of an entry that has failed, so that the provider sends the request again
    */
-  async take(entries: Entry[], traceparent: string | undefined): Promise<Outcome> {
+  async take(entries: Entry[], traceparent: string | undefined, sent?: Buffer): Promise<Outcome> {
+    const roundings = new Set(sent && listRoundings(sent.toString('latin1')));
     const turns = new KeyedQueue();
     const failures: unknown[] = [];
     const outcomes = await mapInBatches(entries, ENTRIES_AT_ONCE, async (entry) => {
       try {
-        return await this.#takeEntry(entry, traceparent, turns);
+        return await this.#takeEntry(entry, traceparent, turns, roundings);
       } catch (error) {
         // While the store is away, each further entry would only wait for its own timeout.
         if (error instanceof CodedError && error.canRetry) throw error;
@@ -97,12 +100,18 @@ export class Deliveries {
   }
 
   /** Checks all messages of an entry, and then commits them in their order. A refusal ends that. */
-  async #takeEntry(entry: Entry, traceparent: string | undefined, turns: KeyedQueue): Promise<Outcome> {
+  async #takeEntry(
+    entry: Entry,
+    traceparent: string | undefined,
+    turns: KeyedQueue,
+    roundings: Set<string>,
+  ): Promise<Outcome> {
     const messages = [entry.messages() || []].flat();
     if (messages.length === 0) return 'ignored';
     const tenant = this.#tenantOf(entry);
     const receiptId = this.#receiptIdOf(entry.id(), tenant);
     const all = messages.map((message) => this.#address(message, tenant));
+    if (roundings.size > 0) this.#checkDigits([entry.id(), tenant, all.map(({ message }) => message)], roundings);
     const scoped = { ...(traceparent !== undefined && { traceparent }), ...tenantField(tenant) };
     const { isTenantDeleted } = this.#context;
     return turns.run([receiptId, ...all.map(({ id }) => id)], async () => {
@@ -142,6 +151,18 @@ export class Deliveries {
     };
     const isNew = await executor.inTurn(message, lineage, () => retryOnConflict(this.#context.runtime, attempt));
     return isNew === true;
+  }
+
+  /** Neighbouring ids that the user's code has read with `JSON.parse` would become one, and their entries would pass for repeats. */
+  #checkDigits(made: unknown, roundings: Set<string>): void {
+    if (
+      JSON.stringify(made)
+        .match(/\d{16,}/g)
+        ?.some((digits) => roundings.has(digits))
+    )
+      throw new TypeError(
+        `${this.#subject} has rounded an integer beyond 2^53: read the JSON with parseExactJson, and give the field the schema int64`,
+      );
   }
 
   /** The refusal's text is left out, since it may quote the delivery. */

@@ -1,3 +1,4 @@
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import { errorCatalogue } from '@tradewind/messages/errors.ts';
 
 export const workerErrors = errorCatalogue('workers', {
@@ -7,3 +8,14 @@ export const workerErrors = errorCatalogue('workers', {
   },
   'worker-unavailable': { title: 'A worker still runs for this command, or its process is stopping', canRetry: true },
 });
+
+const AFTER_EFFECT = Symbol('after effect');
+
+/** Marks the error of a call that has ended, and whose answer cannot be read. Its command can be undone all the same. */
+export function afterEffect(error: unknown): unknown {
+  return Object.assign(asRecord(error), { [AFTER_EFFECT]: true });
+}
+
+export function isAfterEffect(error: unknown): boolean {
+  return AFTER_EFFECT in asRecord(error);
+}

@@ -1,7 +1,8 @@
+import path from 'node:path';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { Command } from 'commander';
 import { addCommand } from '../command-help.ts';
-import { requireSystemFile, loadSystemAt } from '../system-file.ts';
+import { findSystemFile, requireSystemFile, loadSystemAt } from '../system-file.ts';
 import { firstLine, UncertainOutcome, UserError, writeResult, type CommandContext } from '../terminal.ts';
 import { portOption, withOverrides } from './start.ts';
 
@@ -20,7 +21,7 @@ export function serve(program: Command, context: CommandContext): void {
     summary: 'run a system in production, on one PostgreSQL',
     description:
       'Migrates the database of DATABASE_URL, and runs every service and the gateway in this process until SIGTERM. Any number of these processes may run at once. ' +
-      'The system is the one that the file declares, or else ./system.ts (.mts, .js, .mjs). docs/operate/serve.md lists the variables.',
+      'The system is the one that the file declares, or else ./system.ts (.mts, .js, .mjs), or else TRADEWIND_SYSTEM. docs/operate/serve.md lists the variables.',
     examples: ['serve', 'serve hotel/system.ts --port 3000', 'serve --migrate-only'],
     exits: {
       0: 'the process was stopped by a signal, or has migrated',
@@ -30,7 +31,7 @@ export function serve(program: Command, context: CommandContext): void {
     .addOption(portOption())
     .option('--migrate-only', 'bring the tables up to date, and start nothing')
     .action(async (given: string | undefined, _: object, command: Command) => {
-      const file = requireSystemFile(given);
+      const file = chooseFile(given, context);
       await run(file, command.optsWithGlobals<Options>(), context).catch(async (cause: unknown) => {
         const { describeFault } = await import('@tradewind/loader/faults/describe-fault.ts');
         // All wrong variables are named at once, since each attempt may cost a deployment.
@@ -39,6 +40,15 @@ export function serve(program: Command, context: CommandContext): void {
         throw canRetry ? new UncertainOutcome(line, TRY_AGAIN) : new UserError(line, { cause });
       });
     });
+}
+
+/** The folder's own file comes before `TRADEWIND_SYSTEM`, which may be set only for the commands that check several teams. */
+function chooseFile(given: string | undefined, { env, err }: CommandContext): string {
+  const named = env['TRADEWIND_SYSTEM'] || undefined;
+  const file = requireSystemFile(given ?? findSystemFile('.') ?? named);
+  if (given === undefined && named && ![file, path.dirname(file)].includes(path.resolve(named)))
+    err(`tradewind: serving ${file}, and not ${named} of TRADEWIND_SYSTEM: name a file after serve to choose`);
+  return file;
 }
 
 async function run(file: string, { port, migrateOnly, json }: Options, context: CommandContext): Promise<void> {

@@ -1,5 +1,6 @@
 import type { ProblemDetails } from '@tradewind/chassis/http/problem.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
+import { parseExactJson } from '@tradewind/messages/large-integers.ts';
 import type { CallOptions } from './extension.d.ts';
 import { SECRET_HEADER } from '../secret-header.ts';
 import { currentSecret } from './secret.ts';
@@ -164,7 +165,7 @@ async function reach(path: string, init: RequestInit & { method: string }, deadl
 
 export function parseJson(text: string): unknown {
   try {
-    return JSON.parse(text);
+    return parseExactJson(text);
   } catch {
     return undefined;
   }

@@ -6,7 +6,8 @@ declare module 'tradewind' {
   export { contract, type CommandType, type Contract, type DataOf, type EventType, } from 'tradewind/messages/contract.ts';
   export { versions } from 'tradewind/messages/versions.ts';
   export { personal } from 'tradewind/messages/personal.ts';
-  export { id } from 'tradewind/messages/id.ts';
+  export { id, int64 } from 'tradewind/messages/id.ts';
+  export { parseExactJson } from 'tradewind/internal/messages/large-integers.ts';
   export { money, type Money } from 'tradewind/messages/money.ts';
   export type { Duration } from 'tradewind/messages/duration.ts';
   export { system } from 'tradewind/declaration/system.ts';
@@ -183,8 +184,10 @@ declare module 'tradewind/chassis/http/client.ts' {
     isWithinShare?: boolean;
     /** Whether a large response may be streamed as `rest`. The caller must then read or cancel that stream. */
     acceptsRest?: boolean;
-    /** With `acceptsRest`: a successful response of unknown length is streamed from its first byte. */
+    /** With `acceptsRest`: a successful response of unknown length is streamed from its first byte, and any other if it is slow. */
     streamsAtOnce?: boolean;
+    /** Asks for a WebSocket. The `rest` of a response with the status 101 is the socket. */
+    opensWebSocket?: true;
     /** The `again` of the response that this same request got before. An adapter that uses sockets ignores it. */
     again?: RawResponse['again'] | undefined;
   }
@@ -193,6 +196,8 @@ declare module 'tradewind/chassis/http/client.ts' {
     headers: Record<string, string>;
     /** The values of `Set-Cookie`, which cannot be joined as those of other headers are (RFC 9110, 5.3). */
     cookies?: string[];
+    /** The lines of each other header that came more than once. `headers` has them joined. */
+    repeated?: Record<string, string[]>;
     body: Buffer;
     /** The streamed remainder, after `body`, of a large or endless response. */
     rest?: Readable;
@@ -362,6 +367,8 @@ declare module 'tradewind/chassis/http/raw.ts' {
     remote?: string;
     /** Aborts when the client leaves before it has the whole answer. */
     signal?: AbortSignal;
+    /** Set for the handshake of a WebSocket that the server can hand over. The answer may then be 101, with a Duplex as `rest`. */
+    opensWebSocket?: true;
     /** Set if the request repeats one of this process: the `again` of its response. */
     again?: RoutedRequest | undefined;
   }
@@ -370,6 +377,10 @@ declare module 'tradewind/chassis/http/raw.ts' {
     headers: Record<string, string>;
     /** The values of `Set-Cookie`, which cannot be joined as those of other headers are (RFC 9110, 5.3). */
     cookies?: string[];
+    /** The lines of each other header that came more than once. `headers` has them joined. */
+    repeated?: Record<string, string[]>;
+    /** Set if the response gets no default headers, and none of its own is replaced. */
+    isVerbatim?: true;
     body: Buffer | string;
     /** The streamed remainder, after `body`, of a large or endless response. The receiver must read or destroy it. */
     rest?: Readable;
@@ -431,6 +442,11 @@ declare module 'tradewind/chassis/http/route.ts' {
     roles?: readonly string[];
     /** Set at the gateway if the caller reaches all tenants only because their token names none. */
     byOmission?: true;
+    /** Set at the gateway if the caller's id or tenant is encoded: those claims as the identity provider wrote them. */
+    claimed?: {
+      subject: string;
+      tenant?: string;
+    };
   }
   export type Role = Caller['role'];
   export interface RouteRequest<Params = unknown, Query = unknown, Body = unknown> {
@@ -3610,13 +3626,19 @@ declare module 'tradewind/internal/declaration/programs/upstream.ts' {
     deadline?: Duration;
     /** Says that the program applies each `Idempotency-Key` once, so that the gateway may repeat a write that has one. */
     idempotent?: boolean;
+    /** Gives the program the caller's token, with which it could call every other service as that caller. */
+    passToken?: boolean;
+    /** Leaves the headers of answers as they are. Otherwise they get `Cache-Control: no-store` and `nosniff` as defaults. */
+    verbatim?: boolean;
   }
   /** An existing HTTP service behind the gateway, as JSON. */
-  export interface Upstream extends Required<Omit<UpstreamOptions, keyof ProgramOptions | 'deadline'>> {
+  export interface Upstream extends Required<Omit<UpstreamOptions, keyof ProgramOptions | 'deadline' | 'passToken' | 'verbatim'>> {
     roles: string[];
     kind: 'upstream';
     program: Program;
     deadlineMs?: number;
+    passToken?: true;
+    verbatim?: true;
     /** What is probably a mistake in the upstream's options. */
     warnings: string[];
   }
@@ -4588,6 +4610,8 @@ declare module 'tradewind/internal/engine/commands/delivered.ts' {
     /** The id under which the receipt is stored: the command's own id, or that of the command that it undoes. */
     receiptId: string;
     compensation?: Compensation;
+    /** Set if the command runs only so that it can be undone. */
+    isBeingUndone?: true;
     /** The result of a worker, which is kept so that a conflict at its commit does not run the worker again. */
     executed?: Execution;
     /** Whether the call for `executed` was confined, so that its result can still be rolled back whole. */
@@ -5672,6 +5696,24 @@ declare module 'tradewind/internal/log/parking/take-up.ts' {
     round({ failed, reads, departed }: ParkingStatus): Promise<boolean>;
   }
   export {};
+}
+
+declare module 'tradewind/internal/messages/large-integers.ts' {
+  /** Whether a text is an integer that would come out with other digits if it were read as a number. */
+  export function losesDigits(text: unknown): text is string;
+  /** Works like `JSON.parse`, but gives an integer that a number cannot hold as the text of its digits. */
+  export function parseExactJson(text: string): unknown;
+  export const TOO_LARGE = "A number cannot hold this integer exactly: the field needs the schema int64.";
+  /** Returns the message of a schema's issue, or a better one if `parseExactJson` has kept a large integer from that field. */
+  export function explainIssue(issue: {
+    message: string;
+    path: PropertyKey[];
+    expected?: unknown;
+  }, input: unknown): string;
+  /** Returns the path of an integer that a schema has rounded, as `z.coerce.number()` would. */
+  export function findRounded(input: unknown, output: unknown): string[] | undefined;
+  /** Lists what the large integers of a text turn into when they are read as numbers, unless the text has those digits too. */
+  export function listRoundings(text: string): string[];
 }
 
 declare module 'tradewind/internal/messages/options.ts' {
@@ -9182,7 +9224,7 @@ declare module 'tradewind/log/port.ts' {
   export interface GroupSurvey {
     /** Which groups are listed: all, all but those that a rule denies to the user, or only those that a rule allows. */
     listed: 'all' | 'undenied' | 'allowed';
-    /** A group lacks `positions` if the log does not show them. */
+    /** A group lacks `positions` if the log does not show them. A share group that has read all of a partition is at `Infinity` there. */
     groups: {
       group: string;
       positions: Omit<GroupLag, 'next'>[] | undefined;
@@ -9651,6 +9693,8 @@ declare module 'tradewind/messages/id.ts' {
   import { z } from 'zod';
   /** The form of every id: up to 64 letters, digits, `-`, `_` and `.`, but no dot first. */
   export const id: z.ZodString;
+  /** An integer of up to 64 bits, such as another system's id. JSON may have it as a number or as a text, and its value is the text. */
+  export const int64: z.ZodPipe<z.ZodPipe<z.ZodUnion<readonly [z.ZodString, z.ZodNumber]>, z.ZodTransform<string, string | number>>, z.ZodString>;
 }
 
 declare module 'tradewind/messages/money.ts' {

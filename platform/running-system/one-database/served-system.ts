@@ -27,9 +27,12 @@ const READ =
  * @throws CodedError `database-taken` if it is another system, or the schema is not Tradewind's
  */
 export async function readServedSystem({ name }: System, config: OneDatabaseConfig): Promise<ServedSystem | undefined> {
-  const refuse = (has: string, cure: string): never => {
+  const refuse = (has: string, cure: string, note = ''): never => {
     const schema = `the schema ${config.DATABASE_SCHEMA} of ${databaseOf(config.DATABASE_URL)}`;
-    throw startupErrors.error('database-taken', `${schema} has ${has}: ${cure}give ${name} another DATABASE_SCHEMA`);
+    throw startupErrors.error(
+      'database-taken',
+      `${schema} has ${has}: ${cure}give ${name} another DATABASE_SCHEMA${note}`,
+    );
   };
   const served = await withConnection(platformUrlOf(config), async (connection) => {
     const tables = await connection.query<{ names: string[] }>({ text: TABLES, values: [config.DATABASE_SCHEMA] });
@@ -39,7 +42,9 @@ export async function readServedSystem({ name }: System, config: OneDatabaseConf
     return (await connection.query<ServedSystem>({ text: READ, values: [schemaFor(config, PERSONAL_KEYS)] })).rows[0];
   });
   if (!served || served.system === name) return served;
-  return refuse(`the system ${served.system}, not ${name}`, `use the files of ${served.system}, or `);
+  const apart =
+    '. Systems in two schemas exchange no commands and no events, so teams that work together must serve one file with all their services';
+  return refuse(`the system ${served.system}, not ${name}`, `use the files of ${served.system}, or `, apart);
 }
 
 /**

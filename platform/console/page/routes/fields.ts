@@ -1,4 +1,5 @@
 import type { JsonSchema } from '@tradewind/chassis/http/openapi/document.ts';
+import { losesDigits, parseExactJson } from '@tradewind/messages/large-integers.ts';
 
 /** The kind of form control for a value. A value that fits no other control is typed as JSON. */
 export type Field = { hint?: string; nullable?: boolean } & (
@@ -96,9 +97,9 @@ function readText(name: string, field: Field, text: string): unknown {
   if (field.kind === 'text') return text;
   if (text === '') return undefined;
   if (field.kind === 'choice') return field.choices[Number(text)];
-  if (field.kind === 'number') return Number(text);
+  if (field.kind === 'number') return losesDigits(text) ? text : Number(text);
   try {
-    return JSON.parse(text);
+    return parseExactJson(text);
   } catch (cause) {
     throw new Error(`${name} is not JSON: ${(cause as Error).message}`, { cause });
   }

@@ -1,3 +1,4 @@
+import { losesDigits, parseExactJson } from '@tradewind/messages/large-integers.ts';
 import { minorUnitDigits } from '@tradewind/messages/minor-units.ts';
 import type { Money } from '@tradewind/messages/money.ts';
 import { quote } from '../../../spreadsheets/quote.ts';
@@ -81,10 +82,11 @@ function readText({ field, text }: Cell): unknown {
 }
 
 function readQuantity(cell: Cell): number {
-  return (
+  const value =
     resolve(readingsOf(cell), cell.way) ??
-    refuse(cell, `is not a number${cell.way ? ` with a decimal ${cell.way}` : ''}`)
-  );
+    refuse(cell, `is not a number${cell.way ? ` with a decimal ${cell.way}` : ''}`);
+  const isRounded = Math.abs(value) > Number.MAX_SAFE_INTEGER && losesDigits(cell.text.replaceAll(/[^\dEe]/g, ''));
+  return isRounded ? refuse(cell, 'is not a whole number of up to 15 digits') : value;
 }
 
 function readInteger(cell: Cell): number {
@@ -142,7 +144,7 @@ function inZone(cell: Cell): number {
 
 function readJson({ text }: Cell, otherwise: () => unknown): unknown {
   try {
-    return JSON.parse(text);
+    return parseExactJson(text);
   } catch {
     return otherwise();
   }

@@ -1,3 +1,4 @@
+import { parseExactJson } from '@tradewind/messages/large-integers.ts';
 import { unguardFormulas } from '@tradewind/tables/query/formula-guard.ts';
 import type { CsvRecord } from '../../../spreadsheets/file/csv-records.ts';
 import type { Field, Schema } from '../route/fields.ts';
@@ -23,7 +24,7 @@ export function readExportedCell({ field, text, isQuoted }: WrittenCell): unknow
   if (isQuoted === undefined) return undefined;
   if (field.kind === 'number') return !isQuoted && text.includes('e+') ? Number(text) : undefined;
   if (field.kind !== 'text' || field.schema.enum) return undefined;
-  const value = isQuoted ? parseStructure(text) : (JSON.parse(text) as unknown);
+  const value = isQuoted ? parseStructure(text) : parseExactJson(text);
   return field.alternatives.some((schema) => hasType(schema, value)) ? value : text;
 }
 

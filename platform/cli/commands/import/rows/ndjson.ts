@@ -1,3 +1,4 @@
+import { parseExactJson } from '@tradewind/messages/large-integers.ts';
 import { readChunks, type Source } from '../../../spreadsheets/file/source.ts';
 import { UserError } from '../../../terminal.ts';
 import type { ReadingOptions } from '../options.ts';
@@ -45,7 +46,7 @@ async function* readLines(source: Source): AsyncGenerator<string> {
 function parseObject(text: string): Values {
   if (!text.startsWith('{')) throw new UnreadableRow('the line is not a JSON object');
   try {
-    return JSON.parse(text) as Values;
+    return parseExactJson(text) as Values;
   } catch (error) {
     throw new UnreadableRow(`the line is not JSON: ${(error as Error).message.replace(/ \(line .*\)$/, '')}`);
   }
