@@ -1,3 +1,5 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { withClient } from '../database.ts';
@@ -37,6 +39,18 @@ test.each([
   ['personal-data erase dog-of-north --dry-run', 2, 'whether it needs --tenant'],
 ])('%s tells a near miss', async (line, code, text) => {
   expect(await bed.run(line)).toEqual(says(code, text));
+});
+
+test("a person's export fails if nothing reads it", async () => {
+  const env = { PATH: process.env['PATH'], ...bed.env, TRADEWIND_SYSTEM: bed.checkout.file };
+  const child = spawn(
+    `${import.meta.dirname}/../../platform/cli/tradewind`,
+    ['personal-data', 'export', 'dog-of-north', '--tenant', 'north'],
+    { env },
+  );
+  child.stdout.destroy();
+  const [[code], errors] = await Promise.all([once(child, 'exit'), child.stderr.toArray()]);
+  expect({ code, errors: errors.join('') }).toEqual({ code: 2, errors: expect.not.stringContaining('tradewind:') });
 });
 
 describe('after its services are gone from the declaration', () => {

@@ -13,7 +13,7 @@ const PAGES = 128;
 
 /** The tables that hold the record of a deletion, or nothing that a tenant has written. */
 const NOT_SEARCHED =
-  /(^|\.)(closed_tenants|\w+_migrations|relay_(leases|mode))$|(^|__)(views|projections)\.|(^|__)parking\.(?!records$)/;
+  /(^|\.)(closed_tenants|\w+_migrations|relay_(leases|mode|position))$|(^|__)(views|projections)\.|(^|__)parking\.(?!records$)/;
 /** In these tables, hand-written parts and sources keep rows of which no rule can tell the tenant. */
 const PARTLY_RULED = [
   {

@@ -55,7 +55,8 @@ async function locateOnServers(system: System, accessAs: OwnerAccess, known: str
     if (isOurs && url) found.reached.push({ database, url });
     else found[isOurs && owner ? 'unreached' : 'doubtful'].push(database);
   }
-  return found;
+  const inUse = found.reached.map(({ url }) => databaseOf(url));
+  return { ...found, doubtful: found.doubtful.filter((name) => !inUse.includes(name)) };
 }
 
 /** Returns the role that owns each database which is beside those in use. */

@@ -61,7 +61,9 @@ async function open(command: Command, context: CommandContext, person: Person, c
 /** @returns why the command has no credentials for the databases, if it has none */
 async function findDatabases(command: Command, context: CommandContext) {
   try {
-    const site = await findSite(command, context, { file: undefined, servicesStopped: undefined });
+    // A command that asks for the signal of Ctrl-C must end by itself, and this one pauses no service.
+    const interrupted = () => new AbortController().signal;
+    const site = await findSite(command, { ...context, interrupted }, { file: undefined, servicesStopped: undefined });
     if ('cluster' in site) return 'to search that, use --topology environment with the credentials of the services';
     const { personalKeys = site.personalKeys } = site.access(site.system.services[0]?.name ?? '');
     return { ...site, personalKeys };
