@@ -108,7 +108,9 @@ async function findUnread(
   log: Log,
   { group, topics, isDeclared, positions }: Reader & { positions: Omit<GroupLag, 'next'>[] },
 ): Promise<Blocker[]> {
-  const cure = isDeclared ? 'see that its service runs' : 'start that consumer, or delete its group';
+  const cure = isDeclared
+    ? 'see that its service runs, and what tradewind status says of it'
+    : 'start that consumer, or delete its group';
   const blockers: Blocker[] = [];
   for (const topic of topics) {
     const own = positions.filter((each) => each.topic === topic);
