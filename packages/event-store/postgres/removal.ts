@@ -4,6 +4,8 @@ import type { Database } from './database.ts';
 import { lockKeys } from './prepare.ts';
 
 const REMOVE = { name: 'remove-streams', text: 'select remove_streams($1, $2, $3, $4, $5, $6, $7)' };
+/** Every process removes levels, also in a store whose own migrations have made `snapshots` a view, where `remove_streams` fails. */
+const REMOVE_LEVELS = { name: 'remove-levels', text: 'delete from levels where name = any ($1::text[])' };
 
 export const FIND_TOMBSTONES = {
   name: 'find-tombstones',
@@ -35,6 +37,7 @@ export function postgresRemoval(database: Database, noticed: () => void): Removi
     [places.map(({ stream }) => stream), places.map(({ version }) => version)] as const;
   return {
     async remove({ streams, leavesTombstones = false, levels = [], notice }) {
+      if (streams.length === 0 && !notice) return void (await database.query(REMOVE_LEVELS, [levels]));
       const [names, versions] = columnsOf(streams);
       const event = notice && storableMessageJson(notice.event, notice.event.type);
       await database.query(REMOVE, [
