@@ -104,6 +104,11 @@ const scenarios: [what: string, series: GivenSeries, firing: Record<string, stri
     },
   ],
   [
+    'a source finds a gap in its topic',
+    { ...busy, [`source_gap_timestamp_seconds{${ofPod('orders')}, group="orders.source.scans"}`]: meanwhile(0, 600) },
+    { '26m': ['TradewindSourceGap warning'], '44m': [] },
+  ],
+  [
     'retention falls seven hours behind',
     { ...busy, [`retention_overdue_seconds{${ofPod('orders')}}`]: '25200x24 3600x9' },
     { '26m': [], '44m': ['TradewindRetentionOverdue warning'], '56m': [] },

@@ -22,7 +22,7 @@ function loginOf(manifest: Manifest): Record<string, string | undefined> | undef
   );
   return Object.fromEntries(
     container.env
-      .filter(({ name }) => /^KAFKA_(MECHANISM|USERNAME|PASSWORD|CERT_FILE|KEY_FILE)$/.test(name))
+      .filter(({ name }) => /^KAFKA_(MECHANISM|USERNAME|PASSWORD|CERT_FILE|KEY_FILE|OAUTH_\w+)$/.test(name))
       .map(({ name, value = '', valueFrom: { secretKeyRef: from } = {} }) => [
         name,
         from ? `${from.name}/${from.key}` : (files.get(value) ?? value),
@@ -48,6 +48,25 @@ describeWith('helm', () => {
     const logins = platform({ 'global.kafka.authentication': 'scram-sha-256' });
     expect(Object.keys(logins)).toEqual(expect.arrayContaining(['orders', 'console', 'ledger', 'tradewind-operator']));
     for (const login of Object.values(logins)) expect(login).toMatchObject({ KAFKA_MECHANISM: 'scram-sha-256' });
+  });
+
+  test('with client credentials, each pod has the token endpoint and its secret, and may reach that port', () => {
+    const tokenUrl = 'https://login.example.org:8543/token';
+    const values = { ...external, 'global.kafka.authentication': 'oauthbearer', 'global.kafka.oauth': { tokenUrl } };
+    const manifests = renderManifests([], ...valueArguments(values));
+    for (const [name, login] of Object.entries(loginsOf(manifests))) {
+      expect(login).toMatchObject({ KAFKA_OAUTH_TOKEN_URL: tokenUrl, KAFKA_PASSWORD: expect.any(String) });
+      const policy = manifests.find(({ kind, metadata }) => kind === 'NetworkPolicy' && metadata.name === name);
+      expect(`${name} ${JSON.stringify(policy)}`).toContain('"port":8543');
+    }
+  });
+
+  test('with a module for tokens, no pod needs a password', () => {
+    const logins = platform({ 'global.kafka.authentication': 'oauthbearer', 'global.kafka.oauth.module': '/t.mjs' });
+    for (const login of Object.values(logins)) {
+      expect(login).toMatchObject({ KAFKA_MECHANISM: 'oauthbearer', KAFKA_OAUTH_MODULE: '/t.mjs' });
+      expect(login).not.toHaveProperty('KAFKA_PASSWORD');
+    }
   });
 
   test.each(['tls', 'user'])(

@@ -310,8 +310,10 @@ global:
     # -- Secret with `ca.crt`; default: Strimzi's `CLUSTER-cluster-ca-cert`, or, if `brokers` do not belong to `cluster`, the certificate authorities that
     # Node.js knows.
     caSecret: ""
-    # -- How services log in: `scram-sha-512`, `scram-sha-256`, `plain`, or `tls` for a client certificate.
+    # -- How services log in: `scram-sha-512`, `scram-sha-256`, `plain`, `oauthbearer`, or `tls` for a client certificate.
     authentication: scram-sha-512
+    # -- With `oauthbearer`: `tokenUrl`, `scope` and `audience`, or the path of a `module`; and `extensions`. Each becomes a variable `KAFKA_OAUTH_…`.
+    oauth: {}
     # -- With `tls`: the Secret has the certificate as `NAME.crt` and its key as `NAME.key`. `tls` for a Secret of the type `kubernetes.io/tls`, `user` for one of Strimzi.
     certificateName: tls
     # -- NetworkPolicy peers for Kafka, if it does not run in Strimzi's pods.

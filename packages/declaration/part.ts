@@ -4,6 +4,7 @@ import type { ProblemKinds } from '@tradewind/chassis/http/problem.ts';
 import type { Route } from '@tradewind/chassis/http/route.ts';
 import type { ServiceRuntime, Stoppable } from '@tradewind/chassis/service.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
+import type { Continuity } from '@tradewind/event-store/continuity/port.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import type { PartsOf } from '@tradewind/event-store/relay/publish.ts';
 import type { ParkingLot } from '@tradewind/log/parking/port.ts';
@@ -182,6 +183,8 @@ export interface PartContext {
   readonly log: Log;
   /** Opens the Kafka cluster that the variables of a source name. A simulation has none. */
   readonly openKafka?: ((source: string) => Promise<Log>) | undefined;
+  /** Tells the service's database from its copies. */
+  readonly continuity?: Pick<Continuity, 'identify'> | undefined;
   readonly tasks: Tasks;
   readonly lot: ParkingLot;
   /** The client for calling other services. It is undefined only if all `calls` are optional and have no address. */

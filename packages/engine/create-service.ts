@@ -239,6 +239,7 @@ function createPartsOn(
     parts,
     http: ports.http,
     openKafka: ports.openKafka,
+    continuity: ports.continuity,
     personal: sealing?.personal,
     tenants: declared.tenants,
     retention: declared.retention,

@@ -2,7 +2,7 @@ import type { Clock } from '@tradewind/chassis/clock.ts';
 import { shareRead } from '@tradewind/chassis/share-read.ts';
 import { registerTallied } from '@tradewind/chassis/tallied-metrics.ts';
 import { Gauge, type Registry } from 'prom-client';
-import type { GroupLag, Log, Subscription } from './port.ts';
+import type { GroupLag, Log, SubscribeOptions, Subscription } from './port.ts';
 import { lagIn } from './total-lag.ts';
 
 /** A service with sources reads several logs, whose groups share the metrics. */
@@ -26,13 +26,21 @@ export function measureConsumers(
       );
       return handling;
     });
-    consumers.push({ group, readLag: shareRead(clock, () => lagIn(log, group, subscription.topics)), reading });
+    // A subscription that is made again replaces the earlier one, whose lag would count twice.
+    consumers.set(subscription, {
+      group,
+      readLag: shareRead(clock, () => lagIn(log, group, subscription.topics)),
+      reading,
+    });
     return reading;
   };
 }
 
 function register(metrics: Registry) {
-  const consumers: { group: string; readLag: () => Promise<GroupLag[] | undefined>; reading: Subscription }[] = [];
+  const consumers = new Map<
+    SubscribeOptions,
+    { group: string; readLag: () => Promise<GroupLag[] | undefined>; reading: Subscription }
+  >();
   const labelNames = ['group', 'topic'];
   const registers = [metrics];
   new Gauge({
@@ -41,7 +49,9 @@ function register(metrics: Registry) {
     labelNames,
     registers,
     async collect() {
-      const groups = await Promise.all(consumers.map(async ({ group, readLag }) => ({ group, lag: await readLag() })));
+      const groups = await Promise.all(
+        [...consumers.values()].map(async ({ group, readLag }) => ({ group, lag: await readLag() })),
+      );
       this.reset();
       for (const { group, lag = [] } of groups)
         for (const { topic, next, committed } of lag) this.inc({ group, topic }, Math.max(0, next - committed));
@@ -54,7 +64,7 @@ function register(metrics: Registry) {
     registers,
     collect() {
       this.reset();
-      for (const { group, reading } of consumers)
+      for (const { group, reading } of consumers.values())
         for (const { topic } of reading.assigned()) this.inc({ group, topic });
     },
   });

@@ -31,6 +31,12 @@ export interface Log {
   /** Reads one partition outside of any group: replays, audits, rebuilds. Empty at the end. */
   read(topic: string, partition: number, from: number, limit: number): Promise<LogRecord[]>;
 
+  /** On Kafka: like `read`, for a topic that holds no envelopes. It also returns the records of aborted transactions. */
+  readForeign?: Log['read'];
+
+  /** On Kafka: returns the id that tells a topic from an earlier one of its name, if the brokers keep ids. */
+  topicId?(topic: string): Promise<string | undefined>;
+
   /**
    * Returns each partition's first retained offset and next offset. A partition that was added shows within seconds.
    */
@@ -148,6 +154,18 @@ export interface SubscribeOptions {
    * the group's position.
    */
   loadPosition?: (topic: string, partition: number) => Promise<number | undefined>;
+  /** On Kafka: called in place of a batch when the position moves over offsets without records, such as a transaction's marker. */
+  skip?: (topic: string, partition: number, next: number) => Promise<void>;
+  /** On Kafka: members share partitions only with those of their own installation. Each needs `loadPosition`. */
+  installation?: Installation | undefined;
+}
+
+/** The members of a group that store their effects in one place. */
+export interface Installation {
+  /** Returns the name on which these members agree. It is asked at each rebalance. */
+  identify(): Promise<string>;
+  /** Learns at each rebalance whether the group has members of another installation. */
+  onShared(isShared: boolean): void;
 }
 
 export interface Subscription {

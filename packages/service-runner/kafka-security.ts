@@ -1,19 +1,24 @@
 import { configErrors } from '@tradewind/chassis/config.ts';
-import type { KafkaSasl, KafkaTls } from '@tradewind/log/kafka/broker-connection.ts';
+import type { KafkaOauth, KafkaSasl, KafkaTls } from '@tradewind/log/kafka/broker-connection.ts';
+import type { OauthSettings } from '@tradewind/log/kafka/config.ts';
 import { reloadingAuthority } from './certificate-authority.ts';
 import { reloadingClientCertificate } from './client-certificate.ts';
 import { requireSetting, type LogConfig } from './config.ts';
+import { kafkaOauthOf } from './kafka-oauth.ts';
 
 type TlsConfig = Pick<LogConfig, 'KAFKA_CA_FILE' | 'KAFKA_TLS' | 'KAFKA_CERT_FILE' | 'KAFKA_KEY_FILE'>;
-type SaslConfig = Pick<LogConfig, 'KAFKA_MECHANISM' | 'KAFKA_USERNAME' | 'KAFKA_PASSWORD'>;
+type SaslConfig = OauthSettings & Pick<LogConfig, 'KAFKA_MECHANISM' | 'KAFKA_USERNAME' | 'KAFKA_PASSWORD'>;
 
 /**
  * Derives the TLS and SASL options for Kafka from a process's settings.
  * @throws CodedError `config-invalid`
  */
-export function kafkaSecurityOf(config: TlsConfig & SaslConfig): { tls?: KafkaTls; sasl?: KafkaSasl } {
+export function kafkaSecurityOf(config: TlsConfig & SaslConfig): { tls?: KafkaTls; sasl?: KafkaSasl | KafkaOauth } {
   const { KAFKA_MECHANISM: mechanism, KAFKA_USERNAME: username } = config;
   const tls = tlsOf(config);
+  if (mechanism === 'oauthbearer') return { ...(tls && { tls }), sasl: kafkaOauthOf(config) };
+  if (config.KAFKA_OAUTH_TOKEN_URL ?? config.KAFKA_OAUTH_MODULE)
+    throw configErrors.error('config-invalid', 'KAFKA_MECHANISM: must be oauthbearer, since a source of tokens is set');
   return {
     ...(tls && { tls }),
     ...(username !== undefined && {

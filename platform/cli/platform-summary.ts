@@ -47,6 +47,8 @@ export interface SourceSummary {
   group?: string;
   lag?: number;
   fault?: string;
+  /** Sentences about records that the source may have missed, and about a group that it shares. */
+  warnings?: string[];
 }
 
 /** Lists each source among the consumer groups, with the lag that its service reports. */
@@ -197,6 +199,7 @@ function listTroubles({
       return `The worker ${worker} hangs: ${counted(calls, 'call')} ${calls === 1 ? 'is' : 'are'} overdue.`;
     }),
     ...sources.flatMap(({ source, fault }) => (fault ? `The source ${source} reads nothing: ${fault}.` : [])),
+    ...sources.flatMap(({ warnings = [] }) => warnings),
     ...groups.flatMap(({ group, parked }) =>
       parked ? `${group} has ${counted(parked, 'parked record')}: tradewind parked list` : [],
     ),

@@ -1,4 +1,5 @@
 import { readConfig } from '@tradewind/chassis/config.ts';
+import { oauthSettings } from '@tradewind/log/kafka/config.ts';
 import { ACKNOWLEDGEMENTS_FILE } from '@tradewind/running-system/data-folder.ts';
 import type { BrokerCredentials, ConnectionInfo } from '@tradewind/running-system/connection-info.ts';
 import type { OwnerAccess } from '@tradewind/running-system/recovery.ts';
@@ -16,6 +17,7 @@ const brokers = z.object({
   KAFKA_MECHANISM: logConfig.KAFKA_MECHANISM,
   KAFKA_USERNAME: logConfig.KAFKA_USERNAME,
   KAFKA_PASSWORD: logConfig.KAFKA_PASSWORD,
+  ...oauthSettings.shape,
   RABBITMQ_URL: tasksConfig.RABBITMQ_URL.unwrap(),
   RABBITMQ_CA_FILE: tasksConfig.RABBITMQ_CA_FILE,
   RABBITMQ_MANAGEMENT_URL: z.url({ protocol: /^https?$/, error: 'must be an http:// or https:// URL' }),
@@ -89,15 +91,20 @@ export function rabbitmqVariable(service: string): string {
   return `${service.replaceAll('-', '_').toUpperCase()}_RABBITMQ_URL`;
 }
 
+function needsPassword(settings: z.infer<typeof brokers>): boolean {
+  if (settings.KAFKA_OAUTH_MODULE !== undefined) return false;
+  return settings.KAFKA_USERNAME !== undefined || (settings.KAFKA_CERT_FILE ?? settings.KAFKA_KEY_FILE) === undefined;
+}
+
 function toBrokerCredentials(settings: z.infer<typeof brokers>): BrokerCredentials {
   const { KAFKA_CERT_FILE: certFile, KAFKA_KEY_FILE: keyFile } = settings;
-  const needsPassword = settings.KAFKA_USERNAME !== undefined || (certFile ?? keyFile) === undefined;
   return {
     kafka: {
       brokers: settings.KAFKA_BROKERS.split(',').map((each) => each.trim()),
       externalTopics: settings.KAFKA_EXTERNAL_TOPICS?.split(',').map((each) => each.trim()),
       mechanism: settings.KAFKA_MECHANISM,
-      ...(needsPassword && {
+      ...(settings.KAFKA_MECHANISM === 'oauthbearer' && { oauth: oauthSettings.parse(settings) }),
+      ...(needsPassword(settings) && {
         username: requireSetting(settings, 'KAFKA_USERNAME'),
         password: requireSetting(settings, 'KAFKA_PASSWORD'),
       }),

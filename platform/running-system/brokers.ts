@@ -53,6 +53,7 @@ async function openServerBrokers({ kafka, rabbitmq }: BrokerCredentials, name: s
     KAFKA_MECHANISM: kafka.mechanism ?? 'plain',
     KAFKA_USERNAME: kafka.username,
     KAFKA_PASSWORD: kafka.password,
+    ...kafka.oauth,
   });
   const { brokers, externalTopics } = kafka;
   const log = await openKafkaLog({ brokers, externalTopics, clientId: name, ...security, ...world });

@@ -1,3 +1,4 @@
+import type { OauthSettings } from '@tradewind/log/kafka/config.ts';
 import type { Partners } from '@tradewind/declaration/system/partners.ts';
 
 /** How to connect to a platform's storage: each database by its name, the log and the work queue. */
@@ -36,7 +37,9 @@ export interface BrokerCredentials {
     /** The SASL user; absent if a client certificate alone authenticates. */
     username?: string;
     password?: string;
-    /** The SASL mechanism. Default: `plain`. */ mechanism?: 'plain' | 'scram-sha-256' | 'scram-sha-512';
+    /** The SASL mechanism. Default: `plain`. */ mechanism?:
+      'plain' | 'scram-sha-256' | 'scram-sha-512' | 'oauthbearer';
+    oauth?: OauthSettings;
     caFile?: string;
     /** Client certificate and its private key (PEM). */
     certFile?: string;

@@ -124,3 +124,14 @@ test('the service is ready while the cluster of its source refuses it, and says 
   expect((await bed.request(replica, 'GET /sources/scans')).body['fault']).toContain('credentials');
   expect(bed.warnings).toEqual([expect.stringContaining('the source scans does not read the topic scans')]);
 });
+
+test('a source that loses its topic says so in its status and its metrics', async () => {
+  const replica = await bed.start(declare());
+  await write(replica, [json('1')]);
+  const reach = () => replica.metrics.getSingleMetricAsString('source_reachable');
+  expect(await reach()).toMatch(/ 1$/);
+  bed.memory.log.topics.delete('scans');
+  await bed.clock.sleep(60_000);
+  expect(await reach()).toMatch(/ 0$/);
+  expect((await bed.request(replica, 'GET /sources/scans')).body['fault']).toContain('scans');
+});

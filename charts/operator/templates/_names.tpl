@@ -39,7 +39,7 @@ helm.sh/chart: {{ printf "operator-%s" .Chart.Version | include "operator.labelV
 {{ dict "brokers" $brokers "ca" (.Values.kafka.caSecret | default $global.caSecret | default $own) | toJson }}
 {{- end }}
 
-{{/* How the operator logs in to Kafka, as JSON: `username`, `mechanism` and `passwordSecret`; `certificateSecret` and `certificateName`. */}}
+{{/* How the operator logs in to Kafka, as JSON: `username`, `mechanism`, `oauth` and `passwordSecret`; `certificateSecret` and `certificateName`. */}}
 {{- define "operator.kafkaLogin" -}}
 {{- $own := .Values.kafka -}}
 {{- $global := .Values.global.kafka | default dict -}}
@@ -48,6 +48,7 @@ helm.sh/chart: {{ printf "operator-%s" .Chart.Version | include "operator.labelV
 {{- $login := dict "certificateSecret" $own.certificateSecret "certificateName" ($own.certificateName | default $global.certificateName | default "tls") -}}
 {{- if eq $method "tls" }}{{ $_ := set $login "certificateSecret" ($own.certificateSecret | default $secret) -}}
 {{- else }}{{ $login = merge $login (dict "username" $own.username "mechanism" $method "passwordSecret" $secret) }}{{ end -}}
+{{- $_ := set $login "oauth" (eq $method "oauthbearer" | ternary ($global.oauth | default dict) dict) -}}
 {{ toJson $login }}
 {{- end }}
 

@@ -14,9 +14,14 @@
 - { name: SIGNALS_EVERY_MS, value: {{ .Values.signalsEveryMs | quote }} }
 - { name: LEASE_SECONDS, value: {{ .Values.leaseSeconds | default 2 | quote }} }
 - { name: KAFKA_BROKERS, value: {{ $kafka.brokers | quote }} }
-{{- with $login.username }}
+{{- range $name, $value := $login.oauth }}{{ if $value }}
+- { name: KAFKA_OAUTH_{{ snakecase $name | upper }}, value: {{ $value | quote }} }
+{{- end }}{{ end }}
+{{- if $login.oauth.module }}
+- { name: KAFKA_MECHANISM, value: oauthbearer }
+{{- else if $login.username }}
 - { name: KAFKA_MECHANISM, value: {{ $login.mechanism }} }
-- { name: KAFKA_USERNAME, value: {{ . | quote }} }
+- { name: KAFKA_USERNAME, value: {{ $login.username | quote }} }
 - name: KAFKA_PASSWORD
   valueFrom: { secretKeyRef: { name: {{ $login.passwordSecret }}, key: password } }
 {{- end }}

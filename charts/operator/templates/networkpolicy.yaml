@@ -39,6 +39,9 @@ spec:
         {{- range (include "operator.kafka" . | fromJson).brokers | splitList "," }}
         - { port: {{ . | splitList ":" | last }}, protocol: TCP }
         {{- end }}
+        {{- with (include "operator.kafkaLogin" . | fromJson).oauth.tokenUrl }}
+        - { port: {{ regexFind ":[0-9]+$" (urlParse .).host | trimPrefix ":" | default (hasPrefix "http:" . | ternary "80" "443") }}, protocol: TCP }
+        {{- end }}
     {{- if .Values.rabbitmq.secret }}
     - ports:
         {{- range append .Values.rabbitmq.ports (.Values.global.rabbitmq).port | compact | toStrings | uniq }}

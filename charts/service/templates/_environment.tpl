@@ -15,6 +15,7 @@
 {{- else -}}
 {{- $plain = merge $plain (dict "KAFKA_MECHANISM" (.Values.global.kafka.authentication | default "scram-sha-512") "KAFKA_USERNAME" (include "service.user" (list . "kafka"))) -}}
 {{- end -}}
+{{- range $name, $value := include "service.kafkaOauth" . | fromJson }}{{ $_ := set $plain (printf "KAFKA_OAUTH_%s" (snakecase $name | upper)) $value }}{{ end -}}
 {{- if include "service.kafkaCa" . }}{{ $_ := set $plain "KAFKA_CA_FILE" "/etc/tradewind/ca/kafka.crt" }}{{ else }}{{ $_ := set $plain "KAFKA_TLS" "true" }}{{ end -}}
 {{- with .Values.global.kafka.client }}{{ $_ := set $plain "KAFKA_CLIENT" . }}{{ end -}}
 {{- end -}}
@@ -89,7 +90,7 @@ dns+http://{{ index . 1 }}-headless.{{ $scope.Release.Namespace }}.svc.{{ $scope
 {{- $hidden := dict -}}
 {{- range $name, $_ := .Values.databases }}{{ $_ := set $hidden $name (dict "secret" (include "service.secretOf" (list $ "postgres")) "key" $name) }}{{ end -}}
 {{- if .Values.rabbitmq }}{{ $_ := set $hidden "RABBITMQ_URL" (dict "secret" (include "service.secretOf" (list . "rabbitmq")) "key" "RABBITMQ_URL") }}{{ end -}}
-{{- if and .Values.kafka (not (include "service.kafkaCertificate" .)) }}{{ $_ := set $hidden "KAFKA_PASSWORD" (dict "secret" (include "service.kafkaSecret" .) "key" "password") }}{{ end -}}
+{{- if and .Values.kafka (not (include "service.kafkaCertificate" .)) (not (include "service.kafkaOauth" . | fromJson).module) }}{{ $_ := set $hidden "KAFKA_PASSWORD" (dict "secret" (include "service.kafkaSecret" .) "key" "password") }}{{ end -}}
 {{- if .Values.callers }}{{ $_ := set $hidden "CALLERS_SECRET" (dict "secret" "callers" "key" "secret" "optional" true) }}{{ end -}}
 {{- if .Values.callers }}{{ $_ := set $hidden "CALLERS_SECRET_ACCEPTED" (dict "secret" "callers" "key" "accepted" "optional" true) }}{{ end -}}
 {{- if include "service.isProgram" . }}{{ $hidden = dict "TRADEWIND_SECRET" (dict "secret" (printf "%s-credentials" (include "service.name" .)) "key" "TRADEWIND_SECRET") }}{{ end -}}

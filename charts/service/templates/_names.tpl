@@ -86,3 +86,13 @@ podSelector: { matchLabels: { app.kubernetes.io/name: {{ . }} } }
 {{- define "service.labelValue" -}}
 {{ regexReplaceAll "[^A-Za-z0-9_.-]" . "_" | trunc 63 | trimAll "_.-" | quote }}
 {{- end }}
+
+{{/* The values that say where tokens for Kafka come from, as JSON. They are empty unless pods log in with tokens. */}}
+{{- define "service.kafkaOauth" -}}
+{{- $oauth := dict -}}
+{{- if eq (.Values.global.kafka.authentication | default "") "oauthbearer" -}}
+{{- $oauth = .Values.global.kafka.oauth | default dict -}}
+{{- if eq (empty $oauth.tokenUrl) (empty $oauth.module) }}{{ fail "global.kafka.authentication is oauthbearer: set either global.kafka.oauth.tokenUrl or global.kafka.oauth.module" }}{{ end -}}
+{{- end -}}
+{{ toJson $oauth }}
+{{- end }}

@@ -6,7 +6,7 @@
   {{- end }}
 {{- end }}
 
-{{/* The egress rule for Kafka's brokers. */}}
+{{/* The egress rules for Kafka's brokers, and for the port of their token endpoint. */}}
 {{- define "service.toKafka" -}}
 - to: {{- .Values.global.kafka.peers | default (list (dict "podSelector" (dict "matchLabels" (dict "strimzi.io/cluster" .Values.global.kafka.cluster "strimzi.io/name" (printf "%s-kafka" .Values.global.kafka.cluster))))) | toYaml | nindent 4 }}
   {{- $ports := list }}
@@ -15,6 +15,9 @@
     {{- range uniq $ports }}
     - { port: {{ . }}, protocol: TCP }
     {{- end }}
+{{- with (include "service.kafkaOauth" . | fromJson).tokenUrl }}
+- ports: [{ port: {{ include "service.portOf" (urlParse .) }}, protocol: TCP }]
+{{- end }}
 {{- end }}
 
 {{/* Whether the service is exposed to clients outside the cluster. */}}

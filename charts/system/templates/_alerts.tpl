@@ -106,10 +106,15 @@
   labels: { severity: critical }
   annotations: { summary: "{{ "{{ $labels.program }}" }} does not answer" }
 - alert: TradewindSourceUnread
-  expr: max by (group) (source_subscribed{ {{- $here }}}) == 0
+  expr: max by (group) (source_reachable{ {{- $here }}} or source_subscribed{ {{- $here }}}) == 0
   for: 5m
   labels: { severity: warning }
   annotations: { summary: "{{ "{{ $labels.group }}" }} does not reach its topic" }
+- alert: TradewindSourceGap
+  expr: time() - max by (group) (source_gap_timestamp_seconds{ {{- $here }}} > 0) < 24 * 3600
+  for: 1m
+  labels: { severity: warning }
+  annotations: { summary: "{{ "{{ $labels.group }}" }} may have missed records of its topic" }
 - alert: TradewindRetentionOverdue
   expr: min by (service) (retention_overdue_seconds{ {{- $here }}}) > 6 * 3600
   for: 30m

@@ -39,6 +39,7 @@
 {{- $name := index . 1 -}}
 {{- $data := dict "KAFKA_BROKERS" (include "service.kafkaBrokers" $scope) "KAFKA_SECURITY_PROTOCOL" "SASL_SSL" "KAFKA_USERNAME" $name "KAFKA_GROUP" $name -}}
 {{- $_ := set $data "KAFKA_MECHANISM" ($scope.Values.global.kafka.authentication | default "scram-sha-512" | upper) -}}
+{{- range $key, $value := omit (include "service.kafkaOauth" $scope | fromJson) "module" }}{{ $_ := set $data (printf "KAFKA_OAUTH_%s" (snakecase $key | upper)) $value }}{{ end -}}
 {{- $_ := set $data "KAFKA_TOPICS" (join "," (index . 2).topics) -}}
 {{- $_ := set $data "KAFKA_PASSWORD" (include "service.password" (list $scope (printf "%s-listener" $name) "KAFKA_PASSWORD")) -}}
 {{- with include "service.kafkaCa" $scope -}}

@@ -3,7 +3,7 @@ import type { Contract } from '@tradewind/messages/contract.ts';
 import { checkName, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { toVariable } from '@tradewind/messages/names.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
-import type { z } from 'zod';
+import { z } from 'zod';
 import { dispatcher } from '../commands/dispatcher.ts';
 import type { Decided, NamesIn } from '../commands/own-events.ts';
 import { engine } from '../engine.ts';
@@ -20,7 +20,7 @@ export interface RecordFacts {
   headers: Record<string, string | undefined>;
   /** The record's timestamp, in epoch milliseconds. */
   time: number;
-  /** The topic, partition and offset, as `scans/0@17`. It can be the id of a record that has none. */
+  /** The topic, partition and offset, as `scans/0@17`, with a suffix once offsets were reused. It can be the id of a record that has none. */
   position: string;
 }
 
@@ -96,12 +96,16 @@ export function source<
       ]),
     ),
   );
+  const groupVariable = toVariable(name, 'KAFKA_GROUP');
+  const naming = settings({
+    [groupVariable]: z.string().optional().describe(`The consumer group of the source ${name}, if not \`${group}\``),
+  });
   return {
     kind: 'source',
     name,
     storedAs,
     source: listed,
-    uses: [dispatcher, cluster, ...uses],
+    uses: [dispatcher, cluster, naming, ...uses],
     warnings: () => doubts,
     needs: ({ service }) =>
       service === contract.service
@@ -109,7 +113,8 @@ export function source<
         : refuseDeclaration(`${service} lists the source ${name}, which belongs to ${contract.service}`),
     create(context) {
       const hasCluster = context.use(cluster)[listed.brokersVariable] !== undefined;
-      return engine().createSource({ ...listed, storedAs, hasCluster }, definition, context);
+      const kafkaGroup = context.use(naming)[groupVariable] || group;
+      return engine().createSource({ ...listed, storedAs, hasCluster, kafkaGroup }, definition, context);
     },
   };
 }

@@ -30,7 +30,7 @@ type Take<Item> = (
 
 /** Creates the consumer of a source. Each record is taken as a webhook's delivery is, or parked as an event is. */
 export function createSource<Item>(
-  source: Source & { storedAs: string; hasCluster: boolean },
+  source: Source & { storedAs: string; hasCluster: boolean; kafkaGroup: string },
   definition: SourceDefinition<Item, string, Decided<Named>>,
   context: PartContext,
 ): CreatedPart<undefined> {
@@ -79,6 +79,7 @@ function statusRoute({ name, topic, group }: Source, reader: SourceReader): Rout
     group: z.string(),
     lag: z.int().optional(),
     fault: z.string().optional(),
+    warnings: z.array(z.string()).optional(),
   });
   return defineRoute({
     ...forOperators,

@@ -10,6 +10,7 @@ export interface PartitionConsumerContext {
   store: Pick<GroupStore, 'commit'>;
   handle(batch: LogRecord[]): Promise<void>;
   position?(topic: string, partition: number): Promise<number | undefined>;
+  skip?(topic: string, partition: number, next: number): Promise<void>;
   /** The least time between two commits of a position. Default: `COMMIT_INTERVAL_MS`. */
   commitIntervalMs?: number;
   /** Whether the member's lease is still valid, by its own clock. */
@@ -86,7 +87,13 @@ export class PartitionConsumer {
 
   /** Skips to `next`, because only the log's own control records lie before it. */
   skipTo(next: number): void {
-    if (next > this.#position && !this.#busy && !this.stopping) this.#reached(next);
+    if (next <= this.#position || this.#busy || this.stopping) return;
+    const { skip } = this.#context;
+    if (!skip) return this.#reached(next);
+    const { topic, partition } = this.lease;
+    this.#work = this.#run(async () => {
+      if (await this.#untilDone('position not stored', () => skip(topic, partition, next))) this.#reached(next);
+    });
   }
 
   /** Stops accepting batches, and resolves when the current one has been handled and committed, or has failed. */

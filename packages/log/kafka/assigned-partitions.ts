@@ -50,7 +50,7 @@ export class AssignedPartitions {
       channel,
       session,
       handle,
-      subscription: { loadPosition, isForeign, gatherMs = 0, maxBatchSize = DEFAULT_BATCH_SIZE },
+      subscription: { loadPosition, skip, isForeign, gatherMs = 0, maxBatchSize = DEFAULT_BATCH_SIZE },
     } = options;
     this.#options = options;
     this.#commits = createCommitBatcher(cluster, session, (lease) => this.#holds(lease));
@@ -60,6 +60,7 @@ export class AssignedPartitions {
       logger,
       handle,
       position: loadPosition,
+      skip,
       store: { commit: async (lease, next) => requireCommitResult(await this.#commits.add({ lease, next })) },
       commitIntervalMs: COMMIT_INTERVAL_MS,
       hasValidLease: () => session.hasValidLease,

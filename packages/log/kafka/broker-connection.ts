@@ -7,6 +7,8 @@ import type { KafkaErrorCode } from './error-codes.ts';
  * retries.
  */
 export interface BrokerConnection {
+  /** When the connection must be replaced because its login will expire, by `Clock.elapsed`. */
+  replaceAt?: number;
   /** Whether the connection is still open. */
   readonly open: boolean;
   close(): void;
@@ -192,6 +194,19 @@ export interface KafkaSasl {
   mechanism: 'plain' | 'scram-sha-256' | 'scram-sha-512';
   username: string;
   password: string;
+}
+
+export interface KafkaToken {
+  token: string;
+  /** In epoch milliseconds. Without it, each new connection asks for a token. */
+  expiresAt?: number | undefined;
+}
+
+export interface KafkaOauth {
+  mechanism: 'oauthbearer';
+  fetchToken(signal: AbortSignal): Promise<KafkaToken>;
+  /** SASL extensions, each as `name=value`. */
+  extensions?: string[] | undefined;
 }
 
 export interface BrokerConnectionOptions {

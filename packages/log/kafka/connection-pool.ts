@@ -9,6 +9,7 @@ import {
 } from './broker-connection.ts';
 
 const REQUEST_TIMEOUT_MS = 10_000;
+const DRAIN_POLL_MS = 5;
 
 interface ConnectionPoolOptions {
   clock: Clock;
@@ -95,20 +96,32 @@ export class ConnectionPool {
     else this.#inFlight.delete(connection);
   }
 
+  #isUsable({ open, replaceAt }: BrokerConnection): boolean {
+    return open && (replaceAt === undefined || this.#options.clock.elapsed() < replaceAt);
+  }
+
+  /** Opens a connection once the former one has had all its answers, so that requests keep their order. */
+  async #replace(former: BrokerConnection | undefined, address: BrokerAddress): Promise<BrokerConnection> {
+    const { clock, connect, connection } = this.#options;
+    if (former) {
+      while (former.open && this.#inFlight.get(former)) await clock.sleep(DRAIN_POLL_MS);
+      if (former.open) former.close();
+      else this.#lost += 1;
+      this.#inFlight.delete(former);
+    }
+    return connect(address, connection);
+  }
+
   async #to(channel: string, address: BrokerAddress): Promise<BrokerConnection> {
     if (this.#closed) throw new BrokerConnectionError('disconnected', 'the log was closed');
     const name = `${channel} ${address.host}:${address.port}`;
     const known = this.#connections.get(name);
     const former = await known;
-    if (former?.open) return former;
+    if (former && this.#isUsable(former)) return former;
     // Another call may have reconnected while this one waited.
     const present = this.#connections.get(name);
     if (present && present !== known) return this.#to(channel, address);
-    if (former) {
-      this.#lost += 1;
-      this.#inFlight.delete(former);
-    }
-    const opening = this.#options.connect(address, this.#options.connection);
+    const opening = this.#replace(former, address);
     this.#connections.set(name, opening);
     try {
       return await opening;

@@ -10,20 +10,24 @@ export interface MemberSubscription {
   topics: string[];
   /** The partitions that the member has not released. */
   owned: TopicPartition[];
+  /** The name of the member's `Installation`. It travels as user data, which older releases ignore. */
+  installation?: string | undefined;
 }
 
 const VERSION = 1;
+const SHARED = Buffer.from('shared');
 
-export function encodeSubscription({ topics, owned }: MemberSubscription): Buffer {
-  return Buffer.concat([int16(VERSION), array(topics.map(string)), bytes(undefined), partitions(owned)]);
+export function encodeSubscription({ topics, owned, installation }: MemberSubscription): Buffer {
+  const userData = installation === undefined ? undefined : Buffer.from(installation);
+  return Buffer.concat([int16(VERSION), array(topics.map(string)), bytes(userData), partitions(owned)]);
 }
 
 export function decodeSubscription(data: Buffer): MemberSubscription {
   const reader = new ProtocolReader(data);
   reader.int16();
   const topics = reader.array(() => reader.string());
-  reader.bytes();
-  return { topics, owned: readPartitions(reader) };
+  const installation = reader.bytes()?.toString();
+  return { topics, installation, owned: readPartitions(reader) };
 }
 
 /** Reads the topics in a subscription of any version, as any client writes it. */
@@ -34,8 +38,17 @@ export function decodeSubscribedTopics(data: Buffer): string[] {
   return reader.array(() => reader.string());
 }
 
-export function encodeAssignment(assigned: TopicPartition[]): Buffer {
-  return Buffer.concat([int16(VERSION), partitions(assigned), bytes(undefined)]);
+export function encodeAssignment(assigned: TopicPartition[], isShared = false): Buffer {
+  return Buffer.concat([int16(VERSION), partitions(assigned), bytes(isShared ? SHARED : undefined)]);
+}
+
+/** Whether an assignment says that several installations are in the group. */
+export function isSharedAssignment(data: Buffer): boolean {
+  if (data.length === 0) return false;
+  const reader = new ProtocolReader(data);
+  reader.int16();
+  readPartitions(reader);
+  return reader.bytes()?.equals(SHARED) ?? false;
 }
 
 /** Decodes a member's assigned partitions. An empty buffer means none. */
@@ -58,12 +71,12 @@ function int32(value: number): Buffer {
   return data;
 }
 
-function string(value: string): Buffer {
+export function string(value: string): Buffer {
   const data = Buffer.from(value);
   return Buffer.concat([int16(data.length), data]);
 }
 
-function bytes(value: Buffer | undefined): Buffer {
+export function bytes(value: Buffer | undefined): Buffer {
   return value ? Buffer.concat([int32(value.length), value]) : int32(-1);
 }
 

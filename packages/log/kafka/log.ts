@@ -12,7 +12,7 @@ import {
   LATEST,
   type BrokerAddress,
   type ConnectToBroker,
-  type BrokerConnectionOptions,
+  type KafkaOauth,
   type KafkaSasl,
   type KafkaTls,
 } from './broker-connection.ts';
@@ -20,6 +20,7 @@ import { ConnectionPool } from './connection-pool.ts';
 import { GroupInspector } from './group-inspector.ts';
 import { surveyGroups } from './group-survey.ts';
 import { KafkaGroupMember } from './member.ts';
+import { withOauth } from './oauth/login.ts';
 import {
   fetchCommittedOffsets,
   commitWithoutMembers,
@@ -29,6 +30,8 @@ import {
 } from './positions.ts';
 import { KafkaPublisher } from './publisher.ts';
 import { readPartition } from './reader.ts';
+import { decodeForeign } from './record.ts';
+import { fetchTopicId } from './topic-id.ts';
 import { ensureTopics } from './topics.ts';
 import { truncatePartition } from './truncate.ts';
 
@@ -40,7 +43,7 @@ export interface KafkaLogOptions {
   clientId: string;
   /** The TLS options. Without them, TLS is not used. */
   tls?: KafkaTls;
-  sasl?: KafkaSasl;
+  sasl?: KafkaSasl | KafkaOauth;
   clock: Clock;
   random: Random;
   logger?: Logger;
@@ -77,20 +80,8 @@ export interface KafkaLog extends Log {
  * @throws CodedError `log-unavailable` when no broker answers · `log-credentials-refused`
  */
 export async function openKafkaLog(options: KafkaLogOptions): Promise<KafkaLog> {
-  const {
-    brokers,
-    client = 'kafkajs',
-    clientId,
-    tls,
-    sasl,
-    clock,
-    random,
-    logger,
-    sessionMs = 6_000,
-    rebalanceMs = 60_000,
-  } = options;
-  const connection: BrokerConnectionOptions = { clientId, ...(tls ? { tls } : {}), ...(sasl ? { sasl } : {}) };
-  const connections = new ConnectionPool({ clock, connect: await loadClient(client), connection });
+  const { brokers, clock, random, logger, sessionMs = 6_000, rebalanceMs = 60_000 } = options;
+  const connections = await createPool(options);
   const cluster = new KafkaCluster({
     clock,
     connections,
@@ -128,6 +119,9 @@ export async function openKafkaLog(options: KafkaLogOptions): Promise<KafkaLog> 
       return member;
     },
     read: (topic, partition, from, limit) => readPartition(cluster, { topic, partition }, from, limit),
+    readForeign: (topic, partition, from, limit) =>
+      readPartition(cluster, { topic, partition, decode: decodeForeign }, from, limit),
+    topicId: (topic) => fetchTopicId(cluster, topic),
     ...kafkaPositions(cluster),
     surveyGroups: () => surveyGroups(cluster),
     truncate: (topic, partition, before) => truncatePartition(cluster, { topic, partition }, before),
@@ -137,6 +131,15 @@ export async function openKafkaLog(options: KafkaLogOptions): Promise<KafkaLog> 
       connections.close();
     },
   };
+}
+
+async function createPool(options: KafkaLogOptions): Promise<ConnectionPool> {
+  const { client = 'kafkajs', clientId, tls, sasl, clock } = options;
+  const connect = await loadClient(client);
+  const connection = { clientId, ...(tls && { tls }) };
+  return sasl?.mechanism === 'oauthbearer'
+    ? new ConnectionPool({ clock, connect: withOauth(connect, sasl, options), connection })
+    : new ConnectionPool({ clock, connect, connection: { ...connection, ...(sasl && { sasl }) } });
 }
 
 async function reachBrokers(cluster: KafkaCluster, { mayOpenOffline }: KafkaLogOptions): Promise<void> {

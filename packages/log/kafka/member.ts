@@ -1,8 +1,14 @@
 import { Signal } from '../group/signal.ts';
-import type { LogRecord, Subscription } from '../port.ts';
+import type { Installation, LogRecord, Subscription } from '../port.ts';
 import { assignPartitions } from './assignor.ts';
 import type { KafkaErrorCode } from './error-codes.ts';
-import { decodeAssignment, decodeSubscription, encodeAssignment, encodeSubscription } from './consumer-protocol.ts';
+import {
+  decodeAssignment,
+  decodeSubscription,
+  encodeAssignment,
+  encodeSubscription,
+  isSharedAssignment,
+} from './consumer-protocol.ts';
 import { toLogError } from './failure.ts';
 import { AssignedPartitions, type KafkaSubscribeOptions } from './assigned-partitions.ts';
 import type { JoinResponse } from './broker-connection.ts';
@@ -32,6 +38,10 @@ export class KafkaGroupMember implements Subscription {
   readonly #rejoin: Signal;
   /** The number of partitions of each topic when this member, as the group's leader, last assigned them. */
   #shared = new Map<string, number>();
+  readonly #installation: Installation | undefined;
+  /** The name of its installation with which this member last joined. */
+  #joinedAs: string | undefined;
+  #hasStrangers = false;
   #joining = false;
   #left = false;
   #stopping: Promise<void> | undefined;
@@ -46,6 +56,7 @@ export class KafkaGroupMember implements Subscription {
     const { group, topics } = subscription;
     this.#runtime = runtime;
     this.#group = group;
+    this.#installation = subscription.installation;
     this.#topics = [...new Set(topics)];
     this.#channel = `member ${id}`;
     this.#rejoin = new Signal(runtime.clock);
@@ -116,7 +127,18 @@ export class KafkaGroupMember implements Subscription {
   }
 
   async #untilRebalance(): Promise<void> {
-    while (!(await this.#rejoin.wait(RECOUNT_EVERY_MS))) void this.#rejoinIfResized();
+    while (!(await this.#rejoin.wait(RECOUNT_EVERY_MS)))
+      void Promise.all([this.#rejoinIfResized(), this.#rejoinIfRenamed()]);
+  }
+
+  /** If an installation's name has changed during a rebalance, its members take each other for strangers until the next. */
+  async #rejoinIfRenamed(): Promise<void> {
+    if (this.#hasStrangers && (await this.#identify()) !== this.#joinedAs) this.#rejoin.raise();
+  }
+
+  /** Falls back on the last name, so that one installation's outage does not hold up a rebalance. */
+  #identify(): Promise<string | undefined> | undefined {
+    return this.#installation?.identify().catch(() => this.#joinedAs);
   }
 
   /** Rejoins if a topic has more partitions than were assigned. It never rejects: a failed count is repeated later. */
@@ -131,7 +153,9 @@ export class KafkaGroupMember implements Subscription {
     const { cluster, sessionMs, rebalanceMs } = this.#runtime;
     const [group, protocol] = [this.#group, PROTOCOL];
     for (;;) {
+      if (this.#installation) this.#joinedAs = await this.#identify();
       const subscription = encodeSubscription({
+        installation: this.#joinedAs,
         topics: this.#stopping ? [] : this.#topics,
         owned: this.#assigned.owned(),
       });
@@ -171,6 +195,8 @@ export class KafkaGroupMember implements Subscription {
     }
     requireGroupSuccess(cluster, group, synced);
     this.#session.startLease(sent);
+    this.#hasStrangers = isSharedAssignment(synced.assignment);
+    this.#installation?.onShared(this.#hasStrangers);
     await this.#assigned.reconcile(decodeAssignment(synced.assignment));
     return true;
   }
@@ -182,10 +208,15 @@ export class KafkaGroupMember implements Subscription {
     for (const topic of new Set(readers.flatMap(({ topics }) => topics)))
       partitions.set(topic, await this.#runtime.cluster.partitionCount(topic));
     this.#shared = partitions;
-    return [...assignPartitions(readers, partitions)].map(([member, assigned]) => ({
-      member,
-      assignment: encodeAssignment(assigned),
-    }));
+    // Each installation gets all partitions. So do the members of older releases, which may belong to any.
+    const installations = Map.groupBy(readers, ({ installation }) => installation);
+    const isShared = [...installations.keys()].filter(Boolean).length > 1;
+    return [...installations.values()]
+      .flatMap((own) => [...assignPartitions(own, partitions)])
+      .map(([member, assigned]) => ({
+        member,
+        assignment: encodeAssignment(assigned, isShared),
+      }));
   }
 
   /** Gives up all partitions after the group has removed this member. */

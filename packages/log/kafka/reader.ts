@@ -13,10 +13,13 @@ const MAX_FETCH_BYTES = 4_000_000;
 /** A read of large records ends early after this much. */
 const MAX_READ_BYTES = 8_000_000;
 
+/** A partition, and how its records are decoded. Default: as envelopes. */
+type ReadPartition = TopicPartition & { decode?: typeof decodeRecord };
+
 /** Reads one partition outside of any group, from an offset or the first retained record. @throws CodedError */
 export async function readPartition(
   cluster: KafkaCluster,
-  of: TopicPartition,
+  of: ReadPartition,
   from: number,
   limit: number,
 ): Promise<LogRecord[]> {
@@ -41,7 +44,7 @@ interface RecordPage {
 
 async function fetchPage(
   cluster: KafkaCluster,
-  of: TopicPartition,
+  of: ReadPartition,
   from: number,
   maxBytes: number,
 ): Promise<RecordPage> {
@@ -62,9 +65,13 @@ async function fetchPage(
   return toRecordPage(of, answer, from);
 }
 
-function toRecordPage(of: TopicPartition, answer: FetchedPartition, from: number): RecordPage {
+function toRecordPage(
+  { decode = decodeRecord, ...of }: ReadPartition,
+  answer: FetchedPartition,
+  from: number,
+): RecordPage {
   const fresh = answer.records.filter(({ offset }) => offset >= from);
   const next = Math.max(from, answer.next ?? 0);
   const bytes = fresh.reduce((sum, { value }) => sum + (value?.length ?? 0), 0);
-  return { records: fresh.map((each) => decodeRecord(of, each)), bytes, next, more: next > from && next < answer.end };
+  return { records: fresh.map((each) => decode(of, each)), bytes, next, more: next > from && next < answer.end };
 }

@@ -1,3 +1,4 @@
+import { toVariable } from '@tradewind/messages/names.ts';
 import type { Program } from '@tradewind/declaration/programs/program.ts';
 import { hostedProgramsOf, programWorkloadsOf, workloadNameOf } from '../programs.ts';
 import type { Project } from '../project.ts';
@@ -38,7 +39,10 @@ export function callerValues(project: Project, callers: string[]): Values & { se
   const called = programs.filter(({ caller }) => callers.includes(caller));
   const hosted = hostedProgramsOf(project).filter((program) => called.includes(program));
   const sources = services.flatMap((each) => (callers.includes(each.name) && each.sources) || []);
-  const connectsBy = [...called.map((each) => each.urlVariable), ...sources.map((each) => each.brokersVariable)];
+  const connectsBy = [
+    ...called.map((each) => each.urlVariable),
+    ...sources.flatMap((each) => [each.brokersVariable, toVariable(each.name, 'KAFKA_OAUTH_TOKEN_URL')]),
+  ];
   const secretOf = (program: Program) => ({
     secret: `${workloadNameOf(program)}-credentials`,
     key: 'TRADEWIND_SECRET',

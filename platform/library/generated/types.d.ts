@@ -1624,6 +1624,7 @@ declare module 'tradewind/declaration/part.ts' {
   import type { Route } from 'tradewind/chassis/http/route.ts';
   import type { ServiceRuntime, Stoppable } from 'tradewind/chassis/service.ts';
   import type { Wakeup } from 'tradewind/chassis/wakeup.ts';
+  import type { Continuity } from 'tradewind/event-store/continuity/port.ts';
   import type { EventStore } from 'tradewind/event-store/port.ts';
   import type { PartsOf } from 'tradewind/event-store/relay/publish.ts';
   import type { ParkingLot } from 'tradewind/log/parking/port.ts';
@@ -1800,6 +1801,8 @@ declare module 'tradewind/declaration/part.ts' {
     readonly log: Log;
     /** Opens the Kafka cluster that the variables of a source name. A simulation has none. */
     readonly openKafka?: ((source: string) => Promise<Log>) | undefined;
+    /** Tells the service's database from its copies. */
+    readonly continuity?: Pick<Continuity, 'identify'> | undefined;
     readonly tasks: Tasks;
     readonly lot: ParkingLot;
     /** The client for calling other services. It is undefined only if all `calls` are optional and have no address. */
@@ -4121,7 +4124,7 @@ declare module 'tradewind/internal/declaration/runtime/shared-commits/shared-com
 
 declare module 'tradewind/internal/declaration/sources/source.ts' {
   import type { Contract } from 'tradewind/messages/contract.ts';
-  import type { z } from 'zod';
+  import { z } from 'zod';
   import type { Decided, NamesIn } from 'tradewind/declaration/commands/own-events.ts';
   import type { Part, PartContext } from 'tradewind/declaration/part.ts';
   import { type Renamable } from 'tradewind/internal/declaration/stored-names.ts';
@@ -4134,7 +4137,7 @@ declare module 'tradewind/internal/declaration/sources/source.ts' {
     headers: Record<string, string | undefined>;
     /** The record's timestamp, in epoch milliseconds. */
     time: number;
-    /** The topic, partition and offset, as `scans/0@17`. It can be the id of a record that has none. */
+    /** The topic, partition and offset, as `scans/0@17`, with a suffix once offsets were reused. It can be the id of a record that has none. */
     position: string;
   }
   export interface SourceDefinition<Item, Key, Result> extends Renamable {
@@ -9158,6 +9161,10 @@ declare module 'tradewind/log/port.ts' {
     subscribe(subscription: SubscribeOptions, handle: (batch: LogRecord[]) => Promise<void>): Promise<Subscription>;
     /** Reads one partition outside of any group: replays, audits, rebuilds. Empty at the end. */
     read(topic: string, partition: number, from: number, limit: number): Promise<LogRecord[]>;
+    /** On Kafka: like `read`, for a topic that holds no envelopes. It also returns the records of aborted transactions. */
+    readForeign?: Log['read'];
+    /** On Kafka: returns the id that tells a topic from an earlier one of its name, if the brokers keep ids. */
+    topicId?(topic: string): Promise<string | undefined>;
     /**
      * Returns each partition's first retained offset and next offset. A partition that was added shows within seconds.
      */
@@ -9271,6 +9278,17 @@ declare module 'tradewind/log/port.ts' {
      * the group's position.
      */
     loadPosition?: (topic: string, partition: number) => Promise<number | undefined>;
+    /** On Kafka: called in place of a batch when the position moves over offsets without records, such as a transaction's marker. */
+    skip?: (topic: string, partition: number, next: number) => Promise<void>;
+    /** On Kafka: members share partitions only with those of their own installation. Each needs `loadPosition`. */
+    installation?: Installation | undefined;
+  }
+  /** The members of a group that store their effects in one place. */
+  export interface Installation {
+    /** Returns the name on which these members agree. It is asked at each rebalance. */
+    identify(): Promise<string>;
+    /** Learns at each rebalance whether the group has members of another installation. */
+    onShared(isShared: boolean): void;
   }
   export interface Subscription {
     /** Partitions assigned to this member now. */
