@@ -141,14 +141,22 @@ class Play {
       lateCalls.shift()?.(how === 'fails');
       // Nothing shows that a worker has written nothing.
       await sleep(300);
+      // A failed command waits in its queue for its next attempt.
+      await waitUntil(
+        'the queues are empty',
+        async () => {
+          await this.#bed.calendar.pass(0.000_1);
+          return (await this.#bed.sql('select from tradewind_brokers__tasks.messages')).length === 0;
+        },
+        { withinMs: DAY_MS / 50 },
+      );
     };
   }
 
   async #expectStaying(): Promise<void> {
-    const found = await this.#bed.findMarks();
-    const missing = this.#model.staying.filter(
-      (name) => ![...(found.get(name) ?? [])].some((table) => table.endsWith('.events')),
-    );
+    // A copy in a schedule or in a worker's answer does not count.
+    const own = (await this.#bed.dump('^\\S+\\.events \\(\\d+,[a-z]+-')).join();
+    const missing = this.#model.staying.filter((name) => !own.includes(`mark-${name}"`));
     assert.ok(missing.length === 0, `deleted by mistake: ${missing.join()}`);
   }
 
