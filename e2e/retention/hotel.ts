@@ -46,10 +46,15 @@ export async function playLongPause(bed: Bed): Promise<void> {
   // Only the command sees the short period, so the process makes no pass of its own. The stores are told of it by hand.
   declareRetention(hotel, '10s');
   const [client, urls] = [await system.connect(), ['rooms', 'bookings'].map((each) => system.databaseUrl(each))];
-  for (const url of urls)
-    await withConnection(url, (connection) =>
-      connection.query(`update levels set data = '"10s"' where name = 'retention:period'`),
-    );
+  const expire = async (project: Project) => {
+    for (const url of urls)
+      await withConnection(url, (connection) =>
+        connection.query(
+          `update levels set data = '"10s"' where name = 'retention:period'; delete from levels where name ^@ 'retention:process:'`,
+        ),
+      );
+    return endOf(project.start('storage', 'expire', '--json'));
+  };
   // The answers under idempotency keys go after a day in any case.
   const measure = async () => ({ ...(await measureLiveBytes(urls, '^room-')), answers: 0 });
   for (const count of [1_500, 15_000]) {
@@ -57,17 +62,15 @@ export async function playLongPause(bed: Bed): Promise<void> {
     await book(guests, count);
     await sleep(DUE_AFTER_MS);
     const [full, began] = [await measure(), performance.now()];
-    const { out, err } = await endOf(
-      hotel
-        .with({ NODE_OPTIONS: `--max-old-space-size=${HEAP_MB} --import=${PRINT_PEAK}` })
-        .start('storage', 'expire', '--json'),
+    const { out, err } = await expire(
+      hotel.with({ NODE_OPTIONS: `--max-old-space-size=${HEAP_MB} --import=${PRINT_PEAK}` }),
     );
     const sagas = (JSON.parse(out) as PassReport).services.reduce((sum, each) => sum + each.sagas, 0);
     const peak = Math.max(...[...err.matchAll(/peak (\d+)/g)].map(([, kilobytes]) => Number(kilobytes)));
     const says = `${sagas} sagas in ${((performance.now() - began) / 1_000).toFixed(0)} s, with at most ${Math.round(peak / 1_024)} MiB`;
     report(`a pass over ${guests.bookings.size} bookings`, { holds: sagas === guests.bookings.size, says });
     await sleep(DUE_AFTER_MS);
-    await hotel.tradewind('storage', 'expire');
+    await expire(hotel);
     for (const [when, bytes] of Object.entries({ before: full, after: await measure() })) {
       const { total, byTable } = growthOf(empty, bytes, sagas);
       console.log(`  a booking ${when} its expiry: ${total} bytes beside its room's (${byTable})`);
@@ -111,9 +114,13 @@ export async function playReleases(bed: Bed): Promise<void> {
       (await (await before.connect({ retryForMs: 0 })).send('/rooms', { roomId: 'late' })).status;
     const outcome = await before
       .start()
-      .then(write, (error: unknown) => /this event store has deleted.*later/.exec(String(error))?.[0] ?? String(error));
+      .then(
+        write,
+        (error: unknown) =>
+          /this event store has deleted.*later|data of \w+ has expired/.exec(String(error))?.[0] ?? String(error),
+      );
     report(`${release.version}: a rollback is refused`, {
-      holds: outcome === 503 || /has deleted/.test(String(outcome)),
+      holds: outcome === 503 || /has deleted|has expired/.test(String(outcome)),
       says: String(outcome),
     });
     await before.close();

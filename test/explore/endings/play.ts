@@ -36,6 +36,8 @@ class Play {
     for (const era of eras) await this.#playEra(era);
 
     await this.#release(LAST_PERIOD);
+    // Only a pass can tell an abandoned service's store of the period, and so begin its wait.
+    await this.#pass({});
     const answerExpired = await this.#callLateWorker('south');
     // The saga gives up its step, and then becomes old.
     await bed.calendar.pass(0.25);
@@ -141,15 +143,6 @@ class Play {
       lateCalls.shift()?.(how === 'fails');
       // Nothing shows that a worker has written nothing.
       await sleep(300);
-      // A failed command waits in its queue for its next attempt.
-      await waitUntil(
-        'the queues are empty',
-        async () => {
-          await this.#bed.calendar.pass(0.000_1);
-          return (await this.#bed.sql('select from tradewind_brokers__tasks.messages')).length === 0;
-        },
-        { withinMs: DAY_MS / 50 },
-      );
     };
   }
 
