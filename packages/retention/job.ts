@@ -62,7 +62,7 @@ export interface Keeper {
   isAbandoned: boolean;
   /** The stored names of the parts that are gone, and whose data is given up. */
   givenUp: string[];
-  /** The stored names of the sagas and aggregates that some running process keeps for good. */
+  /** What some running process keeps: see `RunningProcess`. */
   lasting: string[];
   counts: ServiceCounts;
   /** The causes by which old data stays, each with one such event. */

@@ -10,11 +10,11 @@ import { countCut, cutLog } from './cut-log.ts';
 import type { ServiceCounts, RetentionJob, Keeper, Pass, Removed } from './job.ts';
 import { openKeepers } from './keepers.ts';
 import { PassLease, type Lease } from './lease.ts';
-import { removeOldFailures } from './old-failures.ts';
 import { findLongerPeriods, findPendingPeriod } from './periods.ts';
 import { addRemovedServices } from './removed-services.ts';
 import { StoreSearch } from './search-store.ts';
 import { latestTimeOf } from './stored-times.ts';
+import { removeStrayCopies } from './stray-copies.ts';
 
 /** After each batch, a pass rests for as long as the batch took, and at most this long. */
 const LONGEST_REST_MS = 200;
@@ -177,7 +177,7 @@ async function expire(pass: Pass, { whole }: PassOptions): Promise<void> {
   for (const search of searches) await search.retry();
   for (const search of searches) await search.sweep(whole);
   for (const search of searches) await search.retry();
-  if (!pass.dryRun) for (const keeper of pass.keepers) await removeOldFailures(pass, keeper);
+  if (!pass.dryRun) for (const keeper of pass.keepers) await removeStrayCopies(pass, keeper, whole);
 }
 
 /** @param lease is absent in a dry run. */

@@ -30,15 +30,16 @@ export async function addRemovedServices(
         since: 0,
         why: `The service ${name} runs, and this system lacks it: run the pass with a file that has all services. If its process was killed, it counts until ${new Date(running.until).toISOString()}.`,
       });
-    if (running || (await readOldestTime(store, now)) >= horizon) continue;
+    if (running) continue;
     const keeper = await openKeeper(job, declared, { store, log, closures }, keepers);
     const obstacle = isAbandoned
       ? await findObstacle(keeper).catch(
           (error: unknown) => `they cannot be compared with its topic (${errorMessage(error)})`,
         )
       : 'the system neither has their store nor lists the service as abandoned';
-    if (obstacle) left.push(`The old events of ${name} stay, since ${obstacle}.`);
-    else keepers.push({ ...keeper, isAbandoned, givenUp: await listOwners(store) });
+    if (!obstacle) keepers.push({ ...keeper, isAbandoned, givenUp: await listOwners(store) });
+    else if ((await readOldestTime(store, now)) < horizon)
+      left.push(`The old events of ${name} stay, since ${obstacle}.`);
   }
   return { blockers, left };
 }

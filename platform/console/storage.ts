@@ -31,11 +31,11 @@ export function formatBytes(bytes: number | undefined): string {
 }
 
 /** Says in a sentence how long data is kept. */
-export function describeRetention({ retention, passedAt }: StorageReport): string {
+export function describeRetention({ retention, passedAt, pending }: StorageReport): string {
   if (retention === undefined) return 'Everything is kept for good, since the system declares no retention.';
   const last =
     passedAt === undefined
       ? 'No pass has deleted anything yet'
       : `The last pass was at ${new Date(passedAt).toISOString().slice(0, 19)}Z`;
-  return `Ended sagas, closed aggregates and the log are kept for ${retention}. ${last}.`;
+  return `Ended sagas, closed aggregates and the log ${pending ? 'will be' : 'are'} kept for ${retention}. ${last}.`;
 }

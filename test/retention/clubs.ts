@@ -19,11 +19,11 @@ import {
 
 // A system that copies the text `mark` of each request into as many kinds of rows as it can, and whose parts can be removed.
 
-export const REMOVABLE = ['survey', 'poll', 'notes', 'chat'] as const;
+export const REMOVABLE = ['survey', 'poll', 'notes', 'chat', 'renewal'] as const;
 
 export interface Release {
   retention?: `${number}${'d' | 'm'}` | undefined;
-  /** A saga with its worker, an aggregate, a view and a service. They are listed as abandoned, unless `isUnlisted` is set. */
+  /** A saga with its worker, an aggregate, a view, a service and a schedule. They are listed as abandoned, unless `isUnlisted` is set. */
   removed?: readonly ((typeof REMOVABLE)[number] | 'book')[];
   isUnlisted?: boolean;
   keepsMembers?: boolean;
@@ -68,14 +68,18 @@ function deskParts(desk: typeof wholeDesk, { removed = [], keepsMembers }: Relea
       tenant: ({ account }) => account,
       handle: (delivery) => desk.Note(delivery),
     }),
-    schedule('renewal', {
-      key: 'id',
-      startOn: desk.Joined,
-      endOn: desk.Left,
-      every: 'year',
-      missed: 'all',
-      send: desk.Renew,
-    }),
+    ...(removed.includes('renewal')
+      ? []
+      : [
+          schedule('renewal', {
+            key: 'id',
+            startOn: desk.Joined,
+            endOn: desk.Left,
+            every: 'year',
+            missed: 'all',
+            send: desk.Renew,
+          }),
+        ]),
     worker(desk.Renew, { run: () => [] }),
     ...(removed.includes('poll') ? [] : [poll(), post('/polls', desk.Vote)]),
   ];
@@ -160,7 +164,7 @@ export function clubs(release: Release) {
   const tillParts = [...sagaParts(till, desk, release), ...foldParts(till, release)];
   const chatParts = [post('/talks', talk), worker(chat.Say, { run: (data) => chat.Said(data) }), lines];
   const services = [
-    service(desk, deskParts(desk, release), options({ poll: ['poll', 'Vote'] })),
+    service(desk, deskParts(desk, release), options({ poll: ['poll', 'Vote'], renewal: ['renewal'] })),
     service(till, tillParts, options({ survey: ['survey', 'Thank'], notes: ['notes'], book: ['tables'] })),
     ...(removed.includes('chat') ? [] : [service(chat, chatParts, options({}))]),
   ];

@@ -128,3 +128,25 @@ test('the old data of removed parts is named, and goes once it is abandoned and 
   expect((await bed.expire()).left).toMatchObject([{ stream: 'poll-north/polls' }]);
   expect(await bed.askLedger()).toEqual([]);
 });
+
+test('parts that come back after the log was cut say what they have missed', async () => {
+  await bed.release({ retention: '90d' });
+  await bed.write('members', 'member');
+  await bed.settle();
+  await bed.release({ retention: '90d', removed: ['notes', 'book', 'renewal'], isUnlisted: true });
+  await bed.write('orders', 'order');
+  await bed.write('farewells', 'member');
+  await bed.sql(
+    `insert into tradewind_desk.levels values ('receipt:webhook:north/provider:old', 1, 0, 0, 0, '{"answer":{"outcome":"events","events":[{"data":"mark-stray"}]}}')`,
+  );
+  await age(91);
+  expect(await bed.expire('--whole')).toMatchObject(held(/schedule desk.renewal stay/));
+  expect(await marks()).toEqual(['member']);
+
+  await bed.release({ retention: '90d' });
+  expect(bed.database.logged.join()).toMatch(/renewal has missed events/);
+  const gaps = ['orders', 'notes', 'book'].map(
+    async (name) => (await bed.send(undefined, `GET /views/till.${name}`)).gaps,
+  );
+  expect(await Promise.all(gaps)).toMatchObject([undefined, [{ kind: 'not-whole' }], [{ kind: 'not-whole' }]]);
+});

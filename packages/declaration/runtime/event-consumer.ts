@@ -48,12 +48,27 @@ export function createEventConsumer(context: PartContext, consumer: EventConsume
       !parking.canHandleAll([{ topic: '', partition: 0, offset: -1, key: envelope.partitionkey, envelope, at: 0 }]),
     async start(): Promise<Stoppable[]> {
       await parking.join();
+      if (context.retention) await warnIfOvertaken(context, group, topics);
       const reading = await log.subscribe({ group, topics, isUrgent }, (batch) =>
         parking.handleBatch(batch, { width, cares }, traced),
       );
       return [reading, startRedriver({ parking, ...runtime, handle: traced })];
     },
   };
+}
+
+/** The group of a part that is not declared holds nothing back, so a part that comes back may have missed events. */
+async function warnIfOvertaken({ log, runtime }: PartContext, group: string, topics: string[]): Promise<void> {
+  for (const topic of topics) {
+    const cut = (await log.ends(topic)).filter(({ first }) => first > 0);
+    const read =
+      cut.length > 0 ? (await log.lag(group)).filter((each) => each.topic === topic && each.committed > 0) : [];
+    if (cut.some(({ partition, first }) => read.some((each) => each.partition === partition && each.committed < first)))
+      runtime.logger.warn(
+        { code: 'declaration-doubtful', group },
+        `${group} has missed events of ${topic}, which expired while it was not declared: what they would have begun or ended stays as it was`,
+      );
+  }
 }
 
 function isOneOf(events: readonly EventType[]): (envelope: Envelope) => boolean {

@@ -4,7 +4,8 @@ import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { TypedLevels } from '@tradewind/event-store/levels/typed.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import type { Duration } from '@tradewind/messages/duration.ts';
-import { startedPeriod } from './periods.ts';
+import { streamOf } from '@tradewind/sagas/schedules/names.ts';
+import { planPeriod, startedPeriod } from './periods.ts';
 
 const HEARTBEAT_MS = 600_000;
 /** A process counts as ended once it has missed this many heartbeats. */
@@ -15,7 +16,7 @@ const MAX_PROCESSES = 10_000;
 /** What one process of a service keeps. The job of retention may have other code, and must delete none of that. */
 export interface RunningProcess {
   period?: Duration | undefined;
-  /** The stored names of the sagas and aggregates that never expire. */
+  /** The stored names of the sagas and aggregates that never expire, and the prefixes of the streams of its schedules. */
   lasting: string[];
   /** When the process counts as ended, in epoch milliseconds by the database's clock. */
   until: number;
@@ -38,9 +39,10 @@ export async function registerProcess(
   isAlone: boolean,
 ): Promise<{ close(): Promise<void> }> {
   const [id, everyMs] = [random.id(), Math.min(HEARTBEAT_MS, timesOf(period).passMs)];
-  const lasting = parts.flatMap(({ kind, expires, storedAs = '' }) =>
-    ['aggregate', 'saga'].includes(kind) && !expires ? storedAs : [],
-  );
+  const lasting = parts.flatMap(({ kind, expires, name = '', storedAs = name }) => {
+    if (kind === 'schedule') return streamOf(name, '');
+    return ['aggregate', 'saga'].includes(kind) && !expires ? storedAs : [];
+  });
   const remove = async (levels: string[]) => (levels.length > 0 ? store.remove?.({ streams: [], levels }) : undefined);
   const beat = async () => {
     const now = (await store.readClock?.()) ?? clock.now();
@@ -57,7 +59,9 @@ export async function registerProcess(
   const pause = () => clock.sleep(everyMs, stopping.signal);
   const beating = (async () => {
     for (await pause(); !stopping.signal.aborted; await pause())
-      await beat().catch((err: unknown) => logger.debug({ err }, 'this process could not renew its registration'));
+      await beat()
+        .then((now) => reinstate(store, period, now))
+        .catch((err: unknown) => logger.debug({ err }, 'this process could not renew its registration'));
   })();
   return {
     async close() {
@@ -69,4 +73,12 @@ export async function registerProcess(
       patience.abort();
     },
   };
+}
+
+/** After a rollout that was given up, no start tells the store that the period of the remaining processes holds again. */
+async function reinstate(store: EventStore, period: Duration | undefined, now: number): Promise<void> {
+  if ((await startedPeriod.read(store)).data === period) return;
+  const { save } = await planPeriod(store, period, now);
+  if ((await listRunning(store, now)).some((each) => each.period !== period)) return;
+  await (period ? save() : store.remove?.({ streams: [], levels: [startedPeriod.nameOf()] }));
 }

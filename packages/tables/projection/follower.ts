@@ -13,7 +13,7 @@ import { findLoss, withHistoryOf } from './expiry.ts';
 import { readEnds } from './log-ends.ts';
 import { advance, askRebuild, countBehind, positionIn, type StoredState } from './state.ts';
 import { ProjectionWriter, redrive, type RunningProjection } from './writer.ts';
-import { findNewHandlers, reviewBuild } from './gaps.ts';
+import { findNewHandlers, noteOvertaken, reviewBuild } from './gaps.ts';
 
 /** The most records in one commit. */
 const BATCH_SIZE = 200;
@@ -49,6 +49,7 @@ export class Follower {
 
   async start(): Promise<Stoppable> {
     const { projection, log, parking, runtime } = this.#running;
+    await noteOvertaken(this.#running);
     await this.#warnOfGaps(await this.#adopt());
     await parking.join();
     const subscription = await log.subscribe(

@@ -3,6 +3,7 @@ import type { Gap } from '@tradewind/views/rebuild/gap.ts';
 import {
   BUILT_WITHOUT,
   gapsOfHandlers,
+  isOvertaken,
   MAY_BE_BUILT_WITHOUT,
   warnOfGaps,
   wouldLackEvents,
@@ -36,6 +37,20 @@ export function findNewHandlers({ projection }: RunningProjection, { handled }: 
   return projection.handlers.flatMap(({ event }) =>
     handled?.includes(event.definition.type) === false ? nameOf(event) : [],
   );
+}
+
+/** Notes that the tables lack events if retention has cut the log beyond them. */
+export async function noteOvertaken(running: RunningProjection): Promise<void> {
+  const { projection, expiries, log, parking, store } = running;
+  const state = expiries && (await store.progressOf(projection.name).read())?.state;
+  if (
+    state?.phase.type !== 'whole' ||
+    !(await isOvertaken(log, parking.group, projection.topics, async () => state.positions))
+  )
+    return;
+  await commitChange(running, async (is) => ({
+    state: is.build === state.build ? { ...is, lack: { build: is.build, lacksEvents: true } } : is,
+  }));
 }
 
 /** Warns at a start if the tables lack events. A build without a note is whole if no event has gone yet, and gets that noted. */

@@ -27,7 +27,7 @@ import { reconcileSqlView } from './publish.ts';
 import { Respelling } from './respelling.ts';
 import type { ExistingGenerations } from './state.ts';
 import { RebuildWorker } from './worker.ts';
-import { reviewBuild } from './view-gaps.ts';
+import { noteOvertaken, reviewBuild } from './view-gaps.ts';
 
 /**
  * How long the start waits for a view's first build. A small view is then ready, and a large one must not hold up the
@@ -62,7 +62,7 @@ export class RebuildReconciler implements Rebuildable<Comparison> {
    */
   async start(): Promise<void> {
     const { view, catalogues, runtime } = this.#running;
-    const stored = await catalogues.own();
+    const stored = await noteOvertaken(this.#running, await catalogues.own());
     if (!isEmpty(stored)) checkIndexes(view, stored);
     if (stored.live !== undefined) await checkEvents(this.#running, stored);
     // The review may ask another service, which must not hold up the start.

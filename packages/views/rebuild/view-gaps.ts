@@ -1,6 +1,13 @@
 import type { RunningView } from '../running-view.ts';
 import { eventNamesOf } from './changed-events.ts';
-import { BUILT_WITHOUT, gapsOfHandlers, MAY_BE_BUILT_WITHOUT, warnOfGaps, wouldLackEvents } from './lost-events.ts';
+import {
+  BUILT_WITHOUT,
+  gapsOfHandlers,
+  isOvertaken,
+  MAY_BE_BUILT_WITHOUT,
+  warnOfGaps,
+  wouldLackEvents,
+} from './lost-events.ts';
 import type { Gap } from './gap.ts';
 import { noGenerations, type Generations } from './generations.ts';
 
@@ -15,6 +22,21 @@ export async function findViewGaps(running: RunningView, all: Map<number, Genera
 /** Returns the version whose rows are read while that of the process is not built. */
 export function findServed(all: Map<number, Generations>): [number, Generations] | undefined {
   return [...all].filter(([, { live }]) => live !== undefined).sort(([, a], [, b]) => b.usedAt - a.usedAt)[0];
+}
+
+/** Notes that the live generation lacks events if retention has cut the log beyond it. */
+export async function noteOvertaken(
+  { view, catalogues, expiries, log, parking, store }: RunningView,
+  own: Generations,
+): Promise<Generations> {
+  const { live } = own;
+  if (
+    !expiries ||
+    live === undefined ||
+    !(await isOvertaken(log, parking.group, view.fold.topics, () => store.positions(live)))
+  )
+    return own;
+  return catalogues.change((is) => ({ ...is, lacksEvents: { ...is.lacksEvents, [live]: true } }));
 }
 
 /** Warns at a start if the live generation lacks events. One without a note is whole if no event has gone yet, and gets that noted. */

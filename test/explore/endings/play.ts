@@ -60,6 +60,7 @@ class Play {
     await this.#expectStaying();
     await this.#expectNoOthers();
     assert.deepEqual(await bed.dump(`mark-(${this.#model.namesOf('north').join('|')})\\M`), []);
+    assert.doesNotMatch(bed.database.logged.join(), /not whole|has missed/);
     assert.deepEqual(await bed.askLedger(), []);
   }
 
