@@ -10,9 +10,17 @@ export function losesDigits(text: unknown): text is string {
 /** Works like `JSON.parse`, but gives an integer that a number cannot hold as the text of its digits. */
 export function parseExactJson(text: string): unknown {
   if (!/\d{16}/.test(text)) return JSON.parse(text);
-  return JSON.parse(text, (_, value: unknown, token?: { source?: string }) =>
-    losesDigits(token?.source) ? token.source : value,
-  );
+  return JSON.parse(text, (_, value: unknown, token?: { source?: string }) => {
+    const digits = typeof value === 'number' && toDigits(token?.source ?? '');
+    return losesDigits(digits) ? digits : value;
+  });
+}
+
+/** Returns the digits of a number that is written with all of them, also as `12.0` or `1.2e1`. */
+function toDigits(written: string): string | undefined {
+  const [, whole = '', decimals = '', exponent = '0'] = /^(-?\d+)(?:\.(\d+))?(?:e\+?(\d+))?$/i.exec(written) ?? [];
+  const [moved, rest] = [decimals.slice(0, Number(exponent)), decimals.slice(Number(exponent))];
+  return moved.length === Number(exponent) && Number(rest) === 0 ? whole + moved : undefined;
 }
 
 export const TOO_LARGE = 'A number cannot hold this integer exactly: the field needs the schema int64.';

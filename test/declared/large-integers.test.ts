@@ -49,8 +49,15 @@ async function send(path: string, fields: string): Promise<string> {
 }
 
 test.each(['/scans', '/exact'])('%s takes neighbouring 64-bit ids whole', async (path) => {
-  for (const each of [...IDS, 7, '"8"']) await send(path, `"scanId":${each}`);
-  expect(bed.stored('depot').map(({ data }) => Object(data).scanId)).toEqual([...IDS, '7', '8']);
+  for (const each of [...IDS, 7, '"8"', '1790000000000000123.0', '1.790000000000000124E18'])
+    await send(path, `"scanId":${each}`);
+  expect(bed.stored('depot').map(({ data }) => Object(data).scanId)).toEqual([
+    ...IDS,
+    '7',
+    '8',
+    '1790000000000000123',
+    '1790000000000000124',
+  ]);
 });
 
 test.each(['grams', 'cents'])('the number %s refuses an integer that it would round, and no other', async (field) => {

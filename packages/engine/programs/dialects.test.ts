@@ -12,6 +12,13 @@ const shape = z.discriminatedUnion('kind', [
 test.each([
   ["Pydantic's None", z.array(note), [{ noteId: 'n', text: null }], [{ noteId: 'n' }]],
   ["Pydantic's Decimal", z.number(), '12.50', 12.5],
+  ["Pydantic's Decimal with an exponent", z.array(z.number()), ['1E+2', '12.5000000000000000'], [100, 12.5]],
+  [
+    "Python's name of an optional field",
+    z.object({ feeCents: z.int().default(0) }),
+    { fee_cents: 250 },
+    { feeCents: 250 },
+  ],
   ["Python's names", note, { note_id: 'n' }, { noteId: 'n' }],
   ["Python's isoformat", at, '2030-01-02T03:04:05.123456+00:00', '2030-01-02T03:04:05.123456Z'],
   ["Python's str", at.nullable(), '2030-01-02 03:04:05+00:00', '2030-01-02T03:04:05Z'],

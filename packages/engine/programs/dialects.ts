@@ -8,7 +8,7 @@ type Schema = z.core.JSONSchema.JSONSchema;
 /** Matches a time with an offset. Python may put a blank before the hour, and Java may leave out the seconds or add its zone. */
 const TIME = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d)(:\d\d)?(\.\d+)?(Z|[+-]\d\d:?\d\d)(?:\[.+\])?$/;
 /** Matches a decimal in a text, as Pydantic writes it, if a number holds it exactly. */
-const DECIMAL = /^-?(?=.{1,15}$)\d+(\.\d+)?$/;
+const DECIMAL = /^-?(?=[\d.]{1,15}0*(E|$))\d+(\.\d+)?(E[+-]\d{1,2})?$/;
 
 const described = new WeakMap<z.ZodType, Schema>();
 
@@ -99,7 +99,9 @@ function lettersOf(name: string): string {
   return name.replaceAll('_', '').toLowerCase();
 }
 
-/** Like `fromDialect`, but a value that fits stays as it is. */
+/** Like `fromDialect`, but a value stays as it is if only then it fits. One that fits may still have optional fields under other names. */
 export function fitTo(schema: z.ZodType | undefined, value: unknown): unknown {
-  return !schema || schema.safeParse(value).success ? value : fromDialect(schema, value);
+  if (!schema) return value;
+  const translated = fromDialect(schema, value);
+  return schema.safeParse(translated).success || !schema.safeParse(value).success ? translated : value;
 }

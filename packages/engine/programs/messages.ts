@@ -55,10 +55,15 @@ export function toRequest(
  * Reads a program's answer to a request.
  * @throws Refusal · RetryAfter · CodedError of `programErrors`
  */
-export function readAnswer(request: ReturnType<typeof toRequest>, response: HttpResponse, secret: string) {
+export function readAnswer(
+  request: ReturnType<typeof toRequest>,
+  response: HttpResponse,
+  secret: string,
+  findPersonal = (): string[] => [],
+) {
   const { headers, body, rest } = response;
   rest?.destroy();
-  checkStatus(request, response);
+  checkStatus(request.path, response, findPersonal);
   if (rest) throw programErrors.error('program-answer-invalid', 'the answer is larger than 256 KB');
   if (!isSignature(headers[SIGNATURE_HEADER], sign(secret, body, request.headers[SIGNATURE_HEADER])))
     throw programErrors.error(
@@ -71,14 +76,14 @@ export function readAnswer(request: ReturnType<typeof toRequest>, response: Http
   throw new Refusal(answer.refusal.code, answer.refusal.detail ?? '');
 }
 
-function checkStatus(
-  { path, body: sent }: { path: string; body: string },
-  { status, headers, body }: HttpResponse,
-): void {
+function checkStatus(path: string, { status, headers, body }: HttpResponse, findPersonal: () => string[]): void {
   if (status === 200 || status === 201) return;
   const told = `the program answers POST ${path} with ${status}`;
-  const explained = [told, reasonIn(body, sent)].filter(Boolean).join(': ');
-  if (LATER.includes(status)) throw new RetryAfter(headers['retry-after'] ?? '1s', { cause: new Error(told) });
+  const explained = [told, reasonIn(body, findPersonal())].filter(Boolean).join(': ');
+  if (LATER.includes(status))
+    throw Object.assign(new RetryAfter(headers['retry-after'] ?? '1s', { cause: new Error(told) }), {
+      message: explained,
+    });
   if (status === 401) throw programErrors.error('program-unavailable', `${told}: give both sides the same secret`);
   throw programErrors.error(status === 502 || status === 504 ? 'program-unavailable' : 'program-failed', explained, {
     details: { told },

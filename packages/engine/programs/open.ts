@@ -7,15 +7,19 @@ import {
   COMMANDS_PATH,
   QUESTIONS_PATH,
   toCommandEvent,
+  type CommandCall,
   type RemoteClient,
 } from '@tradewind/declaration/programs/protocol.ts';
 import { LONGEST_WAIT_MS, RetryAfter } from '@tradewind/declaration/workers/retries.ts';
 import type { Contract, Named } from '@tradewind/messages/contract.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
+import { personalFieldsOf, replacePersonal } from '@tradewind/messages/personal.ts';
+import { textsIn } from '@tradewind/privacy/mentions.ts';
 import { afterEffect } from '../workers/errors.ts';
 import { fitTo } from './dialects.ts';
 import { programErrors } from './errors.ts';
 import { eventsIn, readAnswer, toRequest } from './messages.ts';
+import { SlowFailures } from './slow-failures.ts';
 
 const QUESTION_WITHIN_MS = 10_000;
 const LOG_INTERVAL_MS = 10_000;
@@ -31,9 +35,15 @@ export async function openRemote(
   const { clock, logger } = runtime;
   // A command may fail for its own data, and is repeated far more often than others come. So only an absent program opens the breaker.
   const http = openProgramClient({ url, health }, { ...runtime, breaksOn: 'unreachable' });
+  const slow = new SlowFailures(clock);
   const outages = new LogThrottle(clock, LOG_INTERVAL_MS);
 
-  const call = async (request: ReturnType<typeof toRequest>, withinMs: number, signal?: AbortSignal) => {
+  const call = async (
+    request: ReturnType<typeof toRequest>,
+    withinMs: number,
+    signal?: AbortSignal,
+    findPersonal?: () => string[],
+  ) => {
     try {
       const sent = {
         ...request,
@@ -42,7 +52,7 @@ export async function openRemote(
         repeatable: true,
         signal,
       };
-      return readAnswer(request, await http.send(sent), secret);
+      return readAnswer(request, await http.send(sent), secret, findPersonal);
     } catch (cause) {
       if (!isOutage(cause)) throw cause;
       const error = programErrors.error('program-unavailable', cause.message, { cause });
@@ -59,11 +69,17 @@ export async function openRemote(
   return {
     // The worker's deadline ends the call, by its signal.
     perform: (command, signal) =>
-      call(toRequest(COMMANDS_PATH, toCommandEvent(command), secret), LONGEST_WAIT_MS, signal).then(
-        (answer) => readEvents(contract, answer),
-        (error: unknown) =>
-          Promise.reject(programErrors.is(error, 'program-answer-invalid') ? afterEffect(error) : error),
-      ),
+      slow
+        .run(command, () =>
+          call(toRequest(COMMANDS_PATH, toCommandEvent(command), secret), LONGEST_WAIT_MS, signal, () =>
+            listPersonal(command),
+          ),
+        )
+        .then(
+          (answer) => readEvents(contract, answer),
+          (error: unknown) =>
+            Promise.reject(programErrors.is(error, 'program-answer-invalid') ? afterEffect(error) : error),
+        ),
     async ask(type, data, tenant) {
       const question = { type, tenant, data };
       try {
@@ -75,6 +91,12 @@ export async function openRemote(
     },
     close: () => http.close(),
   };
+}
+
+function listPersonal({ command: { type, definition }, data }: CommandCall): string[] {
+  const values: unknown[] = [];
+  replacePersonal(personalFieldsOf(type, definition.schema), data, ({ value }) => (values.push(value), value));
+  return textsIn(values);
 }
 
 function readEvents(contract: Contract, answer: ReturnType<typeof readAnswer>): Named[] {

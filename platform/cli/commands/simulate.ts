@@ -105,7 +105,10 @@ async function play(given: string | undefined, options: Options, context: Comman
   // These modules are slow to load, so they are imported lazily to keep `--help` fast.
   const { runCommand } = await import('@tradewind/simulator/run-command.ts');
   const { withOldVersion } = await import('@tradewind/simulator/old-version.ts');
-  const file = chooseSystemFile(given) ?? context.edition.system.file;
+  const file =
+    chooseSystemFile(given) ??
+    chooseSystemFile(context.env['TRADEWIND_SYSTEM'] || undefined) ??
+    context.edition.system.file;
   const flags = [
     restores && '--restores',
     against !== undefined && `--against ${toWord(against)}`,

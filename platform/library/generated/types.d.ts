@@ -9711,7 +9711,7 @@ declare module 'tradewind/messages/id.ts' {
   import { z } from 'zod';
   /** The form of every id: up to 64 letters, digits, `-`, `_` and `.`, but no dot first. */
   export const id: z.ZodString;
-  /** An integer of up to 64 bits, such as another system's id. JSON may have it as a number or as a text, and its value is the text. */
+  /** An integer of up to 20 digits, such as another system's 64-bit id. JSON may have it as a number or as a text, and its value is the text. */
   export const int64: z.ZodPipe<z.ZodPipe<z.ZodUnion<readonly [z.ZodString, z.ZodNumber]>, z.ZodTransform<string, string | number>>, z.ZodString>;
 }
 

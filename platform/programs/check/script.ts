@@ -7,6 +7,7 @@ import type { LoadedSystem } from '@tradewind/declaration/system/load.ts';
 import { firstOf } from '@tradewind/declaration/tenants/tenants.ts';
 import { addStandIns } from '@tradewind/loader/stand-ins/add.ts';
 import { findStep, stepsSentTo } from '@tradewind/loader/stand-ins/derive.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import type { CommandType } from '@tradewind/messages/contract.ts';
 import { withoutConversions } from '@tradewind/messages/conversions.ts';
@@ -48,9 +49,7 @@ export async function writeScript(system: LoadedSystem, remote: DeclaredService)
     const { id: key, correlationid, undoes, tenant = firstOf(system.tenants) } = envelope;
     const command = decoder.find(envelope);
     if (!command) return [];
-    // A personal value is sealed on its way, and may then not fit its schema.
-    const parsed = withoutConversions(command.definition.schema).safeParse(decoder.decode(envelope).data);
-    const data = parsed.success ? parsed.data : exampleOf(command, sagas.length);
+    const data = withoutSealed(command, decoder.decode(envelope).data, sagas.length);
     return [{ command, data, key, correlationid, undoes, tenant, step: findStep(steps, command.type, key) }];
   };
   for await (const envelopes of simulateSagas(system, () => sent.some(isWanted))) {
@@ -78,6 +77,18 @@ async function* simulateSagas(system: LoadedSystem, goesOn: () => boolean): Asyn
     const once = new Map(sent.map((each) => [each.id, each])).values();
     yield* Map.groupBy(once, ({ correlationid }) => correlationid).values();
   }
+}
+
+/** A personal value is sealed on its way, and may then not fit its schema. Its field gets an example. */
+function withoutSealed(command: CommandType, data: unknown, n: number): unknown {
+  const schema = withoutConversions(command.definition.schema);
+  const parsed = schema.safeParse(data);
+  if (parsed.success) return parsed.data;
+  const example = exampleOf(command, n);
+  const replaced = parsed.error.issues.map(
+    ({ path: [field] }) => [String(field), asRecord(example)[String(field)]] as const,
+  );
+  return schema.safeParse({ ...asRecord(data), ...Object.fromEntries(replaced) }).data ?? example;
 }
 
 function exampleOf({ definition }: CommandType, n: number): unknown {
