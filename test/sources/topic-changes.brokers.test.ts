@@ -44,12 +44,13 @@ async function write(ids: unknown[], partition = 0) {
   await producer.send({ topic, messages: toMessages(ids, partition) }).finally(() => producer.disconnect());
 }
 
-async function createAnew() {
+async function createAnew({ numPartitions = 2, absentMs = 0 } = {}) {
   const admin = kafka.admin();
   await admin.connect();
   await admin.deleteTopics({ topics: [topic] });
+  await clock.sleep(absentMs);
   await waitUntil('the new topic', () =>
-    admin.createTopics({ topics: [{ topic, numPartitions: 2 }], waitForLeaders: false }),
+    admin.createTopics({ topics: [{ topic, numPartitions }], waitForLeaders: false }),
   );
   await waitUntil('its leaders', () =>
     owner.ends(topic).then(
@@ -99,13 +100,13 @@ function install(client: 'kafkajs' | 'platformatic', from?: 'end') {
     };
     const caughtUp = () => waitUntil('no lag', async () => (await call('/sources/scans')).lag === 0);
     await caughtUp();
-    return { call, metrics: runtime.metrics, warnings: async () => (await call('/sources/scans')).warnings };
+    return { call, caughtUp, metrics: runtime.metrics, warnings: async () => (await call('/sources/scans')).warnings };
   }
   async function expectToRead(...ids: string[]) {
     await waitUntil(`the records ${ids.join()}`, () => ids.every((id) => read().includes(id)));
     expect(read().sort()).toEqual(ids);
   }
-  return { start, expectToRead, identity };
+  return { start, read, expectToRead, identity };
 }
 
 describe.each(['kafkajs', 'platformatic'] as const)('with %s', (client) => {
@@ -129,6 +130,31 @@ describe.each(['kafkajs', 'platformatic'] as const)('with %s', (client) => {
     await write(['f']);
     await depot.start();
     await depot.expectToRead('a', 'b', 'c', 'd', 'e', 'f');
+  });
+
+  test('a topic that is created anew with fewer partitions is read, although a commit was pending', async () => {
+    const depot = install(client);
+    await depot.start();
+    await write(['a']);
+    await depot.expectToRead('a');
+    // Positions are committed at each full second, so the topic is deleted before the next commit.
+    await clock.sleep(1_000 - (clock.now() % 1_000));
+    await write(['b'], 1);
+    await depot.expectToRead('a', 'b');
+    await createAnew({ numPartitions: 1 });
+    await write(['c', 'd']);
+    await depot.expectToRead('a', 'b', 'c', 'd');
+  });
+
+  test('a topic that is created anew with as many records as before shows a lag until they are read', async () => {
+    const depot = install(client);
+    await write(['a']);
+    const { caughtUp } = await depot.start();
+    // A source pauses when its topic is absent, so it never sees the new topic empty.
+    await createAnew({ absentMs: 2_500 });
+    await write(['b']);
+    await caughtUp();
+    expect(depot.read()).toEqual(['a', 'b']);
   });
 });
 

@@ -97,6 +97,11 @@ export function distinguish(record: LogRecord, { reuse }: SourceHistory): LogRec
   return { ...record, topic: `${record.topic}#${reuse.times + 1}`, key, envelope };
 }
 
+/** Whether a position is known to come from a topic with another id. */
+export function hasOtherId(position: SourcePosition, topicId: string | undefined): boolean {
+  return position.topicId !== undefined && topicId !== undefined && position.topicId !== topicId;
+}
+
 /** Counts the offsets of a partition that a source has yet to read. */
 export function lagOf({ next = 0 }: SourcePosition, ends: PartitionEnds): number {
   return ends.next - (next > ends.next ? ends.first : Math.max(next, ends.first));

@@ -9,6 +9,7 @@ import { SourceConsumer, type ConsumedSource } from './consumer.ts';
 import { measureReach, sourceGauge } from './metrics.ts';
 
 const RETRY_AFTER_MS = 2_000;
+const CHECK_TOPIC_EVERY_MS = 10_000;
 /** How long a question for the lag waits for the brokers. */
 const LAG_WITHIN_MS = 2_000;
 
@@ -93,7 +94,28 @@ export class SourceReader {
       handle,
       onRewound: () => this.#interrupt(),
     });
-    return this.#consumer.subscribe();
+    if (!log.topicId) return this.#consumer.subscribe();
+    // The ends are read first, since their error says plainly that a topic is missing.
+    await log.ends(topic);
+    const topicId = await log.topicId(topic);
+    const subscription = await this.#consumer.subscribe();
+    const watching = new AbortController();
+    void this.#watchTopic(log, topicId, watching.signal);
+    return {
+      stop: () => {
+        watching.abort();
+        return subscription.stop();
+      },
+    };
+  }
+
+  /** Ends the subscription when its topic is replaced. No fetch reveals a new topic that is as long as the old one. */
+  async #watchTopic(log: Log, topicId: string | undefined, signal: AbortSignal): Promise<void> {
+    const pause = () => this.#context.runtime.clock.sleep(CHECK_TOPIC_EVERY_MS, signal);
+    for (await pause(); !signal.aborted; await pause()) {
+      const current = await log.topicId?.(this.#source.topic).catch(() => topicId);
+      if (current !== topicId && !signal.aborted) return this.#interrupt();
+    }
   }
 
   async #open(): Promise<Log> {

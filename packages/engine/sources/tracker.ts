@@ -5,7 +5,7 @@ import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import type { Log, LogRecord, PartitionEnds } from '@tradewind/log/port.ts';
 import { sourceErrors } from './errors.ts';
 import { sourceGauge } from './metrics.ts';
-import { advance, digestOf, lagOf, reconcile } from './progress.ts';
+import { advance, digestOf, hasOtherId, lagOf, reconcile } from './progress.ts';
 import type { Observed, Progress, SourceHistory, SourcePosition } from './progress.ts';
 
 /** A partition has two levels, since a process of 0.6.0 overwrites the one with the position. */
@@ -87,9 +87,17 @@ export class ProgressTracker {
         keys.map(([, history]) => history),
       ),
     ]);
+    const topicId = this.#log.topicId && (await this.#log.topicId(this.#source.topic));
+    let lag = 0;
+    for (const [index, each] of ends.entries()) {
+      const position = { ...positions[index]?.data };
+      // A position in a topic that was replaced says nothing about the records of the new one.
+      const isVoid = hasOtherId(position, topicId) && (await this.#findLast(each.partition, position)) !== 'same';
+      lag += lagOf(isVoid ? {} : position, each);
+    }
     const since = runtime.clock.now() - GAP_SHOWN_MS;
     return {
-      lag: ends.reduce((sum, each, index) => sum + lagOf({ ...positions[index]?.data }, each), 0),
+      lag,
       warnings: histories.flatMap(({ data: { gap } }) => (gap && gap.at > since ? this.#describe(gap.text) : [])),
     };
   }

@@ -53,7 +53,12 @@ export class AssignedPartitions {
       subscription: { loadPosition, skip, isForeign, gatherMs = 0, maxBatchSize = DEFAULT_BATCH_SIZE },
     } = options;
     this.#options = options;
-    this.#commits = createCommitBatcher(cluster, session, (lease) => this.#holds(lease));
+    this.#commits = createCommitBatcher(
+      cluster,
+      session,
+      (lease) => this.#holds(lease),
+      (lease) => this.#consumers.get(partitionName(lease))?.stopping === true,
+    );
     this.#prefetcher = new Prefetcher({ cluster, clock, logger, channel, batch: maxBatchSize, gatherMs, isForeign });
     this.#context = {
       clock,

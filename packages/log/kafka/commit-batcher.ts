@@ -13,11 +13,13 @@ export type CommitBatcher = Batcher<{ lease: Lease; next: number }, CommitResult
 /**
  * Commits a member's positions, those of several partitions in one request.
  * @param holds whether this member, and no other, owns a partition.
+ * @param isReleasing whether this member waits to release a partition.
  */
 export function createCommitBatcher(
   cluster: KafkaCluster,
   session: GroupSession,
   holds: (lease: Lease) => boolean,
+  isReleasing: (lease: Lease) => boolean,
 ): CommitBatcher {
   async function send(positions: { lease: Lease; next: number }[]): Promise<CommitResult[]> {
     const asked = session.identity;
@@ -35,6 +37,8 @@ export function createCommitBatcher(
   function outcome(lease: Lease, error: KafkaErrorCode | undefined): CommitResult {
     if (error === 'NONE') return true;
     if (!holds(lease)) return false;
+    // A deleted partition may never return, and retries would hold up the rebalance or the stop for as long.
+    if (error === 'UNKNOWN_TOPIC_OR_PARTITION' && isReleasing(lease)) return false;
     if (error === 'NOT_COORDINATOR' || error === 'COORDINATOR_NOT_AVAILABLE') cluster.forgetCoordinator(lease.group);
     return new BrokerError(error ?? 'OTHER', `position of ${partitionName(lease)}`);
   }
