@@ -67,8 +67,8 @@ export interface EventStore extends Partial<Removing>, Partial<StoreClock> {
   rescheduleTimersAfter(latest: number, dueAt: number): Promise<void>;
 
   /**
-   * Reads a page of all events after a position, keeping each stream's order. Audits and rebuilds use it.
-   * @param options with `inBackground`, the read may take longer, but holds up no append.
+   * Reads a page of all events after a position, keeping each stream's order. It waits for open appends, and holds up none.
+   * @param options with `inBackground`, the read gives up sooner if an append stays open.
    */
   readAll(
     after: number,
@@ -183,7 +183,7 @@ export interface RecoveredBatch {
  */
 export interface Level extends LevelAmounts {
   name: string;
-  /** The number of changes to the level so far. */
+  /** The number of changes to the level so far. After two billion, it begins again at 1. */
   revision: Version;
   /** Arbitrary JSON that is stored with the level. */
   data: unknown;

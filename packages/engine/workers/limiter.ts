@@ -161,6 +161,8 @@ export class Limiter {
   /** Returns copies of the lines that are in use. A new line waits behind those that are stored. */
   #countLines(revision: number): Line[] {
     for (const line of this.#lines.values()) line.waiting = 0;
+    // When revisions begin again, a line with a turn from before would wait behind all others for ever.
+    for (const line of this.#lines.values()) if (line.turn > revision + 1) line.turn = 0;
     for (const { key } of this.#waiters) this.#lineOf(key, revision).waiting += 1;
     for (const line of [...this.#lines.values()]) if (!isInUse(line)) this.#lines.delete(line.key);
     return [...this.#lines.values()].map((line) => ({ ...line }));

@@ -17,6 +17,19 @@ export function levels(open: OpenStore): void {
     };
     const amounts = async (name: string) => (await fixture.store.findLevels([name]))[0];
 
+    test.each([
+      [2_000_000_000, 1],
+      [2 ** 31 - 1, 147_483_648],
+    ])('the revision %i is followed by %i', async (revision, next) => {
+      await start();
+      const worn = { expected: 1, revision, free: 9, held: 0, spent: 0, data: {} };
+      await fixture.store.takeBack({ levels: ['tea', 'rum'].map((name) => ({ ...worn, name })) });
+      await write(1, [take('tea', 1)]);
+      await write(2, [{ name: 'rum', expected: revision, data: {} }]);
+      expect([await amounts('tea'), await amounts('rum')]).toMatchObject([{ revision: next }, { revision: next }]);
+      await expect(write(3, [{ name: 'rum', expected: revision }])).rejects.toMatchObject({ code: 'stream-conflict' });
+    });
+
     test('a level changes with the events, and is read back whole', async () => {
       await start();
       await write(1, [take('tea', 4), take('rum', 1)]);

@@ -1,3 +1,4 @@
+import { LAST_REVISION } from '../levels/revision.ts';
 import { storeErrors, type Level, type LevelChange } from '../port.ts';
 import { storableJson } from '../storable.ts';
 import { compareNames } from './compare-names.ts';
@@ -37,7 +38,7 @@ function changeLevel(before: Level | undefined, { name, data, ...by }: LevelChan
   const { free = 0, held = 0, spent = 0 } = by;
   return deepFreeze<Level>({
     name,
-    revision: revision + 1,
+    revision: (revision % LAST_REVISION) + 1,
     free: kept.free + free,
     held: kept.held + held,
     spent: kept.spent + spent,

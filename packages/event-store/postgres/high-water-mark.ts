@@ -64,19 +64,23 @@ const END_OF_EVENTS = {
   name: 'end-of-events',
   text: `select max(position)::float8 as end, ${writersOf('log')} as writers from events having max(position) > $1`,
 };
-const WAITS_MS = 5_000;
 
 /**
  * Returns the position of the newest event, once no event can appear below it. It waits for writers as `HighWaterMark` does.
  * @returns undefined if no event follows `after`
  * @throws CodedError `store-unavailable`
  */
-export async function findSettledEnd(database: Database, clock: Clock, after: number): Promise<number | undefined> {
+export async function findSettledEnd(
+  database: Database,
+  clock: Clock,
+  after: number,
+  patienceMs = 5_000,
+): Promise<number | undefined> {
   const read = async () => (await database.query<{ end: number; writers: string[] }>(END_OF_EVENTS, [after]))[0];
   const [first, began] = [await read(), clock.elapsed()];
   for (let last = first; last?.writers.some((writer) => first?.writers.includes(writer)); last = await read()) {
     const waitedMs = clock.elapsed() - began;
-    if (waitedMs > WAITS_MS)
+    if (waitedMs > patienceMs)
       throw storeErrors.error('store-unavailable', 'a transaction that writes events stays open');
     await clock.sleep(5 + waitedMs / 4);
   }

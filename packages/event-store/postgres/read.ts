@@ -62,11 +62,6 @@ const LIST_LEVELS = {
     where starts_with(name, $1)`,
 };
 
-const READ_ALL = {
-  name: 'read-all',
-  text: 'select position::float8 as position, stream, version, envelope from read_all($1, $2)',
-};
-
 const READ_UP_TO = {
   name: 'read-up-to',
   text: `
@@ -147,16 +142,16 @@ export function listLevels(database: Database, prefix: string, after: string, li
   return database.query(LIST_LEVELS, [prefix, after, limit]);
 }
 
-/** @param end a position below which no event can appear any more. Without it, appends wait while the page is read. */
+/** @param end a position below which no event can appear any more. */
 export async function readAll(
   database: Database,
   after: number,
   limit: number,
-  end?: number,
+  end: number,
 ): Promise<{ position: number; event: Envelope }[]> {
   const rows = await database.query<{ position: number; stream: string; version: number; envelope: Envelope }>(
-    end === undefined ? READ_ALL : READ_UP_TO,
-    end === undefined ? [after, limit] : [after, limit, end],
+    READ_UP_TO,
+    [after, limit, end],
   );
   return rows.map(({ position, stream, version, envelope }) => ({
     position,

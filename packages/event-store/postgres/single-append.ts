@@ -1,3 +1,4 @@
+import { LAST_REVISION } from '../levels/revision.ts';
 import type { Statement } from './database.ts';
 import { lockKeys, namesToLock, type PreparedAppend } from './prepare.ts';
 
@@ -142,6 +143,6 @@ function createEffectParts(effects: EffectFlags, next: (type: string) => string)
     json_to_recordset(${next('json')}) as o(exchange text, "routingKey" text, envelope json))`);
   if (effects.levels)
     parts.push(`changed as (update levels l set free = l.free + coalesce(w.free, 0), held = l.held + coalesce(w.held, 0),
-    spent = l.spent + coalesce(w.spent, 0), revision = l.revision + 1 from ok, wanted w where l.name = w.name)`);
+    spent = l.spent + coalesce(w.spent, 0), revision = l.revision % ${LAST_REVISION} + 1 from ok, wanted w where l.name = w.name)`);
   return parts;
 }

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import pg from 'pg';
 import { testDatabase } from '../../../test/database.ts';
-import { TOPIC } from '../conformance/harness.ts';
+import { newEvent, TOPIC } from '../conformance/harness.ts';
 import { eventStoreConformance } from '../conformance/event-store.conformance.ts';
 import type { Outbox } from '../outbox.ts';
 import type { EventStore } from '../port.ts';
@@ -78,4 +78,20 @@ test('pruning deletes a long backlog in several transactions', async () => {
   );
   await admin.query('drop function note_batch cascade; delete from inbox');
   expect(rows).toEqual([{ kept: 10, transactions: 3 }]);
+});
+
+test('a scan waits for an open append, and holds up no other', async () => {
+  const append = (stream: string) => stores[1]!.append([{ stream, expected: 0, events: [newEvent(1)] }]);
+  await admin.query(`delete from events; commit; begin; select begin_append('{}');
+    insert into events (stream, version, envelope) values ('slow', 1, '{}')`);
+  await append('quick');
+  const scan = stores[0]!.readAll(0, 2);
+  await systemClock.sleep(200);
+  const { rows: waiting } = await admin.query(
+    'select mode from pg_locks l join pg_database d on d.oid = l.database where datname = current_database() and not granted',
+  );
+  if (waiting.length === 0) await append('meanwhile');
+  await admin.query('commit');
+  expect((await scan).map(({ event }) => event.subject)).toEqual(['slow', 'quick']);
+  expect(waiting).toEqual([]);
 });

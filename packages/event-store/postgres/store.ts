@@ -183,8 +183,7 @@ function createStore(
 
 function readerOf(database: Database, clock: Clock): EventStore['readAll'] {
   return async (after, limit, { inBackground = false } = {}) => {
-    if (!inBackground) return readAll(database, after, limit);
-    const end = await findSettledEnd(database, clock, after);
+    const end = await findSettledEnd(database, clock, after, inBackground ? undefined : 30_000);
     return end === undefined ? [] : readAll(database, after, limit, end);
   };
 }
