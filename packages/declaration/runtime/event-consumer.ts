@@ -22,6 +22,8 @@ interface EventConsumer {
   concerns?(envelope: Envelope): boolean;
   /** See `SubscribeOptions.isUrgent`. */
   isUrgent?: SubscribeOptions['isUrgent'];
+  /** Called at the start, for positions that override those of the group. */
+  findPositions?(): Promise<SubscribeOptions['loadPosition']>;
   /** Leaves out records before they can be parked. */
   wants?(record: LogRecord): boolean;
   handle(envelope: Envelope): Promise<void>;
@@ -49,7 +51,8 @@ export function createEventConsumer(context: PartContext, consumer: EventConsume
     async start(): Promise<Stoppable[]> {
       await parking.join();
       if (context.retention) await warnIfOvertaken(context, group, topics);
-      const reading = await log.subscribe({ group, topics, isUrgent }, (batch) =>
+      const loadPosition = await consumer.findPositions?.();
+      const reading = await log.subscribe({ group, topics, isUrgent, ...(loadPosition && { loadPosition }) }, (batch) =>
         parking.handleBatch(batch, { width, cares }, traced),
       );
       return [reading, startRedriver({ parking, ...runtime, handle: traced })];

@@ -27,6 +27,11 @@ import type { Executor } from '../commands/executor.ts';
 import type { UniqueValues } from '../unique/unique-values.ts';
 import { BatchingQueue, type Ways } from './batching-queue.ts';
 
+/** From this version on, a stream without snapshots is slow to load. */
+const LONG_STREAM = 10_000;
+/** A version has 32 bits, so a stream is about half full here. */
+const HALF_FULL_STREAM = 1_000_000_000;
+
 /** The aggregate that a command is for, or the refusal of its id. */
 type Loaded = { id: string; before: VersionedState<unknown> } | Refusal;
 
@@ -39,6 +44,7 @@ export class AggregateExecutor implements Executor, RunningAggregate {
   readonly #queue = new BatchingQueue<Delivered>();
   readonly #unique: UniqueValues | undefined;
   #hasWarned = false;
+  #hasMetLongStream = false;
 
   constructor(rules: AggregateRules, context: PartContext, unique?: UniqueValues) {
     this.#unique = unique;
@@ -104,6 +110,7 @@ export class AggregateExecutor implements Executor, RunningAggregate {
     try {
       const id = readStreamId(data, this.#rules.id, lineage.tenant);
       const before = uncommitted ?? (await this.#states.loadOne(this.#streamOf(id), fresh));
+      this.#warnIfLong(before);
       return before.hasExpired ? refuseExpired() : { id, before };
     } catch (refusal) {
       if (refusal instanceof Refusal) return refusal;
@@ -144,6 +151,17 @@ export class AggregateExecutor implements Executor, RunningAggregate {
     if (warning) this.#context.runtime.logger.warn({ code: 'declaration-doubtful' }, warning);
     this.#hasWarned = true;
     return false;
+  }
+
+  /** Names a stream that is too long, once in a process. */
+  #warnIfLong({ stream, version }: VersionedState<unknown>): void {
+    const hasSnapshots = this.#rules.snapshots !== undefined;
+    if (this.#hasMetLongStream || version < (hasSnapshots ? HALF_FULL_STREAM : LONG_STREAM)) return;
+    this.#hasMetLongStream = true;
+    const advice = hasSnapshots
+      ? `and can take ${2 ** 31 - 1}: go on under a new id before then`
+      : 'which each process reads when it loads that state: give the aggregate `snapshots`';
+    this.#context.runtime.logger.warn({ code: 'declaration-doubtful' }, `${stream} has ${version} events, ${advice}`);
   }
 
   #streamOf(id: string): string {

@@ -1,6 +1,7 @@
 import { pollingClock } from '@tradewind/chassis/clock.ts';
 import type { Stoppable } from '@tradewind/chassis/service.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
+import { findLastEvent } from '@tradewind/event-store/last-event.ts';
 import { TypedLevels } from '@tradewind/event-store/levels/typed.ts';
 import { storeErrors, type EventStore } from '@tradewind/event-store/port.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
@@ -23,6 +24,8 @@ const MAX_LISTED = 1_000;
 /** How far the processes with one rule have read the store. */
 interface Progress {
   position: number;
+  /** Set while a new rule goes through its streams by name, instead of all events. It then goes on at the position `end`. */
+  listing?: { end: number; after: string };
   /** The streams that share a value, and those whose values could not be computed. Each start reads them again. */
   duplicated: string[];
   unreadable: string[];
@@ -61,6 +64,10 @@ export class Follower {
       const began = { at: clock.elapsed(), epoch: this.#store.epoch?.() };
       const { data: progress } = await progressLevels.read(this.#store, this.#key);
       const page = await this.#store.readAll(progress.position, PAGE, { inBackground: true });
+      if (progress.position === 0 && page.length === PAGE) {
+        duplicates.push(...(await this.#reserveListed(began.epoch)));
+        continue;
+      }
       const events = page.map(({ event }) => event);
       const { position } = page.at(-1) ?? progress;
       const outcome = await reserveStored(
@@ -68,7 +75,8 @@ export class Follower {
         this.#reservations,
         this.#context,
       );
-      if (page.length + outcome.streams.length > 0) await this.#saveProgress(position, outcome, began.epoch);
+      if (page.length + outcome.streams.length > 0)
+        await this.#save((before) => advance(before, position, outcome), began.epoch);
       duplicates.push(...outcome.duplicates);
       if (page.length < PAGE) return ((this.#caughtUp = began), duplicates);
       if (reviews)
@@ -114,12 +122,36 @@ export class Follower {
     return [...new Set([...behind, ...ofPeople, ...listed])];
   }
 
-  async #saveProgress(position: number, outcome: Outcome, epoch: number | undefined): Promise<void> {
+  /** Reserves the values of all streams of the aggregate. All processes keep the end that the first of them has found. */
+  async #reserveListed(epoch: number | undefined): Promise<Duplicate[]> {
+    const { prefix } = this.#reservations;
+    const duplicates: Duplicate[] = [];
+    const first = { end: (await findLastEvent(this.#store))?.position ?? 0, after: '' };
+    await this.#save((before) => ({ listing: first, ...before }), epoch);
+    for (;;) {
+      const { position, listing } = (await progressLevels.read(this.#store, this.#key)).data;
+      if (position > 0 || !listing) return duplicates;
+      const streams = (await this.#store.listStreams(prefix, listing.after, PAGE)).map(({ stream }) => stream);
+      const outcome = await reserveStored(streams, this.#reservations, this.#context);
+      duplicates.push(...outcome.duplicates);
+      const after = streams[PAGE - 1];
+      await this.#save(
+        (before) =>
+          after
+            ? { ...advance(before, 0, outcome), listing: { ...listing, after } }
+            : advance(before, listing.end, outcome),
+        epoch,
+      );
+      this.#context.runtime.logger.info({ streams: prefix, after }, 'stored unique values are being reserved');
+    }
+  }
+
+  async #save(change: (before: Progress) => Progress, epoch: number | undefined): Promise<void> {
     await retryOnConflict(this.#context.runtime, async () => {
       const { revision, data: before } = await progressLevels.read(this.#store, this.#key);
       // A restored database may have other events at these positions.
       if (this.#store.epoch?.() !== epoch) throw storeErrors.error('store-unchecked');
-      await progressLevels.write(this.#store, revision, advance(before, position, outcome), this.#key);
+      await progressLevels.write(this.#store, revision, change(before), this.#key);
     });
   }
 }

@@ -6,6 +6,7 @@ import type { EventStore } from '@tradewind/event-store/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { eventsReadBy, qualifiedName } from '../needs.ts';
 import { startWhenInUse } from './dormancy.ts';
+import { findFirstPositions } from './first-positions.ts';
 import type { Sagas } from './sagas.ts';
 import { sagaSettings } from './settings.ts';
 
@@ -23,6 +24,8 @@ export function createConsumer(context: PartContext, sagas: Sagas) {
     concerns: (envelope) => sagas.concerns(envelope),
     isUrgent: (envelope: Envelope & TakenAttribute) =>
       sagas.concerns(envelope) && !(envelope.taken && envelope.causationid.startsWith(`${group}:`)),
+    // The positions only save reading, so a start does not depend on them.
+    findPositions: () => findFirstPositions(definition, context).catch(() => undefined),
     handle: (envelope) => sagas.handleEvent(envelope),
   });
   const isInUse = async () =>

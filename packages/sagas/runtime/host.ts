@@ -7,13 +7,14 @@ import type { SagaHost, HandleSchedule } from '../host.ts';
 import { LONGEST_TIMER_MS, toScheduleTimer } from '../schedules/names.ts';
 import { MOST_TIMES } from './answer-times.ts';
 import { Backlog } from './backlog.ts';
+import { createCensus } from './census.ts';
 import { reportCourse } from './course.ts';
 import { createSagaMetrics, registerOverdueSagas, registerSagaProgress } from './metrics.ts';
 import { Presence } from './presence.ts';
 import { Sagas } from './sagas.ts';
 import { sagaSettings } from './settings.ts';
 import { startTimerPoller } from './timer-poller.ts';
-import { countOverdueSagas, countWaitingSagas, longestTimeoutOf } from './timer.ts';
+import { longestTimeoutOf } from './timer.ts';
 
 const TIMER_INTERVAL_MS = 250;
 
@@ -34,8 +35,9 @@ export function createSagaHost(context: PartContext): CreatedPart<SagaHost> {
   );
   const countEvents = createSagaMetrics(runtime.metrics, steps);
   const reporterOf = reportCourse(runtime);
-  registerSagaProgress(runtime, steps, () => countWaitingSagas(store));
-  registerOverdueSagas(runtime, steps, () => countOverdueSagas(store));
+  const readCensus = createCensus(store, runtime.clock);
+  registerSagaProgress(runtime, steps, readCensus);
+  registerOverdueSagas(runtime, steps, readCensus);
   const schedules = new Map<string, HandleSchedule>();
   return {
     value: {

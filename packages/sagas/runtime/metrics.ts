@@ -1,11 +1,10 @@
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
-import { shareRead } from '@tradewind/chassis/share-read.ts';
 import { Counter, Gauge, type Registry } from 'prom-client';
 import type { StepDefinition } from '../definition.ts';
 import type { EngineEvent } from '../domain/events.ts';
 import { parentStep } from '../find-step.ts';
 import { baseOf } from '../domain/instance.ts';
-import type { WaitingSagas } from './timer.ts';
+import type { Census } from './census.ts';
 
 /** Counts committed events of sagas. */
 export function createSagaMetrics(registry: Registry, steps: StepDefinition[]): (events: EngineEvent[]) => void {
@@ -38,16 +37,12 @@ export function createSagaMetrics(registry: Registry, steps: StepDefinition[]): 
   };
 }
 
-/**
- * Registers gauges for the sagas in progress, by step. Every replica reads the same store, and reports the same values.
- * @param count counts the sagas by step; if it rejects, no values are reported.
- */
+/** Registers gauges for the sagas in progress, by step. Every replica reads the same store, and reports the same values. */
 export function registerSagaProgress(
-  { metrics: registry, clock }: ServiceRuntime,
+  { metrics: registry }: ServiceRuntime,
   steps: StepDefinition[],
-  count: () => Promise<WaitingSagas[]>,
+  read: () => Promise<Census | undefined>,
 ): void {
-  const read = shareRead(clock, count);
   const registers = [registry];
   const commands = steps.filter((step) => step.kind === 'command');
   const lasting = steps.filter(({ kind }) => kind !== 'decision');
@@ -60,7 +55,7 @@ export function registerSagaProgress(
     labelNames: ['step', 'waits_for'],
     registers,
     async collect() {
-      const waiting = await read();
+      const { waiting } = (await read()) ?? {};
       this.reset();
       if (!waiting) return;
       for (const { name: step } of lasting) this.set({ step, waits_for: waits.get(step) ?? 'answer' }, 0);
@@ -75,12 +70,12 @@ export function registerSagaProgress(
     labelNames: ['step'],
     registers,
     async collect() {
-      const waiting = await read();
+      const { waiting, at = 0 } = (await read()) ?? {};
       this.reset();
       if (!waiting) return;
       const ages = new Map<string, number>(commands.map(({ name }) => [name, 0]));
       for (const { step, since } of waiting.filter((each) => !waits.has(each.step)))
-        ages.set(step, Math.max(ages.get(step) ?? 0, (clock.now() - since) / 1_000));
+        ages.set(step, Math.max(ages.get(step) ?? 0, (at - since) / 1_000));
       for (const [step, age] of ages) this.set({ step }, age);
     },
   });
@@ -88,18 +83,17 @@ export function registerSagaProgress(
 
 /** Registers the gauge of the sagas that need an operator because a command has had no answer for long. */
 export function registerOverdueSagas(
-  { metrics, clock }: ServiceRuntime,
+  { metrics }: ServiceRuntime,
   steps: StepDefinition[],
-  count: () => Promise<{ step: string; sagas: number }[]>,
+  read: () => Promise<Census | undefined>,
 ): void {
-  const read = shareRead(clock, count);
   new Gauge({
     name: 'sagas_overdue',
     help: 'Sagas that need an operator, since the command of their step has had no answer for long, by step and its queue.',
     labelNames: ['step', 'queue'],
     registers: [metrics],
     async collect() {
-      const overdue = await read();
+      const { overdue } = (await read()) ?? {};
       this.reset();
       if (!overdue) return;
       for (const { name: step, send } of steps.filter((each) => each.kind === 'command'))

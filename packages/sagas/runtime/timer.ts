@@ -130,7 +130,8 @@ export async function countWaitingSagas(store: Pick<EventStore, 'countTimers'>):
       sagas,
       since,
     }));
-  return (await Promise.all([count('answer'), count('operator')])).flat();
+  // The counts take turns, so that they leave the store's other connections to appends.
+  return [...(await count('answer')), ...(await count('operator'))];
 }
 
 /** Counts by step the sagas whose command has had no answer for long. */
