@@ -218,5 +218,6 @@ function scopes(setUp: SetUp): void {
     expect(await rowsOf(await store.snapshot(live), ['k', scopedKey('a', 'k')])).toEqual([all[0], all[3]]);
     for (let more = true; more;) more = await store.purge(live);
     expect([await store.countRows(live), await store.countRows(candidate)]).toEqual([0, 4]);
+    expect([await store.countRows(candidate, 3), await store.countRows(candidate, 5)]).toEqual([3, 4]);
   });
 }

@@ -113,6 +113,16 @@ describe('rows that release 0.4.0 has written', () => {
     expect([await search('שָׁלוֹם'), await search('🎉')]).toEqual([['שָׁלוֹם', 'שלום 🎉'], ['שלום 🎉']]);
   });
 
+  test('are not searched for again by each start', async () => {
+    const first = await start();
+    await clock.sleep(100_000);
+    await first.pod.stop();
+    let walks = 0;
+    await start((store) => ({ ...store, findWithout: (...page) => ((walks += 1), store.findWithout(...page)) }));
+    await clock.sleep(30_000);
+    expect(walks).toBe(0);
+  });
+
   test('also get them if that release writes beside this one', async () => {
     const [{ search }, former] = [await start(), await start(asFormerRelease)];
     const titles = Array.from({ length: 20 }, (_, n) => `🎉 ${n}`);

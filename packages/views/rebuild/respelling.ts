@@ -11,27 +11,26 @@ const SHORTEST_WAIT_MS = 15_000;
 const LONGEST_WAIT_MS = 7 * 86_400_000;
 
 /**
- * Adds the terms of `spellingsOf` to the live rows that release 0.4.0 has written, and changes no row. It looks at the
- * start and then ever more rarely, since processes of that release may still write rows in a rolling deployment.
+ * Adds the terms of `spellingsOf` to the live rows that release 0.4.0 has written, and changes no row. It looks again
+ * ever more rarely, since processes of that release may still write rows in a rolling deployment. All processes share that pace.
  */
 export class Respelling {
   readonly #running: RunningView;
-  #last: { live: string; at: number; waitMs: number } | undefined;
 
   constructor(running: RunningView) {
     this.#running = running;
   }
 
-  async runIfDue({ live }: Generations, signal: AbortSignal): Promise<void> {
+  async runIfDue({ live, spelled, respelled }: Generations, signal: AbortSignal): Promise<void> {
     const { view, catalogues, runtime } = this.#running;
     if (live === undefined || view.indexes.search.length === 0) return;
-    const { at, waitMs } = this.#last?.live === live ? this.#last : { at: -Infinity, waitMs: 0 };
-    if (runtime.clock.elapsed() < at + waitMs) return;
+    const { at, waitMs } = spelled && respelled?.live === live ? respelled : { at: -Infinity, waitMs: 0 };
+    if (Math.abs(runtime.clock.now() - at) < waitMs) return;
     const changed = await this.#walk(live, signal);
     if (changed === undefined) return;
-    await catalogues.change((is) => (is.live === live && !is.spelled ? { ...is, spelled: true } : is));
     const longer = Math.min(Math.max(4 * waitMs, SHORTEST_WAIT_MS), LONGEST_WAIT_MS);
-    this.#last = { live, at: runtime.clock.elapsed(), waitMs: changed > 0 ? SHORTEST_WAIT_MS : longer };
+    const last = { live, at: runtime.clock.now(), waitMs: changed > 0 ? SHORTEST_WAIT_MS : longer };
+    await catalogues.change((is) => (is.live === live ? { ...is, spelled: true, respelled: last } : is));
   }
 
   /** @returns how many rows lacked the terms; undefined if the walk was stopped, or the generation was closed. */

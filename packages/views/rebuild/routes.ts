@@ -49,10 +49,19 @@ interface RebuildRoutes<C extends Verdict> {
   /** The schema of a rebuild's state, from `rebuildSchemaWith`. */
   schema: z.ZodType;
   /** The answer to `GET`: the rebuild's state, and the existing generations. */
-  status: { schema: z.ZodType; read(): Promise<unknown> };
+  status: { schema: z.ZodType; read(countUpTo?: number): Promise<unknown> };
   /** What else goes when the retired generation is dropped, for the summary. */
   alsoDropped?: string;
 }
+
+const statusQuery = z.looseObject({
+  countUpTo: z.coerce
+    .number()
+    .int()
+    .min(0)
+    .optional()
+    .meta({ description: 'The count of rows may stop at this number.' }),
+});
 
 /**
  * Creates the routes by which the role `operator` rebuilds a read model. A request is stored, and carried out in the
@@ -84,7 +93,8 @@ export function rebuildRoutes<C extends Verdict>(options: RebuildRoutes<C>): Rou
       operationId: operationIds.status,
       summary: `Progress of the last rebuild of ${name}, and its generations.`,
       responses: { 200: { description: 'Its state.', schema: status.schema } },
-      handle: async () => ({ status: 200, body: await status.read() }),
+      query: statusQuery,
+      handle: async ({ query }) => ({ status: 200, body: await status.read(query.countUpTo) }),
     }),
     defineRoute({
       ...shared,

@@ -90,7 +90,10 @@ export function viewRoutes(running: RunningView, worker: RebuildWorker<Compariso
         dropRetired: `dropRetired${operation}`,
       },
       schema: rebuildSchema,
-      status: { schema: statusSchema, read: async () => statusOf(running, await running.catalogues.all()) },
+      status: {
+        schema: statusSchema,
+        read: async (countUpTo) => statusOf(running, await running.catalogues.all(), { countUpTo }),
+      },
       alsoDropped: 'those of versions that no longer run',
     }),
   ];
@@ -100,7 +103,7 @@ async function describeView(running: RunningView, isBrief: boolean): Promise<Vie
   const { service, view, catalogues } = running;
   const all = await catalogues.all();
   const [{ version, generations, ...rebuild }, behind, gaps] = await Promise.all([
-    statusOf(running, all, isBrief),
+    statusOf(running, all, { isBrief }),
     countBehind(running, all),
     findViewGaps(running, all),
   ]);
@@ -128,7 +131,7 @@ async function countBehind({ service, view, log, store }: RunningView, all: Map<
 async function statusOf(
   { view, store }: RunningView,
   all: Map<number, Generations>,
-  isBrief = false,
+  { isBrief, countUpTo }: { isBrief?: boolean; countUpTo?: number | undefined },
 ): Promise<z.infer<typeof statusSchema>> {
   const generations: z.infer<typeof statusSchema>['generations'] = [];
   for (const [version, each] of isBrief ? [] : all)
@@ -136,7 +139,7 @@ async function statusOf(
       const generation = each[name];
       if (generation === undefined) continue;
       const records = (await store.positions(generation)).reduce((sum, { next }) => sum + next, 0);
-      generations.push({ version, name, rows: await store.countRows(generation), records });
+      generations.push({ version, name, rows: await store.countRows(generation, countUpTo), records });
     }
   return { ...toRebuildBody(all.get(view.version)?.rebuild ?? neverRebuilt), version: view.version, generations };
 }

@@ -29,7 +29,8 @@ export interface ViewStore {
    */
   positions(generation: string): Promise<Position[]>;
 
-  countRows(generation: string): Promise<number>;
+  /** @param upTo the count stops at this number. */
+  countRows(generation: string, upTo?: number): Promise<number>;
 
   /**
    * Looks at a generation's next `limit` rows of all scopes, in an order of the store's, and finds those without a term.

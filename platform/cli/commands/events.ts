@@ -7,6 +7,7 @@ import { InvalidArgumentError, Option, type Command } from 'commander';
 import { withBrokers } from '../brokers.ts';
 import { addCommandGroup, addCommand } from '../command-help.ts';
 import { suggest } from '../completion/suggest.ts';
+import { parseDuration } from '../duration.ts';
 import type { EventFilter, ExtensionDefinition } from '../extension.ts';
 import { unknownName } from '../served-routes.ts';
 import { namesOf } from '../system-names.ts';
@@ -25,6 +26,7 @@ interface Options {
   where?: Condition[];
   type?: string;
   by?: string;
+  since?: number | string;
   lines: number;
   follow?: true;
   json?: true;
@@ -63,7 +65,7 @@ function tail(parent: Command, context: CommandContext, filters: readonly EventF
     examples: [
       'events tail -n 50',
       `events tail --follow --topic ${publishers[0] ?? 'SERVICE'}`,
-      'events tail --where FIELD=VALUE -n 100',
+      'events tail --where FIELD=VALUE --since 2h -n 100',
       'events tail --by operator:olga',
       'events tail --json | jq -r .type | sort | uniq -c',
     ],
@@ -95,10 +97,14 @@ function tail(parent: Command, context: CommandContext, filters: readonly EventF
           await Promise.all(wanted.map(async (topic) => (await log.ends(topic)).map((end) => ({ topic, ...end }))))
         ).flat();
         const fits = createFilter(options, filters);
+        const sinceMs = typeof options.since === 'number' ? options.since : Infinity;
         const missed =
-          options.correlation && options.lines > 0 ? new MissedCorrelation(options.correlation) : undefined;
+          options.correlation && options.lines > 0 && sinceMs === Infinity
+            ? new MissedCorrelation(options.correlation)
+            : undefined;
         const noting = (record: LogRecord) => (missed?.note(record.envelope), fits(record));
-        const last = (await Promise.all(places.map((place) => readLast(log, place, options.lines, noting)))).flat();
+        const reach = { count: options.lines, oldest: Date.now() - sinceMs };
+        const last = (await Promise.all(places.map((place) => readLast(log, place, reach, noting)))).flat();
         print(context, options, last.sort(byTime).slice(-options.lines || last.length));
         const doubt = missed?.explain(places.some(({ first }) => first > 0));
         if (doubt) context.err(doubt);
@@ -107,6 +113,13 @@ function tail(parent: Command, context: CommandContext, filters: readonly EventF
       }),
     );
   for (const { flags, description } of filters) added.option(flags, description);
+  // A filter of the system's own may have this name already.
+  if (!added.options.some(({ long }) => long === '--since'))
+    added.option(
+      '--since <duration>',
+      'search only this far back, such as 2h; without it, a rare filter reads whole topics',
+      parseDuration,
+    );
 }
 
 /**
@@ -121,18 +134,19 @@ async function chooseTopics(command: Command, context: CommandContext, service: 
   return (service === undefined ? all : [service]).map(topicOf);
 }
 
-/** Reads the last `count` records of a partition that match the filter. */
+/** Reads the last `count` records of a partition that match the filter, back to the time `oldest`. */
 async function readLast(
   log: Log,
   { topic, partition, first, next }: PartitionPosition & { first: number },
-  count: number,
+  { count, oldest }: { count: number; oldest: number },
   fits: (record: LogRecord) => boolean,
 ): Promise<LogRecord[]> {
   const found: LogRecord[] = [];
   for (let until = next; until > first && found.length < count;) {
     const from = Math.max(first, until - BATCH);
     const records = await readRange(log, { topic, partition, next: from }, until);
-    found.unshift(...records.filter(fits));
+    found.unshift(...records.filter((record) => record.at >= oldest && fits(record)));
+    if (records.some(({ at }) => at < oldest)) break;
     until = from;
   }
   return found.slice(-count || found.length);

@@ -48,7 +48,7 @@ export function memoryViewStore(durable = new DurableViews()): ViewStore {
       return result;
     },
     positions: async (generation) => named(generation).sortedPositions(),
-    countRows: async (generation) => named(generation).rows.size,
+    countRows: async (generation, upTo = Infinity) => Math.min(named(generation).rows.size, upTo),
     async findWithout(generation, { term, after, limit }) {
       const page = [...named(generation).rows]
         .filter(([key]) => after === undefined || compareKeys(key, after) > 0)

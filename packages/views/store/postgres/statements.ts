@@ -51,7 +51,8 @@ export const POSITIONS = statement(
 
 export const COUNT_ROWS = statement(
   'count',
-  `select count(*)::float8 as rows from views.rows where ${inAnyScope('$1')}`,
+  `select count(*)::float8 as rows
+  from (select from views.rows where ${inAnyScope('$1')} order by generation, key limit $2) as first`,
 );
 
 /** Deletes up to `$2` entries from each table, so that no statement takes long. */

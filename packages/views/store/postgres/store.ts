@@ -88,7 +88,8 @@ export async function openPostgresViewStore({
       );
     },
     positions: (generation) => query(sql.POSITIONS, [generation]),
-    countRows: async (generation) => (await query<{ rows: number }>(sql.COUNT_ROWS, [generation]))[0]?.rows ?? 0,
+    countRows: async (generation, upTo) =>
+      (await query<{ rows: number }>(sql.COUNT_ROWS, [generation, upTo ?? null]))[0]?.rows ?? 0,
     async findWithout(generation, { term, after = '', limit }) {
       const { scope, key } = toColumns(generation, after);
       const found = await query<PagedRow>(sql.PAGE_WITHOUT, [scope, key, `${generation}0`, limit, term]);

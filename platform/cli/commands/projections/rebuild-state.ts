@@ -32,10 +32,10 @@ export interface Rebuild {
   comparison?: Comparison;
 }
 
-export function fetchRebuild(api: OperatorApi, { path }: Projection) {
+export function fetchRebuild(api: OperatorApi, { path }: Projection, { countsRows = true } = {}) {
   return api.request<Rebuild & { version?: number; generations: Generation[] }>({
     method: 'GET',
-    path: `${path}/rebuild`,
+    path: `${path}/rebuild${countsRows ? '' : '?countUpTo=0'}`,
   });
 }
 

@@ -60,7 +60,7 @@ export function switchTo(parent: Command, context: CommandContext, projections: 
   }).action((name: string, options: Options, command: Command) =>
     withApi(command, context, async (api) => {
       const projection = await projections.find(api, name);
-      const { generations, version } = await fetchRebuild(api, projection);
+      const { generations, version } = await fetchRebuild(api, projection, { countsRows: false });
       if (!generations.some((each) => each.name === 'candidate' && each.version === version))
         throw new UserError('there is no new generation to switch to');
       await runRebuild(api, context, projection, { ...options, from: 'candidate' });
@@ -117,12 +117,12 @@ async function untilEnded(
   api: OperatorApi,
   { screen, interrupted }: CommandContext,
   projection: Projection,
-): Promise<Rebuild> {
+): ReturnType<typeof fetchRebuild> {
   const stop = interrupted();
   const shown = createProgress(screen);
   const looks: { at: number; records: number }[] = [];
   for (;;) {
-    const state = await fetchRebuild(api, projection);
+    const state = await fetchRebuild(api, projection, { countsRows: false });
     looks.push({ at: performance.now(), records: state.records });
     if (looks.length > RATE_SAMPLES) looks.shift();
     shown.show(
@@ -130,7 +130,7 @@ async function untilEnded(
     );
     if (!isInProgress(state) || stop.aborted) {
       shown.end();
-      return state;
+      return { ...state, generations: (await fetchRebuild(api, projection)).generations };
     }
     await sleep(POLL_INTERVAL_MS, undefined, { signal: stop }).catch(() => undefined);
   }

@@ -57,11 +57,17 @@ const readList = (name: string, query: Record<string, string | undefined>) =>
 
 function SagaKind({ saga, query }: { saga: SagaOutline; query: URLSearchParams }) {
   const { name, service } = saga;
-  const { value: open, error: openError } = usePolled(() => readList(name, { limit: '0' }), 1_000);
-  // To count ended sagas, the service must read them all, so the polling interval grows with their number.
+  // To count sagas, the service must read them, so the polling intervals grow with their number.
+  const { value: open, error: openError } = usePolled(
+    () => readList(name, { limit: '0' }),
+    ({ counts }) => Object.values(counts).reduce((ms, sagas) => ms + sagas, 1_000),
+  );
   const { value: { ended } = {}, error: endedError } = usePolled(
     () => readList(name, { limit: '0', countEnded: 'true' }),
-    (last) => 2_000 + 20 * ((last.ended?.confirmed ?? 0) + (last.ended?.cancelled ?? 0)),
+    (last) =>
+      last.ended?.complete === false
+        ? 3_600_000
+        : 2_000 + 20 * ((last.ended?.confirmed ?? 0) + (last.ended?.cancelled ?? 0)),
   );
   const endedMark = (tone: Mark['tone'], n = 0) =>
     ended && { tone: n > 0 ? tone : ('quiet' as const), text: `${formatCount(n)}${ended.complete ? '' : '+'}` };

@@ -39,13 +39,15 @@ function availableRequests({ state, generations, version }: Rebuild, inPlace: bo
   return ['Rebuild from the log'];
 }
 
+const MAX_COUNTED = 10_000;
+
 /**
  * The panel for a view's generations, from which the user starts a rebuild and chooses between the old and the new one.
  */
 export function RebuildPanel({
   base,
   inPlace = false,
-  load = () => call<Rebuild>('GET', `${base}/rebuild`),
+  load = () => call<Rebuild>('GET', `${base}/rebuild?countUpTo=${MAX_COUNTED + 1}`),
 }: RebuildProps) {
   // Each response counts the rows, so the state is polled less often while no rebuild runs.
   const { value, error, refresh } = usePolled(load, ({ state }) => (TONES[state] === 'busy' ? 500 : 5_000), base);
@@ -89,7 +91,7 @@ function Details({ rebuild }: { rebuild: Rebuild }) {
           key: `${version} ${name}`,
           cells: [
             version === rebuild.version ? name : `${name}, version ${version}`,
-            formatCount(rows),
+            rows === MAX_COUNTED + 1 ? `${formatCount(MAX_COUNTED)}+` : formatCount(rows),
             formatCount(folded),
           ],
         }))}
