@@ -30,6 +30,7 @@ export class ErasureJournal {
   readonly #service: string;
   readonly #runtime: Pick<ServiceRuntime, 'clock' | 'random'>;
   #recorded: Erasure[] = [];
+  #epoch: number | undefined;
 
   constructor(store: EventStore, service: string, runtime: Pick<ServiceRuntime, 'clock' | 'random'>) {
     this.#store = store;
@@ -41,8 +42,13 @@ export class ErasureJournal {
   async read(): Promise<Erasure[]> {
     const [news] = await this.#store.load([{ stream: STREAM, after: this.#recorded.length }]);
     if ((news?.version ?? 0) === this.#recorded.length) return this.#recorded;
-    const [whole] = await this.#store.load([{ stream: STREAM }]);
-    return (this.#recorded = whole?.events.map(({ data }) => data as Erasure) ?? []);
+    // A restored database may have other erasures at the versions that were read.
+    const epoch = this.#store.epoch?.();
+    const follows = epoch === this.#epoch && Boolean(news?.events.length);
+    const [read] = follows ? [news] : await this.#store.load([{ stream: STREAM }]);
+    const erasures = read?.events.map(({ data }) => data as Erasure) ?? [];
+    this.#epoch = epoch;
+    return (this.#recorded = follows ? this.#recorded.concat(erasures) : erasures);
   }
 
   /** Records erasures after those that `read` has returned. @throws as `EventStore.append` */

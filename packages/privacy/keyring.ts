@@ -7,6 +7,7 @@ import { SYSTEM } from '@tradewind/messages/principal.ts';
 import { keyIdOf, SECRET_BYTES, type KeyName } from './cipher.ts';
 import type { ErasureJournal } from './erasure-journal.ts';
 import { privacyErrors } from './errors.ts';
+import { followErasures } from './kept-erasures.ts';
 import type { Erasure, KeyStore } from './keys/port.ts';
 import { checkSubjects } from './subject.ts';
 import { enclosingSubjectOf } from './tenant-erasure.ts';
@@ -32,6 +33,7 @@ export class Keyring {
   readonly #store: KeyStore;
   readonly #journal: ErasureJournal | undefined;
   readonly #runtime: Runtime;
+  readonly #listKept: (count: number) => Promise<Erasure[]>;
   readonly #cache = new Map<string, Secrets>();
   readonly #erased = new Map<string, Erasure | undefined>();
   readonly #turns = new KeyedQueue();
@@ -54,6 +56,7 @@ export class Keyring {
     this.#store = store;
     this.#journal = journal;
     this.#runtime = runtime;
+    this.#listKept = followErasures(store, runtime.clock);
   }
 
   /** Returns a number that changes whenever values that were decrypted before may no longer be used. */
@@ -217,7 +220,9 @@ export class Keyring {
       const isAgreed = this.#agreed?.count === count && this.#agreed.recorded === recorded;
       // The folder key store counts an erasure a moment before it can be read, so the number that was read is
       // remembered.
-      const { read, unrecorded } = isAgreed ? { read: count, unrecorded: [] } : await this.#destroyErased(recorded);
+      const { read, unrecorded } = isAgreed
+        ? { read: count, unrecorded: [] }
+        : await this.#destroyErased(count, recorded);
       this.#lookedAt = began;
       try {
         if (this.#started) await this.#journal?.record(unrecorded);
@@ -232,8 +237,8 @@ export class Keyring {
    * Destroys the keys that a restore of the key store has brought back.
    * @returns how many erasures were read from the key store, and those that the journal lacks
    */
-  async #destroyErased(recorded: Erasure[] = []): Promise<{ read: number; unrecorded: Erasure[] }> {
-    const kept = await this.#store.erasures();
+  async #destroyErased(count: number, recorded: Erasure[] = []): Promise<{ read: number; unrecorded: Erasure[] }> {
+    const kept = await this.#listKept(count);
     for (const erasure of [...recorded, ...kept]) this.#learn(erasure.subject, erasure);
     const known = [...this.#erased.values()].flatMap((erasure) => erasure ?? []);
     const forgotten = without(known, kept);

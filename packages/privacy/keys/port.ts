@@ -15,7 +15,8 @@ export interface KeyStore extends KeyIds {
   /** Destroys the keys of a deleted tenant's people, and keeps no record of who they were. An adapter may lack the method. */
   discard?(subjects: string[]): Promise<void>;
 
-  erasures(): Promise<Erasure[]>;
+  /** @param since lets an adapter leave out the erasures from before this time. */
+  erasures(since?: string): Promise<Erasure[]>;
 
   countErasures(): Promise<number>;
 

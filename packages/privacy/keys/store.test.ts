@@ -65,6 +65,7 @@ describe.each([
     expect(Object.fromEntries(await store.findIds(['ada', odd]))).toEqual({ ada: 'erased', [odd]: [keyIdOf('three')] });
     expect((await collect(store.all())).flat()).toEqual([{ subject: odd, secret: 'three' }]);
     expect(await store.erasures()).toContainEqual(erasure('ada'));
+    expect(await store.erasures(erasure('ada').at)).toContainEqual(erasure('ada'));
     expect(await store.countErasures()).toBe(2);
   });
 

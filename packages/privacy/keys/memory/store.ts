@@ -24,7 +24,7 @@ export function memoryKeyStore(): KeyStore {
         if (!erased.has(erasure.subject)) erased.set(erasure.subject, erasure);
       }
     },
-    erasures: async () => [...erased.values()],
+    erasures: async (since = '') => [...erased.values()].filter(({ at }) => at >= since),
     countErasures: async () => erased.size,
     async *all() {
       yield [...secrets].flatMap(([subject, own]) => [...own].map((secret) => ({ subject, secret })));

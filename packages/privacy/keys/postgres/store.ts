@@ -26,7 +26,7 @@ const ERASE = `
   on conflict (subject) do update set secrets = '{}', erased_by = excluded.erased_by, erased_at = excluded.erased_at
   where kept.erased_at is null`;
 const DISCARD = 'delete from personal_keys where subject = any ($1) and erased_at is null';
-const ERASURES = 'select subject, erased_by as by, erased_at as at from personal_keys where erased_at is not null';
+const ERASURES = 'select subject, erased_by as by, erased_at as at from personal_keys where erased_at >= $1';
 const COUNT = 'select count(*)::int as count from personal_keys where erased_at is not null';
 const PAGE = `select subject, secrets from personal_keys where $1::text is null or subject > $1 order by subject limit ${PAGE_SIZE}`;
 
@@ -49,8 +49,8 @@ export async function openPostgresKeyStore(url: string, watch?: WatchConnections
     add: async (keys) => void (await query(ADD, columnsOf(keys, 'subject', 'secret'))),
     erase: async (erasures) => void (await query(ERASE, columnsOf(erasures, 'subject', 'by', 'at'))),
     discard: async (subjects) => void (await query(DISCARD, [subjects])),
-    async erasures() {
-      const rows = await query<{ subject: string; by: string; at: Date }>(ERASURES);
+    async erasures(since = '-infinity') {
+      const rows = await query<{ subject: string; by: string; at: Date }>(ERASURES, [since]);
       return rows.map((row) => ({ ...row, at: row.at.toISOString() }));
     },
     countErasures: async () => (await query<{ count: number }>(COUNT))[0]?.count ?? 0,
