@@ -76,6 +76,16 @@ export interface EventStore extends Partial<Removing>, Partial<StoreClock> {
     options?: { inBackground?: boolean },
   ): Promise<{ position: number; event: Envelope }[]>;
 
+  /**
+   * Reads a page of the events that have one of these values anywhere in their stored data. Sealed values stay sealed.
+   * @returns undefined if the store has no index that makes this cheaper than `readAll`.
+   */
+  findMentions?(
+    values: (string | number)[],
+    after: number,
+    limit: number,
+  ): Promise<{ position: number; event: Envelope }[] | undefined>;
+
   /** Streams whose names start with `prefix` and follow `after`, in the order of names. */
   listStreams(prefix: string, after: string, limit: number): Promise<{ stream: string; version: Version }[]>;
 

@@ -1,7 +1,6 @@
 import type { EventStore } from '@tradewind/event-store/port.ts';
+import { readEventPages } from './event-pages.ts';
 import type { PersonalMessages } from './personal-messages.ts';
-
-const PAGE_SIZE = 1_000;
 
 interface Searched {
   store: EventStore | undefined;
@@ -11,20 +10,18 @@ interface Searched {
 /**
  * Whether an event without a tenant is sealed under a name that fits. Such a name may have a slash, like that of a
  * tenant's person, if it is from before the system had tenants, or from release 0.4.0.
- * @param most how many events are searched, from the oldest on.
+ * @param wanted a whole name, or the beginning of one. A beginning is looked for only among the oldest events.
  */
 export async function isSealedWithoutTenant(
   { store, messages }: Searched,
-  fits: (name: string) => boolean,
-  most = Infinity,
+  wanted: { name: string } | { prefix: string },
 ): Promise<boolean> {
-  for (let after = 0, read = 0; read < most; read += PAGE_SIZE) {
-    const page = (await store?.readAll(after, PAGE_SIZE)) ?? [];
-    const own = page.filter(({ event }) => event.tenant === undefined);
-    if (own.some(({ event }) => messages.keysIn(event).some(({ subject }) => fits(subject)))) return true;
-    const last = page.at(-1);
-    if (!last) break;
-    after = last.position;
+  const isWhole = 'name' in wanted;
+  const fits = (name: string) => (isWhole ? name === wanted.name : name.startsWith(wanted.prefix));
+  for await (const { events } of readEventPages(store, 0, isWhole ? [wanted.name] : undefined)) {
+    const own = events.filter(({ tenant }) => tenant === undefined);
+    if (own.some((event) => messages.keysIn(event).some(({ subject }) => fits(subject)))) return true;
+    if (!isWhole) break;
   }
   return false;
 }

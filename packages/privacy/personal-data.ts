@@ -20,6 +20,7 @@ import { SealedBrokers } from './ports/brokers.ts';
 import { sealedStore } from './ports/store.ts';
 import { personalDataRoutes } from './routes.ts';
 import { Sealer } from './sealer.ts';
+import { isSealing } from './settings.ts';
 import { systemKeysOf, type SystemKeys } from './system-keys.ts';
 
 export { personalSettings } from './settings.ts';
@@ -81,7 +82,7 @@ interface PersonalDataOptions {
  */
 export function createPersonalData({ contract, messages, ports, runtime, settings }: PersonalDataOptions) {
   const { store, log, tasks, lot, keys } = ports;
-  const seals = ({ setting }: PersonalField) => setting === undefined || settings[setting] === 'true';
+  const seals = (field: PersonalField) => isSealing(field, settings);
   const isOn = messages.fields.some(seals);
   const journal = store && new ErasureJournal(store, contract.service, runtime);
   const keyring = new Keyring(keys ?? absentKeyStore(), journal, runtime);

@@ -15,6 +15,7 @@ import { findNearNames } from '@tradewind/messages/near-names.ts';
 import { isSealed } from './cipher.ts';
 import { isSealedWithoutTenant } from './earlier-names.ts';
 import { erasureSchema } from './erasure-journal.ts';
+import { readEventPages } from './event-pages.ts';
 import { mentions } from './mentions.ts';
 import { valuesOf, type PersonalMessages } from './personal-messages.ts';
 import type { Sealer } from './sealer.ts';
@@ -23,8 +24,8 @@ import { SYSTEM_SUBJECT } from './system-keys.ts';
 import { isTenantSubject } from './tenant-erasure.ts';
 import { describeUnmarked, orSealed, sealedIn } from './unmarked-values.ts';
 
-/** One request reads the store in this many pages at most, and no further page once it has found enough events. */
-const SCAN = { pages: 5, pageSize: 1_000, enough: 100 };
+/** One request reads this many events at most, and no further page once it has found enough events. */
+const SCAN = { most: 5_000, enough: 100 };
 
 export interface RouteParts {
   contract: Contract;
@@ -86,7 +87,10 @@ function findRoute(parts: RouteParts): Route {
       const state = await keyStateOf(parts, names.find((name) => sealedAs.includes(name)) ?? names[0] ?? '');
       const found = await Promise.all(events.map((event) => describe(parts, event, names)));
       const key = typeof state === 'string' ? { key: state } : { key: 'erased' as const, erasure: state };
-      const near = found.length > 0 ? [] : findNearNames(query.subject, seen);
+      // An index shows nobody else, so the oldest events are searched for a name like one that is unknown.
+      const isUnknown = found.length === 0 && state === 'none' && query.after === 0 && !('next' in rest);
+      const others = isUnknown ? (await scan(parts, { ...query, tenant }, names, { readsAll: true })).seen : seen;
+      const near = found.length > 0 ? [] : findNearNames(query.subject, others);
       return { status: 200, body: { ...key, found, ...(near.length > 0 && { near }), ...rest } };
     },
   });
@@ -126,7 +130,7 @@ function eraseRoute(parts: RouteParts): Route {
 /** Returns an id with a slash if the first tenant has data that is sealed under it, without `./` in front. */
 async function earlierNameOf(parts: RouteParts, id: string): Promise<string | undefined> {
   const hasKey = (await keyStateOf(parts, id)) === 'live';
-  return hasKey && (await isSealedWithoutTenant(parts, (name) => name === id)) ? id : undefined;
+  return hasKey && (await isSealedWithoutTenant(parts, { name: id })) ? id : undefined;
 }
 
 /**
@@ -135,7 +139,7 @@ async function earlierNameOf(parts: RouteParts, id: string): Promise<string | un
  */
 async function checkOwnKey(parts: RouteParts, caller: Caller, tenant: string | undefined): Promise<void> {
   if (tenant === undefined || caller.tenant === undefined) return;
-  if (await isSealedWithoutTenant(parts, (name) => name.startsWith(scopedId(tenant, '')), SCAN.pageSize))
+  if (await isSealedWithoutTenant(parts, { prefix: scopedId(tenant, '') }))
     throw new Problem(
       'forbidden',
       'Ids of the first tenant begin with the name of yours. Ask an operator of the platform.',
@@ -150,6 +154,7 @@ async function scan(
   { store, messages }: RouteParts,
   asked: { subject: string; after: number; tenant: string | undefined },
   names: string[],
+  { readsAll = false } = {},
 ) {
   const { subject: id, after, tenant } = asked;
   const seen = new Set<string>();
@@ -163,14 +168,13 @@ async function scan(
   const concerns = (event: Envelope) =>
     event.tenant === tenant && (mentions(event.data, id) || peopleIn(event).some((each) => names.includes(each)));
   const events: Envelope[] = [];
-  let [next, read] = [after, 0];
-  for (let pages = 0; pages < SCAN.pages && events.length < SCAN.enough; pages += 1) {
-    const page = (await store?.readAll(next, SCAN.pageSize)) ?? [];
-    if (page.length === 0) return { events, seen, read };
-    events.push(...page.map(({ event }) => event).filter(concerns));
-    [next, read] = [page.at(-1)?.position ?? next, read + page.length];
+  let read = 0;
+  for await (const { events: page, next } of readEventPages(store, after, readsAll ? undefined : names)) {
+    events.push(...page.filter(concerns));
+    read += page.length;
+    if (read >= SCAN.most || events.length >= SCAN.enough) return { events, seen, read, next };
   }
-  return { events, seen, read, next };
+  return { events, seen, read };
 }
 
 /** Decrypts one person's values in an event. The values of other people become their placeholders. */

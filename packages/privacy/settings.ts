@@ -1,3 +1,4 @@
+import type { PersonalField } from '@tradewind/messages/personal.ts';
 import { z } from 'zod';
 import { KEYS_VARIABLE } from './keys/port.ts';
 import type { PersonalMessages } from './personal-messages.ts';
@@ -25,4 +26,9 @@ export function personalSettings({ fields }: PersonalMessages): z.ZodRawShape {
     ...keyStoreSetting,
     ...Object.fromEntries(switches),
   };
+}
+
+/** Whether new values of a field are sealed under these settings. */
+export function isSealing({ setting }: PersonalField, settings: Record<string, unknown>): boolean {
+  return setting === undefined || settings[setting] === 'true';
 }

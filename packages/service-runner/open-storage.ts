@@ -5,12 +5,14 @@ import { closeAdapter, openOwnPorts } from '@tradewind/declaration/runtime/own-p
 import type { ServicePorts, SettingValues } from '@tradewind/declaration/runtime/service-ports.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { registerProcess } from '@tradewind/engine/retention/processes.ts';
+import { buildSearchIndexes, type SearchIndex } from '@tradewind/event-store/postgres/search-indexes.ts';
 import { openPostgresEventStore, type PostgresEventStoreOptions } from '@tradewind/event-store/postgres/store.ts';
 import { openPostgresParkingLot } from '@tradewind/log/parking/postgres/lot.ts';
 import type { PostgresLog } from '@tradewind/log/postgres/log.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import { isFolder, openKeyStore } from '@tradewind/privacy/keys/open.ts';
 import { KEYS_VARIABLE } from '@tradewind/privacy/keys/port.ts';
+import { isSealing } from '@tradewind/privacy/settings.ts';
 import { admit } from './postgres/admission.ts';
 import { placeLog, type LogLayout } from './postgres/place-log.ts';
 import type { ServiceResources } from './resources.ts';
@@ -55,9 +57,16 @@ export async function openStorage(
     openAdapters(declared, options, resources),
   );
   const { store } = storage;
-  if (store && !isTool)
-    await resources.open('PostgreSQL', () => registerProcess(declared, store, resources.runtime, embedded));
+  if (!store || isTool) return storage;
+  await resources.open('PostgreSQL', () => registerProcess(declared, store, resources.runtime, embedded));
+  const indexes = searchIndexesOf(declared, settings);
+  await resources.open('PostgreSQL', () => buildSearchIndexes(url('DATABASE_URL'), indexes, resources.runtime));
   return storage;
+}
+
+function searchIndexesOf({ tenants, personal }: DeclaredService, settings: SettingValues): SearchIndex[] {
+  const indexes: SearchIndex[] = tenants ? ['events_by_tenant'] : [];
+  return personal?.fields.some((field) => isSealing(field, settings)) ? [...indexes, 'events_by_value'] : indexes;
 }
 
 async function openAdapters(

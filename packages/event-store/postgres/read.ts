@@ -2,6 +2,7 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { Level, Snapshot, LoadedStream, StreamRead } from '../port.ts';
 import { storableJson } from '../storable.ts';
 import type { Database } from './database.ts';
+import { selectIfBuilt, VALUES } from './search-indexes.ts';
 
 /**
  * The statement that loads streams. It returns one row for each event, or one for an empty stream; a stream's first row
@@ -68,6 +69,27 @@ const READ_UP_TO = {
     select e.position::float8 as position, stream, version, envelope from events e
     where e.position > $1 and e.position <= $3 order by e.position limit $2`,
 };
+
+/** The index of values has no order, so each page finds all mentions again. From this many on, a scan is used. */
+const MAX_MENTIONS = 10_000;
+const HAS_VALUE_INDEX = { name: 'has-value-index', text: selectIfBuilt('events_by_value') };
+const FIND_MENTIONS = {
+  name: 'find-mentions',
+  text: `select position::float8 as position from events where ${VALUES} @> any ($1::jsonb[]) limit ${MAX_MENTIONS}`,
+};
+const READ_AT = {
+  name: 'read-at',
+  text: `
+    select e.position::float8 as position, stream, version, envelope from events e
+    where e.position = any ($1::bigint[]) order by e.position limit $2`,
+};
+
+interface EventRow {
+  position: number;
+  stream: string;
+  version: number;
+  envelope: Envelope;
+}
 
 interface LoadRow {
   k: number;
@@ -143,18 +165,19 @@ export function listLevels(database: Database, prefix: string, after: string, li
 }
 
 /** @param end a position below which no event can appear any more. */
-export async function readAll(
-  database: Database,
-  after: number,
-  limit: number,
-  end: number,
-): Promise<{ position: number; event: Envelope }[]> {
-  const rows = await database.query<{ position: number; stream: string; version: number; envelope: Envelope }>(
-    READ_UP_TO,
-    [after, limit, end],
-  );
-  return rows.map(({ position, stream, version, envelope }) => ({
-    position,
-    event: withStreamPosition(envelope, stream, version),
-  }));
+export async function readAll(database: Database, after: number, limit: number, end: number) {
+  return (await database.query<EventRow>(READ_UP_TO, [after, limit, end])).map(toPositioned);
+}
+
+export async function findMentions(database: Database, values: (string | number)[], after: number, limit: number) {
+  if ((await database.query(HAS_VALUE_INDEX)).length === 0) return undefined;
+  const wanted = values.map((value) => JSON.stringify([value]));
+  const found = await database.query<{ position: number }>(FIND_MENTIONS, [wanted]);
+  if (found.length === MAX_MENTIONS) return undefined;
+  const positions = found.flatMap(({ position }) => (position > after ? position : []));
+  return (await database.query<EventRow>(READ_AT, [positions, limit])).map(toPositioned);
+}
+
+function toPositioned({ position, stream, version, envelope }: EventRow): { position: number; event: Envelope } {
+  return { position, event: withStreamPosition(envelope, stream, version) };
 }

@@ -23,7 +23,7 @@ import { migrate as migrateStore } from './migrate.ts';
 import { postgresOutbox } from './outbox.ts';
 import { hasPendingWork, pendingWorkOfStore, timersChannel } from './pending-work.ts';
 import { pruneTable } from './prune.ts';
-import { findEventIds, listLevels, listStreams, readAll, saveSnapshot } from './read.ts';
+import { findEventIds, findMentions, listLevels, listStreams, readAll, saveSnapshot } from './read.ts';
 import { postgresRemoval } from './removal.ts';
 import { PostgresResponses } from './responses.ts';
 import { shareReads } from './shared-reads.ts';
@@ -160,6 +160,7 @@ function createStore(
     listStreams: (prefix, after, limit) => listStreams(database, prefix, after, limit),
     listLevels: (prefix, after, limit) => listLevels(database, prefix, after, limit),
     readAll: readerOf(database, clock),
+    findMentions: (values, after, limit) => findMentions(database, values, after, limit),
     dueTimers: (now, limit) => database.query<Timer>(DUE_TIMERS, [now, limit]),
     listTimers: (after, limit) => database.query<Timer>(LIST_TIMERS, [after, limit]),
     countTimers: ({ text, since }) => database.query<TimerCount>(COUNT_TIMERS, [text, since]),

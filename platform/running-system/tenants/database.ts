@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { schemaOf } from '@tradewind/chassis/postgres/schema.ts';
 import { StandardClient } from '@tradewind/chassis/postgres/standard-client.ts';
 import { sqlOfKinds } from '@tradewind/event-store/levels/kinds.ts';
+import { selectIfBuilt } from '@tradewind/event-store/postgres/search-indexes.ts';
 import { POLICY, SHARED, TENANT } from '@tradewind/tables/postgres/tenants/row-security.ts';
 import { ownSchemaOf } from '../undeclared/own-tables.ts';
 import { countRows, deleteRows, ownTablesQuery, RowsOutOfReach, WHOLE_TENANT, type OwnTable } from './own-tables.ts';
@@ -10,6 +11,8 @@ import type { StoringService } from './site.ts';
 
 /** One statement goes through this many pages of a table, which are 1 MB. */
 const PAGES = 128;
+/** One statement takes this many events, if an index finds them. */
+const EVENTS = 1_000;
 
 /** The tables that hold the record of a deletion, or nothing that a tenant has written. */
 const NOT_SEARCHED =
@@ -61,17 +64,32 @@ export class TenantDatabase {
    * A table that does not exist has no rows.
    * @yields the number of rows that each statement has counted or changed
    */
-  async *apply({ table, where, change }: Rule, isDryRun: boolean): AsyncIterable<number> {
-    const size = `select pg_relation_size(to_regclass($1)) / current_setting('block_size')::int as pages`;
-    const pages = Number((await this.#client.query<{ pages: string | null }>(size, [table])).rows[0]?.pages);
-    for (let page = 0; page < pages; page += PAGES) {
+  async *apply({ table, where, among, change }: Rule, isDryRun: boolean): AsyncIterable<number> {
+    const isIndexed =
+      among !== undefined && (await this.#client.query(selectIfBuilt('events_by_tenant'))).rowCount === 1;
+    for await (const some of isIndexed ? this.#byPositions(among) : this.#byPages(table)) {
       const began = performance.now();
-      const batch = `t.ctid >= '(${page},0)' and t.ctid < '(${page + PAGES},0)' and (${where})`;
+      const batch = `${some} and (${where})`;
       const statement = isDryRun
         ? `select from ${table} t where ${batch}`
         : (change?.(batch) ?? `delete from ${table} t where ${batch}`);
       yield (await this.#client.query(statement)).rowCount ?? 0;
       await sleep(performance.now() - began);
+    }
+  }
+
+  async *#byPages(table: string): AsyncIterable<string> {
+    const size = `select pg_relation_size(to_regclass($1)) / current_setting('block_size')::int as pages`;
+    const pages = Number((await this.#client.query<{ pages: string | null }>(size, [table])).rows[0]?.pages);
+    for (let page = 0; page < pages; page += PAGES) yield `t.ctid >= '(${page},0)' and t.ctid < '(${page + PAGES},0)'`;
+  }
+
+  async *#byPositions(condition: string): AsyncIterable<string> {
+    const next = `select position from events where ${condition} and position > $1 order by position limit ${EVENTS}`;
+    for (let after: string | undefined = '0'; after !== undefined;) {
+      const { rows }: { rows: { position: string }[] } = await this.#client.query(next, [after]);
+      yield `t.position = any ('{${rows.map(({ position }) => position).join()}}')`;
+      after = rows[EVENTS - 1]?.position;
     }
   }
 

@@ -93,7 +93,7 @@ async function* readEvents({
   openRest,
   declared: { name: service },
 }: Reading): AsyncIterable<Page> {
-  const query = `select stream, version, envelope from events where ${owns.message('envelope')} order by position`;
+  const query = `select stream, version, envelope from events where ${owns.event()} order by position`;
   for await (const page of inPages(from.rows<{ stream: string; version: number; envelope: Envelope }>(query))) {
     const sealed = page.map(({ stream, version, envelope }) => ({
       ...envelope,

@@ -1,6 +1,7 @@
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { OF_NO_TENANT } from '@tradewind/declaration/tenants/deletion-events.ts';
 import { toStoredTenant, type Tenants } from '@tradewind/declaration/tenants/tenants.ts';
+import { isOfTenant } from '@tradewind/event-store/postgres/search-indexes.ts';
 import { id } from '@tradewind/messages/id.ts';
 import { TENANT_IN } from '@tradewind/engine/tenants/late-effects.ts';
 
@@ -22,6 +23,11 @@ export class Ownership {
     if (this.stored === undefined)
       return `(${field('tenant')} is null and ${field('type')} !~ '${OF_NO_TENANT.source}' and ${field('correlationid')} !~ '/')`;
     return this.ifNamedIn(`${document}::text`, this.is(field('tenant')));
+  }
+
+  /** For a row of the table `events`, in a form that its index of tenants serves. */
+  event(): string {
+    return `${isOfTenant(this.stored)} and ${this.message('envelope')}`;
   }
 
   /** Saves the work of a condition for the rows that do not have the tenant's name. */

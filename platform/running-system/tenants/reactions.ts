@@ -19,7 +19,7 @@ const UNTOLD = `
  */
 export async function forgetReactions({ services }: TenantSite, owns: Ownership): Promise<void> {
   const urls = services.flatMap(({ store, url }) => (store ? url : []));
-  const ownIds = `select envelope ->> 'id' as id from events where ${owns.message('envelope')} and envelope ->> 'id' = any ($1)`;
+  const ownIds = `select envelope ->> 'id' as id from events where ${owns.event()} and envelope ->> 'id' = any ($1)`;
   for (const url of urls) {
     const levels = await readRows<{ name: string; cause: string }>(url, UNTOLD);
     for (const source of levels.length > 0 ? urls : []) {

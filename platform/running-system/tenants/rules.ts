@@ -14,6 +14,8 @@ export interface Rule {
   table: string;
   /** The condition for a row, which is called `t`. */
   where: string;
+  /** For events: the condition of `Ownership.event`, by which their index finds the rows to look at. */
+  among?: string;
   /** Returns the statement for the rows with a condition. By default they are deleted. */
   change?(where: string): string;
 }
@@ -47,6 +49,7 @@ export function storeRules(owns: Ownership, service: DeclaredService, partitions
       what: 'events',
       table: 'events',
       where: owns.message('envelope'),
+      among: owns.event(),
       change: (where) => removeEvents(where, partitions),
     },
   ];

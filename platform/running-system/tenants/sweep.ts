@@ -64,7 +64,10 @@ export class Sweep {
   async sealedEvents(): Promise<this> {
     const where = `strpos(envelope::text, '{"$sealed":') > 0 and ${this.#owns.message('envelope')}`;
     for (const { declared, url, store } of this.#site.services)
-      if (store) await this.#apply(declared.name, url, () => [{ what: 'events', table: 'events', where }]);
+      if (store)
+        await this.#apply(declared.name, url, () => [
+          { what: 'events', table: 'events', where, among: this.#owns.event() },
+        ]);
     return this;
   }
 
