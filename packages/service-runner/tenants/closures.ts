@@ -11,6 +11,12 @@ const toStoreError = mapTransientErrors(storeErrors, 'store-unavailable');
 export const LIST_CLOSURES = `
   select tenant, state, closed_by as by, to_char(closed_at at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"') as at
     from closed_tenants order by tenant`;
+/** Each busy process polls, so the list is sent only if its digest is not `$1`. */
+const LIST_IF_CHANGED = `
+  select digest, (select coalesce(json_agg(listed), '[]') from (${LIST_CLOSURES}) listed) as closures
+    from (select coalesce(sum(hashtextextended(tenant || state, date_part('epoch', closed_at)::bigint) # hashtext(closed_by)), 0)::text as digest
+            from closed_tenants) kept
+   where digest <> $1`;
 const ADVANCE = `
   insert into closed_tenants as kept values ($1, $2, $3, $4)
   on conflict (tenant) do update set state = excluded.state, closed_by = excluded.closed_by, closed_at = excluded.closed_at
@@ -31,10 +37,15 @@ export async function openClosures(url: string): Promise<Closures> {
   await migrateClosures(url).catch(fail);
   const settings = { synchronous_commit: 'on' };
   const pool = new StandardPool({ url, connections: 1, settings, queryTimeoutMs: 15_000, idleTimeoutMs: 10_000 });
+  let known = { digest: '', closures: [] as Closure[] };
   const query = async (text: string, ...values: unknown[]) =>
-    (await pool.query<Closure>({ text, values }).catch(fail)).rows;
+    (await pool.query<typeof known>({ text, values }).catch(fail)).rows;
   return {
-    list: () => query(LIST_CLOSURES),
+    async list() {
+      const before = known;
+      known = (await query(LIST_IF_CHANGED, before.digest))[0] ?? before;
+      return known.closures;
+    },
     advance: async ({ tenant, state, by, at }) => void (await query(ADVANCE, tenant, state, by, at, CLOSED_STATES)),
     resume: async (tenant) => void (await query(RESUME, tenant)),
     close: () => pool.close(),

@@ -44,3 +44,20 @@ test('a claim that a clock gave which was hours ahead is free', async () => {
   await lot.close();
   await drop();
 });
+
+test('polls do not read the dropped records again, and see each new one', async () => {
+  const { url, drop } = await testDatabase();
+  const lot = await openPostgresParkingLot({ url });
+  const failure = { code: 'c', reason: 'r', attempts: 1, firstAt: 1, lastAt: 1 };
+  for (const n of [1, 2]) {
+    await lot.park('g', { record: recordAt('a', n), key: 'a', failure, at: 1 });
+    await lot.drop('g', String(n), { by: 'olga', reason: 'r', at: 1 });
+    const lists = [];
+    for (let polls = 0; polls < 4; polls += 1) lists.push((await lot.standing('g')).dropped);
+    expect(lists.map(({ length }) => length)).toEqual([n, n, n, n]);
+    // A new minute may begin between two polls.
+    expect(new Set(lists).size).toBeLessThanOrEqual(2);
+  }
+  await lot.close();
+  await drop();
+});

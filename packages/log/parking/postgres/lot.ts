@@ -57,10 +57,7 @@ export async function openPostgresParkingLot({
     (await query<ParkedRecordRow>(statement, values)).map(toParkedRecord);
   const find = async (group: string, id: string) => (await records(sql.FIND, [group, id]))[0];
   return {
-    async standing(group) {
-      const [standing] = await query<ParkingStatus>(sql.STANDING, [group]);
-      return standing ?? { keys: [], dropped: [], records: 0, wanted: false, departed: 0 };
-    },
+    standing: standingReader((values) => query<StandingRow>(sql.STANDING, values)),
     async park(group, { record, key, failure, at }) {
       const { topic, partition, offset, envelope, at: takenAt } = record;
       const { code, reason, attempts, firstAt, lastAt } = failure ?? waitsBehind(at);
@@ -120,5 +117,21 @@ function pendingWorkOfLot(url: string): PendingWork {
       `exists (select from ${parking}.keys where wanted)`,
       `exists (select from ${parking}.records where state = 'parked' and last_at between ${soon} - 60000 and ${soon} + 60000)`,
     ],
+  };
+}
+
+type StandingRow = Omit<ParkingStatus, 'dropped'> & { stamp: string | null; dropped: ParkingStatus['dropped'] | null };
+
+/** Dropped records stay for ever, and each process polls, so they are read only when their stamp has changed. */
+function standingReader(read: (values: unknown[]) => Promise<StandingRow[]>): ParkingLot['standing'] {
+  const known = new Map<string, Pick<StandingRow, 'stamp' | 'dropped'>>();
+  return async (group) => {
+    const before = known.get(group);
+    const [row] = await read([group, before?.stamp]);
+    if (!row) return { keys: [], dropped: [], records: 0, wanted: false, departed: 0 };
+    const { stamp, ...standing } = row;
+    const dropped = row.dropped ?? before?.dropped ?? [];
+    known.set(group, { stamp, dropped });
+    return { ...standing, dropped };
   };
 }

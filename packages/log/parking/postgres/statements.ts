@@ -13,12 +13,18 @@ const RECORD = `r.record_id::text as id, r.key, r.topic, r.partition, r.record_o
 
 const PLACE = `json_build_object('topic', topic, 'partition', partition, 'offset', record_offset)`;
 
+/** The stamp also changes each minute, so that a process forgets the dropped records that were deleted. */
+const DROPS_STAMP = `(select drops_stamp::text || date_trunc('minute', now()) from parking.groups where group_name = $1)`;
+
+/** The column `dropped` is null if the caller has those records already, under the stamp `$2`. */
 export const STANDING: ParkingStatement = {
   name: 'parking-standing',
   text: `
   select
     (select coalesce(json_agg(key), '[]') from parking.keys where group_name = $1) as keys,
-    (select coalesce(json_agg(${PLACE}), '[]') from parking.records where group_name = $1 and state = 'dropped') as dropped,
+    ${DROPS_STAMP} as stamp,
+    case when ${DROPS_STAMP} = $2 then null else
+      (select coalesce(json_agg(${PLACE}), '[]') from parking.records where group_name = $1 and state = 'dropped') end as dropped,
     (select count(*)::int from parking.records where group_name = $1 and state = 'parked') as records,
     exists (select 1 from parking.keys where group_name = $1 and wanted) as wanted,
     coalesce((select departed::float8 from parking.groups where group_name = $1), 0) as departed,
