@@ -40,11 +40,13 @@ export class ErasureJournal {
 
   /** Returns all recorded erasures: the same list as last time, unless they have changed. */
   async read(): Promise<Erasure[]> {
-    const [news] = await this.#store.load([{ stream: STREAM, after: this.#recorded.length }]);
-    if ((news?.version ?? 0) === this.#recorded.length) return this.#recorded;
+    const [news = { version: 0, events: [] }] = await this.#store.load([
+      { stream: STREAM, after: this.#recorded.length },
+    ]);
+    if (news.version === this.#recorded.length) return this.#recorded;
     // A restored database may have other erasures at the versions that were read.
     const epoch = this.#store.epoch?.();
-    const follows = epoch === this.#epoch && Boolean(news?.events.length);
+    const follows = epoch === this.#epoch && news.events.length > 0;
     const [read] = follows ? [news] : await this.#store.load([{ stream: STREAM }]);
     const erasures = read?.events.map(({ data }) => data as Erasure) ?? [];
     this.#epoch = epoch;

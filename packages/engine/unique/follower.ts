@@ -64,7 +64,7 @@ export class Follower {
       const began = { at: clock.elapsed(), epoch: this.#store.epoch?.() };
       const { data: progress } = await progressLevels.read(this.#store, this.#key);
       const page = await this.#store.readAll(progress.position, PAGE, { inBackground: true });
-      if (progress.position === 0 && page.length === PAGE) {
+      if (isWorthListing(progress, page)) {
         duplicates.push(...(await this.#reserveListed(began.epoch)));
         continue;
       }
@@ -154,6 +154,11 @@ export class Follower {
       await progressLevels.write(this.#store, revision, change(before), this.#key);
     });
   }
+}
+
+/** Whether a rule is new, and the store has more events than its first page. */
+function isWorthListing({ position }: Progress, page: unknown[]): boolean {
+  return position === 0 && page.length === PAGE;
 }
 
 /** @throws Error if so many streams are unreadable that the rule would mean little */
