@@ -3044,8 +3044,8 @@ declare module 'tradewind/event-store/port.ts' {
     /** Moves timers that are due after `latest` to `dueAt`: a clock that was ahead set them too late. */
     rescheduleTimersAfter(latest: number, dueAt: number): Promise<void>;
     /**
-     * Reads a page of all events after a position, keeping each stream's order. Audits and rebuilds use it.
-     * @param options with `inBackground`, the read may take longer, but holds up no append.
+     * Reads a page of all events after a position, keeping each stream's order. It waits for open appends, and holds up none.
+     * @param options with `inBackground`, the read gives up sooner if an append stays open.
      */
     readAll(after: number, limit: number, options?: {
       inBackground?: boolean;
@@ -3053,6 +3053,14 @@ declare module 'tradewind/event-store/port.ts' {
       position: number;
       event: Envelope;
     }[]>;
+    /**
+     * Reads a page of the events that have one of these values anywhere in their stored data. Sealed values stay sealed.
+     * @returns undefined if the store has no index that makes this cheaper than `readAll`.
+     */
+    findMentions?(values: (string | number)[], after: number, limit: number): Promise<{
+      position: number;
+      event: Envelope;
+    }[] | undefined>;
     /** Streams whose names start with `prefix` and follow `after`, in the order of names. */
     listStreams(prefix: string, after: string, limit: number): Promise<{
       stream: string;
@@ -3168,7 +3176,7 @@ declare module 'tradewind/event-store/port.ts' {
    */
   export interface Level extends LevelAmounts {
     name: string;
-    /** The number of changes to the level so far. */
+    /** The number of changes to the level so far. After two billion, it begins again at 1. */
     revision: Version;
     /** Arbitrary JSON that is stored with the level. */
     data: unknown;
@@ -6326,6 +6334,7 @@ declare module 'tradewind/internal/privacy/known-values.ts' {
 }
 
 declare module 'tradewind/internal/privacy/settings.ts' {
+  import type { PersonalField } from 'tradewind/messages/personal.ts';
   import { z } from 'zod';
   import type { PersonalMessages } from 'tradewind/privacy/personal-messages.ts';
   /** A service with tenants has this variable too, since the key store has their deletions on record. */
@@ -6334,6 +6343,8 @@ declare module 'tradewind/internal/privacy/settings.ts' {
   };
   /** Returns the environment variables of a service with these personal fields. */
   export function personalSettings({ fields }: PersonalMessages): z.ZodRawShape;
+  /** Whether new values of a field are sealed under these settings. */
+  export function isSealing({ setting }: PersonalField, settings: Record<string, unknown>): boolean;
 }
 
 declare module 'tradewind/internal/privacy/system-keys.ts' {
@@ -7974,7 +7985,8 @@ declare module 'tradewind/internal/views/store/port.ts' {
      * Returns a generation's log positions, sorted by topic and partition. A partition that is not listed stands at 0.
      */
     positions(generation: string): Promise<Position[]>;
-    countRows(generation: string): Promise<number>;
+    /** @param upTo the count stops at this number. */
+    countRows(generation: string, upTo?: number): Promise<number>;
     /**
      * Looks at a generation's next `limit` rows of all scopes, in an order of the store's, and finds those without a term.
      * @param after `last` of the call before.
@@ -10358,7 +10370,8 @@ declare module 'tradewind/privacy/keys/port.ts' {
     erase(erasures: Erasure[]): Promise<void>;
     /** Destroys the keys of a deleted tenant's people, and keeps no record of who they were. An adapter may lack the method. */
     discard?(subjects: string[]): Promise<void>;
-    erasures(): Promise<Erasure[]>;
+    /** @param since lets an adapter leave out the erasures from before this time. */
+    erasures(since?: string): Promise<Erasure[]>;
     countErasures(): Promise<number>;
     /** Reads all keys, a page at a time, for a backup. */
     all(): AsyncIterable<PersonalKey[]>;
@@ -14128,7 +14141,7 @@ declare module 'tradewind/views/rebuild/routes.ts' {
     /** The answer to `GET`: the rebuild's state, and the existing generations. */
     status: {
       schema: z.ZodType;
-      read(): Promise<unknown>;
+      read(countUpTo?: number): Promise<unknown>;
     };
     /** What else goes when the retired generation is dropped, for the summary. */
     alsoDropped?: string;
