@@ -16,8 +16,9 @@ export interface PartRecovery {
    */
   doubt?(command: DoubtfulCommand): Promise<boolean>;
   /**
-   * Compares the part's data that is not in the log, such as its own tables, with the events. It runs in every
-   * recovery, once all stores are up to date.
+   * Compares the part's data that is not in the log, such as its own tables, with the events. It runs once the
+   * stores are up to date. Unless the recovery compares everything, it is left out for a service that is known not to
+   * have been restored, and may run beside the service's processes.
    */
   review?(review: Review): Promise<void>;
 }
@@ -58,8 +59,16 @@ export interface Review {
   readonly dryRun: boolean;
   /** A time in epoch milliseconds. Running services may still be handling events with a later timestamp. */
   readonly settledBefore: number;
-  /** Yields the stored events of a service, oldest first, in pages. It throws once the recovery is interrupted. */
-  events(service: string): AsyncIterable<Envelope[]>;
+  /**
+   * From when on data may be lost, in epoch milliseconds: the time of the service's backup, or a day ago if that is not
+   * known. It is absent if the recovery compares everything.
+   */
+  readonly since?: number | undefined;
+  /**
+   * Yields the stored events of a service, oldest first, in pages. It throws once the recovery is interrupted.
+   * @param since skips most events before this time, without reading them.
+   */
+  events(service: string, since?: number): AsyncIterable<Envelope[]>;
   /** Whether `use` gives the real adapter of one of the service's ports. Otherwise it gives a simulated one. */
   isOpen(port: object): boolean;
   /**

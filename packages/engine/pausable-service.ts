@@ -1,5 +1,6 @@
 import type { Route } from '@tradewind/chassis/http/route.ts';
 import type { ServiceRuntime, Stoppable } from '@tradewind/chassis/service.ts';
+import { readBookmark, type Bookmark } from '@tradewind/event-store/continuity/bookmark.ts';
 import { isSameDatabase, type ExaminedPorts } from '@tradewind/event-store/continuity/examine.ts';
 import { isMismatch, toUnreadyReason, type OnLogMismatch } from '@tradewind/event-store/continuity/finding.ts';
 import { ContinuityGuard } from '@tradewind/event-store/continuity/guard.ts';
@@ -62,9 +63,12 @@ export class PausableService {
   #hasStarted = false;
   /** Creates the topics once the log is reachable, if the service started while the log was down. */
   #makingTopics: Reopenable<Stoppable> | undefined;
+  /** The groups of this process that have their offsets at the broker, where no restore takes them back. */
+  readonly #groups = new Set<string>();
 
-  constructor(ports: ExaminedPorts, runtime: ServiceRuntime, setting: OnLogMismatch) {
-    this.check = new ContinuityGuard(ports, runtime, setting);
+  constructor(ports: ExaminedPorts & { log: Log }, runtime: ServiceRuntime, setting: OnLogMismatch) {
+    const read = (before?: Bookmark) => readBookmark(ports.log, this.#groups, before, () => runtime.clock.now());
+    this.check = new ContinuityGuard({ ...ports, readBookmark: read }, runtime, setting);
     this.#ports = ports;
     this.#runtime = runtime;
   }
@@ -118,6 +122,7 @@ export class PausableService {
       ...log,
       ensureTopics: (topics) => this.#ensureTopics(() => log.ensureTopics(topics)),
       subscribe: async (options, handle) => {
+        if (!options.loadPosition) this.#groups.add(options.group);
         const subscription = new Reopenable(() => log.subscribe(options, this.#admitted(handle)), this.#runtime);
         const isLogAway = this.#makingTopics !== undefined && !this.#makingTopics.running;
         if (!isLogAway) await subscription.open();

@@ -1,8 +1,11 @@
 import type { Port } from '@tradewind/declaration/part.ts';
+import { KEPT_ASIDE_MS } from '@tradewind/event-store/continuity/bookmark.ts';
 import { DatabaseRecovery } from './events/database.ts';
+import { markLevel } from './mark.ts';
 import type { RecoveryOptions } from './options.ts';
 import type { DatabaseReport, RecoveryReport } from './report.ts';
 import { Run } from './run.ts';
+import { doubtAwaited } from './sagas/awaited-commands.ts';
 import { Reconciliation } from './sagas/reconciliation.ts';
 
 /** While services are running, a message younger than this may still be in flight, and does not count as lost. */
@@ -10,7 +13,7 @@ export const IN_FLIGHT_MS = 5_000;
 
 /**
  * Brings the databases of a system up to date from the log, and repairs its sagas. No service may run meanwhile, except
- * in a dry run. A service whose database was written to refuses work until the caller calls `endRecovery`. The recovery
+ * in a dry run, or as the scope says. A service whose database was written to refuses work until the caller calls `endRecovery`. The recovery
  * can be interrupted at any point, and run again.
  * @throws the signal's reason · CodedError of a port
  */
@@ -39,23 +42,26 @@ function countBacklog({ databases, counts, rebuilt }: RecoveryReport): number {
 
 async function recoverOnce(options: RecoveryOptions, startedAt: number): Promise<RecoveryReport> {
   const run = new Run(options);
-  const databases = new Map(run.storing.map((service) => [service.name, new DatabaseRecovery(run, service)]));
+  for (const { store } of run.storing) run.findings.recall((await markLevel.read(store)).data.reported);
+  const compared = run.storing.filter(({ name }) => run.has('databases', name));
+  const databases = new Map(compared.map((service) => [service.name, new DatabaseRecovery(run, service)]));
   const all = [...databases.values()];
   for (const database of all) await database.storeLostEvents();
 
   const begun = all.flatMap(({ begunAt }) => begunAt ?? []);
-  const mayRun = run.dryRun && !options.isAlone && begun.length === 0;
+  const mayRun = isBesideServices(options) && begun.length === 0;
   const complete = all.every((database) => database.complete);
   const sagas = new Reconciliation(run, {
     settledBefore: mayRun ? startedAt - IN_FLIGHT_MS : Infinity,
     begunAt: Math.min(...begun),
     expiredBefore: Math.max(0, ...all.map(({ horizon }) => horizon.before)),
-    sinceOf: (service) => databases.get(service)?.since ?? -Infinity,
+    sinceOf: (service) => databases.get(service)?.since ?? run.startOf(service)?.at ?? -Infinity,
   });
   // Sagas are not repaired while a database has lost events that the log lacks too (`held`): a newer backup may turn
   // up, with the sagas that seem lost now.
   if (complete && !all.some(({ isHeld }) => isHeld)) {
     await sagas.repair();
+    await doubtAwaited(run);
     await review(run, mayRun ? startedAt - IN_FLIGHT_MS : startedAt);
     run.checkSignal();
     for (const database of all) await database.finish();
@@ -64,14 +70,21 @@ async function recoverOnce(options: RecoveryOptions, startedAt: number): Promise
   return { ...toReport(run, reports), complete };
 }
 
+function isBesideServices({ isAlone, dryRun, scope }: RecoveryOptions): boolean {
+  return !isAlone && (dryRun === true || scope?.held.length === 0);
+}
+
 async function review(run: Run, settledBefore: number): Promise<void> {
   const { findings, dryRun } = run;
-  for (const { name: service, hooks, ports } of run.services)
+  const sinceOf = (service: string) =>
+    (run.has('doubted', service) ? run.startOf(service)?.at : undefined) ?? settledBefore - KEPT_ASIDE_MS.replaced;
+  for (const { name: service, hooks, ports } of run.services.filter(({ name }) => run.has('reviews', name)))
     for (const hook of hooks)
       await hook.review?.({
         dryRun,
         settledBefore,
-        events: (of) => run.events(of),
+        since: run.options.scope && sinceOf(service),
+        events: (of, since) => run.events(of, since),
         isOpen: (port) => ports.adapters?.has(port as Port) === true,
         rebuilt: (what, count) => void (count > 0 && findings.rebuilt.push({ service, what, count })),
         disagrees: (subject, detail) => findings.lost({ kind: 'outside', service, subject, detail }),

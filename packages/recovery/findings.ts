@@ -1,7 +1,7 @@
 import type { Loss, Rebuilt, RecoveryReport, SagaRepair } from './report.ts';
 import { digestOf } from './reported-losses.ts';
 
-const MAX_LISTED = 1_000;
+export const MAX_LISTED = 1_000;
 
 /** Collects the repaired sagas and the losses of a recovery. It lists up to `MAX_LISTED` of each, and counts all. */
 export class Findings implements Pick<RecoveryReport, 'sagas' | 'rebuilt' | 'losses' | 'counts'> {

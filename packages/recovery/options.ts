@@ -1,6 +1,7 @@
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import type { ServicePorts, SettingValues } from '@tradewind/declaration/runtime/service-ports.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import type { Scope } from './short/scope.ts';
 
 export interface RecoveryOptions {
   system: { services: readonly DeclaredService[] };
@@ -11,10 +12,12 @@ export interface RecoveryOptions {
    */
   portsOf(service: DeclaredService): ServicePorts;
   settingsOf?: ((service: DeclaredService) => SettingValues) | undefined;
+  /** Without a scope, everything is compared. */
+  scope?: Scope | undefined;
   /** Reports what a recovery would do, and writes nothing. This is safe beside running services. */
   dryRun?: boolean | undefined;
   /**
-   * For a dry run: declares that no service is running. No message then counts as in flight, and the queues are read,
+   * For a dry run or a scope: declares that no service is running. No message then counts as in flight, and the queues are read,
    * which requeues their messages, perhaps in another order.
    */
   isAlone?: boolean | undefined;

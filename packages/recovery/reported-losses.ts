@@ -16,11 +16,12 @@ export function digestOf({ kind, service, subject, detail }: Loss): string {
 export async function noteReported(
   store: Pick<EventStore, 'findLevels' | 'append'>,
   { losses, counts }: RecoveryReport,
+  isFull: boolean,
 ): Promise<void> {
   if (counts.losses === counts.reportedBefore) return;
   const stored = await markLevel.read(store);
-  // If the report's list is truncated, earlier losses may be missing from it, so their digests are kept.
-  const earlier = counts.losses > losses.length ? (stored.data.reported ?? []) : [];
+  // A truncated list, and that of a short recovery, may lack earlier losses, so their digests are kept.
+  const earlier = !isFull || counts.losses > losses.length ? (stored.data.reported ?? []) : [];
   const reported = [...new Set([...earlier, ...losses.map(digestOf)])].slice(-MAX_REMEMBERED);
   // Unlike `takeBack`, an ordinary append does not block a running service.
   await markLevel.write(store, stored.revision, { ...stored.data, reported });

@@ -12,7 +12,10 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { Registry } from 'prom-client';
 import { dryRunStore } from './dry-run-store.ts';
 import { Findings } from './findings.ts';
+import { positionBefore } from './log/by-time.ts';
+import { IN_BACKGROUND } from './log/pages.ts';
 import type { RecoveryOptions } from './options.ts';
+import type { Start } from './short/scope.ts';
 
 const PAGE = 1_000;
 
@@ -56,12 +59,23 @@ export class Run {
     return this.storing.find(({ name }) => name === service);
   }
 
-  /** Yields the stored events of a service, oldest first, in pages. */
-  async *events(service: string): AsyncIterable<Envelope[]> {
+  /** Whether a service is on a list of the scope. A recovery that compares everything has each service on each list. */
+  has(list: 'held' | 'doubted' | 'databases' | 'sagas' | 'reviews', service: string): boolean {
+    return this.options.scope?.[list].includes(service) ?? true;
+  }
+
+  /** Returns from where the log is read for a service; undefined if from its beginning. */
+  startOf(service: string): Start | undefined {
+    return this.options.scope?.starts.get(service);
+  }
+
+  /** Yields the stored events of a service, oldest first, in pages. Most of those before `since` are left out. */
+  async *events(service: string, since = 0): AsyncIterable<Envelope[]> {
     const store = this.storeOf(service)?.store;
-    for (let after = 0, done = 0; store;) {
+    if (!store) return;
+    for (let after = await positionBefore(store, since), done = 0; ;) {
       this.checkSignal();
-      const page = await store.readAll(after, PAGE);
+      const page = await store.readAll(after, PAGE, IN_BACKGROUND);
       const last = page.at(-1);
       if (!last) return;
       yield page.map(({ event }) => event);

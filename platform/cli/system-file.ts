@@ -90,3 +90,9 @@ export async function loadSystemAt(
     ? (await import('@tradewind/declaration/system/load.ts')).loadSystem(file)
     : (await import('@tradewind/loader/load-system.ts')).loadSystemFile(file, options);
 }
+
+/** Names the release of the current folder's system. */
+export async function findOwnRelease(edition: Edition): Promise<{ name: string; partOf?: string }> {
+  const file = systemFileOf(undefined, edition);
+  return file === edition.system.file ? edition.system : loadSystemAt(file, edition, { checksRoutes: false });
+}

@@ -31,7 +31,7 @@ const TOOLS = {
 
 /**
  * Lists a system's workloads: the gateway, the services and the tools. A part of another system has only its services
- * and its ledger.
+ * and their Jobs.
  */
 export function workloadsOf(project: Project): Workload[] {
   const { system, release, imagePerService: own, descriptions } = project;
@@ -43,7 +43,8 @@ export function workloadsOf(project: Project): Workload[] {
   const ordered = new Set([...Object.keys(descriptions).filter((name) => names.includes(name)), ...names]);
   const services = [...ordered].map((name): Workload => ({ name, kind: 'service', image: imageOf(name) }));
   const expiry: Workload[] = system.retention ? [{ name: 'retention', kind: 'job', image: tools }] : [];
-  if (system.partOf !== undefined) return [...services, ...expiry, { name: 'ledger', kind: 'job', image: tools }];
+  const jobs = ['ledger', 'recover'].map((name): Workload => ({ name, kind: 'job', image: tools }));
+  if (system.partOf !== undefined) return [...services, ...expiry, ...jobs];
   return [
     { name: 'gateway', kind: 'gateway', image: imageOf('gateway') },
     ...services,

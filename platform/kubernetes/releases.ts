@@ -53,3 +53,8 @@ export function ledgerCronJobOf({ name, partOf }: { name: string; partOf?: strin
 export function retentionCronJobOf({ name, partOf }: { name: string; partOf?: string }): string {
   return partOf === undefined ? 'retention' : `${name}-retention`;
 }
+
+/** Returns the name of the CronJob that recovers a system, which is also its user on Kafka. */
+export function recoveryCronJobOf({ name, partOf }: { name: string; partOf?: string }): string {
+  return partOf === undefined ? 'recover' : `${name}-recover`;
+}

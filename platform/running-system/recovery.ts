@@ -33,16 +33,15 @@ export async function recoverPlatform(
 ): Promise<SystemReport> {
   const runtime = { clock, random, logger: systemLogger({ level: 'silent' }) };
   const settingsOf = (declared: DeclaredService) => readGivenSettings(declared, env);
-  const { stopServices, dryRun, signal } = request;
+  const { dryRun, signal } = request;
   return withOwnerPorts(system, accessAs, { env, isExclusive: !dryRun }, async (ports) => {
-    if (!stopServices && !dryRun) await declareQueues(ports);
+    if (!dryRun) await declareQueues(ports);
     const recover = (hide = (log: Log) => log) => {
       const portsOf = (declared: DeclaredService): ServicePorts => {
         const own = ports.get(declared) ?? { wakeup: localWakeup() };
         return { ...own, log: own.log && hide(own.log) };
       };
-      const stopping = stopServices && { stopServices: () => stopServices().then(() => declareQueues(ports)) };
-      return recoverSystem({ ...request, ...stopping, system, runtime, portsOf, settingsOf });
+      return recoverSystem({ ...request, system, runtime, portsOf, settingsOf });
     };
     if (!system.tenants) return recover();
     return withTenantSite({ system, accessAs, signal }, ports, (site) => recoverWithoutDeleted(site, request, recover));

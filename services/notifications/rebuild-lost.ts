@@ -8,6 +8,8 @@ import { renderNotification, renderRefund } from './domain/templates.ts';
 import type { NotificationCursor, NotificationModel } from './model/port.ts';
 
 const PAGE = 1_000;
+/** A notification may be stored this long after its event. */
+const MARGIN_MS = 3_600_000;
 
 /**
  * Compares the stored notifications with the events of orders, in a recovery. A notification that is missing, because
@@ -16,31 +18,39 @@ const PAGE = 1_000;
  */
 export async function rebuildLost(model: NotificationModel, review: Review): Promise<void> {
   const [stored, due] = [new BloomFilter(), new BloomFilter()];
-  for await (const each of listAll(model)) stored.add(keyOf(each));
+  const since = await findSince(model, review);
+  for await (const each of listSince(model, since)) stored.add(keyOf(each));
   let count = 0;
-  for await (const page of review.events('orders'))
+  for await (const page of review.events('orders', since))
     for (const each of page.flatMap((event) => notificationOf(event) ?? [])) {
       due.add(keyOf(each));
-      if (each.at >= review.settledBefore || stored.has(keyOf(each))) continue;
+      if (each.at < since + MARGIN_MS || each.at >= review.settledBefore || stored.has(keyOf(each))) continue;
       if (!review.dryRun) await model.keep(each);
       count += 1;
     }
   review.rebuilt('notifications', count);
-  await reportUntrue(model, due, review);
+  await reportUntrue(listSince(model, since + MARGIN_MS), due, review);
 }
 
-async function reportUntrue(model: NotificationModel, due: BloomFilter, review: Review): Promise<void> {
-  for await (const each of listAll(model))
+/** A gap that a recent restore has left begins after the last notification that is older than `review.since`. */
+async function findSince(model: NotificationModel, { since }: Review): Promise<number> {
+  if (since !== undefined) for await (const { at } of listSince(model, -Infinity)) if (at < since) return at - 2 * MARGIN_MS;
+  return -Infinity;
+}
+
+async function reportUntrue(stored: AsyncIterable<Notification>, due: BloomFilter, review: Review): Promise<void> {
+  for await (const each of stored)
     if (each.at <= review.settledBefore && !due.has(keyOf(each)))
       review.disagrees(streamName.order(each.orderId), `The customer was told ${each.kind}, but that event is lost.`);
 }
 
-async function* listAll(model: NotificationModel): AsyncIterable<Notification> {
+async function* listSince(model: NotificationModel, since: number): AsyncIterable<Notification> {
   let cursor: NotificationCursor | undefined;
   do {
     const { notifications, next } = await model.list({}, cursor, PAGE);
-    yield* notifications;
-    cursor = next;
+    const recent = notifications.filter(({ at }) => at >= since);
+    yield* recent;
+    cursor = recent.length === notifications.length ? next : undefined;
   } while (cursor);
 }
 

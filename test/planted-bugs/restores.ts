@@ -65,7 +65,7 @@ export const restoreBugs: Mutant[] = [
     scenario,
     patches: [
       {
-        file: 'packages/recovery/system/recover.ts',
+        file: 'packages/recovery/system/full.ts',
         find: 'if (rebuilds) await consumer.positions?.forget();',
         replace: '',
       },

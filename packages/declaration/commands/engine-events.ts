@@ -40,6 +40,12 @@ export interface TakenAttribute {
   taken?: boolean;
 }
 
+/** The extension attribute of the answer to a compensation. By it, a recovery finds the receipt without knowing the saga. */
+export interface UndidAttribute {
+  /** The id of the command that was to be undone. */
+  undid?: string;
+}
+
 /** Extension attributes by which a compensation names the command that it undoes. */
 export interface UndoAttributes {
   /** The id of the command to undo. */

@@ -1,4 +1,4 @@
-import { CommandAnswered, toDetail } from '@tradewind/declaration/commands/engine-events.ts';
+import { CommandAnswered, toDetail, type UndidAttribute } from '@tradewind/declaration/commands/engine-events.ts';
 import type { Execution } from '@tradewind/declaration/commands/execution.ts';
 import { EventWriter } from '@tradewind/declaration/commands/own-events.ts';
 import type { Step } from '@tradewind/declaration/runtime/shared-commits/draft.ts';
@@ -52,7 +52,11 @@ function toStep(
   { answer, writes }: { answer: RecordedAnswer; writes: StreamWrite[] },
 ): Step {
   const receipt = withoutEndedCalls(calls, receiptId, recordAnswer(stored.receipt, answer, compensation));
-  return receipts.toAppend(receiptId, stored, receipt, writes);
+  return receipts.toAppend(receiptId, stored, receipt, compensation ? withAttribute(writes, { undid: receiptId }) : writes);
+}
+
+function withAttribute(writes: StreamWrite[], attribute: UndidAttribute): StreamWrite[] {
+  return writes.map((write) => ({ ...write, events: write.events.map((event) => ({ ...event, ...attribute })) }));
 }
 
 function answerWrite({ context }: DispatchContext, { lineage }: Answered, answer: Answer): StreamWrite {

@@ -21,6 +21,8 @@ export interface Delivered {
   /** The id under which the receipt is stored: the command's own id, or that of the command that it undoes. */
   receiptId: string;
   compensation?: Compensation;
+  /** For a compensation, the wire type and the sender of the command that it undoes. */
+  undone?: { type: string; source: string };
   /** Set if the command runs only so that it can be undone. */
   isBeingUndone?: true;
   /** The result of a worker, which is kept so that a conflict at its commit does not run the worker again. */
@@ -51,11 +53,11 @@ export function toDelivered(
   decoded: Pick<Delivered, 'command' | 'executor' | 'lineage'>,
   envelope: Envelope & UndoAttributes & CausedAt,
 ): Delivered {
-  const { id, time, causedat = time, undoes, undoestype = '', undoesunless = '' } = envelope;
+  const { id, time, source, causedat = time, undoes, undoestype = '', undoesunless = '' } = envelope;
   // A command with a hand-written handler leaves no receipt, so its compensation counts as an ordinary command.
   const receipt =
     undoes !== undefined && service.executors.has(undoestype)
-      ? { receiptId: undoes, compensation: { id, unless: undoesunless.split(' ') } }
+      ? { receiptId: undoes, compensation: { id, unless: undoesunless.split(' ') }, undone: { type: undoestype, source } }
       : { receiptId: id };
   const oldSince = isOld(service.context, causedat) ? causedat : undefined;
   return withLimit(service, { ...decoded, wire: toWire(envelope), time, oldSince, ...receipt });

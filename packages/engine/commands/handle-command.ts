@@ -12,6 +12,7 @@ import { toExecutedStep, toRecordedStep } from './answers.ts';
 import { handleBatch } from './batch.ts';
 import { begunCommandOf, blameBegun, type Delivered, type DispatchContext } from './delivered.ts';
 import type { EarlyBegins } from './early-begins.ts';
+import { assumeLostReceipt } from './lost-receipts.ts';
 import { callWorker, hasActedOutside, rollBackUnanswered } from './outside-calls.ts';
 import { NO_RECEIPT, type StoredReceipt } from './receipt-store.ts';
 import { decideCommand, decideCompensation, type ReceiptDecision } from './receipt.ts';
@@ -112,10 +113,12 @@ function isLikelyNew({ compensation, limit, oldSince }: Delivered): boolean {
 }
 
 /** Retention deletes receipts, so a command from before its horizon that has none may be a repeat. */
-async function findReceipt({ context, receipts }: Service, { receiptId, oldSince }: Delivered): Promise<StoredReceipt> {
-  const stored = await receipts.find(receiptId);
-  if (oldSince && stored.revision === 0) await refuseIfExpired(context, oldSince);
-  return stored;
+async function findReceipt(service: Service, delivered: Delivered): Promise<StoredReceipt> {
+  const { receiptId, oldSince, compensation } = delivered;
+  const stored = await service.receipts.find(receiptId);
+  if (oldSince && stored.revision === 0) await refuseIfExpired(service.context, oldSince);
+  if (!compensation || !service.context.continuity) return stored;
+  return { ...stored, receipt: await assumeLostReceipt(service, delivered, stored.receipt) };
 }
 
 /**

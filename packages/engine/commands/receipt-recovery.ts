@@ -1,3 +1,4 @@
+import type { UndidAttribute } from '@tradewind/declaration/commands/engine-events.ts';
 import type { Part } from '@tradewind/declaration/part.ts';
 import type { DoubtfulCommand, EventCause, Implied } from '@tradewind/declaration/recovery.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
@@ -14,9 +15,9 @@ export class ReceiptRecovery {
   }
 
   /** For an event that a recovery copies back from the log, returns the update of its command's receipt. */
-  impliedBy(event: Envelope, { commandId, undoes }: EventCause): Implied {
+  impliedBy(event: Envelope & UndidAttribute, { commandId, undoes }: EventCause): Implied {
     if (commandId === undefined || !this.#hasWritten(event.subject)) return {};
-    const undone = undoes && this.#parts.executors.has(undoes.type) ? undoes.id : undefined;
+    const undone = undoes && this.#parts.executors.has(undoes.type) ? undoes.id : event.undid;
     const compensation = undone === undefined ? undefined : { id: commandId, unless: [] };
     const data = (before: unknown) => recordEvent(before ?? {}, toWire(event), compensation);
     return { levels: [{ name: receiptLevels.nameOf(undone ?? commandId), data }] };

@@ -5,6 +5,7 @@ import type { ReactionDefinition } from '@tradewind/declaration/reactions/reacti
 import { commandTask } from '@tradewind/declaration/runtime/command-task.ts';
 import { createEventConsumer } from '@tradewind/declaration/runtime/event-consumer.ts';
 import { findFirstStart } from '@tradewind/declaration/runtime/first-start.ts';
+import type { OutgoingTask } from '@tradewind/event-store/port.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
 import { Decoder, wireType } from '@tradewind/messages/codec.ts';
 import type { CommandType } from '@tradewind/messages/contract.ts';
@@ -18,16 +19,21 @@ import { reportLostCauses } from './lost-causes.ts';
 /** How far an event's time may lie before the moment at which the log gets it, for a reaction that is just starting. */
 const LATE_MS = 60_000;
 
+export interface CreatedReaction extends CreatedPart<undefined> {
+  /** For a recovery: puts the commands for these records into the outbox, under their old ids. @returns their number */
+  resend(records: LogRecord[]): Promise<number>;
+}
+
 export function createReaction(
   definition: ReactionDefinition,
   group: string,
   context: PartContext,
-): CreatedPart<undefined> {
+): CreatedReaction {
   const { event, commandIn, toData, worker } = definition;
   const command = commandIn(context.contract.service);
   const decoder = new Decoder([event]);
   let since = -Infinity;
-  const handle = async (envelope: Envelope): Promise<void> => {
+  const send = async (envelope: Envelope, publish: (tasks: OutgoingTask[]) => unknown): Promise<void> => {
     const { id, time, correlationid, traceparent, tenant } = envelope;
     const made = toData(decoder.check(envelope).data, { time });
     // A recovery may publish an old event again. Each reaction had read it before the horizon passed it.
@@ -44,12 +50,21 @@ export function createReaction(
     const sent = isNewest ? { ...command, definition: { ...command.definition, writeOld: undefined } } : command;
     const task = commandTask(context, sent as CommandType, checkMadeData(command, made, [event]), address);
     const age: CausedAt = context.retention ? { causedat: time } : {};
-    await context.tasks.publish([{ ...task, envelope: { ...task.envelope, ...age } }]);
+    await publish([{ ...task, envelope: { ...task.envelope, ...age } }]);
   };
+  const handle = (envelope: Envelope) => send(envelope, (tasks) => context.tasks.publish(tasks));
   const wants = (record: LogRecord) => isSince(record, since);
   const consumer = createEventConsumer(context, { group, events: [event], wants, handle });
   return {
     ...consumer,
+    async resend(records) {
+      since = await findSince(definition, context, group);
+      const events = records.filter((each) => decoder.find(each.envelope) && wants(each)).map(({ envelope }) => envelope);
+      const commands: OutgoingTask[] = [];
+      for (const each of (await context.personal?.openAll(events)) ?? events) await send(each, (made) => commands.push(...made));
+      if (commands.length > 0) await context.store.append([], { tasks: commands });
+      return commands.length;
+    },
     recovery: {
       review: (review) =>
         reportLostCauses(review, { group, event, receiver: command.service, retention: context.retention }),

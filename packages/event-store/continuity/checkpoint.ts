@@ -1,5 +1,6 @@
 import { TypedLevels } from '../levels/typed.ts';
 import type { EventStore } from '../port.ts';
+import type { Bookmark, SetAside } from './bookmark.ts';
 
 /** The last record of a partition that has been compared with the store. */
 export interface Mark {
@@ -22,6 +23,13 @@ export interface Checkpoint {
   replacedAt?: number | undefined;
   /** Set while `tradewind recover` has begun and not ended. */
   recovering?: true;
+  /** When a recovery last let the running processes go on, in epoch milliseconds. */
+  releasedAt?: number | undefined;
+  /** Set if the log is in the same database. A restore then needs no recovery, and the service no bookmark. */
+  hasLog?: true | undefined;
+  /** A process of a release before 0.7.0 drops these two, and a recovery then goes by the times of events. */
+  bookmark?: Bookmark | undefined;
+  aside?: SetAside | undefined;
 }
 
 export interface StoredCheckpoint {

@@ -17,6 +17,8 @@ export interface StoreAndLog {
 export interface Mismatch {
   type: 'store-behind-log' | 'log-behind-store';
   detail: string;
+  /** Set if a recovery holds the service. */
+  isRecovering?: true;
 }
 
 export type Comparison = Mismatch | { type: 'agreement'; marks: Mark[] };
@@ -49,7 +51,7 @@ export function isEventOf(service: string, { source, subject, streamversion = 0 
  */
 export async function compare(both: StoreAndLog, checkpoint: Checkpoint, thorough: boolean): Promise<Comparison> {
   const topic = topicOf(both.service);
-  if (checkpoint.recovering) return { type: 'store-behind-log', detail: 'a recovery has begun, and has not ended' };
+  if (checkpoint.recovering) return { type: 'store-behind-log', detail: 'a recovery has begun, and has not ended', isRecovering: true };
   const partitions = await listPartitions(both);
   const gone = checkpoint.marks?.find((mark) => !partitions.some(({ partition }) => partition === mark.partition));
   if (gone) return { type: 'log-behind-store', detail: `the log has no partition ${topic}/${gone.partition}` };

@@ -3,6 +3,7 @@ import { logErrors } from '@tradewind/log/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 import { storeErrors, type EventStore } from '../port.ts';
+import { setAside, unlessExpired, type Bookmark } from './bookmark.ts';
 import {
   NO_CHECKPOINT,
   readCheckpoint,
@@ -19,6 +20,7 @@ export type ExaminedPorts = Omit<StoreAndLog, 'store'> & {
   continuity: Continuity;
   /** Set if the log is in the store's database, so that both are always restored together. */
   sharesDatabaseWithLog?: boolean | undefined;
+  readBookmark?: ((before: Bookmark | undefined) => Promise<Bookmark>) | undefined;
 };
 
 /** What a process remembers of the last time that its store and its log agreed. */
@@ -28,6 +30,8 @@ export interface Agreed {
    * The revision of the checkpoint. Finding a lower one later shows that the database was restored to an earlier state.
    */
   revision: number;
+  /** The `releasedAt` of that checkpoint. */
+  releasedAt?: number | undefined;
 }
 
 export interface Examination extends Agreed {
@@ -64,7 +68,7 @@ const BLANK_STORE: StoreAndLog['store'] = { findEventIds: async (places) => plac
  */
 export async function examine(ports: ExaminedPorts, knowledge: Knowledge): Promise<Examination> {
   const database = await ports.continuity.identify();
-  const { run, identity, isBlank } = database;
+  const { run, isBlank } = database;
   const store = ports.continuity.bind(run);
   const stored = isBlank ? NO_CHECKPOINT : await readCheckpoint(store);
   const change = describeChange(database, stored, knowledge.agreed);
@@ -74,9 +78,32 @@ export async function examine(ports: ExaminedPorts, knowledge: Knowledge): Promi
     withoutLog(error, found, knowledge),
   );
   if (!('marks' in result)) return { run, revision: stored.revision, change, finding: result };
-  const replacedAt = isReplacement(change) ? knowledge.now : stored.checkpoint.replacedAt;
-  const revision = await save(store, stored, { marks: result.marks, identity, run, replacedAt });
-  return { run, revision, change, finding: { type: 'agreement' } };
+  const revision = await save(store, stored, await advance(ports, found, knowledge, result.marks));
+  return { run, revision, releasedAt: stored.checkpoint.releasedAt, change, finding: { type: 'agreement' } };
+}
+
+/** Returns the checkpoint that follows an agreement. */
+async function advance(
+  { sharesDatabaseWithLog, readBookmark }: ExaminedPorts,
+  { database, stored: { checkpoint }, change }: FoundDatabase,
+  { now, agreed }: Knowledge,
+  marks: Mark[],
+): Promise<Checkpoint> {
+  const { identity, run } = database;
+  const replacedAt = isReplacement(change) ? now : checkpoint.replacedAt;
+  const next = { marks, identity, run, replacedAt, releasedAt: checkpoint.releasedAt };
+  if (sharesDatabaseWithLog) return { ...next, hasLog: true };
+  const state = isReplacement(change) ? 'replaced' : suspicionOf(checkpoint, database);
+  const aside = state ? setAside(checkpoint, state, now) : unlessExpired(checkpoint.aside, now);
+  // Requests wait for the first check of a run, so only the later ones ask for offsets. An old bookmark stays true.
+  const read = run === agreed.run ? await readBookmark?.(checkpoint.bookmark).catch(() => undefined) : undefined;
+  return { ...next, bookmark: read ?? checkpoint.bookmark, aside };
+}
+
+/** Says whether a database has been restarted or replaced since its checkpoint was written. */
+export function suspicionOf(checkpoint: Checkpoint, { run, identity }: DatabaseIdentity) {
+  if (checkpoint.run === undefined || checkpoint.run === run) return undefined;
+  return checkpoint.identity === identity ? 'suspect' : 'replaced';
 }
 
 async function compareFound(
@@ -115,9 +142,16 @@ function describeChange(
   { checkpoint, revision }: StoredCheckpoint,
   agreed: Agreed,
 ): Examination['change'] {
-  if (revision < agreed.revision) return 'went-back';
+  const hasGoneBack = revision < agreed.revision;
+  if (hasGoneBack && !isReleasedSince(checkpoint, agreed)) return 'went-back';
   if (checkpoint.run !== undefined && checkpoint.identity !== identity) return 'replaced';
-  return [checkpoint.run, agreed.run].some((known) => known !== undefined && known !== run) ? 'restarted' : 'none';
+  const isOtherRun = [checkpoint.run, agreed.run].some((known) => known !== undefined && known !== run);
+  return isOtherRun || hasGoneBack ? 'restarted' : 'none';
+}
+
+/** Whether a recovery has repaired the database since this process last agreed with it. */
+function isReleasedSince({ releasedAt = 0 }: Checkpoint, agreed: Agreed): boolean {
+  return releasedAt > (agreed.releasedAt ?? 0);
 }
 
 /** Puts lost records into the checkpoint, so that all processes find them missing, also after a restart. */

@@ -43,7 +43,9 @@ export function prevailing(before: Finding | undefined, found: Finding): Finding
 }
 
 /** Returns the reason why the service must refuse work after this finding; undefined if it may serve. */
-export function decideHold({ type }: Finding, setting: OnLogMismatch): Hold | undefined {
+export function decideHold(finding: Finding, setting: OnLogMismatch): Hold | undefined {
+  const { type } = finding;
+  if ('isRecovering' in finding) return 'store-behind-log';
   // No setting lets the service go on here: each write would be lost to the log, and the cure takes a moment.
   if (type === 'sequence-behind') return 'store-behind-log';
   return setting === 'hold' && (isMismatch(type) || type === 'store-unchecked') ? type : undefined;

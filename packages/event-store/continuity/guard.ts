@@ -137,8 +137,8 @@ export class ContinuityGuard {
 
   #checkLater(): void {
     const [{ clock }, intervalMs] = [this.#runtime, this.#interval()];
-    const timers = intervalMs === USUAL_INTERVAL_MS ? pollingClock(clock) : clock;
-    this.#cancelNext = timers.after(intervalMs, () => void this.#check());
+    const usualMs = this.#ports.continuity.checkEveryMs ?? USUAL_INTERVAL_MS;
+    this.#cancelNext = (intervalMs ? clock : pollingClock(clock)).after(intervalMs ?? usualMs, () => void this.#check());
   }
 
   #conclude(examination: Examination, beganAt: number): void {
@@ -146,28 +146,30 @@ export class ContinuityGuard {
     const finding = prevailing(this.#finding, examination.finding);
     logExamination(this.#runtime.logger, this.#finding, { ...examination, finding }, this.#ports);
     this.#finding = finding;
+    const { releasedAt } = this.#agreed;
     this.#remember(examination, beganAt);
     const hold = decideHold(finding, this.#setting);
     if (hold) {
       if (hold !== this.hold) this.#enter({ type: 'held', hold });
-    } else if (run !== this.session?.run || change === 'went-back')
+    } else if (run !== this.session?.run || change === 'went-back' || releasedAt !== this.#agreed.releasedAt)
       this.#enter({ type: 'serving', session: { run, store: this.#ports.continuity.bind(run) } });
   }
 
-  #remember({ finding, run, revision, change }: Examination, beganAt: number): void {
+  #remember({ finding, run, revision, releasedAt, change }: Examination, beganAt: number): void {
     if (isMismatch(finding.type) || change !== 'none') this.publications.forgetMarks();
     if (isMismatch(finding.type)) this.#agreed = { ...this.#agreed, run: undefined };
     if (finding.type !== 'agreement') return;
-    this.#agreed = { run, revision };
+    this.#agreed = { run, revision, releasedAt };
     if (change !== 'none') this.#waryUntil = this.#runtime.clock.elapsed() + WARY_MS;
     else if (beganAt >= (this.#waryUntil ?? Infinity)) this.#waryUntil = undefined;
   }
 
-  #interval(): number {
+  /** Returns the time until the next check, if that is urgent. */
+  #interval(): number | undefined {
     const { hold } = this;
     if (hold) return isMismatch(hold) ? WARY_INTERVAL_MS : RETRY_INTERVAL_MS;
     const isWary = this.#waryUntil !== undefined && this.#finding?.type === 'agreement';
-    return isWary || this.#finding?.type === 'same-database' ? WARY_INTERVAL_MS : USUAL_INTERVAL_MS;
+    return isWary || this.#finding?.type === 'same-database' ? WARY_INTERVAL_MS : undefined;
   }
 
   #enter(state: State): void {

@@ -20,6 +20,8 @@ export interface DatabaseIdentity {
 
 /** The port by which a service notices that its database is no longer the one that it has checked. */
 export interface Continuity {
+  /** The time between two checks while all is well, and so the greatest age of a bookmark. Default 10 s. */
+  checkEveryMs?: number | undefined;
   /** @throws CodedError `store-unavailable` */
   identify(): Promise<DatabaseIdentity>;
   /**

@@ -22,7 +22,7 @@ export async function findReplacement(store: Store): Promise<number | undefined>
 
 /** Makes the service refuse work until `endRecovery`, so that it does not serve from a half-recovered database. */
 export function beginRecovery(store: Store): Promise<void> {
-  return change(store, (checkpoint) => ({ ...checkpoint, recovering: true }));
+  return changeCheckpoint(store, (checkpoint) => ({ ...checkpoint, recovering: true }));
 }
 
 /**
@@ -31,15 +31,16 @@ export function beginRecovery(store: Store): Promise<void> {
  */
 export async function endRecovery(both: Both): Promise<void> {
   const marks = await markEnds(both);
-  await change(both.store, ({ replacedAt }) => ({ marks, replacedAt }));
+  await changeCheckpoint(both.store, ({ replacedAt }) => ({ marks, replacedAt }));
 }
 
-async function change(store: Store, next: (checkpoint: Checkpoint) => Checkpoint): Promise<void> {
+/** Changes the checkpoint, also beside a service that writes it. */
+export async function changeCheckpoint(store: Store, next: (checkpoint: Checkpoint) => Checkpoint): Promise<void> {
   const { checkpoint, revision } = await readCheckpoint(store);
   try {
     await writeCheckpoint(store, { checkpoint: next(checkpoint), revision });
   } catch (error) {
     if (!storeErrors.is(error, 'stream-conflict')) throw error;
-    await change(store, next);
+    await changeCheckpoint(store, next);
   }
 }

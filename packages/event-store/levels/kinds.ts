@@ -88,6 +88,7 @@ export const LEVEL_KINDS = {
   refill: { name: 'tradewind:refill', schema: 'RefillMark', tenant: 'none', lives: 'for-good' },
   refills: { name: 'recovery:refills', schema: 'Refills', tenant: 'none', lives: 'for-good' },
   recovery: { name: 'recovery:mark', schema: 'Mark', tenant: 'in-data', lives: 'for-good' },
+  lostReceipts: { name: 'recovery:receipts', schema: 'LostReceipts', tenant: 'none', lives: 'for-good' },
   replacement: { name: 'recovery:replacement', schema: 'Replacement', tenant: 'none', lives: 'for-good' },
 } as const satisfies Record<string, LevelKind>;
 

@@ -1,6 +1,6 @@
 import { TypedLevels } from '@tradewind/event-store/levels/typed.ts';
 import type { Publisher } from '../log/survey.ts';
-import type { GroupConsumer } from './consumer.ts';
+import { isAhead, type GroupConsumer } from './consumer.ts';
 
 /** When each topic was last filled again, in epoch milliseconds. */
 export type Refills = Record<string, number>;
@@ -24,8 +24,24 @@ export async function noteRefills(publishers: Publisher[], topics: string[], at:
 }
 
 /** Whether a consumer has offsets from before a refill. A refill deletes them, so a backup has brought them back. */
-export async function predatesRefill({ positions }: GroupConsumer, refills: Refills): Promise<boolean> {
+async function predatesRefill({ positions }: GroupConsumer, refills: Refills): Promise<boolean> {
   if (!positions || Object.keys(refills).length === 0) return false;
   const builtAt = (await positions.builtAt?.()) ?? Infinity;
   return (await positions.list()).some(({ topic, next }) => next > 0 && builtAt < (refills[topic] ?? 0));
 }
+
+/** Whether a topic was filled again after the backup of this store, which only the other stores can tell. */
+export async function hasMissedRefill(publisher: Publisher, refills: Refills): Promise<boolean> {
+  const known = await readRefills([publisher]);
+  return Object.entries(refills).some(([topic, at]) => (known[topic] ?? 0) < at);
+}
+
+/** Lists the groups whose offsets are beyond the end of a partition, or from before a refill. */
+export async function listAstray({ publishers, consumers }: { publishers: Publisher[]; consumers: GroupConsumer[] }): Promise<string[]> {
+  const refills = await readRefills(publishers);
+  const astray: string[] = [];
+  for (const each of consumers)
+    if ((await isAhead(each)) || (await predatesRefill(each, refills))) astray.push(each.group);
+  return astray;
+}
+

@@ -61,12 +61,11 @@ export class DatabaseRecovery {
   async storeLostEvents(): Promise<void> {
     const { store, name } = this.#service;
     this.#stored = await markLevel.read(store);
-    const { underway, reported } = this.#stored.data;
-    this.#run.findings.recall(reported);
+    const { underway } = this.#stored.data;
     this.#since = underway ? underway.since : await findNewestTime(store);
     if (this.#service.declared.retention) this.horizon = await redoExpiries(this.#run, this.#service);
-    const partitions = await openTopic(this.#service, this.horizon.before);
-    const total = partitions.reduce((sum, { ends }) => sum + ends.next - ends.first, 0);
+    const partitions = await openTopic(this.#service, { ...this.#run.startOf(name), expiredBefore: this.horizon.before });
+    const total = partitions.reduce((sum, { ends, start }) => sum + ends.next - start, 0);
     do {
       this.#run.checkSignal();
       await this.#takeBatch(partitions);
@@ -82,9 +81,10 @@ export class DatabaseRecovery {
   async finish(): Promise<void> {
     const { data: mark } = this.#stored;
     if (!mark.underway || this.#isHeld) return;
-    const { acceptLoss, runtime } = this.#run.options;
+    const { acceptLoss, runtime, scope } = this.#run.options;
     const acceptedUntil = acceptLoss ? runtime.clock.now() : mark.acceptedUntil;
-    await this.#write({ ...mark, underway: undefined, acceptedUntil });
+    // A short recovery goes on after the hold, and must name the losses again if it is interrupted then.
+    await this.#write({ ...mark, underway: scope && mark.underway, acceptedUntil });
     this.#stored = { ...this.#stored, data: mark };
   }
 
@@ -149,7 +149,7 @@ export class DatabaseRecovery {
   }
 
   async #loadLevels(lanes: Lane[]): Promise<Levels> {
-    const { debts = {} } = this.#stored.data;
+    const { debts = {} } = this.#run.has('held', this.#service.name) ? this.#stored.data : {};
     const changes = lanes.flatMap(({ candidates }) => candidates).flatMap(({ implied }) => implied.levels ?? []);
     const names = [...new Set([...Object.keys(debts), ...changes.map(({ name }) => name)])];
     return new Levels(names.length > 0 ? await this.#service.store.findLevels(names) : [], debts);
@@ -224,7 +224,8 @@ export class DatabaseRecovery {
   async #nameCuts(partitions: PartitionReader[], acceptedUntil: number): Promise<boolean> {
     let isCut = false;
     const from = this.#since === undefined ? 'from before' : `between ${toTime(this.#since)} and`;
-    for (const partition of partitions.filter(({ ends }) => ends.first > (this.horizon.firsts[ends.partition] ?? 0))) {
+    const mayLack = ({ ends, known }: PartitionReader) => ends.first > Math.max(known + 1, this.horizon.firsts[ends.partition] ?? 0);
+    for (const partition of partitions.filter(mayLack)) {
       const beginsAt = await partition.beginsAt();
       if (beginsAt === undefined || beginsAt <= Math.max(this.#since ?? 0, acceptedUntil)) continue;
       const detail = `The log has dropped its first ${partition.ends.first} records. Events ${from} ${toTime(beginsAt)} may be lost.`;

@@ -43,7 +43,7 @@ export async function redoExpiries(run: Run, service: StoringService): Promise<H
 }
 
 async function* readLostNotices(run: Run, service: StoringService): AsyncIterable<ExpiryNotice> {
-  for (const partition of await openTopic(service))
+  for (const partition of await openTopic(service, run.startOf(service.name)))
     while (partition.hasMore) {
       run.checkSignal();
       await partition.fill();

@@ -1,14 +1,8 @@
 import type { EventStore } from '@tradewind/event-store/port.ts';
+import { IN_BACKGROUND, lastPosition } from '../log/pages.ts';
 
-/** Returns the time of the event that a store has committed last, by a binary search over positions. */
+/** Returns the time of the event that a store has committed last. */
 export async function findNewestTime(store: Pick<EventStore, 'readAll'>): Promise<number | undefined> {
-  let [newest] = await store.readAll(0, 1);
-  let end = Infinity;
-  while (newest && newest.position < end) {
-    const after = end === Infinity ? 2 * newest.position : Math.floor((newest.position + end) / 2);
-    const [next] = await store.readAll(after, 1);
-    if (next) newest = next;
-    else end = after;
-  }
+  const [newest] = await store.readAll(Math.max(0, (await lastPosition(store)) - 1), 1, IN_BACKGROUND);
   return newest && Date.parse(newest.event.time);
 }

@@ -1,3 +1,4 @@
+import type { Mark } from '@tradewind/event-store/continuity/checkpoint.ts';
 import { isEventOf } from '@tradewind/event-store/continuity/compare.ts';
 import { findEmptiedUntil } from '@tradewind/event-store/horizon.ts';
 import { logErrors, type Log, type LogRecord, type PartitionEnds } from '@tradewind/log/port.ts';
@@ -9,23 +10,33 @@ import type { OpenService, StoringService } from '../run.ts';
 
 const PAGE = 500;
 
+interface Skipped {
+  /** Leaves out older events, which a store lacks only if they have expired. */
+  expiredBefore?: number;
+  /** Leaves out the records before these. */
+  marks?: Mark[] | undefined;
+}
+
 /** Reads a service's own events from one partition of its topic, up to the end that it had when it was opened. */
 export class PartitionReader {
   /** The events that have been read, and that the recovery has not yet stored or skipped. */
   readonly events: Envelope[] = [];
   readonly ends: PartitionEnds;
+  /** The offset up to which the store is known to have all events, and the first offset that is read. */
+  readonly known: number;
+  readonly start: number;
   readonly #log: Log;
   readonly #service: string;
   readonly #expiredBefore: number;
   #next: number;
 
-  /** @param expiredBefore leaves out older events, which a store lacks only if they have expired. */
-  constructor(log: Log, service: string, ends: PartitionEnds, expiredBefore = 0) {
+  constructor(log: Log, service: string, ends: PartitionEnds, { expiredBefore = 0, marks = [] }: Skipped) {
     this.#expiredBefore = expiredBefore;
     this.#log = log;
     this.#service = service;
     this.ends = ends;
-    this.#next = ends.first;
+    this.known = marks.find(({ partition }) => partition === ends.partition)?.offset ?? -1;
+    this.#next = this.start = Math.max(ends.first, this.known);
   }
 
   get hasMore(): boolean {
@@ -34,7 +45,7 @@ export class PartitionReader {
 
   /** The number of records that have been read. */
   get done(): number {
-    return Math.min(this.#next, this.ends.next) - this.ends.first;
+    return Math.min(this.#next, this.ends.next) - this.start;
   }
 
   /** Reads the next page, unless more than half a page of events is still buffered. */
@@ -71,10 +82,10 @@ export class PartitionReader {
 }
 
 /** Opens the partitions of a service's topic. A topic that is lost has none. */
-export async function openTopic({ name, ports }: OpenService, expiredBefore = 0): Promise<PartitionReader[]> {
+export async function openTopic({ name, ports }: OpenService, skipped: Skipped = {}): Promise<PartitionReader[]> {
   const log = ports.log ?? refuseDeclaration(`the recovery needs the log of ${name}`);
   try {
-    return (await log.ends(topicOf(name))).map((ends) => new PartitionReader(log, name, ends, expiredBefore));
+    return (await log.ends(topicOf(name))).map((ends) => new PartitionReader(log, name, ends, skipped));
   } catch (error) {
     if (logErrors.is(error, 'topic-unknown')) return [];
     throw error;

@@ -1,7 +1,5 @@
 import type { Envelope } from '@tradewind/messages/envelope.ts';
-
-/** The clock of a service may be this far ahead of the log's. */
-const SKEW_MS = 60_000;
+import { SKEW_MS } from './by-time.ts';
 
 /** The consecutive versions of one stream that the log has, starting at the first one found there. */
 export interface LoggedRun {

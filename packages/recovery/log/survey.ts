@@ -76,7 +76,7 @@ export async function surveyTopic(publisher: Publisher, watch: Watch, maxStreams
 }
 
 /** Returns the number of partitions over which the relay spreads its keys. An empty store without a topic pins none. */
-async function readSpread({ service, store, log }: Publisher, ends: PartitionEnds[], hasEvents: boolean) {
+export async function readSpread({ service, store, log }: Publisher, ends: PartitionEnds[], hasEvents: boolean) {
   if (ends.length > 0) return pinSpread(store, log, topicOf(service), ends.length);
   return hasEvents ? store.pinPartitions(PARTITIONS) : PARTITIONS;
 }

@@ -45,6 +45,7 @@ export async function catchUp(kind: SagaKind, saga: LoadedSaga, evidence: Eviden
     );
   }
   reportUndone(kind, id, after, undone);
+  reportCompensated(kind, id, after, evidence.traces);
   reportStraySteps(kind, saga, states, evidence.traces);
   await nudgeFamily(kind, id, after);
 }
@@ -56,6 +57,13 @@ function reportUndone(kind: SagaKind, id: string, saga: SagaState, steps: string
       'effect',
       `The saga is confirmed, but the children of these steps are cancelled: ${steps.join(', ')}.`,
     );
+}
+
+/** A saga whose cancellation was lost can be confirmed before the answer to its compensation shows that. */
+function reportCompensated(kind: SagaKind, id: string, saga: SagaState, traces: Trace[]): void {
+  const steps = [...new Set(traces.filter((each) => kind.isCompensation(each)).map(({ step }) => step))];
+  if (steps.length > 0 && outcomeOf(saga) === 'confirmed')
+    kind.lost(id, 'effect', `The saga is confirmed, but a cancellation that was lost has sent: ${steps.join(', ')}.`);
 }
 
 /** Lets a saga look at its parent and its children again, since the log has none of the nudges between them. */
@@ -125,7 +133,7 @@ async function markUnansweredInDoubt(kind: SagaKind, id: string, saga: SagaState
 }
 
 /** Returns the steps that may have had an effect, and that the saga may still have to compensate. */
-function mayHaveRun(kind: SagaKind, saga: Underway): string[] {
+export function mayHaveRun(kind: SagaKind, saga: Underway): string[] {
   // An empty list counts as done, but has sent nothing, and is in no stage.
   const staged = new Set(saga.stages.flat());
   const done = saga.done.map(({ step }) => step).filter((step) => staged.has(step));

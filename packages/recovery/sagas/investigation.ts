@@ -20,9 +20,12 @@ export class Investigation {
   readonly #waiting = new Map<string, Set<string>>();
   /** The plans that those sagas have started with. */
   readonly #plans = new Map<string, Plan>();
+  readonly #followsUndone: boolean;
 
-  constructor(kind: SagaKind) {
+  /** @param followsUndone whether to keep the evidence on ended sagas too, if they have sent a compensation. */
+  constructor(kind: SagaKind, followsUndone: boolean) {
     this.kind = kind;
+    this.#followsUndone = followsUndone;
   }
 
   /** Returns the evidence on a saga, which is kept from now on. */
@@ -75,6 +78,8 @@ export class Investigation {
 
   /** Notes the plan and the tolerated steps of a saga whose commands wait. It must get that saga's events in their order. */
   noteSagaEvent(id: string, envelope: Envelope): void {
+    const evidence = this.cases.get(id);
+    if (evidence) evidence.isRecent = true;
     const event = this.#waiting.has(id) ? this.kind.journalEvent(envelope) : undefined;
     if (event?.type === 'SagaStarted') this.#plans.set(id, event.data.plan);
     if (event?.type === 'SagaStepTolerated') this.#waiting.get(id)?.delete(event.data.step);
@@ -105,6 +110,7 @@ export class Investigation {
   }
 
   async #keep(traces: Trace[]): Promise<void> {
+    if (this.#followsUndone) for (const trace of traces) if (this.kind.isCompensation(trace)) this.follow(trace.id);
     const unknown = traces.filter(({ id, step }) => !this.cases.has(id) && this.kind.commandStep(step));
     const absent = await this.kind.findAbsent(unknown.map(({ id }) => id));
     for (const trace of traces)

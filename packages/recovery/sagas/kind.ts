@@ -1,6 +1,6 @@
 import { EventWriter } from '@tradewind/declaration/commands/own-events.ts';
 import type { VersionedState } from '@tradewind/event-store/aggregates.ts';
-import type { AppendEffects, OutgoingTask, StreamWrite } from '@tradewind/event-store/port.ts';
+import type { AppendEffects, OutgoingTask, StreamWrite, Timer } from '@tradewind/event-store/port.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { toWritten, type WireMessage } from '@tradewind/messages/codec.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
@@ -14,12 +14,17 @@ import { parseCommandId } from '@tradewind/sagas/runtime/commands.ts';
 import type { Addressed } from '@tradewind/sagas/runtime/inputs.ts';
 import type { Sagas } from '@tradewind/sagas/runtime/sagas.ts';
 import { aboutScoped, scopedText } from '@tradewind/messages/tenant.ts';
+import { isNudge } from '@tradewind/sagas/runtime/timer.ts';
+import { isSaga } from '@tradewind/sagas/saga.ts';
 import type { Loss, SagaRepair } from '../report.ts';
 import type { Run, StoringService } from '../run.ts';
-import type { Trace } from './trace.ts';
+import { wasSent, type Trace } from './trace.ts';
 
 /** The causation id of events that a recovery creates itself, rather than copies from the log. */
 export const RECOVERY = 'recovery';
+
+/** This many sagas are loaded and repaired at once. */
+export const WIDTH = 100;
 
 /** The saga and the step that a command belongs to. */
 interface Sender {
@@ -33,6 +38,12 @@ export interface LoadedSaga extends VersionedState<SagaState> {
   events: Envelope[];
 }
 
+export function listKinds(run: Run): SagaKind[] {
+  return run.storing.flatMap((service) =>
+    service.declared.parts.filter(isSaga).map((saga) => new SagaKind(run, service, service.parts.get(saga)?.value as Sagas)),
+  );
+}
+
 /** One declared saga during a recovery: it reads the messages and streams of its instances, and writes to them. */
 export class SagaKind {
   readonly service: StoringService;
@@ -42,14 +53,26 @@ export class SagaKind {
   /** Finds the sagas of another kind in the same service. */
   readonly kinOf: Sagas['kinOf'];
   readonly #run: Run;
+  readonly #sagas: Sagas;
 
   constructor(run: Run, service: StoringService, sagas: Sagas) {
     this.#run = run;
+    this.#sagas = sagas;
     this.service = service;
     this.definition = sagas.definition;
     this.journal = new Journal(sagas.definition);
     this.parts = sagas.parts;
     this.kinOf = (saga) => sagas.kinOf(saga);
+  }
+
+  /** Yields the timers of the open sagas, in pages. */
+  async *timers(): AsyncIterable<Timer[]> {
+    const { store } = this.service;
+    for (let page = await store.listTimers('', WIDTH); page.length > 0;) {
+      this.#run.checkSignal();
+      yield page.filter((timer) => this.#sagas.owns(timer) && !isNudge(timer));
+      page = await store.listTimers(page.at(-1)?.id ?? '', WIDTH);
+    }
   }
 
   streamOf(id: string): string {
@@ -65,6 +88,10 @@ export class SagaKind {
   commandStep(name: string): CommandStep | undefined {
     const step = this.definition.steps.get(baseOf(name));
     return step?.kind === 'command' ? step : undefined;
+  }
+
+  isCompensation(trace: Trace): boolean {
+    return wasSent(trace) && this.commandStep(trace.step)?.undoes !== undefined;
   }
 
   /** Finds the saga and the step that a command id names, if it is one of this kind. */
@@ -178,7 +205,7 @@ export class SagaKind {
    */
   async markInDoubt(id: string, saga: Underway, name: string, message?: WireMessage): Promise<boolean> {
     const step = this.commandStep(name);
-    if (!step) return false;
+    if (!step || !this.#run.has('doubted', step.send.service)) return false;
     const command = {
       id: this.parts.commands.idOf(id, saga, { step: name, resumed: 0 }),
       type: step.send.definition.type,

@@ -1,24 +1,22 @@
 import { settleAll } from '@tradewind/chassis/settle-all.ts';
-import { storeErrors, type Timer } from '@tradewind/event-store/port.ts';
+import type { Timer } from '@tradewind/event-store/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
-import { CodedError } from '@tradewind/messages/errors.ts';
-import { qualifiedName } from '@tradewind/sagas/needs.ts';
-import type { Sagas } from '@tradewind/sagas/runtime/sagas.ts';
-import { isNudge, type TimerData } from '@tradewind/sagas/runtime/timer.ts';
-import { isSaga } from '@tradewind/sagas/saga.ts';
+import { outcomeOf } from '@tradewind/sagas/domain/state.ts';
+import { eventsReadBy, qualifiedName } from '@tradewind/sagas/needs.ts';
+import type { TimerData } from '@tradewind/sagas/runtime/timer.ts';
 import { findCompleteFrom } from '../events/topic.ts';
 import { outboxRows } from '../log/pages.ts';
 import type { Run } from '../run.ts';
+import { attempt } from './attempt.ts';
 import { catchUp } from './catch-up.ts';
 import { compensate, LOST_DETAIL } from './compensate.ts';
 import { finishCommit } from './finish-commit.ts';
 import { Investigation } from './investigation.ts';
-import { RECOVERY, SagaKind, type LoadedSaga } from './kind.ts';
+import { listKinds, RECOVERY, WIDTH, type LoadedSaga, type SagaKind } from './kind.ts';
+import { readPublished } from './published.ts';
 import { wasSent, type Evidence } from './trace.ts';
-import { readDeadLetters, readQueue } from './waiting-commands.ts';
+import { readDeadLetters, readQueue, readUnlessDrained } from './waiting-commands.ts';
 
-/** This many sagas are loaded and repaired at once. */
-const WIDTH = 100;
 /** How far a saga's consumer is assumed to have lagged behind the log, at most, when its database was backed up. */
 const CONSUMER_LAG_MS = 60_000;
 
@@ -41,7 +39,7 @@ export interface Times {
 export class Reconciliation {
   readonly #run: Run;
   readonly #times: Times;
-  readonly #all: (readonly [Investigation, Sagas])[];
+  readonly #all: Investigation[];
   /** The rows of each service's outbox whose commands have been answered. */
   readonly #sent = new Map<string, number[]>();
   /** The ids of the events that wait in an outbox. */
@@ -50,12 +48,7 @@ export class Reconciliation {
   constructor(run: Run, times: Times) {
     this.#run = run;
     this.#times = times;
-    this.#all = run.storing.flatMap((service) =>
-      service.declared.parts.filter(isSaga).map((saga) => {
-        const sagas = service.parts.get(saga)?.value as Sagas;
-        return [new Investigation(new SagaKind(run, service, sagas)), sagas] as const;
-      }),
-    );
+    this.#all = listKinds(run).filter(({ service }) => run.has('sagas', service.name)).map((kind) => new Investigation(kind, run.options.scope?.held.length === 0));
   }
 
   droppedCommands(service: string): number {
@@ -63,13 +56,14 @@ export class Reconciliation {
   }
 
   async repair(): Promise<void> {
+    if (this.#run.options.scope && this.#all.length === 0) return;
     const startedAt = this.#run.options.runtime.clock.now();
-    for (const [investigation, sagas] of this.#all) await this.#findOpen(investigation, sagas);
+    for (const investigation of this.#all) await this.#findOpen(investigation);
     // A command goes from the outbox to a queue, and then becomes an event. Reading in that order misses none.
     const waiting = await this.#readOutboxes();
     await this.#readQueues();
     await this.#readAnswers(waiting);
-    for (const [investigation] of this.#all) {
+    for (const investigation of this.#all) {
       await this.#readSagas(investigation, startedAt);
       await this.#repairAll(investigation);
     }
@@ -82,18 +76,14 @@ export class Reconciliation {
   /**
    * Finds the open sagas by their timers, and completes the last commit of those that were just recovered from the log.
    */
-  async #findOpen(investigation: Investigation, sagas: Sagas): Promise<void> {
+  async #findOpen(investigation: Investigation): Promise<void> {
     const { kind } = investigation;
     const look = async (timer: Timer) => {
       const { id = timer.id, recovered } = timer.data as TimerData;
       const finish = async () => finishCommit(kind, await kind.load(id));
       if (!recovered || (await attempt(kind, id, finish))) investigation.follow(id);
     };
-    for (let page = await kind.service.store.listTimers('', WIDTH); page.length > 0;) {
-      this.#run.checkSignal();
-      await settleAll(page.filter((timer) => sagas.owns(timer) && !isNudge(timer)).map(look));
-      page = await kind.service.store.listTimers(page.at(-1)?.id ?? '', WIDTH);
-    }
+    for await (const page of kind.timers()) await settleAll(page.map(look));
   }
 
   /** @returns the outbox rows of unsent commands, by command id. */
@@ -101,48 +91,72 @@ export class Reconciliation {
     const waiting = new Map<string, { service: string; id: number }[]>();
     for (const { name: service, store } of this.#run.storing) {
       for await (const { envelope } of outboxRows(store, 'log')) this.#unpublished.add(envelope.id);
+      if (!this.#run.has('sagas', service)) continue;
       const commands: Envelope[] = [];
       for await (const { id, envelope } of outboxRows(store, 'tasks')) {
         commands.push(envelope);
         waiting.set(envelope.id, [...(waiting.get(envelope.id) ?? []), { service, id }]);
       }
-      for (const [investigation] of this.#all) await investigation.noteCommands(commands);
+      for (const investigation of this.#all) await investigation.noteCommands(commands);
     }
     return waiting;
   }
 
   async #readQueues(): Promise<void> {
-    const { services, options, findings, dryRun } = this.#run;
-    const steps = this.#all.flatMap(([{ kind }]) => [...kind.definition.steps.values()]);
+    const { services, options, dryRun } = this.#run;
+    const watch = { ...options.runtime, signal: options.signal };
+    const steps = this.#all.flatMap(({ kind }) => [...kind.definition.steps.values()]);
     const commands = new Set(steps.flatMap((step) => (step.kind === 'command' ? [step.send] : [])));
     const read = async ({ service, queue }: { service: string; queue: string }): Promise<Envelope[]> => {
       const tasks = services.find(({ name }) => name === service)?.ports.tasks;
       if (!tasks) return [];
       const dead = await readDeadLetters(tasks, queue);
-      if (dryRun && !options.isAlone) return dead;
-      const { messages, unread } = await readQueue(tasks, queue, { ...options.runtime, signal: options.signal });
-      const detail = `${unread} of its commands could not be read. Recover again once they are handled.`;
-      if (unread > 0) findings.lost({ kind: 'not-undone', service, subject: queue, detail });
+      if (!options.isAlone && (dryRun || !this.#isAlone)) return dead;
+      const isIdle = options.isAlone || this.#run.has('held', service);
+      const { messages, unread } = await (isIdle ? readQueue : readUnlessDrained)(tasks, queue, watch);
+      if (unread > 0) this.#noteUnread(service, queue, unread);
       return [...dead, ...messages];
     };
     const reading = [...commands].map(read);
     await settleAll(reading);
     const envelopes = (await Promise.all(reading)).flat();
-    for (const [investigation] of this.#all) await investigation.noteCommands(envelopes);
+    for (const investigation of this.#all) await investigation.noteCommands(envelopes);
   }
 
-  /** Reads all stores for answers, and takes the commands that have one out of the outboxes. */
+  #noteUnread(service: string, queue: string, count: number): void {
+    const { options, findings } = this.#run;
+    if (options.scope?.onUnread) return options.scope.onUnread();
+    const detail = `${count} of its commands could not be read. Recover again once they are handled.`;
+    findings.lost({ kind: 'not-undone', service, subject: queue, detail });
+  }
+
+  /** Reads the events of a service from its store. A short recovery, and one of another release, reads its topic. */
+  #eventsOf(service: string, kind: SagaKind): AsyncIterable<Envelope[]> {
+    return this.#readsStoreOf(service) ? this.#run.events(service) : readPublished(this.#run, kind, service);
+  }
+
+  #readsStoreOf(service: string): boolean {
+    return !this.#run.options.scope && this.#run.storeOf(service) !== undefined;
+  }
+
+  /** Reads the answers, and takes the commands that have one out of the outboxes. */
   async #readAnswers(waiting: Map<string, { service: string; id: number }[]>): Promise<void> {
     const noteSent = ({ causationid }: Envelope) => {
       for (const { service, id } of waiting.get(causationid) ?? [])
         this.#sent.set(service, [...(this.#sent.get(service) ?? []), id]);
       waiting.delete(causationid);
     };
-    for (const { name } of this.#all.length + waiting.size > 0 ? this.#run.storing : [])
-      for await (const page of this.#run.events(name)) {
-        for (const [investigation] of this.#all) await investigation.noteAnswers(page);
+    const note = async (pages: AsyncIterable<Envelope[]>, concerned: Investigation[]) => {
+      for await (const page of pages) {
+        for (const investigation of concerned) await investigation.noteAnswers(page);
         if (this.#isAlone) page.forEach(noteSent);
       }
+    };
+    for (const { name } of this.#all.length + waiting.size > 0 ? this.#run.storing : [])
+      if (this.#readsStoreOf(name)) await note(this.#run.events(name), this.#all);
+    for (const each of this.#all)
+      for (const name of new Set(eventsReadBy(each.kind.definition).map(({ service }) => service)))
+        if (!this.#readsStoreOf(name)) await note(readPublished(this.#run, each.kind, name), [each]);
     // Answered commands are removed: inbox rows get pruned, so an old command that is sent again could take effect
     // twice.
     for (const [service, sentTasks] of this.#sent) await this.#run.storeOf(service)?.store.takeBack({ sentTasks });
@@ -156,7 +170,7 @@ export class Reconciliation {
     const { service, definition } = investigation.kind;
     const from = this.#times.sinceOf(service.name) - CONSUMER_LAG_MS;
     for (const name of new Set([service.name, ...definition.triggers.map(({ event }) => event.service)]))
-      for await (const page of this.#run.events(name)) {
+      for await (const page of this.#eventsOf(name, investigation.kind)) {
         await investigation.noteTriggers(page, from);
         if (name === service.name) page.forEach((event) => this.#check(investigation, event, startedAt));
       }
@@ -169,12 +183,19 @@ export class Reconciliation {
     if (id === undefined || (time >= startedAt && this.#run.dryRun)) return;
     if (envelope.streamversion === 1 && envelope.causationid === RECOVERY && time >= this.#times.begunAt)
       kind.lost(id, 'saga', LOST_DETAIL);
-    // A restore may bring back a saga whose answers another service has let expire.
-    if (time >= (this.#times.expiredBefore ?? 0)) {
+    if (this.#knowsAnswersOf(time)) {
       this.#checkAnswer(investigation, id, envelope);
       this.#checkRejection(investigation, id, envelope);
     }
     investigation.noteSagaEvent(id, envelope);
+  }
+
+  /**
+   * Whether all answers have been read that a saga had at some time. A restore may bring back a saga whose answers
+   * another service has let expire. A short recovery has read only the latest, and with a whole log none is lost.
+   */
+  #knowsAnswersOf(time: number): boolean {
+    return !this.#run.options.scope && time >= (this.#times.expiredBefore ?? 0);
   }
 
   /** A participant that has lost its rejection decides anew on a copy of the command, and may then accept it. */
@@ -221,34 +242,22 @@ export class Reconciliation {
     // The log will start this saga. Until then its event has only one copy, which another restore may take away.
     if (saga.version === 0 && traces.length === 0 && trigger && this.#unpublished.has(trigger.envelope.id)) return;
     if (saga.version > 0 || trigger) {
-      if (!this.#isMoving(saga, evidence)) await catchUp(kind, saga, evidence, this.#isAlone);
+      if (!this.#isMoving(kind, saga, evidence)) await catchUp(kind, saga, evidence, this.#asksAgain(evidence));
     } else if (traces.some(wasSent) && (await compensate(kind, id, traces, logCompleteFrom)))
       // The lost saga may have sent compensations already, so the recreated one gets their answers.
       await catchUp(kind, await kind.load(id), evidence, false);
   }
 
-  #isMoving({ events }: LoadedSaga, { traces, trigger }: Evidence): boolean {
+  /** A saga that has not changed since the bookmark has lost no command, and a short recovery has not read its answers. */
+  #asksAgain({ isRecent }: Evidence): boolean {
+    return this.#isAlone && (!this.#run.options.scope || isRecent === true);
+  }
+
+  #isMoving(kind: SagaKind, { events, state }: LoadedSaga, { traces, trigger }: Evidence): boolean {
+    // No service will tell the saga of a compensation that it has forgotten.
+    if (outcomeOf(state) !== 'cancelled' && traces.some((trace) => kind.isCompensation(trace))) return false;
     const messages = [events.at(-1), trigger?.envelope, ...traces.map(({ envelope }) => envelope)];
     return messages.some((each) => each && Date.parse(each.time) >= this.#times.settledBefore);
   }
 }
 
-/**
- * Repairs one saga. A conflict is ignored: the saga's service has advanced it meanwhile. An error in the saga's data or
- * declaration is reported as a loss, and does not stop the repair of other sagas.
- */
-async function attempt<T>(kind: SagaKind, id: string, repair: () => Promise<T>): Promise<T | undefined> {
-  try {
-    return await repair();
-  } catch (error) {
-    if (storeErrors.is(error, 'stream-conflict')) return undefined;
-    if (error instanceof CodedError && error.canRetry) throw error;
-    kind.parts.context.runtime.logger.warn({ err: error, saga: kind.streamOf(id) }, 'a saga cannot be repaired');
-    kind.lost(
-      id,
-      'not-undone',
-      `The saga cannot be repaired: ${error instanceof CodedError ? error.code : 'its code threw'}.`,
-    );
-    return undefined;
-  }
-}

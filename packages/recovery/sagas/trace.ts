@@ -23,6 +23,8 @@ export interface Evidence {
   trigger?: { envelope: Envelope; input: unknown };
   /** Steps that the saga has recorded as done, but of which the participant's store has no event. */
   lostSteps: string[];
+  /** Set if one of the saga's own events was among those that the recovery has read. */
+  isRecent?: true;
 }
 
 /** Whether a trace is a command of the saga or an answer to one, and not an event that only names the saga. */

@@ -8,6 +8,26 @@ const GIVE_BACK_AFTER_MS = 1_000;
 const COPIES_WITHIN_MS = 0.9 * GIVE_BACK_AFTER_MS;
 /** Reading a queue ends after this long without a new message. Any delayed retry is delivered within this time. */
 const QUIET_MS = DEFAULT_RETRY.maxDelayMs + 5_000;
+/** A running service gets this long to empty its queue, and the queue is then read for this long at most. */
+const PATIENCE_MS = 2_000;
+
+type Watch = { clock: Clock; signal: AbortSignal | undefined };
+type Reading = { messages: Envelope[]; unread: number };
+
+/** Reads the queue of a service that may run. If the service keeps up, its queue is not touched: its answers tell all. */
+export async function readUnlessDrained(tasks: Tasks, queue: string, watch: Watch): Promise<Reading> {
+  if (await waitUntilDrained(tasks, queue, watch, PATIENCE_MS)) return { messages: [], unread: 0 };
+  return readQueue(tasks, queue, watch, PATIENCE_MS);
+}
+
+/** @returns whether the queue was empty at some moment within the time. */
+export async function waitUntilDrained(tasks: Tasks, queue: string, { clock, signal }: Watch, withinMs: number): Promise<boolean> {
+  for (const end = clock.elapsed() + withinMs; await countWaiting(tasks, queue); signal?.throwIfAborted()) {
+    if (clock.elapsed() >= end) return false;
+    await clock.sleep(LOOK_INTERVAL_MS, signal);
+  }
+  return true;
+}
 
 /** Reads a queue's dead letters. A queue that is lost has none. */
 export async function readDeadLetters(tasks: Tasks, queue: string): Promise<Envelope[]> {
@@ -20,21 +40,23 @@ export async function readDeadLetters(tasks: Tasks, queue: string): Promise<Enve
 }
 
 /**
- * Reads the messages that wait in a queue without other consumers. A broker shows a message only by delivering it, so
+ * Reads the messages that wait in a queue. A broker shows a message only by delivering it, so
  * each is requeued, without using up an attempt.
  * @returns the messages, and how many more the queue seems to have.
  */
 export async function readQueue(
   tasks: Tasks,
   queue: string,
-  { clock, signal }: { clock: Clock; signal: AbortSignal | undefined },
-): Promise<{ messages: Envelope[]; unread: number }> {
+  { clock, signal }: Watch,
+  withinMs = Infinity,
+): Promise<Reading> {
   const depth = await countWaiting(tasks, queue);
   if (depth === undefined || (depth === 0 && tasks.features.exactDepths)) return { messages: [], unread: 0 };
   // A command that was sent again is in the queue twice under one id, but with another time.
   const seen = new Map<string, { envelope: Envelope; copies: number; deliveredAt: number[] }>();
   let read = 0;
-  let newsAt = clock.elapsed();
+  const begunAt = clock.elapsed();
+  let newsAt = begunAt;
   const consumer = await tasks.consume(queue, { prefetch: 200 }, async ({ envelope }) => {
     const key = `${envelope.time} ${envelope.id}`;
     const now = clock.elapsed();
@@ -52,14 +74,16 @@ export async function readQueue(
     await consumer.stop();
   }
 
-  async function waitForAll(): Promise<{ messages: Envelope[]; unread: number }> {
+  async function waitForAll(): Promise<Reading> {
     for (;;) {
       await clock.sleep(LOOK_INTERVAL_MS, signal);
       signal?.throwIfAborted();
       const quietMs = clock.elapsed() - newsAt;
       const waiting = Math.min(depth ?? 0, (await countWaiting(tasks, queue)) ?? 0);
-      const hasAll = read >= waiting && quietMs >= LOOK_INTERVAL_MS;
-      if (hasAll || quietMs >= QUIET_MS)
+      const takenMs = clock.elapsed() - begunAt;
+      // A queue to which running services send may never fall quiet.
+      const hasAll = read >= waiting && (quietMs >= LOOK_INTERVAL_MS || takenMs >= PATIENCE_MS);
+      if (hasAll || quietMs >= QUIET_MS || takenMs >= withinMs)
         return { messages: [...seen.values()].map(({ envelope }) => envelope), unread: Math.max(0, waiting - read) };
     }
   }

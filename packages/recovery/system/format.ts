@@ -43,8 +43,9 @@ function describeOldLosses(count: number): string[] {
   return count > 0 ? [`Losses that an earlier recovery has reported: ${number(count)}. --json names them.`] : [];
 }
 
-function notesOf({ notes, complete, held, replaced, databases, dryRun }: SystemReport): string[] {
-  const stillHeld = databases.filter(({ state }) => state === 'held').map(({ service }) => service);
+function notesOf({ notes, complete, held, replaced, databases, dryRun, extent }: SystemReport): string[] {
+  const lacking = databases.filter(({ state }) => state === 'held').map(({ service }) => service);
+  const stillHeld = extent === 'short' && lacking.length > 0 ? held : lacking;
   const released = held.filter((service) => !stillHeld.includes(service));
   return [
     ...notes,

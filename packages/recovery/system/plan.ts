@@ -1,9 +1,10 @@
 import type { Mismatch } from '@tradewind/event-store/continuity/compare.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import type { GroupConsumer } from '../consumers/consumer.ts';
-import { INBOX_COVERS_MS, MAX_LAG_MS, type Rewind } from '../consumers/rewind.ts';
+import { INBOX_COVERS_MS, type Rewind } from '../consumers/rewind.ts';
 import { needsRefill, type TopicSurvey } from '../log/survey.ts';
 import type { DatabaseReport } from '../report.ts';
+import { MAX_LAG_MS } from '../short/scope.ts';
 import type { ConsumerReport, SystemReport, TopicReport } from './report.ts';
 
 /** The result of comparing a system's databases with its log. */
@@ -101,7 +102,7 @@ export function toTopicReports({ topics }: Findings, published = new Map<string,
 }
 
 /** Returns the report's notes: on sequences, on queues, and for external readers of a topic whose offsets have changed. */
-export function notesOf({ topics, lagging, queued = [] }: Findings): string[] {
+export function notesOf({ topics, lagging, queued = [] }: Pick<Findings, 'topics' | 'lagging' | 'queued'>): string[] {
   const ofSequences = lagging.map(
     (service) =>
       `The sequence "positions" of ${service} was behind its events, as after a move by logical replication. A recovery advances it, but not the sequences of your own tables.`,

@@ -1,9 +1,12 @@
+import { lostReceiptsLevel } from '@tradewind/engine/commands/lost-receipts.ts';
 import { findReplacement } from '@tradewind/event-store/continuity/recovery.ts';
 import { TypedLevels } from '@tradewind/event-store/levels/typed.ts';
 import { isSaga } from '@tradewind/sagas/saga.ts';
 import type { Publisher } from '../log/survey.ts';
 import type { RecoveryOptions } from '../options.ts';
 import { countWaiting } from '../sagas/waiting-commands.ts';
+import type { Members } from './members.ts';
+import type { SystemReport } from './report.ts';
 
 /** The time of the last replacement of a database for which consumers were rewound. */
 type Replacement = { at?: number | undefined };
@@ -30,19 +33,49 @@ export async function noteReplacements(publishers: Publisher[], replaced = new M
  * Lists the replaced services whose sagas send to a queue that is not known to be empty. A command there may be the only
  * trace of a lost saga.
  */
-export async function listQueued(
-  { system: { services }, portsOf }: RecoveryOptions,
-  replaced: Map<string, number>,
-): Promise<string[]> {
-  const mayWait = async ({ service, queue }: { service: string; queue: string }) => {
-    const receiver = services.find(({ name }) => name === service);
-    const tasks = receiver && portsOf(receiver).tasks;
-    return tasks !== undefined && (await countWaiting(tasks, queue)) !== 0;
-  };
+export async function listQueued(options: RecoveryOptions, replaced: Map<string, number>): Promise<string[]> {
   const queued: string[] = [];
-  for (const { name, parts, contract } of services.filter((each) => replaced.has(each.name))) {
-    const commands = parts.filter(isSaga).flatMap((saga) => saga.needs?.(contract).sends ?? []);
-    if ((await Promise.all(commands.map(mayWait))).includes(true)) queued.push(name);
+  for (const name of replaced.keys()) {
+    const counts = await Promise.all(queuesOfSagas(options, [name]).map(({ tasks, queue }) => countWaiting(tasks, queue)));
+    if (counts.some((count) => count !== 0)) queued.push(name);
   }
   return queued;
+}
+
+/** Lists the queues of this release to which the sagas of these services send. */
+export function queuesOfSagas({ system: { services }, portsOf }: RecoveryOptions, senders: string[]) {
+  return services
+    .filter(({ name }) => senders.includes(name))
+    .flatMap(({ parts, contract }) => parts.filter(isSaga).flatMap((saga) => saga.needs?.(contract).sends ?? []))
+    .flatMap(({ service, queue }) => {
+      const receiver = services.find(({ name }) => name === service);
+      const tasks = receiver && portsOf(receiver).tasks;
+      return tasks ? [{ tasks, queue }] : [];
+    });
+}
+
+export async function listReplaced(publishers: Publisher[]): Promise<SystemReport['replaced']> {
+  const replaced: SystemReport['replaced'] = [];
+  for (const { service, store } of publishers) {
+    const at = await findReplacement(store);
+    if (at !== undefined) replaced.push({ service, at: new Date(at).toISOString() });
+  }
+  return replaced;
+}
+
+/** Lists the services whose databases would give new events the positions of stored ones. */
+export async function listLagging(publishers: Members['publishers']): Promise<string[]> {
+  const lagging: string[] = [];
+  for (const { service, continuity } of publishers) if ((await continuity?.identify())?.reusesPositions) lagging.push(service);
+  return lagging;
+}
+
+export async function advancePositions(publishers: Members['publishers'], lagging: string[]): Promise<void> {
+  for (const { service, continuity } of publishers) if (lagging.includes(service)) await continuity?.advancePositions?.();
+}
+
+/** Tells the workers of restored services that they may have run commands of other releases, and lost the receipts. */
+export async function noteLostReceipts(restored: Publisher[], { system, runtime }: Pick<RecoveryOptions, 'system' | 'runtime'>): Promise<void> {
+  const except = system.services.map(({ name }) => name);
+  for (const { store } of restored) await lostReceiptsLevel.replace(store, { at: runtime.clock.now(), except });
 }

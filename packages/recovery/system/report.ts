@@ -2,6 +2,10 @@ import type { RecoveryReport } from '../report.ts';
 
 /** What the recovery of a whole system (databases, log and consumers) did, or would do in a dry run. */
 export interface SystemReport extends RecoveryReport {
+  /** `short`: the log was read from the bookmarks of restored services on. `full`: everything was compared. */
+  extent?: 'short' | 'full';
+  /** Set if the recovery must be run again. A note says why. */
+  unfinished?: true;
   /** The topics that lacked events, did not exist, or get more partitions. */
   topics: TopicReport[];
   consumers: ConsumerReport[];

@@ -27,6 +27,8 @@ const INVARIANTS: Record<string, string> = {
   'a-rebuild-gives-the-same-rows': 'a view that is rebuilt after an expiry has the rows that it had',
   'the-recovery-works': 'the recovery comes to its end',
   'no-write-behind-the-log': 'a service whose database is behind its log takes no write',
+  'only-the-restored-is-held': 'while the log is whole, a recovery stops and holds no other service',
+  'a-short-recovery-is-enough': 'a full recovery finds no lost event or saga after a short one',
   'published-events-come-back': 'the recovery brings back each event that the log has',
   'losses-are-named': 'the recovery names what nobody has any more',
   'handled-stays-handled': 'a message whose events came back is known as handled',

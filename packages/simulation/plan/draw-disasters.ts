@@ -16,11 +16,11 @@ export function drawDisasters(random: Random, targets: FaultTargets): Fault[] {
   const withSagas = targets.services.filter(({ hasSagas }) => hasSagas).map(({ name }) => name);
   switch (weighted(random, WEIGHTS)) {
     case 'one-store':
-      return [drawRestore(random, [oneOf(random, [...targets.stores, ...withSagas])])];
+      return [{ ...drawRestore(random, [oneOf(random, [...targets.stores, ...withSagas])]), ...drawVariant(random) }];
     case 'any-database':
       return [drawRestore(random, [oneOf(random, owners)])];
     case 'all-databases':
-      return [drawRestore(random, owners)];
+      return [{ ...drawRestore(random, owners), ...drawVariant(random) }];
     case 'log':
       return [drawLogLoss(random, drawInstant(random) + between(random, 0, 300))];
     case 'both': {
@@ -71,6 +71,11 @@ function drawRestore(random: Random, services: string[]): Fault & Extract<Disast
     ...unpublished,
     ...drawRecovering(random),
   };
+}
+
+function drawVariant(random: Random): { full?: true; twice?: true } {
+  const variant = weighted(random, { plain: 70, full: 15, twice: 15 });
+  return variant === 'plain' ? {} : { [variant]: true };
 }
 
 function drawLogLoss(random: Random, at: number): Fault {

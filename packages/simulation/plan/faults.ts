@@ -75,6 +75,8 @@ export type Disaster = Recovering &
   );
 
 export interface Recovering {
+  /** Whether the operator adds `--full`. */
+  full?: true;
   recoverAfterMs: number;
   /** The first recovery is killed after its nth write. */
   interruptedAt?: number;

@@ -55,6 +55,8 @@ export interface Plan {
   checksAt?: number;
   /** Set in the scenario `restores`. Only then do services compare their stores with the log, which takes port calls. */
   restorable?: true;
+  /** The time between those comparisons. Without a short one, a run would end before the first bookmark. */
+  checkEveryMs?: number;
   /** Set if the run upgrades the system from an old version. */
   release?: ReleasePlan;
   /** The names of requests that shrinking has left out. */
@@ -114,5 +116,5 @@ export function createRestorePlan(seed: number, system: { targets: FaultTargets;
     ...plan.faults.filter(({ kind }) => random.next() < 1 / 3 && kind !== 'away'),
     ...(raisesPartitions(seed) ? drawRaise(seededRandom(`${seed}:raise`), system.targets) : []),
   ];
-  return { ...plan, restorable: true, faults: faults.sort((a, b) => a.at - b.at) };
+  return { ...plan, restorable: true, ...(seed % 3 > 0 && { checkEveryMs: 400 }), faults: faults.sort((a, b) => a.at - b.at) };
 }

@@ -27,7 +27,7 @@ export function injectDisaster(disaster: Fault & Disaster, context: OperatorCont
   const play = async (): Promise<void> => {
     const putBack = disaster.kind === 'database-restored' ? backUp(simulation, disaster) : undefined;
     if (disaster.kind === 'database-restored') await clock.sleep(disaster.ms);
-    await (restores.lastRecovery = restores.lastRecovery.then(async () => {
+    const strike = async () => {
       if (disaster.kind === 'database-restored' && putBack) await restore(disaster, putBack, context);
       else if (disaster.kind === 'log-lost') loseLog(simulation, disaster);
       else tell(simulation, disaster);
@@ -35,7 +35,9 @@ export function injectDisaster(disaster: Fault & Disaster, context: OperatorCont
       await recover(disaster, context);
       restores.isLogLost = false;
       retryRequests(context);
-    }));
+    };
+    await (restores.lastRecovery = restores.lastRecovery.then(strike));
+    if ('twice' in disaster) await (restores.lastRecovery = restores.lastRecovery.then(strike));
   };
   restores.open += 1;
   void play()

@@ -1,7 +1,6 @@
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { isOutage } from '@tradewind/log/parking/redelivery.ts';
 import { IN_FLIGHT_MS } from '@tradewind/recovery/databases.ts';
-import { markLevel } from '@tradewind/recovery/mark.ts';
 import { recoverSystem, type SystemRecoveryOptions } from '@tradewind/recovery/system/recover.ts';
 import type { SystemReport } from '@tradewind/recovery/system/report.ts';
 import type { MemoryTasks } from '@tradewind/tasks/memory/tasks.ts';
@@ -15,6 +14,8 @@ import { SimulatedProcess, type Machine } from '../runtime/process.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 import type { Supervisor } from '../runtime/supervisor.ts';
 import { createTraceLogger } from '../runtime/trace-logger.ts';
+import { isBehind } from './restorable-store.ts';
+import { checkHolds, checkRest } from './short-recovery.ts';
 
 export interface OperatorContext {
   simulation: Simulation;
@@ -22,7 +23,7 @@ export interface OperatorContext {
   clients: Clients;
 }
 
-interface CommandOptions extends Pick<SystemRecoveryOptions, 'partitions' | 'dryRun' | 'acceptLoss'> {
+interface CommandOptions extends Pick<SystemRecoveryOptions, 'partitions' | 'full' | 'dryRun' | 'acceptLoss'> {
   /** The process is killed after its nth write. */
   interruptedAt?: number | undefined;
 }
@@ -34,40 +35,30 @@ const AGAIN_AFTER_MS = 1_000;
  * Runs `tradewind recover` as docs/operate/backups.md tells a person to: a dry run, then the real command until it finishes.
  * If a service still refuses to work after that, the command is run again with `acceptLoss`.
  */
-export async function recover(
-  { interruptedAt, partitions }: Recovering & { partitions?: number },
-  context: OperatorContext,
-): Promise<void> {
-  const { simulation, supervisor } = context;
-  const { restores, trace, clock } = simulation;
-  const found = await runCommand(context, { dryRun: true, partitions });
+export async function recover(recovering: Recovering & { partitions?: number }, context: OperatorContext): Promise<void> {
+  const { simulation } = context;
+  const { interruptedAt, partitions, full } = recovering;
+  const found = await runCommand(context, { dryRun: true, partitions, full });
   // A loss looks like work in flight for some seconds. A real restore takes longer than that, and a simulated one does not.
-  if (!found?.needed) await clock.sleep(IN_FLIGHT_MS);
-  for (let options: CommandOptions = { interruptedAt }; ;) {
-    trace.tell(() => ({ kind: 'fault', text: 'an operator runs tradewind recover' }));
-    const report = await runCommand(context, { ...options, partitions });
-    trace.tell(() => ({ kind: 'fault', text: report ? summarize(report) : 'the recovery is interrupted' }));
-    const isHeld = report?.databases.some(({ state }) => state === 'held');
-    if (isHeld === false) restores.behind.clear();
-    else await noteRepaired(simulation);
-    supervisor.startServices();
-    if (isHeld === false) return;
-    options = { acceptLoss: isHeld ?? options.acceptLoss };
-    await clock.sleep(AGAIN_AFTER_MS);
-  }
+  if (!found?.needed) await simulation.clock.sleep(IN_FLIGHT_MS);
+  const report = await runToEnd(context, { interruptedAt, partitions, full });
+  simulation.restores.behind.clear();
+  checkHolds(simulation, report);
+  if (report.extent === 'short') checkRest(simulation, await runCommand(context, { dryRun: true, full: true }, false));
 }
 
-/** Lets the services write again whose databases an unfinished recovery has already repaired in full. */
-async function noteRepaired({ restores, durable }: Simulation): Promise<void> {
-  for (const service of restores.behind) {
-    const { events, levels } = durable.of(service).store;
-    const stored = new Set(events.map(({ event }) => event.id));
-    const lacks = restores.removed.some(
-      (each) => each.service === service && each.wasPublished && !stored.has(each.event.id),
-    );
-    const mark = markLevel.pick((name) => levels.get(name)?.data);
-    if (!lacks && !mark.underway) restores.behind.delete(service);
-  }
+async function runToEnd(context: OperatorContext, options: CommandOptions): Promise<SystemReport> {
+  const { simulation, supervisor } = context;
+  const { restores, trace, clock } = simulation;
+  trace.tell(() => ({ kind: 'fault', text: `an operator runs tradewind recover${options.full ? ' --full' : ''}` }));
+  const report = await runCommand(context, options);
+  trace.tell(() => ({ kind: 'fault', text: report ? summarize(report) : 'the recovery is interrupted' }));
+  for (const service of restores.behind) if (!isBehind(simulation, service)) restores.behind.delete(service);
+  supervisor.startServices();
+  const isHeld = report?.databases.some(({ state }) => state === 'held');
+  if (report && !isHeld && !report.unfinished) return report;
+  await clock.sleep(AGAIN_AFTER_MS);
+  return runToEnd(context, { ...options, interruptedAt: undefined, acceptLoss: isHeld ?? options.acceptLoss });
 }
 
 /** Retries each request whose stored response a restore has removed, but whose events had reached the log. */
@@ -82,9 +73,10 @@ export function retryRequests({ simulation: { restores }, clients }: OperatorCon
 
 /**
  * Runs the recovery as a process that faults can hit.
+ * @param isRecorded whether the operator reads the report, so that the losses in it count as named.
  * @returns undefined if it was killed, or an outage ended it
  */
-async function runCommand({ simulation, supervisor }: OperatorContext, { interruptedAt, ...options }: CommandOptions) {
+async function runCommand({ simulation, supervisor }: OperatorContext, { interruptedAt, ...options }: CommandOptions, isRecorded = true) {
   const { system, activeFaults, restores, trace } = simulation;
   const run = (restores.recoveries += 1);
   // Each run has a machine of its own, so that a fault that was armed for one does not hit the next.
@@ -115,8 +107,8 @@ async function runCommand({ simulation, supervisor }: OperatorContext, { interru
         tasks,
       };
     },
-    async stopServices() {
-      await supervisor.stopServices();
+    stopServices: () => supervisor.stopServices(),
+    onRepair() {
       if (interruptedAt !== undefined) activeFaults.arm(machine.name, { ...interrupt, calls: interruptedAt });
     },
   }).then(resolve, (error: unknown) => (isOutage(error) ? resolve(undefined) : reject(error)));
@@ -124,7 +116,7 @@ async function runCommand({ simulation, supervisor }: OperatorContext, { interru
     for (const connection of connections) connection.crash();
     process.end();
   });
-  if (report) restores.reports.push(report);
+  if (report && isRecorded) restores.reports.push(report);
   return report;
 }
 

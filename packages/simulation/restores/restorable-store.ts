@@ -1,7 +1,9 @@
 import type { Continuity } from '@tradewind/event-store/continuity/port.ts';
+import { LEVEL_KINDS } from '@tradewind/event-store/levels/kinds.ts';
 import { memoryContinuity } from '@tradewind/event-store/memory/continuity.ts';
 import type { Outbox } from '@tradewind/event-store/outbox.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import { faultyStore } from '../ports/store.ts';
 import { createPortCaller } from '../runtime/port-call.ts';
 import { portOperations } from '../runtime/port-operation.ts';
@@ -27,12 +29,23 @@ export function faultyContinuity(
   const { identify } = portOperations(`store:${service}`, { reading: ['identify'], changing: [] });
   const callPort = createPortCaller(process);
   return {
+    checkEveryMs: simulation.plan.checkEveryMs,
     identify: () => callPort(identify, () => continuity.identify()),
     bind: (run) => faultyStore(simulation, process, continuity.bind(run), service),
   };
 }
 
-function watchCommits({ restores, breaches, clock }: Simulation, store: Store, service: string): Store {
+/** Whether a store lacks published events that a restore has removed, or the recovery that brings them back has not ended. */
+export function isBehind({ restores, durable }: Simulation, service: string): boolean {
+  if (!restores.behind.has(service)) return false;
+  const { events, levels } = durable.of(service).store;
+  const stored = new Set(events.map(({ event }) => event.id));
+  const lacks = restores.removed.some((each) => each.service === service && each.wasPublished && !stored.has(each.event.id));
+  return lacks || asRecord(levels.get(LEVEL_KINDS.checkpoint.name)?.data).recovering === true;
+}
+
+function watchCommits(simulation: Simulation, store: Store, service: string): Store {
+  const { restores, breaches, clock } = simulation;
   return {
     ...store,
     async append(writes, effects) {
@@ -40,7 +53,7 @@ function watchCommits({ restores, breaches, clock }: Simulation, store: Store, s
       const eventIds = writes.flatMap(({ events }) => events.map(({ id }) => id));
       if (eventIds.length === 0) return versions;
       for (const id of eventIds) restores.committedAt.set(id, clock.now());
-      if (restores.behind.has(service))
+      if (isBehind(simulation, service))
         breaches.push({
           invariant: 'no-write-behind-the-log',
           subject: writes[0]?.stream ?? service,

@@ -3,7 +3,7 @@ import { kafkaAclsOf, type KafkaAcl } from '@tradewind/compose/servers/kafka.ts'
 import { externalQueues, rabbitDefinitions } from '@tradewind/compose/servers/rabbitmq.ts';
 import { accessOf } from '@tradewind/declaration/access.ts';
 import type { System } from '@tradewind/declaration/system.ts';
-import { retentionCronJobOf } from '@tradewind/kubernetes/releases.ts';
+import { recoveryCronJobOf, retentionCronJobOf } from '@tradewind/kubernetes/releases.ts';
 import { SEGMENT_LIMIT, topicSettings } from '@tradewind/log/kafka/topic-settings.ts';
 import { PARTITIONS, topicOf } from '@tradewind/messages/names.ts';
 import { databasesOf } from '@tradewind/running-system/databases.ts';
@@ -30,7 +30,7 @@ export function serverRights({ system, declared }: Pick<Project, 'system' | 'dec
       partitions: PARTITIONS,
       config: Object.fromEntries([...topicSettings({}), ...(system.retention ? [SEGMENT_LIMIT] : [])]),
       users: {
-        ...kafkaUsers([...kafkaAclsOf(system), ...recoveryAcls(system, topics)].filter(({ user }) => isOwn(user))),
+        ...kafkaUsers([...kafkaAclsOf(system).filter(({ user }) => isOwn(user)), ...recoveryAcls(system, topics)]),
         ...retentionUser(system, topics),
       },
     },
@@ -42,12 +42,12 @@ export function serverRights({ system, declared }: Pick<Project, 'system' | 'dec
 }
 
 /** The Job `recover` may fill and truncate the system's topics, and move its groups. */
-function recoveryAcls({ services }: System, topics: string[]): KafkaAcl[] {
-  const user = 'recover';
+function recoveryAcls(system: System, topics: string[]): KafkaAcl[] {
+  const user = recoveryCronJobOf(system);
   return [
     { user, resource: 'topic', name: 'tradewind.', prefix: true, operations: ['read', 'describe'] },
     ...topics.map((name): KafkaAcl => ({ user, resource: 'topic', name, operations: ['write', 'delete'] })),
-    ...services
+    ...system.services
       .flatMap((each) => accessOf(each).log?.groups ?? [])
       .map((name): KafkaAcl => ({ user, resource: 'group', name, prefix: true, operations: ['read', 'describe'] })),
   ];

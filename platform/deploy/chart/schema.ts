@@ -91,7 +91,7 @@ function variablesOf({ system, declared }: Project): Record<string, z.ZodObject>
   } as z.ZodRawShape);
   const expiry = system.retention && { retention: recover };
   if (system.partOf !== undefined)
-    return { ...services, ...expiry, ledger: job.extend({ [KEYS_VARIABLE]: z.string() }) };
+    return { ...services, ...expiry, recover, ledger: job.extend({ [KEYS_VARIABLE]: z.string() }) };
   const oneDatabase = oneDatabaseVariables(system);
   const tools = { console, ledger: job, operator: job, recover, oneDatabase, oneDatabaseLedger: oneDatabase };
   return { gateway: gatewayConfigOf(declared).extend(upstreamSettings(system)), ...services, ...expiry, ...tools };

@@ -24,7 +24,7 @@ const ABOUT: Record<string, string> = {
     "Checks the ledger from the stores of all services: the command line's `ledger check`, or `kubectl create job --from=cronjob/ledger …`",
   operator: 'Runs the commands that need the brokers: dead letters, events, status',
   recover:
-    'Runs `tradewind recover`. It alone may write every topic, and its `secrets` give it the users of all services on PostgreSQL and RabbitMQ',
+    'Runs `tradewind recover`. It alone may write every topic of this release, and its `secrets` give it the users of its services on PostgreSQL and RabbitMQ',
 };
 
 /**

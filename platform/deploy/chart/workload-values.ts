@@ -3,7 +3,7 @@ import { upstreamSettings } from '@tradewind/declaration/programs/upstream.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { ServiceManifest } from '@tradewind/engine/manifest.ts';
 import { databaseVariable, rabbitmqVariable } from '@tradewind/kubernetes/connection-info.ts';
-import { ledgerCronJobOf, NEEDS, retentionCronJobOf } from '@tradewind/kubernetes/releases.ts';
+import { ledgerCronJobOf, NEEDS, recoveryCronJobOf, retentionCronJobOf } from '@tradewind/kubernetes/releases.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import { KEYS_VARIABLE, PERSONAL_KEYS } from '@tradewind/privacy/keys/port.ts';
 import { databasesOf } from '@tradewind/running-system/databases.ts';
@@ -201,7 +201,7 @@ function ownerJobValues({ system, declared }: Project, databases: Values, broker
     databases,
     secrets: { ...secrets, ...keySecretOf(closing) },
   };
-  return { recover, retention };
+  return { recover: { ...recover, ...(system.partOf !== undefined && { name: recoveryCronJobOf(system) }) }, retention };
 }
 
 /**

@@ -35,13 +35,21 @@ export async function compareBook(provider: Pick<ProviderAdapter, 'lookup'>, rev
 
 /** Returns the status of the `NEWEST` most recently charged or refunded payments, by order id, oldest first. */
 async function readNewest(review: Review): Promise<Map<string, Status>> {
+  for (const hours of [1, 24, 30 * 24]) {
+    const newest = await readSince(review, review.settledBefore - hours * 3_600_000);
+    if (newest.size === NEWEST) return newest;
+  }
+  return readSince(review, 0);
+}
+
+async function readSince(review: Review, since: number): Promise<Map<string, Status>> {
   const newest = new Map<string, Status>();
   const note = (orderId: string, status: Status) => {
     newest.delete(orderId);
     newest.set(orderId, status);
     if (newest.size > NEWEST) newest.delete(newest.keys().next().value ?? '');
   };
-  for await (const page of review.events('payments'))
+  for await (const page of review.events('payments', since))
     for (const envelope of page) {
       const name = decodeEventName(envelope);
       if (name !== 'PaymentTaken' && name !== 'PaymentRefunded') continue;

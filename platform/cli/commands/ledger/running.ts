@@ -4,7 +4,7 @@ import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import { ledgerCronJobOf, readReleases } from '@tradewind/kubernetes/releases.ts';
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { readProcessReports } from '../../process-reports.ts';
-import { loadSystemAt, systemFileOf } from '../../system-file.ts';
+import { findOwnRelease } from '../../system-file.ts';
 import type { PlatformTarget } from '../../target.ts';
 import type { CommandContext } from '../../terminal.ts';
 
@@ -13,10 +13,7 @@ const WITHOUT_STORE = /^(gateway|console|serve|.+-program)$/;
 
 /** Returns the CronJob that checks the ledger of the current folder's release. */
 export async function chooseLedgerCronJob({ edition }: CommandContext): Promise<string> {
-  const file = systemFileOf(undefined, edition);
-  return ledgerCronJobOf(
-    file === edition.system.file ? edition.system : await loadSystemAt(file, edition, { checksRoutes: false }),
-  );
+  return ledgerCronJobOf(await findOwnRelease(edition));
 }
 
 /** Returns the variable that tells a Job what runs in its namespace, since a Job may not ask Kubernetes. */

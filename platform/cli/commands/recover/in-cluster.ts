@@ -3,9 +3,10 @@ import { isJobUnderway } from '@tradewind/kubernetes/job/underway.ts';
 import { takeLease, type HeldLease } from '@tradewind/kubernetes/kubectl/lease.ts';
 import { pauseDeployments } from '@tradewind/kubernetes/kubectl/pause.ts';
 import { findRaisableTopics, growTopics } from '@tradewind/kubernetes/kubectl/topics.ts';
+import { recoveryCronJobOf } from '@tradewind/kubernetes/releases.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import { runCommandInCluster, withoutTargetOptions } from '../../run-command-in-cluster.ts';
-import { loadSystemAt, systemFileOf } from '../../system-file.ts';
+import { findOwnRelease } from '../../system-file.ts';
 import { INTERRUPTED, UserError, type CommandContext } from '../../terminal.ts';
 
 /** The exit code of a run that found something to recover, but repaired nothing because the services still run. */
@@ -14,17 +15,19 @@ export const NOT_DONE = 3;
 const SERVICES_STOPPED = '--services-stopped';
 
 /**
- * Recovers a platform in a cluster. A first Job checks for damage while the services run. If it finds any, their
- * Deployments are scaled to zero, a second Job repairs, and they are scaled up again. This process does the scaling,
- * since the Jobs have no rights on the Kubernetes API. It holds a Lease throughout, since a Job's lock in the database
- * does not cover the scaling.
+ * Recovers a release in a cluster. A first Job repairs restored databases while the services run. Only if it asks for a
+ * stop, as after a lost log, the Deployments are scaled to zero, a second Job repairs, and they are scaled up again. This
+ * process does the scaling, since the Jobs have no rights on the Kubernetes API. It holds a Lease throughout, since a
+ * Job's lock in the database does not cover the scaling.
  */
 export async function recoverInCluster(
   cluster: Cluster,
   { dryRun, partitions, only }: { dryRun?: true; partitions?: number; only?: string[] },
   context: CommandContext,
 ): Promise<void> {
-  const topics = partitions ? await findTopics(cluster, only, context) : [];
+  const system = await findOwnRelease(context.edition);
+  if (system.partOf !== undefined) return recoverFurtherRelease(cluster, system, partitions, context);
+  const topics = partitions ? await findRaisableTopics(cluster, only?.map(topicOf)) : [];
   if (dryRun) return context.exit(await runRecoveryJob(cluster, context));
   const signal = context.interrupted();
   const grow = async () => partitions && growTopics(cluster, topics, partitions, signal);
@@ -40,18 +43,16 @@ export async function recoverInCluster(
   }
 }
 
-/** Finds the KafkaTopics to raise. @throws UserError in the folder of a release that has no CronJob `recover` */
-async function findTopics(
-  cluster: Cluster,
-  only: string[] | undefined,
-  { edition }: CommandContext,
-): Promise<string[]> {
-  const { name, partOf } = await loadSystemAt(systemFileOf(undefined, edition), edition);
-  if (partOf !== undefined)
+/**
+ * Runs the Job of a further release, which has the credentials of that release only. It scales nothing, so the Job's lock is
+ * enough, and a recovery that needs a stop asks its user for that.
+ */
+async function recoverFurtherRelease(cluster: Cluster, system: { name: string; partOf?: string }, partitions: number | undefined, context: CommandContext): Promise<void> {
+  if (partitions)
     throw new UserError(
-      `the topics of ${name} cannot be raised, since \`recover\` covers only the first release; to raise those of ${partOf}, run it in that project`,
+      `the topics of ${system.name} cannot be raised, since a raise covers only the first release; to raise those of ${system.partOf}, run it in that project`,
     );
-  return findRaisableTopics(cluster, only?.map(topicOf));
+  await runCommandInCluster(cluster, { cronJob: recoveryCronJobOf(system) }, context);
 }
 
 /**

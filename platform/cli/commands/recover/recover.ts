@@ -2,7 +2,8 @@ import { escapeControls } from '@tradewind/loader/escape-controls.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { createProgress } from '@tradewind/client/progress.ts';
 import { formatReport, needsPerson } from '@tradewind/recovery/system/format.ts';
-import type { SystemProgress } from '@tradewind/recovery/system/recover.ts';
+import type { SystemProgress } from '@tradewind/recovery/system/options.ts';
+import type { SystemReport } from '@tradewind/recovery/system/report.ts';
 import { DeletionUnfinished } from '@tradewind/running-system/tenants/unfinished.ts';
 import type { Command } from 'commander';
 import { addCommand } from '../../command-help.ts';
@@ -21,6 +22,7 @@ import { findSite, ServicesRun, type Site } from './site.ts';
 
 interface Options {
   dryRun?: true;
+  full?: true;
   acceptLoss?: true;
   rewind?: string[];
   partitions?: number;
@@ -35,6 +37,7 @@ const PHASES: Record<SystemProgress['phase'], string> = {
   survey: 'comparing the database with the log',
   fill: 'filling the log',
   rewind: 'finding the places of its consumers',
+  resend: 'looking for lost commands of its reactions',
 };
 
 /** `tradewind recover`: repairs a platform after a database or the log was lost, or restored from a backup. */
@@ -42,20 +45,21 @@ export function recover(program: Command, context: CommandContext): void {
   addCommand(program, 'recover [file]', {
     summary: 'repair the platform after a database or the log was put back or lost, or raise its partitions',
     description:
-      'Brings each database up to date from the log, fills a lost log from the databases, and rewinds consumers. It first compares them, and changes nothing if they agree. ' +
-      'Otherwise it stops all services, repairs, and starts them again. It also works on the data folder of a stopped platform; [file] is then your system.ts, as for `start`.',
-    examples: ['recover --dry-run', 'recover', 'recover --rewind orders', 'recover --partitions 12'],
+      'Brings each restored database up to date from the log. Only its service is held meanwhile, and only what followed its backup is read. It changes nothing if all agrees. ' +
+      'If the log has lost events, it compares everything, stops all services, and fills the log from the databases. It also works on the data folder of a stopped platform; [file] is then your system.ts, as for `start`.',
+    examples: ['recover --dry-run', 'recover', 'recover --full', 'recover --rewind orders', 'recover --partitions 12'],
     exits: {
       0: 'there was nothing to recover, or all is recovered',
       1: 'nothing more can be recovered, but something is newly lost or needs a person',
       2: 'it was refused or failed, and nothing changed; the error message says why',
       [NOT_DONE]:
         'there is something to recover, and nothing changed: a dry run, or the services must be stopped first',
-      4: 'it failed midway; run it again, and it goes on',
+      4: 'it failed midway, or must wait for a queue; run it again, and it goes on',
       [INTERRUPTED]: 'Ctrl-C ended it; run it again, and it goes on',
     },
   })
     .option('--dry-run', 'only say what it would do; the services go on')
+    .option('--full', 'compare all that was ever stored, and stop all services if there is something to repair')
     .option('--accept-loss', 'let a service go on although the log no longer has events that its database lacks')
     .option(
       '--rewind <service...>',
@@ -67,7 +71,7 @@ export function recover(program: Command, context: CommandContext): void {
       wholeNumberParser(1, 256),
     )
     .option('--only <service...>', 'with --partitions: raise only the topics of these services')
-    .option('--services-stopped', 'confirm that you have stopped all services; only for --topology environment')
+    .option('--services-stopped', 'confirm that you have stopped all services; only for --topology environment, and for a further release in a cluster')
     .action(async (file: string | undefined, options: Options, command: Command) => {
       if (options.only && !options.partitions)
         throw new UserError('--only chooses the topics to raise: add --partitions');
@@ -93,7 +97,7 @@ function requireServices({ services }: System, names: string[] = []): void {
 
 async function recoverAt(
   site: Site,
-  { json, dryRun, acceptLoss, rewind, partitions, only }: Options,
+  { json, dryRun, full, acceptLoss, rewind, partitions, only }: Options,
   context: CommandContext,
 ): Promise<void> {
   // This module is slow to load, so it is imported lazily to keep `--help` fast.
@@ -110,6 +114,7 @@ async function recoverAt(
   try {
     const report = await recoverPlatform(site.system, site.access, {
       dryRun,
+      full,
       acceptLoss,
       rewind,
       partitions,
@@ -118,10 +123,11 @@ async function recoverAt(
       env: { PERSONAL_KEYS_URL: site.personalKeys, ...context.env },
       stopServices: services && stopServices,
       onRepair: () => (progress.hasBegun = true),
+      onStep: (step) => shown.say(step),
       onProgress: ({ service, phase, done }) => shown.show(`${service}: ${PHASES[phase]}, ${formatNumber(done)} read`),
     }).finally(() => shown.end());
     writeResult(context, json, report, () => formatReport(report).map(escapeControls).join('\n'));
-    context.exit(dryRun && report.needed ? NOT_DONE : Number(needsPerson(report)));
+    context.exit(exitCodeOf(report));
   } catch (error) {
     if (!signal.aborted) throw explain(error, progress.hasBegun);
     if (progress.hasBegun) context.err('The recovery is not finished. Run it again, and it goes on.');
@@ -132,6 +138,11 @@ async function recoverAt(
         throw progress.hasBegun ? new UncertainOutcome(firstLine(error)) : error;
       });
   }
+}
+
+function exitCodeOf(report: SystemReport): number {
+  if (report.dryRun && report.needed) return NOT_DONE;
+  return report.unfinished ? 4 : Number(needsPerson(report));
 }
 
 function explain(error: unknown, hasBegun: boolean): unknown {

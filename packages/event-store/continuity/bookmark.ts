@@ -1,0 +1,70 @@
+import type { Log } from '@tradewind/log/port.ts';
+import type { Checkpoint, Mark } from './checkpoint.ts';
+
+const HOUR_MS = 3_600_000;
+
+/**
+ * How far a service's consumers had read at some moment. A handler commits before its offset moves, so a backup has the
+ * effects of all records before the bookmark that it contains.
+ */
+export interface Bookmark {
+  /** When the offsets were read, in epoch milliseconds. */
+  at: number;
+  /** The committed offsets, by group, topic and partition. */
+  offsets: Record<string, Record<string, Record<number, number>>>;
+}
+
+/** What the checkpoint said when its database was found restarted or replaced. A recovery reads the log from there. */
+export interface SetAside {
+  /**
+   * - `suspect`: commits may be lost, since a snapshot of a disk looks like a restart. A recovery looks at the sagas.
+   * - `replaced`: the database is another one. A recovery holds its service, and repairs it.
+   * - `held`: such a recovery holds the service now.
+   * - `draining`: the service is repaired, but commands of its lost sagas may still wait in a queue.
+   */
+  state: 'suspect' | 'replaced' | 'held' | 'draining';
+  marks?: Mark[] | undefined;
+  bookmark?: Bookmark | undefined;
+  /** When the state began, in epoch milliseconds. */
+  at: number;
+}
+
+/** A bookmark that was set aside is dropped after this time, or each recovery would read all since the last failover. */
+export const KEPT_ASIDE_MS: Record<SetAside['state'], number> = {
+  suspect: HOUR_MS,
+  replaced: 24 * HOUR_MS,
+  draining: 24 * HOUR_MS,
+  held: Infinity,
+};
+
+/** Sets the bookmark aside. An earlier one that still waits for its recovery stays in its place. */
+export function setAside(checkpoint: Checkpoint, state: SetAside['state'], at: number): SetAside {
+  const { marks, bookmark, aside } = checkpoint;
+  if (aside && aside.state !== 'suspect') return state === 'suspect' ? aside : { ...aside, state, at };
+  return aside && state === 'suspect' ? { ...aside, at } : { state, marks, bookmark, at };
+}
+
+export function unlessExpired(aside: SetAside | undefined, now: number): SetAside | undefined {
+  return aside && now - aside.at < KEPT_ASIDE_MS[aside.state] ? aside : undefined;
+}
+
+/**
+ * Reads the offsets of these groups. Other groups keep their entries, since another release may run them.
+ * @returns `before` itself if it is recent and nothing has moved, so that an idle service hardly writes.
+ */
+export async function readBookmark(
+  log: Pick<Log, 'lag'>,
+  groups: Iterable<string>,
+  before: Bookmark | undefined,
+  now: () => number,
+): Promise<Bookmark> {
+  const offsets = { ...before?.offsets };
+  for (const group of groups) {
+    const topics: Bookmark['offsets'][string] = (offsets[group] = {});
+    const all = (await log.lag(group)).toSorted((a, b) => (a.topic < b.topic ? -1 : 1));
+    for (const { topic, partition, committed } of all) (topics[topic] ??= {})[partition] = committed;
+  }
+  const at = Math.ceil(now());
+  const isRecent = before && Math.abs(at - before.at) < HOUR_MS;
+  return isRecent && JSON.stringify(offsets) === JSON.stringify(before.offsets) ? before : { at, offsets };
+}

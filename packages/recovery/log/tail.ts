@@ -1,0 +1,47 @@
+import { partitionForKey } from '@tradewind/log/partition.ts';
+import type { LogRecord, PartitionEnds } from '@tradewind/log/port.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { topicOf } from '@tradewind/messages/names.ts';
+import { SKEW_MS } from './by-time.ts';
+import { endsOf, IN_BACKGROUND, lastPosition, partitionPages } from './pages.ts';
+import { readSpread, type Publisher } from './survey.ts';
+
+/** This many of a store's last published events are looked for. */
+const TAIL = 300;
+
+/**
+ * Whether a topic exists, and has the last events that its store has published. The checkpoint cannot tell that of
+ * events that are newer than itself. It is safe beside a running service.
+ */
+export async function hasTail(publisher: Publisher): Promise<boolean> {
+  const { service, store, log } = publisher;
+  const last = await lastPosition(store);
+  const [waiting] = await store.scan('log', 0, 1);
+  const until = Math.min(last, (waiting?.id ?? Infinity) - 1);
+  const stored = await store.readAll(Math.max(0, until - TAIL), TAIL, IN_BACKGROUND);
+  const events = stored.filter(({ position }) => position <= until).map(({ event }) => event);
+  const all = await endsOf(log, topicOf(service));
+  if (all.length === 0) return false;
+  const partitions = await readSpread(publisher, all, last > 0);
+  for (const [partition, own] of Map.groupBy(events, ({ partitionkey }) => partitionForKey(partitionkey, partitions))) {
+    const ends = all.find((each) => each.partition === partition);
+    if (!ends || !(await hasAll(publisher, ends, own))) return false;
+  }
+  return true;
+}
+
+/** Reads a partition backwards until it has shown these events, or is older than they are. */
+async function hasAll({ service, log }: Publisher, ends: PartitionEnds, events: Envelope[]): Promise<boolean> {
+  const missing = new Set(events.map(({ id }) => id));
+  const oldest = Math.min(...events.map(({ time }) => Date.parse(time))) - SKEW_MS;
+  for (let next = ends.next; next > ends.first; next -= TAIL) {
+    const records: LogRecord[] = [];
+    const range = { ...ends, first: Math.max(ends.first, next - TAIL), next };
+    for await (const page of partitionPages(log, topicOf(service), range, {})) records.push(...page);
+    for (const { envelope } of records) missing.delete(envelope.id);
+    if (missing.size === 0) return true;
+    if (records.length > 0 && records.every(({ at }) => at < oldest)) return false;
+  }
+  // What lay before the first record was deleted by retention.
+  return ends.first > 0;
+}
