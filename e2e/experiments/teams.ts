@@ -9,6 +9,7 @@ import { ROOT } from '../../test/bed/versions.ts';
 import { failProgram, killSource } from '../kind/teams/faults.ts';
 import { checkMonitoring, checkTrace, checkUpstream } from '../kind/teams/observed.ts';
 import { checkLedgers, installBilling, upgradeBilling } from '../kind/teams/releases.ts';
+import { restoreBilling } from '../kind/teams/restore.ts';
 import { Senders } from '../kind/teams/senders.ts';
 
 // Deploys the two projects of examples/parcels to the kind cluster CLUSTER, and plays releases and faults under load.
@@ -59,7 +60,7 @@ await experiment(async (bed) => {
   const stage = { system, cluster: system.cluster, shipping, billing, client, senders: new Senders(client) };
   await installBilling(stage);
   const stopLoad = startLoad({ perSecond }, stage.senders.visit);
-  for (const play of [upgradeBilling, failProgram, killSource, checkTrace, checkUpstream]) await play(stage);
+  for (const play of [restoreBilling, upgradeBilling, failProgram, killSource, checkTrace, checkUpstream]) await play(stage);
   await stopLoad();
   await checkLedgers(stage);
   await checkMonitoring(stage);

@@ -14,6 +14,8 @@ export interface Case<Site = never> {
   first?: 'dry-run' | 'SIGINT' | 'SIGKILL';
   /** Wraps the successful run of `recover`, for a case that does more at that time. */
   recover?(site: Site, run: () => Promise<Ended>): Promise<Ended>;
+  /** Whether `recover` gets `--full`. */
+  isFull?: true;
   /** Whether the case must lead to a saga that is lost and compensated. */
   losesSagas?: true;
   /**

@@ -35,7 +35,8 @@ export const composeCases: Case<ComposeSite>[] = [
 
 export const kindCases: Case<KindSite>[] = [
   restoring('inventory', ['inventory']),
-  { ...restoring('orders-rivals', ['orders']), recover: ({ cluster }, run) => recoverWithRivals(cluster, run) },
+  restoring('orders', ['orders']),
+  { ...restoring('orders-rivals', ['orders']), isFull: true, recover: ({ cluster }, run) => recoverWithRivals(cluster, run) },
   {
     name: 'volume',
     lost: DATABASES,

@@ -160,11 +160,18 @@ class Drill<Site> {
       );
     this.#expect(!isInterrupted || report.needed, 'The interrupted run has left nothing to do.');
     this.#expect(!this.#case.losesSagas || report.counts.compensated > 0, 'No saga was compensated.');
+    this.#checkExtent(report);
     return report;
   }
 
+  #checkExtent({ extent, held }: SystemReport): void {
+    if (this.#case.lost.includes('log') || this.#case.isFull) return;
+    const others = extent === 'short' ? held.filter((service) => !this.#behind.includes(service)) : ['all services'];
+    this.#expect(others.length === 0, `The recovery has held ${others.join(', ')}.`);
+  }
+
   #runRecover(): Promise<Ended> {
-    const run = () => this.#tradewind.recover().ended;
+    const run = () => this.#tradewind.recover(...(this.#case.isFull ? ['--full'] : [])).ended;
     return this.#case.recover?.(this.#site, run) ?? run();
   }
 

@@ -48,8 +48,8 @@ export function dryRunStore(store: EventStore & Outbox): EventStore & Outbox {
         return { ...loaded, version: loaded.version + later.length, events: [...loaded.events, ...unknown] };
       });
     },
-    async readAll(after, limit, options) {
-      const stored = after < BEYOND_ALL ? await store.readAll(after, limit, options) : [];
+    async readAll(after, limit) {
+      const stored = after < BEYOND_ALL ? await store.readAll(after, limit) : [];
       const from = Math.max(0, after - BEYOND_ALL);
       const later = events.slice(from, from + limit - stored.length);
       return [...stored, ...later.map((event, at) => ({ position: BEYOND_ALL + from + at + 1, event }))];

@@ -13,7 +13,6 @@ import { Registry } from 'prom-client';
 import { dryRunStore } from './dry-run-store.ts';
 import { Findings } from './findings.ts';
 import { positionBefore } from './log/by-time.ts';
-import { IN_BACKGROUND } from './log/pages.ts';
 import type { RecoveryOptions } from './options.ts';
 import type { Start } from './short/scope.ts';
 
@@ -75,7 +74,7 @@ export class Run {
     if (!store) return;
     for (let after = await positionBefore(store, since), done = 0; ;) {
       this.checkSignal();
-      const page = await store.readAll(after, PAGE, IN_BACKGROUND);
+      const page = await store.readAll(after, PAGE);
       const last = page.at(-1);
       if (!last) return;
       yield page.map(({ event }) => event);

@@ -92,7 +92,7 @@ export async function loadSystemAt(
 }
 
 /** Names the release of the current folder's system. */
-export async function findOwnRelease(edition: Edition): Promise<{ name: string; partOf?: string }> {
+export async function findOwnRelease(edition: CommandContext['edition']): Promise<{ name: string; partOf?: string }> {
   const file = systemFileOf(undefined, edition);
   return file === edition.system.file ? edition.system : loadSystemAt(file, edition, { checksRoutes: false });
 }

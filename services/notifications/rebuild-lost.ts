@@ -34,7 +34,8 @@ export async function rebuildLost(model: NotificationModel, review: Review): Pro
 
 /** A gap that a recent restore has left begins after the last notification that is older than `review.since`. */
 async function findSince(model: NotificationModel, { since }: Review): Promise<number> {
-  if (since !== undefined) for await (const { at } of listSince(model, -Infinity)) if (at < since) return at - 2 * MARGIN_MS;
+  if (since !== undefined)
+    for await (const { at } of listSince(model, -Infinity)) if (at < since) return at - 2 * MARGIN_MS;
   return -Infinity;
 }
 

@@ -5,6 +5,7 @@ const check = {
   file: 'packages/event-store/continuity/examine.ts',
   find: 'return unsent ?? compare(both, stored.checkpoint, thorough);',
 };
+const BOOKMARK = 'packages/event-store/continuity/bookmark.ts';
 const AGREEMENT = `{ type: 'agreement' as const, marks: stored.checkpoint.marks ?? [] }`;
 const takingBack = {
   file: 'packages/recovery/events/database.ts',
@@ -57,6 +58,63 @@ export const restoreBugs: Mutant[] = [
     scenario,
     patches: [
       { file: 'packages/recovery/sagas/reconciliation.ts', find: 'traces.some(wasSent) &&', replace: 'false &&' },
+    ],
+  },
+  {
+    name: 'short-recovery-bookmarks-the-end',
+    description: 'a bookmark has the ends of the partitions, and not the offsets that its groups have committed',
+    scenario,
+    patches: [
+      { file: BOOKMARK, find: '{ topic, partition, committed }', replace: '{ topic, partition, next: committed }' },
+    ],
+  },
+  {
+    name: 'short-recovery-loses-its-bookmark',
+    description: 'a restored service that lacks no published event overwrites the bookmark of its backup',
+    scenario,
+    patches: [
+      {
+        file: check.file,
+        find: 'bookmark: read ?? checkpoint.bookmark, aside',
+        replace:
+          'bookmark: read ?? checkpoint.bookmark, aside: aside && { ...aside, marks, bookmark: read ?? checkpoint.bookmark }',
+      },
+    ],
+  },
+  {
+    name: 'short-recovery-skips-a-record',
+    description: 'a short recovery begins one record too late in the topic of its service',
+    scenario,
+    patches: [
+      {
+        file: 'packages/recovery/events/topic.ts',
+        find: 'Math.max(ends.first, this.known)',
+        replace: 'Math.max(ends.first, this.known < 0 ? 0 : this.known + 2)',
+      },
+    ],
+  },
+  {
+    name: 'short-recovery-holds-all',
+    description: 'a short recovery takes each service for restored',
+    scenario,
+    patches: [
+      {
+        file: 'packages/recovery/short/diagnose.ts',
+        find: 'const aside = isBehind ?',
+        replace: 'const aside = true ?',
+      },
+    ],
+  },
+  {
+    name: 'short-recovery-releases-early',
+    description: 'a short recovery lets its service work before the events are back',
+    scenario,
+    patches: [
+      {
+        file: 'packages/recovery/short/recover.ts',
+        find: 'const onUnread =',
+        replace: 'for (const [each, marks] of ends) await release(each, marks, this.#now()); const onUnread =',
+      },
     ],
   },
   {

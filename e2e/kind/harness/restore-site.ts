@@ -30,17 +30,12 @@ export async function openKindSite(bed: Bed): Promise<KindSite> {
   const { folder } = bed;
   const gateway = await openPortForward(cluster, 'gateway', 8080);
   bed.defer(() => gateway.close());
-  const run = (commands: string[]) =>
-    inPostgres(cluster, ['sh', '-ec', ['export PGUSER=postgres', ...commands].join('\n')]);
   let sizes: string[][] = [];
   const site: KindSite = {
     folder,
     cluster,
     reach: reachCluster(cluster, gateway.origin, folder),
-    async backUp(databases) {
-      await run(dumpCommands(databases));
-      return async () => void (await run(replaceCommands(databases)));
-    },
+    backUp: (databases) => backUp(cluster, databases),
     async backUpForNewVolume() {
       const dumps: string[] = [];
       for (const each of DATABASES)
@@ -68,6 +63,13 @@ export async function openKindSite(bed: Bed): Promise<KindSite> {
   };
   bed.defer(site.startServices);
   return site;
+}
+
+/** Dumps databases of the chart's PostgreSQL. @returns a function that restores them */
+export async function backUp(cluster: Cluster, databases: string[]): Promise<() => Promise<void>> {
+  const run = (commands: string[]) => inPostgres(cluster, ['sh', '-ec', ['export PGUSER=postgres', ...commands].join('\n')]);
+  await run(dumpCommands(databases));
+  return async () => void (await run(replaceCommands(databases)));
 }
 
 function reachCluster(cluster: Cluster, gateway: string, folder: string): Reach {

@@ -52,7 +52,12 @@ function toStep(
   { answer, writes }: { answer: RecordedAnswer; writes: StreamWrite[] },
 ): Step {
   const receipt = withoutEndedCalls(calls, receiptId, recordAnswer(stored.receipt, answer, compensation));
-  return receipts.toAppend(receiptId, stored, receipt, compensation ? withAttribute(writes, { undid: receiptId }) : writes);
+  return receipts.toAppend(
+    receiptId,
+    stored,
+    receipt,
+    compensation ? withAttribute(writes, { undid: receiptId }) : writes,
+  );
 }
 
 function withAttribute(writes: StreamWrite[], attribute: UndidAttribute): StreamWrite[] {

@@ -57,7 +57,11 @@ export function toDelivered(
   // A command with a hand-written handler leaves no receipt, so its compensation counts as an ordinary command.
   const receipt =
     undoes !== undefined && service.executors.has(undoestype)
-      ? { receiptId: undoes, compensation: { id, unless: undoesunless.split(' ') }, undone: { type: undoestype, source } }
+      ? {
+          receiptId: undoes,
+          compensation: { id, unless: undoesunless.split(' ') },
+          undone: { type: undoestype, source },
+        }
       : { receiptId: id };
   const oldSince = isOld(service.context, causedat) ? causedat : undefined;
   return withLimit(service, { ...decoded, wire: toWire(envelope), time, oldSince, ...receipt });

@@ -26,7 +26,11 @@ const BACKLOG_MS = 300_000;
  * release. Otherwise a charge whose commit was lost would never be refunded.
  * @throws CodedError `worker-unavailable` while the command itself may still come
  */
-export async function assumeLostReceipt(service: DispatchContext, delivered: Delivered, receipt: Receipt): Promise<Receipt> {
+export async function assumeLostReceipt(
+  service: DispatchContext,
+  delivered: Delivered,
+  receipt: Receipt,
+): Promise<Receipt> {
   const { context } = service;
   const command = isBlank(receipt) && findOutsideCommand(service, delivered);
   if (!command) return receipt;

@@ -24,11 +24,7 @@ export interface CreatedReaction extends CreatedPart<undefined> {
   resend(records: LogRecord[]): Promise<number>;
 }
 
-export function createReaction(
-  definition: ReactionDefinition,
-  group: string,
-  context: PartContext,
-): CreatedReaction {
+export function createReaction(definition: ReactionDefinition, group: string, context: PartContext): CreatedReaction {
   const { event, commandIn, toData, worker } = definition;
   const command = commandIn(context.contract.service);
   const decoder = new Decoder([event]);
@@ -59,9 +55,12 @@ export function createReaction(
     ...consumer,
     async resend(records) {
       since = await findSince(definition, context, group);
-      const events = records.filter((each) => decoder.find(each.envelope) && wants(each)).map(({ envelope }) => envelope);
+      const events = records
+        .filter((each) => decoder.find(each.envelope) && wants(each))
+        .map(({ envelope }) => envelope);
       const commands: OutgoingTask[] = [];
-      for (const each of (await context.personal?.openAll(events)) ?? events) await send(each, (made) => commands.push(...made));
+      for (const each of (await context.personal?.openAll(events)) ?? events)
+        await send(each, (made) => commands.push(...made));
       if (commands.length > 0) await context.store.append([], { tasks: commands });
       return commands.length;
     },

@@ -51,7 +51,8 @@ export function isEventOf(service: string, { source, subject, streamversion = 0 
  */
 export async function compare(both: StoreAndLog, checkpoint: Checkpoint, thorough: boolean): Promise<Comparison> {
   const topic = topicOf(both.service);
-  if (checkpoint.recovering) return { type: 'store-behind-log', detail: 'a recovery has begun, and has not ended', isRecovering: true };
+  if (checkpoint.recovering)
+    return { type: 'store-behind-log', detail: 'a recovery has begun, and has not ended', isRecovering: true };
   const partitions = await listPartitions(both);
   const gone = checkpoint.marks?.find((mark) => !partitions.some(({ partition }) => partition === mark.partition));
   if (gone) return { type: 'log-behind-store', detail: `the log has no partition ${topic}/${gone.partition}` };

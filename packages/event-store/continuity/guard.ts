@@ -138,7 +138,10 @@ export class ContinuityGuard {
   #checkLater(): void {
     const [{ clock }, intervalMs] = [this.#runtime, this.#interval()];
     const usualMs = this.#ports.continuity.checkEveryMs ?? USUAL_INTERVAL_MS;
-    this.#cancelNext = (intervalMs ? clock : pollingClock(clock)).after(intervalMs ?? usualMs, () => void this.#check());
+    this.#cancelNext = (intervalMs ? clock : pollingClock(clock)).after(
+      intervalMs ?? usualMs,
+      () => void this.#check(),
+    );
   }
 
   #conclude(examination: Examination, beganAt: number): void {

@@ -37,11 +37,16 @@ export async function hasMissedRefill(publisher: Publisher, refills: Refills): P
 }
 
 /** Lists the groups whose offsets are beyond the end of a partition, or from before a refill. */
-export async function listAstray({ publishers, consumers }: { publishers: Publisher[]; consumers: GroupConsumer[] }): Promise<string[]> {
+export async function listAstray({
+  publishers,
+  consumers,
+}: {
+  publishers: Publisher[];
+  consumers: GroupConsumer[];
+}): Promise<string[]> {
   const refills = await readRefills(publishers);
   const astray: string[] = [];
   for (const each of consumers)
     if ((await isAhead(each)) || (await predatesRefill(each, refills))) astray.push(each.group);
   return astray;
 }
-

@@ -68,7 +68,13 @@ export async function rewindGroup(
  */
 async function findStart(
   consumer: GroupConsumer,
-  { topic, ends, since, prunedBefore, bookmark }: Omit<Rewind, 'refilled'> & { ends: PartitionEnds; prunedBefore: number },
+  {
+    topic,
+    ends,
+    since,
+    prunedBefore,
+    bookmark,
+  }: Omit<Rewind, 'refilled'> & { ends: PartitionEnds; prunedBefore: number },
   forgotten: Set<string>,
   watch: Watch,
 ): Promise<number> {
@@ -89,7 +95,12 @@ async function findStart(
  * Rewrites the pruned inbox rows of those messages that caused an event in the consumer's store, so that they are not
  * handled twice.
  */
-async function renewInbox(consumer: GroupConsumer, messageIds: Set<string>, since: number, watch: Watch): Promise<void> {
+async function renewInbox(
+  consumer: GroupConsumer,
+  messageIds: Set<string>,
+  since: number,
+  watch: Watch,
+): Promise<void> {
   if (!consumer.store || messageIds.size === 0) return;
   for await (const page of storePages(consumer.store, { after: await positionBefore(consumer.store, since) }, watch))
     await markHandled(
@@ -103,11 +114,17 @@ async function renewInbox(consumer: GroupConsumer, messageIds: Set<string>, sinc
  * of the service, in the log and not older than `since`, names as its cause.
  * @param marks the records up to which the database has lost nothing.
  */
-export async function restoreInbox(consumer: GroupConsumer, since: number, watch: Watch, marks: Mark[] = []): Promise<void> {
+export async function restoreInbox(
+  consumer: GroupConsumer,
+  since: number,
+  watch: Watch,
+  marks: Mark[] = [],
+): Promise<void> {
   const { service, log, store, ownsCauses } = consumer;
   if (!store || !ownsCauses) return;
   const topic = topicOf(service);
-  const firstOf = ({ partition, first }: PartitionEnds) => Math.max(first, marks.find((each) => each.partition === partition)?.offset ?? 0);
+  const firstOf = ({ partition, first }: PartitionEnds) =>
+    Math.max(first, marks.find((each) => each.partition === partition)?.offset ?? 0);
   for (const ends of await endsOf(log, topic))
     for await (const page of partitionPages(log, topic, { ...ends, first: firstOf(ends) }, watch)) {
       const events = page

@@ -64,7 +64,10 @@ export class DatabaseRecovery {
     const { underway } = this.#stored.data;
     this.#since = underway ? underway.since : await findNewestTime(store);
     if (this.#service.declared.retention) this.horizon = await redoExpiries(this.#run, this.#service);
-    const partitions = await openTopic(this.#service, { ...this.#run.startOf(name), expiredBefore: this.horizon.before });
+    const partitions = await openTopic(this.#service, {
+      ...this.#run.startOf(name),
+      expiredBefore: this.horizon.before,
+    });
     const total = partitions.reduce((sum, { ends, start }) => sum + ends.next - start, 0);
     do {
       this.#run.checkSignal();
@@ -224,7 +227,8 @@ export class DatabaseRecovery {
   async #nameCuts(partitions: PartitionReader[], acceptedUntil: number): Promise<boolean> {
     let isCut = false;
     const from = this.#since === undefined ? 'from before' : `between ${toTime(this.#since)} and`;
-    const mayLack = ({ ends, known }: PartitionReader) => ends.first > Math.max(known + 1, this.horizon.firsts[ends.partition] ?? 0);
+    const mayLack = ({ ends, known }: PartitionReader) =>
+      ends.first > Math.max(known + 1, this.horizon.firsts[ends.partition] ?? 0);
     for (const partition of partitions.filter(mayLack)) {
       const beginsAt = await partition.beginsAt();
       if (beginsAt === undefined || beginsAt <= Math.max(this.#since ?? 0, acceptedUntil)) continue;

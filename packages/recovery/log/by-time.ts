@@ -1,6 +1,6 @@
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import type { Log, PartitionEnds } from '@tradewind/log/port.ts';
-import { IN_BACKGROUND, lastPosition } from './pages.ts';
+import { lastPosition } from './pages.ts';
 
 /** The clocks of the services and the log may be this far apart, so times are in order only up to this much. */
 export const SKEW_MS = 60_000;
@@ -9,13 +9,18 @@ export const SKEW_MS = 60_000;
 export async function positionBefore(store: Pick<EventStore, 'readAll'>, time: number): Promise<number> {
   if (time <= 0) return 0;
   return bisect(0, await lastPosition(store), async (position) => {
-    const [next] = await store.readAll(position, 1, IN_BACKGROUND);
+    const [next] = await store.readAll(position, 1);
     return next !== undefined && Date.parse(next.event.time) < time - SKEW_MS;
   });
 }
 
 /** Finds an offset from which a partition has all its events from a time on. */
-export function offsetBefore(log: Pick<Log, 'read'>, topic: string, ends: PartitionEnds, time: number): Promise<number> {
+export function offsetBefore(
+  log: Pick<Log, 'read'>,
+  topic: string,
+  ends: PartitionEnds,
+  time: number,
+): Promise<number> {
   return bisect(ends.first, ends.next, async (offset) => {
     const [record] = await log.read(topic, ends.partition, offset, 1);
     return record !== undefined && Math.max(record.at, Date.parse(record.envelope.time) || 0) < time - SKEW_MS;

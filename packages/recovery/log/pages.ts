@@ -3,8 +3,6 @@ import type { EventStore } from '@tradewind/event-store/port.ts';
 import { logErrors, type Log, type LogRecord, type PartitionEnds } from '@tradewind/log/port.ts';
 
 const PAGE_SIZE = 1_000;
-/** The options of a read that holds up no append of a running service. */
-export const IN_BACKGROUND = { inBackground: true };
 
 export type StoredEvent = Awaited<ReturnType<EventStore['readAll']>>[number];
 
@@ -32,7 +30,7 @@ export async function* storePages(
 ): AsyncGenerator<StoredEvent[]> {
   for (let last: number | undefined = after; last !== undefined && last < until;) {
     signal?.throwIfAborted();
-    const read: StoredEvent[] = await store.readAll(last, PAGE_SIZE, IN_BACKGROUND);
+    const read: StoredEvent[] = await store.readAll(last, PAGE_SIZE);
     const page = read.filter(({ position }) => position <= until);
     if (page.length > 0) yield page;
     onPage?.(page.length);
@@ -66,7 +64,7 @@ export function endsOf(log: Pick<Log, 'ends'>, topic: string): Promise<Partition
 
 /** Finds the position of a store's last event by bisection; 0 if it has none. */
 export async function lastPosition(store: Pick<EventStore, 'readAll'>): Promise<number> {
-  const nextAfter = async (position: number) => (await store.readAll(position, 1, IN_BACKGROUND))[0]?.position;
+  const nextAfter = async (position: number) => (await store.readAll(position, 1))[0]?.position;
   let [known, step] = [0, 1];
   for (let found = await nextAfter(0); found !== undefined; found = await nextAfter(known + step)) {
     known = found;

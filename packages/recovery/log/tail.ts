@@ -3,7 +3,7 @@ import type { LogRecord, PartitionEnds } from '@tradewind/log/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import { SKEW_MS } from './by-time.ts';
-import { endsOf, IN_BACKGROUND, lastPosition, partitionPages } from './pages.ts';
+import { endsOf, lastPosition, partitionPages } from './pages.ts';
 import { readSpread, type Publisher } from './survey.ts';
 
 /** This many of a store's last published events are looked for. */
@@ -18,7 +18,7 @@ export async function hasTail(publisher: Publisher): Promise<boolean> {
   const last = await lastPosition(store);
   const [waiting] = await store.scan('log', 0, 1);
   const until = Math.min(last, (waiting?.id ?? Infinity) - 1);
-  const stored = await store.readAll(Math.max(0, until - TAIL), TAIL, IN_BACKGROUND);
+  const stored = await store.readAll(Math.max(0, until - TAIL), TAIL);
   const events = stored.filter(({ position }) => position <= until).map(({ event }) => event);
   const all = await endsOf(log, topicOf(service));
   if (all.length === 0) return false;

@@ -40,10 +40,19 @@ async function doubt(run: Run, kind: SagaKind, id: string, { dueAt }: Timer): Pr
   for (const each of pendingSteps(state)) if (await isUnanswered(run, kind, { id, saga }, each)) unanswered.push(each);
   if (unanswered.length === 0) return;
   await kind.append([{ stream, expected: version, events: [] }], { tasks: kind.commandsFor(id, saga, unanswered) });
-  kind.repaired(id, 'asked-again', unanswered.map(({ step }) => step));
+  kind.repaired(
+    id,
+    'asked-again',
+    unanswered.map(({ step }) => step),
+  );
 }
 
-async function isUnanswered(run: Run, kind: SagaKind, { id, saga }: { id: string; saga: Underway }, pending: PendingStep) {
+async function isUnanswered(
+  run: Run,
+  kind: SagaKind,
+  { id, saga }: { id: string; saga: Underway },
+  pending: PendingStep,
+) {
   const participant = run.storeOf(kind.commandStep(pending.step)?.send.service ?? '');
   if (!participant || !run.has('held', participant.name)) return false;
   return !(await receiptLevels.read(participant.store, kind.parts.commands.idOf(id, saga, pending))).data.answer;

@@ -40,7 +40,9 @@ export interface LoadedSaga extends VersionedState<SagaState> {
 
 export function listKinds(run: Run): SagaKind[] {
   return run.storing.flatMap((service) =>
-    service.declared.parts.filter(isSaga).map((saga) => new SagaKind(run, service, service.parts.get(saga)?.value as Sagas)),
+    service.declared.parts
+      .filter(isSaga)
+      .map((saga) => new SagaKind(run, service, service.parts.get(saga)?.value as Sagas)),
   );
 }
 

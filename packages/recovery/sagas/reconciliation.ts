@@ -48,7 +48,9 @@ export class Reconciliation {
   constructor(run: Run, times: Times) {
     this.#run = run;
     this.#times = times;
-    this.#all = listKinds(run).filter(({ service }) => run.has('sagas', service.name)).map((kind) => new Investigation(kind, run.options.scope?.held.length === 0));
+    this.#all = listKinds(run)
+      .filter(({ service }) => run.has('sagas', service.name))
+      .map((kind) => new Investigation(kind, run.options.scope?.held.length === 0));
   }
 
   droppedCommands(service: string): number {
@@ -183,19 +185,19 @@ export class Reconciliation {
     if (id === undefined || (time >= startedAt && this.#run.dryRun)) return;
     if (envelope.streamversion === 1 && envelope.causationid === RECOVERY && time >= this.#times.begunAt)
       kind.lost(id, 'saga', LOST_DETAIL);
-    if (this.#knowsAnswersOf(time)) {
-      this.#checkAnswer(investigation, id, envelope);
-      this.#checkRejection(investigation, id, envelope);
-    }
+    this.#checkAnswer(investigation, id, envelope);
+    this.#checkRejection(investigation, id, envelope);
     investigation.noteSagaEvent(id, envelope);
   }
 
-  /**
-   * Whether all answers have been read that a saga had at some time. A restore may bring back a saga whose answers
-   * another service has let expire. A short recovery has read only the latest, and with a whole log none is lost.
-   */
-  #knowsAnswersOf(time: number): boolean {
-    return !this.#run.options.scope && time >= (this.#times.expiredBefore ?? 0);
+  /** Whether a participant's answer must be among the events that were read, if an event of a saga rests on it. */
+  #expectsAnswer({ service: { name } }: SagaKind, participant: string, envelope: Envelope): boolean {
+    const [time, start] = [Date.parse(envelope.time), this.#run.startOf(name)];
+    // A restore may bring back a saga whose answers another service has let expire.
+    if (time < (this.#times.expiredBefore ?? 0)) return false;
+    if (!start) return this.#run.storeOf(participant) !== undefined;
+    // A whole log lacks no answer that a saga has read there. Only its own service can answer it within a commit.
+    return participant === name && this.#run.has('held', name) && time > Math.max(start.at, this.#times.sinceOf(name));
   }
 
   /** A participant that has lost its rejection decides anew on a copy of the command, and may then accept it. */
@@ -204,7 +206,7 @@ export class Reconciliation {
     if (envelope.causationid === RECOVERY) return;
     for (const instance of investigation.findLostRejections(id, envelope)) {
       const participant = kind.commandStep(instance)?.send.service ?? '';
-      if (!this.#run.storeOf(participant)) continue;
+      if (!this.#expectsAnswer(kind, participant, envelope)) continue;
       const detail = `The saga has the step ${instance} as rejected, but ${participant} has no event of that. A copy of the command still waits, and may take effect.`;
       kind.lost(id, 'effect', detail);
     }
@@ -213,7 +215,7 @@ export class Reconciliation {
   #checkAnswer(investigation: Investigation, id: string, envelope: Envelope): void {
     const { kind } = investigation;
     const { step, instance = '' } = kind.stepDoneIn(envelope) ?? {};
-    if (!step || !this.#run.storeOf(step.send.service)) return;
+    if (!step || !this.#expectsAnswer(kind, step.send.service, envelope)) return;
     if (investigation.hasAnswer(id, instance) || investigation.hasAnswer(id, step.name)) return;
     investigation.cases.get(id)?.lostSteps.push(instance);
     const detail = `The saga has the step ${instance} as done at ${envelope.time}, but ${step.send.service} has no event of it.`;
@@ -260,4 +262,3 @@ export class Reconciliation {
     return messages.some((each) => each && Date.parse(each.time) >= this.#times.settledBefore);
   }
 }
-

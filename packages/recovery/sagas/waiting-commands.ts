@@ -21,7 +21,12 @@ export async function readUnlessDrained(tasks: Tasks, queue: string, watch: Watc
 }
 
 /** @returns whether the queue was empty at some moment within the time. */
-export async function waitUntilDrained(tasks: Tasks, queue: string, { clock, signal }: Watch, withinMs: number): Promise<boolean> {
+export async function waitUntilDrained(
+  tasks: Tasks,
+  queue: string,
+  { clock, signal }: Watch,
+  withinMs: number,
+): Promise<boolean> {
   for (const end = clock.elapsed() + withinMs; await countWaiting(tasks, queue); signal?.throwIfAborted()) {
     if (clock.elapsed() >= end) return false;
     await clock.sleep(LOOK_INTERVAL_MS, signal);

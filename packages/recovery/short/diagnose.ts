@@ -15,7 +15,7 @@ import type { Start } from './scope.ts';
 type Publisher = Members['publishers'][number];
 
 /** A service's store, and what a short recovery has to do for it. */
-export interface DiagnosedStore extends Publisher {
+export interface DiagnosedStore extends Publisher, Pick<Checkpoint, 'hasLog'> {
   database: DatabaseIdentity | undefined;
   /** Absent if nothing has happened to the database. */
   aside: SetAside | undefined;
@@ -39,6 +39,10 @@ export async function diagnose(members: Members, now: number): Promise<Diagnosis
       return { type: 'full', why: `the log was filled again after the backup of ${store.service}` };
     stores.push(store);
   }
+  // On one database, services answer each other within a commit, so a whole log does not show that they agree.
+  const sharing = stores.filter(({ hasLog }) => hasLog);
+  if (sharing.some(isRestored) || new Set(sharing.map(({ replacedAt }) => replacedAt === undefined)).size > 1)
+    return { type: 'full', why: 'only a part of the database was restored' };
   const [astray] = await listAstray(members);
   return astray ? { type: 'full', why: `${astray} has offsets of another log` } : { type: 'short', stores };
 }
@@ -47,11 +51,15 @@ export function isRestored({ aside }: DiagnosedStore): boolean {
   return aside?.state === 'replaced' || aside?.state === 'held';
 }
 
-async function findObstacle(publisher: Publisher, { marks, recovering, aside }: Checkpoint): Promise<string | undefined> {
+async function findObstacle(
+  publisher: Publisher,
+  { marks, recovering, aside }: Checkpoint,
+): Promise<string | undefined> {
   const { service, store } = publisher;
   if ((recovering && aside?.state !== 'held') || (await refillLevel.read(store)).data?.done === false)
     return 'an earlier recovery has begun that';
-  if (!marks) return (await findNewestTime(store)) ? `the database of ${service} has no checkpoint` : findLoss(publisher, []);
+  if (!marks)
+    return (await findNewestTime(store)) ? `the database of ${service} has no checkpoint` : findLoss(publisher, []);
   return findLoss(publisher, marks);
 }
 
@@ -64,25 +72,36 @@ async function diagnoseStore(publisher: Publisher, checkpoint: Checkpoint, now: 
   const { service, store, continuity } = publisher;
   const database = await continuity?.identify();
   const { underway } = (await markLevel.read(store)).data;
-  const isBehind = Boolean(underway ?? database?.reusesPositions) || (await compare(publisher, checkpoint, true)).type !== 'agreement';
-  const replacedAt = checkpoint.hasLog ? undefined : (await findNewReplacements([publisher])).get(service);
+  const isBehind =
+    Boolean(underway ?? database?.reusesPositions) || (await compare(publisher, checkpoint, true)).type !== 'agreement';
+  const replacedAt = (await findNewReplacements([publisher])).get(service);
   const aside = isBehind ? setAside(checkpoint, 'replaced', now) : asideOf(checkpoint, database, now, replacedAt);
   const start = await toStart(publisher, aside ?? checkpoint, replacedAt);
-  return { ...publisher, database, aside, start, replacedAt };
+  return { ...publisher, database, aside, start, replacedAt, hasLog: checkpoint.hasLog };
 }
 
 /** Returns what is set aside for a database that has all events of the log. */
-function asideOf(checkpoint: Checkpoint, database: DatabaseIdentity | undefined, now: number, replacedAt = -Infinity): SetAside | undefined {
+function asideOf(
+  checkpoint: Checkpoint,
+  database: DatabaseIdentity | undefined,
+  now: number,
+  replacedAt = -Infinity,
+): SetAside | undefined {
   if (checkpoint.hasLog) return undefined;
   const { aside, marks } = checkpoint;
   // A process of a release before 0.7.0 has noticed the replacement, so the bookmark is from after it.
-  if (aside?.state !== 'replaced' && now - replacedAt < KEPT_ASIDE_MS.replaced) return { state: 'replaced', marks, at: now };
+  if (aside?.state !== 'replaced' && now - replacedAt < KEPT_ASIDE_MS.replaced)
+    return { state: 'replaced', marks, at: now };
   // No process may have seen the database yet.
   const state = database && suspicionOf(checkpoint, database);
   return state ? setAside(checkpoint, state, now) : unlessExpired(aside, now);
 }
 
-async function toStart({ store }: Publisher, { marks = [], bookmark }: Checkpoint, replacedAt = Infinity): Promise<Start> {
+async function toStart(
+  { store }: Publisher,
+  { marks = [], bookmark }: Checkpoint,
+  replacedAt = Infinity,
+): Promise<Start> {
   if (bookmark) return { marks, bookmark, at: bookmark.at };
   const { underway } = (await markLevel.read(store)).data;
   const newest = underway ? underway.since : await findNewestTime(store);

@@ -32,7 +32,11 @@ export async function release(diagnosed: DiagnosedStore, marks: Mark[], now: num
 }
 
 /** Ends the recovery of a service. @param state says for what its old bookmark is still kept, if at all. */
-export async function conclude(diagnosed: DiagnosedStore, state: SetAside['state'] | undefined, now: number): Promise<void> {
+export async function conclude(
+  diagnosed: DiagnosedStore,
+  state: SetAside['state'] | undefined,
+  now: number,
+): Promise<void> {
   const { store, continuity, database } = diagnosed;
   // A database that has been replaced once more needs its own recovery.
   if ((await continuity?.identify())?.identity !== database?.identity) return;

@@ -17,7 +17,11 @@ import { MAX_LAG_MS } from './scope.ts';
  * Sends those commands of reactions again for which a restored service has no answer. Nobody waits for such a command,
  * so nothing else would. They keep their ids, and no group is moved, so the reactions go on meanwhile.
  */
-export async function resendReactions(options: SystemRecoveryOptions, { services, consumers }: Members, restored: DiagnosedStore[]): Promise<Rebuilt[]> {
+export async function resendReactions(
+  options: SystemRecoveryOptions,
+  { services, consumers }: Members,
+  restored: DiagnosedStore[],
+): Promise<Rebuilt[]> {
   const resent: Rebuilt[] = [];
   for (const consumer of consumers) {
     const { service, group, effectsIn = [] } = consumer;
@@ -25,8 +29,15 @@ export async function resendReactions(options: SystemRecoveryOptions, { services
     const reaction = services.flatMap((each) => reactionsOf(each, group))[0];
     if (!receiver || !reaction) continue;
     let count = 0;
-    for await (const page of readHandled(consumer, receiver.start.at - MAX_LAG_MS, watchOf(options, 'resend', service))) {
-      const receipts = await receiptLevels.readAll(receiver.store, page.map(({ envelope }) => `${group}:${envelope.id}`));
+    for await (const page of readHandled(
+      consumer,
+      receiver.start.at - MAX_LAG_MS,
+      watchOf(options, 'resend', service),
+    )) {
+      const receipts = await receiptLevels.readAll(
+        receiver.store,
+        page.map(({ envelope }) => `${group}:${envelope.id}`),
+      );
       count += await actAs(SYSTEM, () => reaction.resend(page.filter((_, at) => !receipts[at]?.data.answer)));
     }
     if (count > 0) resent.push({ service, what: `commands of ${group}`, count });
@@ -36,13 +47,20 @@ export async function resendReactions(options: SystemRecoveryOptions, { services
 
 function reactionsOf({ declared, parts }: OpenService, group: string): CreatedReaction[] {
   return declared.parts
-    .filter((part) => part.kind === 'reaction' && part.needs?.(declared.contract).groups?.some(({ name }) => name === group))
+    .filter(
+      (part) => part.kind === 'reaction' && part.needs?.(declared.contract).groups?.some(({ name }) => name === group),
+    )
     .map((part) => parts.get(part) as CreatedReaction);
 }
 
 /** Yields the records from a time on that a group has passed, and has neither parked nor dropped. */
-async function* readHandled({ group, log, lot, topics }: GroupConsumer, since: number, watch: Watch): AsyncIterable<LogRecord[]> {
-  const placeOf = ({ topic, partition, offset }: Pick<LogRecord, 'topic' | 'partition' | 'offset'>) => `${topic} ${partition} ${offset}`;
+async function* readHandled(
+  { group, log, lot, topics }: GroupConsumer,
+  since: number,
+  watch: Watch,
+): AsyncIterable<LogRecord[]> {
+  const placeOf = ({ topic, partition, offset }: Pick<LogRecord, 'topic' | 'partition' | 'offset'>) =>
+    `${topic} ${partition} ${offset}`;
   const offsets = await log.lag(group);
   const aside = new Set((await lot?.aside(group))?.map(placeOf));
   for (const topic of topics)

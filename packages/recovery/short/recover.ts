@@ -18,7 +18,11 @@ import { MAX_LAG_MS, type Scope } from './scope.ts';
 const DRAINED_WITHIN_MS = 30_000;
 
 /** Repairs the restored services from their bookmarks on, while the others serve. README.md says why that is enough. */
-export async function recoverShortly(options: SystemRecoveryOptions, members: Members, stores: DiagnosedStore[]): Promise<SystemReport> {
+export async function recoverShortly(
+  options: SystemRecoveryOptions,
+  members: Members,
+  stores: DiagnosedStore[],
+): Promise<SystemReport> {
   const recovery = new ShortRecovery(options, members, stores);
   const outcome = await (options.dryRun ? recovery.foresee() : recovery.repair());
   const report = toSystemReport(outcome, stores, members.consumers);
@@ -71,7 +75,8 @@ class ShortRecovery {
     this.#say(`Holding ${held.join(', ')} for the repair. No other service is stopped.`);
     const ends = new Map<DiagnosedStore, Mark[]>();
     for (const each of this.#restored) ends.set(each, await hold(each, this.#now()));
-    for (const { database, continuity } of this.#restored) if (database?.reusesPositions) await continuity?.advancePositions?.();
+    for (const { database, continuity } of this.#restored)
+      if (database?.reusesPositions) await continuity?.advancePositions?.();
     for (const each of this.#restored) await this.#rewind(each);
     const onUnread = () => held.forEach((service) => this.#draining.add(service));
     const report = await this.#pass({ held, databases: held, sagas: held, reviews: held, onUnread }, false);
@@ -88,7 +93,8 @@ class ShortRecovery {
     const since = Math.max(0, at - MAX_LAG_MS);
     for (const consumer of this.#members.consumers.filter((each) => each.service === service && !each.positions)) {
       await restoreInbox(consumer, since, watch, marks);
-      for (const topic of consumer.topics) await rewindGroup(consumer, { topic, since, refilled: false, bookmark }, watch);
+      for (const topic of consumer.topics)
+        await rewindGroup(consumer, { topic, since, refilled: false, bookmark }, watch);
     }
   }
 
@@ -97,13 +103,18 @@ class ShortRecovery {
    * @returns the queues in which such commands may still wait.
    */
   async #awaitAnswers(): Promise<string[]> {
-    const { runtime: { clock }, signal } = this.#options;
+    const {
+      runtime: { clock },
+      signal,
+    } = this.#options;
     const queues = queuesOfSagas(this.#options, [...this.#draining]);
     if (this.#isAlone) return queues.map(({ queue }) => queue);
     if (![...namesOf(this.#restored), ...this.#draining].some((service) => this.#hasSagas(service))) return [];
     this.#say('Waiting for late answers to the sagas.');
     const backlog = await Promise.all(
-      queues.map(async ({ tasks, queue }) => ((await waitUntilDrained(tasks, queue, { clock, signal }, DRAINED_WITHIN_MS)) ? [] : [queue])),
+      queues.map(async ({ tasks, queue }) =>
+        (await waitUntilDrained(tasks, queue, { clock, signal }, DRAINED_WITHIN_MS)) ? [] : [queue],
+      ),
     );
     await clock.sleep(IN_FLIGHT_MS, signal);
     return backlog.flat();
@@ -122,13 +133,21 @@ class ShortRecovery {
 
   #pass(scope: Omit<Scope, 'starts' | 'doubted'>, dryRun: boolean): Promise<RecoveryReport> {
     const starts = new Map(this.#stores.map(({ service, start }) => [service, start]));
-    return recoverDatabases({ ...this.#options, dryRun, isAlone: this.#isAlone, scope: { ...scope, starts, doubted: this.#doubted } });
+    return recoverDatabases({
+      ...this.#options,
+      dryRun,
+      isAlone: this.#isAlone,
+      scope: { ...scope, starts, doubted: this.#doubted },
+    });
   }
 
   /** Only an event store notices its restore. So a service with any other database always has its hooks called. */
   #listReviewed(): string[] {
     return this.#options.system.services
-      .filter(({ name, needs, ports }) => this.#doubted.includes(name) || !needs.store || ports.some(({ database }) => database === 'own'))
+      .filter(
+        ({ name, needs, ports }) =>
+          this.#doubted.includes(name) || !needs.store || ports.some(({ database }) => database === 'own'),
+      )
       .map(({ name }) => name);
   }
 

@@ -25,14 +25,18 @@ export function toSystemReport(
   const held = restored.map(({ service }) => service);
   const lagging = restored.filter(({ database }) => database?.reusesPositions).map(({ service }) => service);
   const left = [
-    ...[...new Set(backlog)].map((queue) => `Commands of lost sagas may still wait in ${queue}. Recover again once they are handled.`),
+    ...[...new Set(backlog)].map(
+      (queue) => `Commands of lost sagas may still wait in ${queue}. Recover again once they are handled.`,
+    ),
     ...report.databases
       .filter(({ service, state }) => state === 'behind' && !held.includes(service))
       .map(({ service }) => `The database of ${service} has gone back meanwhile. Recover again.`),
   ];
   const outdated = stores
-    .filter((store) => store.replacedAt !== undefined && !isRestored(store))
-    .map(({ service }) => `The database of ${service} was replaced more than a day ago. Only --full looks that far back.`);
+    .filter((store) => store.replacedAt !== undefined && !isRestored(store) && !store.hasLog)
+    .map(
+      ({ service }) => `The database of ${service} was replaced more than a day ago. Only --full looks that far back.`,
+    );
   return {
     ...report,
     needed: report.needed || held.length + left.length > 0,
@@ -46,7 +50,10 @@ export function toSystemReport(
   };
 }
 
-function listRewound({ service, start: { at, bookmark } }: DiagnosedStore, consumers: GroupConsumer[]): ConsumerReport[] {
+function listRewound(
+  { service, start: { at, bookmark } }: DiagnosedStore,
+  consumers: GroupConsumer[],
+): ConsumerReport[] {
   return consumers
     .filter((each) => each.service === service && !each.positions)
     .map(({ group }) => {
@@ -58,9 +65,13 @@ function listRewound({ service, start: { at, bookmark } }: DiagnosedStore, consu
 /** Joins the reports of two passes. A loss that both have found counts once. */
 function join(first: RecoveryReport, second: RecoveryReport): RecoveryReport {
   const known = new Set(first.losses.map(digestOf));
-  const { repeated = [], further = [] } = Object.groupBy(second.losses, (loss) => (known.has(digestOf(loss)) ? 'repeated' : 'further'));
+  const { repeated = [], further = [] } = Object.groupBy(second.losses, (loss) =>
+    known.has(digestOf(loss)) ? 'repeated' : 'further',
+  );
   const sum = (name: keyof RecoveryReport['counts']) => first.counts[name] + second.counts[name];
-  const losses = [...first.losses, ...further].sort((a, b) => Number(a.reportedBefore ?? 0) - Number(b.reportedBefore ?? 0));
+  const losses = [...first.losses, ...further].sort(
+    (a, b) => Number(a.reportedBefore ?? 0) - Number(b.reportedBefore ?? 0),
+  );
   return {
     ...first,
     needed: first.needed || second.needed,

@@ -55,5 +55,7 @@ export async function findUnhandled(
   ends: PartitionEnds,
   { bookmark, at }: Start,
 ): Promise<number> {
-  return (await bookmarkedOffset(reader, topic, ends, bookmark)) ?? offsetBefore(reader.log, topic, ends, at - MAX_LAG_MS);
+  return (
+    (await bookmarkedOffset(reader, topic, ends, bookmark)) ?? offsetBefore(reader.log, topic, ends, at - MAX_LAG_MS)
+  );
 }

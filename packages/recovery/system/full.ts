@@ -1,9 +1,5 @@
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
-import {
-  beginRecovery,
-  endRecovery,
-  findMismatch,
-} from '@tradewind/event-store/continuity/recovery.ts';
+import { beginRecovery, endRecovery, findMismatch } from '@tradewind/event-store/continuity/recovery.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import { clearParked, relocateParked } from '../consumers/parked.ts';
 import { listAstray, noteRefills } from '../consumers/refills.ts';
@@ -18,7 +14,15 @@ import type { Members } from './members.ts';
 import { watchOf, type SystemRecoveryOptions } from './options.ts';
 import { planRaises } from './plan-raises.ts';
 import { notesOf, planConsumers, toConsumerReport, toTopicReports, type ConsumerPlan, type Findings } from './plan.ts';
-import { advancePositions, findNewReplacements, listLagging, listQueued, listReplaced, noteLostReceipts, noteReplacements } from './replacements.ts';
+import {
+  advancePositions,
+  findNewReplacements,
+  listLagging,
+  listQueued,
+  listReplaced,
+  noteLostReceipts,
+  noteReplacements,
+} from './replacements.ts';
 import type { SystemReport } from './report.ts';
 import { findShrinkingFolds } from './shrinking.ts';
 
@@ -148,7 +152,8 @@ class FullRecovery {
     const published = await this.#fill(topics);
     for (const plan of planConsumers(consumers, findings)) if (plan.refilled.length > 0) await this.#place(plan);
     await noteRefills(free, [...published.keys()].map(topicOf), stoppedAt);
-    const isRestored = ({ service }: Publisher) => found.held.get(service) === 'store-behind-log' || found.newlyReplaced?.has(service);
+    const isRestored = ({ service }: Publisher) =>
+      found.held.get(service) === 'store-behind-log' || found.newlyReplaced?.has(service);
     await noteLostReceipts(free.filter(isRestored), this.#options);
     await noteReplacements(free, found.newlyReplaced);
     for (const each of free) await endRefill(each, this.#clock.now());
@@ -159,7 +164,10 @@ class FullRecovery {
   async #survey(publishers: Publisher[]): Promise<Map<string, TopicSurvey>> {
     const surveys = new Map<string, TopicSurvey>();
     for (const each of publishers)
-      surveys.set(each.service, await surveyTopic(each, watchOf(this.#options, 'survey', each.service, 2 * (await lastPosition(each.store)))));
+      surveys.set(
+        each.service,
+        await surveyTopic(each, watchOf(this.#options, 'survey', each.service, 2 * (await lastPosition(each.store)))),
+      );
     return surveys;
   }
 
@@ -196,7 +204,10 @@ class FullRecovery {
     for (const each of this.#members.publishers) {
       const survey = surveys.get(each.service);
       if (survey && needsRefill(survey))
-        published.set(each.service, await fillTopic(each, survey, watchOf(this.#options, 'fill', each.service, survey.newest.position)));
+        published.set(
+          each.service,
+          await fillTopic(each, survey, watchOf(this.#options, 'fill', each.service, survey.newest.position)),
+        );
     }
     return published;
   }

@@ -28,9 +28,13 @@ export interface SystemProgress extends Omit<RecoveryProgress, 'phase'> {
   phase: RecoveryProgress['phase'] | 'survey' | 'fill' | 'rewind' | 'resend';
 }
 
-
 /** Returns the signal and the progress callback for one phase of one service. */
-export function watchOf({ signal, onProgress }: SystemRecoveryOptions, phase: SystemProgress['phase'], service: string, total?: number): Watch {
+export function watchOf(
+  { signal, onProgress }: SystemRecoveryOptions,
+  phase: SystemProgress['phase'],
+  service: string,
+  total?: number,
+): Watch {
   let done = 0;
   return { signal, onPage: (size) => onProgress?.({ phase, service, done: (done += size), ...(total && { total }) }) };
 }

@@ -30,7 +30,8 @@ async function recover(options: SystemRecoveryOptions, members: Members): Promis
   const { full, rewind = [], partitions, runtime, onStep } = options;
   if (!full && rewind.length === 0 && partitions === undefined) {
     const diagnosis = await diagnose(members, runtime.clock.now());
-    if (diagnosis.type === 'short') return { ...(await recoverShortly(options, members, diagnosis.stores)), extent: 'short' };
+    if (diagnosis.type === 'short')
+      return { ...(await recoverShortly(options, members, diagnosis.stores)), extent: 'short' };
     onStep?.(`Everything is compared, since ${diagnosis.why}.`);
   }
   return { ...(await recoverFully(options, members)), extent: 'full' };

@@ -36,7 +36,9 @@ export async function noteReplacements(publishers: Publisher[], replaced = new M
 export async function listQueued(options: RecoveryOptions, replaced: Map<string, number>): Promise<string[]> {
   const queued: string[] = [];
   for (const name of replaced.keys()) {
-    const counts = await Promise.all(queuesOfSagas(options, [name]).map(({ tasks, queue }) => countWaiting(tasks, queue)));
+    const counts = await Promise.all(
+      queuesOfSagas(options, [name]).map(({ tasks, queue }) => countWaiting(tasks, queue)),
+    );
     if (counts.some((count) => count !== 0)) queued.push(name);
   }
   return queued;
@@ -66,16 +68,21 @@ export async function listReplaced(publishers: Publisher[]): Promise<SystemRepor
 /** Lists the services whose databases would give new events the positions of stored ones. */
 export async function listLagging(publishers: Members['publishers']): Promise<string[]> {
   const lagging: string[] = [];
-  for (const { service, continuity } of publishers) if ((await continuity?.identify())?.reusesPositions) lagging.push(service);
+  for (const { service, continuity } of publishers)
+    if ((await continuity?.identify())?.reusesPositions) lagging.push(service);
   return lagging;
 }
 
 export async function advancePositions(publishers: Members['publishers'], lagging: string[]): Promise<void> {
-  for (const { service, continuity } of publishers) if (lagging.includes(service)) await continuity?.advancePositions?.();
+  for (const { service, continuity } of publishers)
+    if (lagging.includes(service)) await continuity?.advancePositions?.();
 }
 
 /** Tells the workers of restored services that they may have run commands of other releases, and lost the receipts. */
-export async function noteLostReceipts(restored: Publisher[], { system, runtime }: Pick<RecoveryOptions, 'system' | 'runtime'>): Promise<void> {
+export async function noteLostReceipts(
+  restored: Publisher[],
+  { system, runtime }: Pick<RecoveryOptions, 'system' | 'runtime'>,
+): Promise<void> {
   const except = system.services.map(({ name }) => name);
   for (const { store } of restored) await lostReceiptsLevel.replace(store, { at: runtime.clock.now(), except });
 }

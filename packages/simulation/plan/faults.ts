@@ -69,9 +69,16 @@ export type Disaster = Recovering &
     /**
      * These services' databases are backed up, and restored after `ms`. With `restart`, their processes crash at the
      * restore. The restore waits until all their events are published. With `unpublishedMs` it does not wait, and the
-     * log is down for that long before it.
+     * log is down for that long before it. With `twice`, the same backup is restored again after its recovery.
      */
-    | { kind: 'database-restored'; services: string[]; ms: number; restart: boolean; unpublishedMs?: number }
+    | {
+        kind: 'database-restored';
+        services: string[];
+        ms: number;
+        restart: boolean;
+        twice?: true;
+        unpublishedMs?: number;
+      }
   );
 
 export interface Recovering {

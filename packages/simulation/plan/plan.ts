@@ -116,5 +116,10 @@ export function createRestorePlan(seed: number, system: { targets: FaultTargets;
     ...plan.faults.filter(({ kind }) => random.next() < 1 / 3 && kind !== 'away'),
     ...(raisesPartitions(seed) ? drawRaise(seededRandom(`${seed}:raise`), system.targets) : []),
   ];
-  return { ...plan, restorable: true, ...(seed % 3 > 0 && { checkEveryMs: 400 }), faults: faults.sort((a, b) => a.at - b.at) };
+  return {
+    ...plan,
+    restorable: true,
+    ...(seed % 3 > 0 && { checkEveryMs: 400 }),
+    faults: faults.sort((a, b) => a.at - b.at),
+  };
 }

@@ -35,15 +35,20 @@ const AGAIN_AFTER_MS = 1_000;
  * Runs `tradewind recover` as docs/operate/backups.md tells a person to: a dry run, then the real command until it finishes.
  * If a service still refuses to work after that, the command is run again with `acceptLoss`.
  */
-export async function recover(recovering: Recovering & { partitions?: number }, context: OperatorContext): Promise<void> {
+export async function recover(
+  recovering: Recovering & { partitions?: number },
+  context: OperatorContext,
+): Promise<void> {
   const { simulation } = context;
-  const { interruptedAt, partitions, full } = recovering;
+  const { interruptedAt, partitions } = recovering;
+  // A real database that has all services goes back whole, with its log. The simulated one goes back in parts.
+  const full = recovering.full ?? simulation.oneDatabase !== undefined;
   const found = await runCommand(context, { dryRun: true, partitions, full });
   // A loss looks like work in flight for some seconds. A real restore takes longer than that, and a simulated one does not.
   if (!found?.needed) await simulation.clock.sleep(IN_FLIGHT_MS);
   const report = await runToEnd(context, { interruptedAt, partitions, full });
   simulation.restores.behind.clear();
-  checkHolds(simulation, report);
+  if (!full) checkHolds(simulation, report);
   if (report.extent === 'short') checkRest(simulation, await runCommand(context, { dryRun: true, full: true }, false));
 }
 
@@ -76,7 +81,11 @@ export function retryRequests({ simulation: { restores }, clients }: OperatorCon
  * @param isRecorded whether the operator reads the report, so that the losses in it count as named.
  * @returns undefined if it was killed, or an outage ended it
  */
-async function runCommand({ simulation, supervisor }: OperatorContext, { interruptedAt, ...options }: CommandOptions, isRecorded = true) {
+async function runCommand(
+  { simulation, supervisor }: OperatorContext,
+  { interruptedAt, ...options }: CommandOptions,
+  isRecorded = true,
+) {
   const { system, activeFaults, restores, trace } = simulation;
   const run = (restores.recoveries += 1);
   // Each run has a machine of its own, so that a fault that was armed for one does not hit the next.

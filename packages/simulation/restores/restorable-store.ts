@@ -40,7 +40,9 @@ export function isBehind({ restores, durable }: Simulation, service: string): bo
   if (!restores.behind.has(service)) return false;
   const { events, levels } = durable.of(service).store;
   const stored = new Set(events.map(({ event }) => event.id));
-  const lacks = restores.removed.some((each) => each.service === service && each.wasPublished && !stored.has(each.event.id));
+  const lacks = restores.removed.some(
+    (each) => each.service === service && each.wasPublished && !stored.has(each.event.id),
+  );
   return lacks || asRecord(levels.get(LEVEL_KINDS.checkpoint.name)?.data).recovering === true;
 }
 

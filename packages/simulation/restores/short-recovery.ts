@@ -3,11 +3,15 @@ import type { Simulation } from '../runtime/simulation.ts';
 
 /** Checks that the recovery from a mere restore has disturbed no other service. */
 export function checkHolds({ plan: { faults }, breaches }: Simulation, { extent, held }: SystemReport): void {
-  if (faults.some((each) => each.kind === 'log-lost' || each.kind === 'partitions-raised' || 'full' in each)) return;
+  if (faults.some((each) => each.kind === 'log-lost' || each.kind === 'partitions-raised')) return;
   const restored = faults.flatMap((each) => (each.kind === 'database-restored' ? each.services : []));
   const others = extent === 'full' ? ['all services'] : held.filter((service) => !restored.includes(service));
   for (const subject of others)
-    breaches.push({ invariant: 'only-the-restored-is-held', subject, detail: `only ${restored.join(', ')} was restored` });
+    breaches.push({
+      invariant: 'only-the-restored-is-held',
+      subject,
+      detail: `only ${restored.join(', ')} was restored`,
+    });
 }
 
 /** Checks the dry run of a full recovery that has followed a short one. */
@@ -18,5 +22,6 @@ export function checkRest({ breaches }: Simulation, full: SystemReport | undefin
     ...topics.map(({ topic }) => topic),
     ...sagas.filter(({ action }) => action === 'compensated').map(({ id }) => id),
   ];
-  for (const subject of left) breaches.push({ invariant: 'a-short-recovery-is-enough', subject, detail: 'it still needs a repair' });
+  for (const subject of left)
+    breaches.push({ invariant: 'a-short-recovery-is-enough', subject, detail: 'it still needs a repair' });
 }

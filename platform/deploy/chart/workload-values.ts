@@ -201,7 +201,10 @@ function ownerJobValues({ system, declared }: Project, databases: Values, broker
     databases,
     secrets: { ...secrets, ...keySecretOf(closing) },
   };
-  return { recover: { ...recover, ...(system.partOf !== undefined && { name: recoveryCronJobOf(system) }) }, retention };
+  return {
+    recover: { ...recover, ...(system.partOf !== undefined && { name: recoveryCronJobOf(system) }) },
+    retention,
+  };
 }
 
 /**

@@ -47,7 +47,12 @@ export async function recoverInCluster(
  * Runs the Job of a further release, which has the credentials of that release only. It scales nothing, so the Job's lock is
  * enough, and a recovery that needs a stop asks its user for that.
  */
-async function recoverFurtherRelease(cluster: Cluster, system: { name: string; partOf?: string }, partitions: number | undefined, context: CommandContext): Promise<void> {
+async function recoverFurtherRelease(
+  cluster: Cluster,
+  system: { name: string; partOf?: string },
+  partitions: number | undefined,
+  context: CommandContext,
+): Promise<void> {
   if (partitions)
     throw new UserError(
       `the topics of ${system.name} cannot be raised, since a raise covers only the first release; to raise those of ${system.partOf}, run it in that project`,

@@ -71,7 +71,10 @@ export function recover(program: Command, context: CommandContext): void {
       wholeNumberParser(1, 256),
     )
     .option('--only <service...>', 'with --partitions: raise only the topics of these services')
-    .option('--services-stopped', 'confirm that you have stopped all services; only for --topology environment, and for a further release in a cluster')
+    .option(
+      '--services-stopped',
+      'confirm that you have stopped all services; only for --topology environment, and for a further release in a cluster',
+    )
     .action(async (file: string | undefined, options: Options, command: Command) => {
       if (options.only && !options.partitions)
         throw new UserError('--only chooses the topics to raise: add --partitions');
