@@ -60,7 +60,8 @@ await experiment(async (bed) => {
   const stage = { system, cluster: system.cluster, shipping, billing, client, senders: new Senders(client) };
   await installBilling(stage);
   const stopLoad = startLoad({ perSecond }, stage.senders.visit);
-  for (const play of [restoreBilling, upgradeBilling, failProgram, killSource, checkTrace, checkUpstream]) await play(stage);
+  for (const play of [restoreBilling, upgradeBilling, failProgram, killSource, checkTrace, checkUpstream])
+    await play(stage);
   await stopLoad();
   await checkLedgers(stage);
   await checkMonitoring(stage);

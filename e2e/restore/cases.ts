@@ -36,7 +36,11 @@ export const composeCases: Case<ComposeSite>[] = [
 export const kindCases: Case<KindSite>[] = [
   restoring('inventory', ['inventory']),
   restoring('orders', ['orders']),
-  { ...restoring('orders-rivals', ['orders']), isFull: true, recover: ({ cluster }, run) => recoverWithRivals(cluster, run) },
+  {
+    ...restoring('orders-rivals', ['orders']),
+    isFull: true,
+    recover: ({ cluster }, run) => recoverWithRivals(cluster, run),
+  },
   {
     name: 'volume',
     lost: DATABASES,

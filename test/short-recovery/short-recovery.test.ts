@@ -104,9 +104,10 @@ test('a recovery that dies at any write is finished by the next one', async () =
     await open();
     await loseTrips(['trips', 'bank']);
     const first = await bed.recover({ diesAt }).catch(() => undefined);
-    hasDied = first === undefined;
+    hasDied = first === undefined || first.unfinished === true;
     await bed.clock.sleep(2_000);
-    const named = losses(first ?? (await bed.recover()));
+    const second = await bed.recover();
+    const named = losses(first ?? second);
     expect([diesAt, named, bed.costs.stops]).toEqual([diesAt, ['saga trip-lost'], 0]);
     expect([diesAt, await bed.outcomes('kept', 'lost', 'undone')]).toEqual([diesAt, [TRAVELLED, UNDONE, UNDONE]]);
   }

@@ -67,7 +67,8 @@ export async function openKindSite(bed: Bed): Promise<KindSite> {
 
 /** Dumps databases of the chart's PostgreSQL. @returns a function that restores them */
 export async function backUp(cluster: Cluster, databases: string[]): Promise<() => Promise<void>> {
-  const run = (commands: string[]) => inPostgres(cluster, ['sh', '-ec', ['export PGUSER=postgres', ...commands].join('\n')]);
+  const run = (commands: string[]) =>
+    inPostgres(cluster, ['sh', '-ec', ['export PGUSER=postgres', ...commands].join('\n')]);
   await run(dumpCommands(databases));
   return async () => void (await run(replaceCommands(databases)));
 }

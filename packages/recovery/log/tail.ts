@@ -34,9 +34,9 @@ export async function hasTail(publisher: Publisher): Promise<boolean> {
 async function hasAll({ service, log }: Publisher, ends: PartitionEnds, events: Envelope[]): Promise<boolean> {
   const missing = new Set(events.map(({ id }) => id));
   const oldest = Math.min(...events.map(({ time }) => Date.parse(time))) - SKEW_MS;
-  for (let next = ends.next; next > ends.first; next -= TAIL) {
+  for (let [next, length] = [ends.next, events.length]; next > ends.first; [next, length] = [next - length, TAIL]) {
     const records: LogRecord[] = [];
-    const range = { ...ends, first: Math.max(ends.first, next - TAIL), next };
+    const range = { ...ends, first: Math.max(ends.first, next - length), next };
     for await (const page of partitionPages(log, topicOf(service), range, {})) records.push(...page);
     for (const { envelope } of records) missing.delete(envelope.id);
     if (missing.size === 0) return true;

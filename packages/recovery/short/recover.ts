@@ -1,3 +1,4 @@
+import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import type { Mark } from '@tradewind/event-store/continuity/checkpoint.ts';
 import { isSaga } from '@tradewind/sagas/saga.ts';
 import { restoreInbox, rewindGroup } from '../consumers/rewind.ts';
@@ -60,12 +61,17 @@ class ShortRecovery {
     const resent = await resendReactions(this.#options, this.#members, this.#restored);
     const backlog = await this.#awaitAnswers();
     passes.push(await this.#repairRunning());
+    // A later run would not name these losses again, so a failure must not take the report away.
+    const failure = await this.#conclude(backlog).catch(errorMessage);
+    return { passes, resent, backlog, failure };
+  }
+
+  async #conclude(backlog: string[]): Promise<undefined> {
     for (const each of this.#stores.filter((store) => isRestored(store) || this.#draining.has(store.service))) {
       // A participant of another release may answer even later, so the next recovery looks at the sagas again.
       const state = backlog.length > 0 ? 'draining' : 'suspect';
       await conclude(each, this.#hasSagas(each.service) ? state : undefined, this.#now());
     }
-    return { passes, resent, backlog };
   }
 
   /** Does all that needs the restored services held, and no more. */

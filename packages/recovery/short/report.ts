@@ -13,10 +13,12 @@ export interface Outcome {
   resent?: Rebuilt[];
   /** The queues in which commands of lost sagas may still wait. */
   backlog?: string[];
+  /** Why the end of the recovery could not be stored. */
+  failure?: string | undefined;
 }
 
 export function toSystemReport(
-  { passes, resent = [], backlog = [] }: Outcome,
+  { passes, resent = [], backlog = [], failure }: Outcome,
   stores: DiagnosedStore[],
   consumers: GroupConsumer[],
 ): Omit<SystemReport, 'replaced'> {
@@ -25,6 +27,7 @@ export function toSystemReport(
   const held = restored.map(({ service }) => service);
   const lagging = restored.filter(({ database }) => database?.reusesPositions).map(({ service }) => service);
   const left = [
+    ...(failure ? [`All is repaired, but that could not be noted: ${failure}. Recover again.`] : []),
     ...[...new Set(backlog)].map(
       (queue) => `Commands of lost sagas may still wait in ${queue}. Recover again once they are handled.`,
     ),
