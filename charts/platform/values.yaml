@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (f14a958a). Put your changes into a file of values.
+# Written by `tradewind generate` (254e8541). Put your changes into a file of values.
 
 # -- The only entry for clients. It also serves the console, which hands an operator's token to whoever may forward a port: set `settings.CONSOLE_URL` to "" in production. This and the following services take the values of charts/service.
 # @default -- its dependencies
@@ -160,7 +160,7 @@ operator:
     RABBITMQ_MANAGEMENT_URL: https://rabbitmq:15671
     TOPOLOGY: environment
 
-# -- Runs `tradewind recover`. It alone may write every topic, and its `secrets` give it the users of all services on PostgreSQL and RabbitMQ.
+# -- Runs `tradewind recover`. It alone may write every topic of this release, and its `secrets` give it the users of its services on PostgreSQL and RabbitMQ.
 # @default -- its dependencies
 recover:
   image: { repository: tradewind/platform }

@@ -1,5 +1,6 @@
 import type { Route } from '@tradewind/chassis/http/route.ts';
 import type { ServiceRuntime, Stoppable } from '@tradewind/chassis/service.ts';
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { readBookmark, type Bookmark } from '@tradewind/event-store/continuity/bookmark.ts';
 import { isSameDatabase, type ExaminedPorts } from '@tradewind/event-store/continuity/examine.ts';
 import { isMismatch, toUnreadyReason, type OnLogMismatch } from '@tradewind/event-store/continuity/finding.ts';
@@ -30,7 +31,7 @@ interface PausablePorts {
  * @param servesAnyway whether the service only reports a mismatch with the log, instead of refusing all work.
  */
 export function makePausable<Ports extends PausablePorts>(
-  service: string,
+  { name: service, parts, contract }: DeclaredService,
   given: Ports,
   runtime: ServiceRuntime,
   servesAnyway: boolean,
@@ -43,6 +44,8 @@ export function makePausable<Ports extends PausablePorts>(
     { service, continuity, log, sharesDatabaseWithLog },
     runtime,
     servesAnyway ? 'serve' : 'hold',
+    // A saga has `loadPosition` only to choose its first offsets.
+    parts.flatMap((part) => (part.kind === 'saga' && part.needs?.(contract).groups) || []).map(({ name }) => name),
   );
   const ports = {
     store: guardStore(store, pausable.check),
@@ -64,9 +67,10 @@ export class PausableService {
   /** Creates the topics once the log is reachable, if the service started while the log was down. */
   #makingTopics: Reopenable<Stoppable> | undefined;
   /** The groups of this process that have their offsets at the broker, where no restore takes them back. */
-  readonly #groups = new Set<string>();
+  readonly #groups: Set<string>;
 
-  constructor(ports: ExaminedPorts & { log: Log }, runtime: ServiceRuntime, setting: OnLogMismatch) {
+  constructor(ports: ExaminedPorts & { log: Log }, runtime: ServiceRuntime, setting: OnLogMismatch, groups: string[]) {
+    this.#groups = new Set(groups);
     const read = (before?: Bookmark) => readBookmark(ports.log, this.#groups, before, () => runtime.clock.now());
     this.check = new ContinuityGuard({ ...ports, readBookmark: read }, runtime, setting);
     this.#ports = ports;

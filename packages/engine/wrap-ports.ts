@@ -22,13 +22,13 @@ export function wrapPorts(
   runtime: ServiceRuntime,
   settings: SettingValues,
 ) {
-  const { name, contract, personal: messages } = declared;
+  const { contract, personal: messages } = declared;
 
   // The gate lies on both sides of the continuity check, which must not miss a deleted tenant's records in the store.
   const { gate, ports: hiding } = openGate(declared.tenants, given, runtime);
 
   // 1. The continuity check holds a call back, or refuses it, while the database may have been restored from a backup.
-  const { ports: checked, pausable } = makePausable(name, hiding, runtime, settings['ON_LOG_MISMATCH'] === 'serve');
+  const { ports: checked, pausable } = makePausable(declared, hiding, runtime, settings['ON_LOG_MISMATCH'] === 'serve');
 
   // A pod's worker gets a kept command here, so that it is attributed and sealed as one from its queue is.
   const own = given.sharedCommits?.scope === 'service' ? keepOwnCommands(checked, runtime) : checked;

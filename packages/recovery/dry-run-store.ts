@@ -4,7 +4,7 @@ import type { EventStore, Level, Timer } from '@tradewind/event-store/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 
 /** The events that are only in memory have positions beyond this one. */
-const BEYOND_ALL = 2 ** 52;
+const BEYOND_ALL = 2 ** 50;
 
 /**
  * Wraps a store so that nothing is written to it. Recovered events stay in memory, and show in the reads that a

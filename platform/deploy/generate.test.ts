@@ -301,7 +301,7 @@ describeWith('helm', () => {
     const manifests = render({ ...one, partOf: 'hotel', external: [contract('bookings')] });
     expect(namesOf(manifests, 'Deployment')).toEqual(['rooms']);
     expect([...namesOf(manifests, 'StatefulSet'), ...namesOf(manifests, 'Kafka')]).toEqual([]);
-    expect(namesOf(manifests, 'KafkaUser')).toEqual(['rooms']);
+    expect(namesOf(manifests, 'KafkaUser')).toEqual(['rooms', 'sample-recover']);
     expect(namesOf(manifests, 'Job')).toEqual(['rooms-migration', expect.stringMatching(/^sample-accounts-/)]);
     expect(namesOf(manifests, 'NetworkPolicy').filter((name) => name.endsWith('-for-sample'))).toEqual(
       ['gateway', 'kafka', 'postgres', 'rabbitmq'].map((name) => `${name}-for-sample`),
@@ -317,7 +317,7 @@ describeWith('helm', () => {
     const isTaken = ({ kind, metadata }: Manifest) => namesOf(first, kind).includes(metadata.name);
     expect(manifests.filter(isTaken)).toEqual([]);
     expect(['CronJob', 'ResilientService'].map((kind) => namesOf(manifests, kind))).toEqual([
-      ['sample-ledger'],
+      ['sample-ledger', 'sample-recover'],
       ['rooms'],
     ]);
     const rules = JSON.stringify(findManifest(manifests, 'PrometheusRule', 'tradewind-sample'));

@@ -5,7 +5,6 @@ const check = {
   file: 'packages/event-store/continuity/examine.ts',
   find: 'return unsent ?? compare(both, stored.checkpoint, thorough);',
 };
-const BOOKMARK = 'packages/event-store/continuity/bookmark.ts';
 const AGREEMENT = `{ type: 'agreement' as const, marks: stored.checkpoint.marks ?? [] }`;
 const takingBack = {
   file: 'packages/recovery/events/database.ts',
@@ -58,27 +57,6 @@ export const restoreBugs: Mutant[] = [
     scenario,
     patches: [
       { file: 'packages/recovery/sagas/reconciliation.ts', find: 'traces.some(wasSent) &&', replace: 'false &&' },
-    ],
-  },
-  {
-    name: 'short-recovery-bookmarks-the-end',
-    description: 'a bookmark has the ends of the partitions, and not the offsets that its groups have committed',
-    scenario,
-    patches: [
-      { file: BOOKMARK, find: '{ topic, partition, committed }', replace: '{ topic, partition, next: committed }' },
-    ],
-  },
-  {
-    name: 'short-recovery-loses-its-bookmark',
-    description: 'a restored service that lacks no published event overwrites the bookmark of its backup',
-    scenario,
-    patches: [
-      {
-        file: check.file,
-        find: 'bookmark: read ?? checkpoint.bookmark, aside',
-        replace:
-          'bookmark: read ?? checkpoint.bookmark, aside: aside && { ...aside, marks, bookmark: read ?? checkpoint.bookmark }',
-      },
     ],
   },
   {

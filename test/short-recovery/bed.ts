@@ -80,6 +80,8 @@ export class TravelBed extends ShopTestBed {
   readonly cutOff = new Set<string>();
   /** How often a recovery has stopped the services, and how many events, levels and records the recoveries have read. */
   readonly costs = { stops: 0, read: 0 };
+  /** The services whose consumers of the log make no progress. */
+  readonly stalled = new Set<string>();
   readonly replicas = new Map<string, Replica>();
   readonly #system: System;
   readonly #identities = new Map(['seats', 'bank', 'trips'].map((name) => [name, new MemoryIdentity()]));
@@ -94,7 +96,11 @@ export class TravelBed extends ShopTestBed {
     const ports = (real: ServicePorts) => {
       const publish: Log['publish'] = (...all) =>
         this.cutOff.has(name) ? Promise.reject(logErrors.error('log-unavailable')) : real.log!.publish(...all);
-      return { ...options?.ports?.(real), ...this.#checked(name, real), log: { ...real.log!, publish } };
+      const subscribe: Log['subscribe'] = (wanted, handle) =>
+        real.log!.subscribe(wanted, (batch) =>
+          this.stalled.has(name) ? Promise.reject(logErrors.error('log-unavailable')) : handle(batch),
+        );
+      return { ...options?.ports?.(real), ...this.#checked(name, real), log: { ...real.log!, publish, subscribe } };
     };
     const replica = await super.start(declared, { ...options, ports });
     this.replicas.set(name, replica);

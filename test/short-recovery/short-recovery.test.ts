@@ -113,6 +113,20 @@ test('a recovery that dies at any write is finished by the next one', async () =
   }
 }, 120_000);
 
+test('a saga gets the answer that its consumer had not read yet at the backup', async () => {
+  bed.stalled.add('trips');
+  await bed.book('behind');
+  await noticed();
+  const restore = bed.backUp('trips');
+  bed.cutOff.add('trips');
+  bed.stalled.clear();
+  await noticed();
+  restore();
+  await noticed();
+  expect(repairs(await bed.recover())).toEqual(['behind continued']);
+  expect(await bed.outcomes('behind')).toEqual([TRAVELLED]);
+});
+
 test('the backup of a release without bookmarks is recovered by its times', async () => {
   await loseTrips();
   await changeCheckpoint(portsOf('trips').store!, ({ marks, identity, run }) => ({ marks, identity, run }));

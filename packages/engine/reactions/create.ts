@@ -65,8 +65,11 @@ export function createReaction(definition: ReactionDefinition, group: string, co
       return commands.length;
     },
     recovery: {
-      review: (review) =>
-        reportLostCauses(review, { group, event, receiver: command.service, retention: context.retention }),
+      async review(review) {
+        // A recovery that does not compare everything has found the log whole.
+        if (review.since !== undefined) return;
+        await reportLostCauses(review, { group, event, receiver: command.service, retention: context.retention });
+      },
     },
     start: async () => {
       since = await findSince(definition, context, group);

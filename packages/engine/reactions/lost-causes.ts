@@ -16,8 +16,6 @@ interface Reviewed {
 
 /** Reports the effects of a reaction whose events both their database and the log have lost. */
 export async function reportLostCauses(review: Review, { group, event, receiver, retention }: Reviewed): Promise<void> {
-  // A recovery that does not compare everything has found the log whole.
-  if (review.since !== undefined) return;
   const since = review.settledBefore - Math.min(DAYS * 86_400_000, timesOf(retention).periodMs / 2);
   /** The correlation id of each effect, by the id of the event that caused it. */
   const effects = new Map<string, string>();

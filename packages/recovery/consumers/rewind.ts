@@ -46,9 +46,7 @@ export async function rewindGroup(
 ): Promise<void> {
   const { group, log } = consumer;
   const offsets = (await log.lag(group)).filter((each) => each.topic === topic);
-  // A backup can be up to an hour newer than the bookmark in it.
-  const backedUpAt = since + (bookmark ? 2 : 1) * MAX_LAG_MS;
-  const prunedBefore = Math.min(backedUpAt + 1, options.clock.now() - INBOX_COVERS_MS);
+  const prunedBefore = Math.min(latestBackup(since, bookmark) + 1, options.clock.now() - INBOX_COVERS_MS);
   const targets: { partition: number; offset: number }[] = [];
   const forgotten = new Set<string>();
   for (const ends of await endsOf(log, topic)) {
@@ -60,6 +58,11 @@ export async function rewindGroup(
   }
   await renewInbox(consumer, forgotten, since, options);
   for (const target of targets) await whenIdle(() => log.seek(group, topic, target), options);
+}
+
+/** Returns when a backup was taken at the latest. It can be up to an hour newer than the bookmark in it. */
+function latestBackup(since: number, bookmark: Bookmark | undefined): number {
+  return since + (bookmark ? 2 : 1) * MAX_LAG_MS;
 }
 
 /**
@@ -85,8 +88,9 @@ async function findStart(
   for await (const page of partitionPages(consumer.log, topic, { ...ends, first }, watch)) {
     const recent = page.filter((record) => timeOf(record) >= since && !isRaiseNotice(record));
     start ??= recent[0]?.offset;
-    for (const record of recent) if (timeOf(record) < prunedBefore) forgotten.add(record.envelope.id);
-    if (recent.some((record) => timeOf(record) >= prunedBefore)) break;
+    const pruned = recent.filter((record) => timeOf(record) < prunedBefore);
+    for (const { envelope } of pruned) forgotten.add(envelope.id);
+    if (pruned.length < recent.length) break;
   }
   return start ?? ends.next;
 }

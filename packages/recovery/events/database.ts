@@ -5,6 +5,7 @@ import { recoveredResponse } from '@tradewind/event-store/key-digest.ts';
 import type { RecoveredBatch } from '@tradewind/event-store/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
+import { findNewestTime } from '../log/by-time.ts';
 import { markLevel, type Mark } from '../mark.ts';
 import type { DatabaseReport, Loss } from '../report.ts';
 import type { Run, StoringService } from '../run.ts';
@@ -12,7 +13,6 @@ import { redoExpiries } from './expiries.ts';
 import { askParts, mergeImplied } from './implied.ts';
 import { describeDebt, Levels } from './levels.ts';
 import { addLostWrites, describeLostWrites } from './lost-writes.ts';
-import { findNewestTime } from './newest-event.ts';
 import { planBatch, type Candidate, type Lane, type LeftOut, type PlanState } from './plan-batch.ts';
 import { openTopic, type PartitionReader } from './topic.ts';
 

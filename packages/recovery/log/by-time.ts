@@ -1,3 +1,4 @@
+import { findLastEvent } from '@tradewind/event-store/last-event.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import type { Log, PartitionEnds } from '@tradewind/log/port.ts';
 import { lastPosition } from './pages.ts';
@@ -37,4 +38,10 @@ async function bisect(from: number, to: number, isEarly: (at: number) => Promise
     else late = middle;
   }
   return late;
+}
+
+/** Returns the time of the event that a store has committed last. */
+export async function findNewestTime(store: Pick<EventStore, 'readAll'>): Promise<number | undefined> {
+  const newest = await findLastEvent(store);
+  return newest && Date.parse(newest.event.time);
 }

@@ -1,3 +1,4 @@
+import { findLastEvent } from '@tradewind/event-store/last-event.ts';
 import type { Outbox, OutboxLane } from '@tradewind/event-store/outbox.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import { logErrors, type Log, type LogRecord, type PartitionEnds } from '@tradewind/log/port.ts';
@@ -62,14 +63,7 @@ export function endsOf(log: Pick<Log, 'ends'>, topic: string): Promise<Partition
   });
 }
 
-/** Finds the position of a store's last event by bisection; 0 if it has none. */
+/** Finds the position of a store's last event; 0 if it has none. */
 export async function lastPosition(store: Pick<EventStore, 'readAll'>): Promise<number> {
-  const nextAfter = async (position: number) => (await store.readAll(position, 1))[0]?.position;
-  let [known, step] = [0, 1];
-  for (let found = await nextAfter(0); found !== undefined; found = await nextAfter(known + step)) {
-    known = found;
-    step *= 2;
-  }
-  for (step /= 2; step >= 1; step /= 2) known = (await nextAfter(known + step - 1)) ?? known;
-  return (await nextAfter(known)) ?? known;
+  return (await findLastEvent(store))?.position ?? 0;
 }

@@ -34,7 +34,11 @@ export async function hasTail(publisher: Publisher): Promise<boolean> {
 async function hasAll({ service, log }: Publisher, ends: PartitionEnds, events: Envelope[]): Promise<boolean> {
   const missing = new Set(events.map(({ id }) => id));
   const oldest = Math.min(...events.map(({ time }) => Date.parse(time))) - SKEW_MS;
-  for (let [next, length] = [ends.next, events.length]; next > ends.first; [next, length] = [next - length, TAIL]) {
+  for (
+    let [next, length] = [ends.next, events.length];
+    next > ends.first;
+    [next, length] = [next - length, Math.min(length + 10, TAIL)]
+  ) {
     const records: LogRecord[] = [];
     const range = { ...ends, first: Math.max(ends.first, next - length), next };
     for await (const page of partitionPages(log, topicOf(service), range, {})) records.push(...page);

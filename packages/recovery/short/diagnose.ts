@@ -5,7 +5,7 @@ import { compare, findLostMarks } from '@tradewind/event-store/continuity/compar
 import { suspicionOf } from '@tradewind/event-store/continuity/examine.ts';
 import type { DatabaseIdentity } from '@tradewind/event-store/continuity/port.ts';
 import { hasMissedRefill, listAstray, readRefills } from '../consumers/refills.ts';
-import { findNewestTime } from '../events/newest-event.ts';
+import { findNewestTime } from '../log/by-time.ts';
 import { hasTail } from '../log/tail.ts';
 import { markLevel } from '../mark.ts';
 import type { Members } from '../system/members.ts';

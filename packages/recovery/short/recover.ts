@@ -7,7 +7,13 @@ import type { RecoveryReport } from '../report.ts';
 import { waitUntilDrained } from '../sagas/waiting-commands.ts';
 import type { Members } from '../system/members.ts';
 import { watchOf, type SystemRecoveryOptions } from '../system/options.ts';
-import { listReplaced, noteLostReceipts, queuesOfSagas } from '../system/replacements.ts';
+import {
+  advancePositions,
+  listLagging,
+  listReplaced,
+  noteLostReceipts,
+  queuesOfSagas,
+} from '../system/replacements.ts';
 import type { SystemReport } from '../system/report.ts';
 import { isRestored, type DiagnosedStore } from './diagnose.ts';
 import { conclude, hold, release } from './hold.ts';
@@ -81,8 +87,7 @@ class ShortRecovery {
     this.#say(`Holding ${held.join(', ')} for the repair. No other service is stopped.`);
     const ends = new Map<DiagnosedStore, Mark[]>();
     for (const each of this.#restored) ends.set(each, await hold(each, this.#now()));
-    for (const { database, continuity } of this.#restored)
-      if (database?.reusesPositions) await continuity?.advancePositions?.();
+    await advancePositions(this.#restored, await listLagging(this.#restored));
     for (const each of this.#restored) await this.#rewind(each);
     const onUnread = () => held.forEach((service) => this.#draining.add(service));
     const report = await this.#pass({ held, databases: held, sagas: held, reviews: held, onUnread }, false);

@@ -95,14 +95,26 @@ function isExcused(simulation: Simulation, { subject, detail, ofAnswer }: Breach
 
 /**
  * Leaves out the excused breaches. A breach of a whole service that has lost events, such as a sum over its keys, is excused
- * if keys break the same invariant, and all of them are excused.
+ * if keys break the same invariant, and all of them are excused. So is that of a service which keeps a step of a lost saga that
+ * was left to a person.
  */
 export function withoutExcused(simulation: Simulation, breaches: Breach[]): Breach[] {
   const left = breaches.filter((breach) => !isExcused(simulation, breach));
   const isOfService = ({ subject }: Breach) => simulation.restores.vanished.some(({ service }) => service === subject);
   const hasKeys = (among: Breach[], { invariant }: Breach) =>
     among.some((each) => each.invariant === invariant && !isOfService(each));
-  return left.filter((breach) => !(isOfService(breach) && hasKeys(breaches, breach) && !hasKeys(left, breach)));
+  return left
+    .filter((breach) => !(isOfService(breach) && hasKeys(breaches, breach) && !hasKeys(left, breach)))
+    .filter(({ subject }) => !keepsLostStep(simulation, subject));
+}
+
+function keepsLostStep({ system, durable, restores }: Simulation, service: string): boolean {
+  if (!system.services.some(({ name }) => name === service)) return false;
+  const ids = new Set(durable.of(service).store.events.map(({ event }) => event.correlationid));
+  const left = restores.reports.flatMap(({ losses }) => losses).filter(({ kind }) => kind === 'not-undone');
+  return restores.vanished.some(
+    ({ event: { correlationid: id } }) => ids.has(id) && left.some(({ subject }) => mentions(subject, id)),
+  );
 }
 
 /** Returns the id of a saga with those of its parent and further ancestors, whose invariants its steps are part of. */

@@ -1283,6 +1283,11 @@ declare module 'tradewind/declaration/commands/engine-events.ts' {
   export interface TakenAttribute {
     taken?: boolean;
   }
+  /** The extension attribute of the answer to a compensation. By it, a recovery finds the receipt without knowing the saga. */
+  export interface UndidAttribute {
+    /** The id of the command that was to be undone. */
+    undid?: string;
+  }
   /** Extension attributes by which a compensation names the command that it undoes. */
   export interface UndoAttributes {
     /** The id of the command to undo. */
@@ -2176,8 +2181,9 @@ declare module 'tradewind/declaration/recovery.ts' {
      */
     doubt?(command: DoubtfulCommand): Promise<boolean>;
     /**
-     * Compares the part's data that is not in the log, such as its own tables, with the events. It runs in every
-     * recovery, once all stores are up to date.
+     * Compares the part's data that is not in the log, such as its own tables, with the events. It runs once the
+     * stores are up to date. Unless the recovery compares everything, it is left out for a service that is known not to
+     * have been restored, and may run beside the service's processes.
      */
     review?(review: Review): Promise<void>;
   }
@@ -2216,8 +2222,16 @@ declare module 'tradewind/declaration/recovery.ts' {
     readonly dryRun: boolean;
     /** A time in epoch milliseconds. Running services may still be handling events with a later timestamp. */
     readonly settledBefore: number;
-    /** Yields the stored events of a service, oldest first, in pages. It throws once the recovery is interrupted. */
-    events(service: string): AsyncIterable<Envelope[]>;
+    /**
+     * From when on data may be lost, in epoch milliseconds: the time of the service's backup, or a day ago if that is not
+     * known. It is absent if the recovery compares everything.
+     */
+    readonly since?: number | undefined;
+    /**
+     * Yields the stored events of a service, oldest first, in pages. It throws once the recovery is interrupted.
+     * @param since skips most events before this time, without reading them.
+     */
+    events(service: string, since?: number): AsyncIterable<Envelope[]>;
     /** Whether `use` gives the real adapter of one of the service's ports. Otherwise it gives a simulated one. */
     isOpen(port: object): boolean;
     /**
@@ -2799,6 +2813,8 @@ declare module 'tradewind/event-store/continuity/port.ts' {
   }
   /** The port by which a service notices that its database is no longer the one that it has checked. */
   export interface Continuity {
+    /** The time between two checks while all is well, and so the greatest age of a bookmark. Default 10 s. */
+    checkEveryMs?: number | undefined;
     /** @throws CodedError `store-unavailable` */
     identify(): Promise<DatabaseIdentity>;
     /**
@@ -4621,6 +4637,11 @@ declare module 'tradewind/internal/engine/commands/delivered.ts' {
     /** The id under which the receipt is stored: the command's own id, or that of the command that it undoes. */
     receiptId: string;
     compensation?: Compensation;
+    /** For a compensation, the wire type and the sender of the command that it undoes. */
+    undone?: {
+      type: string;
+      source: string;
+    };
     /** Set if the command runs only so that it can be undone. */
     isBeingUndone?: true;
     /** The result of a worker, which is kept so that a conflict at its commit does not run the worker again. */
@@ -5355,6 +5376,12 @@ declare module 'tradewind/internal/event-store/levels/kinds.ts' {
       readonly name: "recovery:mark";
       readonly schema: "Mark";
       readonly tenant: "in-data";
+      readonly lives: "for-good";
+    };
+    readonly lostReceipts: {
+      readonly name: "recovery:receipts";
+      readonly schema: "LostReceipts";
+      readonly tenant: "none";
       readonly lives: "for-good";
     };
     readonly replacement: {
@@ -10641,6 +10668,10 @@ declare module 'tradewind/recovery/system/report.ts' {
   import type { RecoveryReport } from 'tradewind/recovery/report.ts';
   /** What the recovery of a whole system (databases, log and consumers) did, or would do in a dry run. */
   export interface SystemReport extends RecoveryReport {
+    /** `short`: the log was read from the bookmarks of restored services on. `full`: everything was compared. */
+    extent?: 'short' | 'full';
+    /** Set if the recovery must be run again. A note says why. */
+    unfinished?: true;
     /** The topics that lacked events, did not exist, or get more partitions. */
     topics: TopicReport[];
     consumers: ConsumerReport[];
@@ -12494,16 +12525,19 @@ declare module 'tradewind/simulation/plan/faults.ts' {
   /**
    * These services' databases are backed up, and restored after `ms`. With `restart`, their processes crash at the
    * restore. The restore waits until all their events are published. With `unpublishedMs` it does not wait, and the
-   * log is down for that long before it.
+   * log is down for that long before it. With `twice`, the same backup is restored again after its recovery.
    */
    | {
     kind: 'database-restored';
     services: string[];
     ms: number;
     restart: boolean;
+    twice?: true;
     unpublishedMs?: number;
   });
   export interface Recovering {
+    /** Whether the operator adds `--full`. */
+    full?: true;
     recoverAfterMs: number;
     /** The first recovery is killed after its nth write. */
     interruptedAt?: number;
@@ -12597,6 +12631,8 @@ declare module 'tradewind/simulation/plan/plan.ts' {
     checksAt?: number;
     /** Set in the scenario `restores`. Only then do services compare their stores with the log, which takes port calls. */
     restorable?: true;
+    /** The time between those comparisons. Without a short one, a run would end before the first bookmark. */
+    checkEveryMs?: number;
     /** Set if the run upgrades the system from an old version. */
     release?: ReleasePlan;
     /** The names of requests that shrinking has left out. */
