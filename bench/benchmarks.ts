@@ -20,6 +20,7 @@ import { eventStore } from './event-store.ts';
 import { exporting } from './export/export.ts';
 import { growth } from './growth.ts';
 import { hotel } from './hotel/hotel.ts';
+import { hotelPartitions } from './hotel/partitions.ts';
 import { hotelServices } from './hotel/services.ts';
 import { importing } from './import/import.ts';
 import { ledger } from './ledger/ledger.ts';
@@ -64,6 +65,7 @@ export const benchmarks: Record<string, Benchmark> = {
   export: exporting,
   growth,
   hotel,
+  'hotel/partitions': hotelPartitions,
   'hotel/services': hotelServices,
   import: importing,
   ledger,

@@ -30,7 +30,7 @@ export async function measureInTurns({ runs, sides, say, ...options }: TurnsOpti
 }
 
 /** Each turn begins with another side, since a shared machine may be slow at regular times, and always for the same side. */
-function rotate<Item>(items: Item[], by: number): Item[] {
+export function rotate<Item>(items: Item[], by: number): Item[] {
   return [...items.slice(by % items.length), ...items.slice(0, by % items.length)];
 }
 

@@ -39,8 +39,14 @@ export class BookingLoad implements Load {
 
   constructor(origins: string[], token: string) {
     const [origin = ''] = (this.#origins = origins);
-    // A request that was shed is sent again. Its wait counts for its time.
-    this.#client = new Client({ origin: () => origin, token, retryOn: [429, 503], pauseMs: 100, connections: null });
+    // A request that was shed, or has timed out, is sent again. Its wait counts for its time.
+    this.#client = new Client({
+      origin: () => origin,
+      token,
+      retryOn: [429, 503, 504],
+      pauseMs: 100,
+      connections: null,
+    });
   }
 
   get settled(): number {

@@ -30,6 +30,9 @@ const COUNTS = `
     'loads of streams', sum(calls) filter (where query like '%join snapshots%'))
   from pg_stat_statements`;
 
+/** Returns the id of a container's first process. */
+export const pidOf = (id: string) => Number(execFileSync('docker', ['inspect', '--format', '{{.State.Pid}}', id]));
+
 export async function openOurs(installed: Project, processes: number): Promise<ServiceSite> {
   const project = installed.with({ RATE_PER_SECOND: '100000', RATE_BURST: '100000' });
   const system = await launch(project, 'compose', { processes });
@@ -39,7 +42,6 @@ export async function openOurs(installed: Project, processes: number): Promise<S
   await postgres?.kill().then(postgres.start);
   await poll('PostgreSQL', () => query('create extension pg_stat_statements').catch(() => undefined));
   for (const service of system.services) await service.waitUntilReady(60_000);
-  const pidOf = (id: string) => Number(execFileSync('docker', ['inspect', '--format', '{{.State.Pid}}', id]));
   const servers = system.containers.map(({ name, id }) => ({ name, pid: pidOf(id) }));
   const brokers = servers.filter(({ name }) => name !== 'postgres');
   return {

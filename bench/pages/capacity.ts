@@ -1,3 +1,4 @@
+import { PRODUCTION_PARTITIONS } from '@tradewind/deploy/chart/values.ts';
 import type { BenchmarkResult } from '../result.ts';
 import { figure, tableRow } from './figures.ts';
 
@@ -10,7 +11,12 @@ const SERVERS: Record<string, string> = { postgres: 'PostgreSQL', kafka: 'Kafka'
 /** The services whose pods share the partitions of topics. */
 const LOG_READERS = ['orders', 'order-history'];
 const SCALING_ROW = 'Rate of 4 pods ÷ that of one';
-const RELAY_ROW = 'a backlog of 200,000 drained, kafkajs';
+const RELAY_REMEDIES = {
+  kafkajs: '`KAFKA_CLIENT=platformatic`.',
+  platformatic:
+    'No setting does: [one relay at a time](/docs/adr/0004-relay-leads-by-a-lease-row.md) publishes a service’s events.',
+};
+const RELAY_ROW = 'a backlog of 200,000 drained';
 
 /** The median of one of the inputs of `topologies/cost`, which are all per order. */
 type Input = (name: string) => number;
@@ -33,7 +39,8 @@ export function calculatedCapacity(results: BenchmarkResult[]): string | undefin
   const parts = Object.entries(inputs)
     .filter(([name]) => name.startsWith('cpu/') && name !== 'cpu/monolith')
     .map(([name, { median }]) => ({ name: name.slice('cpu/'.length), ms: median }));
-  const relayed = results.flatMap(({ rows }) => rows).find(({ what }) => what === RELAY_ROW)?.ours.median;
+  const relayed = (client: string) =>
+    results.flatMap(({ rows }) => rows).find(({ what }) => what === `${RELAY_ROW}, ${client}`)?.ours.median;
   const limits = findLimits(input, relayed);
   const perRate = (cell: (rate: number) => string) => RATES.map(cell);
   const total = parts.reduce((sum, { ms }) => sum + ms, 0);
@@ -92,29 +99,29 @@ function describeScaling(results: BenchmarkResult[]): string[] {
 }
 
 /** Returns the limits that more pods do not lift, the lowest first. @param relayed events a second of one relay */
-function findLimits(input: Input, relayed: number | undefined): Limit[] {
+function findLimits(input: Input, relayed: (client: string) => number | undefined): Limit[] {
   const ofServer = (name: string, remedy: string): Limit => ({
     what: `one ${SERVERS[name]} server of ${SERVER_CORES} cores`,
     rate: SERVER_CORES * carried(input(`cpu/${name}`)),
     remedy,
   });
-  const ofRelay = (events: number): Limit => ({
-    what: 'the one relay of the busiest topic, at [its measured rate](/bench/reports/storage.md#kafka-and-rabbitmq)',
-    rate: (UTILISATION * events) / input('longestTopic'),
-    remedy:
-      'No setting does: [one relay at a time](/docs/adr/0004-relay-leads-by-a-lease-row.md) publishes a service’s events.',
+  const ofRelay = ([client, remedy]: [string, string]): Limit => ({
+    what: `the one relay of the busiest topic with ${client}, at [its measured rate](/bench/reports/storage.md#kafka-and-rabbitmq)`,
+    rate: (UTILISATION * (relayed(client) ?? NaN)) / input('longestTopic'),
+    remedy,
   });
   return [
     ...LOG_READERS.map((name) => ({
       what: `the default of ${DEFAULT_PARTITIONS} partitions for the pods of ${name}`,
       rate: DEFAULT_PARTITIONS * carried(input(`cpu/${name}`)),
-      remedy:
-        '[Raise the partitions](/docs/operate/scaling.md#raise-the-partitions) during a stop. A new project has 12 in production, which triples this limit.',
+      remedy: `[Raise the partitions](/docs/operate/scaling.md#raise-the-partitions) during a stop. A new project has ${PRODUCTION_PARTITIONS} in production, for about ${roughly(PRODUCTION_PARTITIONS * carried(input(`cpu/${name}`)))}.`,
     })),
     ofServer('postgres', 'A server for each service’s database. Tradewind does not shard one service’s database.'),
     ofServer('kafka', 'More brokers.'),
     ofServer('rabbitmq', 'More nodes. One queue stays on one leader.'),
-    ...(relayed === undefined ? [] : [ofRelay(relayed)]),
+    ...Object.entries(RELAY_REMEDIES)
+      .filter(([client]) => relayed(client))
+      .map(ofRelay),
   ].sort((a, b) => a.rate - b.rate);
 }
 

@@ -71,8 +71,14 @@ export function headlineTable(results: BenchmarkResult[], { readmeOnly = false }
   ];
 }
 
+/** A newer result without headlines does not count, since it would leave the table empty. */
 function newestVersion(results: BenchmarkResult[]): string {
-  return results.toSorted((a, b) => a.at.localeCompare(b.at)).at(-1)?.version ?? '';
+  return (
+    results
+      .filter(({ headlines }) => headlines)
+      .toSorted((a, b) => a.at.localeCompare(b.at))
+      .at(-1)?.version ?? ''
+  );
 }
 
 function headlineCells(result: BenchmarkResult, { what, label, peers }: Headline, link: string): string[][] {

@@ -104,13 +104,13 @@ test("skaffold builds a program's folder, which must have a Dockerfile", () => {
   expect(folder.read('skaffold.yaml')).toMatch(/image: sample-billing-program,?\s+context: python/);
 });
 
-test('a new project gets 12 partitions in production, and one that has 4 keeps them', () => {
+test('a new project gets 48 partitions in production, and one that has 12 keeps them', () => {
   const file = 'deploy/chart/values-production.yaml';
   generate(folder.projectOf(one));
-  expect(folder.read(file)).toContain('partitions: 12');
-  folder.write(file, folder.read(file).replace('partitions: 12', 'partitions: 4'));
+  expect(folder.read(file)).toContain('partitions: 48');
+  folder.write(file, folder.read(file).replace('partitions: 48', 'partitions: 12'));
   generate(folder.projectOf(two), { force: true });
-  expect(folder.read(file)).toMatch(/\nuser:.*partitions: 4\n/s);
+  expect(folder.read(file)).toMatch(/\nuser:.*partitions: 12\n/s);
 });
 
 test('compose takes listeners and partitions from the values', () => {

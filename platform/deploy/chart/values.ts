@@ -11,7 +11,8 @@ import { programDefaults } from './program-values.ts';
 import { workloadValues } from './workload-values.ts';
 import { toYaml, toYamlBlock } from './yaml.ts';
 
-const PRODUCTION_PARTITIONS = 12;
+/** A raise stops the services, so a new project has more partitions than one PostgreSQL can keep busy. */
+export const PRODUCTION_PARTITIONS = 48;
 const OPERATOR = 'tradewind-operator';
 /** The default image of charts/operator. */
 const OPERATOR_IMAGE = 'tradewind/platform';
