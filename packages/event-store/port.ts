@@ -265,8 +265,8 @@ export interface Timer {
  */
 export interface TimerPaths {
   text: string[];
-  /** The path of a timestamp in epoch milliseconds. For a timer that has none there, `dueAt` is used. */
-  since: string[];
+  /** The path of a timestamp in epoch milliseconds. For a timer that has none there, `dueAt` is used. Without the path, a count takes half as long. */
+  since?: string[];
 }
 
 export interface TimerCount {

@@ -10,7 +10,7 @@ export function countTimers(timers: Iterable<Timer>, { text: place, since }: Tim
     counts.set(count.text, {
       ...count,
       timers: count.timers + 1,
-      since: Math.min(count.since, Number(valueAt(data, since) ?? dueAt)),
+      since: Math.min(count.since, Number((since && valueAt(data, since)) ?? dueAt)),
     });
   }
   return [...counts.values()].sort((a, b) => (a.text < b.text ? -1 : 1));

@@ -59,7 +59,9 @@ const FIND_LEVELS = { name: 'find-levels', text: `select ${LEVEL} from levels wh
 const LIST_LEVELS = {
   name: 'list-levels',
   text: `
-    select ${LEVEL} from (select * from levels where name > $2 and name >= $1 order by name limit $3) as next
+    select ${LEVEL} from (
+      select * from levels where name > $2 and name >= $1 and name <= coalesce($4, (select max(name) from levels))
+      order by name limit $3) as next
     where starts_with(name, $1)`,
 };
 
@@ -161,7 +163,9 @@ export function findLevels(database: Database, names: string[]): Promise<Level[]
 }
 
 export function listLevels(database: Database, prefix: string, after: string, limit: number): Promise<Level[]> {
-  return database.query(LIST_LEVELS, [prefix, after, limit]);
+  // Without an end, a short list would read a whole page of the levels behind it.
+  const end = prefix.endsWith(':') ? `${prefix.slice(0, -1)};` : null;
+  return database.query(LIST_LEVELS, [prefix, after, limit, end]);
 }
 
 /** @param end a position below which no event can appear any more. */

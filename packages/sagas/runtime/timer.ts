@@ -138,13 +138,13 @@ export async function countWaitingSagas(store: Pick<EventStore, 'countTimers'>):
 export async function countOverdueSagas(
   store: Pick<EventStore, 'countTimers'>,
 ): Promise<{ step: string; sagas: number }[]> {
-  const counted = await store.countTimers({ text: ['overdue'], since: ['since'] });
+  const counted = await store.countTimers({ text: ['overdue'] });
   return counted.map(({ text: step, timers: sagas }) => ({ step, sagas }));
 }
 
 /** Returns the steps that sagas in progress may still need, with the number of sagas for each set of them. */
 export async function countNeeds(store: Pick<EventStore, 'countTimers'>) {
-  const counted = await store.countTimers({ text: ['needs'], since: ['since'] });
+  const counted = await store.countTimers({ text: ['needs'] });
   return counted.map(({ text, timers: sagas }) => {
     const [saga = '', inputVersion, ...steps] = text.split(' ');
     return { saga, inputVersion: Number(inputVersion), steps, sagas };

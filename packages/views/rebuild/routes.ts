@@ -54,7 +54,7 @@ interface RebuildRoutes<C extends Verdict> {
   alsoDropped?: string;
 }
 
-const statusQuery = z.looseObject({
+export const statusQuery = z.looseObject({
   countUpTo: z.coerce
     .number()
     .int()

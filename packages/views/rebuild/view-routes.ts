@@ -5,7 +5,7 @@ import { groupOf } from '../declared-view.ts';
 import type { RunningView } from '../running-view.ts';
 import { partitionName } from '../store/port.ts';
 import type { Comparison } from './compare.ts';
-import { rebuildRoutes, rebuildSchemaWith, toRebuildBody } from './routes.ts';
+import { rebuildRoutes, rebuildSchemaWith, statusQuery, toRebuildBody } from './routes.ts';
 import { neverRebuilt } from './state.ts';
 import type { RebuildWorker } from './worker.ts';
 import { endsOfLog } from './catch-up.ts';
@@ -51,7 +51,7 @@ export const viewSchema = z
   })
   .meta({ id: 'ViewStatus' });
 
-export const viewQuery = z.looseObject({
+export const viewQuery = statusQuery.extend({
   brief: z.string().optional().meta({ description: 'With `true`, no rows are counted, and `generations` is empty.' }),
 });
 
@@ -76,7 +76,7 @@ export function viewRoutes(running: RunningView, worker: RebuildWorker<Compariso
       summary: `How far ${name} is behind the log, its generations and its last rebuild.`,
       responses: { 200: { description: 'Its state.', schema: viewSchema } },
       query: viewQuery,
-      handle: async ({ query }) => ({ status: 200, body: await describeView(running, query.brief === 'true') }),
+      handle: async ({ query }) => ({ status: 200, body: await describeView(running, query) }),
     }),
     ...rebuildRoutes({
       ...shared,
@@ -99,11 +99,14 @@ export function viewRoutes(running: RunningView, worker: RebuildWorker<Compariso
   ];
 }
 
-async function describeView(running: RunningView, isBrief: boolean): Promise<ViewStatus> {
+async function describeView(
+  running: RunningView,
+  { brief, countUpTo }: z.infer<typeof viewQuery>,
+): Promise<ViewStatus> {
   const { service, view, catalogues } = running;
   const all = await catalogues.all();
   const [{ version, generations, ...rebuild }, behind, gaps] = await Promise.all([
-    statusOf(running, all, { isBrief }),
+    statusOf(running, all, { isBrief: brief === 'true', countUpTo }),
     countBehind(running, all),
     findViewGaps(running, all),
   ]);

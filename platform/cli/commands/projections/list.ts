@@ -12,6 +12,9 @@ import { writeResult, type CommandContext } from '../../terminal.ts';
 import type { Projection, Projections } from './projection.ts';
 import { fetchRebuild, type Generation, type Rebuild } from './rebuild-state.ts';
 
+/** The table counts no more rows of a view than this. JSON has the exact number. */
+const MAX_COUNTED = 1_000_000;
+
 interface Listed {
   name: string;
   behind: number;
@@ -31,7 +34,7 @@ export function list(parent: Command, context: CommandContext, projections: Proj
     const print = (log?: Log) =>
       withApi(command, context, async (api) => {
         const all = await projections.fetchAll(api);
-        const listed = await Promise.all(all.map((each) => describe(api, each, log)));
+        const listed = await Promise.all(all.map((each) => describe(api, each, log, json)));
         writeResult(context, json, listed, () => colourStates(context, formatListed(listed, all)));
       });
     // A view reports its own lag. The lag of a hand-written read model must be read from the log.
@@ -39,11 +42,21 @@ export function list(parent: Command, context: CommandContext, projections: Proj
   });
 }
 
-async function describe(api: OperatorApi, projection: Projection, log: Log | undefined): Promise<Listed> {
-  const { name, path, group } = projection;
+async function describe(
+  api: OperatorApi,
+  projection: Projection,
+  log: Log | undefined,
+  isExact = false,
+): Promise<Listed> {
+  const { name, group } = projection;
+  const path = isExact ? projection.path : `${projection.path}?countUpTo=${MAX_COUNTED + 1}`;
   if (!log || group === undefined) return { ...(await api.request<Listed>({ method: 'GET', path })), name };
   const { generations, ...rebuild } = await fetchRebuild(api, projection);
   return { name, behind: await totalLag(log, group), rebuild, generations };
+}
+
+function formatRows(rows: number): string {
+  return rows === MAX_COUNTED + 1 ? `${formatNumber(MAX_COUNTED)}+` : formatNumber(rows);
 }
 
 function formatListed(listed: Listed[], all: Projection[]): string {
@@ -59,7 +72,7 @@ function formatListed(listed: Listed[], all: Projection[]): string {
   const generations = listed.flatMap((each, index) =>
     each.generations.map((generation) => [
       `${each.name} ${generation.version === undefined ? '' : `v${generation.version} `}${generation.name}`,
-      formatNumber(Number(generation[fields[index] ?? ''])),
+      formatRows(Number(generation[fields[index] ?? ''])),
       formatNumber(generation.records),
     ]),
   );
