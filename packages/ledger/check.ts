@@ -25,6 +25,7 @@ import { valuesAreUnique } from './general/unique-values.ts';
 import { viewsEqualFold } from './general/views/views.ts';
 import { PartnerProgress } from './partners/progress.ts';
 import { findScope } from './partners/scope.ts';
+import { ReadingProgress, type OnProgress } from './reading-progress.ts';
 import type { LedgerSources } from './sources.ts';
 import { States } from './states.ts';
 
@@ -42,8 +43,8 @@ export interface CheckOptions extends Continuing {
   acknowledgements?: readonly Acknowledgement[] | undefined;
   /** Called with each unacknowledged breach, up to about `MAX_ACKNOWLEDGED` for each invariant. */
   onBreach?: ((breach: OpenBreach) => void) | undefined;
-  /** Called with a short description whenever the check begins another phase. */
-  onProgress?: ((doing: string) => void) | undefined;
+  /** Called with a short description whenever the check begins another phase, or has read more. */
+  onProgress?: OnProgress | undefined;
 }
 
 /**
@@ -53,12 +54,14 @@ export interface CheckOptions extends Continuing {
  * @throws CodedError `declaration-invalid`, and what a source throws when it does not answer.
  */
 export async function check(system: System, sources: LedgerSources, options: CheckOptions): Promise<CheckResult> {
-  const { now, states = new States(), onProgress = () => undefined } = options;
+  const { now, states = new States() } = options;
+  const shown = new ReadingProgress(options.onProgress);
   const { audits, partners, ...unchecked } = await findScope(system, auditsOf(system), sources);
-  const readEach = inTurn(inReadingOrder(system, audits), onProgress);
+  const readEach = inTurn(inReadingOrder(system, audits), shown.begin);
   const { last, next, reading } = states.file
     ? await begin({ system, audits, file: states.file }, sources, options)
     : {};
+  await shown.estimate(system, sources.log, last);
   // The margin counts twice: for data that was uncommitted at the last check, and for data too recent to judge then.
   const continuedSince = last && Math.floor(last.at - 2 * MARGIN_MS);
   const expiry = await openExpiry(system, sources, now);
@@ -92,14 +95,14 @@ export async function check(system: System, sources: LedgerSources, options: Che
     sagas,
     reactions,
     schedulesGoOn(context),
-    viewsEqualFold(context),
+    viewsEqualFold(context, shown.count),
     projectionsFollowLog(context),
     valuesAreUnique(context),
     personalKeysExist(context),
     await deferredStartsAreMade(context),
   ];
   const byHand = new ActionsByHand(context);
-  const listeners = [...listenersOf([streams, progress, ...general], declared), byHand];
+  const listeners = [...listenersOf([streams, progress, ...general], declared), byHand, shown];
   const gathering = { sources, listeners, last, next, responsesSince: continuedSince };
 
   showAcknowledged(options, listeners);
@@ -109,14 +112,14 @@ export async function check(system: System, sources: LedgerSources, options: Che
   await readEach('the store', (each) => gatherStore(each, gathering));
   // A saga that had ended by now has got its answers from these topics, so they show all its effects.
   for (const each of partners) {
-    onProgress(`reading the log of ${each.service}`);
+    shown.begin(`reading the log of ${each.service}`);
     const ofEvents = { ...gathering, listeners: listenersOf([sagas, reactions], declared) };
     for (const type of await gatherPartner(each, ofEvents, context)) progress.noteUnreadable(each.service, type);
   }
   await sagas.afterStores(sources, last);
   await log.afterStores();
   await readEach('the log', (each) => gatherTopic(each, gathering));
-  onProgress('judging');
+  shown.begin('judging');
   const result = await byHand.addTo(
     await conclude([...general, ...declared.map(({ run }) => run)], context, log, options),
   );

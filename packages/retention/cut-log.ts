@@ -77,7 +77,7 @@ async function findCutOf(pass: Pass, { service, store, log }: Keeper, maxPages: 
       cut.firsts[ends.partition] = next;
       cut.records += records.length;
       cut.isWorthIt ||= own.length === 0 || !own.every(isAboutNotices) || keepSegmentOnDisk(pass, log, records);
-      await pass.rest();
+      await pass.rest({ done: records.at(-1)?.at ?? 0, of: pass.horizon });
       if ((pages += 1) < maxPages) continue;
       cut.hasMore = cut.isWorthIt = true;
       break;

@@ -1,3 +1,4 @@
+import type { Share } from '@tradewind/chassis/share.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import type { Part } from '@tradewind/declaration/part.ts';
 import type { ServicePorts } from '@tradewind/declaration/runtime/service-ports.ts';
@@ -21,7 +22,7 @@ export interface RetentionJob {
   /** Ends a pass between two batches. The next one goes on from there. */
   signal?: AbortSignal | undefined;
   /** Is called after each batch, with the counts so far. */
-  onProgress?: ((counts: ServiceCounts[]) => void) | undefined;
+  onProgress?: ((counts: ServiceCounts[], share?: Share) => void) | undefined;
   /** Lets the log be cut although Kafka hides some groups from the job. */
   ignoresUnseenGroups?: boolean | undefined;
   /** Selects the parts that never run, as in a simulation. Their groups hold nothing back. */
@@ -81,5 +82,5 @@ export interface Pass extends RetentionJob {
   /** Whether an event is before the horizon by a margin, by its writer's clock and by the database's, so that the log has surely dropped it. */
   isOld(event: Envelope): boolean;
   /** Leaves the databases to the services for a moment. @throws the signal's reason */
-  rest(): Promise<void>;
+  rest(share?: Share): Promise<void>;
 }

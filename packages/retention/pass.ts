@@ -1,3 +1,4 @@
+import type { Share } from '@tradewind/chassis/share.ts';
 import { timesOf } from '@tradewind/declaration/retention/period.ts';
 import { readOldestTime } from '@tradewind/engine/retention/progress.ts';
 import { horizonLevel } from '@tradewind/event-store/horizon.ts';
@@ -188,8 +189,13 @@ function createRest(job: RetentionJob, keepers: Keeper[], lease: PassLease | und
     onProgress,
   } = job;
   let [since, checkedAt] = [clock.elapsed(), clock.elapsed()];
-  return async () => {
-    onProgress?.(keepers.map(({ counts }) => counts));
+  let latest: Share | undefined;
+  return async (share = latest) => {
+    latest = share;
+    onProgress?.(
+      keepers.map(({ counts }) => counts),
+      share,
+    );
     await clock.sleep(Math.min(LONGEST_REST_MS, clock.elapsed() - since), signal);
     signal?.throwIfAborted();
     await lease?.hold();

@@ -91,11 +91,11 @@ export class StoreSearch {
 
   /** Yields the events up to the first that is not old. One that a wrong clock has dated later does not end that. */
   async *#readOld(from: number, to = Infinity): AsyncIterable<{ page: Page; position: number; isLast: boolean }> {
-    const { isOld, rest, dryRun } = this.#pass;
+    const { isOld, rest, dryRun, horizon } = this.#pass;
     const { scanned, left = [] } = this.#before;
     const isEnd = ({ event, position }: Page[number]) =>
       position > to || (position > scanned && !isOld(event) && !this.#isMisdated(event));
-    for (let after = from; ; await rest()) {
+    for (let after = from; ;) {
       const all: Page = await this.#keeper.store.readAll(after, PAGE, { inBackground: true });
       const end = all.findIndex(isEnd);
       const page = all.slice(0, end < 0 ? PAGE : end);
@@ -107,6 +107,7 @@ export class StoreSearch {
         isLast: page.length < PAGE,
       };
       if (page.length < PAGE) return;
+      await rest({ done: storedTimeOf(last.event), of: horizon });
     }
   }
 

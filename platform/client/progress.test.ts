@@ -1,4 +1,4 @@
-import { expect, test } from '@jest/globals';
+import { expect, jest, test } from '@jest/globals';
 import { progressBlocks, createProgress } from './progress.ts';
 
 function screen(isTTY: boolean) {
@@ -36,4 +36,20 @@ test('a terminal is not written to for each of many steps, and ends with the las
 test('a bar is as full as the work is done, and full only at the end', () => {
   expect(progressBlocks(1_999, 2_000, 4)).toBe('[███·]');
   expect([0, 1, 2, 3].map((done) => progressBlocks(done, 2, 4))).toEqual(['[····]', '[██··]', '[████]', '[████]']);
+});
+
+test('the time left follows the pace of the step in hand, and a narrow screen keeps it', () => {
+  jest.useFakeTimers();
+  const file = { ...screen(false), columns: 18 };
+  const shown = createProgress(file, { keepsLast: false });
+  for (const share of [
+    ...[10, 40, 100].map((done) => ({ done, of: 100 })),
+    ...[200, 201, 0, 100].map((done) => ({ done, of: 5_100 })),
+  ]) {
+    shown.show('reading', share);
+    jest.advanceTimersByTime(6_000);
+  }
+  shown.end();
+  jest.useRealTimers();
+  expect(file.written.join('')).toBe('readin, 12 s left\nreading\nreading, 8 h left\nreading\nreadi, 5 min left\n');
 });

@@ -1,3 +1,6 @@
+import type { Share } from '@tradewind/chassis/share.ts';
+import { createTimeLeft } from './time-left.ts';
+
 /** The output for progress: a terminal, or any stream that takes text. */
 export interface Screen {
   write(text: string): unknown;
@@ -10,7 +13,8 @@ export interface Screen {
  * few seconds, and the last.
  */
 export interface Progress {
-  show(text: string): void;
+  /** @param share adds the time left to the line, once the step has run for a second. */
+  show(text: string, share?: Share): void;
   /** Prints a permanent line above the progress line. */
   say(text: string): void;
   end(): void;
@@ -21,13 +25,18 @@ const EVERY_MS = 3_000;
 /** The escape sequence that clears the current line before it is rewritten. */
 export const CLEAR_LINE = '\r\u001b[K';
 
-export function createProgress(out: Screen): Progress {
+/** @param options with `keepsLast: false`, the last line does not stay, so short work leaves no output. */
+export function createProgress(out: Screen, { keepsLast = true } = {}): Progress {
+  const timeLeft = createTimeLeft();
   let shown = out.isTTY ? 0 : Date.now();
   let last = '';
   let written = '';
   return {
-    show(text) {
-      last = out.columns ? text.slice(0, out.columns - 1) : text;
+    show(text, share) {
+      const left = timeLeft(share);
+      last = out.columns
+        ? (text.slice(0, out.columns - 1 - left.length) + left).slice(0, out.columns - 1)
+        : text + left;
       if (last === written || Date.now() - shown < (out.isTTY ? REWRITTEN_EVERY_MS : EVERY_MS)) return;
       shown = Date.now();
       written = last;
@@ -37,11 +46,16 @@ export function createProgress(out: Screen): Progress {
       out.write(out.isTTY ? `${CLEAR_LINE}${text}\n${last}` : `${text}\n`);
     },
     end() {
-      if (out.isTTY && last) out.write(`${CLEAR_LINE}${last}\n`);
-      else if (last !== written) out.write(`${last}\n`);
+      if (out.isTTY && last) out.write(keepsLast ? `${CLEAR_LINE}${last}\n` : CLEAR_LINE);
+      else if (keepsLast && last !== written) out.write(`${last}\n`);
       last = written = '';
     },
   };
+}
+
+/** Returns a function that shows a step of some work with its bar, and the time left. */
+export function showSteps(progress: Progress): (doing: string, share?: Share) => void {
+  return (doing, share) => progress.show(share ? `${doing} ${progressBar(share.done, share.of)}` : doing, share);
 }
 
 /** Formats a progress bar with counts, such as `[████····] 1,000/2,000`. */

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Share } from '@tradewind/chassis/share.ts';
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { checkServers } from './check.ts';
@@ -20,7 +21,7 @@ export interface MoveOptions {
   maxPauseMs: number;
   /** Aborting ends the move, unless the old database is marked already. */
   signal: AbortSignal;
-  progress: { show(text: string): void; say(text: string): void };
+  progress: { show(text: string, share?: Share): void; say(text: string): void };
 }
 
 export interface Switched {
@@ -86,7 +87,7 @@ export class Move {
     this.#onCopied = (count) => {
       copied += count;
       const [done, all] = [copied, Math.max(copied, total)].map((each) => each.toLocaleString('en'));
-      progress.show(`Copying the history: ${done} of about ${all} rows and records`);
+      progress.show(`Copying the history: ${done} of about ${all} rows and records`, { done: copied, of: total });
     };
     await this.#copier.copyRound();
     for (const { session } of servers.databases) await session.transaction(() => session.run('analyze (skip_locked)'));

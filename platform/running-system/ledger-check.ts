@@ -38,7 +38,10 @@ export interface LedgerChecks {
    * Runs a full check, and returns the unacknowledged breaches that `choose` accepts. The list ends one past
    * `MAX_ACKNOWLEDGED`, so that the caller can tell that there are too many.
    */
-  listBreaches: (choose: (breach: OpenBreach) => boolean) => Promise<{ result: CheckResult; breaches: OpenBreach[] }>;
+  listBreaches: (
+    choose: (breach: OpenBreach) => boolean,
+    onProgress?: CheckOptions['onProgress'],
+  ) => Promise<{ result: CheckResult; breaches: OpenBreach[] }>;
 }
 
 /**
@@ -88,13 +91,13 @@ export function createLedgerChecks(
       const options = { acknowledged, onProgress, fullEveryMs: state?.fullEveryMs, code: state?.code };
       return inTurn(() => (state ? withStateFile(state.file, (file) => checkOnce(options, file)) : checkOnce(options)));
     },
-    async listBreaches(choose) {
+    async listBreaches(choose, onProgress) {
       let breaches: OpenBreach[] = [];
       const onBreach = (breach: OpenBreach) =>
         breaches.length <= MAX_ACKNOWLEDGED && choose(breach) && breaches.push(breach);
       const result = await inTurn(() => {
         breaches = [];
-        return checkOnce({ onBreach });
+        return checkOnce({ onBreach, onProgress });
       });
       return { result, breaches };
     },

@@ -20,8 +20,8 @@ export interface KeyStore extends KeyIds {
 
   countErasures(): Promise<number>;
 
-  /** Reads all keys, a page at a time, for a backup. */
-  all(): AsyncIterable<PersonalKey[]>;
+  /** Reads all keys, a page at a time, for a backup. @param onCount is told first about how many there are */
+  all(onCount?: (keys: number) => void): AsyncIterable<PersonalKey[]>;
 
   close(): Promise<void>;
 }

@@ -5,10 +5,17 @@ import { endedByHand } from '../domain/events.ts';
 import type { SagaState } from '../domain/state.ts';
 import { Journal } from '../journal.ts';
 import type { Sagas } from '../runtime/sagas.ts';
-import { isNudge, timerIdOf, type TimerData } from '../runtime/timer.ts';
+import { countNeeds, isNudge, timerIdOf, type TimerData } from '../runtime/timer.ts';
 import { matches } from './filter.ts';
 import { summarise, traceOf, type Moment } from './history.ts';
-import { openStates, type SagaFilter, type SagaList, type SagaStory, type SagaSummary } from './schemas.ts';
+import {
+  openStates,
+  type InterventionResult,
+  type SagaFilter,
+  type SagaList,
+  type SagaStory,
+  type SagaSummary,
+} from './schemas.ts';
 import { progressOf } from './progress.ts';
 import { mendableOf, needOf, waitsOf, type SeenTimer } from './waits.ts';
 
@@ -129,10 +136,10 @@ export class SagaInspector {
     state: OpenSaga['state'],
     filter: SagaFilter,
     after: ListCursor | undefined,
-  ): Promise<{ found: Found[]; next?: ListCursor }> {
+  ): Promise<{ found: Found[]; next?: ListCursor } & Pick<InterventionResult, 'progress'>> {
     const isSpent = this.#startBudget();
     const found: Found[] = [];
-    let id = after?.id ?? '';
+    let [id, searched] = [after?.id ?? '', 0];
     for (let read = 0; found.length < BATCH_SIZE && !isSpent(read); read += BATCH_SIZE) {
       const timers = await this.#store.listTimers(id, BATCH_SIZE);
       const open = this.#openAmong(timers).filter((each) => each.state === state);
@@ -143,8 +150,14 @@ export class SagaInspector {
       found.push(...sagas.filter(({ summary }) => this.#isWanted(summary, { ...filter, state })));
       if (timers.length < BATCH_SIZE) return { found };
       id = timers.at(-1)?.id ?? id;
+      searched += this.#openAmong(timers).length;
     }
-    return { found, next: { id, since: 0 } };
+    return { found, next: { id, since: 0 }, progress: { searched, ...(!after && { of: await this.#countOpen() }) } };
+  }
+
+  async #countOpen(): Promise<number> {
+    const own = (await countNeeds(this.#store)).filter(({ saga }) => saga === this.#sagas.definition.name);
+    return own.reduce((sum, { sagas }) => sum + sagas, 0);
   }
 
   /** Reads a saga's timer. The store lists the timers that follow an id, so this asks for an id just before it. */

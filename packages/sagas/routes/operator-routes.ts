@@ -82,7 +82,7 @@ export function operatorRoutes(context: PartContext, sagas: Sagas): Route[] {
       async handle(request) {
         const { dryRun, ids, cursor, ...filter } = request.body;
         const after = cursor === undefined ? undefined : cursors.decode(cursor);
-        const { found, next } = ids
+        const { found, next, progress } = ids
           ? { found: await inspector.findByIds(ids, filter) }
           : await inspector.findOpen(STATE_FOR[action], filter, after);
         const change = (id: string, check: (saga: SagaState) => void) =>
@@ -92,7 +92,7 @@ export function operatorRoutes(context: PartContext, sagas: Sagas): Route[] {
         const { steps } = sagas.definition;
         const loadKin = (saga: string, id: string) => sagas.kinOf(saga).load(id);
         const result = await intervene(found, { action, steps, filter, loadKin, change: dryRun ? undefined : change });
-        return { status: 200, body: { ...result, ...(next && { nextCursor: cursors.encode(next) }) } };
+        return { status: 200, body: { ...result, ...(next && { nextCursor: cursors.encode(next), progress }) } };
       },
     });
   return [

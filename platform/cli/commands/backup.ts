@@ -98,7 +98,8 @@ async function withProgress(
       backup: path.resolve(folder),
       signal,
       say: (line) => shown.say(line),
-      onProgress: (bytes, of) => shown.show(`${progressBlocks(bytes, of)} ${megabytes(bytes)}/${megabytes(of)} MB`),
+      onProgress: (bytes, of) =>
+        shown.show(`${progressBlocks(bytes, of)} ${megabytes(bytes)}/${megabytes(of)} MB`, { done: bytes, of }),
     }).finally(() => shown.end());
     print();
   } catch (error) {

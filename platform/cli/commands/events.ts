@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { createProgress, showSteps } from '@tradewind/client/progress.ts';
 import { escapeControls } from '@tradewind/loader/escape-controls.ts';
 import type { Log, LogRecord } from '@tradewind/log/port.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
@@ -104,7 +105,7 @@ function tail(parent: Command, context: CommandContext, filters: readonly EventF
             : undefined;
         const noting = (record: LogRecord) => (missed?.note(record.envelope), fits(record));
         const reach = { count: options.lines, oldest: Date.now() - sinceMs };
-        const last = (await Promise.all(places.map((place) => readLast(log, place, reach, noting)))).flat();
+        const last = await search(log, places, { ...reach, fits: noting }, context);
         print(context, options, last.sort(byTime).slice(-options.lines || last.length));
         const doubt = missed?.explain(places.some(({ first }) => first > 0));
         if (doubt) context.err(doubt);
@@ -132,6 +133,22 @@ async function chooseTopics(command: Command, context: CommandContext, service: 
   const all = announced ?? namesOf(await context.system.manifest()).publishers;
   if (service !== undefined && !all.includes(service)) throw unknownName('topic', service, all);
   return (service === undefined ? all : [service]).map(topicOf);
+}
+
+/** Searches all partitions backwards. The time left is that of a search that finds too little to end early. */
+async function search(
+  log: Log,
+  places: (PartitionPosition & { first: number })[],
+  { fits, ...reach }: { count: number; oldest: number; fits(record: LogRecord): boolean },
+  { screen }: CommandContext,
+): Promise<LogRecord[]> {
+  const shown = createProgress(screen, { keepsLast: false });
+  const share = { done: 0, of: places.reduce((sum, { first, next }) => sum + next - first, 0) };
+  const counting = (record: LogRecord) => {
+    if ((share.done += 1) % BATCH === 0) showSteps(shown)('searching', share);
+    return fits(record);
+  };
+  return (await Promise.all(places.map((place) => readLast(log, place, reach, counting))).finally(shown.end)).flat();
 }
 
 /** Reads the last `count` records of a partition that match the filter, back to the time `oldest`. */

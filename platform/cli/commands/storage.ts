@@ -1,3 +1,4 @@
+import type { Share } from '@tradewind/chassis/share.ts';
 import { createProgress } from '@tradewind/client/progress.ts';
 import { describeRetention, formatBytes, type StorageReport } from '@tradewind/console/storage.ts';
 import { checkPeriod } from '@tradewind/declaration/retention/period.ts';
@@ -114,9 +115,9 @@ async function expire(
     context.interrupted(),
     createProgress(context.screen),
   ];
-  const onProgress = (all: ServiceCounts[]) => {
+  const onProgress = (all: ServiceCounts[], share?: Share) => {
     const sum = (field: 'records' | 'sagas') => formatNumber(all.reduce((total, each) => total + each[field], 0));
-    progress.show(`${sum('records')} records of the log and ${sum('sagas')} sagas so far`);
+    progress.show(`${sum('records')} records of the log and ${sum('sagas')} sagas so far`, share);
   };
   try {
     const report = await runPass(

@@ -3258,8 +3258,8 @@ declare module 'tradewind/event-store/port.ts' {
    */
   export interface TimerPaths {
     text: string[];
-    /** The path of a timestamp in epoch milliseconds. For a timer that has none there, `dueAt` is used. */
-    since: string[];
+    /** The path of a timestamp in epoch milliseconds. For a timer that has none there, `dueAt` is used. Without the path, a count takes half as long. */
+    since?: string[];
   }
   export interface TimerCount {
     text: string;
@@ -3487,6 +3487,14 @@ declare module 'tradewind/internal/chassis/postgres/shared/preface.ts' {
   export function toPrefaceExpression(settings: SessionSettings, preconditions: Precondition[]): string;
   /** Returns `PreconditionFailed` for the error of a preface's check, and any other error as it is. */
   export function explainPrefaceError(error: unknown, preconditions: Precondition[]): unknown;
+}
+
+declare module 'tradewind/internal/chassis/share.ts' {
+  /** How far one step of long work has come, in any unit. The step ends when `done` reaches `of`. */
+  export interface Share {
+    done: number;
+    of: number;
+  }
 }
 
 declare module 'tradewind/internal/declaration/commands/execution.ts' {
@@ -6776,6 +6784,10 @@ declare module 'tradewind/internal/sagas/inspection/schemas.ts' {
       why: z.ZodString;
     }, z.core.$strict>>;
     nextCursor: z.ZodOptional<z.ZodString>;
+    progress: z.ZodOptional<z.ZodObject<{
+      searched: z.ZodNumber;
+      of: z.ZodOptional<z.ZodNumber>;
+    }, z.core.$strict>>;
   }, z.core.$strict>;
   export type SagaFilter = z.infer<typeof filterSchema>;
   export type PossibleAnswer = z.infer<typeof possibleAnswer>;
@@ -10288,6 +10300,7 @@ declare module 'tradewind/platform/client/client.ts' {
 }
 
 declare module 'tradewind/platform/client/progress.ts' {
+  import type { Share } from 'tradewind/internal/chassis/share.ts';
   /** The output for progress: a terminal, or any stream that takes text. */
   export interface Screen {
     write(text: string): unknown;
@@ -10299,14 +10312,20 @@ declare module 'tradewind/platform/client/progress.ts' {
    * few seconds, and the last.
    */
   export interface Progress {
-    show(text: string): void;
+    /** @param share adds the time left to the line, once the step has run for a second. */
+    show(text: string, share?: Share): void;
     /** Prints a permanent line above the progress line. */
     say(text: string): void;
     end(): void;
   }
   /** The escape sequence that clears the current line before it is rewritten. */
   export const CLEAR_LINE = "\r\u001B[K";
-  export function createProgress(out: Screen): Progress;
+  /** @param options with `keepsLast: false`, the last line does not stay, so short work leaves no output. */
+  export function createProgress(out: Screen, { keepsLast }?: {
+    keepsLast?: boolean | undefined;
+  }): Progress;
+  /** Returns a function that shows a step of some work with its bar, and the time left. */
+  export function showSteps(progress: Progress): (doing: string, share?: Share) => void;
   /** Formats a progress bar with counts, such as `[████····] 1,000/2,000`. */
   export function progressBar(done: number, of: number): string;
   /** Formats a progress bar such as `[████····]`. It is full only when all is done. */
@@ -10400,8 +10419,8 @@ declare module 'tradewind/privacy/keys/port.ts' {
     /** @param since lets an adapter leave out the erasures from before this time. */
     erasures(since?: string): Promise<Erasure[]>;
     countErasures(): Promise<number>;
-    /** Reads all keys, a page at a time, for a backup. */
-    all(): AsyncIterable<PersonalKey[]>;
+    /** Reads all keys, a page at a time, for a backup. @param onCount is told first about how many there are */
+    all(onCount?: (keys: number) => void): AsyncIterable<PersonalKey[]>;
     close(): Promise<void>;
   }
   /** The part of a key store that shows no secret, which is all that the ledger may read. */
@@ -14182,6 +14201,9 @@ declare module 'tradewind/views/rebuild/routes.ts' {
     /** What else goes when the retired generation is dropped, for the summary. */
     alsoDropped?: string;
   }
+  export const statusQuery: z.ZodObject<{
+    countUpTo: z.ZodOptional<z.ZodCoercedNumber<unknown>>;
+  }, z.core.$loose>;
   /**
    * Creates the routes by which the role `operator` rebuilds a read model. A request is stored, and carried out in the
    * background.

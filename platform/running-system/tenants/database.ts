@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Share } from '@tradewind/chassis/share.ts';
 import { schemaOf } from '@tradewind/chassis/postgres/schema.ts';
 import { StandardClient } from '@tradewind/chassis/postgres/standard-client.ts';
 import { sqlOfKinds } from '@tradewind/event-store/levels/kinds.ts';
@@ -62,34 +63,39 @@ export class TenantDatabase {
   /**
    * Goes through a table in short statements, and leaves the server to the other tenants for as long as each has taken.
    * A table that does not exist has no rows.
-   * @yields the number of rows that each statement has counted or changed
+   * @yields the number of rows that each statement has counted or changed, and how far it has come in the table
    */
-  async *apply({ table, where, among, change }: Rule, isDryRun: boolean): AsyncIterable<number> {
+  async *apply({ table, where, among, change }: Rule, isDryRun: boolean): AsyncIterable<[number, Share]> {
     const isIndexed =
       among !== undefined && (await this.#client.query(selectIfBuilt('events_by_tenant'))).rowCount === 1;
-    for await (const some of isIndexed ? this.#byPositions(among) : this.#byPages(table)) {
+    for await (const [some, share] of isIndexed ? this.#byPositions(among) : this.#byPages(table)) {
       const began = performance.now();
       const batch = `${some} and (${where})`;
       const statement = isDryRun
         ? `select from ${table} t where ${batch}`
         : (change?.(batch) ?? `delete from ${table} t where ${batch}`);
-      yield (await this.#client.query(statement)).rowCount ?? 0;
+      yield [(await this.#client.query(statement)).rowCount ?? 0, share];
       await sleep(performance.now() - began);
     }
   }
 
-  async *#byPages(table: string): AsyncIterable<string> {
+  async *#byPages(table: string): AsyncIterable<[string, Share]> {
     const size = `select pg_relation_size(to_regclass($1)) / current_setting('block_size')::int as pages`;
     const pages = Number((await this.#client.query<{ pages: string | null }>(size, [table])).rows[0]?.pages);
-    for (let page = 0; page < pages; page += PAGES) yield `t.ctid >= '(${page},0)' and t.ctid < '(${page + PAGES},0)'`;
+    for (let page = 0; page < pages; page += PAGES)
+      yield [`t.ctid >= '(${page},0)' and t.ctid < '(${page + PAGES},0)'`, { done: page + PAGES, of: pages }];
   }
 
-  async *#byPositions(condition: string): AsyncIterable<string> {
-    const next = `select position from events where ${condition} and position > $1 order by position limit ${EVENTS}`;
+  async *#byPositions(condition: string): AsyncIterable<[string, Share]> {
+    const next = `select position, (select max(position) from events) as last from events where ${condition} and position > $1 order by position limit ${EVENTS}`;
     for (let after: string | undefined = '0'; after !== undefined;) {
-      const { rows }: { rows: { position: string }[] } = await this.#client.query(next, [after]);
-      yield `t.position = any ('{${rows.map(({ position }) => position).join()}}')`;
+      const { rows }: { rows: { position: string; last: string }[] } = await this.#client.query(next, [after]);
       after = rows[EVENTS - 1]?.position;
+      const of = Number(rows[0]?.last ?? 0);
+      yield [
+        `t.position = any ('{${rows.map(({ position }) => position).join()}}')`,
+        { done: Number(after ?? of), of },
+      ];
     }
   }
 

@@ -1,3 +1,4 @@
+import type { Share } from '@tradewind/chassis/share.ts';
 import { schemaNamed } from '@tradewind/chassis/postgres/schema.ts';
 import { inTenant } from '@tradewind/chassis/tenant.ts';
 import { taskTopologyOf } from '@tradewind/declaration/access.ts';
@@ -29,7 +30,10 @@ const COPIES = ['receipts', 'timers', 'commands', 'dead letters', 'parked record
 export interface Page {
   what: string;
   lines: string[];
+  share?: Share;
 }
+
+type EventRow = { position: string; last: string; stream: string; version: number; envelope: Envelope };
 
 interface Opener {
   personal: Personal;
@@ -93,15 +97,17 @@ async function* readEvents({
   openRest,
   declared: { name: service },
 }: Reading): AsyncIterable<Page> {
-  const query = `select stream, version, envelope from events where ${owns.event()} order by position`;
-  for await (const page of inPages(from.rows<{ stream: string; version: number; envelope: Envelope }>(query))) {
+  const query = `select position, (select max(position) from events) as last, stream, version, envelope
+    from events where ${owns.event()} order by position`;
+  for await (const page of inPages(from.rows<EventRow>(query))) {
     const sealed = page.map(({ stream, version, envelope }) => ({
       ...envelope,
       subject: stream,
       streamversion: version,
     }));
     const events = await openRest(await personal.openAll(sealed));
-    yield { what: 'events', lines: events.map((event) => JSON.stringify({ kind: 'event', service, event })) };
+    const share = { done: Number(page.at(-1)?.position), of: Number(page.at(-1)?.last) };
+    yield { what: 'events', share, lines: events.map((event) => JSON.stringify({ kind: 'event', service, event })) };
   }
 }
 

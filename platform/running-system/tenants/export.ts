@@ -27,12 +27,12 @@ export async function* exportTenant(site: TenantSite, tenant: string, withCopies
   await checkSite(site, tenant);
   yield `${JSON.stringify({ kind: 'export', format: FORMAT, system: system.name, tenant, at: new Date().toISOString() })}\n`;
   const counts = new Map<string, Count>();
-  for await (const { place, what, lines } of readAll(site, new Ownership(tenant, system.tenants), withCopies)) {
+  for await (const { place, what, lines, share } of readAll(site, new Ownership(tenant, system.tenants), withCopies)) {
     signal?.throwIfAborted();
     if (lines.length === 0) continue;
     const rows = (counts.get(`${place}, ${what}`)?.rows ?? 0) + lines.length;
     counts.set(`${place}, ${what}`, { place, what, rows });
-    onProgress?.(`${place}, ${what}`, rows);
+    onProgress?.(`${place}, ${what}`, rows, share);
     yield `${lines.join('\n')}\n`;
   }
   // A deletion or a restore that has begun meanwhile may have taken rows away.

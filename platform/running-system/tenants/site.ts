@@ -1,3 +1,4 @@
+import type { Share } from '@tradewind/chassis/share.ts';
 import type { ServicePorts } from '@tradewind/declaration/runtime/service-ports.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
@@ -35,7 +36,7 @@ interface Watching {
   /** Ends the work between two batches. */
   signal?: AbortSignal | undefined;
   /** Is called with what is being worked on, and the number of the tenant's rows that were found there so far. */
-  onProgress?: ((doing: string, rows: number) => void) | undefined;
+  onProgress?: ((doing: string, rows: number, share?: Share) => void) | undefined;
 }
 
 /** Adds what the servers have beyond the declaration to the ports of `withOwnerPorts`, for as long as `work` runs. */

@@ -1,3 +1,4 @@
+import type { Share } from '@tradewind/chassis/share.ts';
 import { schemaNamed } from '@tradewind/chassis/postgres/schema.ts';
 import { databaseName, taskTopologyOf } from '@tradewind/declaration/access.ts';
 import { LEVEL_KINDS } from '@tradewind/event-store/levels/kinds.ts';
@@ -149,15 +150,16 @@ export class Sweep {
   #apply(place: string, url: string, list: (database: TenantDatabase) => Rule[] | Promise<Rule[]>): Promise<void> {
     return TenantDatabase.with(url, this.#owns.name, async (database) => {
       for (const rule of await list(database))
-        for await (const rows of database.apply(rule, this.#isDryRun)) this.#add(place, rule.what, rows);
+        for await (const [rows, share] of database.apply(rule, this.#isDryRun))
+          this.#add(place, rule.what, rows, share);
     });
   }
 
-  #add(place: string, what: string, rows: number): void {
+  #add(place: string, what: string, rows: number, share?: Share): void {
     const known = this.counts.find((each) => each.place === place && each.what === what);
     if (known) known.rows += rows;
     else if (rows > 0) this.counts.push({ place, what, rows });
-    this.#site.onProgress?.(`${place}, ${what}`, known?.rows ?? rows);
+    this.#site.onProgress?.(`${place}, ${what}`, known?.rows ?? rows, share);
     this.#site.signal?.throwIfAborted();
   }
 }

@@ -1,4 +1,5 @@
 import { Worker } from 'node:worker_threads';
+import type { Share } from '@tradewind/chassis/share.ts';
 import { escapeControls } from '@tradewind/loader/escape-controls.ts';
 import { progressBar, type Progress } from '@tradewind/client/progress.ts';
 import type { Finding } from '@tradewind/simulation/rehearsal/findings.ts';
@@ -20,7 +21,7 @@ export interface RehearsalSetup {
 }
 
 export type RehearsalMessage =
-  | { type: 'progress'; doing: string; share?: { done: number; of: number } | undefined }
+  | { type: 'progress'; doing: string; share?: Share | undefined }
   | { type: 'done'; result: Rehearsal | string[] }
   | { type: 'refused'; message: string };
 
@@ -38,8 +39,10 @@ export async function runRehearsal(
   const begun = Date.now();
   // Nothing is shown before the work begins, so that a refusal is the only line.
   let doing: string | undefined;
-  const show = () => doing !== undefined && progress.show(`${doing}, ${Math.round((Date.now() - begun) / 1_000)} s`);
-  const onProgress = (text: string) => void ((doing = text), show());
+  let share: Share | undefined;
+  const show = () =>
+    doing !== undefined && progress.show(`${doing}, ${Math.round((Date.now() - begun) / 1_000)} s`, share);
+  const onProgress = (text: string, reached?: Share) => void (([doing, share] = [text, reached]), show());
   // A long stage sends no message, and the seconds show that the command still works.
   const ticking = setInterval(show, 1_000);
   try {
@@ -51,7 +54,10 @@ export async function runRehearsal(
   }
 }
 
-async function runThread<Result>(setup: RehearsalSetup, onProgress: (text: string) => void): Promise<Result> {
+async function runThread<Result>(
+  setup: RehearsalSetup,
+  onProgress: (text: string, share?: Share) => void,
+): Promise<Result> {
   // What the user's code prints must not mix with a result in JSON.
   const worker = new Worker(new URL('worker.ts', import.meta.url), { workerData: setup, stdout: true });
   worker.stdout.on('data', (chunk: Buffer) => process.stderr.write(chunk));
@@ -60,7 +66,7 @@ async function runThread<Result>(setup: RehearsalSetup, onProgress: (text: strin
       worker.on('error', reject);
       worker.on('exit', (code) => reject(new Error(`the rehearsal's thread has ended with code ${code}`)));
       worker.on('message', (message: RehearsalMessage) => {
-        if (message.type === 'progress') onProgress(formatProgress(message));
+        if (message.type === 'progress') onProgress(formatProgress(message), message.share);
         else if (message.type === 'done') resolve(message.result as Result);
         else reject(new Error(message.message));
       });

@@ -38,7 +38,7 @@ type Standing = 'folded' | 'lags' | 'parked';
 const KEYS_A_QUERY = 1_000;
 
 /** Checks that each view's rows equal the fold of the log, up to the log offsets that were stored with the rows. */
-export function viewsEqualFold(context: AuditContext): AuditRun {
+export function viewsEqualFold(context: AuditContext, onRecord?: () => void): AuditRun {
   const views = context.system.services.flatMap(({ name, parts }) =>
     parts.filter(isView).map((view) => ({ name, view })),
   );
@@ -49,7 +49,7 @@ export function viewsEqualFold(context: AuditContext): AuditRun {
       const skipped: string[] = [];
       for (const { name, view } of views)
         if (await lacksEvents(view, context)) skipped.push(`${name}.${view.name}`);
-        else await new ViewCheck(name, view, context).addTo(tally);
+        else await new ViewCheck(name, view, context, onRecord).addTo(tally);
       const says = 'each view equals the fold of the log';
       const caveat = skipped.length > 0 && {
         caveat: `it leaves out ${skipped.join(', ')}, whose rows outlive their events`,
@@ -63,6 +63,7 @@ class ViewCheck {
   readonly #service: string;
   readonly #view: View;
   readonly #context: AuditContext;
+  readonly #onRecord: (() => void) | undefined;
   readonly #rows: KeptTable<RowState>;
   /** The last folded version of each stream. */
   readonly #versions: KeptTable<number>;
@@ -75,10 +76,11 @@ class ViewCheck {
   #generation = '';
   #offsets: ViewProgress['offsets'] = {};
 
-  constructor(service: string, view: View, context: AuditContext) {
+  constructor(service: string, view: View, context: AuditContext, onRecord?: () => void) {
     this.#service = service;
     this.#view = view;
     this.#context = context;
+    this.#onRecord = onRecord;
     const group = groupOf(service, view);
     this.#rows = context.keep(`rows ${group}`);
     this.#versions = context.keep(`versions ${group}`);
@@ -256,6 +258,7 @@ class ViewCheck {
       this.#context,
     ))
       for (const record of page) {
+        this.#onRecord?.();
         const standing = this.#standingOf(record, parkedKeys);
         const intent = standing && intentOf(this.#view.fold.blind, record);
         if (!intent || intent.version <= (versions.get(intent.stream) ?? 0)) continue;

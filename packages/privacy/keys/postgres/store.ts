@@ -28,6 +28,7 @@ const ERASE = `
 const DISCARD = 'delete from personal_keys where subject = any ($1) and erased_at is null';
 const ERASURES = 'select subject, erased_by as by, erased_at as at from personal_keys where erased_at >= $1';
 const COUNT = 'select count(*)::int as count from personal_keys where erased_at is not null';
+const COUNT_LIVE = 'select count(*)::int as count from personal_keys where erased_at is null';
 const PAGE = `select subject, secrets from personal_keys where $1::text is null or subject > $1 order by subject limit ${PAGE_SIZE}`;
 
 interface FoundRow {
@@ -54,7 +55,8 @@ export async function openPostgresKeyStore(url: string, watch?: WatchConnections
       return rows.map((row) => ({ ...row, at: row.at.toISOString() }));
     },
     countErasures: async () => (await query<{ count: number }>(COUNT))[0]?.count ?? 0,
-    async *all() {
+    async *all(onCount) {
+      onCount?.((await query<{ count: number }>(COUNT_LIVE))[0]?.count ?? 0);
       for (let after: string | null | undefined = null; after !== undefined;) {
         const rows: { subject: string; secrets: string[] }[] = await query(PAGE, [after]);
         yield rows.flatMap(({ subject, secrets }) => secrets.map((secret) => ({ subject, secret })));

@@ -22,7 +22,7 @@ export interface KeyCounts {
   erased: number;
 }
 
-type OnProgress = (keys: number) => void;
+type OnProgress = (keys: number, of: number) => void;
 
 /**
  * Writes all keys and erasures into a new file, which only its owner can read. The file appears once it is whole.
@@ -42,10 +42,11 @@ export async function backUpKeys(store: KeyStore, file: string, onProgress?: OnP
     const counts = { keys: 0, erased: erasures.length };
     await write({ format: FORMAT });
     while (erasures.length > 0) await write({ erased: erasures.splice(0, ERASURES_A_LINE) });
-    for await (const keys of store.all()) {
+    let of = 0;
+    for await (const keys of store.all((count) => (of = count))) {
       await write({ keys });
       counts.keys += keys.length;
-      onProgress?.(counts.keys);
+      onProgress?.(counts.keys, of);
     }
     await write({ sha256: hash.copy().digest('hex') });
     await handle.sync();
@@ -68,7 +69,8 @@ export async function restoreKeys(
   file: string,
   onProgress?: OnProgress,
 ): Promise<KeyCounts & { leftOut: number }> {
-  await readLines(file, () => undefined);
+  let of = 0;
+  await readLines(file, (line) => void (of += 'keys' in line ? line.keys.length : 0));
   const counts = { keys: 0, erased: 0, leftOut: 0 };
   await readLines(file, async (line) => {
     if ('erased' in line) {
@@ -80,7 +82,7 @@ export async function restoreKeys(
       const found = await store.findIds(line.keys.map(({ subject }) => subject));
       counts.leftOut += line.keys.filter(({ subject }) => (found.get(subject) ?? 'erased') === 'erased').length;
       counts.keys += line.keys.length;
-      onProgress?.(counts.keys);
+      onProgress?.(counts.keys, of);
     }
   });
   return counts;

@@ -65,8 +65,9 @@ export function folderKeyStore(url: URL): KeyStore {
     discard: async (subjects) => void (await mapFiles(subjects, (subject) => keys.destroy(fileOf(subject)))),
     erasures: async () => (await mapFiles(await erased.names(), readErasure)).flat(),
     countErasures: async () => (await erased.names()).length,
-    async *all() {
+    async *all(onCount) {
       const names = await keys.names();
+      onCount?.(names.length);
       while (names.length > 0)
         yield (await mapFiles(names.splice(0, 1_000), read)).flatMap((own) => (own === 'erased' ? [] : own));
     },

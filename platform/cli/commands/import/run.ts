@@ -102,7 +102,8 @@ async function handleWithProgress(job: Job, handle: HandleRow): Promise<void> {
   let shownAt = 0;
   const show = () => {
     shownAt = Date.now();
-    progress.show(`${progressBar(countHandled(report), report.rows)}, ${formatNumber(report.refused.length)} refused`);
+    const [done, of] = [countHandled(report), report.rows];
+    progress.show(`${progressBar(done, of)}, ${formatNumber(report.refused.length)} refused`, { done, of });
   };
   await handleRows(job, handle, () => Date.now() - shownAt >= PROGRESS_EVERY_MS && show());
   if (shownAt > 0) show();

@@ -1,3 +1,4 @@
+import { createProgress, showSteps } from '@tradewind/client/progress.ts';
 import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import type { OpenBreach } from '@tradewind/ledger/acknowledgements/list.ts';
 import { MAX_ACKNOWLEDGED } from '@tradewind/ledger/breaches.ts';
@@ -81,7 +82,10 @@ async function findBreaches(
   const wanted = new Set(subjects);
   const choose = (breach: OpenBreach) =>
     (invariant ?? breach.invariant) === breach.invariant && (wanted.size === 0 || wanted.has(breach.subject));
-  const { result, breaches } = await withLedger(place, context, (ledger) => ledger.listBreaches(choose));
+  const shown = createProgress(context.screen, { keepsLast: false });
+  const { result, breaches } = await withLedger(place, context, (ledger) =>
+    ledger.listBreaches(choose, showSteps(shown)),
+  ).finally(shown.end);
   const names = result.invariants.map(({ name }) => name);
   if (invariant !== undefined && !names.includes(invariant)) throw unknownName('invariant', invariant, names);
   if (breaches.length > MAX_ACKNOWLEDGED)

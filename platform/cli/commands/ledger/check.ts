@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { digestSources } from '@tradewind/running-system/source-digest.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
-import { createProgress } from '@tradewind/client/progress.ts';
+import { createProgress, showSteps } from '@tradewind/client/progress.ts';
 import { formatCheckResult } from '@tradewind/ledger/format.ts';
 import { exitCode } from '@tradewind/ledger/check-result.ts';
 import { waitUntilSettled } from '@tradewind/ledger/wait.ts';
@@ -89,13 +89,13 @@ async function run(
     const [cronJob, env] = await Promise.all([chooseLedgerCronJob(context), describeRunning(place.cluster)]);
     return runCommandInCluster(place.cluster, { ...ledgerJob(ids, `${wait}ms`, ...flags), cronJob, env }, context);
   }
-  const shown = createProgress(context.screen);
-  const onProgress = context.screen.isTTY ? (doing: string) => shown.show(doing) : undefined;
+  const shown = createProgress(context.screen, { keepsLast: wait > 0 || context.screen.isTTY === true });
+  const onProgress = showSteps(shown);
   const verdict = await withLedger(place, context, async (ledger, system) => {
     const settled = await waitUntilSettled(
       async () => {
         const judged = await ledger.check(ids && (() => ids), { state, onProgress });
-        if (wait > 0 || onProgress) shown.show(`in flight ${formatNumber(judged.inFlight)}`);
+        if (wait > 0 || context.screen.isTTY) shown.show(`in flight ${formatNumber(judged.inFlight)}`);
         return judged;
       },
       { clock: systemClock, waitMs: wait },

@@ -61,7 +61,7 @@ async function withKeyStore<Result>(
   command: Command,
   context: CommandContext,
   purpose: 'read' | 'write',
-  work: (store: KeyStore, onProgress: (keys: number) => void) => Promise<Result>,
+  work: (store: KeyStore, onProgress: (keys: number, of: number) => void) => Promise<Result>,
 ): Promise<Result> {
   const given = context.env[KEYS_VARIABLE];
   if (given || topologyOf(command.optsWithGlobals(), context.env) !== 'database')
@@ -75,7 +75,7 @@ async function withKeyStore<Result>(
 async function useKeyStore<Result>(
   url: string,
   context: CommandContext,
-  work: (store: KeyStore, onProgress: (keys: number) => void) => Promise<Result>,
+  work: (store: KeyStore, onProgress: (keys: number, of: number) => void) => Promise<Result>,
 ): Promise<Result> {
   const { openKeyStore } = await import('@tradewind/privacy/keys/open.ts');
   const store = await openKeyStore(url).catch((error: unknown) => {
@@ -83,7 +83,7 @@ async function useKeyStore<Result>(
   });
   const shown = createProgress(context.screen);
   try {
-    return await work(store, (keys) => shown.show(formatCount(keys, 'key')));
+    return await work(store, (done, of) => shown.show(formatCount(done, 'key'), { done, of }));
   } finally {
     shown.end();
     await store.close();

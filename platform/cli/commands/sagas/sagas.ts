@@ -1,3 +1,4 @@
+import { createProgress, showSteps, type Progress } from '@tradewind/client/progress.ts';
 import { mapInBatches } from '@tradewind/chassis/map-in-batches.ts';
 import {
   INTERVENTION_PATHS,
@@ -95,7 +96,10 @@ function list(parent: Command, context: CommandContext, own: OwnSagas | undefine
         if (!Array.isArray(kinds)) return kinds.list(api, context, options);
         if (cursor !== undefined && kinds.length > 1) throw new UserError('--cursor needs --saga');
         const query = { state, ...filter, ...(cursor !== undefined && { cursor }) };
-        const lists = await Promise.all(kinds.map((kind) => fetchList(api, kind, query, limit)));
+        const shown = createProgress(context.screen, { keepsLast: false });
+        const lists = await Promise.all(kinds.map((kind) => fetchList(api, kind, query, { limit, shown }))).finally(
+          shown.end,
+        );
         for (const each of lists)
           each.sagas = await mapInBatches(each.sagas, ERRORS_AT_ONCE, async (saga) =>
             isFailing(saga) ? withLastErrors(api, saga) : saga,
@@ -194,7 +198,10 @@ async function intervene(
       const path = `/sagas/${name}/${INTERVENTION_PATHS[action]}`;
       const send = (cursor?: string) =>
         api.request<InterventionResult>({ method: 'POST', path, body: { ...body, cursor } });
-      results.push({ name, dryRun, ...(await interveneAll(send)) });
+      const shown = createProgress(context.screen, { keepsLast: false });
+      const show = showSteps(shown).bind(null, `searching the open sagas ${name}`);
+      show();
+      results.push({ name, dryRun, ...(await interveneAll(send, show).finally(shown.end)) });
     }
     return results;
   };
@@ -233,9 +240,12 @@ async function fetchList(
   api: OperatorApi,
   kind: string,
   asked: Record<string, string>,
-  limit: number,
+  { limit, shown }: { limit: number; shown: Progress },
 ): Promise<SagaList> {
+  let pages = 0;
   const fetchPage = (wanted: number, more: Record<string, string>) => {
+    // Ended sagas have no count, so the time left is not known.
+    shown.show(`searching the sagas ${kind}: page ${(pages += 1)}, ${limit - wanted} of ${limit} found`);
     const query = new URLSearchParams({ ...asked, limit: String(Math.min(wanted, LARGEST_PAGE)), ...more });
     return api.request<SagaList>({ method: 'GET', path: `/sagas/${kind}?${query.toString()}` });
   };

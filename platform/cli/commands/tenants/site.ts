@@ -1,3 +1,4 @@
+import type { Share } from '@tradewind/chassis/share.ts';
 import { createProgress } from '@tradewind/client/progress.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { operatorName } from '@tradewind/host/operator-name.ts';
@@ -30,7 +31,8 @@ export async function workOnTenants<Result>(
   const { system, access, personalKeys } = site;
   const signal = context.interrupted();
   const shown = createProgress(context.screen);
-  const onProgress = (doing: string, rows: number) => shown.show(`${doing}: ${formatNumber(rows)}`);
+  const onProgress = (doing: string, rows: number, share?: Share) =>
+    shown.show(`${doing}: ${formatNumber(rows)}`, share);
   try {
     if (!system.tenants) throw new UserError(`the system ${system.name} has no tenants: see docs/build/tenants.md`);
     // These modules are slow to load, so they are imported lazily to keep `--help` fast.
