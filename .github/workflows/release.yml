@@ -32,7 +32,7 @@ jobs:
       - name: Name the repository, which npm compares with the provenance
         run: npm pkg set repository.type=git "repository.url=git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
       - run: make release INTO=release
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: packages
           path: release/*.tgz
@@ -51,7 +51,7 @@ jobs:
           package-manager-cache: false
       # Trusted publishing needs npm 11.5.1 or newer. npm proves this job's identity to the registry, so no token is stored.
       - run: npm install --global npm@11.6.4
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v7
         with:
           name: packages
       - run: for each in ./*.tgz; do npm publish "$each" --provenance --access public; done
@@ -72,11 +72,11 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - uses: docker/setup-qemu-action@v3
+      - uses: docker/setup-qemu-action@v4
         with:
           platforms: arm64
-      - uses: docker/setup-buildx-action@v3
-      - uses: docker/login-action@v3
+      - uses: docker/setup-buildx-action@v4
+      - uses: docker/login-action@v4
         with:
           registry: ghcr.io
           username: ${{ github.actor }}
@@ -91,7 +91,7 @@ jobs:
           [ -d "$folder" ] || folder=$IMAGE
           docker buildx build --platform linux/amd64,linux/arm64 --file "$folder/Dockerfile" --tag "$name:$version" --push --metadata-file pushed.json .
           printf 'name=%s\ndigest=%s\n' "$name" "$(jq --raw-output '."containerimage.digest"' pushed.json)" >>"$GITHUB_OUTPUT"
-      - uses: actions/attest-build-provenance@v3
+      - uses: actions/attest-build-provenance@v4
         with:
           subject-name: ${{ steps.push.outputs.name }}
           subject-digest: ${{ steps.push.outputs.digest }}
@@ -113,10 +113,10 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - uses: azure/setup-helm@v4
+      - uses: azure/setup-helm@v5
         with:
           version: v4.2.3
-      - uses: docker/login-action@v3
+      - uses: docker/login-action@v4
         with:
           registry: ghcr.io
           username: ${{ github.actor }}
@@ -129,7 +129,7 @@ jobs:
           helm package --dependency-update "charts/$CHART"
           helm push "$CHART-${GITHUB_REF_NAME#v}.tgz" "oci://$place" 2>&1 | tee pushed
           printf 'name=%s\ndigest=%s\n' "$place/$CHART" "$(grep -o 'sha256:[0-9a-f]\{64\}' pushed | tail -n 1)" >>"$GITHUB_OUTPUT"
-      - uses: actions/attest-build-provenance@v3
+      - uses: actions/attest-build-provenance@v4
         with:
           subject-name: ${{ steps.push.outputs.name }}
           subject-digest: ${{ steps.push.outputs.digest }}
