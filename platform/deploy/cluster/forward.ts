@@ -1,15 +1,17 @@
 import { spawn } from 'node:child_process';
+import { hash } from 'node:crypto';
 import { once } from 'node:events';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { isProcessAlive } from '@tradewind/host/process-alive.ts';
 import { kubectl } from '@tradewind/kubernetes/kubectl.ts';
 import { TOOLKIT } from '../toolkit.ts';
 import { MONITORING } from './addons.ts';
 
 const { namespace, release } = MONITORING;
-const GRAFANA = { service: `${release}-grafana`, port: 80, localPort: 3000 };
+export const GRAFANA = { service: `${release}-grafana`, port: 80, localPort: 3000 };
 const PROMETHEUS = { service: 'prometheus-operated', port: 9090, localPort: 9090 };
 
 /** The address of each server on this machine; null if the cluster lacks it. */
@@ -24,7 +26,7 @@ export async function forwardMonitoring(context: string, owner: number): Promise
   const present = await listServices(context);
   const forward = async ({ service, port, localPort }: typeof GRAFANA) => {
     if (!present.includes(`service/${service}`)) return null;
-    const note = path.join(tmpdir(), `tradewind-forward-${owner}-${service}`);
+    const note = noteOf(context, service, owner);
     if (!existsSync(note)) {
       const free = await findFreePort(localPort);
       writeFileSync(note, `http://127.0.0.1:${free}`, { flag: 'wx' });
@@ -43,6 +45,22 @@ export async function forwardMonitoring(context: string, owner: number): Promise
     return readFileSync(note, 'utf8');
   };
   return { grafana: await forward(GRAFANA), prometheus: await forward(PROMETHEUS) };
+}
+
+/** Returns the file that holds the address of a forward while it runs. */
+export function noteOf(context: string, service: string, owner: number): string {
+  return path.join(tmpdir(), `tradewind-forward-${owner}-${hash('sha256', context).slice(0, 8)}-${service}`);
+}
+
+/** Returns the address to which `forwardMonitoring` forwards a cluster's Grafana, or else the usual one. */
+export function findGrafana(context: string): string {
+  const owners = readdirSync(tmpdir()).flatMap((name) => /^tradewind-forward-(\d+)-/.exec(name)?.[1] ?? []);
+  const notes = owners
+    .map(Number)
+    .filter(isProcessAlive)
+    .map((owner) => noteOf(context, GRAFANA.service, owner));
+  const note = notes.find(existsSync);
+  return note ? readFileSync(note, 'utf8') : `http://127.0.0.1:${GRAFANA.localPort}`;
 }
 
 /** Says where Grafana and Prometheus are, and how to log in. */

@@ -1,5 +1,6 @@
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { createProgress, progressBar } from '@tradewind/client/progress.ts';
+import { findGrafana } from '@tradewind/deploy/cluster/forward.ts';
 import { waitForSignal } from '@tradewind/host/signals.ts';
 import { exitCode } from '@tradewind/ledger/check-result.ts';
 import { formatCheckResult } from '@tradewind/ledger/format.ts';
@@ -37,8 +38,9 @@ async function requireOperator(cluster: Cluster, { needs }: Step): Promise<void>
 }
 
 async function play(cluster: Cluster, step: Step): Promise<number> {
+  const grafana = process.env.GRAFANA_URL || findGrafana(cluster.context ?? '');
   for (const { title, uid } of step.dashboards)
-    progress.say(`Watch the dashboard ${title}: http://127.0.0.1:3000/d/${uid}?from=now-5m&to=now&refresh=5s`);
+    progress.say(`Watch the dashboard ${title}: ${grafana}/d/${uid}?from=now-5m&to=now&refresh=5s`);
   const platform = await connectWithKubectl(cluster);
   try {
     const traffic = new Traffic(platform);
