@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { kubectl, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import { openPortForward } from '@tradewind/kubernetes/kubectl/port-forward.ts';
+import { growTopics } from '@tradewind/kubernetes/kubectl/topics.ts';
 import { describeFailures, type Client } from '../../../test/bed/client.ts';
 import { judgeLedger } from '../../../test/bed/experiment.ts';
 import { Guests } from '../../../test/bed/guests.ts';
@@ -69,6 +70,23 @@ export const scenes: Record<string, (stage: Stage) => Promise<string>> = {
     await untilAnswered(client, '/suites', /second/, { roomId: 'second' });
     await untilAnswered(client, '/sagas/opening/second', /confirmed/);
     return `loyalty reads events, sends a command and has routes, also after a restart of RabbitMQ and PostgreSQL; its deployment replaced none of ${before.size} pods; ${await checkLedger(hotel)}`;
+  },
+
+  async 'partitions-rolled-back'({ cluster }) {
+    const metadata = { name: 'raised', labels: { 'strimzi.io/cluster': 'kafka' } };
+    const topic = JSON.stringify({
+      apiVersion: 'kafka.strimzi.io/v1',
+      kind: 'KafkaTopic',
+      metadata,
+      spec: { partitions: 1 },
+    });
+    const applyAsHelm4 = () =>
+      kubectl(cluster, ['apply', '--server-side', '--field-manager=helm', '--filename=-'], topic);
+    await applyAsHelm4();
+    await growTopics(cluster, ['raised'], 2, AbortSignal.timeout(WITHIN_MS));
+    await applyAsHelm4();
+    await kubectl(cluster, ['delete', 'kafkatopic', 'raised']);
+    return 'the former number of partitions is applied without a conflict';
   },
 
   async 'six-pods'({ system, cluster, hotel, client }) {

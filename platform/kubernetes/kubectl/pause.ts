@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Pausable } from '@tradewind/running-system/pause.ts';
 import { kubectl, kubectlJson, type Cluster } from '../kubectl.ts';
+import { disownPatchedFields } from './disown.ts';
 
 /** The annotation that records a stopped Deployment's replica count, so that a later command can scale it up again. */
 const REPLICAS_BEFORE = 'tradewind.dev/replicas-before-recover';
@@ -36,10 +37,10 @@ export function pauseDeployments(cluster: Cluster, signal: AbortSignal): Pausabl
       await stop(SERVICES);
     },
     async resume() {
-      for (const each of [...(await list(SERVICES)), ...(await list(OPERATOR))]) {
-        const replicas = replicasBefore(each);
-        if (replicas !== undefined) await scale(each, Number(replicas), null);
-      }
+      const all = [...(await list(SERVICES)), ...(await list(OPERATOR))];
+      const stopped = all.filter((each) => replicasBefore(each) !== undefined);
+      for (const each of stopped) await scale(each, Number(replicasBefore(each)), null);
+      for (const { metadata } of stopped) await disownPatchedFields(cluster, 'deployment', metadata.name);
     },
   };
 }

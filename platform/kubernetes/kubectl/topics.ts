@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { kubectl, kubectlJson, type Cluster } from '../kubectl.ts';
+import { disownPatchedFields } from './disown.ts';
 import { SERVICES } from './pause.ts';
 
 const RELEASE = 'app.kubernetes.io/instance';
@@ -59,9 +60,11 @@ export async function growTopics(
 ): Promise<void> {
   const read = async () => (await list<KafkaTopic>(cluster, TOPICS)).filter((each) => names.includes(nameOf(each)));
   const patch = JSON.stringify({ spec: { partitions } });
-  for (const topic of await read())
+  for (const topic of await read()) {
     if (topic.spec.partitions < partitions)
       await kubectl(cluster, ['patch', TOPICS, nameOf(topic), '--type', 'merge', '--patch', patch]);
+    await disownPatchedFields(cluster, TOPICS, nameOf(topic));
+  }
   for (const end = Date.now() + GROW_WITHIN_MS; ; await sleep(POLL_MS, undefined, { signal })) {
     const waiting = (await read()).find((topic) => !isReady(topic));
     if (!waiting) return;
