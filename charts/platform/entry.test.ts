@@ -87,11 +87,24 @@ describeWith('helm', () => {
         'HTTPRoute',
         'gateway',
       ).spec,
-    ).toEqual({ parentRefs, rules: [{ backendRefs }] });
+    ).toEqual({ parentRefs, rules: [{ backendRefs, timeouts: { request: '0s' } }] });
     expect(others(manifests)).toEqual([{ ports: http }]);
     expect(runHelm('template', [], '--set', 'gateway.httpRoute.enabled=true')).toMatchObject({
       ok: false,
       complaint: expect.stringContaining('gateway: httpRoute.parentRefs names no Gateway'),
+    });
+  });
+
+  test.each([
+    ['5m', { request: '5m' }],
+    ['', undefined],
+  ])('the requestTimeout "%s" also holds for a rule that names the service', (requestTimeout, timeouts) => {
+    const [parentRefs, backendRefs] = [[{ name: 'public' }], [{ name: 'gateway', port: 8080 }]];
+    const route = { enabled: true, parentRefs, requestTimeout, rules: [{ backendRefs }] };
+    const manifests = renderManifests([], ...valueArguments({ 'gateway.httpRoute': route }));
+    expect(findManifest(manifests, 'HTTPRoute', 'gateway').spec).toEqual({
+      parentRefs,
+      rules: [{ backendRefs, timeouts }],
     });
   });
 

@@ -22,6 +22,9 @@ spec:
     {{- $redirects := false }}
     {{- range .filters }}{{ if eq .type "RequestRedirect" }}{{ $redirects = true }}{{ end }}{{ end }}
     {{- $rule := merge dict . $matches }}
+    {{- $isOurs := not (or $redirects (hasKey . "backendRefs")) }}
+    {{- range .backendRefs }}{{ if eq .name (include "service.name" $) }}{{ $isOurs = true }}{{ end }}{{ end }}
+    {{- if and $isOurs $route.requestTimeout (not (hasKey . "timeouts")) }}{{ $_ := set $rule "timeouts" (dict "request" $route.requestTimeout) }}{{ end }}
     - {{ ternary $rule (merge dict $rule (dict "backendRefs" $backends)) (or $redirects (hasKey . "backendRefs")) | toYaml | nindent 6 | trim }}
     {{- end }}
 {{- end }}
