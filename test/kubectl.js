@@ -71,7 +71,7 @@ function patch(kind, name) {
 function get(kind, name, selector) {
   if (kind === 'deployments')
     return print({ items: objects('deployment').filter(({ selected }) => selected === selector) });
-  if (kind.endsWith('.strimzi.io')) return print({ items: objects(kind) });
+  if (kind.endsWith('.strimzi.io') && !existsSync(file(kind, name))) return print({ items: objects(kind) });
   if (kind === 'jobs') return print({ items: [...objects('job'), ...(read('play.json').otherJobs ?? [])] });
   if (kind === 'pods')
     return print({ items: readdirSync(folder).some((each) => each.startsWith('job-')) ? [pod()] : [] });
