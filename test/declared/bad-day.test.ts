@@ -76,11 +76,14 @@ async function pages(query: string, cursor = ''): Promise<string[]> {
 const story = async (orderId: string) =>
   storySchema.parse((await bed.request(api, `GET /sagas/order/${orderId}`)).body);
 
-function intervene(path: 'resumptions' | 'cancellations', body: object, at = api) {
-  return interveneAll(async (cursor) => {
-    const answer = await bed.request(at, `POST /sagas/order/${path}`, { body: { dryRun: false, ...body, cursor } });
-    return interventionResultSchema.parse(answer.body);
-  });
+function intervene(path: 'resumptions' | 'cancellations', body: object, at = api, shares: object[] = []) {
+  return interveneAll(
+    async (cursor) => {
+      const answer = await bed.request(at, `POST /sagas/order/${path}`, { body: { dryRun: false, ...body, cursor } });
+      return interventionResultSchema.parse(answer.body);
+    },
+    (share) => shares.push(share),
+  );
 }
 
 /** Leaves sagas at `pay` for 50 s, at `approved` for 62 s and for 2 s, at `rest`, failed, and cancelled at `hold`. */
@@ -144,7 +147,9 @@ test('hundreds of sagas are cancelled and resumed by filter, each once, and a dr
   const idsOf = async (...request: Parameters<typeof intervene>) =>
     (await intervene(...request)).sagas.map((each) => each.id);
   const stored = bed.stored('shop').length;
-  expect(await idsOf('cancellations', { olderThan: '20s', dryRun: true })).toEqual(ids);
+  const shares: object[] = [];
+  expect(await idsOf('cancellations', { olderThan: '20s', dryRun: true }, api, shares)).toEqual(ids);
+  expect(shares).toEqual([100, 200].map((done) => ({ done, of: 231 })));
   expect(bed.stored('shop')).toHaveLength(stored);
   isStuck = true;
   expect(await idsOf('cancellations', { olderThan: '20s' })).toEqual(ids);

@@ -32,6 +32,7 @@ export const SLOW = [
   'test/declared/types',
   'test/declared/unchanged-parts',
   'test/explore/',
+  'test/growth/',
   'test/partitions',
   'test/personal-data',
   'test/planted-bugs/',

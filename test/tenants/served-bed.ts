@@ -4,7 +4,7 @@ import { runProgram } from '@tradewind/cli/program.ts';
 import type { Terminal } from '@tradewind/cli/terminal.ts';
 import { openDatabaseIssuer } from '@tradewind/running-system/one-database/issuer.ts';
 import type { RunningSystem } from '@tradewind/serve/run-system.ts';
-import { listen } from '@tradewind/chassis/http/express/listen.ts';
+import { listen, type ListenOptions } from '@tradewind/chassis/http/express/listen.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { Bed } from '../bed/bed.ts';
 import { sql, withClient } from '../database.ts';
@@ -83,8 +83,8 @@ export abstract class ServedBed extends Bed {
   }
 
   /** Gives the process a port on loopback, for the commands that ask the gateway. */
-  async listen(): Promise<void> {
-    const server = await listen((request) => this.running.handler(request), { port: 0, clock: systemClock });
+  async listen(more: Pick<ListenOptions, 'mounts'> = {}): Promise<void> {
+    const server = await listen((request) => this.running.handler(request), { port: 0, clock: systemClock, ...more });
     this.defer(() => server.stop());
     this.env['GATEWAY_URL'] = server.url;
   }
