@@ -19,6 +19,7 @@ import { embedded } from './embedded.ts';
 import { eventStore } from './event-store.ts';
 import { exporting } from './export/export.ts';
 import { growth } from './growth.ts';
+import { hotelHistory } from './hotel/history.ts';
 import { hotel } from './hotel/hotel.ts';
 import { hotelPartitions } from './hotel/partitions.ts';
 import { hotelServices } from './hotel/services.ts';
@@ -65,6 +66,7 @@ export const benchmarks: Record<string, Benchmark> = {
   export: exporting,
   growth,
   hotel,
+  'hotel/history': hotelHistory,
   'hotel/partitions': hotelPartitions,
   'hotel/services': hotelServices,
   import: importing,

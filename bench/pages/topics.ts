@@ -32,7 +32,7 @@ const TOPICS: Topic[] = [
   {
     file: 'storage',
     title: 'The event store and the brokers',
-    benchmarks: ['event-store', 'brokers', 'hotel/partitions', 'ledger', 'views', 'import', 'export'],
+    benchmarks: ['event-store', 'brokers', 'hotel/partitions', 'hotel/history', 'ledger', 'views', 'import', 'export'],
   },
   {
     file: 'gateway',
