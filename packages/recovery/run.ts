@@ -13,6 +13,7 @@ import { Registry } from 'prom-client';
 import { dryRunStore } from './dry-run-store.ts';
 import { Findings } from './findings.ts';
 import { positionBefore } from './log/by-time.ts';
+import { lastPosition } from './log/pages.ts';
 import type { RecoveryOptions } from './options.ts';
 import type { Start } from './short/scope.ts';
 
@@ -24,6 +25,8 @@ export interface OpenService {
   declared: DeclaredService;
   /** The ports that the caller has given. In a dry run, the store writes nothing. */
   ports: ServicePorts;
+  /** The store without the events that a dry run keeps in memory. */
+  real: EventStore | undefined;
   parts: ReadonlyMap<Part, CreatedPart | undefined>;
   hooks: PartRecovery[];
 }
@@ -70,9 +73,12 @@ export class Run {
 
   /** Yields the stored events of a service, oldest first, in pages. Most of those before `since` are left out. */
   async *events(service: string, since = 0): AsyncIterable<Envelope[]> {
-    const store = this.storeOf(service)?.store;
-    if (!store) return;
-    for (let after = await positionBefore(store, since), done = 0; ;) {
+    const found = this.storeOf(service);
+    if (!found) return;
+    const { store, real } = found;
+    const first = await positionBefore(store, since);
+    const total = this.options.onProgress && (await lastPosition(real ?? store)) - first;
+    for (let after = first, done = 0; ;) {
       this.checkSignal();
       const page = await store.readAll(after, PAGE);
       const last = page.at(-1);
@@ -80,7 +86,7 @@ export class Run {
       yield page.map(({ event }) => event);
       after = last.position;
       done += page.length;
-      this.options.onProgress?.({ phase: 'sagas', service, done });
+      this.options.onProgress?.({ phase: 'sagas', service, done, ...(total && { total }) });
       if (page.length < PAGE) return;
     }
   }
@@ -106,6 +112,7 @@ function openService(declared: DeclaredService, options: RecoveryOptions): OpenS
     name: declared.name,
     declared,
     ports,
+    real: given.store,
     parts: new Map(declared.parts.map((part, at) => [part, created[at]])),
     hooks: created.flatMap(({ recovery }) => recovery ?? []),
   };

@@ -159,6 +159,8 @@ test('a replacement of more than a day ago is left to a full recovery', async ()
   await bed.clock.sleep(25 * 3_600_000);
   await bed.open();
   expect(await bed.recover()).toMatchObject({ needed: false, notes: [expect.stringContaining('--full')] });
+  await bed.recover({ full: true });
+  expect((await bed.recover()).notes).toEqual([]);
 });
 
 test('a service that serves despite a mismatch is held for its recovery', async () => {

@@ -41,7 +41,8 @@ export async function diagnose(members: Members, now: number): Promise<Diagnosis
   }
   // On one database, services answer each other within a commit, so a whole log does not show that they agree.
   const sharing = stores.filter(({ hasLog }) => hasLog);
-  if (sharing.some(isRestored) || new Set(sharing.map(({ replacedAt }) => replacedAt === undefined)).size > 1)
+  const replaced = sharing.filter(({ replacedAt = -Infinity }) => now - replacedAt < KEPT_ASIDE_MS.replaced);
+  if (sharing.some(isRestored) || ![0, sharing.length].includes(replaced.length))
     return { type: 'full', why: 'only a part of the database was restored' };
   const [astray] = await listAstray(members);
   return astray ? { type: 'full', why: `${astray} has offsets of another log` } : { type: 'short', stores };

@@ -39,7 +39,7 @@ export async function recoverFully(options: SystemRecoveryOptions, members: Memb
   const shrinking = await findShrinkingFolds(options, planned);
   if (options.dryRun) return { ...planned, notes: [...planned.notes, ...shrinking] };
   if (shrinking[0] && !options.acceptLoss) throw new Error(shrinking[0]);
-  if (!planned.needed) return planned;
+  if (!planned.needed) return noteReplacements(members.publishers, findings.newlyReplaced).then(() => planned);
   await options.stopServices?.();
   await recovery.prepareTopics(topics);
   options.onRepair?.();

@@ -127,7 +127,8 @@ async function recoverAt(
       stopServices: services && stopServices,
       onRepair: () => (progress.hasBegun = true),
       onStep: (step) => shown.say(step),
-      onProgress: ({ service, phase, done }) => shown.show(`${service}: ${PHASES[phase]}, ${formatNumber(done)} read`),
+      onProgress: ({ service, phase, done, total }) =>
+        shown.show(`${service}: ${PHASES[phase]}, ${formatNumber(done)} read`, total ? { done, of: total } : undefined),
     }).finally(() => shown.end());
     writeResult(context, json, report, () => formatReport(report).map(escapeControls).join('\n'));
     context.exit(exitCodeOf(report));
