@@ -87,7 +87,7 @@ describeWith('helm', () => {
         'HTTPRoute',
         'gateway',
       ).spec,
-    ).toEqual({ parentRefs, rules: [{ backendRefs, timeouts: { request: '0s' } }] });
+    ).toEqual({ parentRefs, rules: [{ backendRefs }] });
     expect(others(manifests)).toEqual([{ ports: http }]);
     expect(runHelm('template', [], '--set', 'gateway.httpRoute.enabled=true')).toMatchObject({
       ok: false,

@@ -161,7 +161,7 @@ httpRoute:
   # -- Rules in the Gateway API's format; those without `backendRefs` lead to this service. Empty: all requests do.
   rules: []
   # -- `timeouts.request` of the rules that lead to this service and have no `timeouts`. `0s` is no limit, which event streams need. Empty: the controller's default.
-  requestTimeout: 0s
+  requestTimeout: ""
 
 # -- Further clients that may reach the HTTP port, as peers of a NetworkPolicy: the pods of an ingress controller, or the addresses of a load balancer. Empty with an
 # Ingress, an HTTPRoute or `NAME-external`: anybody.
