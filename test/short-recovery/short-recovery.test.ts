@@ -113,6 +113,19 @@ test('a recovery that dies at any write is finished by the next one', async () =
   }
 }, 120_000);
 
+test('a recovery that was interrupted after its hold does not take newer writes for recovered ones', async () => {
+  await loseTrips();
+  const reachOf = ({ databases }: SystemReport) => databases.find(({ service }) => service === 'trips')?.knownUntil;
+  const known = reachOf(await bed.recover({ dryRun: true }));
+  const interrupt = new AbortController();
+  const onStep = (step: string) => step.includes('has ended') && interrupt.abort();
+  await expect(bed.recover({ signal: interrupt.signal, onStep })).rejects.toThrow();
+  await noticed().then(() => bed.book('newer'));
+  const report = await bed.recover();
+  expect([reachOf(report), report.notes]).toEqual([known, [expect.stringContaining('An earlier run')]]);
+  expect(await bed.outcomes('lost', 'newer')).toEqual([UNDONE, TRAVELLED]);
+});
+
 test('a saga gets the answer that its consumer had not read yet at the backup', async () => {
   bed.stalled.add('trips');
   await bed.book('behind');

@@ -45,6 +45,8 @@ export class DatabaseRecovery {
   #since: number | undefined;
   /** The time of the newest event in each partition of the log; 0 for a partition without events. */
   readonly #newest: number[] = [];
+  /** When an interrupted recovery began. Events that the service has written since say nothing of what it had lost. */
+  #resumedFrom = Infinity;
   #isHeld = false;
   #hasBegun = false;
 
@@ -62,6 +64,7 @@ export class DatabaseRecovery {
     const { store, name } = this.#service;
     this.#stored = await markLevel.read(store);
     const { underway } = this.#stored.data;
+    if (underway) this.#resumedFrom = underway.begunAt;
     this.#since = underway ? underway.since : await findNewestTime(store);
     if (this.#service.declared.retention) this.horizon = await redoExpiries(this.#run, this.#service);
     const partitions = await openTopic(this.#service, {
@@ -128,7 +131,7 @@ export class DatabaseRecovery {
     for (const each of leftOut) this.#noteDamage(each);
     for (const [at, { events }] of partitions.entries()) {
       const times = events.splice(0, settled[at]).map(({ time }) => Date.parse(time) || 0);
-      this.#newest[at] = Math.max(this.#newest[at] ?? 0, ...times);
+      this.#newest[at] = Math.max(this.#newest[at] ?? 0, ...times.filter((time) => time < this.#resumedFrom));
     }
   }
 

@@ -20,6 +20,8 @@ export interface DiagnosedStore extends Publisher, Pick<Checkpoint, 'hasLog'> {
   /** Absent if nothing has happened to the database. */
   aside: SetAside | undefined;
   start: Start;
+  /** Whether an interrupted recovery has brought events back already. */
+  isResumed: boolean;
   /** When the database was replaced, if no recovery has repaired since. */
   replacedAt: number | undefined;
 }
@@ -78,7 +80,7 @@ async function diagnoseStore(publisher: Publisher, checkpoint: Checkpoint, now: 
   const replacedAt = (await findNewReplacements([publisher])).get(service);
   const aside = isBehind ? setAside(checkpoint, 'replaced', now) : asideOf(checkpoint, database, now, replacedAt);
   const start = await toStart(publisher, aside ?? checkpoint, replacedAt);
-  return { ...publisher, database, aside, start, replacedAt, hasLog: checkpoint.hasLog };
+  return { ...publisher, database, aside, start, replacedAt, isResumed: underway !== undefined, hasLog: checkpoint.hasLog };
 }
 
 /** Returns what is set aside for a database that has all events of the log. */

@@ -40,6 +40,9 @@ export function toSystemReport(
     .map(
       ({ service }) => `The database of ${service} was replaced more than a day ago. Only --full looks that far back.`,
     );
+  const resumed = restored
+    .filter(({ isResumed }) => isResumed)
+    .map(({ service }) => `An earlier run has brought events of ${service} back too. They are not counted here.`);
   return {
     ...report,
     needed: report.needed || held.length + left.length > 0,
@@ -49,7 +52,7 @@ export function toSystemReport(
     topics: [],
     consumers: restored.flatMap((store) => listRewound(store, consumers)),
     held,
-    notes: [...notesOf({ topics: new Map(), lagging }), ...left, ...outdated],
+    notes: [...notesOf({ topics: new Map(), lagging }), ...resumed, ...left, ...outdated],
   };
 }
 

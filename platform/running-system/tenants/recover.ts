@@ -19,12 +19,14 @@ export async function recoverWithoutDeleted(
   { dryRun, onRepair }: Pick<SystemRecoveryOptions, 'dryRun' | 'onRepair'>,
   recover: (hide: (log: Log) => Log) => Promise<SystemReport>,
 ): Promise<SystemReport> {
-  const deleted = (await listStandings(site)).filter(isDeletion);
+  const standings = await listStandings(site);
+  const deleted = standings.filter(isDeletion);
   const before = deleted.filter(({ state }) => state === 'deleting');
   if (dryRun) requireFinished(deleted);
   if (before.length > 0) onRepair?.();
   await purge(site, before);
   const report = await recover((log) => withoutDeleted(log, deleted, site.system.tenants));
+  report.notes.push(...standings.flatMap(describePartialSuspension));
   if (dryRun) return report;
   const after = report.needed ? await findRevived(site) : [];
   await purge(site, after);
@@ -37,6 +39,12 @@ export async function recoverWithoutDeleted(
     ),
   ];
   return { ...report, needed: report.needed || notes.length > 0, notes: [...report.notes, ...notes] };
+}
+
+/** The log has no suspensions, so only a person knows whether a restore has lost one, or brought an ended one back. */
+function describePartialSuspension({ tenant, state, pendingIn }: Standing): string[] {
+  if (state !== 'suspended' || pendingIn.length === 0) return [];
+  return [`The tenant ${tenant} is suspended, but not in ${pendingIn.join(', ')}. Run \`tradewind tenants suspend\` or \`resume\` for it again.`];
 }
 
 /** A recovery revives a tenant whose deletion only the log had on record, and a saga whose command was still in a queue. */
