@@ -73,6 +73,12 @@ describe.each<[string, Record<string, string>]>([
     expect(await bed.send('far-north', 'GET /dogs')).toMatchObject(served);
   });
 
+  test('a recovery names a suspension that one service has lost', async () => {
+    await bed.sql('delete from tradewind_office.closed_tenants');
+    expect(await bed.run('recover')).toEqual(says(0, `${tenant} is suspended, but not in office`));
+    expect(await bed.run(`tenants suspend ${tenant}`)).toMatchObject({ code: 0 });
+  });
+
   test('its export has its data in clear, and no other', async () => {
     const file = `${bed.folder}/export.ndjson`;
     expect(await bed.run(`tenants export ${tenant} --output ${file}`)).toEqual(says(0, 'table meals'));

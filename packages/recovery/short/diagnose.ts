@@ -80,7 +80,15 @@ async function diagnoseStore(publisher: Publisher, checkpoint: Checkpoint, now: 
   const replacedAt = (await findNewReplacements([publisher])).get(service);
   const aside = isBehind ? setAside(checkpoint, 'replaced', now) : asideOf(checkpoint, database, now, replacedAt);
   const start = await toStart(publisher, aside ?? checkpoint, replacedAt);
-  return { ...publisher, database, aside, start, replacedAt, isResumed: underway !== undefined, hasLog: checkpoint.hasLog };
+  return {
+    ...publisher,
+    database,
+    aside,
+    start,
+    replacedAt,
+    isResumed: underway !== undefined,
+    hasLog: checkpoint.hasLog,
+  };
 }
 
 /** Returns what is set aside for a database that has all events of the log. */

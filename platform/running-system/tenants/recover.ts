@@ -44,7 +44,9 @@ export async function recoverWithoutDeleted(
 /** The log has no suspensions, so only a person knows whether a restore has lost one, or brought an ended one back. */
 function describePartialSuspension({ tenant, state, pendingIn }: Standing): string[] {
   if (state !== 'suspended' || pendingIn.length === 0) return [];
-  return [`The tenant ${tenant} is suspended, but not in ${pendingIn.join(', ')}. Run \`tradewind tenants suspend\` or \`resume\` for it again.`];
+  return [
+    `The tenant ${tenant} is suspended, but not in ${pendingIn.join(', ')}. Run \`tradewind tenants suspend\` or \`resume\` for it again.`,
+  ];
 }
 
 /** A recovery revives a tenant whose deletion only the log had on record, and a saga whose command was still in a queue. */

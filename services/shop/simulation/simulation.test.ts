@@ -48,6 +48,15 @@ test('a sum is excused together with the orders whose lost payments a recovery h
   expect(breaches).toEqual([]);
 });
 
+test.each([
+  ['a sum is excused if a lost order keeps its payment, and is reported', 72, 'log-lost'],
+  ["a call may fail early if its caller's clock jumps ahead meanwhile", 97, 'clock-jump'],
+])('%s', async (_, seed, kind) => {
+  const plan = restoresScenario(simulated).createPlan(seed);
+  expect(plan.faults).toContainEqual(expect.objectContaining({ kind }));
+  expect((await runSimulation(plan)).breaches).toEqual([]);
+});
+
 test('notifications that a restore has just lost are made again', async () => {
   const plan = restoresScenario(simulated).createPlan(98);
   expect(plan.faults).toContainEqual(expect.objectContaining({ services: ['notifications'] }));

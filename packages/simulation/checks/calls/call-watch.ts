@@ -76,6 +76,8 @@ export class CallWatch {
 
   #return(call: ObservedCall, end: CallEnd): void {
     call.returned = true;
+    // A clock that has jumped ahead during the call has brought its deadline nearer.
+    call.aheadMs = Math.max(call.aheadMs ?? 0, this.#options.aheadMs?.() ?? 0);
     this.#check(call, (rule, now) => rule.returned?.(call, end, now));
   }
 

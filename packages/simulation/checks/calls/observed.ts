@@ -6,7 +6,7 @@ export interface ObservedCall {
   readonly repeatable: boolean;
   readonly deadline: number;
   /** The caller's clock was this far ahead when it called, so it gives up that much sooner. */
-  readonly aheadMs?: number;
+  aheadMs?: number;
   readonly attempts: ObservedAttempt[];
   returned: boolean;
 }
