@@ -4,7 +4,7 @@ import { partitionName } from '@tradewind/log/group/store.ts';
 import type { Log, SubscribeOptions, Subscription } from '@tradewind/log/port.ts';
 import { Reopenable } from './reopenable.ts';
 
-const LOOK_INTERVAL_MS = 15_000;
+export const LOOK_INTERVAL_MS = 15_000;
 
 type LoadPosition = NonNullable<SubscribeOptions['loadPosition']>;
 

@@ -1,4 +1,5 @@
 import { sourcesOf } from '@tradewind/declaration/sources/source.ts';
+import { LOOK_INTERVAL_MS } from '@tradewind/engine/follow-positions.ts';
 import type { StoredEvent } from '@tradewind/event-store/memory/durable.ts';
 import { decodeMessage } from '@tradewind/log/message.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
@@ -27,10 +28,12 @@ export function injectDisaster(disaster: Fault & Disaster, context: OperatorCont
   const play = async (): Promise<void> => {
     const putBack = disaster.kind === 'database-restored' ? backUp(simulation, disaster) : undefined;
     if (disaster.kind === 'database-restored') await clock.sleep(disaster.ms);
+    let struckAt = 0;
     const strike = async () => {
       if (disaster.kind === 'database-restored' && putBack) await restore(disaster, putBack, context);
       else if (disaster.kind === 'log-lost') loseLog(simulation, disaster);
       else tell(simulation, disaster);
+      struckAt = clock.elapsed();
       await clock.sleep(disaster.recoverAfterMs);
       await recover(disaster, context);
       restores.isLogLost = false;
@@ -38,6 +41,8 @@ export function injectDisaster(disaster: Fault & Disaster, context: OperatorCont
     };
     await (restores.lastRecovery = restores.lastRecovery.then(strike));
     if ('twice' in disaster) await (restores.lastRecovery = restores.lastRecovery.then(strike));
+    // A view that gets no further event notices its restore only by a poll.
+    if (putBack) await clock.sleep(Math.max(0, struckAt + LOOK_INTERVAL_MS + 1_000 - clock.elapsed()));
   };
   restores.open += 1;
   void play()

@@ -51,6 +51,7 @@ test('a sum is excused together with the orders whose lost payments a recovery h
 test.each([
   ['a sum is excused if a lost order keeps its payment, and is reported', 72, 'log-lost'],
   ["a call may fail early if its caller's clock jumps ahead meanwhile", 97, 'clock-jump'],
+  ['a restored read model catches up without a restart, and without a further event', 163, 'database-restored'],
 ])('%s', async (_, seed, kind) => {
   const plan = restoresScenario(simulated).createPlan(seed);
   expect(plan.faults).toContainEqual(expect.objectContaining({ kind }));
