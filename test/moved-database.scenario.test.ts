@@ -107,7 +107,8 @@ test('after a move by logical replication a service takes no write until `recove
 
   const planned = { needed: true, held: ['east'], notes: [expect.stringContaining('"positions" of east')] };
   expect(await recover(true)).toMatchObject(planned);
-  expect(await recover(false)).toMatchObject({ ...planned, consumers: [], losses: [] });
+  const consumers = [{ group: 'east.east-loan', action: 'rewound' }];
+  expect(await recover(false)).toMatchObject({ ...planned, consumers, losses: [] });
   expect(await recover(true)).toMatchObject({ needed: false });
 
   // A new service needs a topic, partitions, templates, queues and bindings, which all draw from sequences.
