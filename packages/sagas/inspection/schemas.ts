@@ -159,13 +159,10 @@ export const interventionResultSchema = z
       .string()
       .optional()
       .meta({ description: 'Send the request again with this cursor, until there is none.' }),
-    progress: z
-      .strictObject({ searched: z.number(), of: z.number().optional() })
-      .optional()
-      .meta({
-        description:
-          'With `nextCursor`: the open sagas that this request has searched. The first answer also says how many there are.',
-      }),
+    progress: z.strictObject({ searched: z.number(), of: z.number().optional() }).optional().meta({
+      description:
+        'With `nextCursor`: the open sagas that this request has searched. The first answer also says how many there are.',
+    }),
   })
   .meta({ id: 'SagaIntervention' });
 
