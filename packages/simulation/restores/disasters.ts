@@ -30,6 +30,7 @@ export function injectDisaster(disaster: Fault & Disaster, context: OperatorCont
     if (disaster.kind === 'database-restored') await clock.sleep(disaster.ms);
     let struckAt = 0;
     const strike = async () => {
+      restores.struck.push(disaster);
       if (disaster.kind === 'database-restored' && putBack) await restore(disaster, putBack, context);
       else if (disaster.kind === 'log-lost') loseLog(simulation, disaster);
       else tell(simulation, disaster);

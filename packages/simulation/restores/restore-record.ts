@@ -1,6 +1,7 @@
 import { MemoryIdentity } from '@tradewind/event-store/memory/continuity.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { SystemReport } from '@tradewind/recovery/system/report.ts';
+import type { Disaster } from '../plan/faults.ts';
 import { mentions } from './mentions.ts';
 
 /** A commit that stored the response to a request under its idempotency key. */
@@ -13,6 +14,8 @@ export interface KeyedCommit {
 
 /** Records the data that the scenario `restores` has removed, so that the recovery can be judged against it. */
 export class RestoreRecord {
+  /** The disasters so far. A run with retention adds one that its plan does not have. */
+  readonly struck: Disaster[] = [];
   /** The events that restores have taken out of the stores. */
   readonly removed: { service: string; event: Envelope; wasPublished: boolean }[] = [];
   /** The services whose stores lack events of the log, until a recovery has ended. */

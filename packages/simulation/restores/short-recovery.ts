@@ -2,9 +2,9 @@ import type { SystemReport } from '@tradewind/recovery/system/report.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 
 /** Checks that the recovery from a mere restore has disturbed no other service. */
-export function checkHolds({ plan: { faults }, breaches }: Simulation, { extent, held }: SystemReport): void {
-  if (faults.some((each) => each.kind === 'log-lost' || each.kind === 'partitions-raised')) return;
-  const restored = faults.flatMap((each) => (each.kind === 'database-restored' ? each.services : []));
+export function checkHolds({ restores, breaches }: Simulation, { extent, held }: SystemReport): void {
+  if (restores.struck.some(({ kind }) => kind !== 'database-restored')) return;
+  const restored = restores.struck.flatMap((each) => (each.kind === 'database-restored' ? each.services : []));
   const others = extent === 'full' ? ['all services'] : held.filter((service) => !restored.includes(service));
   for (const subject of others)
     breaches.push({

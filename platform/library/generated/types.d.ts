@@ -12722,6 +12722,7 @@ declare module 'tradewind/simulation/restores/restore-record.ts' {
   import { MemoryIdentity } from 'tradewind/event-store/memory/continuity.ts';
   import type { Envelope } from 'tradewind/messages/envelope.ts';
   import type { SystemReport } from 'tradewind/recovery/system/report.ts';
+  import type { Disaster } from 'tradewind/simulation/plan/faults.ts';
   /** A commit that stored the response to a request under its idempotency key. */
   export interface KeyedCommit {
     service: string;
@@ -12732,6 +12733,8 @@ declare module 'tradewind/simulation/restores/restore-record.ts' {
   /** Records the data that the scenario `restores` has removed, so that the recovery can be judged against it. */
   export class RestoreRecord {
     #private;
+    /** The disasters so far. A run with retention adds one that its plan does not have. */
+    readonly struck: Disaster[];
     /** The events that restores have taken out of the stores. */
     readonly removed: {
       service: string;
