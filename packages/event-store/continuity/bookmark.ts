@@ -1,33 +1,9 @@
 import type { Log } from '@tradewind/log/port.ts';
-import type { Checkpoint, Mark } from './checkpoint.ts';
+import type { Bookmark, Checkpoint, SetAside } from './checkpoint.ts';
+
+export type { Bookmark, SetAside };
 
 const HOUR_MS = 3_600_000;
-
-/**
- * How far a service's consumers had read at some moment. A handler commits before its offset moves, so a backup has the
- * effects of all records before the bookmark that it contains.
- */
-export interface Bookmark {
-  /** When the offsets were read, in epoch milliseconds. */
-  at: number;
-  /** The committed offsets, by group, topic and partition. */
-  offsets: Record<string, Record<string, Record<number, number>>>;
-}
-
-/** What the checkpoint said when its database was found restarted or replaced. A recovery reads the log from there. */
-export interface SetAside {
-  /**
-   * - `suspect`: commits may be lost, since a snapshot of a disk looks like a restart. A recovery looks at the sagas.
-   * - `replaced`: the database is another one. A recovery holds its service, and repairs it.
-   * - `held`: such a recovery holds the service now.
-   * - `draining`: the service is repaired, but commands of its lost sagas may still wait in a queue.
-   */
-  state: 'suspect' | 'replaced' | 'held' | 'draining';
-  marks?: Mark[] | undefined;
-  bookmark?: Bookmark | undefined;
-  /** When the state began, in epoch milliseconds. */
-  at: number;
-}
 
 /** A bookmark that was set aside is dropped after this time, or each recovery would read all since the last failover. */
 export const KEPT_ASIDE_MS: Record<SetAside['state'], number> = {

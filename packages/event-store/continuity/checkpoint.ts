@@ -1,12 +1,37 @@
 import { TypedLevels } from '../levels/typed.ts';
 import type { EventStore } from '../port.ts';
-import type { Bookmark, SetAside } from './bookmark.ts';
 
 /** The last record of a partition that has been compared with the store. */
 export interface Mark {
   partition: number;
   offset: number;
   id: string;
+}
+
+/**
+ * How far a service's consumers had read at some moment. A handler commits before its offset moves, so a backup has the
+ * effects of all records before the bookmark that it contains.
+ */
+export interface Bookmark {
+  /** When the offsets were read, in epoch milliseconds. */
+  at: number;
+  /** The committed offsets, by group, topic and partition. */
+  offsets: Record<string, Record<string, Record<number, number>>>;
+}
+
+/** What the checkpoint said when its database was found restarted or replaced. A recovery reads the log from there. */
+export interface SetAside {
+  /**
+   * - `suspect`: commits may be lost, since a snapshot of a disk looks like a restart. A recovery looks at the sagas.
+   * - `replaced`: the database is another one. A recovery holds its service, and repairs it.
+   * - `held`: such a recovery holds the service now.
+   * - `draining`: the service is repaired, but commands of its lost sagas may still wait in a queue.
+   */
+  state: 'suspect' | 'replaced' | 'held' | 'draining';
+  marks?: Mark[] | undefined;
+  bookmark?: Bookmark | undefined;
+  /** When the state began, in epoch milliseconds. */
+  at: number;
 }
 
 /**
