@@ -22,6 +22,7 @@ import { registerOperatorMetrics } from './metrics.ts';
 import { Controller } from './reconcile/controller.ts';
 import { OUT_OF_REACH } from './reconcile/out-of-reach.ts';
 import { openLagReader } from './signals/kafka-lag.ts';
+import { askForDatabase } from './signals/pod-database.ts';
 import { readPodMetrics } from './signals/pod-metrics.ts';
 import { queryPrometheus } from './signals/prometheus.ts';
 import { RabbitQueueReader } from './signals/queue-reader.ts';
@@ -58,6 +59,7 @@ try {
       watchLag: (group) => lag.watch(group),
       queues,
       query: (text) => queryPrometheus(settings.PROMETHEUS_URL, text),
+      askForDatabase: reachesPods ? askForDatabase : () => Promise.resolve('unknown'),
       readMetrics: reachesPods ? readPodMetrics : () => Promise.reject(new Error(OUT_OF_REACH)),
     },
   });

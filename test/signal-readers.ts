@@ -9,6 +9,7 @@ export function signalReaders(given: Partial<SignalReaders>): SignalReaders {
     queues: { countReady: nobody, countMessages: nobody, countHandled: nobody },
     query: nobody,
     readMetrics: nobody,
+    askForDatabase: nobody,
     ...given,
   };
 }

@@ -19,6 +19,7 @@ const WHY: Record<Plan['reason'], string> = {
   WaitsToScaleDown: 'fewer replicas would be enough, but scaleDownAfterSeconds has not passed yet',
   WaitsLonger: 'fewer replicas would be enough, but the longer wait of damping has not passed yet',
   HeldBack: 'a signal asks for more, but damping holds the scale-up back',
+  ServerAway: 'a signal asks for more, but a server is away or has just returned',
   AtMaximum: 'the signals want more than maxReplicas',
   SignalUnreadable: 'a signal cannot be read, so the Deployment is not scaled down',
 };

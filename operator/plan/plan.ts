@@ -53,7 +53,15 @@ export interface Observed {
 }
 
 export type Reason =
-  'Pinned' | 'Scaled' | 'Enough' | 'WaitsToScaleDown' | 'AtMaximum' | 'SignalUnreadable' | 'HeldBack' | 'WaitsLonger';
+  | 'Pinned'
+  | 'Scaled'
+  | 'Enough'
+  | 'WaitsToScaleDown'
+  | 'AtMaximum'
+  | 'SignalUnreadable'
+  | 'HeldBack'
+  | 'WaitsLonger'
+  | 'ServerAway';
 
 export interface Plan {
   replicas: number;

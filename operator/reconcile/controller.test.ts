@@ -10,6 +10,7 @@ import { ApiServer } from '../kubernetes/api-server.ts';
 import { signalReaders } from '../../test/signal-readers.ts';
 import { SmallApiServer } from '../../test/small-api-server.js';
 import type { GroupReading } from '../signals/kafka-lag.ts';
+import { askForDatabase } from '../signals/pod-database.ts';
 import { Controller } from './controller.ts';
 
 let server: SmallApiServer;
@@ -19,6 +20,7 @@ let controller: Controller;
 let asked: ((found: GroupReading) => void)[];
 /** How far the controller's clock was put forward. */
 let aheadMs: number;
+let podPort: number;
 /** The watch events that the controller has received, each as its object's name and resource version. */
 let received: Set<string>;
 
@@ -70,7 +72,10 @@ beforeEach(async () => {
     api,
     namespace: 'shop',
     everyMs: 10,
-    readers: signalReaders({ readLag: () => new Promise((answer) => asked.push(answer)) }),
+    readers: signalReaders({
+      readLag: () => new Promise((answer) => asked.push(answer)),
+      askForDatabase: (pod) => askForDatabase(pod, podPort),
+    }),
     clock: { ...clock, elapsed: () => clock.elapsed() + aheadMs },
     random,
     logger: systemLogger({ level: 'silent' }),
@@ -88,6 +93,37 @@ afterEach(async () => {
 test('the size is set once Kafka has answered', async () => {
   asked[0]!(busy);
   await waitUntil('another size', () => timesScaled() === 1, { everyMs: 5 });
+});
+
+test('a service whose database is away gets no further pod until it has had time to catch up', async () => {
+  let reasons = ['store-unavailable'];
+  const health = { unreadyReasons: () => Promise.resolve(reasons) };
+  const admin = await serveAdmin(health, new Registry(), { host: '127.0.0.1', port: 0, clock });
+  podPort = admin.port;
+  const reconcile = async () => {
+    asked.pop()!(busy);
+    await waitUntil('the next reconcile', () => asked.length === 1, { everyMs: 5 });
+    return timesScaled();
+  };
+  try {
+    const labels = { 'app.kubernetes.io/part-of': 'tradewind' };
+    const ownerReferences = [{ kind: 'ReplicaSet', name: 'web-1', controller: true }];
+    const metadata = { labels: { ...labels, 'pod-template-hash': '1' }, ownerReferences };
+    server.put('web-1-a', { kind: 'Pod', metadata, spec: { containers: [] }, status: { podIP: '127.0.0.1' } });
+    server.put('web', {
+      ...deployment,
+      metadata: { labels, generation: 2 },
+      spec: { replicas: 1, selector: { matchLabels: labels } },
+    });
+    for (const name of ['web', 'web-1-a']) await untilReceived(server.objects.get(name));
+    expect([await reconcile(), await reconcile()]).toEqual([0, 0]);
+    reasons = [];
+    expect(await reconcile()).toBe(0);
+    aheadMs = 31_000;
+    expect(await reconcile()).toBe(1);
+  } finally {
+    await admin.stop();
+  }
 });
 
 test('a leader is not live while a reconcile does not end', async () => {

@@ -1,6 +1,7 @@
 import { dampedPlan, NO_BACKOFFS } from '../damping/damped-plan.ts';
 import { FIELD_MANAGER } from '../plan/contested-replicas.ts';
 import { findObstacle, isScaledToZero, type Obstacle } from '../plan/obstacle.ts';
+import { Outages } from '../plan/outage.ts';
 import { isFinal, type Plan, type Reading, type DesiredSize } from '../plan/plan.ts';
 import type { Deployment, KubernetesObject, Pod } from '../kubernetes/objects.ts';
 import { isPodOf } from '../kubernetes/pods.ts';
@@ -34,6 +35,7 @@ export class Scaler implements Reconciler {
   readonly #options: ScalerOptions;
   readonly #status: StatusWriter;
   readonly #contest: ContestReporter;
+  readonly #outages = new Outages();
   #signals: OpenSignals | undefined;
   #history: DesiredSize[] = [];
   #backoffs = NO_BACKOFFS;
@@ -81,6 +83,7 @@ export class Scaler implements Reconciler {
       this.#readSignals(service, deployment),
       this.#contest.observe(service, deployment, this.#sizeOf(deployment)),
     ]);
+    await this.#observeOutages(service, deployment, readings);
     // Reading the signals can be slow. If an object changed meanwhile, the loop has been woken and reconciles again.
     const isCurrent =
       isSame(services.get(this.#name), service) && isSame(deployments.get(deployment.metadata.name), deployment);
@@ -111,6 +114,16 @@ export class Scaler implements Reconciler {
     return this.#set?.on === deployment ? this.#set.replicas : (deployment.spec.replicas ?? 1);
   }
 
+  /** Looks for servers that are away. Only Tradewind's own services are asked, and only if none is ready or more are wanted. */
+  async #observeOutages({ spec }: ScaledService, deployment: Deployment, readings: Reading[]): Promise<void> {
+    if (deployment.metadata.labels?.['app.kubernetes.io/part-of'] !== 'tradewind') return;
+    const { readers, clock } = this.#options;
+    const grows = readings.some(({ replicas = 0 }) => Math.min(replicas, spec.maxReplicas) > this.#sizeOf(deployment));
+    const pods = grows || !deployment.status?.readyReplicas ? this.#podsOf(deployment) : [];
+    const states = await Promise.all(pods.map((pod) => readers.askForDatabase(pod)));
+    this.#outages.observe(readings, states.includes('away') && !states.includes('there'), clock.elapsed());
+  }
+
   async #scale(
     service: ScaledService,
     deployment: Deployment,
@@ -127,7 +140,13 @@ export class Scaler implements Reconciler {
       ready: deployment.status?.readyReplicas ?? 0,
       readings,
     };
-    const planned = dampedPlan({ ...observed, history: this.#history, backoffs: this.#backoffs }, clock.elapsed());
+    const now = clock.elapsed();
+    const allowed = this.#outages.limit(readings, current, now);
+    const planned = dampedPlan(
+      { ...observed, readings: allowed, history: this.#history, backoffs: this.#backoffs },
+      now,
+    );
+    if (planned.reason === 'Enough' && allowed.some((each) => !readings.includes(each))) planned.reason = 'ServerAway';
     this.#history = planned.history;
     if (planned.replicas > 0 && planned.replicas < current) {
       await writeDeletionCosts(this.#podsOf(deployment), service.spec, { api, ...readers });

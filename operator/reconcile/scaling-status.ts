@@ -38,6 +38,12 @@ function judge(finding: Finding, pinned: number | undefined): StatusPart['condit
         reason: 'SignalUnreadable',
         message: `No replica is taken away while ${blind.join('; ')}`,
       };
+    case 'ServerAway':
+      return {
+        status: 'True',
+        reason: 'ServerAway',
+        message: 'No replica is added, because the database or a broker is away or has just returned.',
+      };
     default:
       return describeFollowing(finding);
   }

@@ -2,6 +2,7 @@ import type { Pod } from '../kubernetes/objects.ts';
 import type { Reading } from '../plan/plan.ts';
 import type { CancelWatch, IdleGroup } from './idle-groups.ts';
 import type { ConsumerGroup, GroupReading } from './kafka-lag.ts';
+import type { DatabaseState } from './pod-database.ts';
 import type { QueueReader } from './queue-reader.ts';
 
 /** Reads one scaling signal of one resource. It may keep state between readings. */
@@ -37,4 +38,5 @@ export interface SignalReaders {
    * @throws when the pod does not answer
    */
   readMetrics(pod: Pod, port: number): Promise<string>;
+  askForDatabase(pod: Pod): Promise<DatabaseState>;
 }
