@@ -9,7 +9,7 @@ const secretsOf = (manifests: Manifest[]) => manifests.filter(({ kind }) => kind
 /** Returns every Secret that a pod reads, with the keys it needs. */
 function readBy(manifests: Manifest[]): string[] {
   interface Source {
-    secret?: { name: string; items: { key: string }[] };
+    secret?: { name: string; items?: { key: string }[] };
   }
   const read = manifests
     .flatMap((manifest) => podOf(manifest)?.spec ?? [])
@@ -17,7 +17,7 @@ function readBy(manifests: Manifest[]): string[] {
       ...containers.flatMap(({ env = [] }) => env.flatMap(({ valueFrom }) => valueFrom?.secretKeyRef ?? [])),
       ...volumes
         .flatMap((volume) => (volume['projected'] as { sources: Source[] } | undefined)?.sources ?? [])
-        .flatMap(({ secret }) => secret?.items.map(({ key }) => ({ name: secret.name, key })) ?? []),
+        .flatMap(({ secret }) => secret?.items?.map(({ key }) => ({ name: secret.name, key })) ?? []),
     ]);
   return [...new Set(read.map(({ name, key }) => `${name}/${key}`))].sort();
 }

@@ -89,7 +89,7 @@ class Server {
     role: string,
     database: string,
     statement = 'select current_user',
-    password = this.files[role === 'postgres' ? 'admin/password' : `passwords/${role}`]!,
+    password = this.files[role === 'postgres' ? 'admin/password' : `${role.replaceAll('_', '-')}.password`]!,
   ): Promise<string> {
     return this.#exec(
       'env',
@@ -126,7 +126,7 @@ describeWith('helm', () => {
   let roles: string[];
   beforeAll(() => {
     server = new Server(renderManifests());
-    roles = Object.keys(server.files).flatMap((file) => (file.startsWith('passwords/') ? [path.basename(file)] : []));
+    roles = Object.keys(server.files).flatMap((file) => /^(.+)\.password$/.exec(file)?.[1]?.replaceAll('-', '_') ?? []);
   });
   afterAll(() => server.remove());
 
@@ -178,8 +178,8 @@ describeWith('helm', () => {
   });
 
   test('a changed password holds after the next start, and the old one no more', async () => {
-    const old = server.files['passwords/orders']!;
-    Object.assign(server.files, { 'passwords/orders': "other's\\", 'admin/password': 'another' });
+    const old = server.files['orders.password']!;
+    Object.assign(server.files, { 'orders.password': "other's\\", 'admin/password': 'another' });
     await server.stop();
     await server.start();
     await everybodyEnters();

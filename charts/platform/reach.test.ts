@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
@@ -18,6 +18,7 @@ import { accessOfProcess, serviceNames } from '../../test/shop-processes.ts';
 import { describeWith } from '../../test/describe-with.ts';
 import { renderManifests, valueArguments } from '../test/helm.ts';
 import { podOf, findManifest, type Manifest, type NetworkPeer, type NetworkRule } from '../test/manifest.ts';
+import { mountedFiles } from '../test/mounted.ts';
 
 interface Policy {
   ingress: NetworkRule[];
@@ -110,6 +111,7 @@ describeWith('helm', () => {
       'operator',
       'recover',
       ...itself,
+      ...(server === 'postgres' ? ['tradewind-accounts'] : []),
     ];
     expect(peersOf(policyOf(manifests, server).ingress).filter((peer) => peer.endsWith(`:${port}`))).toEqual(
       users.map((name) => `${name}:${port}`).sort(),
@@ -206,7 +208,7 @@ describeWith('helm', () => {
 
   test('users and permissions on RabbitMQ are those of compose, and the hashes prove the passwords', () => {
     const passwords = Object.fromEntries(
-      passwordsOf(manifests).map(({ path: file, name, key }) => [file, secretValue(manifests, { name, key })!]),
+      Object.entries(mountedFiles(manifests, 'rabbitmq')).filter(([file]) => file.endsWith('.password')),
     );
     const given = JSON.parse(
       definitionsBy(findManifest(manifests, 'ConfigMap', 'rabbitmq').data!, passwords),
@@ -220,31 +222,11 @@ describeWith('helm', () => {
     for (const { name, password_hash } of given.users) {
       const hash = Buffer.from(password_hash, 'base64');
       expect(hash.subarray(4)).toEqual(
-        createHash('sha256').update(hash.subarray(0, 4)).update(passwords[`passwords/${name}`]!).digest(),
+        createHash('sha256').update(hash.subarray(0, 4)).update(passwords[`${name}.password`]!).digest(),
       );
     }
   });
 });
-
-interface SecretFile {
-  path: string;
-  name: string;
-  key: string;
-}
-
-/** Files with passwords that RabbitMQ's pods mount, each with its Secret. */
-function passwordsOf(manifests: Manifest[]): SecretFile[] {
-  interface Source {
-    secret?: { name: string; items: { key: string; path: string }[] };
-  }
-  const { volumes = [] } = podOf(findManifest(manifests, 'StatefulSet', 'rabbitmq'))!.spec;
-  const sources = volumes.flatMap(
-    (volume) => (volume['projected'] as { sources: Source[] } | undefined)?.sources ?? [],
-  );
-  return sources
-    .flatMap(({ secret }) => secret?.items.map((item) => ({ ...item, name: secret.name })) ?? [])
-    .filter((item) => item.path.startsWith('passwords/'));
-}
 
 /** Returns the definitions that a node's start script builds from its files. */
 function definitionsBy(
@@ -253,7 +235,6 @@ function definitionsBy(
 ): string {
   const folder = mkdtempSync(path.join(tmpdir(), 'definitions-'));
   try {
-    mkdirSync(path.join(folder, 'passwords'));
     for (const [file, text] of Object.entries({ ...passwords, 'definitions.json': definitions }))
       writeFileSync(path.join(folder, file), text);
     return execFileSync('bash', ['-c', script, 'definitions.sh', folder], { encoding: 'utf8' });

@@ -16,7 +16,9 @@ export function mountedFiles(manifests: Manifest[], server: 'postgres' | 'rabbit
     ...projected.sources.map((source) => {
       const [kind, { name, items }] =
         'configMap' in source ? (['ConfigMap', source.configMap] as const) : (['Secret', source.secret] as const);
-      const { data, stringData: texts = data ?? {} } = findManifest(manifests, kind, name);
+      const { data = {}, stringData } = findManifest(manifests, kind, name);
+      const decode = kind === 'Secret' ? atob : String;
+      const texts = stringData ?? Object.fromEntries(Object.entries(data).map(([key, text]) => [key, decode(text)]));
       return items ? Object.fromEntries(items.map(({ key, path }) => [path, texts[key]])) : texts;
     }),
   ) as Record<string, string>;

@@ -11,7 +11,10 @@ const tell = (name: string, seen: string) => console.log(`ok ${name}, at ${Math.
 
 await experiment(async (bed) => {
   const hotel = await installProject(bed, { example: 'hotel' });
-  hotel.write('deploy/values.yaml', 'kafka: { partitions: 12 }\nrabbitmq: { schedulers: 1 }\n');
+  hotel.write(
+    'deploy/values.yaml',
+    'kafka: { partitions: 12 }\nrabbitmq: { schedulers: 1 }\ngateway: { service: { type: NodePort } }\n',
+  );
   const system = await launch(hotel, 'kind');
   await hotel.tradewind('call', 'POST', '/rooms', 'roomId=101');
   await hotel.tradewind('call', 'POST', '/bookings', 'bookingId=b1', 'roomId=101', 'card=visa');

@@ -315,7 +315,8 @@ describeWith('helm', () => {
     const first = render(sampleSystem('desk'), 'scaling');
     const manifests = render({ ...one, partOf: 'hotel' }, 'scaling', 'production');
     const isTaken = ({ kind, metadata }: Manifest) => namesOf(first, kind).includes(metadata.name);
-    expect(manifests.filter(isTaken)).toEqual([]);
+    // Both releases are called `sample` here, which Helm would not allow.
+    expect(manifests.filter(isTaken).map(({ metadata }) => metadata.name)).toEqual(['sample-accounts']);
     expect(['CronJob', 'ResilientService'].map((kind) => namesOf(manifests, kind))).toEqual([
       ['sample-ledger', 'sample-recover'],
       ['rooms'],

@@ -9,16 +9,12 @@
 
 {{/*
 A server's TLS Secret as JSON: `data` as text, and `annotations` that record its hosts, CA and renewal time. The certificate in
-the cluster is kept until its hosts or the CA change or it is due for renewal, so that pods restart only then. A Secret that the
-charts do not generate is never renewed here.
+the cluster is kept until its hosts or the CA change or it is due for renewal.
 */}}
 {{- define "platform.certificate" -}}
 {{- $scope := index . 0 -}}
 {{- $name := index . 1 -}}
 {{- $memo := printf "madeFor-%s" $name -}}
-{{- if not (include "service.generates" (list $scope (printf "%s-tls" $name))) -}}
-{{- $_ := set $scope.Values $memo (pick (lookup "v1" "Secret" $scope.Release.Namespace (printf "%s-tls" $name) | default dict) "data") -}}
-{{- end -}}
 {{- if not (hasKey $scope.Values $memo) -}}
 {{- $authority := include "service.authority" $scope | fromJson -}}
 {{- $hosts := include "platform.hosts" . -}}
@@ -58,7 +54,7 @@ stringData: {{- toYaml $made.data | nindent 2 }}
 
 {{/*
 When a server's certificate expires, in epoch seconds. The time comes from an annotation of the Secret, or is computed for a
-Secret of an earlier release, which lacks it. Adding the annotation restarts no pod.
+Secret of an earlier release, which lacks it.
 */}}
 {{- define "platform.certificateEnd" -}}
 {{- $scope := index . 0 -}}

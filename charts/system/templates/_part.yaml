@@ -9,7 +9,7 @@ NetworkPolicies are additive, so the other release needs no change.
 {{- fail "the system in this namespace has no NetworkPolicies, and those of this release would shut its pods out: set global.networkPolicy.enabled to false" }}
 {{- end }}
 {{- $ours := list (dict "podSelector" (dict "matchLabels" (dict "app.kubernetes.io/instance" .Release.Name "app.kubernetes.io/component" "service"))) }}
-{{- $accounts := list (include "service.peer" (printf "%s-accounts" .Release.Name) | fromYaml) }}
+{{- $accounts := list (include "service.peer" (include "platform.accountsName" .) | fromYaml) }}
 {{- $ledger := list }}
 {{- with .Subcharts.ledger }}{{ $ledger = list (include "service.peer" (include "service.name" .) | fromYaml) }}{{ end }}
 {{- $users := dict }}

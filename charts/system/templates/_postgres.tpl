@@ -28,40 +28,32 @@ local   all postgres     peer
 {{ toJson $roles }}
 {{- end }}
 
-{{/* The roles' passwords as they will be after this release, as JSON. Their checksum restarts the pod when a password changes. */}}
-{{- define "platform.rolePasswords" -}}
-{{- $passwords := dict "postgres" (include "service.password" (list . "postgres-admin" "password")) -}}
-{{- range $name, $scope := .Subcharts -}}
-{{- if and $scope.Values.databases (not $scope.Values.users.postgres) -}}
-{{- $_ := set $passwords $name (include "platform.passwordOf" (list $scope "postgres")) -}}
-{{- end -}}
-{{- end -}}
-{{ toJson $passwords }}
-{{- end }}
-
 {{/* The name of a role or database in SQL: in quotes if PostgreSQL reserves the word. */}}
 {{- define "platform.identifier" -}}
 {{- $reserved := "all analyse analyze and any array as asc asymmetric authorization binary both case cast check collate collation column concurrently constraint create cross current_catalog current_date current_role current_schema current_time current_timestamp current_user default deferrable desc distinct do else end except false fetch for foreign freeze from full grant group having ilike in initially inner intersect into is isnull join lateral leading left like limit localtime localtimestamp natural not notnull null offset on only or order outer overlaps placing primary references returning right select session_user similar some symmetric system_user table tablesample then to trailing true union unique user using variadic verbose when where window with" -}}
 {{ splitList " " $reserved | has . | ternary (quote .) . }}
 {{- end }}
 
-{{/* Idempotent SQL that runs at each start: it creates missing roles and databases, sets the current passwords, and grants access. */}}
+{{/* Idempotent SQL that runs at each start: it creates missing roles and databases, sets the generated passwords, and grants access. */}}
 {{- define "platform.databases" -}}
 {{- $access := (include "platform.access" . | fromJson).postgres -}}
 \set ON_ERROR_STOP on
 set client_min_messages = warning;
-\set password `cat /etc/tradewind/admin/password`
-alter role postgres password :'password';
+{{- $passwords := include "platform.startPasswords" (list . "postgres") | fromJson }}
 {{- range $role, $_ := include "platform.roles" . | fromJson }}
-\set password `cat /etc/tradewind/passwords/{{ $role }}`
 select 'create role {{ include "platform.identifier" $role }}' where not exists (select from pg_roles where rolname = '{{ $role }}') \gexec
+{{- $file := printf "%s.password" (replace "_" "-" $role) }}
+{{- if hasKey $passwords $file }}
+\set password `cat /etc/tradewind/{{ $file }}`
 alter role {{ include "platform.identifier" $role }} login password :'password';
+{{- end }}
 {{- end }}
 {{- with $access.reader }}
 alter role {{ . }} set default_transaction_read_only = on;
 grant pg_read_all_data to {{ . }};
 {{- if $.Values.postgres.metrics }}
 grant pg_monitor to {{ . }};
+grant connect on database postgres to {{ . }};
 {{- end }}
 {{- end }}
 revoke connect, temporary on database postgres, template1 from public;
@@ -109,6 +101,14 @@ until pg_isready --quiet; do
   pg_ctl status >/dev/null
   sleep 0.2
 done
+set_admin_password() {
+  printf '%s\n' '\set password `cat "$POSTGRES_PASSWORD_FILE"`' "alter role postgres password :'password';" |
+    psql --no-psqlrc --quiet --username postgres --dbname postgres --set ON_ERROR_STOP=1
+}
+{{ include "platform.followFile" . }}
+follow "$POSTGRES_PASSWORD_FILE" set_admin_password
+follow /etc/tradewind/tls/tls.crt pg_ctl reload --silent
+set_admin_password
 psql --no-psqlrc --quiet --username postgres --dbname postgres --file /etc/tradewind/databases.sql
 pg_ctl stop --wait --mode fast --silent
 exec postgres "$@"

@@ -1,8 +1,8 @@
 {{- define "platform.render.postgres" }}
 {{- if .Values.postgres.enabled }}
-{{- $tls := include "platform.certificate" (list . "postgres") | fromJson }}
 {{- $reader := (include "platform.access" . | fromJson).postgres.reader }}
 {{- $isScraped := and .Values.postgres.metrics .Values.global.monitoring.enabled }}
+{{- include "platform.startPasswordsSecret" (list . "postgres") }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -52,6 +52,7 @@ spec:
   policyTypes: [Ingress, Egress]
   ingress:
     - from: {{- include "platform.users" (list . "databases") | trim | nindent 8 }}
+        - {{ include "service.peer" (include "platform.accountsName" .) }}
       ports: [{ port: 5432, protocol: TCP }]
     {{- if $isScraped }}
     - from: {{- include "platform.fromMonitoring" . | nindent 8 }}
@@ -81,9 +82,11 @@ spec:
         {{- include "platform.selector" (list . "postgres") | nindent 8 }}
         app.kubernetes.io/part-of: tradewind
       annotations:
-        checksum/certificate: {{ toJson $tls | sha256sum }}
-        checksum/config: {{ printf "%s%s%s" (include "platform.hba" .) (include "platform.postgresStart" .) (include "platform.databases" .) | sha256sum }}
-        checksum/passwords: {{ include "platform.rolePasswords" . | sha256sum }}
+        checksum/config: {{ printf "%s%s" (include "platform.hba" .) (include "platform.postgresStart" .) | sha256sum }}
+        {{- if .Values.postgres.metrics }}
+        # The exporter reads its password only at its start.
+        checksum/exporter: {{ include "platform.passwordOf" (list (get .Subcharts $reader) "postgres") | sha256sum }}
+        {{- end }}
     spec:
       serviceAccountName: postgres
       {{- include "platform.podSecurity" . | nindent 6 }}
@@ -125,7 +128,7 @@ spec:
           imagePullPolicy: {{ .Values.global.image.pullPolicy }}
           env:
             # The exporter gets the statistics of all databases through any one of them.
-            - { name: DATA_SOURCE_URI, value: "127.0.0.1:5432/{{ (include "platform.access" . | fromJson).postgres.observed }}?sslmode=require" }
+            - { name: DATA_SOURCE_URI, value: "127.0.0.1:5432/postgres?sslmode=require" }
             - { name: DATA_SOURCE_USER, value: {{ $reader }} }
             - name: DATA_SOURCE_PASS
               valueFrom: { secretKeyRef: { name: {{ get (include "platform.roles" . | fromJson) $reader }}, key: postgres-password } }
@@ -150,9 +153,7 @@ spec:
               - configMap: { name: postgres }
               - secret: { name: postgres-tls, items: [{ key: tls.crt, path: tls/tls.crt }, { key: tls.key, path: tls/tls.key }] }
               - secret: { name: postgres-admin, items: [{ key: password, path: admin/password }] }
-              {{- range $role, $secret := include "platform.roles" . | fromJson }}
-              - secret: { name: {{ $secret }}, items: [{ key: postgres-password, path: passwords/{{ $role }} }] }
-              {{- end }}
+              - secret: { name: postgres-passwords, optional: true }
   volumeClaimTemplates: {{- include "platform.claim" .Values.postgres.storage | nindent 4 }}
 {{- end }}
 {{- end }}

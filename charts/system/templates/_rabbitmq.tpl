@@ -1,32 +1,17 @@
-{{/* The Secret and key with each RabbitMQ user's password, as JSON, by the name of the service that owns the user. */}}
-{{- define "platform.rabbitUsers" -}}
-{{- $secrets := dict "admin" (dict "secret" "rabbitmq-admin" "key" "password") -}}
-{{- range $name, $scope := .Subcharts -}}
-{{- if and $scope.Values.rabbitmq (hasKey $scope.Values "users") (not (dig "rabbitmq" "" ($scope.Values.users | default dict))) -}}
-{{- $_ := set $secrets (include "service.name" $scope) (dict "secret" (include "service.secretOf" (list $scope "rabbitmq")) "key" "rabbitmq-password") -}}
-{{- end -}}
-{{- end -}}
-{{- range (include "platform.access" . | fromJson).rabbitmq.users -}}
-{{- if not (hasKey $secrets .name) }}{{ fail (printf "no password for %s on RabbitMQ: it needs `rabbitmq: true`" .name) }}{{ end -}}
-{{- end -}}
-{{ toJson $secrets }}
-{{- end }}
-
-{{/* The users' passwords as they will be after this release, as JSON. Their checksum restarts the pods when a password changes. */}}
-{{- define "platform.rabbitPasswords" -}}
-{{- $passwords := dict "admin" (include "service.password" (list . "rabbitmq-admin" "password")) -}}
-{{- $users := include "platform.rabbitUsers" . | fromJson -}}
-{{- range $name, $scope := .Subcharts -}}
-{{- if hasKey $users (include "service.name" $scope) }}{{ $_ := set $passwords $name (include "platform.passwordOf" (list $scope "rabbitmq")) }}{{ end -}}
-{{- end -}}
-{{ toJson $passwords }}
-{{- end }}
-
-{{/* The definitions that RabbitMQ loads at each start. definitions.sh replaces the placeholders with password hashes. */}}
+{{/*
+The definitions that RabbitMQ loads at each start, for the users whose passwords it has. definitions.sh replaces the placeholders with
+password hashes.
+*/}}
 {{- define "platform.definitions" -}}
 {{- $rights := (include "platform.access" . | fromJson).rabbitmq -}}
 {{- $vhost := .Values.global.rabbitmq.vhost -}}
 {{- $users := list -}}
+{{- $passwords := set (include "platform.startPasswords" (list . "rabbitmq") | fromJson) "admin.password" "" -}}
+{{- range $kind := list "users" "permissions" "topic_permissions" -}}
+{{- $known := list -}}
+{{- range get $rights $kind }}{{ if hasKey $passwords (printf "%s.password" (.user | default .name)) }}{{ $known = append $known . }}{{ end }}{{ end -}}
+{{- $_ := set $rights $kind $known -}}
+{{- end -}}
 {{- range $rights.users -}}
 {{- $users = append $users (dict "name" .name "tags" .tags "limits" dict "password_hash" (printf "@%s@" .name) "hashing_algorithm" "rabbit_password_hashing_sha256") -}}
 {{- end -}}
@@ -78,22 +63,25 @@ rabbitmq-env.conf: |
   esac
 inetrc: |
   {inet6, true}.
-definitions.json: {{ include "platform.definitions" $scope | quote }}
 definitions.sh: |
-  # Prints a folder's definitions.json with the hashes of the passwords in its passwords/. A hash is four bytes of salt, then the
+  # Prints a folder's definitions.json with the hashes of its files USER.password. A hash is four bytes of salt, then the
   # SHA-256 of salt and password.
   set -eu
   definitions=$(cat "$1/definitions.json")
-  for file in "$1"/passwords/*; do
+  for file in "$1"/*.password; do
     password=$(cat "$file")
     salt=$(printf 'rabbitmq:%s' "$password" | sha256sum | head -c 4)
     digest=$(printf '%s%s' "$salt" "$password" | sha256sum | head -c 64)
     hash=$(printf '%s%b' "$salt" "$(printf %s "$digest" | sed 's/../\\x&/g')" | base64 -w 0)
-    definitions=${definitions/"@${file##*/}@"/"$hash"}
+    definitions=${definitions/"@$(basename "$file" .password)@"/"$hash"}
   done
   printf '%s\n' "$definitions"
 start.sh: |
   set -eu
+  set_admin_password() { printf '%s\n' "$(</etc/tradewind/admin.password)" | rabbitmqctl --quiet change_password admin; }
+  {{- include "platform.followFile" . | nindent 2 }}
+  follow /etc/tradewind/admin.password set_admin_password
+  follow /etc/tradewind/tls/tls.crt rabbitmqctl --quiet eval 'ssl:clear_pem_cache().'
   (umask 77; bash /etc/tradewind/definitions.sh /etc/tradewind > /tmp/definitions.json)
   # Erlang requires that only the server's user can read the cookie.
   rm -f /var/lib/rabbitmq/.erlang.cookie

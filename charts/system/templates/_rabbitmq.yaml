@@ -7,17 +7,18 @@
 {{- if and (gt $size $wanted) (ne (dig "status" "readyReplicas" 0 $running | int) $wanted) }}
 {{- fail (printf "rabbitmq.replicas is %d, but RabbitMQ has %d nodes, and its queues would lose their majority: set rabbitmq.replicas to 3" $wanted $size) }}
 {{- end }}
-{{- $tls := include "platform.certificate" (list . "rabbitmq") | fromJson }}
 {{- $nodes := list }}
 {{- range until (int .Values.rabbitmq.replicas) }}
 {{- $nodes = append $nodes (printf "rabbitmq-%d.rabbitmq-nodes.%s.svc.%s" . $.Release.Namespace $.Values.global.clusterDomain) }}
 {{- end }}
+{{- include "platform.startPasswordsSecret" (list . "rabbitmq") }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
   name: rabbitmq
   labels: {{- include "platform.labels" (list . "rabbitmq") | nindent 4 }}
 data: {{- include "platform.rabbitmqFiles" (list . $nodes) | nindent 2 }}
+  definitions.json: {{ include "platform.definitions" . | quote }}
 ---
 apiVersion: v1
 kind: Service
@@ -66,7 +67,7 @@ spec:
     - from: {{- include "platform.users" (list . "rabbitmq") | trim | nindent 8 }}
       ports: [{ port: 5671, protocol: TCP }]
     - from:
-        {{- range list "console" "ledger" "operator" "recover" "tradewind-operator" }}
+        {{- range list "console" "ledger" "operator" "recover" "tradewind-operator" (include "platform.accountsName" .) }}
         - podSelector: { matchLabels: { app.kubernetes.io/name: {{ . }} } }
         {{- end }}
       ports: [{ port: 15671, protocol: TCP }]
@@ -132,8 +133,6 @@ spec:
         {{- include "platform.selector" (list . "rabbitmq") | nindent 8 }}
         app.kubernetes.io/part-of: tradewind
       annotations:
-        checksum/certificate: {{ toJson $tls | sha256sum }}
-        checksum/passwords: {{ include "platform.rabbitPasswords" . | sha256sum }}
         checksum/cookie: {{ include "service.password" (list . "rabbitmq-admin" "cookie") | sha256sum }}
         checksum/config: {{ include "platform.rabbitmqFiles" (list . $nodes) | sha256sum }}
     spec:
@@ -205,10 +204,8 @@ spec:
             sources:
               - configMap: { name: rabbitmq, items: [{ key: start.sh, path: start.sh }, { key: definitions.sh, path: definitions.sh }, { key: definitions.json, path: definitions.json }, { key: rabbitmq-env.conf, path: rabbitmq-env.conf }, { key: inetrc, path: inetrc }] }
               - secret: { name: rabbitmq-tls, items: [{ key: tls.crt, path: tls/tls.crt }, { key: tls.key, path: tls/tls.key }, { key: ca.crt, path: tls/ca.crt }] }
-              - secret: { name: rabbitmq-admin, items: [{ key: cookie, path: cookie }] }
-              {{- range $user, $from := include "platform.rabbitUsers" . | fromJson }}
-              - secret: { name: {{ $from.secret }}, items: [{ key: {{ $from.key }}, path: passwords/{{ $user }} }] }
-              {{- end }}
+              - secret: { name: rabbitmq-admin, items: [{ key: cookie, path: cookie }, { key: password, path: admin.password }] }
+              - secret: { name: rabbitmq-passwords, optional: true }
   volumeClaimTemplates: {{- include "platform.claim" .Values.rabbitmq.storage | nindent 4 }}
 {{- end }}
 {{- end }}

@@ -2,7 +2,7 @@
 {{- define "platform.system" }}
 {{- include "platform.documents" (list . "formChecks") }}
 {{- if include "platform.runsServices" . }}
-{{- include "platform.documents" (list . "checks" "postgres" "rabbitmq" "kafka" "gateway" "borrowers" "partners" "listeners" "collector" "resilience") }}
+{{- include "platform.documents" (list . "checks" "postgres" "rabbitmq" "accounts" "kafka" "gateway" "borrowers" "partners" "listeners" "collector" "resilience") }}
 {{- end }}
 {{- include "platform.documents" (list . "programs" "alerts" "dashboards") }}
 {{- end }}

@@ -5,3 +5,51 @@
 {{- $made := get (include "service.credentials" $scope | fromJson) $key -}}
 {{- $made | default (dig "data" $key "" (lookup "v1" "Secret" $scope.Release.Namespace (include "service.secretOf" .) | default dict)) -}}
 {{- end }}
+
+{{/*
+The generated passwords of a server's users, as JSON, by file name. A server reads them at its start, so an empty volume needs no Job.
+Passwords of existing Secrets are left out, since a copy could be out of date. `(list scope server)`
+*/}}
+{{- define "platform.startPasswords" -}}
+{{- $server := last . -}}
+{{- $files := dict -}}
+{{- range $scope := (first .).Subcharts -}}
+{{- if and (hasKey $scope.Values "users") (include "service.makes" (list $scope $server)) -}}
+{{- $_ := set $files (printf "%s.password" (include "service.name" $scope)) (include "platform.passwordOf" (list $scope $server)) -}}
+{{- end -}}
+{{- end -}}
+{{ toJson $files }}
+{{- end }}
+
+{{/* One Secret holds these passwords, so that a new service does not change the volumes of the server's pod. `(list scope server)` */}}
+{{- define "platform.startPasswordsSecret" -}}
+{{- with include "platform.startPasswords" . | fromJson }}
+apiVersion: v1
+kind: Secret
+metadata:
+  name: {{ last $ }}-passwords
+  labels: {{- include "platform.labels" $ | nindent 4 }}
+type: Opaque
+data:
+  {{- range $file, $password := . }}
+  {{ $file }}: {{ b64enc $password | quote }}
+  {{- end }}
+---
+{{- end }}
+{{- end }}
+
+{{/* A shell function for the servers' start scripts. Kubernetes updates a mounted Secret in place, but tells the process nothing. */}}
+{{- define "platform.followFile" -}}
+# `follow FILE COMMAND...` runs the command in the background after each change of the file, until the command succeeds.
+follow() {
+  local seen now
+  seen=$(<"$1")
+  (
+    set +e
+    while true; do
+      sleep 5
+      now=$(cat "$1") && [ "$now" != "$seen" ] && "${@:2}" && seen=$now
+    done
+  ) &
+}
+{{- end }}

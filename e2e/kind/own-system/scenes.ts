@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { cpSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { kubectl, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import { openPortForward } from '@tradewind/kubernetes/kubectl/port-forward.ts';
@@ -9,8 +10,11 @@ import { Guests } from '../../../test/bed/guests.ts';
 import { installProject } from '../../../test/bed/install.ts';
 import { startLoad } from '../../../test/bed/load.ts';
 import type { Project } from '../../../test/bed/project.ts';
+import { readNumber } from '../../../test/bed/settings.ts';
 import type { KindSystem } from '../../../test/bed/topologies/kind.ts';
+import { waitUntil } from '../../../test/wait-until.ts';
 import { podsByUid, podsOf, readyPodOf, replacedSince, untilReady, type Pod } from '../harness/pods.ts';
+import { nodePortOrigin, patchSecret, serialOf, servesItsCertificate } from './servers.ts';
 
 interface Stage {
   system: KindSystem;
@@ -23,6 +27,8 @@ interface Stage {
 type LoadResult = Awaited<ReturnType<typeof underLoad>>;
 
 const WITHIN_MS = 120_000;
+const LOAD = readNumber('LOAD', 4);
+const SERVERS = ['postgres', 'rabbitmq'];
 
 /** Each scene gets the deployed hotel, and returns what it has seen. */
 export const scenes: Record<string, (stage: Stage) => Promise<string>> = {
@@ -51,6 +57,42 @@ export const scenes: Record<string, (stage: Stage) => Promise<string>> = {
       /The rooms have changed/,
     );
     return `1 image; ${before.size - 1} of ${before.size} pods keep their UID; ${describeLoad(load)}; ${await checkLedger(hotel, load)}`;
+  },
+
+  async 'service-added'(stage) {
+    const { system, cluster, hotel } = stage;
+    const origin = await nodePortOrigin(cluster);
+    const client = await system.connect({ retryForMs: 0, origin: () => origin });
+    cpSync(new URL('spa.ts.txt', import.meta.url), hotel.path('spa.ts'));
+    hotel.write('system.ts', hotel.read('system.ts').replace("'./rooms.ts'", "$&, './spa.ts'"));
+    const seen = await deployUnderLoad({ ...stage, client }, ['console', 'gateway']);
+    await client.call('/baths', { bathId: 'first' });
+    return seen;
+  },
+
+  async 'password-changed'(stage) {
+    await patchSecret(stage.cluster, 'rooms-credentials', { 'postgres-password': 'one', 'rabbitmq-password': 'two' });
+    // An old pod cannot open a further connection, so a client may have to repeat a request.
+    const client = await stage.system.connect();
+    return `${await deployUnderLoad({ ...stage, client }, ['rooms'])}; ${client.retried.length} requests were repeated`;
+  },
+
+  async 'servers-renewed'(stage) {
+    const { cluster } = stage;
+    const old = await Promise.all(SERVERS.map((server) => serialOf(cluster, server)));
+    for (const server of SERVERS) {
+      const due = ['--overwrite', '--field-manager=helm', 'tradewind/renew-after=0'];
+      await kubectl(cluster, ['annotate', 'secret', `${server}-tls`, ...due]);
+      // The deployment ends only when its Job has logged in with this password.
+      await patchSecret(cluster, `${server}-admin`, { password: 'three' });
+    }
+    return deployUnderLoad(stage, [], async () => {
+      for (const [port, server] of Object.entries({ 5432: 'postgres', 5671: 'rabbitmq', 15671: 'rabbitmq' })) {
+        assert.ok(!old.includes(await serialOf(cluster, server)), `${server} has no new certificate`);
+        const isServed = () => servesItsCertificate(cluster, server, Number(port));
+        await waitUntil(`port ${port} has the new certificate`, isServed, { withinMs: WITHIN_MS, everyMs: 3_000 });
+      }
+    });
   },
 
   async 'own-release'({ cluster, hotel, client }) {
@@ -105,10 +147,30 @@ export const scenes: Record<string, (stage: Stage) => Promise<string>> = {
   },
 };
 
-/** Runs `act` while four guests a second add rooms and book them. */
+/** Deploys the hotel and runs `check`. Only the pods of `rolled` may be replaced meanwhile, and no request may fail. */
+async function deployUnderLoad(
+  { system, cluster, hotel, client }: Stage,
+  rolled: string[],
+  check?: () => Promise<void>,
+) {
+  const before = await podsByUid(cluster);
+  const load = await underLoad(client, async () => {
+    await system.deploy();
+    // Helm returns when the new pods are ready, which is before the old ones have drained.
+    await sleep(5_000);
+    const hasDrained = async () => !(await kubectl(cluster, ['get', 'pods'])).includes('Terminating');
+    await waitUntil('the old pods are gone', hasDrained, { withinMs: WITHIN_MS, everyMs: 1_000 });
+    await check?.();
+  });
+  const replaced = [...new Set(await replacedSince(cluster, before))].sort();
+  assert.deepEqual({ replaced, failures: load.failures }, { replaced: rolled, failures: [] });
+  return `replaced: ${replaced.join(', ') || 'no pod'}; ${describeLoad(load)}; ${await checkLedger(hotel, load)}`;
+}
+
+/** Runs `act` while `LOAD` guests a second add rooms and book them. */
 async function underLoad<Result>(client: Client, act: () => Promise<Result>) {
   const [guests, sent, failed] = [new Guests(client), client.requests, client.failures.length];
-  const stopLoad = startLoad({ perSecond: 4 }, guests.visit);
+  const stopLoad = startLoad({ perSecond: LOAD }, guests.visit);
   const result = await sleep(3_000).then(act).finally(stopLoad);
   const acknowledged = [...guests.bookings.keys()];
   return { result, acknowledged, requests: client.requests - sent, failures: client.failures.slice(failed) };

@@ -107,15 +107,11 @@ function rabbitRights(system: System, isOwn: (user: string) => boolean): RabbitR
   };
 }
 
-/**
- * Maps each database to the PostgreSQL role that owns it, whose name has `_` in place of `-`. `observed` is the
- * database that PostgreSQL's metrics exporter connects to.
- */
+/** Maps each database to the PostgreSQL role that owns it, whose name has `_` in place of `-`. */
 function databaseOwners(system: System): object {
   const databases = databasesOf(system);
   return {
     databases: Object.fromEntries(databases.map(({ name, owner }) => [name, postgresRole(owner)])),
     reader: 'ledger',
-    observed: databases.at(-1)?.name,
   };
 }
