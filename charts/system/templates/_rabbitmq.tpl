@@ -78,7 +78,7 @@ definitions.sh: |
   printf '%s\n' "$definitions"
 start.sh: |
   set -eu
-  set_admin_password() { printf '%s\n' "$(</etc/tradewind/admin.password)" | rabbitmqctl --quiet change_password admin; }
+  set_admin_password() { rabbitmqctl --quiet change_password -- admin "$(</etc/tradewind/admin.password)"; }
   {{- include "platform.followFile" . | nindent 2 }}
   follow /etc/tradewind/admin.password set_admin_password
   follow /etc/tradewind/tls/tls.crt rabbitmqctl --quiet eval 'ssl:clear_pem_cache().'
