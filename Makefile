@@ -203,7 +203,7 @@ e2e-office: ## rebuild and kill the tickets' back office under load, compare its
 e2e-releases: ## roll seven releases of examples/tickets out and back under load, with no operator, and check rows and ledger (TOPOLOGY=serve|compose LOAD=n)
 e2e-restore: ## under load, restore each database and then all from backups, lose the log, and recover each time: docs/operate/backups.md (TOPOLOGY=embedded|compose|kind ONLY=orders,all LOAD=n)
 e2e-move: ## make 20,000 bookings in the hotel from the tarball under `serve`, and move it to compose under load: docs/operate/move.md (needs Docker; BOOKINGS=n LOAD=n)
-e2e-own-system: ## deploy the hotel example from the tarball to a kind cluster with Strimzi, then test faults and changes under load: docs/operate/kubernetes.md (CLUSTER=name ONLY=pod-killed E2E_KEEP=1)
+e2e-own-system: ## deploy the hotel example from the tarball to a kind cluster with Strimzi, then test faults and changes under load: docs/operate/kubernetes.md (CLUSTER=name ONLY=pod-killed LOAD=n E2E_KEEP=1)
 e2e-failover: ## fail over from PostgreSQL's primary under load, to a synchronous standby in eight ways, and to a lagging one: docs/operate/backups.md (ONLY=list-silent LOAD=n)
 $(addprefix e2e-,serve live shares waits page tickets unique office releases restore move own-system failover):
 	@./scripts/install complete

@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (254e8541). Put your changes into a file of values.
+# Written by `tradewind generate` (c79d7482). Put your changes into a file of values.
 
 # -- The only entry for clients. It also serves the console, which hands an operator's token to whoever may forward a port: set `settings.CONSOLE_URL` to "" in production. This and the following services take the values of charts/service.
 # @default -- its dependencies
@@ -424,7 +424,7 @@ listeners: {}
 # -- Defaults for all services: see charts/service.
 # @default -- the servers of this chart
 global:
-  secrets: { existing: [] }
+  secrets: { existing: [], mountInServers: true }
   image: { registry: "", tag: dev, pullPolicy: IfNotPresent, pullSecrets: [] }
   postgres: { host: postgres, port: 5432, caSecret: servers-ca, roleSecrets: false, peers: [] }
   rabbitmq: { host: rabbitmq, port: 5671, vhost: tradewind, caSecret: servers-ca, peers: [] }

@@ -264,13 +264,15 @@ podAnnotations: {}
 deploymentAnnotations: {}
 
 # -- Only for tools that replace files in running containers, such as `skaffold dev`. The file system is writable, and there are no startup and liveness probes, since a
-# restart of the container would undo the changes.
+# process with an error waits for the next saved file.
 development: false
 
 global:
   secrets:
     # -- Names of Secrets that the charts must not create, since you do; `*` for all.
     existing: []
+    # -- Whether PostgreSQL and RabbitMQ read the services' passwords from your own Secrets at each start. A new service then restarts them.
+    mountInServers: true
   image:
     # -- Prefix of the platform's own images, such as `registry.example.org/`.
     registry: ""

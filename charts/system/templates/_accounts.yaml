@@ -103,7 +103,8 @@ containers:
     resources:
       requests: { cpu: 50m, memory: 96Mi }
       limits: { memory: 256Mi }
-    {{- include "service.containerSecurity" . | nindent 4 }}
+    {{- /* skaffold copies a saved file to every running container of an image, and fails if one is read-only. */}}
+    {{- include "service.containerSecurity" $lender | nindent 4 }}
     volumeMounts: [{ name: tradewind, mountPath: /etc/tradewind, readOnly: true }]
 volumes:
   - name: tradewind

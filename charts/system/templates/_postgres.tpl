@@ -34,16 +34,16 @@ local   all postgres     peer
 {{ splitList " " $reserved | has . | ternary (quote .) . }}
 {{- end }}
 
-{{/* Idempotent SQL that runs at each start: it creates missing roles and databases, sets the generated passwords, and grants access. */}}
+{{/* Idempotent SQL that runs at each start: it creates missing roles and databases, sets the mounted passwords, and grants access. */}}
 {{- define "platform.databases" -}}
 {{- $access := (include "platform.access" . | fromJson).postgres -}}
 \set ON_ERROR_STOP on
 set client_min_messages = warning;
-{{- $passwords := include "platform.startPasswords" (list . "postgres") | fromJson }}
+{{- $passwords := include "platform.passwordFiles" (list . "postgres") | fromJsonArray }}
 {{- range $role, $_ := include "platform.roles" . | fromJson }}
 select 'create role {{ include "platform.identifier" $role }}' where not exists (select from pg_roles where rolname = '{{ $role }}') \gexec
 {{- $file := printf "%s.password" (replace "_" "-" $role) }}
-{{- if hasKey $passwords $file }}
+{{- if has $file $passwords }}
 \set password `cat /etc/tradewind/{{ $file }}`
 alter role {{ include "platform.identifier" $role }} login password :'password';
 {{- end }}

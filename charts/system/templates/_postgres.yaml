@@ -153,7 +153,7 @@ spec:
               - configMap: { name: postgres }
               - secret: { name: postgres-tls, items: [{ key: tls.crt, path: tls/tls.crt }, { key: tls.key, path: tls/tls.key }] }
               - secret: { name: postgres-admin, items: [{ key: password, path: admin/password }] }
-              - secret: { name: postgres-passwords, optional: true }
+              {{- include "platform.passwordSources" (list . "postgres") | nindent 14 }}
   volumeClaimTemplates: {{- include "platform.claim" .Values.postgres.storage | nindent 4 }}
 {{- end }}
 {{- end }}

@@ -6,10 +6,10 @@ password hashes.
 {{- $rights := (include "platform.access" . | fromJson).rabbitmq -}}
 {{- $vhost := .Values.global.rabbitmq.vhost -}}
 {{- $users := list -}}
-{{- $passwords := set (include "platform.startPasswords" (list . "rabbitmq") | fromJson) "admin.password" "" -}}
+{{- $passwords := append (include "platform.passwordFiles" (list . "rabbitmq") | fromJsonArray) "admin.password" -}}
 {{- range $kind := list "users" "permissions" "topic_permissions" -}}
 {{- $known := list -}}
-{{- range get $rights $kind }}{{ if hasKey $passwords (printf "%s.password" (.user | default .name)) }}{{ $known = append $known . }}{{ end }}{{ end -}}
+{{- range get $rights $kind }}{{ if has (printf "%s.password" (.user | default .name)) $passwords }}{{ $known = append $known . }}{{ end }}{{ end -}}
 {{- $_ := set $rights $kind $known -}}
 {{- end -}}
 {{- range $rights.users -}}

@@ -205,7 +205,7 @@ spec:
               - configMap: { name: rabbitmq, items: [{ key: start.sh, path: start.sh }, { key: definitions.sh, path: definitions.sh }, { key: definitions.json, path: definitions.json }, { key: rabbitmq-env.conf, path: rabbitmq-env.conf }, { key: inetrc, path: inetrc }] }
               - secret: { name: rabbitmq-tls, items: [{ key: tls.crt, path: tls/tls.crt }, { key: tls.key, path: tls/tls.key }, { key: ca.crt, path: tls/ca.crt }] }
               - secret: { name: rabbitmq-admin, items: [{ key: cookie, path: cookie }, { key: password, path: admin.password }] }
-              - secret: { name: rabbitmq-passwords, optional: true }
+              {{- include "platform.passwordSources" (list . "rabbitmq") | nindent 14 }}
   volumeClaimTemplates: {{- include "platform.claim" .Values.rabbitmq.storage | nindent 4 }}
 {{- end }}
 {{- end }}

@@ -21,7 +21,33 @@ Passwords of existing Secrets are left out, since a copy could be out of date. `
 {{ toJson $files }}
 {{- end }}
 
-{{/* One Secret holds these passwords, so that a new service does not change the volumes of the server's pod. `(list scope server)` */}}
+{{/* The user's own Secrets from which a server reads passwords at its start, as JSON, by file name. `(list scope server)` */}}
+{{- define "platform.mountedSecrets" -}}
+{{- $generated := include "platform.startPasswords" . | fromJson -}}
+{{- $secrets := dict -}}
+{{- if ne (toString (first .).Values.global.secrets.mountInServers) "false" -}}
+{{- range include "platform.accountSecrets" (first .) | fromJsonArray -}}
+{{- $file := printf "%s.password" .user -}}
+{{- if and (eq .server (last $)) (not (hasKey $generated $file)) }}{{ $_ := set $secrets $file .secret }}{{ end -}}
+{{- end -}}
+{{- end -}}
+{{ toJson $secrets }}
+{{- end }}
+
+{{/* The names of the files with passwords that a server has at its start, as a JSON list. `(list scope server)` */}}
+{{- define "platform.passwordFiles" -}}
+{{ keys (include "platform.startPasswords" . | fromJson) (include "platform.mountedSecrets" . | fromJson) | toJson }}
+{{- end }}
+
+{{/* The sources of those files, for a projected volume. `(list scope server)` */}}
+{{- define "platform.passwordSources" -}}
+- secret: { name: {{ last . }}-passwords, optional: true }
+{{- range $file, $secret := include "platform.mountedSecrets" . | fromJson }}
+- secret: { name: {{ $secret }}, items: [{ key: {{ last $ }}-password, path: {{ $file }} }] }
+{{- end }}
+{{- end }}
+
+{{/* One Secret holds the generated passwords, so that a new service does not change the volumes of the server's pod. `(list scope server)` */}}
 {{- define "platform.startPasswordsSecret" -}}
 {{- with include "platform.startPasswords" . | fromJson }}
 apiVersion: v1

@@ -4,7 +4,7 @@ listeners: {}
 # -- Defaults for all services: see charts/service.
 # @default -- the servers of this chart
 global:
-  secrets: { existing: [] }
+  secrets: { existing: [], mountInServers: true }
   image: { registry: "", tag: dev, pullPolicy: IfNotPresent, pullSecrets: [] }
   postgres: { host: postgres, port: 5432, caSecret: servers-ca, roleSecrets: false, peers: [] }
   rabbitmq: { host: rabbitmq, port: 5671, vhost: tradewind, caSecret: servers-ca, peers: [] }
