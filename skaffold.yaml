@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (71fe0f88). Once you edit it, it is left alone.
+# Written by `tradewind generate` (1a606678). Once you edit it, it is left alone.
 # `skaffold dev` deploys the whole system to the cluster of `tradewind cluster up`, and follows each file that you save. It forwards the gateway,
 # and by its last hook Grafana and Prometheus. `skaffold dev -p SERVICE --cleanup=false` develops one service, in an installed release.
 apiVersion: skaffold/v4beta13
@@ -8,44 +8,54 @@ build:
   tagPolicy: { inputDigest: {} }
   local: { push: false, useDockerCLI: true }
   artifacts:
-    - image: tradewind/gateway
-      docker: { dockerfile: services/gateway/Dockerfile, target: development }
-      sync: &a1
-        manual: &a2
+    - image: tradewind/platform
+      docker: { dockerfile: platform/Dockerfile, target: development }
+      sync: &a3
+        manual: &a1
           - { src: "**/*.{ts,tsx,mts,cts,js,jsx,mjs,cjs,sql,html,css,svg,txt,csv}", dest: "." }
           - { src: "**/{[^p],p[^a],pa[^c],pac[^k]}*.json", dest: "." }
           - src: platform/{cli/tradewind,node/choose,compose/**/*.conf,kubernetes/restart/compile,deploy/cluster/keep-forwarding}
             dest: "."
           - { src: operator/tradewind-operator, dest: "." }
-    - image: tradewind/orders
-      docker: { dockerfile: services/orders/Dockerfile, target: development }
-      sync: *a1
-    - image: tradewind/customers
-      docker: { dockerfile: services/customers/Dockerfile, target: development }
-      sync: *a1
-    - image: tradewind/inventory
-      docker: { dockerfile: services/inventory/Dockerfile, target: development }
-      sync: *a1
-    - image: tradewind/payments
-      docker: { dockerfile: services/payments/Dockerfile, target: development }
-      sync: *a1
-    - image: tradewind/notifications
-      docker: { dockerfile: services/notifications/Dockerfile, target: development }
-      sync: *a1
-    - image: tradewind/order-history
-      docker: { dockerfile: services/order-history/Dockerfile, target: development }
-      sync: *a1
-    - image: tradewind/platform
-      docker: { dockerfile: platform/Dockerfile, target: development }
-      sync: &a3
-        manual: *a2
         hooks:
+          before:
+            - host:
+                command:
+                  - sh
+                  - -c
+                  - mkdir -p node_modules/.cache/tradewind/saved && printf '%s;' "$SKAFFOLD_FILES_ADDED_OR_MODIFIED" "$SKAFFOLD_FILES_DELETED" >>node_modules/.cache/tradewind/saved/$PPID
+            - host:
+                command:
+                  - sh
+                  - -c
+                  - npx --no-install tradewind cluster share tradewind --into . --context "$SKAFFOLD_KUBE_CONTEXT" --namespace tradewind || true
           after:
             - host:
                 command:
                   - sh
                   - -c
                   - nice npx --no-install tradewind generate services/shop/system.ts --no-pack || true
+    - image: tradewind/gateway
+      docker: { dockerfile: services/gateway/Dockerfile, target: development }
+      sync: &a2 { manual: *a1 }
+    - image: tradewind/orders
+      docker: { dockerfile: services/orders/Dockerfile, target: development }
+      sync: *a2
+    - image: tradewind/customers
+      docker: { dockerfile: services/customers/Dockerfile, target: development }
+      sync: *a2
+    - image: tradewind/inventory
+      docker: { dockerfile: services/inventory/Dockerfile, target: development }
+      sync: *a2
+    - image: tradewind/payments
+      docker: { dockerfile: services/payments/Dockerfile, target: development }
+      sync: *a2
+    - image: tradewind/notifications
+      docker: { dockerfile: services/notifications/Dockerfile, target: development }
+      sync: *a2
+    - image: tradewind/order-history
+      docker: { dockerfile: services/order-history/Dockerfile, target: development }
+      sync: *a2
 deploy:
   kubeContext: kind-tradewind
   statusCheckDeadlineSeconds: 600
@@ -119,6 +129,7 @@ profiles:
   - name: production
     build:
       artifacts:
+        - { image: tradewind/platform, docker: { dockerfile: platform/Dockerfile } }
         - { image: tradewind/gateway, docker: { dockerfile: services/gateway/Dockerfile } }
         - { image: tradewind/orders, docker: { dockerfile: services/orders/Dockerfile } }
         - { image: tradewind/customers, docker: { dockerfile: services/customers/Dockerfile } }
@@ -128,7 +139,6 @@ profiles:
           docker: { dockerfile: services/notifications/Dockerfile }
         - image: tradewind/order-history
           docker: { dockerfile: services/order-history/Dockerfile }
-        - { image: tradewind/platform, docker: { dockerfile: platform/Dockerfile } }
     patches: [{ path: /deploy/helm/releases/0/valuesFiles/0, value: charts/platform/values.yaml }]
   - name: gateway
     build:

@@ -184,7 +184,7 @@ describe('the whole platform', () => {
       const before = [await begunAt(orders!.origin), await begunAt(customers!.origin)];
       const synced = await syncFiles(target, config, tags, [{ file: ORDERS, text: `${source(ORDERS)}// saved\n` }]);
       const reached = [...synced].flatMap(([image, count]) => (count > 0 ? [image] : []));
-      expect(reached).toEqual(['tradewind/orders', 'tradewind/platform']);
+      expect(reached).toEqual(['tradewind/platform', 'tradewind/orders']);
       let after = before[0];
       for (const end = Date.now() + WITHIN_MS; after === before[0] && Date.now() < end; await sleep(100))
         after = await begunAt(orders!.origin).catch(() => before[0]);

@@ -9,12 +9,12 @@ import { Client } from '../../test/bed/client.ts';
 import { installProject } from '../../test/bed/install.ts';
 import { waitUntil } from '../../test/wait-until.ts';
 import { hangPod } from '../kind/from-git/hang-pod.ts';
-import { untilReady } from '../kind/harness/pods.ts';
+import { readyPodOf, untilReady } from '../kind/harness/pods.ts';
 import { Buyers } from './buyers.ts';
 
 // The script of `make e2e-skaffold`: it installs examples/tickets from the tarball, runs the real `skaffold dev` on the
-// kind cluster CLUSTER, saves files, and measures when the gateway answers by the saved code. Then it hangs a pod
-// under load, and asks the ledger. VALUES names further files of values.
+// kind cluster CLUSTER, saves files, and measures when the gateway answers by the saved code. Then it replaces a pod,
+// hangs one under load, and asks the ledger. VALUES names further files of values.
 const DEPLOYED_WITHIN_MS = 1_200_000;
 /** The time between two saves, in which the console finishes its own restart. */
 const PAUSE_MS = 8_000;
@@ -53,6 +53,7 @@ try {
     pods.split('\n').filter((pod) => !remaining.includes(pod)),
     [],
   );
+  await replacePod(client, 'third');
   await hangUnderLoad(origin);
   await tickets.tradewind('ledger', 'check', '--wait', '60s');
   console.log('ok the ledger holds');
@@ -101,10 +102,22 @@ function saveRule(client: Client, word: string): Promise<void> {
   const text = tickets
     .read('shows.ts')
     .replace(/shows\.Announced\(.*?\)/, `shows.Announced({ ...announced, title: '${word}' })`);
-  return timeSave(`the ${word} rule`, ['shows.ts', text], async () => {
-    const show = { showId: `show-${Date.now()}`, title: 'Carmen', startsAt: '2099-05-01T19:00:00Z', price: 1 };
-    return JSON.stringify((await client.send('/shows', show)).body).includes(`"${word}"`);
-  });
+  return timeSave(`the ${word} rule`, ['shows.ts', text], () => answersWith(client, word));
+}
+
+async function answersWith(client: Client, word: string): Promise<boolean> {
+  const show = { showId: `show-${Date.now()}`, title: 'Carmen', startsAt: '2099-05-01T19:00:00Z', price: 1 };
+  return JSON.stringify((await client.send('/shows', show)).body).includes(`"${word}"`);
+}
+
+/** Replaces one of the two pods of `shows`, and expects the saved rule in each answer. */
+async function replacePod(client: Client, word: string): Promise<void> {
+  await kubectl(cluster, ['delete', 'pod', (await readyPodOf(cluster, 'shows')).metadata.name]);
+  await untilReady(cluster, 'shows', { count: 2, withinMs: 180_000 });
+  await sleep(PAUSE_MS); // The wait lets the gateway find the new pod.
+  for (let answer = 1; answer <= 20; answer++)
+    assert.ok(await answersWith(client, word), `answer ${answer} is not by the saved rule`);
+  console.log('ok 20 of 20 answers are by the saved rule after a pod was replaced');
 }
 
 function saveRoute(client: Client): Promise<void> {

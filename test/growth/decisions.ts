@@ -137,6 +137,7 @@ export const NOT_PLAYED: Record<string, string[]> = {
     'cluster up',
     'cluster forward',
     'cluster prepare',
+    'cluster share',
     'deploy',
     'images',
     'contracts check',

@@ -32,7 +32,11 @@ test('it builds what make images builds, each to the stage that a profile names'
     ?.split(' ')
     .map((name) => `tradewind/${name}`);
   for (const profile of [[], ['failures'], ['production']])
-    expect(pipeline(...profile).build.artifacts.map(({ image }) => image)).toEqual(ofMake);
+    expect(
+      pipeline(...profile)
+        .build.artifacts.map(({ image }) => image)
+        .sort(),
+    ).toEqual(ofMake?.toSorted());
   expect([...images].sort()).toEqual([...(ofMake ?? [])].sort());
   for (const {
     docker: { dockerfile, target },

@@ -3,6 +3,10 @@
 {{- $hasFiles := or $authorities $login.certificateSecret }}
 {{- $volumes := concat (.Values.global.volumes | default list) (.Values.volumes | default list) }}
 {{- $mounts := concat (.Values.global.volumeMounts | default list) (.Values.volumeMounts | default list) }}
+{{- if .Values.development }}
+{{- $volumes = append $volumes (dict "name" "tradewind-saved" "configMap" (dict "name" (printf "%s-saved-files" .Release.Name) "optional" true)) }}
+{{- $mounts = append $mounts (dict "name" "tradewind-saved" "mountPath" "/etc/tradewind-saved" "readOnly" true) }}
+{{- end }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:

@@ -71,7 +71,7 @@ spec:
 {{- end }}
 
 {{/*
-The volumes that `scratch`, `findsRoutes`, `checksLedger` and `storage` need, each with its mount, as JSON. A volume that the
+The volumes that `scratch`, `findsRoutes`, `checksLedger`, `development` and `storage` need, each with its mount, as JSON. A volume that the
 values mount at /tmp replaces the scratch volume.
 */}}
 {{- define "service.ownVolumes" -}}
@@ -84,6 +84,10 @@ values mount at /tmp replaces the scratch volume.
 {{- if .Values.findsRoutes -}}
 {{- $volume := dict "name" "tradewind-routes" "configMap" (dict "name" "gateway-routes" "optional" true) -}}
 {{- $own = append $own (dict "volume" $volume "mount" (dict "name" "tradewind-routes" "mountPath" "/etc/tradewind-routes" "readOnly" true)) -}}
+{{- end -}}
+{{- if .Values.development -}}
+{{- $volume := dict "name" "tradewind-saved" "configMap" (dict "name" (printf "%s-saved-files" .Release.Name) "optional" true) -}}
+{{- $own = append $own (dict "volume" $volume "mount" (dict "name" "tradewind-saved" "mountPath" "/etc/tradewind-saved" "readOnly" true)) -}}
 {{- end -}}
 {{- if .Values.checksLedger -}}
 {{- $volume := dict "name" "tradewind-acknowledgements" "configMap" (dict "name" "ledger-acknowledgements" "optional" true) -}}

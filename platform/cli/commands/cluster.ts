@@ -26,7 +26,7 @@ export function cluster(program: Command, context: CommandContext): void {
     summary: 'make a kind cluster with Strimzi, Prometheus and Grafana',
     examples: ['cluster up', 'cluster forward'],
   });
-  for (const add of [up, forward, prepare]) add(parent, context);
+  for (const add of [up, forward, prepare, share]) add(parent, context);
 }
 
 function up(parent: Command, context: CommandContext): void {
@@ -111,9 +111,31 @@ function prepare(parent: Command, context: CommandContext): void {
       const valueAt = readOwnValues(valuesFilesOf(project, options.values ?? []));
       const target = await targetOf(options, context);
       const values = await prepareCluster(project, { cluster: target, valueAt, say: context.err });
+      // A new image must not get older files, such as those of an earlier `skaffold dev`.
+      const { shareSavedFiles } = await import('@tradewind/deploy/cluster/saved-files.ts');
+      const { syncedRootOf } = await import('@tradewind/deploy/files/skaffold-hooks.ts');
+      const { root, release } = project;
+      await shareSavedFiles(target, { root, release, into: syncedRootOf(project), say: context.err });
       mkdirSync(path.dirname(options.output), { recursive: true });
       writeFileSync(options.output, JSON.stringify(values));
       writeResult(context, options.json, values, () => `${target.context} is prepared for ${project.release}.`);
+    });
+}
+
+/** The command does not load the system, since a saved file may have an error. */
+function share(parent: Command, context: CommandContext): void {
+  addCommand(parent, 'share <release>', {
+    summary: 'give new pods the files saved under `skaffold dev`; skaffold.yaml calls this',
+    examples: ['cluster share hotel --into /app'],
+    exits: { 0: 'the ConfigMap RELEASE-saved-files is up to date' },
+  })
+    .requiredOption('--into <folder>', "the project's root in a pod")
+    .action(async (release: string, _: object, command: Command) => {
+      const options = command.optsWithGlobals<Options & { into: string }>();
+      const { shareSavedFiles } = await import('@tradewind/deploy/cluster/saved-files.ts');
+      const target = await targetOf(options, context);
+      const files = await shareSavedFiles(target, { root: '.', release, into: options.into, say: context.err });
+      writeResult(context, options.json, { files }, () => `Saved files for new pods: ${files.length}`);
     });
 }
 

@@ -4,6 +4,9 @@ import { APP } from './development.ts';
 /** The values that follow from the cluster. A hook writes them before each deployment, where git and images ignore them. */
 export const CLUSTER_VALUES = 'node_modules/.cache/tradewind/cluster-values.json';
 
+/** The folder in which each skaffold lists the files that it has synced, under its process id and with `;` after each. */
+export const SAVED_LISTS = 'node_modules/.cache/tradewind/saved';
+
 /** The files that are synced into running pods. Any other file of an image makes skaffold build that image again. */
 const SYNCED = [
   '**/*.{ts,tsx,mts,cts,js,jsx,mjs,cjs,sql,html,css,svg,txt,csv}',
@@ -24,14 +27,26 @@ export interface Sync {
   hooks: object;
 }
 
-export function syncOf(project: Project): Sync {
+/** Returns the folder of a pod to which the project's files are synced. */
+export function syncedRootOf({ imagePerService }: Project): string {
+  return imagePerService ? '.' : APP;
+}
+
+export function syncOf(project: Project, namespace: string): Sync {
   const manual = [...SYNCED, ...project.development.sync].map((src) => ({
     src,
-    dest: project.imagePerService ? '.' : APP,
+    dest: syncedRootOf(project),
   }));
   // A saved file may declare a route or a topic, which the gateway's manifest and the chart must follow.
   const regenerate = onHost(`nice ${TRADEWIND} generate ${systemFileOf(project)} --no-pack || true`);
-  return { manual, hooks: { after: [regenerate] } };
+  // The shell keeps the list, so that the next save makes up for a command that has failed.
+  const list = onHost(
+    `mkdir -p ${SAVED_LISTS} && printf '%s;' "$SKAFFOLD_FILES_ADDED_OR_MODIFIED" "$SKAFFOLD_FILES_DELETED" >>${SAVED_LISTS}/$PPID`,
+  );
+  const share = onHost(
+    `${TRADEWIND} cluster share ${project.release} --into ${syncedRootOf(project)} ${CONTEXT} --namespace ${namespace} || true`,
+  );
+  return { manual, hooks: { before: [list, share], after: [regenerate] } };
 }
 
 /**

@@ -29,7 +29,9 @@ export function skaffoldFiles(project: Project, readDockerfile: (file: string) =
   const hasStage = ({ dockerfile }: Image) =>
     new RegExp(`^FROM .* AS ${STAGE}\\s*$`, 'im').test(readDockerfile(dockerfile));
   const sync =
-    isEnabled(project) && imagesOf(developedWorkloadsOf(project)).every(hasStage) ? syncOf(project) : undefined;
+    isEnabled(project) && imagesOf(developedWorkloadsOf(project)).every(hasStage)
+      ? syncOf(project, NAMESPACE)
+      : undefined;
   const config = skaffoldConfig(project, sync);
   const text =
     '# `skaffold dev` deploys the whole system to the cluster of `tradewind cluster up`, and follows each file that you save. It forwards the gateway,\n' +
@@ -123,11 +125,16 @@ function entranceOf({ root }: Project, values: string[]): string {
   return runsServices(readOwnValues(present)) ? 'gateway' : 'serve';
 }
 
-/** skaffold runs a hook once for each image that has the saved file. The tools' image has all files, so it alone gets the hook. */
+/**
+ * skaffold runs a hook once for each image that has the saved file. The tools' image has all files, so it alone gets the hooks. It comes
+ * first, so that a file is shared with new pods before it is copied to any running pod.
+ */
 function toArtifacts(workloads: Workload[], sync?: Sync): SkaffoldArtifact[] {
   const tools = workloads.find(({ kind }) => kind === 'tool')?.image.repository;
   const ofOthers = sync && tools !== undefined ? { manual: sync.manual } : sync;
-  return imagesOf(workloads).map(({ repository, dockerfile, context }) => {
+  const rank = ({ repository }: Image) => (repository === tools ? 0 : 1);
+  const images = imagesOf(workloads).toSorted((one, other) => rank(one) - rank(other));
+  return images.map(({ repository, dockerfile, context }) => {
     // Nothing would restart a program after a sync, so a saved file builds its image again.
     if (context !== undefined) return { image: repository, context, docker: { dockerfile: 'Dockerfile' } };
     return {

@@ -25,10 +25,15 @@ type State = { is: 'up' | 'ending' | 'restarting'; child: ChildProcess } | { is:
 
 /**
  * Starts a program with this process's Node.js options. After a crash it starts again, since the kubelet sees none.
- * The first start is from its bundle in TRADEWIND_BUNDLES, if there is one, and each later start from the source.
+ * The first start is from its bundle in the folder `bundles`, if there is one, and each later start from the source.
  * @param say prints a message for the user
  */
-export function runProgram(file: string, programArgs: string[], say: (line: string) => void): Program {
+export function runProgram(
+  file: string,
+  programArgs: string[],
+  say: (line: string) => void,
+  bundles?: string,
+): Program {
   const read = openReadFiles();
   let state: State = { is: 'down' };
   /** Whether a file that the program had not read has changed. It may be the file for whose lack the program ends. */
@@ -60,7 +65,7 @@ export function runProgram(file: string, programArgs: string[], say: (line: stri
     say(`${line}, or in ${delayMs / 1_000} s`);
   }
 
-  start(findBundled(file, process.env.TRADEWIND_BUNDLES));
+  start(findBundled(file, bundles));
   return {
     noteChange(paths) {
       crashes = 0;

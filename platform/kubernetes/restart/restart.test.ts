@@ -1,7 +1,17 @@
 import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
@@ -9,6 +19,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { bundlePrograms } from '@tradewind/bundle/bundle.ts';
 import { bundle } from '@tradewind/console/bundle.ts';
+import { packSavedFiles, type SavedFiles } from './saved-files.ts';
 
 /** A test program that prints a value from its library, and runs until it is told to stop. */
 const PROGRAM = `
@@ -105,7 +116,8 @@ test('a program gets its arguments, and begins again for a new migration in a fo
   expect([await said(), await said()]).toEqual(['told to end', 'given2']);
 });
 
-test('a program starts from its bundle, and from its source once a file of the bundle has changed', async () => {
+/** Stops the program, and bundles it with the word `bundled`. @returns the variables of a pod with that bundle */
+async function stopAndBundle(): Promise<NodeJS.ProcessEnv> {
   expect(await said()).toBe('first');
   restarting.kill('SIGTERM');
   await once(restarting, 'exit');
@@ -119,7 +131,47 @@ test('a program starts from its bundle, and from its source once a file of the b
   });
   replace('main.ts', PROGRAM);
   replace('library/word.ts', word('source'));
-  start({ TRADEWIND_BUNDLES: bundles });
+  return { TRADEWIND_BUNDLES: bundles, TRADEWIND_SAVED_FILES: path.join(folder, 'archive') };
+}
+
+/** Replaces the archive of saved files at once, as Kubernetes does. */
+function mount(files: SavedFiles): void {
+  const placed = Object.entries(files).map(([file, text]) => [path.join(folder, file), text] as const);
+  writeFileSync(path.join(folder, 'next'), packSavedFiles(Object.fromEntries(placed)).archive);
+  renameSync(path.join(folder, 'next'), path.join(folder, 'archive'));
+}
+
+test('a new pod runs the files that were saved before it, and never its bundle', async () => {
+  const env = await stopAndBundle();
+  replace('library/gone.ts', '');
+  const reexport = "export { word } from './new/more.ts';";
+  mount({ 'library/word.ts': reexport, 'library/new/more.ts': word('saved'), 'library/gone.ts': null, 'other.ts': '' });
+  start(env);
+  expect(await said()).toBe('saved');
+  expect(['library/gone.ts', 'other.ts'].filter((file) => existsSync(path.join(folder, file)))).toEqual([]);
+});
+
+test('a pod takes a save that it missed while it started, and keeps what skaffold has copied since', async () => {
+  const env = await stopAndBundle();
+  mount({ 'library/word.ts': word('mounted') });
+  start(env);
+  expect(await said()).toBe('mounted');
+  replace('library/other.txt', 'copied');
+  mount({ 'library/other.txt': 'older', 'library/word.ts': word('missed') });
+  expect([await said(), await said()]).toEqual(['told to end', 'missed']);
+  expect(readFileSync(path.join(folder, 'library/other.txt'), 'utf8')).toBe('copied');
+});
+
+test('a new pod runs nothing if the saved files do not fit into a ConfigMap', async () => {
+  const env = await stopAndBundle();
+  mount({ 'library/large.csv': randomBytes(1_100_000).toString('hex') });
+  start(env);
+  expect(await once(restarting, 'exit')).toEqual([1, null]);
+  expect(await said()).toBeUndefined();
+});
+
+test('a program starts from its bundle, and from its source once a file of the bundle has changed', async () => {
+  start(await stopAndBundle());
   expect(await said()).toBe('bundled');
   replace('library/word.ts', word('saved'));
   expect([await said(), await said()]).toEqual(['told to end', 'saved']);
