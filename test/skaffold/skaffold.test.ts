@@ -254,7 +254,14 @@ describeWith('helm', () => {
   test('a container whose files are changed can be written to, and is not begun anew by its kubelet; nothing else is different', () => {
     const [developed, usual] = [renderManifests([], ...args()), renderManifests([], ...args('production'))];
     for (const name of [...serviceNames, 'console']) {
-      const { securityContext, startupProbe, livenessProbe, args: command, ...rest } = containerOf(developed, name);
+      const {
+        securityContext,
+        startupProbe,
+        livenessProbe,
+        args: command,
+        volumeMounts,
+        ...rest
+      } = containerOf(developed, name);
       expect([name, securityContext?.readOnlyRootFilesystem, startupProbe, livenessProbe]).toEqual([
         name,
         false,
@@ -264,6 +271,7 @@ describeWith('helm', () => {
       expect(command).toEqual(
         name === 'console' ? expect.arrayContaining(['platform/kubernetes/restart/main.ts']) : undefined,
       );
+      expect(volumeMounts?.map(({ mountPath }) => mountPath)).toContain('/etc/tradewind-saved');
       expect({ ...containerOf(usual, name), image: rest.image, env: rest.env }).toMatchObject(rest);
     }
   });
