@@ -13,7 +13,7 @@ const ENTRY = path.join(ROOT, 'platform/library/index.ts');
 const NOT_RUN = [
   '**/{*.test.ts,*.conformance.ts,*.d.ts,conformance,node_modules,dist}',
   'platform/{bundle,new-project/template,deploy/pod}',
-  'platform/kubernetes/{addons,images,restart,schemas}',
+  'platform/kubernetes/{addons,images,schemas}',
   'services/shop/{deploy,deploy.config.ts,released,tour,demo/crash}',
 ];
 
