@@ -75,6 +75,10 @@ function get(kind, name, selector) {
   if (kind === 'jobs') return print({ items: [...objects('job'), ...(read('play.json').otherJobs ?? [])] });
   if (kind === 'pods')
     return print({ items: readdirSync(folder).some((each) => each.startsWith('job-')) ? [pod()] : [] });
+  return getOne(kind, name);
+}
+
+function getOne(kind, name) {
   if (kind === 'pod') return print(pod());
   if (existsSync(file(kind, name))) return print(read(`${kind}-${name}.json`));
   return words.includes('--ignore-not-found') ? print('') : refuse(`${kind} "${name}" not found`);

@@ -1,7 +1,8 @@
 import type { Route } from '@tradewind/chassis/http/route.ts';
 import type { ServiceRuntime, Stoppable } from '@tradewind/chassis/service.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
-import { readBookmark, type Bookmark } from '@tradewind/event-store/continuity/bookmark.ts';
+import { readBookmark } from '@tradewind/event-store/continuity/bookmark.ts';
+import type { Bookmark } from '@tradewind/event-store/continuity/checkpoint.ts';
 import { isSameDatabase, type ExaminedPorts } from '@tradewind/event-store/continuity/examine.ts';
 import { isMismatch, toUnreadyReason, type OnLogMismatch } from '@tradewind/event-store/continuity/finding.ts';
 import { ContinuityGuard } from '@tradewind/event-store/continuity/guard.ts';

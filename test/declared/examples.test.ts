@@ -54,7 +54,6 @@ test('a view that has missed a write while the log was lost is whole after the r
 });
 
 test.each([
-  ["a tenant's check may name a lost order that the recovery has left to a person", 'tickets', 132],
   ["a worker's call that outlasts a restore stores no second answer", 'parcels/shipping', 57],
   ['a recovery starts no saga for an unpublished event, which the next restore loses', 'parcels/billing', 195],
 ])(

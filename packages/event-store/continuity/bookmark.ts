@@ -1,8 +1,6 @@
 import type { Log } from '@tradewind/log/port.ts';
 import type { Bookmark, Checkpoint, SetAside } from './checkpoint.ts';
 
-export type { Bookmark, SetAside };
-
 const HOUR_MS = 3_600_000;
 
 /** A bookmark that was set aside is dropped after this time, or each recovery would read all since the last failover. */

@@ -3,11 +3,12 @@ import { logErrors } from '@tradewind/log/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 import { storeErrors, type EventStore } from '../port.ts';
-import { setAside, unlessExpired, type Bookmark } from './bookmark.ts';
+import { setAside, unlessExpired } from './bookmark.ts';
 import {
   NO_CHECKPOINT,
   readCheckpoint,
   writeCheckpoint,
+  type Bookmark,
   type Checkpoint,
   type Mark,
   type StoredCheckpoint,

@@ -1,6 +1,5 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
-import type { Bookmark } from '@tradewind/event-store/continuity/bookmark.ts';
-import type { Mark } from '@tradewind/event-store/continuity/checkpoint.ts';
+import type { Bookmark, Mark } from '@tradewind/event-store/continuity/checkpoint.ts';
 import { isEventOf } from '@tradewind/event-store/continuity/compare.ts';
 import { storeErrors } from '@tradewind/event-store/port.ts';
 import { logErrors, type LogRecord, type PartitionEnds } from '@tradewind/log/port.ts';

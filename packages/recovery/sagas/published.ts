@@ -3,9 +3,10 @@ import type { PartitionEnds } from '@tradewind/log/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import { eventsReadBy, qualifiedName } from '@tradewind/sagas/needs.ts';
+import { isInUse } from '@tradewind/sagas/runtime/dormancy.ts';
 import { endsOf, outboxRows, partitionPages } from '../log/pages.ts';
 import type { Run } from '../run.ts';
-import { findUnhandled } from '../short/scope.ts';
+import { findUnhandled, MAX_LAG_MS, type Start } from '../short/scope.ts';
 import type { SagaKind } from './kind.ts';
 
 /**
@@ -33,11 +34,15 @@ export async function* readPublished(run: Run, kind: SagaKind, service: string):
 
 /** The saga's own service is also read from its marks on, for the saga's own events. */
 async function findFirst(run: Run, { service: own, definition }: SagaKind, service: string, ends: PartitionEnds) {
-  const [start, { log }] = [run.startOf(own.name), own.ports];
+  const [start, { log, store }] = [run.startOf(own.name), own.ports];
   if (!start || !log) return 0;
-  const mark = start.marks.find(({ partition }) => partition === ends.partition)?.offset ?? -1;
   const isRead = eventsReadBy(definition).some((event) => event.service === service);
-  const reader = { log, group: qualifiedName(definition) };
+  const isOff = definition.dormant && store && !(await isInUse(definition, { log, store }));
+  const reader = { log, group: qualifiedName(definition), maxLagMs: isOff ? 0 : MAX_LAG_MS };
   const unhandled = isRead ? await findUnhandled(reader, topicOf(service), ends, start) : Infinity;
-  return service === own.name ? Math.min(mark + 1, unhandled) : unhandled;
+  return service === own.name ? Math.min(offsetAfterMark(start, ends), unhandled) : unhandled;
+}
+
+function offsetAfterMark({ marks }: Start, ends: PartitionEnds): number {
+  return (marks.find(({ partition }) => partition === ends.partition)?.offset ?? -1) + 1;
 }

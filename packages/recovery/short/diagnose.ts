@@ -1,6 +1,6 @@
 import { refillLevel } from '@tradewind/engine/feed/refill-mark.ts';
-import { KEPT_ASIDE_MS, setAside, unlessExpired, type SetAside } from '@tradewind/event-store/continuity/bookmark.ts';
-import { readCheckpoint, type Checkpoint } from '@tradewind/event-store/continuity/checkpoint.ts';
+import { KEPT_ASIDE_MS, setAside, unlessExpired } from '@tradewind/event-store/continuity/bookmark.ts';
+import { readCheckpoint, type Checkpoint, type SetAside } from '@tradewind/event-store/continuity/checkpoint.ts';
 import { compare, findLostMarks } from '@tradewind/event-store/continuity/compare.ts';
 import { suspicionOf } from '@tradewind/event-store/continuity/examine.ts';
 import type { DatabaseIdentity } from '@tradewind/event-store/continuity/port.ts';

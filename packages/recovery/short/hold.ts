@@ -1,5 +1,4 @@
-import type { SetAside } from '@tradewind/event-store/continuity/bookmark.ts';
-import type { Mark } from '@tradewind/event-store/continuity/checkpoint.ts';
+import type { Mark, SetAside } from '@tradewind/event-store/continuity/checkpoint.ts';
 import { markEnds } from '@tradewind/event-store/continuity/compare.ts';
 import { changeCheckpoint } from '@tradewind/event-store/continuity/recovery.ts';
 import { markLevel } from '../mark.ts';

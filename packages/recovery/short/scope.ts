@@ -1,5 +1,4 @@
-import type { Bookmark } from '@tradewind/event-store/continuity/bookmark.ts';
-import type { Mark } from '@tradewind/event-store/continuity/checkpoint.ts';
+import type { Bookmark, Mark } from '@tradewind/event-store/continuity/checkpoint.ts';
 import type { Log, PartitionEnds } from '@tradewind/log/port.ts';
 import { offsetBefore } from '../log/by-time.ts';
 
@@ -48,14 +47,18 @@ export async function bookmarkedOffset(
   return before && before.at > bookmark.at + LATER_MS ? undefined : offset;
 }
 
-/** Returns an offset before which a group had handled all records when its database was backed up. */
+/**
+ * Returns an offset before which a group had handled all records when its database was backed up.
+ * @param reader its `maxLagMs` counts only if the bookmark lacks the offset
+ */
 export async function findUnhandled(
-  reader: { log: Log; group: string },
+  reader: { log: Log; group: string; maxLagMs: number },
   topic: string,
   ends: PartitionEnds,
   { bookmark, at }: Start,
 ): Promise<number> {
   return (
-    (await bookmarkedOffset(reader, topic, ends, bookmark)) ?? offsetBefore(reader.log, topic, ends, at - MAX_LAG_MS)
+    (await bookmarkedOffset(reader, topic, ends, bookmark)) ??
+    offsetBefore(reader.log, topic, ends, at - reader.maxLagMs)
   );
 }

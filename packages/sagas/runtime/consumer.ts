@@ -5,14 +5,13 @@ import { createEventConsumer } from '@tradewind/declaration/runtime/event-consum
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { eventsReadBy, qualifiedName } from '../needs.ts';
-import { startWhenInUse } from './dormancy.ts';
+import { isInUse, startWhenInUse } from './dormancy.ts';
 import { findFirstPositions } from './first-positions.ts';
 import type { Sagas } from './sagas.ts';
 import { sagaSettings } from './settings.ts';
 
 /** Creates the log consumer for one kind of saga, in its own group, so that its faults hold up no other kind. */
 export function createConsumer(context: PartContext, sagas: Sagas) {
-  const { log, store, runtime } = context;
   const { definition } = sagas;
   const group = qualifiedName(definition);
   const events = eventsReadBy(definition);
@@ -28,8 +27,6 @@ export function createConsumer(context: PartContext, sagas: Sagas) {
     findPositions: () => findFirstPositions(definition, context).catch(() => undefined),
     handle: (envelope) => sagas.handleEvent(envelope),
   });
-  const isInUse = async () =>
-    (await store.listStreams(`${definition.name}-`, '', 1)).length > 0 || (await log.lag(group)).length > 0;
   const isDormant = definition.dormant && context.use(definition.dormant);
   const startAll = async () => {
     const running = await start();
@@ -41,7 +38,9 @@ export function createConsumer(context: PartContext, sagas: Sagas) {
     aroundAppend: (append: EventStore['append']) => sagas.startingWith(append, mustWait),
     async start(): Promise<Stoppable[]> {
       if (events.length === 0) return [];
-      return isDormant ? [startWhenInUse({ isInUse, start: startAll, ...runtime })] : startAll();
+      return isDormant
+        ? [startWhenInUse({ isInUse: () => isInUse(definition, context), start: startAll, ...context.runtime })]
+        : startAll();
     },
   };
 }

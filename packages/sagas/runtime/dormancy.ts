@@ -1,12 +1,22 @@
 import { pollingClock } from '@tradewind/chassis/clock.ts';
 import type { ServiceRuntime, Stoppable } from '@tradewind/chassis/service.ts';
+import type { EventStore } from '@tradewind/event-store/port.ts';
+import type { Log } from '@tradewind/log/port.ts';
+import type { SagaDefinition } from '../definition.ts';
+import { qualifiedName } from '../needs.ts';
 
 const LOOK_INTERVAL_MS = 5_000;
 
 interface Parts extends Pick<ServiceRuntime, 'clock' | 'logger'> {
-  /** Whether any process has started a saga of this kind, or has read the log for it. */
   isInUse(): Promise<boolean>;
   start(): Promise<Stoppable[]>;
+}
+
+/** Whether any process has started a saga of this kind, or has read the log for it. */
+export async function isInUse(saga: SagaDefinition, { store, log }: { store: EventStore; log: Log }): Promise<boolean> {
+  return (
+    (await store.listStreams(`${saga.name}-`, '', 1)).length > 0 || (await log.lag(qualifiedName(saga))).length > 0
+  );
 }
 
 /**

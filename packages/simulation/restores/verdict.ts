@@ -3,12 +3,11 @@ import { decodeMessage } from '@tradewind/log/message.ts';
 import type { DataOf } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
-import { tenantOf, unscopedId } from '@tradewind/messages/tenant.ts';
 import type { Loss } from '@tradewind/recovery/report.ts';
 import { engine } from '@tradewind/sagas/domain/events.ts';
 import type { Breach } from '../checks/breach.ts';
 import type { Simulation } from '../runtime/simulation.ts';
-import { mentions } from './mentions.ts';
+import { isAbout, mentions } from './mentions.ts';
 
 /** The kinds of loss that a recovery leaves for a person to settle. Their subjects may break an invariant. */
 const LEFT_TO_A_PERSON: Loss['kind'][] = ['not-undone', 'effect', 'outside'];
@@ -85,11 +84,10 @@ function isExcused(simulation: Simulation, { subject, detail, ofAnswer }: Breach
   const text = `${subject} ${detail}`;
   if (ofAnswer) return restores.concernsVanished(text) || restores.readersOfLostLog.has(subject);
   const left = restores.reports.flatMap(({ losses }) => losses).filter(({ kind }) => LEFT_TO_A_PERSON.includes(kind));
-  // A workload's check has its tenant as the subject, and knows ids without that tenant.
-  const isAbout = (id: string) => mentions(text, id) || (tenantOf(id) === subject && mentions(detail, unscopedId(id)));
   return restores.vanished.some(
     ({ event: { correlationid: id } }) =>
-      left.some((loss) => mentions(loss.subject, id)) && withAncestors(simulation, id).some(isAbout),
+      left.some((loss) => mentions(loss.subject, id)) &&
+      withAncestors(simulation, id).some((each) => isAbout({ subject, detail }, each)),
   );
 }
 
