@@ -7,6 +7,9 @@ export interface PlacedRecord extends Position {
   line: string;
 }
 
+/** The offset of a `PlacedRecord` that has overtaken an open commit. The log shows the record once that commit has ended. */
+export const UNCERTAIN_OFFSET = -1;
+
 /** A string shorter than this cannot exceed the limit in UTF-8, so most messages need no byte count. */
 const MAX_UNCOUNTED_LENGTH = Math.floor(MAX_MESSAGE_BYTES / 3);
 

@@ -5,7 +5,7 @@ import type { System } from '@tradewind/declaration/system.ts';
 import { checkServers } from './check.ts';
 import { Copier } from './copier.ts';
 import type { MoveMark, OldDatabase } from './ends.ts';
-import type { Inventory } from './inventory.ts';
+import { topicNamesOf, type Inventory } from './inventory.ts';
 import type { NewServers } from './new-servers.ts';
 import { decideNext, formatSeconds } from './pace.ts';
 import { findLeftSchemas, prepareServers } from './prepare.ts';
@@ -175,7 +175,11 @@ export class Move {
 
   /** @returns why the switch cannot be made now, if so */
   async #copyLast(): Promise<string | undefined> {
-    if (await this.#options.old.readMark()) throw new Error('another move has switched the system meanwhile');
+    const { old, system } = this.#options;
+    if (await old.readMark()) throw new Error('another move has switched the system meanwhile');
+    for (const topic of topicNamesOf(system))
+      if (await old.log.hidesEvents(topic))
+        return `some events are not yet in ${topic}, and only \`serve\` puts them there`;
     await this.#copier.copyRound();
     await this.#copier.copyRest();
     return this.#copier.findObstacle();

@@ -101,7 +101,7 @@ export class Appender implements JointStore {
     return sent.results.map((result) => (result.status === 'fulfilled' ? result.value : []));
   }
 
-  /** The append is the last statement of the transaction, since it has the store's lock until the commit. */
+  /** The append is the last statement of the transaction, since readers of its partitions wait for the commit. */
   async #appendWithin(transaction: CallerTransaction, append: PreparedAppend): Promise<Version[]> {
     if (!transaction.connection) throw new TypeError('a store in PostgreSQL cannot join a simulated transaction');
     const { send, undo } = this.database.within(transaction.connection);

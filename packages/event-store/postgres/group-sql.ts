@@ -1,25 +1,24 @@
-import { toAssertion } from '@tradewind/chassis/postgres/errors.ts';
+import pg from 'pg';
 import type { Database } from './database.ts';
+import { JOINT_REFUSED } from './errors.ts';
 
 /** The number of parameters of `append_group`. Each store of a statement has that many. */
 export const PARAMETERS = 15;
 /** The relation that has a row if the appends were made. Its `failures` are those of the last store. */
 export const APPENDED = 'appended';
 
-const REFUSED = 'a commit to several stores is taken back, and its steps are made one by one: ';
-/** A commit to several stores has the lock of one while it waits for the next, so it must not wait for long. */
+/** A commit to several stores has locks in one while it waits for the next, so it must not wait for long. */
 const LOCK_TIMEOUT = `set_config('lock_timeout', '1s', true)`;
 /** The places of the parameters of `append_group` that `find_conflicts` takes. */
 const CHECKED = [3, 4, 6, 10, 11, 15];
 
 /**
  * Builds the statement that appends to one store or to several. Its row has `stores`, what each has done, and `claims`.
- * Several stores are all checked before any is written. `stale` lists the appends that conflict, and nothing is written then.
+ * Several stores are all locked and checked before any is written. `stale` lists the appends that conflict, and nothing is written then.
  * @param claims an expression that may read `APPENDED`
- * @param locksFirst whether those checks take the locks of the appends, so that they also find a concurrent commit.
  */
-export function toGroupText(stores: Database[], claims: string, locksFirst: boolean): string {
-  const parts = stores.length === 1 ? toSingle() : toJoint(stores, locksFirst);
+export function toGroupText(stores: Database[], claims: string): string {
+  const parts = stores.length === 1 ? toSingle() : toJoint(stores);
   return `
     with ${parts.join(',\n')}
     select ${stores.length > 1 ? '(select stale from checked)' : 'null'} as stale,
@@ -29,8 +28,7 @@ export function toGroupText(stores: Database[], claims: string, locksFirst: bool
 
 /** Returns the places, counted from 1, of the appends whose failure has taken back a statement over several stores. */
 export function refusedIn(error: unknown): number[] | undefined {
-  // The server may translate its message, but not the value that it quotes.
-  const list = error instanceof Error ? new RegExp(`${REFUSED}([\\d,]+)`).exec(error.message)?.[1] : undefined;
+  const list = error instanceof pg.DatabaseError && error.code === JOINT_REFUSED ? error.detail : undefined;
   return list?.split(',').map(Number);
 }
 
@@ -47,18 +45,13 @@ function toSingle(): string[] {
 }
 
 /** Each relation reads the one before it, so the stores are checked and written in their order. */
-function toJoint(stores: Database[], locksFirst: boolean): string[] {
+function toJoint(stores: Database[]): string[] {
   const checks = stores.map((store, at) => {
     const [schema, parameters] = [store.entry?.schema, parametersOf(at)];
     const find = `${schema}.find_conflicts(${CHECKED.map((place) => parameters[place - 1]).join(', ')})`;
-    const locked = locksFirst
-      ? `case when ${schema}.begin_append(${parameters[0]}) is not null then ${find} end`
-      : find;
+    const locked = `case when ${schema}.begin_append(${parameters[0]}) is not null then ${find} end`;
     return `check${at + 1} as materialized (select stale || ${inStore(store, 'stale', locked)} as stale from check${at})`;
   });
-  // Only an error can take back what an earlier store has written. That is left for a race which the checks have missed.
-  const failed = 'select k from unnest(failures) with ordinality as f(failure, k) where failure is not null';
-  const assertion = toAssertion('failures is null', `'${REFUSED}' || array_to_string(array(${failed}), ',')`);
   const appends = stores.flatMap((store, at) => {
     const [schema, [locks, ...rest]] = [store.entry?.schema, parametersOf(at)];
     const first = inStore(store, `before${at}.failures`, `${locks}::int[]`);
@@ -66,7 +59,9 @@ function toJoint(stores: Database[], locksFirst: boolean): string[] {
       `store${at} as materialized (
         select own.failures, heads, ${schema}.places_after(${parametersOf(at)[2]}, heads) as places
         from before${at}, lateral ${schema}.append_group(${[first, ...rest].join(', ')}) as own)`,
-      `before${at + 1} as materialized (select failures from store${at} where ${assertion} = 0)`,
+      // Only an error can take back what an earlier store has written. That is left for what the checks have missed.
+      `before${at + 1} as materialized (select failures from store${at} 
+        where case when failures is null then true else ${schema}.refuse_joint_commit(failures) end)`,
     ];
   });
   return [

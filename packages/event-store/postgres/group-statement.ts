@@ -15,8 +15,6 @@ export interface GroupRow {
 
 /** The most attempts for a group of appends that conflicts with another process's. */
 const ATTEMPTS = 5;
-/** After a conflict in a commit to several stores, the next ones check their versions under locks for this long. */
-const CAREFUL_MS = 60_000;
 
 /** The rows of the stores; or, if nothing was written, the indexes of the appends that a store has refused. */
 type Outcome = { stores: GroupRow[]; refused?: undefined } | { refused: number[] };
@@ -29,7 +27,6 @@ export class GroupStatement {
   readonly #stores: [Database, ...Database[]];
   readonly #queues: QueuesInCommit | undefined;
   readonly #statements = new Map<string, Statement>();
-  #carefulUntil = -Infinity;
 
   /** @param stores in the order of their names, in which all processes take their locks */
   constructor(stores: [Database, ...Database[]], queues: QueuesInCommit | undefined) {
@@ -59,7 +56,7 @@ export class GroupStatement {
       stale: number[] | null;
       stores: GroupRow[];
       claims: number[] | null;
-    }>(this.#statement(entry !== undefined, performance.now() < this.#carefulUntil), [
+    }>(this.#statement(entry !== undefined), [
       ...groups.flatMap((group) => createGroupParameters(group, now)),
       ...(entry?.values ?? []),
     ]);
@@ -70,18 +67,17 @@ export class GroupStatement {
   }
 
   #refuse(places: number[]): Outcome {
-    this.#carefulUntil = performance.now() + CAREFUL_MS;
     return { refused: [...new Set(places)].map((place) => place - 1) };
   }
 
-  #statement(queues: boolean, locksFirst: boolean): Statement {
-    const kind = `append${queues ? ' and queue' : ''}${locksFirst ? ' after locking' : ''}`;
+  #statement(queues: boolean): Statement {
+    const kind = `append${queues ? ' and queue' : ''}`;
     const known = this.#statements.get(kind);
     if (known) return known;
     const stores = this.#stores;
     const claims = queues ? `to_json(${this.#queues?.toSql(APPENDED, PARAMETERS * stores.length + 1)})` : 'null';
     const name = stores.length === 1 ? kind : `${kind} in ${stores.map(({ entry }) => entry?.id).join()}`;
-    const made = { name, text: toGroupText(stores, claims, locksFirst) };
+    const made = { name, text: toGroupText(stores, claims) };
     this.#statements.set(kind, made);
     return made;
   }

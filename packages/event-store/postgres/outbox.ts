@@ -73,6 +73,7 @@ const WAITING_EVENTS = `
  * Removes published rows (`$4`) from the outbox and returns the next ones, in one round trip. The result has at least
  * one row, which says whether `$3` is still the lease's epoch. The lease row is locked, so that a removal and a change
  * of leader never overlap. The commit does not wait for the disk: if a crash undoes it, the rows are published again.
+ * In a store that holds its topic, a scan closes the gaps that a backup may have, so that tools find all events in the log.
  */
 const STEP: Record<OutboxLane, Statement> = {
   log: {
@@ -88,7 +89,7 @@ const STEP: Record<OutboxLane, Statement> = {
       noted as materialized (select case when not exists (select from listed) then advance_position($4) end from lease),
       relay as materialized (select position, ahead from relay_position where single)
       select (select exists (select from noted)) as leads, rows.id::float8 as id, stream, version, envelope, parts
-      from (values (1)) one left join lateral (${WAITING_EVENTS}) as rows on true`,
+      from (select case when $3 is null and holds_log() then close_abandoned_gaps() end) one left join lateral (${WAITING_EVENTS}) as rows on true`,
   },
   tasks: {
     name: 'step-tasks',

@@ -12,6 +12,7 @@ export function toPendingWorkOfStore(schema: string | undefined, soon: string): 
   return [
     `exists (select from ${at}outbox_tasks)`,
     `exists (select from ${at}outbox_log)`,
+    `exists (select from ${at}log_gaps)`,
     `exists (select from ${at}relay_position r, lateral (
         select position from ${at}events e where e.position > r.position order by e.position offset 0) e
       where e.position <> all(r.ahead) and not exists (select from ${at}published_ahead where id = e.position offset 0))`,

@@ -1,9 +1,9 @@
-import type { PlacedRecord } from '@tradewind/log/message.ts';
+import { UNCERTAIN_OFFSET, type PlacedRecord } from '@tradewind/log/message.ts';
 import type { Version } from '../port.ts';
 import type { PreparedAppend } from './prepare.ts';
 
-/** Where a store that holds its topic has put an event. `at` is in epoch milliseconds. */
-export type EventPosition = [stream: string, version: Version, partition: number, offset: number, at: number];
+/** Where a store that holds its topic has put an event. `at` is in epoch milliseconds, and `offset` is null until it is certain. */
+export type EventPosition = [stream: string, version: Version, partition: number, offset: number | null, at: number];
 
 /** An append that was committed, with the version of each of its streams afterwards. */
 export interface Committed {
@@ -25,7 +25,7 @@ export function toRecords(committed: Committed[], places: EventPosition[]): Plac
     if (envelope === undefined) return [];
     const position = `"subject":${JSON.stringify(stream)},"streamversion":${version}`;
     const line = `{"key":${JSON.stringify(key)},"envelope":${envelope.slice(0, -1)},${position}}}`;
-    return [{ partition, offset, at, line }];
+    return [{ partition, offset: offset ?? UNCERTAIN_OFFSET, at, line }];
   });
 }
 

@@ -2,6 +2,9 @@ import type { EncodedTask } from '@tradewind/tasks/postgres/claims.ts';
 import type { AppendEffects, LevelChange, StreamWrite } from '../port.ts';
 import { checkNames, rowsOf, storableJson, storableMessageJson } from '../storable.ts';
 
+/** An append that overlaps others takes a lock for each event, and the server has room for only some thousands. */
+const MAX_OVERLAPPING_EVENTS = 256;
+
 /** An append with its parts as JSON, ready for a group. */
 export interface PreparedAppend {
   keys: string[];
@@ -85,7 +88,7 @@ function keysOf(writes: StreamWrite[], { inbox, response, timers, levels = [] }:
 export function createGroupParameters(group: PreparedAppend[], now: number): unknown[] {
   const writes = group.flatMap((append, at) => append.writes.map((write) => ({ ...write, owner: at + 1 })));
   return [
-    lockKeys(group.flatMap(namesToLock)),
+    locksOf(group),
     group.length,
     writes.map((write) => write.stream),
     writes.map((write) => write.expected),
@@ -101,6 +104,13 @@ export function createGroupParameters(group: PreparedAppend[], now: number): unk
     now,
     list(withOwner(group, (append) => append.levels.map(({ json }) => json))),
   ];
+}
+
+/** Returns the argument of `begin_append`, in which a null lets the group overlap others in a store that holds its topic. */
+export function locksOf(group: PreparedAppend[]): (number | null)[] {
+  const keys = lockKeys(group.flatMap(namesToLock));
+  const events = group.flatMap(({ writes }) => writes).reduce((sum, { envelopes }) => sum + envelopes.length, 0);
+  return events <= MAX_OVERLAPPING_EVENTS ? [null, ...keys] : keys;
 }
 
 /** Returns the names of the streams and levels that an append reads or changes, which it must lock. */

@@ -1,11 +1,11 @@
 import { LAST_REVISION } from '../levels/revision.ts';
 import type { Statement } from './database.ts';
-import { lockKeys, namesToLock, type PreparedAppend } from './prepare.ts';
+import { locksOf, type PreparedAppend } from './prepare.ts';
 
 const MAX_EVENTS = 4;
 /** An event's `EventPosition`; null unless the store holds its topic. */
 const PLACE = `case when log_offset is not null then
-  json_build_array(stream, version, log_partition, log_offset, floor(extract(epoch from at) * 1000)) end`;
+  json_build_array(stream, version, log_partition, case when log_gap is null then log_offset end, floor(extract(epoch from at) * 1000)) end`;
 
 interface SingleAppend {
   statement: Statement;
@@ -35,7 +35,7 @@ export class SingleAppendStatements {
     const [timer] = append.timers;
     const counts = writes.map((write) => write.envelopes.length);
     if (!isSupported(append)) return undefined;
-    const values: unknown[] = [lockKeys(namesToLock(append))];
+    const values: unknown[] = [locksOf([append])];
     if (levels.length > 0) values.push(`[${levels.map(({ json }) => json).join(',')}]`);
     for (const { stream, expected, envelopes } of writes) values.push(stream, expected, ...envelopes);
     if (inbox) values.push(now, inbox);
@@ -115,7 +115,7 @@ function createStatementText(counts: number[], effects: EffectFlags): string {
     `locks as materialized (select begin_append(${locks}) as needs_rows)`,
     `ok as materialized (select from locks where ${checks.join(' and ')})`,
     `stored as (insert into events (stream, version, envelope) select row.* from ok, (values ${rows.join(', ')}) as row
-      returning position, stream, version, log_partition, log_offset, at)`,
+      returning position, stream, version, log_partition, log_offset, log_gap, at)`,
     'queued as (insert into outbox_log (id) select position from stored where (select needs_rows from locks))',
   );
   return `with ${[...parts, ...createEffectParts(effects, next)].join(',\n')}\nselect ${PLACE} as place from stored`;

@@ -7,7 +7,7 @@ import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import { groupChannel, GroupMember, wakeReaders, type GroupRuntime } from '../group/member.ts';
-import type { PlacedRecord } from '../message.ts';
+import { UNCERTAIN_OFFSET, type PlacedRecord } from '../message.ts';
 import { spreadOver } from '../partition-count.ts';
 import type { Log } from '../port.ts';
 import { connectLogDatabase } from './database.ts';
@@ -57,6 +57,8 @@ export interface PostgresLog extends Log, Holding {
 }
 
 const CHANNEL = 'tradewind_log';
+/** By this time after a commit, another that it has overtaken has nearly always ended. */
+const OVERTAKEN_MS = 50;
 
 /**
  * Opens a durable log on PostgreSQL, which needs no broker.
@@ -131,10 +133,7 @@ export async function openPostgresLog(options: PostgresLogOptions): Promise<Post
     },
     ...{ ends, lag, groups, seek, truncate },
     ...postgresHolding(durable, topics, stores),
-    announce(topic, records) {
-      recent.add(records.map((each) => ({ ...each, topic })));
-      hints.announce(topic, records);
-    },
+    announce: createAnnouncer(recent, hints, clock),
     async evict(holder) {
       for (const group of await evictMembers(quick, `${holder}:`)) wakeup.wake(groupChannel(group));
     },
@@ -144,5 +143,18 @@ export async function openPostgresLog(options: PostgresLogOptions): Promise<Post
       await retention.stop();
       await Promise.all([notices.close(), durable.close(), quick.close(), stores.close()]);
     },
+  };
+}
+
+/** A record that has overtaken an open commit is announced twice, since its readers may not find it the first time. */
+function createAnnouncer(recent: RecentRecords, hints: LogHints, clock: Clock): PostgresLog['announce'] {
+  const tell = (topic: string, records: PlacedRecord[]) => {
+    recent.add(records.map((each) => ({ ...each, topic })));
+    hints.announce(topic, records);
+  };
+  return (topic, records) => {
+    tell(topic, records);
+    const early = records.filter(({ offset }) => offset === UNCERTAIN_OFFSET);
+    if (early.length > 0) clock.after(OVERTAKEN_MS, () => tell(topic, early));
   };
 }

@@ -1,7 +1,7 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { partitionChannel } from '../group/member.ts';
 import type { FetchResult, PartitionRead, TopicPartition } from '../group/store.ts';
-import { decodeMessage, type PlacedRecord } from '../message.ts';
+import { decodeMessage, UNCERTAIN_OFFSET, type PlacedRecord } from '../message.ts';
 import type { LogRecord } from '../port.ts';
 
 /** A member that lags by more than this reads from the database. */
@@ -73,7 +73,7 @@ export class RecentRecords {
     this.#partitions.set(channel, kept);
     // The answers of two connections may overtake each other. A reader of the earlier record must not stop after it.
     if ((kept.at(-1)?.published.offset ?? -1) > published.offset) return this.#drop(kept, kept.length);
-    const fits = this.#length + published.line.length <= MAX_LENGTH;
+    const fits = published.offset !== UNCERTAIN_OFFSET && this.#length + published.line.length <= MAX_LENGTH;
     if (!fits || kept.at(-1)?.published.offset !== published.offset - 1) this.#drop(kept, kept.length);
     if (!fits) return;
     kept.push({ published, keptUntil, decoded: undefined });

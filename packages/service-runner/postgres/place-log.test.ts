@@ -229,3 +229,128 @@ test('a reader is woken only for a record that is urgent to it, and then gets th
   const last = Math.max(...(got.own.flat() as number[]));
   expect([got.own.at(-1), got.other.at(-1)]).toEqual(Array(2).fill([last - 2, last - 1, last]));
 });
+
+/** Appends in a transaction that stays open, as one does that waits for its flush. */
+async function appendAndWait({ store }: Awaited<ReturnType<typeof openProcess>>, stream: string, key = 'a') {
+  const connection = new pg.Client(ofStore).on('error', () => undefined);
+  await connection.connect();
+  await connection.query('begin');
+  const [written, ending] = [Promise.withResolvers<void>(), Promise.withResolvers<'commit' | 'kill'>()];
+  async function commit() {
+    written.resolve();
+    await connection.query(
+      (await ending.promise) === 'commit' ? 'commit' : 'select pg_terminate_backend(pg_backend_pid())',
+    );
+  }
+  const events = [0, 1].map((n) => newEvent(n, { partitionkey: key }));
+  const appending = store.append([{ stream, expected: 'any', events }], { transaction: { connection, commit } });
+  await Promise.race([written.promise, appending]);
+  return async (how: 'commit' | 'kill') => {
+    ending.resolve(how);
+    await appending.catch((error: unknown) => expect([how, error]).toEqual(['kill', error]));
+    await connection.end();
+  };
+}
+
+test('an append overtakes an open one, and the log shows its event once that one is committed', async () => {
+  const one = await openProcess(50);
+  await one.place('stores');
+  const { got } = await one.subscribe('reader');
+  const end = await appendAndWait(one, 'slow');
+  await one.append('a', 0);
+  await one.append('a');
+  await one.store.acquireLease('tasks', 'relay', 1_000);
+  const ends = (await one.log.ends(TOPIC)).map(({ next }) => next);
+  expect([await one.readAll(), ends, (await one.store.backlog('log')).rows]).toEqual([[], [0, 0, 0], 2]);
+  await end('commit');
+  await waitUntil('all records have come', () => got.length === 4);
+  expect(got.map(nameOf)).toEqual(['slow@1', 'slow@2', 'room-a@1', 'room-a@2']);
+});
+
+test.each(['a lease', 'a scan', 'a large append'] as const)(
+  '%s closes the gap that a killed append has left',
+  async (by) => {
+    const one = await openProcess();
+    await one.place('stores');
+    const end = await appendAndWait(one, 'killed');
+    await one.append('a', 0, 3);
+    await end('kill');
+    expect(await one.readAll()).toEqual([]);
+    const closers = {
+      'a lease': () => one.store.acquireLease('tasks', 'relay', 1_000),
+      'a scan': () => one.store.scan('log', 0, 1),
+      'a large append': () => one.append('a', 'any', 300),
+    };
+    await waitUntil('the gap is closed', () =>
+      closers[by]().then(async () => (await one.store.backlog('log')).rows === 0),
+    );
+    const records = await one.readAll();
+    expect(records).toHaveLength(by === 'a large append' ? 303 : 3);
+    expect(records.map((each) => [each.offset, nameOf(each)])).toEqual(
+      records.map((_, at) => [at, `room-a@${at + 1}`]),
+    );
+  },
+);
+
+test('a hole that retention has made below its cut is no gap', async () => {
+  const one = await openProcess();
+  await one.place('stores');
+  const end = await appendAndWait(one, 'expired');
+  await one.append('a');
+  await end('commit');
+  await one.store.append([], { levels: [{ name: 'store:deleted:expiry', expected: 0, data: { firsts: [2, 2, 2] } }] });
+  await one.store.remove({ streams: [{ stream: 'expired', version: 2 }] });
+  await one.append('a');
+  const records = await one.log.read(TOPIC, partitionForKey('a', 3), 0, 9);
+  expect(records.map((each) => [each.offset, nameOf(each)])).toEqual([
+    [2, 'room-a@1'],
+    [3, 'room-a@2'],
+  ]);
+});
+
+/** Plays appends that are held up or killed at random. @returns what two readers got, and what the store has in the end */
+async function playOverlaps(plant?: (definition: string) => string) {
+  const [one, other] = [await openProcess(50), await openProcess(50)];
+  await one.place('stores');
+  const [view] = await sql(ofStore, `select pg_get_viewdef('log_records') as text`);
+  if (plant) await sql(ofStore, `create or replace view log_records as ${plant(view!.text)}`);
+  one.relay();
+  const readers = [await one.subscribe('one'), await other.subscribe('other')];
+  const act = fc.record({
+    key: fc.constantFrom(...'abcd'),
+    how: fc.constantFrom('quick', 'quick', 'commit', 'kill'),
+    ms: fc.nat(40),
+  });
+  await Promise.all(
+    [one, other, one, other].map(async (own, seed) => {
+      for (const [at, { key, how, ms }] of fc.sample(act, { seed, numRuns: 40 }).entries())
+        if (how === 'quick') await own.append(`${key}${at % 2}`, 'any', 1 + (ms % 3));
+        else await appendAndWait(own, `room-${key}0`, `${key}0`).then((end) => clock.sleep(ms).then(() => end(how)));
+    }),
+  );
+  await waitUntil('no gap is left', async () => (await one.store.backlog('log')).rows === 0);
+  const lags = async () => [...(await one.log.lag('one')), ...(await one.log.lag('other'))];
+  await waitUntil('the readers are at the end', async () =>
+    (await lags()).every((each) => each.committed >= each.next),
+  );
+  const stored = await sql(
+    ofStore,
+    `select concat(row_number() over (partition by log_partition order by log_offset) - 1, ' ', stream, '@',
+      row_number() over (partition by stream order by log_offset)) as line from events order by log_partition, log_offset`,
+  );
+  const seen = readers.map(({ got }) =>
+    got.toSorted((a, b) => a.partition - b.partition).map((each) => `${each.offset} ${nameOf(each)}`),
+  );
+  return { seen, expected: readers.map(() => stored.map(({ line }) => line)) };
+}
+
+test("among held-up and killed appends, each reader gets every event once, in its stream's order, with dense offsets", async () => {
+  const { seen, expected } = await playOverlaps();
+  expect(seen).toEqual(expected);
+  expect(seen[0]!.length).toBeGreaterThan(150);
+}, 60_000);
+
+test('that play finds a log which shows the events behind a gap', async () => {
+  const { seen, expected } = await playOverlaps((view) => view.replace('log_gap IS NULL', 'true'));
+  expect(seen).not.toEqual(expected);
+}, 60_000);

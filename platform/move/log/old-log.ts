@@ -43,6 +43,12 @@ export class OldLog {
     return ends;
   }
 
+  /** Whether a store has events behind a gap, which its topic does not show yet. */
+  async hidesEvents(topic: string): Promise<boolean> {
+    const [{ store = null } = {}] = await this.#partitionsOf(topic);
+    return store !== null && (await this.#session.rows(`select from "${store}".log_gaps`)).length > 0;
+  }
+
   async read(topic: string, partition: number, from: number, limit: number): Promise<LogRecord[]> {
     const { id, store = null, storeFrom = 0 } = (await this.#partitionsOf(topic))[partition] ?? {};
     const [records, sizes, key, value] =
