@@ -23,6 +23,7 @@ import { hotelHistory } from './hotel/history.ts';
 import { hotel } from './hotel/hotel.ts';
 import { hotelPartitions } from './hotel/partitions.ts';
 import { hotelServices } from './hotel/services.ts';
+import { hotelSlowFlushes } from './hotel/slow-flushes.ts';
 import { importing } from './import/import.ts';
 import { ledger } from './ledger/ledger.ts';
 import { observability } from './observability.ts';
@@ -69,6 +70,7 @@ export const benchmarks: Record<string, Benchmark> = {
   'hotel/history': hotelHistory,
   'hotel/partitions': hotelPartitions,
   'hotel/services': hotelServices,
+  'hotel/slow-flushes': hotelSlowFlushes,
   import: importing,
   ledger,
   observability,

@@ -34,7 +34,7 @@ const TABLES = `
 
 const STATEMENTS = `
   select coalesce(sum(calls), 0)::float8 as statements from pg_stat_statements join pg_database d on d.oid = dbid
-  where datname <> 'postgres' and query !~* '^(select set_config|begin|commit)|pg_stat_user_tables'`;
+  where datname <> 'postgres' and query !~* '^(select where concat|set transaction_isolation|begin|commit)|pg_stat_user_tables'`;
 
 /** Asks the PostgreSQL of a measured program. Peers and releases keep theirs in the same place of their data folder. */
 export async function readActivity(data: string): Promise<DatabaseActivity> {

@@ -8,8 +8,8 @@ export interface Pressure {
   perSecond?: number;
   /** Guests of the hotel come at twice the best rate so far, whatever the window. A guest who is refused leaves. */
   isOverload?: boolean;
-  /** The one room that all guests of the hotel ask for. The suite takes one of them, and the dormitory all. */
-  hot?: 'suite' | 'dormitory' | undefined;
+  /** The one room that all guests of the hotel ask for. Only one of them gets it. */
+  hot?: 'suite' | undefined;
 }
 
 /** Starts sagas in a measured program, and counts those that have settled. */

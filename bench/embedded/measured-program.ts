@@ -9,8 +9,6 @@ interface Site {
   /** The origin of each process that takes requests. */
   origins: string[];
   pids: number[];
-  /** The URL by which the processes reach their database. */
-  databaseUrl: string;
 }
 
 /**

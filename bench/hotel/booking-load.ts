@@ -156,7 +156,6 @@ export class BookingLoad implements Load {
   }
 
   async #askForHotRoom(number: number, roomId: string): Promise<string> {
-    if (roomId === 'dormitory') return this.#ask(number, { roomId, card: 'visa' }, ['confirmed']);
     this.#hot.asked += 1;
     const outcome = await this.#ask(number, { roomId, card: 'visa' }, ['confirmed', 'cancelled']);
     if (outcome === 'confirmed') this.#hot.confirmed += 1;

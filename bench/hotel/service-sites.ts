@@ -33,12 +33,17 @@ const COUNTS = `
 /** Returns the id of a container's first process. */
 export const pidOf = (id: string) => Number(execFileSync('docker', ['inspect', '--format', '{{.State.Pid}}', id]));
 
-export async function openOurs(installed: Project, processes: number): Promise<ServiceSite> {
+export async function openOurs(
+  installed: Project,
+  processes: number,
+  settings: Record<string, string> = {},
+): Promise<ServiceSite> {
   const project = installed.with({ RATE_PER_SECOND: '100000', RATE_BURST: '100000' });
   const system = await launch(project, 'compose', { processes });
   const postgres = system.containers.find(({ name }) => name === 'postgres');
   const query = async (sql: string) => String(await postgres?.exec('sh', '-c', PSQL, sql));
-  await query("alter system set shared_preload_libraries = 'pg_stat_statements'");
+  for (const [name, value] of Object.entries({ ...settings, shared_preload_libraries: 'pg_stat_statements' }))
+    await query(`alter system set ${name} = '${value}'`);
   await postgres?.kill().then(postgres.start);
   await poll('PostgreSQL', () => query('create extension pg_stat_statements').catch(() => undefined));
   for (const service of system.services) await service.waitUntilReady(60_000);

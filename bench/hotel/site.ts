@@ -3,7 +3,6 @@ import { launch } from '../../test/bed/launch.ts';
 import { startDatabaseServer } from '../../test/bed/postgres.ts';
 import { Project } from '../../test/bed/project.ts';
 import { serveMeasuredProgram } from '../embedded/measured-program.ts';
-import { startDelayingProxy } from './far-database.ts';
 
 /** One side's hotel. */
 interface Hotel {
@@ -18,17 +17,14 @@ interface Hotel {
 
 /**
  * Runs a hotel as two processes on one PostgreSQL, until the benchmark stops it. The data folder is this program's
- * argument. With `DATABASE=far`, the database is behind a proxy. The proxy runs in this process, which is not measured.
+ * argument.
  */
 export function runSite({ command, env, servers = [], check }: Hotel): Promise<void> {
   return withBed('site', async (bed) => {
     const settings = { shared_preload_libraries: 'pg_stat_statements' };
     const postgres = await startDatabaseServer(bed, { folder: `${process.argv[2]}/postgres`, settings });
     await postgres.createDatabases(['hotel']);
-    const direct = postgres.url('hotel');
-    const proxy = process.env.DATABASE === 'far' ? await startDelayingProxy(direct) : undefined;
-    bed.defer(() => proxy?.close());
-    const databaseUrl = proxy?.url ?? direct;
+    const databaseUrl = postgres.url('hotel');
     const project = new Project(bed, process.env.PROJECT ?? '.', { env });
     // The second process starts after the first, since the peers create their tables without a lock.
     const system = await launch(project, 'serve', { command, databaseUrl });
@@ -37,8 +33,8 @@ export function runSite({ command, env, servers = [], check }: Hotel): Promise<v
     const pids = [postgres.pid, ...system.processes.map(({ pid }) => pid), ...servers];
     const token = command ? 'none' : await project.tradewind('token', '--role', 'operator');
     await serveMeasuredProgram(
-      { origin: system.origin(), token, site: { origins, pids, databaseUrl } },
-      { check: () => check(direct, project.with({ DATABASE_URL: direct })), stop: () => bed.close() },
+      { origin: system.origin(), token, site: { origins, pids } },
+      { check: () => check(databaseUrl, project), stop: () => bed.close() },
     );
   });
 }

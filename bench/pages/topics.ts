@@ -15,6 +15,7 @@ const ORDERS: Topic = {
   benchmarks: [
     'hotel',
     'hotel/services',
+    'hotel/slow-flushes',
     'embedded',
     'slow-disk',
     'compose',

@@ -10,3 +10,8 @@ export function buildPeer(name: 'dbos' | 'restate'): [string, ...string[]] {
   buildSync({ entryPoints, outfile, bundle: true, packages: 'external', platform: 'node', format: 'esm' });
   return [process.execPath, SEMI_SPACE, outfile];
 }
+
+/** Returns the command of the hotel on DBOS. Each process has an executor id of its own, as DBOS asks of several that share a database. */
+export function buildDbos(): [string, ...string[]] {
+  return ['sh', '-c', 'DBOS__VMID=$PORT exec "$@"', 'sh', ...buildPeer('dbos')];
+}

@@ -22,7 +22,7 @@ const STATEMENTS = {
   add: 'insert into rooms values ($1) on conflict do nothing',
   hold: `
     with requested as (insert into bookings values ($1, $2, 'pending') on conflict do nothing)
-    update rooms set booking_id = $1 where room_id = $2 and (coalesce(booking_id, $1) = $1 or room_id = 'dormitory')`,
+    update rooms set booking_id = $1 where room_id = $2 and coalesce(booking_id, $1) = $1`,
   confirm: `update bookings set status = 'confirmed' where booking_id = $1`,
   cancel: `
     with released as (update rooms set booking_id = null where room_id = $2 and booking_id = $1)
@@ -31,7 +31,7 @@ const STATEMENTS = {
 
 const MISMATCHES = `
   select b.booking_id || ' is ' || status as breach from bookings b left join rooms r using (room_id)
-  where (status = 'confirmed') <> (r.booking_id is not distinct from b.booking_id or room_id = 'dormitory') or status = 'pending'`;
+  where (status = 'confirmed') <> (r.booking_id is not distinct from b.booking_id) or status = 'pending'`;
 
 /** Lists the bookings that disagree with their rooms. */
 export async function findMismatches(url: string): Promise<string[]> {
