@@ -55,6 +55,13 @@ test('at twice its capacity a line keeps its rate, refuses the rest at once, and
   expect(started.filter(({ at }) => at - begun <= 15_000).length).toBeGreaterThanOrEqual(1_490);
   expect(Math.max(...started.map(({ ms }) => ms))).toBeLessThan(3_500);
   expect(new Set(overloaded.map(({ ms }) => ms))).toEqual(new Set([0]));
+  expect(Math.max(...started.filter(({ at }) => at - begun > 7_000).map(({ ms }) => ms))).toBeLessThan(700);
+
+  await clock.sleep(2_000);
+  const burst = Array.from({ length: 200 }, () => start());
+  await clock.sleep(500);
+  expect(await start()).toMatchObject({ answer: 'started' });
+  await Promise.all(burst);
 });
 
 test('a line slows down while the sagas that have begun are behind, and then speeds up again', async () => {

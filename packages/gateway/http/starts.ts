@@ -4,10 +4,15 @@ import type { PublicRoute } from '@tradewind/engine/manifest.ts';
 import { Admission } from '@tradewind/resilience/admission.ts';
 import { refusal } from '@tradewind/resilience/errors.ts';
 
-/** Parts of a start's time until its deadline. It is refused if it would wait beyond `expected`, and given up after `atMost`. */
-const SHARE_OF_TIME = { expected: 0.3, atMost: 0.8 };
-/** The pace of a line is judged only after this long, so that a burst or a short stall refuses nothing. */
-const JUDGED_AFTER_MS = 1_000;
+/** The part of a start's time until its deadline after which it is given up. */
+const GIVEN_UP_AFTER = 0.8;
+/**
+ * A start is refused if it would wait beyond the part `expected` of its time. The pace of a line is judged only after
+ * `judgedAfterMs`, so that a burst or a short stall refuses nothing.
+ */
+const USUALLY = { expected: 0.3, judgedAfterMs: 1_000 };
+/** A line that has had to refuse is kept short, until it has refused nothing for `lastsMs`. A long one would settle no more. */
+const OVERLOAD = { expected: 0.04, judgedAfterMs: 250, lastsMs: 2_000 };
 /** The part of the limit that holds while the process is behind. */
 const SHARE_WHILE_BEHIND = 0.25;
 const RETRY_AFTER_MS = 1_000;
@@ -42,6 +47,7 @@ class StartLine {
   /** When each waiting start has come, and how many had passed by then. The oldest is first. */
   readonly #waiting = new Set<{ since: number; passed: number }>();
   #passed = 0;
+  #overloadedUntil = -Infinity;
 
   constructor(limits: StartLimits, clock: Clock) {
     this.#limits = limits;
@@ -69,22 +75,30 @@ class StartLine {
 
   async #wait({ deadline, isWithinShare }: HttpRequest, signal: AbortSignal | undefined): Promise<void> {
     const now = this.#clock.now();
-    if (!isWithinShare && this.#expectedWaitMs() > SHARE_OF_TIME.expected * (deadline - now)) throw refuse();
+    if (!isWithinShare) this.#refuseIfLong(deadline - now);
     const own = { since: this.#clock.elapsed(), passed: this.#passed };
     this.#waiting.add(own);
     try {
       const priority = isWithinShare ? 1 : 0;
-      await this.#admission.enter({ deadline: now + SHARE_OF_TIME.atMost * (deadline - now), priority, signal });
+      await this.#admission.enter({ deadline: now + GIVEN_UP_AFTER * (deadline - now), priority, signal });
     } finally {
       this.#waiting.delete(own);
     }
   }
 
+  #refuseIfLong(leftMs: number): void {
+    const now = this.#clock.elapsed();
+    const { expected, judgedAfterMs } = now < this.#overloadedUntil ? OVERLOAD : USUALLY;
+    if (this.#expectedWaitMs(judgedAfterMs) <= expected * leftMs) return;
+    this.#overloadedUntil = now + OVERLOAD.lastsMs;
+    throw refuse();
+  }
+
   /** Estimates the wait at the end of the line, from its pace since the oldest of its starts has come. */
-  #expectedWaitMs(): number {
+  #expectedWaitMs(judgedAfterMs: number): number {
     const [oldest] = this.#waiting;
     const ms = oldest ? this.#clock.elapsed() - oldest.since : 0;
-    return oldest && ms >= JUDGED_AFTER_MS ? (this.#waiting.size * ms) / (this.#passed - oldest.passed) : 0;
+    return oldest && ms >= judgedAfterMs ? (this.#waiting.size * ms) / (this.#passed - oldest.passed) : 0;
   }
 }
 
