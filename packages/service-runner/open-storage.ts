@@ -29,7 +29,7 @@ export interface StorageOptions {
   /** Set for a tool that opens the storage in the place of the service. It does not mark the database as the service's. */
   isTool?: boolean;
   /** The brokers, if they are in PostgreSQL: the store then reaches their consumers in this process directly. */
-  near?: ({ log: PostgresLog; layout: LogLayout } & Pick<PostgresEventStoreOptions, 'offer' | 'queues'>) | undefined;
+  near?: ({ log: PostgresLog; layout: LogLayout } & Pick<PostgresEventStoreOptions, 'queues'>) | undefined;
 }
 
 export type Storage = Pick<
@@ -87,7 +87,6 @@ async function openAdapters(
       watch,
       ...(needs.storeMigration && { migrate: needs.storeMigration }),
       ...(embedded && { notify: false }),
-      offer: near?.offer,
       queues: near?.queues,
       onPlaced: (records) => near?.log.announce(topicOf(name), records),
     });

@@ -2,8 +2,6 @@ import { HintOutlet } from '@tradewind/chassis/hints/outlet.ts';
 import { accessOf } from '@tradewind/declaration/access.ts';
 import { announceRoutes } from '@tradewind/declaration/public-route.ts';
 import type { ServicePorts, SettingValues } from '@tradewind/declaration/runtime/service-ports.ts';
-import { countCommits } from '@tradewind/declaration/runtime/shared-commits/metrics.ts';
-import { SharedCommits } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { createService } from '@tradewind/engine/create-service.ts';
 import { isSameDatabase } from '@tradewind/event-store/continuity/examine.ts';
@@ -24,6 +22,7 @@ import { openPeers } from './peers.ts';
 import type { ServiceResources } from './resources.ts';
 import { restWithoutWork } from './rest.ts';
 import { runService, type RunOptions } from './run.ts';
+import { shareWithinService } from './share-commits.ts';
 
 /**
  * The parsed settings of a declared service. Only the variables of the ports that the service needs are really present
@@ -47,10 +46,7 @@ export function runDeclared(
         const runtime = hasPendingWork ? await restWithoutWork(resources, hasPendingWork) : resources.runtime;
         const wakeup = new HintOutlet(ports.wakeup, runtime.clock);
         // A canary leaves its failures to other replicas, so it keeps no command.
-        const shares = (config as Config)['SHARED_COMMITS'] === 'on' && !isCanary;
-        const sharedCommits = shares
-          ? new SharedCommits(runtime.clock, countCommits(runtime.metrics), 'service')
-          : undefined;
+        const sharedCommits = isCanary ? undefined : shareWithinService(declared, runtime, env);
         const all = { ...ports, wakeup, sharedCommits };
         const service = createService(declared, isCanary ? asCanary(all, runtime.clock) : all, runtime, config);
         const routes = [...service.routes, announceRoutes(service), wakeup.route];

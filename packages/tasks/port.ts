@@ -22,11 +22,7 @@ export interface Tasks {
    */
   publish(messages: Task[]): Promise<void>;
 
-  /**
-   * Offers messages to the consumers of this process, ahead of their publish. The caller is about to store them, and must
-   * still publish them here: a message that is done by then is not queued. An adapter may lack the method.
-   * @param hurry is called when a message needs its publish to get further.
-   */
+  /** @deprecated Publish the messages instead. No adapter delivers them earlier, and `hurry` asks for their publish. */
   offer?(messages: Task[], hurry: () => void): Offer;
 
   /**
@@ -126,7 +122,7 @@ export interface Task {
   exchange: string;
   routingKey: string;
   envelope: Envelope;
-  /** Set if the message may have been handled by an `offer`. An adapter with that method delivers it as `redelivered`. */
+  /** Set if the message may have been handled before its publish. An adapter that has `offer` delivers it as `redelivered`. */
   redelivered?: boolean;
 }
 

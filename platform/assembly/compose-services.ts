@@ -13,6 +13,7 @@ import type { PostgresLog } from '@tradewind/log/postgres/log.ts';
 import { readLogLayout, readPartitions } from '@tradewind/service-runner/config.ts';
 import { openStorage, type StorageOptions } from '@tradewind/service-runner/open-storage.ts';
 import { ServiceResources } from '@tradewind/service-runner/resources.ts';
+import { shareWithinService } from '@tradewind/service-runner/share-commits.ts';
 import type { StartupRetryWindow } from '@tradewind/service-runner/startup-retry.ts';
 import type { PostgresTasks } from '@tradewind/tasks/postgres/tasks.ts';
 import type { ServiceCalls } from './calls.ts';
@@ -55,13 +56,12 @@ export async function composeService(
   const url = (variable: string) => requireDatabaseUrl(databases, access.databases[variable] ?? variable);
   const layout = readLogLayout(env) ?? (amongOthers && 'stores-if-new');
   // Only a store in the database of the queues can claim a command in its commit.
-  const commands = amongOthers ? { queues: tasks.inCommit } : { offer: tasks.offer };
-  const near = access.log ? ({ log, layout, ...commands } as const) : undefined;
+  const near = access.log ? ({ log, layout, queues: amongOthers && tasks.inCommit } as const) : undefined;
   const storage = await openStorage(declared, { url, settings, embedded: !amongOthers, near, adapters }, resources);
   const http = access.calls.length > 0 ? calls.openClient(runtime) : undefined;
   const ports = {
     ...storage,
-    sharedCommits,
+    sharedCommits: amongOthers ? sharedCommits : shareWithinService(declared, runtime, env),
     sagaDirectory,
     sharesDatabaseWithLog: amongOthers !== undefined,
     wakeup,

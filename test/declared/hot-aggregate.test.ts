@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { commandTask } from '@tradewind/declaration/runtime/command-task.ts';
 import type { ServicePorts } from '@tradewind/declaration/runtime/service-ports.ts';
-import { BatchingQueue } from '@tradewind/engine/aggregates/batching-queue.ts';
+import { BatchingQueue } from '@tradewind/declaration/runtime/shared-commits/batching-queue.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import { aggregate, contract, id, Refusal, service, z } from 'tradewind';
 import { SystemTestBed } from '../system-test-bed.ts';

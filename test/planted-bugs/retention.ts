@@ -15,7 +15,7 @@ export const retentionBugs: Mutant[] = [
     '!inUse.has(id)',
     'true',
   ]),
-  bug('late-command-runs', 'a command from before the horizon is taken for new', 'engine/commands/handle-command.ts', [
+  bug('late-command-runs', 'a command from before the horizon is taken for new', 'engine/commands/find-receipt.ts', [
     'oldSince && stored.revision === 0',
     'false',
   ]),

@@ -8,6 +8,7 @@ import type {
 import { asStored, checkEvents, EventWriter } from '@tradewind/declaration/commands/own-events.ts';
 import { readStreamId } from '@tradewind/declaration/commands/stream-id.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
+import { BatchingQueue, type Ways } from '@tradewind/declaration/runtime/shared-commits/batching-queue.ts';
 import type { Draft } from '@tradewind/declaration/runtime/shared-commits/draft.ts';
 import { foldOf, checkFoldable, type AggregateRules } from '@tradewind/declaration/state/fold.ts';
 import { freeze, isolate } from '@tradewind/declaration/state/isolation.ts';
@@ -25,7 +26,6 @@ import { scopedText } from '@tradewind/messages/tenant.ts';
 import type { Delivered } from '../commands/delivered.ts';
 import type { Executor } from '../commands/executor.ts';
 import type { UniqueValues } from '../unique/unique-values.ts';
-import { BatchingQueue, type Ways } from './batching-queue.ts';
 
 /** From this version on, a stream without snapshots is slow to load. */
 const LONG_STREAM = 10_000;

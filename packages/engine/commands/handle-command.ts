@@ -4,7 +4,6 @@ import { commitAlone } from '@tradewind/declaration/runtime/shared-commits/share
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { AggregateExecutor } from '../aggregates/executor.ts';
-import { refuseIfExpired } from '../retention/late-messages.ts';
 import { workerErrors } from '../workers/errors.ts';
 import { checkWaitIsOver } from '../workers/retries.ts';
 import type { Slots } from '../workers/slots.ts';
@@ -12,7 +11,7 @@ import { toExecutedStep, toRecordedStep } from './answers.ts';
 import { handleBatch } from './batch.ts';
 import { begunCommandOf, blameBegun, type Delivered, type DispatchContext } from './delivered.ts';
 import type { EarlyBegins } from './early-begins.ts';
-import { assumeLostReceipt } from './lost-receipts.ts';
+import { findReceipt, mayHaveLostReceipt, watchReceipts } from './find-receipt.ts';
 import { callWorker, hasActedOutside, rollBackUnanswered } from './outside-calls.ts';
 import { NO_RECEIPT, type StoredReceipt } from './receipt-store.ts';
 import { decideCommand, decideCompensation, type ReceiptDecision } from './receipt.ts';
@@ -41,8 +40,8 @@ export async function handleCommand(
   queue: string,
 ): Promise<void> {
   const handle = () => handleInTurn(service, delivered, queue);
-  const { executor, compensation } = delivered;
-  if (executor instanceof AggregateExecutor && !compensation && !delivered.oldSince)
+  const { executor } = delivered;
+  if (executor instanceof AggregateExecutor && isLikelyNew(delivered))
     return handleWithOthers(service, executor, delivered);
   if (!executor.actsOutside) return handle();
   if ((await service.slots.take(envelope, handle)) === 'handled') return;
@@ -108,17 +107,8 @@ async function withReceipt(
 }
 
 /** A worker with limits reads the receipt first, so that a repeated command does not wait for them. */
-function isLikelyNew({ compensation, limit, oldSince }: Delivered): boolean {
-  return !compensation && !limit && !oldSince;
-}
-
-/** Retention deletes receipts, so a command from before its horizon that has none may be a repeat. */
-async function findReceipt(service: Service, delivered: Delivered): Promise<StoredReceipt> {
-  const { receiptId, oldSince, compensation } = delivered;
-  const stored = await service.receipts.find(receiptId);
-  if (oldSince && stored.revision === 0) await refuseIfExpired(service.context, oldSince);
-  if (!compensation || !service.context.continuity) return stored;
-  return { ...stored, receipt: await assumeLostReceipt(service, delivered, stored.receipt) };
+function isLikelyNew(delivered: Delivered): boolean {
+  return !delivered.compensation && !delivered.limit && !mayHaveLostReceipt(delivered);
 }
 
 /**
@@ -166,16 +156,10 @@ async function execute(
   if (limit && !executed && (await limit.admit(stored.receipt)) === 'waited')
     return attempt(service, delivered, await findReceipt(service, delivered), reloads);
   // A call is noted in the receipt before it begins. For a repeated command that note conflicts, so no call is made.
-  const hasGoneBack = watchForRestore(service);
+  const isOutdated = watchReceipts(service);
   const called = await callWorker(service, delivered, stored, reloads);
-  if (hasGoneBack()) return attempt(service, delivered, await findReceipt(service, delivered), true);
+  if (isOutdated()) return attempt(service, delivered, await findReceipt(service, delivered), true);
   return void (await commit(service, toExecutedStep(service, delivered, called.stored, called.execution)));
-}
-
-/** After a restore, another receipt can have the revision that was read before it, and the commit would not conflict. */
-function watchForRestore({ context: { store } }: Service): () => boolean {
-  const epoch = store.epoch?.();
-  return () => store.epoch?.() !== epoch;
 }
 
 /**

@@ -1,17 +1,9 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { PlacedRecord } from '@tradewind/log/message.ts';
 import type { CodedError } from '@tradewind/messages/errors.ts';
-import type { Offer } from '@tradewind/tasks/port.ts';
 import type { QueuesInCommit } from '@tradewind/tasks/postgres/claims.ts';
 import type { OutboxLane } from '../outbox.ts';
-import {
-  storeErrors,
-  type AppendEffects,
-  type CallerTransaction,
-  type OutgoingTask,
-  type StreamWrite,
-  type Version,
-} from '../port.ts';
+import { storeErrors, type AppendEffects, type CallerTransaction, type StreamWrite, type Version } from '../port.ts';
 import type { Database } from './database.ts';
 import { toStoreError, isTransientConflict } from './errors.ts';
 import { GroupSender } from './group-sender.ts';
@@ -40,10 +32,6 @@ interface Options {
   timed(): void;
   /** The work queues, if they are in the same database. Commands then need no outbox. */
   queues?: QueuesInCommit | undefined;
-  /** Offers an append's tasks to the consumers of this process, if that is possible now. */
-  offer(tasks: OutgoingTask[]): Offer | undefined;
-  /** Whether those consumers may begin with tasks that have just been committed. */
-  mayBegin(): boolean;
 }
 
 type AppendResult = PromiseSettledResult<Version[]>;
@@ -83,16 +71,7 @@ export class Appender implements JointStore {
     const append = prepareAppend(writes, effects);
     if (effects.joint) return effects.joint.join({ store: this, append }, (parts) => Appender.#commitJointly(parts));
     if (effects.transaction) return this.#appendWithin(effects.transaction, append);
-    const offer = effects.tasks?.length ? this.#options.offer(effects.tasks) : undefined;
-    if (!offer) return this.#groups.add(append);
-    append.isOffered = true;
-    const versions = await this.#groups.add(append).catch((error: unknown) => {
-      offer.cancel();
-      throw error;
-    });
-    if (this.#options.mayBegin()) offer.begin();
-    else offer.decline();
-    return versions;
+    return this.#groups.add(append);
   }
 
   committed(group: PreparedAppend[], row: GroupRow): Version[][] {
@@ -172,8 +151,7 @@ export class Appender implements JointStore {
     });
     if (places.length > 0) placed(toRecords(written, places));
     else if (written.some(({ append }) => append.writes.some(({ keys }) => keys.length > 0))) committed('log');
-    if (written.some(({ append }) => append.tasks.length > 0 && !append.isOffered && !append.isQueued))
-      committed('tasks');
+    if (written.some(({ append }) => append.tasks.length > 0 && !append.isQueued)) committed('tasks');
     if (written.some(({ append }) => append.timers.length > 0)) timed();
   }
 

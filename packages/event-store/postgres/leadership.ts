@@ -1,34 +1,29 @@
-import type { Clock } from '@tradewind/chassis/clock.ts';
-import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import type { OutboxLane, Outbox, OutboxRow } from '../outbox.ts';
 
 /** Tracks the outbox lanes for which this process's relay holds the lease. */
-export function trackLeadership(outbox: Outbox, clock: Pick<Clock, 'elapsed'> = systemClock): Leadership {
-  return new Leadership(outbox, clock);
+export function trackLeadership(outbox: Outbox): Leadership {
+  return new Leadership(outbox);
 }
 
 class Leadership {
   /** The outbox for the relay. */
   readonly outbox: Outbox;
-  readonly #clock: Pick<Clock, 'elapsed'>;
-  readonly #leases = new Map<OutboxLane, { epoch: number; expiresAt: number }>();
+  readonly #epochs = new Map<OutboxLane, number>();
   /** The highest command that an earlier leader has left. `isWhole` once a scan has reached the end of them. */
   #left = { upTo: 0, isWhole: false };
 
-  constructor(outbox: Outbox, clock: Pick<Clock, 'elapsed'>) {
-    this.#clock = clock;
+  constructor(outbox: Outbox) {
     this.outbox = {
       ...outbox,
       acquireLease: async (lane, holder, ttlMs) => {
-        const expiresAt = clock.elapsed() + ttlMs;
         const epoch = await outbox.acquireLease(lane, holder, ttlMs);
-        if (lane === 'tasks' && epoch !== this.#leases.get(lane)?.epoch) this.#left = { ...this.#left, isWhole: false };
-        if (epoch === undefined) this.#leases.delete(lane);
-        else this.#leases.set(lane, { epoch, expiresAt });
+        if (lane === 'tasks' && epoch !== this.#epochs.get(lane)) this.#left = { ...this.#left, isWhole: false };
+        if (epoch === undefined) this.#epochs.delete(lane);
+        else this.#epochs.set(lane, epoch);
         return epoch;
       },
       releaseLease: async (lane, holder) => {
-        this.#leases.delete(lane);
+        this.#epochs.delete(lane);
         await outbox.releaseLease(lane, holder);
       },
       scan: async (lane, floor, limit) => {
@@ -40,22 +35,17 @@ class Leadership {
       },
       removePublished: async (lane, epoch, ids) => {
         const leads = await outbox.removePublished(lane, epoch, ids);
-        if (!leads) this.#leases.delete(lane);
+        if (!leads) this.#epochs.delete(lane);
         return leads;
       },
     };
   }
 
   /** Whether new rows in a lane need no wakeup of other processes. */
-  readonly leads = (lane: OutboxLane): boolean => this.#leases.has(lane);
-
-  /** Whether a new command will be published by this process, so that its consumers may begin with it before. */
-  get mayBegin(): boolean {
-    return this.#left.isWhole && this.#clock.elapsed() < (this.#leases.get('tasks')?.expiresAt ?? 0);
-  }
+  readonly leads = (lane: OutboxLane): boolean => this.#epochs.has(lane);
 }
 
-/** The earlier leader may have offered a command that it has left, and died while a handler ran. */
+/** A command that the earlier leader has left may have been published, or else handled by a release before 0.7.0. */
 function markLeft(row: OutboxRow, upTo: number): OutboxRow {
   return row.lane === 'tasks' && row.id <= upTo ? { ...row, redelivered: true } : row;
 }

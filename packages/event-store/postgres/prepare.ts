@@ -21,8 +21,6 @@ export interface PreparedAppend {
   routes: EncodedTask[];
   /** Set if the commit puts the tasks into their queues, so that they need no rows in the outbox. */
   isQueued?: boolean;
-  /** Set if consumers of this process get the tasks after the commit, so that the relay need not hurry. */
-  isOffered?: boolean;
   timers: string[];
   levels: PreparedLevelChange[];
 }

@@ -59,7 +59,7 @@ test('a relay that stands by does not lock the lease of the one that leads', asy
 test('a store that had events before partitions were pinned keeps its keys on four', async () => {
   const migration = await readFile(new URL('./migrations/003_pinned-partitions.sql', import.meta.url), 'utf8');
   await admin.query(`
-    drop table pinned_partitions;
+    alter table pinned_partitions rename to pinned_before;
     insert into events (stream, version, envelope) values ('earlier-1', 1, '{}')`);
   await admin.query(migration.slice(0, migration.indexOf('-- Down Migration')));
   expect(await stores[0]!.pinPartitions(12)).toBe(4);

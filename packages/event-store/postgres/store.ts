@@ -51,7 +51,7 @@ export interface PostgresEventStoreOptions {
   migrate?: (url: string) => Promise<void>;
   /** The work queues, if they are in the same database. A commit then puts its commands into them, and not into the outbox. */
   queues?: QueuesInCommit | undefined;
-  /** Lets commands reach the consumers of this process before the relay publishes them. The relay must use the same adapter. */
+  /** @deprecated It has no effect. */
   offer?: ((messages: Task[], hurry: () => void) => Offer | undefined) | undefined;
   /** Called with the new records after each commit, if the store holds its topic. */
   onPlaced?(records: PlacedRecord[]): void;
@@ -123,13 +123,12 @@ function createStore(
     wakeup,
     tracer,
     queues,
-    offer,
     onPlaced,
     connections = 2,
     groupSize = 64,
   }: PostgresEventStoreOptions,
 ): EventStore & Outbox {
-  const leadership = trackLeadership(postgresOutbox(database, topic), clock);
+  const leadership = trackLeadership(postgresOutbox(database, topic));
   const committed = (lane: OutboxLane): void => {
     const channel = outboxChannel(name, lane);
     wakeup?.wake(channel);
@@ -144,8 +143,6 @@ function createStore(
     placed: (records) => onPlaced?.(records),
     timed: () => wakeup?.wake(timersChannel(name)),
     queues,
-    offer: (tasks) => offer?.(tasks, () => committed('tasks')),
-    mayBegin: () => leadership.mayBegin,
   });
   const responses = new PostgresResponses(database, clock);
   const health = new WriteHealth();

@@ -74,7 +74,7 @@ export function createRelay({ log, tasks, settings, partsOf, tracer = noTracer, 
     start(outbox) {
       const workers = (newest = [
         new RelayWorker({ ...common, outbox, lane: 'log', send: toLog, settings: ofLog }),
-        new RelayWorker({ ...common, outbox, lane: 'tasks', send: toTasks, passesAtStop: tasks.offer !== undefined }),
+        new RelayWorker({ ...common, outbox, lane: 'tasks', send: toTasks }),
       ]);
       for (const worker of workers) worker.start();
       return {

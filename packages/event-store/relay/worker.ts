@@ -19,8 +19,6 @@ interface RelayWorkerOptions extends Omit<PassOptions, 'stopping'> {
   wakeup: Wakeup;
   random: Random;
   settings: RelaySettings;
-  /** Set if rows may have been handled before their publish. Left to the next leader, they would be handled again. */
-  passesAtStop?: boolean;
 }
 
 /**
@@ -83,7 +81,6 @@ export class RelayWorker {
     this.#nudge.abort('stop');
     this.#unlisten();
     await this.#loop;
-    if (this.#options.passesAtStop && this.#lease.isValid) await this.#passes.run().catch(() => undefined);
     // If the delete fails, the next leader publishes these rows again.
     await this.#passes.deletePublished().catch(() => undefined);
     await this.#lease.release();

@@ -1,5 +1,5 @@
-import { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
+import { BatchingQueue } from '@tradewind/declaration/runtime/shared-commits/batching-queue.ts';
 import { Draft, type Step } from '@tradewind/declaration/runtime/shared-commits/draft.ts';
 import { commitAlone } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
 import type { Aggregates, VersionedState } from '@tradewind/event-store/aggregates.ts';
@@ -11,7 +11,7 @@ import { pendingSteps, type SagaState } from '../domain/state.ts';
 import type { SagaInput } from '../domain/transition.ts';
 import type { JournalEntry } from '../journal.ts';
 import { guessState } from './cache-guess.ts';
-import type { Cause, Change, SagaChanges } from './changes.ts';
+import { joinChanges, type Cause, type Change, type SagaChanges } from './changes.ts';
 import type { SagaCommands } from './commands.ts';
 import type { TimerData } from './timer.ts';
 
@@ -39,7 +39,7 @@ export interface Handling extends InputOptions {
 }
 
 /** Decides what to write. `fresh` is set after a conflict, when no cache may be used. */
-export type Decide = (
+type Decide = (
   before: VersionedState<SagaState>,
   fresh: boolean,
 ) => Promise<{ change: Change; inbox?: AppendEffects['inbox'] }>;
@@ -54,11 +54,11 @@ interface Parts {
 
 /**
  * Takes a saga through one input: load, decide, commit. The events, commands and timer of the transition are one commit,
- * with its inbox row or response. `cache-guess.ts`, `batching.ts` and `early-start.ts` only save reads and commits.
+ * with its inbox row or response. `cache-guess.ts` and `early-start.ts` only save reads and commits.
  */
 export class Committer {
   /** Runs the inputs of a saga one after another, so that they do not conflict in the store. */
-  readonly queue = new KeyedQueue();
+  readonly #queue = new BatchingQueue<Handling>();
   readonly #parts: Parts;
 
   constructor(parts: Parts) {
@@ -66,11 +66,19 @@ export class Committer {
   }
 
   handle(id: string, handling: Handling): Promise<void> {
-    return this.queue.run([id], () => this.commit(id, handling));
+    return this.#queue.run([id], () => this.#commit(id, handling));
   }
 
-  /** Like `handle`, for a caller that has the saga's turn in `queue`. */
-  async commit(id: string, handling: Handling, decide = this.deciderOf(id, handling)): Promise<void> {
+  /** Like `handle`, but the messages that wait for one saga share a commit. If that fails, each is handled alone. */
+  async handleMessage(id: string, handling: Handling): Promise<void> {
+    const together = async (all: Handling[]) => {
+      await this.#commit(id, handling, all.map((each) => this.#deciderOf(id, each)).reduce(inOneCommit));
+      return all.length;
+    };
+    await this.#queue.runBatched(id, handling, { alone: () => this.#commit(id, handling), together });
+  }
+
+  async #commit(id: string, handling: Handling, decide = this.#deciderOf(id, handling)): Promise<void> {
     const { context, states, streamOf } = this.#parts;
     const stream = streamOf(id);
     const attempt = async (fresh: boolean): Promise<void> => {
@@ -93,11 +101,11 @@ export class Committer {
    */
   async prepare(id: string, draft: Draft, handling: Handling): Promise<Step | undefined> {
     const { states, streamOf } = this.#parts;
-    const turn = await draft.take<VersionedState<SagaState>>(this.queue, id, { waits: true });
+    const turn = await draft.take<VersionedState<SagaState>>(this.#queue, id, { waits: true });
     if (!turn) return undefined;
     const before =
       turn.latest ?? (await (guessState(states, streamOf(id), handling) ?? states.loadOne(streamOf(id), true)));
-    const { change, inbox } = await this.deciderOf(id, handling)(before, false);
+    const { change, inbox } = await this.#deciderOf(id, handling)(before, false);
     if (inbox || change.write.events.length === 0) return undefined;
     turn.latest = change.after;
     return this.#toStep(change, {});
@@ -109,7 +117,7 @@ export class Committer {
     const isFirst = change.tasks.length > 0 && pendingSteps(change.after.state).every(({ attempt }) => attempt === 1);
     if (!sharedCommits || !isFirst) return commitAlone(step);
     const draft = new Draft();
-    draft.hold(this.queue, id, { latest: change.after });
+    draft.hold(this.#queue, id, { latest: change.after });
     return sharedCommits.commit(step, draft);
   }
 
@@ -124,7 +132,7 @@ export class Committer {
     return { store, writes: [write, ...ofSubject], effects: { ...effects, timers, tasks }, committed, resendsSoon };
   }
 
-  deciderOf(id: string, handling: Handling): Decide {
+  #deciderOf(id: string, handling: Handling): Decide {
     const { commands, changes } = this.#parts;
     const { cause, timer, inbox, answerTo } = handling;
     return async (before, fresh) => {
@@ -134,6 +142,16 @@ export class Committer {
       return { change, inbox: inbox && needsInbox(input, before.state, isOwnAnswer) ? inbox : undefined };
     };
   }
+}
+
+/** Decides the next input on the state that the first one leaves. */
+function inOneCommit(decideFirst: Decide, decideNext: Decide): Decide {
+  return async (before, fresh) => {
+    const first = await decideFirst(before, fresh);
+    const next = await decideNext(first.change.after, fresh);
+    if (first.inbox || next.inbox) throw new Error('a message with an inbox row needs a commit of its own');
+    return { change: joinChanges(first.change, next.change) };
+  };
 }
 
 /** A saga that has expired refuses a request, and ignores a late message. @throws what `check` throws */

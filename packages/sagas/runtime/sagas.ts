@@ -18,7 +18,6 @@ import { findStep } from '../find-step.ts';
 import { Journal, type JournalEntry } from '../journal.ts';
 import { toMendInput, type Mending } from '../mending/to-input.ts';
 import { qualifiedName } from '../needs.ts';
-import { Batching } from './batching.ts';
 import { causeOf, SagaChanges, type Cause, type ChangeParts } from './changes.ts';
 import { SagaCommands } from './commands.ts';
 import { Committer, type InputOptions } from './committer.ts';
@@ -60,7 +59,6 @@ export class Sagas implements Kin {
   readonly #earlyStart: EarlyStart;
   readonly #family: Family;
   readonly #committer: Committer;
-  readonly #batching: Batching;
 
   constructor(definition: SagaDefinition, options: SagasOptions) {
     const { store, runtime } = options.context;
@@ -81,7 +79,6 @@ export class Sagas implements Kin {
     const changes = (this.#changes = new SagaChanges({ ...options, definition, journal, states, commands, timers }));
     const streamOf = (id: string) => this.#streamOf(id);
     this.#committer = new Committer({ context: options.context, states, commands, changes, streamOf });
-    this.#batching = new Batching(this.#committer);
     this.#family = new Family(this, commands, (saga) => this.kinOf(saga));
     const toStart = (data: unknown, tenant?: string) => this.#toStart(data, tenant);
     this.#earlyStart = new EarlyStart({ clock: runtime.clock, inputs, states, changes, streamOf, toStart });
@@ -211,7 +208,7 @@ export class Sagas implements Kin {
         const { id, input, rivals } = addressed;
         if (envelope.taken && 'isAnswer' in input) continue;
         const toInput = rivals ? (saga: SagaState) => this.#chooseStep(id, saga, rivals, envelope) : () => input;
-        await this.#batching.handle(id, { cause, inbox, toInput, answerTo: envelope.causationid });
+        await this.#committer.handleMessage(id, { cause, inbox, toInput, answerTo: envelope.causationid });
       }
     }
   }

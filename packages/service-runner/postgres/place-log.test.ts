@@ -299,7 +299,7 @@ test('a hole that retention has made below its cut is no gap', async () => {
   await one.append('a');
   await end('commit');
   await one.store.append([], { levels: [{ name: 'store:deleted:expiry', expected: 0, data: { firsts: [2, 2, 2] } }] });
-  await one.store.remove({ streams: [{ stream: 'expired', version: 2 }] });
+  await one.store.remove!({ streams: [{ stream: 'expired', version: 2 }] });
   await one.append('a');
   const records = await one.log.read(TOPIC, partitionForKey('a', 3), 0, 9);
   expect(records.map((each) => [each.offset, nameOf(each)])).toEqual([

@@ -4,7 +4,7 @@ import type { DeliveryWorker, InFlightDelivery } from '../delivery-worker.ts';
 import { LowWatermark } from './low-watermark.ts';
 import type { StoredQueue } from './topology-cache.ts';
 
-/** A delivery that a session has claimed. While one that was offered has no row, its `id` and `session` are 0. */
+/** A delivery that a session has claimed. */
 export interface ClaimedDelivery extends InFlightDelivery {
   queue: StoredQueue;
   /** Set if the commit that sent the message has claimed it. */
@@ -26,7 +26,7 @@ export class ConsumedQueue {
   readonly queue: string;
   readonly watermark = new LowWatermark();
   readonly #workers = new Set<DeliveryWorker<ClaimedDelivery>>();
-  /** Deliveries that this process has claimed or offered, and that wait for a slot: oldest first, each with its time. */
+  /** Deliveries that a commit of this process has claimed, and that wait for a slot: oldest first, each with its time. */
   readonly #offers = new Map<ClaimedDelivery, number>();
   #holds = 0;
   readonly #clock: Pick<Clock, 'elapsed'>;
@@ -95,7 +95,7 @@ export class ConsumedQueue {
 
   /** Takes back the claims that wait for a slot. The table gets them, so later claims wait until they are fetched. */
   withdrawClaims(): ClaimedDelivery[] {
-    const claims = [...this.#offers.keys()].filter((claimed) => claimed.inCommit && this.withdraw(claimed));
+    const claims = [...this.#offers.keys()].filter((claimed) => this.withdraw(claimed));
     for (const { id } of claims) this.watermark.lowerTo(id);
     if (claims.length > 0) this.hasBacklog = this.mayHaveMessages = true;
     return claims;
@@ -105,10 +105,6 @@ export class ConsumedQueue {
   offer(claimed: ClaimedDelivery): void {
     this.#offers.set(claimed, this.#clock.elapsed());
     this.startOffers();
-  }
-
-  isWaiting(claimed: ClaimedDelivery): boolean {
-    return this.#offers.has(claimed);
   }
 
   /** Takes an offer back. @returns false if it has started */
@@ -129,7 +125,7 @@ export class ConsumedQueue {
     for (const [claimed, since] of this.#offers) {
       if (this.mayHaveMessages || this.#holds > 0 || this.freeSlots === 0) return;
       // A process that was frozen may have lost its claims to another.
-      if (claimed.inCommit && this.#clock.elapsed() - since >= PATIENCE_MS.quick) return;
+      if (this.#clock.elapsed() - since >= PATIENCE_MS.quick) return;
       this.#offers.delete(claimed);
       this.dispatch(claimed);
     }

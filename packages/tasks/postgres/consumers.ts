@@ -6,7 +6,6 @@ import type { Consumer, Delivery, DeliveryOutcome, Topology } from '../port.ts';
 import { decideSettlement } from '../settlement.ts';
 import { assertOwnQueue, queueChannel, requireQueue, splitTemporaryQueues } from '../topology.ts';
 import type { ClaimedDelivery } from './consumed-queue.ts';
-import type { DirectDeliveries } from './direct-deliveries.ts';
 import type { FetchLoop } from './fetch-loop.ts';
 import type { ConsumerSession, SessionKeeper } from './session.ts';
 import type { TopologyCache } from './topology-cache.ts';
@@ -17,7 +16,6 @@ interface Options {
   wakeup: Wakeup;
   sessionKeeper: SessionKeeper;
   fetchLoop: FetchLoop;
-  direct: Pick<DirectDeliveries, 'settle'>;
   topologies: TopologyCache;
   /** The longest time that a stopping consumer waits for the server. */
   timeoutMs: number;
@@ -51,7 +49,7 @@ export class PostgresConsumers {
     prefetch: number,
     handle: (delivery: Delivery) => Promise<DeliveryOutcome>,
   ): Promise<Consumer> {
-    const { sessionKeeper, fetchLoop, direct, topologies, wakeup, random } = this.#options;
+    const { sessionKeeper, fetchLoop, topologies, wakeup, random } = this.#options;
     // A temporary queue is gone if its session has ended since it was declared.
     const temporary = this.#temporary.get(name);
     if (temporary) await this.declare(temporary);
@@ -67,7 +65,7 @@ export class PostgresConsumers {
           delivery: { attempt },
         } = claimed;
         const settlement = decideSettlement(outcome, { attempt, retries }, queue.retry, random);
-        if (!direct.settle(claimed, settlement)) fetchLoop.settle({ claimed, settlement });
+        fetchLoop.settle({ claimed, settlement });
         fetchLoop.consumed(name)?.startOffers();
       },
     });
@@ -85,7 +83,7 @@ export class PostgresConsumers {
 
   async close(): Promise<void> {
     await Promise.all([...this.#stops].map((stop) => stop()));
-    // The outcome of an offered message may have been settled after its consumer stopped.
+    // A claim may have been given back after its consumer stopped.
     await this.#options.fetchLoop.flushed(this.#options.timeoutMs);
   }
 

@@ -1,7 +1,6 @@
 import { pollingClock, type Clock } from '@tradewind/chassis/clock.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { DeliveryWorker } from '../delivery-worker.ts';
-import { tasksErrors } from '../port.ts';
 import type { TasksDatabase } from './database.ts';
 import { isSessionOver, isTopologyChanged } from './failure.ts';
 import { ConsumedQueue, type ClaimedDelivery } from './consumed-queue.ts';
@@ -13,7 +12,6 @@ import { runStep, type QueueFetch } from './step.ts';
 import type { TopologyCache } from './topology-cache.ts';
 
 const RECOVER = { name: 'tasks-recover', text: 'select tasks.recover($1, $2, $3) as stands' };
-const ADOPT = { name: 'tasks-adopt', text: 'select id::float8 from tasks.adopt($1, $2, $3, $4) as id order by id' };
 
 /** The most settlements (outcomes of deliveries) that one statement of the fetch loop writes. */
 const MAX_SETTLEMENTS = 1_000;
@@ -112,25 +110,6 @@ export class FetchLoop {
   doubt(): void {
     this.#unsure = true;
     this.stepSoon();
-  }
-
-  /**
-   * Gives rows to deliveries that have begun without one, as taken by this process's session.
-   * @param onStored is called in the moment in which the deliveries get their ids.
-   * @throws CodedError `tasks-unavailable`
-   */
-  async adopt(begun: { claimed: ClaimedDelivery; line: string }[], onStored: () => void): Promise<void> {
-    const { database, sessionKeeper } = this.#options;
-    const session = await sessionKeeper.current();
-    const [queues, lines] = [begun.map(({ claimed }) => claimed.queue.id), begun.map(({ line }) => line)];
-    try {
-      const rows = await database.rows<{ id: number }>(ADOPT, [session.id, session.epoch, queues, `[${lines.join()}]`]);
-      for (const [at, { claimed }] of begun.entries()) Object.assign(claimed, rows[at], { session: session.id });
-      onStored();
-    } catch (error) {
-      this.#unsure = true;
-      throw isSessionOver(error) ? tasksErrors.error('tasks-unavailable', 'the session is over') : error;
-    }
   }
 
   settle(settled: PendingSettlement): void {

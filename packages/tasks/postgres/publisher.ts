@@ -15,8 +15,6 @@ interface EncodedTask {
   exchange: string;
   routingKey: string;
   line: string;
-  /** The queue that has got this message by an offer. */
-  servedIn: string | undefined;
 }
 
 interface PublishCall {
@@ -44,13 +42,12 @@ export class PostgresTaskPublisher {
     this.#options = options;
   }
 
-  async publish(messages: Task[], servedIn: (message: Task) => string | undefined): Promise<void> {
+  async publish(messages: Task[]): Promise<void> {
     if (messages.length === 0) return;
     const tasks = messages.map((task) => ({
       exchange: task.exchange,
       routingKey: task.routingKey,
       line: encodeTask(task),
-      servedIn: servedIn(task),
     }));
     const length = tasks.reduce((sum, { line }) => sum + line.length, 0);
     await new Promise<void>((resolve, reject) => {
@@ -115,14 +112,12 @@ export class PostgresTaskPublisher {
 
 function routeCopies(tasks: EncodedTask[], topology: StoredTopology): { copies: QueuedCopy[] } | { error: unknown } {
   try {
-    const copies = tasks.flatMap(({ exchange, routingKey, line, servedIn }) =>
-      routeToQueues(topology, exchange, routingKey)
-        .filter((queue) => queue !== servedIn)
-        .map((queue) => ({
-          queue,
-          id: requireQueue(topology, queue).id,
-          line,
-        })),
+    const copies = tasks.flatMap(({ exchange, routingKey, line }) =>
+      routeToQueues(topology, exchange, routingKey).map((queue) => ({
+        queue,
+        id: requireQueue(topology, queue).id,
+        line,
+      })),
     );
     return { copies };
   } catch (error) {

@@ -11,7 +11,7 @@ import { Claims, type QueuesInCommit } from './claims.ts';
 import { PostgresConsumers } from './consumers.ts';
 import { openTasksDatabase } from './database.ts';
 import { discardDeadLetters, selectDeadLetters, selectQueueDepths, redriveDeadLetters } from './dead-letters.ts';
-import { DirectDeliveries } from './direct-deliveries.ts';
+import { offer } from './direct-deliveries.ts';
 import { migrateTasks } from './migrate.ts';
 import { pendingWorkOfTasks } from './pending-work.ts';
 import { PostgresTaskPublisher } from './publisher.ts';
@@ -100,13 +100,11 @@ export async function openPostgresTasks(options: PostgresTasksOptions): Promise<
     ...(logger && { logger }),
   });
   const publisher = new PostgresTaskPublisher({ database, topologies, fetchLoop, onPublished: wakeConsumers });
-  const direct = new DirectDeliveries({ clock, topologies, fetchLoop });
   const consumers = new PostgresConsumers({
     random,
     wakeup,
     sessionKeeper,
     fetchLoop,
-    direct,
     topologies,
     timeoutMs: sessionMs,
     ...(logger && { logger }),
@@ -122,8 +120,8 @@ export async function openPostgresTasks(options: PostgresTasksOptions): Promise<
     features: postgresTasksFeatures,
     pendingWork: pendingWorkOfTasks(url),
     declare: (topology) => consumers.declare(topology),
-    publish: (messages) => direct.publish(messages, (servedIn) => publisher.publish(messages, servedIn)),
-    offer: (messages, hurry) => direct.offer(messages, hurry),
+    publish: (messages) => publisher.publish(messages),
+    offer,
     inCommit: new Claims({ url, wakeup, topologies, fetchLoop, onPublished: wakeConsumers }),
     delayOf: (queue) => fetchLoop.consumed(queue)?.delayMs ?? Infinity,
     consume: (queue, { prefetch }, handle) => consumers.consume(queue, prefetch, handle),

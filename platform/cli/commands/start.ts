@@ -12,7 +12,11 @@ interface Options {
   topology?: string;
   json?: true;
   watch?: true;
+  dev?: true;
 }
+
+/** The settings that suit a new project. Released defaults differ from them. */
+const FOR_DEVELOPMENT = { LOG_LAYOUT: 'stores', RECEIPTS: 'refer', RUN_LIKE: 'serve', STAND_INS: 'on' };
 
 /** `tradewind start`: runs a system in one process on this machine. */
 export function start(program: Command, context: CommandContext): void {
@@ -26,8 +30,9 @@ export function start(program: Command, context: CommandContext): void {
   })
     .addOption(portOption())
     .option('--watch', 'restart the services when one of their files is saved; the data stays')
+    .option('--dev', 'run and store as `serve` does, with stand-ins for external services; the data keeps that layout')
     .action(async (given: string | undefined, _: object, command: Command) => {
-      const { port, data, topology = 'embedded', json, watch } = command.optsWithGlobals<Options>();
+      const { port, data, topology = 'embedded', json, watch, dev } = command.optsWithGlobals<Options>();
       if (topology === 'database') throw new UserError('start has a database of its own; `serve` runs on DATABASE_URL');
       if (topology !== 'embedded')
         throw new UserError(
@@ -45,17 +50,25 @@ export function start(program: Command, context: CommandContext): void {
       const serve = watch
         ? (await import('@tradewind/start/watch/watch.ts')).watchPlatform
         : (await import('@tradewind/start/command.ts')).servePlatform;
-      await serve(own ?? context.edition.system.file, withOverrides(context.env, { PORT: port, DATA: data }), {
-        say: context.err,
-        stopRequested: told,
-        saysFaults: own !== undefined,
-        onReady(serving) {
-          const { origin, folder } = serving;
-          if (own !== undefined) context.err(formatWelcome(serving));
-          if (json) writeResult(context, json, { gateway: origin, folder, console: consoleLink(serving) }, () => '');
+      await serve(
+        own ?? context.edition.system.file,
+        withOverrides(withPreset(context.env, dev), { PORT: port, DATA: data }),
+        {
+          say: context.err,
+          stopRequested: told,
+          saysFaults: own !== undefined,
+          onReady(serving) {
+            const { origin, folder } = serving;
+            if (own !== undefined) context.err(formatWelcome(serving));
+            if (json) writeResult(context, json, { gateway: origin, folder, console: consoleLink(serving) }, () => '');
+          },
         },
-      });
+      );
     });
+}
+
+function withPreset(env: NodeJS.ProcessEnv, isForDevelopment = false): NodeJS.ProcessEnv {
+  return isForDevelopment ? { ...FOR_DEVELOPMENT, ...env } : env;
 }
 
 /** Lists the variables of `serve` that are set, which a user would expect to count for `start` too. */
