@@ -4056,6 +4056,22 @@ declare module 'tradewind/internal/declaration/runtime/service-ports.ts' {
   export function defaultsOf({ settings }: DeclaredService): SettingValues;
 }
 
+declare module 'tradewind/internal/declaration/runtime/shared-commits/batching-queue.ts' {
+  import { KeyedQueue } from 'tradewind/chassis/keyed-queue.ts';
+  /** The two ways to handle an item. */
+  export interface Ways<Item> {
+    alone(): Promise<unknown>;
+    /** Handles some of the first items. @returns how many */
+    together(items: Item[]): Promise<number>;
+  }
+  /** Lets the work on each key take turns. Items that wait next to each other share one turn, and overtake nothing. */
+  export class BatchingQueue<Item> extends KeyedQueue {
+    #private;
+    run<T>(keys: string[], work: () => Promise<T>): Promise<T>;
+    runBatched(key: string, item: Item, { alone, together }: Ways<Item>): Promise<unknown>;
+  }
+}
+
 declare module 'tradewind/internal/declaration/runtime/shared-commits/draft.ts' {
   import type { KeyedQueue } from 'tradewind/chassis/keyed-queue.ts';
   import type { PlannedAppend } from 'tradewind/internal/event-store/joint-append.ts';
@@ -4570,25 +4586,10 @@ declare module 'tradewind/internal/declaration/workers/transactional.ts' {
   }
 }
 
-declare module 'tradewind/internal/engine/aggregates/batching-queue.ts' {
-  import { KeyedQueue } from 'tradewind/chassis/keyed-queue.ts';
-  /** The two ways to handle an item. */
-  export interface Ways<Item> {
-    alone(): Promise<unknown>;
-    /** Handles some of the first items. @returns how many */
-    together(items: Item[]): Promise<number>;
-  }
-  /** Lets the work on each key take turns. Items that wait next to each other share one turn, and overtake nothing. */
-  export class BatchingQueue<Item> extends KeyedQueue {
-    #private;
-    run<T>(keys: string[], work: () => Promise<T>): Promise<T>;
-    runBatched(key: string, item: Item, { alone, together }: Ways<Item>): Promise<unknown>;
-  }
-}
-
 declare module 'tradewind/internal/engine/aggregates/executor.ts' {
   import type { Execution, ExecutionContext, AggregateExecution, RunningAggregate } from 'tradewind/internal/declaration/commands/execution.ts';
   import type { PartContext } from 'tradewind/declaration/part.ts';
+  import { type Ways } from 'tradewind/internal/declaration/runtime/shared-commits/batching-queue.ts';
   import type { Draft } from 'tradewind/internal/declaration/runtime/shared-commits/draft.ts';
   import { type AggregateRules } from 'tradewind/internal/declaration/state/fold.ts';
   import { type VersionedState } from 'tradewind/event-store/aggregates.ts';
@@ -4598,7 +4599,6 @@ declare module 'tradewind/internal/engine/aggregates/executor.ts' {
   import type { Delivered } from 'tradewind/internal/engine/commands/delivered.ts';
   import type { Executor } from 'tradewind/internal/engine/commands/executor.ts';
   import type { UniqueValues } from 'tradewind/internal/engine/unique/unique-values.ts';
-  import { type Ways } from 'tradewind/internal/engine/aggregates/batching-queue.ts';
   /** The aggregate that a command is for, or the refusal of its id. */
   type Loaded = {
     id: string;
@@ -5654,8 +5654,6 @@ declare module 'tradewind/internal/event-store/relay/worker.ts' {
     wakeup: Wakeup;
     random: Random;
     settings: RelaySettings;
-    /** Set if rows may have been handled before their publish. Left to the next leader, they would be handled again. */
-    passesAtStop?: boolean;
   }
   /**
    * Decides when the relay makes its next pass over one lane of the outbox: only while it holds the lease, on a wakeup or
@@ -6846,15 +6844,14 @@ declare module 'tradewind/internal/sagas/mending/to-input.ts' {
 }
 
 declare module 'tradewind/internal/sagas/runtime/committer.ts' {
-  import { KeyedQueue } from 'tradewind/chassis/keyed-queue.ts';
   import type { PartContext } from 'tradewind/declaration/part.ts';
   import { Draft, type Step } from 'tradewind/internal/declaration/runtime/shared-commits/draft.ts';
-  import type { Aggregates, VersionedState } from 'tradewind/event-store/aggregates.ts';
+  import type { Aggregates } from 'tradewind/event-store/aggregates.ts';
   import type { AppendEffects, StoredResponse } from 'tradewind/event-store/port.ts';
   import { type SagaState } from 'tradewind/sagas/domain/state.ts';
   import type { SagaInput } from 'tradewind/sagas/domain/transition.ts';
   import type { JournalEntry } from 'tradewind/sagas/journal.ts';
-  import type { Cause, Change, SagaChanges } from 'tradewind/sagas/runtime/changes.ts';
+  import { type Cause, type SagaChanges } from 'tradewind/sagas/runtime/changes.ts';
   import type { SagaCommands } from 'tradewind/sagas/runtime/commands.ts';
   import type { TimerData } from 'tradewind/sagas/runtime/timer.ts';
   export interface InputOptions {
@@ -6878,11 +6875,6 @@ declare module 'tradewind/internal/sagas/runtime/committer.ts' {
     /** Set if the saga almost certainly does not exist yet. */
     begins?: boolean;
   }
-  /** Decides what to write. `fresh` is set after a conflict, when no cache may be used. */
-  export type Decide = (before: VersionedState<SagaState>, fresh: boolean) => Promise<{
-    change: Change;
-    inbox?: AppendEffects['inbox'];
-  }>;
   interface Parts {
     context: Pick<PartContext, 'runtime' | 'store' | 'sharedCommits'>;
     states: Aggregates<SagaState, JournalEntry>;
@@ -6892,22 +6884,19 @@ declare module 'tradewind/internal/sagas/runtime/committer.ts' {
   }
   /**
    * Takes a saga through one input: load, decide, commit. The events, commands and timer of the transition are one commit,
-   * with its inbox row or response. `cache-guess.ts`, `batching.ts` and `early-start.ts` only save reads and commits.
+   * with its inbox row or response. `cache-guess.ts` and `early-start.ts` only save reads and commits.
    */
   export class Committer {
     #private;
-    /** Runs the inputs of a saga one after another, so that they do not conflict in the store. */
-    readonly queue: KeyedQueue;
     constructor(parts: Parts);
     handle(id: string, handling: Handling): Promise<void>;
-    /** Like `handle`, for a caller that has the saga's turn in `queue`. */
-    commit(id: string, handling: Handling, decide?: Decide): Promise<void>;
+    /** Like `handle`, but the messages that wait for one saga share a commit. If that fails, each is handled alone. */
+    handleMessage(id: string, handling: Handling): Promise<void>;
     /**
      * Decides an answer as a further step of a shared commit.
      * @returns undefined if it changes nothing in the state that is known here, or needs an inbox row
      */
     prepare(id: string, draft: Draft, handling: Handling): Promise<Step | undefined>;
-    deciderOf(id: string, handling: Handling): Decide;
   }
   export {};
 }
@@ -13359,11 +13348,7 @@ declare module 'tradewind/tasks/port.ts' {
      *   `message-too-large` · `tasks-unavailable` (canRetry: whether they were published is unknown, so publish again)
      */
     publish(messages: Task[]): Promise<void>;
-    /**
-     * Offers messages to the consumers of this process, ahead of their publish. The caller is about to store them, and must
-     * still publish them here: a message that is done by then is not queued. An adapter may lack the method.
-     * @param hurry is called when a message needs its publish to get further.
-     */
+    /** @deprecated Publish the messages instead. No adapter delivers them earlier, and `hurry` asks for their publish. */
     offer?(messages: Task[], hurry: () => void): Offer;
     /**
      * Returns for how many milliseconds this process's consumers of a queue have been unable to start a message: 0 if one
@@ -13457,7 +13442,7 @@ declare module 'tradewind/tasks/port.ts' {
     exchange: string;
     routingKey: string;
     envelope: Envelope;
-    /** Set if the message may have been handled by an `offer`. An adapter with that method delivers it as `redelivered`. */
+    /** Set if the message may have been handled before its publish. An adapter that has `offer` delivers it as `redelivered`. */
     redelivered?: boolean;
   }
   export interface Delivery {
