@@ -55,13 +55,16 @@ export async function composeService(
   closing.push(() => resources.close());
   const url = (variable: string) => requireDatabaseUrl(databases, access.databases[variable] ?? variable);
   const layout = readLogLayout(env) ?? (amongOthers && 'stores-if-new');
-  // Only a store in the database of the queues can claim a command in its commit.
-  const near = access.log ? ({ log, layout, queues: amongOthers && tasks.inCommit } as const) : undefined;
+  // A commit reaches the queues and the other services only if they are in its database.
+  const reach = amongOthers
+    ? { queues: tasks.inCommit, sharedCommits }
+    : { sharedCommits: shareWithinService(declared, runtime, env) };
+  const near = access.log ? ({ log, layout, queues: reach.queues } as const) : undefined;
   const storage = await openStorage(declared, { url, settings, embedded: !amongOthers, near, adapters }, resources);
   const http = access.calls.length > 0 ? calls.openClient(runtime) : undefined;
   const ports = {
     ...storage,
-    sharedCommits: amongOthers ? sharedCommits : shareWithinService(declared, runtime, env),
+    sharedCommits: reach.sharedCommits,
     sagaDirectory,
     sharesDatabaseWithLog: amongOthers !== undefined,
     wakeup,
