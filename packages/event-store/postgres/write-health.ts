@@ -20,7 +20,7 @@ function toTrial(): string {
   return `
     do $$ begin
       set local lock_timeout = '1s';
-      perform begin_append('{}');
+      perform begin_append('{null}');
       insert into events (stream, version, envelope) values ${rows.join(', ')};
       raise sqlstate 'TW002';
     exception when sqlstate 'TW002' then

@@ -30,7 +30,7 @@ export function start(program: Command, context: CommandContext): void {
   })
     .addOption(portOption())
     .option('--watch', 'restart the services when one of their files is saved; the data stays')
-    .option('--dev', 'run and store as `serve` does, with stand-ins for external services; the data keeps that layout')
+    .option('--dev', 'call services directly, store each event once (for good), and give external services stand-ins')
     .action(async (given: string | undefined, _: object, command: Command) => {
       const { port, data, topology = 'embedded', json, watch, dev } = command.optsWithGlobals<Options>();
       if (topology === 'database') throw new UserError('start has a database of its own; `serve` runs on DATABASE_URL');
