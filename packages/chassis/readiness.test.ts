@@ -29,3 +29,20 @@ test('what anybody found missing counts for all, and so does its return', async 
   reasons.pop();
   expect(await readiness.unreadyReasons(PATIENT)).toEqual([]);
 });
+
+test.each([
+  [600, 750],
+  [5_000, 2_000],
+])('with an outage that ends after %i ms, a probe waits %i ms', async (outageMs, waitedMs) => {
+  const clock = new VirtualClock();
+  const begun = clock.elapsed();
+  const readiness = new Readiness(
+    { unreadyReasons: async () => (clock.elapsed() - begun < outageMs ? ['store-unavailable'] : []) },
+    clock,
+  );
+  await readiness.unreadyReasons();
+  let waited: number | undefined;
+  void readiness.untilRecovered(begun + 2_000).then(() => (waited = clock.elapsed() - begun));
+  await clock.until(() => waited !== undefined);
+  expect(waited).toBe(waitedMs);
+});

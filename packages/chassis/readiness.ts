@@ -3,6 +3,8 @@ import type { Clock } from './clock.ts';
 import type { Service } from './service.ts';
 import type { MissingPart } from './service-report.ts';
 
+const ASK_AGAIN_MS = 250;
+
 /**
  * Tracks since when each reason for a service's unreadiness has applied. It has no timer: the reasons are updated on
  * each call, such as a Kubernetes readiness probe.
@@ -30,6 +32,12 @@ export class Readiness {
     const now = this.#clock.now();
     this.#since = new Map(reasons.map((reason) => [reason, this.#since.get(reason) ?? now]));
     return reasons;
+  }
+
+  /** Waits while a service that was last found unready stays so, but not beyond `deadline` of the clock's `elapsed`. */
+  async untilRecovered(deadline: number): Promise<void> {
+    while (this.#since.size > 0 && this.#clock.elapsed() + ASK_AGAIN_MS <= deadline)
+      if ((await this.unreadyReasons()).length > 0) await this.#clock.sleep(ASK_AGAIN_MS);
   }
 
   async missing(): Promise<MissingPart[]> {

@@ -131,7 +131,11 @@ function createComponents<M extends RunnableService>({
   );
   const health: Health = {
     unreadyReasons: () => readiness.unreadyReasons(),
-    untilStarted: (withinMs) => clock.sleep(withinMs, started.signal),
+    async untilStarted(withinMs) {
+      const deadline = clock.elapsed() + withinMs;
+      await clock.sleep(withinMs, started.signal);
+      if (state === 'up') await readiness.untilRecovered(deadline);
+    },
     readinessDetails: async () =>
       state === 'up' ? { ...(limited && { load: limited.load() }), ...(await service?.readinessDetails?.()) } : {},
   };

@@ -70,7 +70,7 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 3
           {{- end }}
-          # A starting service holds the answer until it is ready, so that it need not wait for the next probe.
+          # A starting or unready service holds the answer until it is ready, so that it need not wait for the next probe.
           readinessProbe:
             httpGet: { path: /health/ready, port: admin, httpHeaders: [{ name: Prefer, value: wait=2 }] }
             periodSeconds: 3

@@ -6,7 +6,7 @@ import { jsonResponse } from './json-response.ts';
 export interface Health extends Pick<Service, 'unreadyReasons' | 'readinessDetails'> {
   /** Returns the failures that only a restart fixes. Without this method, a process that answers is live. */
   stuckReasons?(): string[];
-  /** Resolves when the start is over, or after this time. A readiness probe with `Prefer: wait=SECONDS` waits for that. */
+  /** Resolves when the start or an outage is over, or after this time. A readiness probe with `Prefer: wait=SECONDS` waits for that. */
   untilStarted?(withinMs: number): Promise<void>;
 }
 
