@@ -64,6 +64,18 @@ test('only the restored service is held, and a trip that is booked meanwhile wai
   expect(await bed.recover()).toMatchObject({ extent: 'short', needed: false });
 });
 
+test('with `restored`, a service that has only failed over is not held, but one that lacks events is', async () => {
+  const restore = bed.backUp('seats', 'bank');
+  await bed.book('before');
+  bed.backUp('trips')();
+  restore();
+  await noticed();
+  expect((await bed.recover({ restored: ['seats'] })).held.toSorted()).toEqual(['bank', 'seats']);
+  expect(await bed.recover()).toMatchObject({ held: ['trips'], losses: [] });
+  await bed.book('after');
+  expect(await bed.outcomes('before', 'after')).toEqual([TRAVELLED, TRAVELLED]);
+});
+
 test.each([[['trips']], [['trips', 'seats', 'bank']]])(
   'a short and a full recovery of %j repair the same',
   async (names) => {

@@ -29,14 +29,14 @@ export interface DiagnosedStore extends Publisher, Pick<Checkpoint, 'hasLog'> {
 export type Diagnosis = { type: 'short'; stores: DiagnosedStore[] } | { type: 'full'; why: string };
 
 /** Finds the restored databases, or a reason to compare everything. Its cost does not depend on the history. */
-export async function diagnose(members: Members, now: number): Promise<Diagnosis> {
+export async function diagnose(members: Members, now: number, restored?: readonly string[]): Promise<Diagnosis> {
   const refills = await readRefills(members.publishers);
   const stores: DiagnosedStore[] = [];
   for (const publisher of members.publishers) {
     const { checkpoint } = await readCheckpoint(publisher.store);
     const why = await findObstacle(publisher, checkpoint);
     if (why) return { type: 'full', why };
-    const store = await diagnoseStore(publisher, checkpoint, now);
+    const store = await diagnoseStore(publisher, checkpoint, now, restored);
     if (isRestored(store) && (await hasMissedRefill(publisher, refills)))
       return { type: 'full', why: `the log was filled again after the backup of ${store.service}` };
     stores.push(store);
@@ -71,7 +71,12 @@ async function findLoss(publisher: Publisher, marks: Start['marks']): Promise<st
   return isWhole ? undefined : `the log lacks events of ${publisher.service}`;
 }
 
-async function diagnoseStore(publisher: Publisher, checkpoint: Checkpoint, now: number): Promise<DiagnosedStore> {
+async function diagnoseStore(
+  publisher: Publisher,
+  checkpoint: Checkpoint,
+  now: number,
+  restored?: readonly string[],
+): Promise<DiagnosedStore> {
   const { service, store, continuity } = publisher;
   const database = await continuity?.identify();
   const { underway } = (await markLevel.read(store)).data;
@@ -86,9 +91,16 @@ async function diagnoseStore(publisher: Publisher, checkpoint: Checkpoint, now: 
     aside,
     start,
     replacedAt,
+    ...(!isBehind && spare(aside, service, restored)),
     isResumed: underway !== undefined,
     hasLog: checkpoint.hasLog,
   };
+}
+
+/** A database that has only failed over or moved counts as restarted. Its checkpoint stays as it is, for a later recovery. */
+function spare(aside: SetAside | undefined, service: string, restored?: readonly string[]): Partial<DiagnosedStore> {
+  if (aside?.state !== 'replaced' || !restored || restored.includes(service)) return {};
+  return { aside: { ...aside, state: 'suspect' }, replacedAt: undefined };
 }
 
 /** Returns what is set aside for a database that has all events of the log. */

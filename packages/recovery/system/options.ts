@@ -6,6 +6,8 @@ export interface SystemRecoveryOptions
   extends Omit<RecoveryOptions, 'onProgress' | 'isAlone' | 'isStalled' | 'scope'>, RaiseRequest {
   /** Compares all events and sagas that were ever stored, and stops all services if there is something to repair. */
   full?: boolean | undefined;
+  /** The services that were restored, if that is known. Another is then held only if it lacks events of the log. */
+  restored?: readonly string[] | undefined;
   /** Services whose consumers are rewound, and whose views are rebuilt, even if the recovery finds no need for that. */
   rewind?: readonly string[] | undefined;
   /**

@@ -29,7 +29,7 @@ export async function recoverSystem(given: SystemRecoveryOptions): Promise<Syste
 async function recover(options: SystemRecoveryOptions, members: Members): Promise<SystemReport> {
   const { full, rewind = [], partitions, runtime, onStep } = options;
   if (!full && rewind.length === 0 && partitions === undefined) {
-    const diagnosis = await diagnose(members, runtime.clock.now());
+    const diagnosis = await diagnose(members, runtime.clock.now(), options.restored);
     if (diagnosis.type === 'short')
       return { ...(await recoverShortly(options, members, diagnosis.stores)), extent: 'short' };
     onStep?.(`Everything is compared, since ${diagnosis.why}.`);

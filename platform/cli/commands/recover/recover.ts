@@ -24,6 +24,7 @@ interface Options {
   dryRun?: true;
   full?: true;
   acceptLoss?: true;
+  restored?: string[];
   rewind?: string[];
   partitions?: number;
   only?: string[];
@@ -60,6 +61,10 @@ export function recover(program: Command, context: CommandContext): void {
   })
     .option('--dry-run', 'only say what it would do; the services go on')
     .option('--full', 'compare all that was ever stored, and stop all services if there is something to repair')
+    .option(
+      '--restored <service...>',
+      'name the restored services, so that no other is held for a recent failover or move',
+    )
     .option('--accept-loss', 'let a service go on although the log no longer has events that its database lacks')
     .option(
       '--rewind <service...>',
@@ -82,6 +87,7 @@ export function recover(program: Command, context: CommandContext): void {
       if ('cluster' in site) return recoverInCluster(site.cluster, options, context);
       try {
         requireServices(site.system, options.rewind);
+        requireRestored(site.system, options.restored);
         await recoverAt(site, options, context);
       } finally {
         await site.close();
@@ -98,9 +104,14 @@ function requireServices({ services }: System, names: string[] = []): void {
     );
 }
 
+function requireRestored({ services }: System, names: string[] = []): void {
+  const stray = names.find((name) => !services.some((each) => each.name === name));
+  if (stray !== undefined) throw new UserError(`--restored: the system has no service ${stray}`);
+}
+
 async function recoverAt(
   site: Site,
-  { json, dryRun, full, acceptLoss, rewind, partitions, only }: Options,
+  { json, dryRun, full, acceptLoss, restored, rewind, partitions, only }: Options,
   context: CommandContext,
 ): Promise<void> {
   // This module is slow to load, so it is imported lazily to keep `--help` fast.
@@ -119,6 +130,7 @@ async function recoverAt(
       dryRun,
       full,
       acceptLoss,
+      restored,
       rewind,
       partitions,
       only,
