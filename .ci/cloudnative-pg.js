@@ -1,9 +1,28 @@
 import Ajv from 'ajv';
-import { readFileSync } from 'node:fs';
-import { parseAllDocuments } from 'yaml';
+import { execFileSync } from 'node:child_process';
+import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { parse, parseAllDocuments } from 'yaml';
 
-/** Checks k8s/cloudnative-pg against the schemas of CloudNativePG's kinds: `node .ci/cloudnative-pg.js FOLDER`. */
-const [folder = ''] = process.argv.slice(2);
+// Checks what the chart renders for CloudNativePG against the CRDs in its makers' Go modules. It needs go and helm.
+
+const OPERATOR = 'github.com/cloudnative-pg/cloudnative-pg@v1.30.2';
+const PLUGIN = 'github.com/cloudnative-pg/plugin-barman-cloud@v0.15.0';
+const KINDS = {
+  Cluster: OPERATOR,
+  Database: OPERATOR,
+  DatabaseRole: OPERATOR,
+  ScheduledBackup: OPERATOR,
+  ObjectStore: PLUGIN,
+};
+const VALUES = [
+  'global.postgres.ownClusters={orders},global.nodeSelector.pool=data,global.priorityClassName=high,postgres.backups.bucket=s3://b,postgres.backups.endpoint=http://s3:9000,postgres.backups.secret=s,postgres.backups.keys.bucket=gs://k',
+  'runAs.oneDatabase=true,postgres.storage.className=fast,postgres.backups.bucket=https://a.example.org/b,postgres.backups.keys.bucket=s3://k,postgres.backups.generations.database=2',
+];
+
+const cwd = mkdtempSync(`${tmpdir()}/tradewind-schemas-`);
+process.once('exit', () => rmSync(cwd, { recursive: true }));
+const run = (program, ...args) => execFileSync(program, args, { cwd, encoding: 'utf8', maxBuffer: 64_000_000 });
 const ajv = new Ajv({ allErrors: true, format: false });
 
 /** kubectl refuses unknown fields, so each object with known fields is closed. */
@@ -13,23 +32,41 @@ const closeObjects = (_, value) =>
 /** Returns the schema violations of a resource, one line each. */
 function faults(resource) {
   const { kind, apiVersion, metadata } = resource;
-  const schema = readFileSync(`${folder}/${kind.toLowerCase()}-${apiVersion.split('/')[1]}.json`, 'utf8');
-  const check = ajv.compile(JSON.parse(schema, closeObjects));
-  return check(resource)
+  if (!ajv.getSchema(kind)) {
+    const { Dir } = JSON.parse(run('go', 'mod', 'download', '-json', KINDS[kind]));
+    const file = `${Dir}/config/crd/bases/${apiVersion.split('/')[0]}_${kind.toLowerCase()}s.yaml`;
+    ajv.addSchema(parse(readFileSync(file, 'utf8'), closeObjects).spec.versions[0].schema.openAPIV3Schema, kind);
+  }
+  return ajv.validate(kind, resource)
     ? []
-    : check.errors.map(
+    : ajv.errors.map(
         ({ dataPath, message, params }) => `${kind} ${metadata.name}${dataPath} ${message} ${JSON.stringify(params)}`,
       );
 }
 
-const resources = ['cluster', 'databases']
-  .flatMap((name) => parseAllDocuments(readFileSync(`k8s/cloudnative-pg/${name}.yaml`, 'utf8')))
-  .map((document) => document.toJS());
+cpSync('charts', cwd, { recursive: true });
+run('helm', 'dependency', 'build', '--skip-refresh', 'platform');
+const template = [
+  ...[
+    'template',
+    'platform',
+    '--kube-version=1.34.0',
+    '--show-only=templates/system.yaml',
+    '--set=global.postgres.cloudNativePG=true',
+  ],
+  ...['--values=platform/values-production.yaml', `--values=${process.cwd()}/k8s/values/sealed-names.yaml`],
+];
+const resources = VALUES.flatMap((values) => parseAllDocuments(run('helm', ...template, '--set', values)))
+  .map((document) => document.toJS())
+  .filter(({ apiVersion }) => apiVersion.includes('.cnpg.io/'));
 
-// Self-test: a schema that accepts a deliberate typo would also miss mistakes in the real files.
-const typo = structuredClone(resources[0]);
-typo.spec.postgresql.synchronous.numbers = 1;
-if (!faults(typo).some((line) => line.includes('numbers'))) throw new Error('the schema does not see a typo');
+// Self-test: a schema that accepts a deliberate typo would also miss mistakes in the rendering.
+for (const kind of Object.keys(KINDS)) {
+  const typo = structuredClone(resources.find((each) => each.kind === kind));
+  typo.spec.numbers = 1;
+  if (!faults(typo).some((line) => line.includes('numbers')))
+    throw new Error(`the schema of ${kind} does not see a typo`);
+}
 
 const found = resources.flatMap(faults);
 for (const line of found) console.error(line);

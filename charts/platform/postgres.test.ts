@@ -2,17 +2,13 @@ import { expect, test } from '@jest/globals';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describeWith } from '../../test/describe-with.ts';
+import { findRefusedLogins } from '../test/find-refused-logins.ts';
 import { parseManifests, renderManifests } from '../test/helm.ts';
 import { findManifest, podOf, type Manifest, type NetworkRule } from '../test/manifest.ts';
 
 const root = path.resolve(import.meta.dirname, '../..');
 const readManifests = (name: string) =>
   parseManifests(readFileSync(path.join(root, 'k8s/cloudnative-pg', name), 'utf8'));
-
-interface Cluster {
-  managed: { roles: { name: string; passwordSecret: { name: string } }[] };
-  postgresql: { pg_hba: string[] };
-}
 
 describeWith('helm', () => {
   const containersOf = (manifests: Manifest[]) =>
@@ -34,27 +30,9 @@ describeWith('helm', () => {
     expect(ingress.flatMap(({ ports = [] }) => ports)).toContainEqual({ port: 9187, protocol: 'TCP' });
   });
 
-  test("CloudNativePG's cluster has the role, the password and the database of every connection string", () => {
+  test('k8s/cloudnative-pg has the role, the password and the database of every connection string', () => {
     const manifests = renderManifests([], '--values', path.join(root, 'k8s/values/cloudnative-pg.yaml'));
-    const secrets = new Map(
-      manifests.flatMap(({ metadata, stringData }) => (stringData ? [[metadata.name, stringData]] : [])),
-    );
-    const { managed, postgresql } = findManifest<Cluster>(readManifests('cluster.yaml'), 'Cluster', 'database').spec;
-    const databases = readManifests('databases.yaml').map(({ spec }) => spec);
-    const urls = [...secrets.values()].flatMap(Object.values).filter((text: string) => text.startsWith('postgres://'));
-    expect(urls).toHaveLength(2 * databases.length); // Each database has a URL for its owner and one for the ledger.
-    for (const { username, password, host, pathname } of urls.map((url: string) => new URL(url))) {
-      const [role, name] = [managed.roles.find((each) => each.name === username), pathname.slice(1)];
-      expect([host, secrets.get(role?.passwordSecret.name ?? '')]).toEqual([
-        'database-rw:5432',
-        { username, password },
-      ]);
-      expect(databases).toContainEqual(
-        expect.objectContaining(username === 'ledger' ? { name } : { name, owner: username }),
-      );
-      const admits = new RegExp(`^hostssl (${name === username ? 'sameuser all' : `(all|${name}) ${username}`}) `);
-      expect(postgresql.pg_hba).toContainEqual(expect.stringMatching(admits));
-    }
+    expect(findRefusedLogins([...manifests, ...['cluster.yaml', 'databases.yaml'].flatMap(readManifests)])).toEqual([]);
   });
 
   test('the database of personal keys exists only where names are sealed, and only customers may read a key', () => {
@@ -78,9 +56,9 @@ describeWith('helm', () => {
       .filter(({ kind, spec }) => kind === 'NetworkPolicy' && JSON.stringify(spec).includes('personal-keys'))
       .map(({ metadata }) => metadata.name);
     expect(reaching.toSorted()).toEqual(['console', 'customers', 'ledger']);
-    expect(JSON.stringify(readManifests('personal-keys/cluster.yaml'))).toContain(
-      '"values":["customers","ledger","console"]',
-    );
+    expect(
+      JSON.stringify(readManifests('personal-keys/cluster.yaml')).match(/(?<=io\/name":")(?!prometheus)\w+/g),
+    ).toEqual(reaching.toSorted());
   });
 
   test('each of a list of hosts gets the port', () => {

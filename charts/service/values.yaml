@@ -63,6 +63,9 @@ resources:
 # -- The service's databases on PostgreSQL, by the environment variable that gets the connection string.
 databases: {}
 
+# -- The databases that `tradewind serve` gets on CloudNativePG, by their keys in the Secret `database`.
+serveDatabases: {}
+
 # -- Whether the service reads or writes the log.
 kafka: false
 
@@ -283,6 +286,12 @@ global:
     # -- Names of the image pull Secrets.
     pullSecrets: []
   postgres:
+    # -- Whether CloudNativePG runs PostgreSQL, with three instances, in place of the chart's single pod (docs/operate/postgresql.md). It is ignored if you set `host` or `peers`.
+    cloudNativePG: false
+    # -- The databases that each get a CloudNativePG cluster of their own. A service's database has its name.
+    ownClusters: []
+    # -- What `cloudNativePG` and `ownClusters` will be after a move. The chart makes those clusters too, for `tradewind cluster copy-databases`.
+    next: {}
     # -- Where PostgreSQL is; or a primary and its standbys, separated by commas.
     host: postgres
     # -- Port of PostgreSQL.

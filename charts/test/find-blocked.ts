@@ -45,6 +45,8 @@ function addressesOf({ env = [] }: Container, manifests: Manifest[]): { host: st
 /** Returns the labels of the pods behind a host, or nothing for a host outside of the release. */
 function podsBehind(host: string, manifests: Manifest[]): Labels | undefined {
   const name = host.replace(/\.\w+\.svc.*/, '');
+  if (specsOf(manifests, 'Cluster', name.replace(/-rw$/, '')).length > 0)
+    return { 'cnpg.io/cluster': name.replace(/-rw$/, '') };
   return name === 'kafka-kafka-bootstrap'
     ? STRIMZI
     : specsOf<{ selector: Labels }>(manifests, 'Service', name)[0]?.selector;

@@ -9,18 +9,19 @@ interface Reference {
 }
 
 /**
- * Finds the Secrets without which a pod cannot start, and which neither the rendering nor Strimzi makes.
+ * Finds the Secrets without which a pod cannot start, and which neither the rendering nor an operator makes.
  * @returns their names, and `NAME/KEY` for a key that a rendered Secret lacks.
  */
 export function findUnmadeSecrets(manifests: Manifest[]): string[] {
-  const ofStrimzi = manifests.flatMap(({ kind, metadata: { name } }) => {
+  const ofOperators = manifests.flatMap(({ kind, metadata: { name } }) => {
     if (kind === 'Kafka') return `${name}-cluster-ca-cert`;
+    if (kind === 'Cluster') return `${name}-ca`;
     return kind === 'KafkaUser' ? name : [];
   });
   const unmade = referencesIn(manifests.map(podOf)).flatMap(
     ({ secretName = '', name = secretName, key, items = [] }) => {
       const made = manifests.find(({ kind, metadata }) => kind === 'Secret' && metadata.name === name);
-      if (!made) return ofStrimzi.includes(name) ? [] : name;
+      if (!made) return ofOperators.includes(name) ? [] : name;
       const keys = key === undefined ? items.map((item) => item.key) : [key];
       return keys.filter((each) => !(each in { ...made.data, ...made.stringData })).map((each) => `${name}/${each}`);
     },

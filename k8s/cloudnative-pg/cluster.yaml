@@ -1,35 +1,176 @@
-# PostgreSQL for the shop, run by CloudNativePG: a primary and two standbys. A commit is acknowledged once one standby has it.
-# k8s/values/cloudnative-pg.yaml points the services at this cluster. docs/operate/backups.md has the steps, also for a system of your own.
+# `make docs` renders this file from charts/platform, for a PostgreSQL that is applied apart from the release: k8s/README.md.
 apiVersion: postgresql.cnpg.io/v1
 kind: Cluster
-metadata: { name: database, namespace: tradewind }
+metadata:
+  name: database
+  namespace: tradewind
 spec:
-  # With only two instances, no write would be acknowledged while either is down.
+  affinity:
+    topologyKey: kubernetes.io/hostname
+  bootstrap:
+    initdb:
+      dataChecksums: true
+      database: tradewind_unused
+      localeCType: en_US.utf8
+      localeCollate: en_US.utf8
+      owner: tradewind_unused
+  imageName: ghcr.io/cloudnative-pg/postgresql:17.11-standard-trixie
+  imagePullPolicy: IfNotPresent
   instances: 3
-  imageName: ghcr.io/cloudnative-pg/postgresql:17
-  primaryUpdateMethod: switchover
-  affinity: { podAntiAffinityType: required, topologyKey: kubernetes.io/hostname }
-  storage: { size: 100Gi }
-  resources:
-    requests: { cpu: "2", memory: 3Gi }
-    limits: { memory: 4Gi }
   postgresql:
-    # `failoverQuorum` promotes a standby only if it certainly has every acknowledged commit.
-    synchronous: { method: any, number: 1, dataDurability: required, failoverQuorum: true }
-    parameters: { shared_buffers: 1GB, max_connections: "500" }
-    # Each role may connect only to its own databases, and only with TLS. The role `ledger` may connect to all databases.
+    parameters:
+      max_connections: "500"
+      shared_buffers: 1GB
+      wal_retrieve_retry_interval: 1s
     pg_hba:
-      - hostssl sameuser all all scram-sha-256
-      - hostssl provider payments all scram-sha-256
+      - hostssl samerole all all scram-sha-256
       - hostssl all ledger all scram-sha-256
       - host all all all reject
-  managed:
-    # The chart makes these Secrets, with the passwords that the services use.
-    roles:
-      - { name: customers, login: true, passwordSecret: { name: customers-postgres-role } }
-      - { name: inventory, login: true, passwordSecret: { name: inventory-postgres-role } }
-      - { name: notifications, login: true, passwordSecret: { name: notifications-postgres-role } }
-      - { name: order_history, login: true, passwordSecret: { name: order-history-postgres-role } }
-      - { name: orders, login: true, passwordSecret: { name: orders-postgres-role } }
-      - { name: payments, login: true, passwordSecret: { name: payments-postgres-role } }
-      - { name: ledger, login: true, passwordSecret: { name: ledger-postgres-role }, inRoles: [pg_read_all_data] }
+    synchronous:
+      dataDurability: required
+      failoverQuorum: true
+      method: any
+      number: 1
+  primaryUpdateMethod: switchover
+  probes:
+    readiness:
+      failureThreshold: 5
+      periodSeconds: 2
+  resources:
+    limits:
+      memory: 4Gi
+    requests:
+      cpu: "2"
+      memory: 3Gi
+  smartShutdownTimeout: 0
+  storage:
+    size: 100Gi
+  topologySpreadConstraints:
+    - labelSelector:
+        matchLabels:
+          cnpg.io/cluster: database
+          cnpg.io/podRole: instance
+      maxSkew: 1
+      nodeTaintsPolicy: Honor
+      topologyKey: kubernetes.io/hostname
+      whenUnsatisfiable: DoNotSchedule
+    - labelSelector:
+        matchLabels:
+          cnpg.io/cluster: database
+          cnpg.io/podRole: instance
+      maxSkew: 1
+      topologyKey: topology.kubernetes.io/zone
+      whenUnsatisfiable: ScheduleAnyway
+---
+apiVersion: postgresql.cnpg.io/v1
+kind: DatabaseRole
+metadata:
+  name: customers
+  namespace: tradewind
+spec:
+  cluster:
+    name: database
+  name: customers
+  databaseRoleReclaimPolicy: retain
+  login: true
+  passwordSecret:
+    name: customers-postgres-role
+---
+apiVersion: postgresql.cnpg.io/v1
+kind: DatabaseRole
+metadata:
+  name: inventory
+  namespace: tradewind
+spec:
+  cluster:
+    name: database
+  name: inventory
+  databaseRoleReclaimPolicy: retain
+  login: true
+  passwordSecret:
+    name: inventory-postgres-role
+---
+apiVersion: postgresql.cnpg.io/v1
+kind: DatabaseRole
+metadata:
+  name: ledger
+  namespace: tradewind
+spec:
+  cluster:
+    name: database
+  name: ledger
+  databaseRoleReclaimPolicy: retain
+  login: true
+  passwordSecret:
+    name: ledger-postgres-role
+  inRoles:
+    - pg_read_all_data
+---
+apiVersion: postgresql.cnpg.io/v1
+kind: DatabaseRole
+metadata:
+  name: notifications
+  namespace: tradewind
+spec:
+  cluster:
+    name: database
+  name: notifications
+  databaseRoleReclaimPolicy: retain
+  login: true
+  passwordSecret:
+    name: notifications-postgres-role
+---
+apiVersion: postgresql.cnpg.io/v1
+kind: DatabaseRole
+metadata:
+  name: order-history
+  namespace: tradewind
+spec:
+  cluster:
+    name: database
+  name: order_history
+  databaseRoleReclaimPolicy: retain
+  login: true
+  passwordSecret:
+    name: order-history-postgres-role
+---
+apiVersion: postgresql.cnpg.io/v1
+kind: DatabaseRole
+metadata:
+  name: orders
+  namespace: tradewind
+spec:
+  cluster:
+    name: database
+  name: orders
+  databaseRoleReclaimPolicy: retain
+  login: true
+  passwordSecret:
+    name: orders-postgres-role
+---
+apiVersion: postgresql.cnpg.io/v1
+kind: DatabaseRole
+metadata:
+  name: payments
+  namespace: tradewind
+spec:
+  cluster:
+    name: database
+  name: payments
+  databaseRoleReclaimPolicy: retain
+  login: true
+  passwordSecret:
+    name: payments-postgres-role
+  inRoles:
+    - provider
+---
+apiVersion: postgresql.cnpg.io/v1
+kind: DatabaseRole
+metadata:
+  name: provider
+  namespace: tradewind
+spec:
+  cluster:
+    name: database
+  name: provider
+  databaseRoleReclaimPolicy: retain

@@ -1,35 +1,84 @@
-# The databases of the shop in the cluster of cluster.yaml. Each belongs to the role of its service.
+# `make docs` renders this file from charts/platform, for a PostgreSQL that is applied apart from the release: k8s/README.md.
 apiVersion: postgresql.cnpg.io/v1
 kind: Database
-metadata: { name: customers, namespace: tradewind }
-spec: { name: customers, owner: customers, cluster: { name: database } }
+metadata:
+  name: customers
+  namespace: tradewind
+spec:
+  cluster:
+    name: database
+  name: customers
+  owner: customers
+  databaseReclaimPolicy: retain
 ---
 apiVersion: postgresql.cnpg.io/v1
 kind: Database
-metadata: { name: inventory, namespace: tradewind }
-spec: { name: inventory, owner: inventory, cluster: { name: database } }
+metadata:
+  name: inventory
+  namespace: tradewind
+spec:
+  cluster:
+    name: database
+  name: inventory
+  owner: inventory
+  databaseReclaimPolicy: retain
 ---
 apiVersion: postgresql.cnpg.io/v1
 kind: Database
-metadata: { name: notifications, namespace: tradewind }
-spec: { name: notifications, owner: notifications, cluster: { name: database } }
+metadata:
+  name: notifications
+  namespace: tradewind
+spec:
+  cluster:
+    name: database
+  name: notifications
+  owner: notifications
+  databaseReclaimPolicy: retain
 ---
 apiVersion: postgresql.cnpg.io/v1
 kind: Database
-metadata: { name: order-history, namespace: tradewind }
-spec: { name: order_history, owner: order_history, cluster: { name: database } }
+metadata:
+  name: order-history
+  namespace: tradewind
+spec:
+  cluster:
+    name: database
+  name: order_history
+  owner: order_history
+  databaseReclaimPolicy: retain
 ---
 apiVersion: postgresql.cnpg.io/v1
 kind: Database
-metadata: { name: orders, namespace: tradewind }
-spec: { name: orders, owner: orders, cluster: { name: database } }
+metadata:
+  name: orders
+  namespace: tradewind
+spec:
+  cluster:
+    name: database
+  name: orders
+  owner: orders
+  databaseReclaimPolicy: retain
 ---
 apiVersion: postgresql.cnpg.io/v1
 kind: Database
-metadata: { name: payments, namespace: tradewind }
-spec: { name: payments, owner: payments, cluster: { name: database } }
+metadata:
+  name: payments
+  namespace: tradewind
+spec:
+  cluster:
+    name: database
+  name: payments
+  owner: payments
+  databaseReclaimPolicy: retain
 ---
 apiVersion: postgresql.cnpg.io/v1
 kind: Database
-metadata: { name: provider, namespace: tradewind }
-spec: { name: provider, owner: payments, cluster: { name: database } }
+metadata:
+  name: provider
+  namespace: tradewind
+spec:
+  cluster:
+    name: database
+  name: provider
+  owner: payments
+  databaseReclaimPolicy: retain

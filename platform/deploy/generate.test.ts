@@ -113,6 +113,15 @@ test('a new project gets 48 partitions in production, and one that has 12 keeps 
   expect(folder.read(file)).toMatch(/\nuser:.*partitions: 12\n/s);
 });
 
+test('a new project gets CloudNativePG in production, and an older one keeps its pod', () => {
+  const file = 'deploy/chart/values-production.yaml';
+  generate(folder.projectOf(one));
+  expect(folder.read(file)).toContain('cloudNativePG: true');
+  folder.write(file, folder.read(file).replace(/.*cloudNativePG: true.*\n/, ''));
+  generate(folder.projectOf(two), { force: true });
+  expect(folder.read(file)).not.toContain('cloudNativePG: true');
+});
+
 test('compose takes listeners and partitions from the values', () => {
   folder.write('deploy/values.yaml', 'kafka: { partitions: 12 }\nlisteners: { audit: { topics: [a, b], port: 1 } }');
   expect(composeVariables(folder.projectOf(one), [])).toEqual({
@@ -152,7 +161,8 @@ describeWith('helm', () => {
     expect(namesOf(manifests, 'KafkaUser')).toEqual(['ledger', 'operator', 'recover', 'rooms', 'user']);
     expect(namesOf(manifests, 'ServiceMonitor')).toEqual(expect.arrayContaining(['gateway', 'rooms', 'user']));
     expect(namesOf(manifests, 'ConfigMap')).toContain('dashboard-brokers');
-    expect(findManifest(manifests, 'ConfigMap', 'postgres').data?.['databases.sql']).toContain(
+    expect(namesOf(manifests, 'Database')).toEqual(['rooms', 'user']);
+    expect(findManifest(render(two), 'ConfigMap', 'postgres').data?.['databases.sql']).toContain(
       'create database "user" owner "user"',
     );
     expect(podOf(findManifest(manifests, 'Deployment', 'rooms'))?.spec.containers).toMatchObject([
@@ -173,7 +183,7 @@ describeWith('helm', () => {
     expect(findManifest(manifests, 'KafkaTopic', 'tradewind.rooms').spec).toMatchObject({
       config: { 'segment.ms': '604800000' },
     });
-    const policy = findManifest(manifests, 'NetworkPolicy', 'partOf' in options ? 'postgres-for-sample' : 'postgres');
+    const policy = findManifest(manifests, 'NetworkPolicy', 'database-for-sample');
     expect(JSON.stringify(policy.spec)).toContain(`"${name}"`);
   });
 
@@ -206,6 +216,22 @@ describeWith('helm', () => {
       );
     },
   );
+
+  test('backups must be younger than the retention', () => {
+    folder.write('deploy/values.yaml', 'postgres: { backups: { bucket: "s3://b", keepDays: 29 } }');
+    expect(namesOf(render({ ...one, retention: '31d' }, 'production'), 'ScheduledBackup')).toEqual(['database.1']);
+    expect(() => render({ ...one, retention: '30d' }, 'production')).toThrow('less than the retention of 30 days');
+  });
+
+  test("on CloudNativePG, a part brings its roles and its own cluster, and needs no administrator's password", () => {
+    folder.write('deploy/values.yaml', 'global: { postgres: { ownClusters: [user] } }');
+    const manifests = render({ ...two, partOf: 'hotel' }, 'production');
+    expect(['Cluster', 'DatabaseRole'].map((kind) => namesOf(manifests, kind))).toEqual([
+      ['database-user'],
+      ['database-user.ledger', 'database-user.user', 'rooms'],
+    ]);
+    expect(JSON.stringify(manifests)).not.toContain('postgres-admin');
+  });
 
   test('Argo CD prunes no data, and waits for no claim that lacks a pod', () => {
     const listener = '{ topics: [tradewind.rooms], image: audit, storage: { size: 1Gi } }';

@@ -25,18 +25,26 @@ shares. `(list scope server)`
 {{- if and (include "service.givenTo" .) (eq (include "service.user" .) (include "service.name" (index . 0))) -}}yes{{- end -}}
 {{- end }}
 
+{{/* The part of a database's connection string that follows the password. `(list scope database)` */}}
+{{- define "service.databaseAddress" -}}
+{{- $postgres := (first .).Values.global.postgres -}}
+{{- with include "service.clusterOf" (list $postgres (last .)) -}}
+{{ . }}-rw:5432/{{ last $ }}?sslmode=verify-full&sslrootcert=/etc/tradewind/ca/{{ . }}.crt
+{{- else -}}
+{{- $hosts := list -}}
+{{- range splitList "," $postgres.host }}{{ $hosts = append $hosts (printf "%s:%d" (trim .) (int $postgres.port)) }}{{ end -}}
+{{ join "," $hosts }}/{{ last . }}?sslmode=verify-full{{ if $postgres.caSecret }}&sslrootcert=/etc/tradewind/ca/postgres.crt{{ end }}
+{{- end -}}
+{{- end }}
+
 {{/* Connection strings by environment variable, as JSON. Only those from Secrets that the charts generate are included. */}}
 {{- define "service.connections" -}}
 {{- $found := dict -}}
 {{- if include "service.givenTo" (list . "postgres") -}}
-{{- $postgres := .Values.global.postgres -}}
 {{- $user := include "service.user" (list . "postgres") -}}
 {{- $password := include "service.password" (list . (printf "%s-credentials" $user) "postgres-password") -}}
-{{- $tls := empty $postgres.caSecret | ternary "sslmode=verify-full" "sslmode=verify-full&sslrootcert=/etc/tradewind/ca/postgres.crt" -}}
-{{- $hosts := list -}}
-{{- range splitList "," $postgres.host }}{{ $hosts = append $hosts (printf "%s:%d" (trim .) (int $postgres.port)) }}{{ end -}}
 {{- range $variable, $database := .Values.databases -}}
-{{- $_ := set $found $variable (printf "postgres://%s:%s@%s/%s?%s" (replace "-" "_" $user) $password (join "," $hosts) $database $tls) -}}
+{{- $_ := set $found $variable (printf "postgres://%s:%s@%s" (replace "-" "_" $user) $password (include "service.databaseAddress" (list $ $database))) -}}
 {{- end -}}
 {{- end -}}
 {{- if include "service.givenTo" (list . "rabbitmq") -}}
@@ -68,13 +76,15 @@ shares. `(list scope server)`
 {{- end }}
 
 {{/*
-All values that the pods read from Secrets, as JSON. Their checksum restarts the pods when a value changes. Strimzi's Secrets are
-left out: they appear only after the first installation, so the first upgrade would restart the pods for nothing.
+All values that the pods read from Secrets, as JSON. Their checksum restarts the pods when a value changes. The Secrets of
+Strimzi and CloudNativePG are left out: they appear only after the first installation, so the first upgrade would restart the pods for nothing.
 */}}
 {{- define "service.told" -}}
 {{- $told := include "service.connections" . | fromJson -}}
 {{- $known := list (include "service.user" (list . "kafka")) (printf "%s-cluster-ca-cert" .Values.global.kafka.cluster) -}}
 {{- range list "postgres" "rabbitmq" }}{{ if include "service.givenTo" (list $ .) }}{{ $known = append $known (include "service.secretOf" (list $ .)) }}{{ end }}{{ end -}}
+{{- range include "service.clusters" . | fromJsonArray }}{{ $known = append $known (printf "%s-ca" .) }}{{ end -}}
+{{- with include "service.serveConnections" . | fromJson }}{{ $told = merge $told . }}{{ $known = append $known "database" }}{{ end -}}
 {{- $read := concat (include "service.hidden" . | fromJson | values) (values .Values.files) -}}
 {{- range include "service.authorities" . | fromJson }}{{ $read = append $read (dict "secret" . "key" "ca.crt") }}{{ end -}}
 {{- range $read -}}

@@ -146,12 +146,13 @@ envFrom: {{- toYaml . | nindent 2 }}
 
 {{/*
 Whether the migration Job can run. Before an upgrade, the Job runs as a hook, ahead of that upgrade's resources. It is therefore
-skipped if the upgrade adds the ServiceAccount or a database, or changes a database's address or password.
+skipped if the upgrade adds the ServiceAccount, a database or its cluster, or changes a database's address or password.
 */}}
 {{- define "service.migrates" -}}
 {{- $missing := list -}}
 {{- if not .Release.IsInstall -}}
 {{- if not (lookup "v1" "ServiceAccount" .Release.Namespace (include "service.account" .)) }}{{ $missing = append $missing "its account" }}{{ end -}}
+{{- range include "service.clusters" . | fromJsonArray }}{{ if not (lookup "v1" "Service" $.Release.Namespace (printf "%s-rw" .)) }}{{ $missing = append $missing . }}{{ end }}{{ end -}}
 {{- $ours := include "service.connections" . | fromJson -}}
 {{- range $name, $from := include "service.hidden" . | fromJson -}}
 {{- $there := lookup "v1" "Secret" $.Release.Namespace $from.secret | default dict -}}

@@ -39,7 +39,8 @@ securityContext:
 {{/* The Secrets with CA certificates as JSON, by server. */}}
 {{- define "service.authorities" -}}
 {{- $found := dict -}}
-{{- if .Values.databases }}{{ with .Values.global.postgres.caSecret }}{{ $_ := set $found "postgres" . }}{{ end }}{{ end -}}
+{{- range include "service.clusters" . | fromJsonArray }}{{ $_ := set $found . (printf "%s-ca" .) }}{{ end -}}
+{{- if and .Values.databases (not $found) }}{{ with .Values.global.postgres.caSecret }}{{ $_ := set $found "postgres" . }}{{ end }}{{ end -}}
 {{- if .Values.rabbitmq }}{{ with .Values.global.rabbitmq.caSecret }}{{ $_ := set $found "rabbitmq" . }}{{ end }}{{ end -}}
 {{- if .Values.kafka }}{{ with include "service.kafkaCa" . }}{{ $_ := set $found "kafka" . }}{{ end }}{{ end -}}
 {{ toJson $found }}

@@ -11,19 +11,8 @@ metadata:
 type: Opaque
 stringData: {{- toYaml $credentials | nindent 2 }}
 {{- end }}
-{{- if and .Values.global.postgres.roleSecrets (hasKey $credentials "postgres-password") }}
+{{- $postgres := .Values.global.postgres }}
+{{- if and (or $postgres.roleSecrets (include "service.onCloudNativePG" .) ($postgres.next).cloudNativePG) (hasKey $credentials "postgres-password") }}
 ---
-# The same password, in the format that a PostgreSQL operator such as CloudNativePG reads.
-apiVersion: v1
-kind: Secret
-metadata:
-  name: {{ include "service.name" . }}-postgres-role
-  labels: {{- include "service.labels" . | nindent 4 }}
-    cnpg.io/reload: "true"
-  annotations:
-    {{- include "service.keep" . | nindent 4 }}
-type: kubernetes.io/basic-auth
-stringData:
-  username: {{ include "service.name" . | replace "-" "_" | quote }}
-  password: {{ get $credentials "postgres-password" | quote }}
+{{ include "service.roleSecret" (list . (include "service.name" .) (get $credentials "postgres-password")) }}
 {{- end }}

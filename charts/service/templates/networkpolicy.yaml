@@ -17,7 +17,11 @@ spec:
   {{- end }}
   egress:
     {{- include "service.toDns" . | nindent 4 }}
-    {{- if .Values.databases }}
+    {{- range include "service.clusters" . | fromJsonArray }}
+    - to: [{ podSelector: { matchLabels: { cnpg.io/cluster: {{ . }} } } }]
+      ports: [{ port: 5432, protocol: TCP }]
+    {{- end }}
+    {{- if and .Values.databases (not (include "service.onCloudNativePG" .)) }}
     - to: {{- .Values.global.postgres.peers | default (list (include "service.peer" "postgres" | fromYaml)) | toYaml | nindent 8 }}
       ports: [{ port: {{ empty .Values.global.postgres.peers | ternary 5432 .Values.global.postgres.port }}, protocol: TCP }]
     {{- end }}

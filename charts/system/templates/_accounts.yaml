@@ -59,7 +59,7 @@ spec:
 {{- range $server, $names := $users }}
 {{- range $scope := $.Subcharts }}
 {{- $user := include "service.name" $scope }}
-{{- if and (get $.Values $server).enabled (has $user $names) }}
+{{- if and (include "platform.runsPods" (list $ $server)) (has $user $names) }}
 {{- if and (eq $server "rabbitmq") (not $scope.Values.rabbitmq) }}{{ fail (printf "no password for %s on RabbitMQ: it needs `rabbitmq: true`" $user) }}{{ end }}
 {{- $found = append $found (dict "server" $server "user" $user "secret" (include "service.secretOf" (list $scope $server))) }}
 {{- end }}
@@ -72,7 +72,7 @@ spec:
 {{- $access := include "platform.access" . | fromJson }}
 {{- $global := .Values.global }}
 {{- $accounts := dict }}
-{{- if and .Values.postgres.enabled $access.postgres.databases }}
+{{- if and (include "platform.runsPods" (list . "postgres")) $access.postgres.databases }}
 {{- $_ := set $accounts "postgres" (merge (pick $global.postgres "host" "port" "caSecret") $access.postgres) }}
 {{- if not (include "platform.isPart" .) }}
 {{- $_ := set $accounts.postgres "roles" (include "platform.roles" . | fromJson | keys | sortAlpha) }}

@@ -29,6 +29,7 @@
   annotations: { summary: "More than one request in a hundred fails" }
 {{- include "platform.budgetAlerts" . }}
 {{- include "platform.own.alerts" . }}
+{{- include "platform.postgresAlerts" . }}
 - alert: TradewindStepWaits
   expr: >-
     max by (step) (saga_oldest_step_seconds{ {{- $here }}}) > 300
@@ -162,6 +163,7 @@
 {{- include "platform.podAlerts" . }}
 {{- include "platform.budgetAlerts" . }}
 {{- include "platform.own.alerts" . }}
+{{- include "platform.postgresAlerts" . }}
 {{- if .Subcharts.ledger }}{{ include "platform.ledgerAlerts" . }}{{ end }}
 {{- end }}
 

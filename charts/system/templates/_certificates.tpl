@@ -73,7 +73,7 @@ earlier the alert fires.
 {{- $found := list -}}
 {{- $signs := false -}}
 {{- range $server := list "postgres" "rabbitmq" -}}
-{{- if and (include "platform.runsServices" $) (get $.Values $server).enabled (include "service.generates" (list $ (printf "%s-tls" $server))) -}}
+{{- if and (include "platform.runsServices" $) (include "platform.runsPods" (list $ $server)) (include "service.generates" (list $ (printf "%s-tls" $server))) -}}
 {{- $signs = true -}}
 {{- $found = append $found (dict "secret" (printf "%s-tls" $server) "ends" (include "platform.certificateEnd" (list $ $server)) "days" $.Values.certificates.serverDays) -}}
 {{- end -}}

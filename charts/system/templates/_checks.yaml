@@ -1,6 +1,6 @@
 {{- define "platform.render.checks" }}
 {{- /* Rejects values that would render, but would not do what their author expects. */ -}}
-{{- $secrets := list "*" "callers" "identity" "servers-authority" "servers-ca" "postgres-admin" "postgres-tls" "rabbitmq-admin" "rabbitmq-tls" }}
+{{- $secrets := list "*" "callers" "database" "identity" "servers-authority" "servers-ca" "postgres-admin" "postgres-tls" "rabbitmq-admin" "rabbitmq-tls" }}
 {{- range $name, $_ := .Values.listeners }}{{ $secrets = append $secrets (printf "%s-listener" $name) }}{{ end }}
 {{- range $name, $scope := omit .Subcharts "system" }}
 {{- $secrets = append $secrets (printf "%s-credentials" (include "service.name" $scope)) }}

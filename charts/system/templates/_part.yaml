@@ -16,7 +16,7 @@ NetworkPolicies are additive, so the other release needs no change.
 {{- range list "databases" "rabbitmq" "kafka" }}{{ $_ := set $users . (include "platform.users" (list $ .) | fromYamlArray) }}{{ end }}
 {{- $ways := dict "gateway" (dict "Egress" (dict "8080" $ours)) }}
 {{- with include "platform.gatewayClients" . | fromJsonArray }}{{ $_ := set $ways.gateway "Ingress" (dict "8080" .) }}{{ end }}
-{{- $_ := set $ways "postgres" (dict "Ingress" (dict "5432" (concat $users.databases $accounts))) }}
+{{- if not (include "service.onCloudNativePG" .) }}{{ $_ := set $ways "postgres" (dict "Ingress" (dict "5432" (concat $users.databases $accounts))) }}{{ end }}
 {{- $_ := set $ways "rabbitmq" (dict "Ingress" (dict "5671" $users.rabbitmq "15671" (concat $accounts $ledger))) }}
 {{- if $users.kafka }}{{ $_ := set $ways "kafka" (dict "Ingress" (dict "9093" $users.kafka)) }}{{ end }}
 {{- if include "platform.collects" . }}{{ $_ := set $ways "collector" (dict "Ingress" (dict "4318" $ours)) }}{{ end }}

@@ -1,5 +1,5 @@
 {{- define "platform.render.postgres" }}
-{{- if .Values.postgres.enabled }}
+{{- if include "platform.runsPods" (list . "postgres") }}
 {{- $reader := (include "platform.access" . | fromJson).postgres.reader }}
 {{- $isScraped := and .Values.postgres.metrics .Values.global.monitoring.enabled }}
 {{- include "platform.startPasswordsSecret" (list . "postgres") }}

@@ -4,12 +4,12 @@
 {{- if include "platform.runsServices" . }}
 {{- include "platform.documents" (list . "checks" "postgres" "rabbitmq" "accounts" "kafka" "gateway" "borrowers" "partners" "listeners" "collector" "resilience") }}
 {{- end }}
-{{- include "platform.documents" (list . "programs" "alerts" "dashboards") }}
+{{- include "platform.documents" (list . "cloudNativePG" "programs" "alerts" "dashboards") }}
 {{- end }}
 
 {{/* All resources of a release that is part of another system, and uses that system's servers and gateway. */}}
 {{- define "platform.part" }}
-{{- include "platform.documents" (list . "part" "borrowers" "partners" "accounts" "listeners" "resilience" "alerts" "dashboards") }}
+{{- include "platform.documents" (list . "part" "cloudNativePG" "borrowers" "partners" "accounts" "listeners" "resilience" "alerts" "dashboards") }}
 {{- end }}
 
 {{/* Whether this release is part of another system. Its chart has no values for a gateway. */}}

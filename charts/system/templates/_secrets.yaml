@@ -3,7 +3,7 @@
 {{- /* Each Secret is generated unless global.secrets.existing lists it. */ -}}
 {{- $signs := false }}
 {{- range $server := list "postgres" "rabbitmq" }}
-{{- if get $.Values $server | dig "enabled" false }}
+{{- if include "platform.runsPods" (list $ $server) }}
 {{- if include "service.generates" (list $ (printf "%s-tls" $server)) }}
 {{- $signs = true }}
 {{ include "platform.certificateSecret" (list $ $server) }}
@@ -28,7 +28,7 @@ stringData:
 {{- end }}
 {{- end }}
 {{- end }}
-{{- if or .Values.postgres.enabled .Values.rabbitmq.enabled }}
+{{- if or (include "platform.runsPods" (list . "postgres")) .Values.rabbitmq.enabled }}
 {{- if include "service.generates" (list . "servers-ca") }}
 {{- $signs = true }}
 # The CA certificate with which clients verify the servers.
@@ -87,4 +87,5 @@ stringData:
   secret: {{ include "service.password" (list . "callers" "secret") | quote }}
 {{- end }}
 {{- end }}
+{{- with .Subcharts.oneDatabase }}{{ include "platform.serveSecrets" . }}{{ end }}
 {{- end }}

@@ -1,44 +1,191 @@
-# The store of personal keys has its own cluster, so that base backups and archived WAL of the data cannot keep an erased key. Do not
-# archive this cluster's WAL. k8s/values/sealed-names-cloudnative-pg.yaml points the shop at it: docs/build/personal-data.md.
-apiVersion: postgresql.cnpg.io/v1
-kind: Cluster
-metadata: { name: personal-keys, namespace: tradewind }
-spec:
-  instances: 3
-  imageName: ghcr.io/cloudnative-pg/postgresql:17
-  primaryUpdateMethod: switchover
-  affinity: { podAntiAffinityType: required, topologyKey: kubernetes.io/hostname }
-  storage: { size: 2Gi }
-  resources:
-    requests: { cpu: 100m, memory: 256Mi }
-    limits: { memory: 512Mi }
-  # CloudNativePG puts the owner's password into the Secret personal-keys-app.
-  bootstrap: { initdb: { database: personal_keys, owner: personal_keys } }
-  postgresql:
-    # A key that a failover loses cannot be recovered from the log.
-    synchronous: { method: any, number: 1, dataDurability: required, failoverQuorum: true }
-    pg_hba:
-      - hostssl personal_keys personal_keys,ledger all scram-sha-256
-      - host all all all reject
-  managed:
-    # The ledger may read only the view with the ids of the keys.
-    roles: [{ name: ledger, login: true, passwordSecret: { name: ledger-postgres-role } }]
----
+# `make docs` renders this file from charts/platform, for a PostgreSQL that is applied apart from the release: k8s/README.md.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
-metadata: { name: personal-keys, namespace: tradewind }
+metadata:
+  name: personal-keys-instances
+  namespace: tradewind
 spec:
-  podSelector: { matchLabels: { cnpg.io/cluster: personal-keys } }
-  policyTypes: [Ingress]
+  podSelector:
+    matchExpressions:
+      - key: cnpg.io/cluster
+        operator: In
+        values:
+          - personal-keys
+          - scratch-personal-keys
+  policyTypes:
+    - Ingress
+    - Egress
   ingress:
     - from:
         - podSelector:
-            matchLabels: { app.kubernetes.io/part-of: tradewind }
-            matchExpressions: [{ key: app.kubernetes.io/name, operator: In, values: [customers, ledger, console] }]
-      ports: [{ port: 5432, protocol: TCP }]
+            matchLabels:
+              cnpg.io/cluster: personal-keys
+        - namespaceSelector:
+            matchLabels:
+              kubernetes.io/metadata.name: cnpg-system
+      ports:
+        - port: 5432
+          protocol: TCP
+        - port: 8000
+          protocol: TCP
     - from:
-        - podSelector: { matchLabels: { cnpg.io/cluster: personal-keys } }
-        - namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: cnpg-system } }
-      ports: [{ port: 5432, protocol: TCP }, { port: 8000, protocol: TCP }]
-    - from: [{ namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: monitoring } } }]
-      ports: [{ port: 9187, protocol: TCP }]
+        - namespaceSelector:
+            matchLabels:
+              kubernetes.io/metadata.name: monitoring
+          podSelector:
+            matchLabels:
+              app.kubernetes.io/name: prometheus
+      ports:
+        - port: 9187
+          protocol: TCP
+  egress:
+    - ports:
+        - port: 53
+          protocol: UDP
+        - port: 53
+          protocol: TCP
+    - to:
+        - podSelector:
+            matchLabels:
+              cnpg.io/cluster: personal-keys
+      ports:
+        - port: 5432
+          protocol: TCP
+        - port: 8000
+          protocol: TCP
+    - ports:
+        - port: 443
+          protocol: TCP
+        - port: 6443
+          protocol: TCP
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: personal-keys-for-tradewind
+  namespace: tradewind
+spec:
+  podSelector:
+    matchLabels:
+      cnpg.io/cluster: personal-keys
+  policyTypes:
+    - Ingress
+  ingress:
+    - from:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: console
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: customers
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: ledger
+      ports:
+        - port: 5432
+          protocol: TCP
+---
+apiVersion: postgresql.cnpg.io/v1
+kind: Cluster
+metadata:
+  name: personal-keys
+  namespace: tradewind
+spec:
+  affinity:
+    topologyKey: kubernetes.io/hostname
+  bootstrap:
+    initdb:
+      dataChecksums: true
+      database: personal_keys
+      localeCType: en_US.utf8
+      localeCollate: en_US.utf8
+      owner: personal_keys
+  imageName: ghcr.io/cloudnative-pg/postgresql:17.11-standard-trixie
+  imagePullPolicy: IfNotPresent
+  instances: 3
+  postgresql:
+    parameters:
+      max_connections: "500"
+      shared_buffers: 64MB
+      wal_retrieve_retry_interval: 1s
+    pg_hba:
+      - hostssl samerole all all scram-sha-256
+      - hostssl all ledger all scram-sha-256
+      - host all all all reject
+    synchronous:
+      dataDurability: required
+      failoverQuorum: true
+      method: any
+      number: 1
+  primaryUpdateMethod: switchover
+  probes:
+    readiness:
+      failureThreshold: 5
+      periodSeconds: 2
+  resources:
+    limits:
+      memory: 768Mi
+    requests:
+      cpu: 100m
+      memory: 256Mi
+  smartShutdownTimeout: 0
+  storage:
+    size: 2Gi
+  topologySpreadConstraints:
+    - labelSelector:
+        matchLabels:
+          cnpg.io/cluster: personal-keys
+          cnpg.io/podRole: instance
+      maxSkew: 1
+      nodeTaintsPolicy: Honor
+      topologyKey: kubernetes.io/hostname
+      whenUnsatisfiable: DoNotSchedule
+    - labelSelector:
+        matchLabels:
+          cnpg.io/cluster: personal-keys
+          cnpg.io/podRole: instance
+      maxSkew: 1
+      topologyKey: topology.kubernetes.io/zone
+      whenUnsatisfiable: ScheduleAnyway
+---
+apiVersion: postgresql.cnpg.io/v1
+kind: Database
+metadata:
+  name: personal-keys.personal-keys
+  namespace: tradewind
+spec:
+  cluster:
+    name: personal-keys
+  name: personal_keys
+  owner: personal_keys
+  databaseReclaimPolicy: retain
+---
+apiVersion: postgresql.cnpg.io/v1
+kind: DatabaseRole
+metadata:
+  name: personal-keys.customers
+  namespace: tradewind
+spec:
+  cluster:
+    name: personal-keys
+  name: customers
+  databaseRoleReclaimPolicy: retain
+  login: true
+  passwordSecret:
+    name: customers-postgres-role
+  inRoles:
+    - personal_keys
+---
+apiVersion: postgresql.cnpg.io/v1
+kind: DatabaseRole
+metadata:
+  name: personal-keys.ledger
+  namespace: tradewind
+spec:
+  cluster:
+    name: personal-keys
+  name: ledger
+  databaseRoleReclaimPolicy: retain
+  login: true
+  passwordSecret:
+    name: ledger-postgres-role

@@ -10,6 +10,7 @@ import { pathInProject, type Project } from '../project.ts';
 import { oneDatabaseWorkloadsOf, type Workload } from '../workloads.ts';
 import { callerValues } from './program-values.ts';
 import { requiredSettings } from './required-settings.ts';
+import { keyStoreOf } from './workload-values.ts';
 import { toYamlBlock, type Values } from './yaml.ts';
 
 const SECRET = 'database';
@@ -65,6 +66,7 @@ function valuesOf(project: Project, { kind, image }: Workload): Values {
       DATABASE_DIRECT_URL: optional('DATABASE_DIRECT_URL'),
       [KEYS_VARIABLE]: optional(KEYS_VARIABLE),
     },
+    serveDatabases: { DATABASE_URL: 'serve', ...keyStoreOf(system.services) },
     network: { egress: [{ ports: [{ port: POSTGRES_PORT, protocol: 'TCP' }] }] },
     // The ledger spills to /tmp, also when `kubectl exec` runs it in a pod of the Deployment.
     scratch: true,

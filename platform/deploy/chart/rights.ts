@@ -2,6 +2,7 @@ import { postgresRole } from '@tradewind/compose/servers/accounts.ts';
 import { kafkaAclsOf, type KafkaAcl } from '@tradewind/compose/servers/kafka.ts';
 import { externalQueues, rabbitDefinitions } from '@tradewind/compose/servers/rabbitmq.ts';
 import { accessOf } from '@tradewind/declaration/access.ts';
+import { timesOf } from '@tradewind/declaration/retention/period.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { recoveryCronJobOf, retentionCronJobOf } from '@tradewind/kubernetes/releases.ts';
 import { SEGMENT_LIMIT, topicSettings } from '@tradewind/log/kafka/topic-settings.ts';
@@ -10,6 +11,8 @@ import { databasesOf } from '@tradewind/running-system/databases.ts';
 import { workloadNameOf } from '../programs.ts';
 import type { Project } from '../project.ts';
 import { NAMES_OF_THE_CHART } from './names.ts';
+
+const DAY_MS = 86_400_000;
 
 /**
  * Derives the permissions on all servers, as docs/operate/compose.md describes them, in the formats of Strimzi, RabbitMQ's
@@ -38,6 +41,7 @@ export function serverRights({ system, declared }: Pick<Project, 'system' | 'dec
     postgres: databaseOwners(system),
     names: [...services, ...external, ...(programs ?? []), ...NAMES_OF_THE_CHART],
     programs,
+    retentionDays: system.retention && timesOf(system.retention).periodMs / DAY_MS,
   };
 }
 

@@ -30,7 +30,7 @@ const OF_THE_CHART = ['HOST', 'PORT', 'PORT_HOLDER_FILE', 'ADMIN_PORT', 'DRAIN_M
 
 /** The Helm values of each server that a release may still set if it uses the servers of another system (`partOf`). */
 const OF_A_PART: Record<string, string[]> = {
-  postgres: ['enabled'],
+  postgres: ['enabled', 'cloudNativePG', 'backups'],
   rabbitmq: ['enabled'],
   kafka: ['enabled', 'partitions', 'keep'],
 };

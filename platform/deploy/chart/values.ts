@@ -16,6 +16,10 @@ export const PRODUCTION_PARTITIONS = 48;
 const OPERATOR = 'tradewind-operator';
 /** The default image of charts/operator. */
 const OPERATOR_IMAGE = 'tradewind/platform';
+/** An older project may have to go back to 0.3.0, which cannot read these receipts. */
+const LEAN_RECEIPTS = '  env: [{ name: RECEIPTS, value: refer }]\n';
+/** An older project may have its data in the chart's own pod. */
+const CLOUDNATIVE_PG = '  postgres: { cloudNativePG: true }\n';
 
 const ABOUT: Record<string, string> = {
   gateway:
@@ -40,12 +44,14 @@ export function defaultValues(project: Project): string {
     return `# -- ${about}.\n# @default -- its dependencies\n${toYamlBlock(name, workloadValues(project, workload))}`;
   };
   const operator = workloads.find(({ name }) => name === OPERATOR);
+  const cloudNativePG = readTemplate('cloudnative-pg.yaml');
   const servers = operator
     ? readTemplate('servers.yaml', {
+        cloudNativePG,
         operatorImage:
           operator.image.repository === OPERATOR_IMAGE ? '' : `  image: { repository: ${operator.image.repository} }\n`,
       })
-    : readTemplate('part.yaml');
+    : readTemplate('part.yaml', { cloudNativePG });
   const objectives = chartObjectives(project.system).map(objectiveValues).join('');
   const monitoring = readTemplate('monitoring.yaml', { objectives: objectives ? `\n${objectives}` : ' {}' });
   const services = workloads.filter((each) => each !== operator).map(describe);
@@ -92,24 +98,23 @@ export function productionValues(project: Project): string {
   const own = toYaml(Object.fromEntries(services) as object, { anchors: true });
   const partitions = productionPartitions(project);
   const kafka = partitions === undefined ? '' : `kafka:\n  partitions: ${partitions}\n`;
+  const postgres = forNewProject(project, CLOUDNATIVE_PG);
   if (partOf !== undefined)
-    return `# A starting point for production.\n${own}${kafka}ledger: { schedule: "47 3 * * *" }\n`;
+    return `# A starting point for production.\n${own}${kafka}ledger: { schedule: "47 3 * * *" }\n${postgres && `global:\n${postgres}`}`;
   return [
     "# A starting point for production: three brokers, three RabbitMQ nodes, replicas, and a gateway that hands out no operators' tokens.",
     '# docs/operate/kubernetes.md lists the values that you must set yourself.',
     `${own}console: { replicas: 2, callers: [gateway, operator] }\n`,
     readTemplate('production.yaml', { partitions: String(partitions ?? PARTITIONS) }) +
-      leanReceipts(project) +
+      postgres +
+      forNewProject(project, LEAN_RECEIPTS) +
       (version === undefined ? '' : `  image:\n    # registry: registry.example.org/\n    ${toYaml({ tag: version })}`),
   ].join('\n');
 }
 
-/** Only a new project gets this setting, since an older one may have to go back to 0.3.0. */
-function leanReceipts({ root, chart }: Project): string {
-  const [file, line] = [
-    path.join(root, chart, 'values-production.yaml'),
-    '  env: [{ name: RECEIPTS, value: refer }]\n',
-  ];
+/** Returns a line of the production values, unless the project already has such values without it. */
+function forNewProject({ root, chart }: Project, line: string): string {
+  const file = path.join(root, chart, 'values-production.yaml');
   return !existsSync(file) || readFileSync(file, 'utf8').includes(line) ? line : '';
 }
 

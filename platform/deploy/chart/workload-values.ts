@@ -115,7 +115,7 @@ function partLedgerValues({ system, declared }: Project): Values {
 }
 
 /** Returns the database of personal keys, if one of these services seals something without a setting. */
-function keyStoreOf(services: readonly DeclaredService[]): Record<string, string> {
+export function keyStoreOf(services: readonly DeclaredService[]): Record<string, string> {
   const seals = services.some(({ personal }) => personal?.fields.some(({ setting }) => setting === undefined));
   return seals ? { [KEYS_VARIABLE]: PERSONAL_KEYS } : {};
 }

@@ -1,7 +1,7 @@
 postgres:
-  # -- Whether a Job makes the roles and databases of this release on the system's PostgreSQL. If not, `SERVICE.credentials.postgres` names the Secrets to connect with.
+  # -- Whether the release makes its roles and databases on the system's PostgreSQL. If not, `SERVICE.credentials.postgres` names the Secrets to connect with.
   enabled: true
-
+{{cloudNativePG}}
 rabbitmq:
   # -- Whether a Job makes the users of this release on the system's RabbitMQ. If not, `SERVICE.credentials.rabbitmq` names the Secrets to connect with.
   enabled: true

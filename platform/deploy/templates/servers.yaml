@@ -28,7 +28,7 @@ postgres:
   tolerations: []
   affinity: {}
   priorityClassName: ""
-
+{{cloudNativePG}}
 rabbitmq:
   # -- Whether the chart runs RabbitMQ. If not, `global.rabbitmq` names a server of yours, and `SERVICE.credentials.rabbitmq` the Secrets to connect with.
   enabled: true

@@ -6,7 +6,7 @@ listeners: {}
 global:
   secrets: { existing: [], mountInServers: true }
   image: { registry: "", tag: dev, pullPolicy: IfNotPresent, pullSecrets: [] }
-  postgres: { host: postgres, port: 5432, caSecret: servers-ca, roleSecrets: false, peers: [] }
+  postgres: { cloudNativePG: false, ownClusters: [], next: {}, host: postgres, port: 5432, caSecret: servers-ca, roleSecrets: false, peers: [] }
   rabbitmq: { host: rabbitmq, port: 5671, vhost: tradewind, caSecret: servers-ca, peers: [] }
   kafka: { cluster: kafka, brokers: "", client: "", caSecret: "", authentication: scram-sha-512, certificateName: tls, peers: [] }
   monitoring: { enabled: true, namespace: monitoring, labels: {} }

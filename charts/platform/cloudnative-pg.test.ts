@@ -1,0 +1,99 @@
+import path from 'node:path';
+import { expect, test } from '@jest/globals';
+import { describeWith } from '../../test/describe-with.ts';
+import { alertsOf, readRules, WITH_BACKUPS } from '../test/alert-rules.ts';
+import { findBlocked } from '../test/find-blocked.ts';
+import { findRefusedLogins } from '../test/find-refused-logins.ts';
+import { findUnmadeSecrets } from '../test/find-unmade-secrets.ts';
+import { ONE_DATABASE, renderManifests, runHelm } from '../test/helm.ts';
+import { findManifest, type Manifest } from '../test/manifest.ts';
+import { testAlerts } from '../test/promtool.ts';
+
+const SEALED = `--values=${path.resolve(import.meta.dirname, '../../k8s/values/sealed-names.yaml')}`;
+const renderShop = () =>
+  renderManifests(
+    [],
+    WITH_BACKUPS,
+    SEALED,
+    '--set=global.postgres.ownClusters={order-history},postgres.backups.generations.database=3',
+  );
+const namesOf = (manifests: Manifest[], kind: string) =>
+  manifests.flatMap((each) => (each.kind === kind ? each.metadata.name : []));
+
+describeWith('helm', () => {
+  test.each([
+    ['services', renderShop, ['database', 'database-order-history', 'personal-keys']],
+    ['serve', () => renderManifests([ONE_DATABASE], WITH_BACKUPS), ['database']],
+  ])('as %s, each pod can reach its databases and log in', (_, render, clusters) => {
+    const manifests = render();
+    expect(namesOf(manifests, 'Cluster')).toEqual(clusters);
+    expect([findRefusedLogins(manifests), findBlocked(manifests), findUnmadeSecrets(manifests)]).toEqual([[], [], []]);
+    expect(JSON.stringify(manifests)).not.toMatch(/postgres-(admin|tls)/);
+    expect(findRefusedLogins(manifests.filter(({ kind }) => kind !== 'DatabaseRole'))).not.toEqual([]);
+  });
+
+  test('only the holders and the readers of personal keys reach their cluster, whose backups end sooner', () => {
+    const manifests = renderShop();
+    const policy = JSON.stringify(findManifest(manifests, 'NetworkPolicy', 'personal-keys-for-tradewind').spec);
+    expect(policy.match(/(?<=name":")\w+/g)).toEqual(['console', 'customers', 'ledger']);
+    expect(
+      ['database', 'personal-keys'].map((name) => findManifest(manifests, 'ObjectStore', name).spec),
+    ).toMatchObject([{ retentionPolicy: '14d' }, { retentionPolicy: '5d' }]);
+  });
+
+  test('no cluster and no object store is pruned', () => {
+    const kept = renderShop().filter(({ kind }) => /^(Cluster|ObjectStore)$/.test(kind));
+    expect(kept.map(({ metadata }) => metadata.annotations?.['helm.sh/resource-policy'])).toEqual(
+      Array(6).fill('keep'),
+    );
+  });
+
+  test('a cluster starts from the generation before the one that it archives to', () => {
+    expect(findManifest(renderShop(), 'Cluster', 'database').spec).toMatchObject({
+      externalClusters: [{ plugin: { parameters: { serverName: 'database.2' } } }],
+      plugins: [{ parameters: { serverName: 'database.3' } }],
+    });
+  });
+
+  test('with `next`, the cluster is made while the services stay on the pod', () => {
+    const manifests = renderManifests([], '--set=global.postgres.next.cloudNativePG=true');
+    expect(namesOf(manifests, 'StatefulSet')).toContain('postgres');
+    expect(findManifest(manifests, 'Secret', 'orders-credentials').stringData?.['DATABASE_URL']).toContain(
+      '@postgres:5432/',
+    );
+    expect(findManifest(manifests, 'Database', 'orders').metadata.annotations).toMatchObject({
+      'tradewind.dev/moves-from': 'postgres-0',
+    });
+  });
+
+  test.each([
+    ['global.postgres.cloudNativePG=false', 'postgres.backups.bucket needs global.postgres.cloudNativePG'],
+    ['global.postgres.host=mine', 'nothing would be backed up'],
+    ['global.postgres.ownClusters={order}', 'this release has no database order'],
+    ['postgres.backups.generations.databases=2', 'this release has no cluster databases, but database'],
+  ])('%s is refused', (value, cause) => {
+    expect(runHelm('template', [], WITH_BACKUPS, '--set', value).complaint).toContain(cause);
+  });
+
+  describeWith('promtool', () => {
+    test('alerts fire for a lost standby, a failing archive and an old backup', () => {
+      const own = alertsOf(readRules(WITH_BACKUPS)).filter(({ labels }) => labels['cnpg_io_cluster']);
+      const of = '{namespace="tradewind", cnpg_io_cluster="database"}';
+      const series = {
+        [`cnpg_pg_replication_streaming_replicas${of}`]: '2x30 1x15 2x500',
+        [`cnpg_pg_stat_archiver_last_archived_time${of}`]: '100x75 300x500',
+        [`cnpg_pg_stat_archiver_last_failed_time${of}`]: '-1x60 200x500',
+        [`barman_cloud_cloudnative_pg_io_last_available_backup_timestamp${of}`]: '1x500',
+      };
+      const firing = {
+        '1h': [],
+        '3h': ['TradewindPostgresDegraded warning'],
+        '5h': ['TradewindArchiveFailing critical'],
+        '25h': [],
+        '27h': ['TradewindBackupOld warning'],
+      };
+      const rules = { groups: [{ name: 'tradewind', rules: own }] };
+      expect(testAlerts({ rules, series, interval: '4m', firing })).toContain('SUCCESS');
+    });
+  });
+});

@@ -1,0 +1,27 @@
+{{/* The alerts of the CloudNativePG clusters that this release makes. */}}
+{{- define "platform.postgresAlerts" -}}
+{{- range $name, $cluster := include "platform.clusters" . | fromJson }}
+{{- if $cluster.isOwn }}
+{{- $of := printf "{namespace=%q, cnpg_io_cluster=%q}" $.Release.Namespace $name }}
+{{- $instances := (include "platform.cluster" (list $ $name) | fromYaml).spec.instances | int }}
+# A standby counts only while it streams from the primary.
+- alert: TradewindPostgresDegraded
+  expr: (max(cnpg_pg_replication_streaming_replicas{{ $of }}) + 1 or vector(0)) < {{ $instances }}
+  for: 15m
+  labels: { severity: warning, cnpg_io_cluster: {{ $name }} }
+  annotations: { summary: "The PostgreSQL cluster {{ $name }} has fewer than {{ $instances }} working instances" }
+{{- if $.Values.postgres.backups.bucket }}
+- alert: TradewindBackupOld
+  expr: time() - (max(barman_cloud_cloudnative_pg_io_last_available_backup_timestamp{{ $of }}) or vector(0)) > 25 * 3600
+  for: 1h
+  labels: { severity: warning, cnpg_io_cluster: {{ $name }} }
+  annotations: { summary: "The PostgreSQL cluster {{ $name }} has no base backup of the last 26 hours" }
+- alert: TradewindArchiveFailing
+  expr: max(cnpg_pg_stat_archiver_last_failed_time{{ $of }} - cnpg_pg_stat_archiver_last_archived_time{{ $of }}) > 0
+  for: 5m
+  labels: { severity: critical, cnpg_io_cluster: {{ $name }} }
+  annotations: { summary: "The PostgreSQL cluster {{ $name }} cannot archive its WAL, so new writes have no backup" }
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
