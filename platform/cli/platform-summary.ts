@@ -7,6 +7,7 @@ import { isRetiredGroup } from '@tradewind/log/view-groups.ts';
 import { describeGap, type Gap } from '@tradewind/views/rebuild/gap.ts';
 import { formatNeed } from './commands/sagas/format.ts';
 import { formatNumber } from './number-format.ts';
+import { formatPostgres, listPostgresTroubles, type PostgresSummary } from './postgres-summary.ts';
 import { formatProcessReports, type ServiceProcessReport } from './process-reports.ts';
 import { formatFields, formatTable } from './table.ts';
 
@@ -38,6 +39,8 @@ export interface PlatformSummary extends Partners {
   processes?: ServiceProcessReport[];
   /** In a cluster, the Deployments of all releases in the namespace. */
   releases?: ReleasedWorkload[];
+  /** In a cluster, the PostgreSQL that CloudNativePG runs, with its backups. */
+  postgres?: PostgresSummary[];
   sources?: SourceSummary[];
 }
 
@@ -94,17 +97,18 @@ export function findUnready({ services = {} }: PlatformSummary): string[] {
  * @param now epoch milliseconds
  */
 export function formatPlatformSummary(summary: PlatformSummary, now: number): string {
-  const { services, queues, groups, processes, releases } = summary;
+  const { services, queues, groups, processes, releases, postgres } = summary;
   return [
     formatHead(summary),
     ...(releases ? [formatReleases(releases)] : []),
+    ...(postgres ? [formatPostgres(postgres, now)] : []),
     ...(services ? [formatTable(['SERVICE', 'STATE'], Object.entries(services))] : []),
     ...(queues ? [formatQueues(queues)] : []),
     ...(groups ? [formatGroups(groups)] : []),
     ...(processes ? [formatProcessReports(processes, now)] : []),
     ...describePartners({ stoodInFor: summary.stoodInFor }),
     describeGaps(summary, false).join('\n'),
-    ...(services ? [formatVerdict(summary)] : []),
+    ...(services ? [formatVerdict(summary, now)] : []),
   ]
     .filter(Boolean)
     .join('\n\n');
@@ -164,13 +168,14 @@ function describeGaps({ gaps = [] }: PlatformSummary, areUrgent: boolean): strin
   return gaps.filter(({ kind }) => (kind === 'not-current') === areUrgent).map((gap) => describeGap(gap.view, gap));
 }
 
-function formatVerdict(summary: PlatformSummary): string {
-  const { releases, missing } = summary;
+function formatVerdict(summary: PlatformSummary, now: number): string {
+  const { releases, missing, postgres = [] } = summary;
   const [unready, troubles] = [
     findUnready(summary),
     [
       ...(releases ? describeMissing(missing) : describePartners({ missing })),
       ...describeGaps(summary, true),
+      ...postgres.flatMap((each) => listPostgresTroubles(each, now)),
       ...listTroubles(summary),
     ],
   ];

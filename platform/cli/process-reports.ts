@@ -101,7 +101,7 @@ function formatLeads({ active, outbox }: ServiceReport): string {
   return active ? lanes.join(', ') : 'stands by';
 }
 
-function formatAge(ms: number): string {
+export function formatAge(ms: number): string {
   const seconds = Math.max(0, Math.round(ms / 1_000));
   if (seconds < 120) return `${seconds} s`;
   return seconds < 7_200 ? `${Math.round(seconds / 60)} min` : `${Math.round(seconds / 3_600)} h`;

@@ -1,6 +1,8 @@
 import path from 'node:path';
 import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
+import { startFirstBackups } from '@tradewind/kubernetes/postgres/back-up.ts';
 import { describeMissing, findMissing, readReleases } from '@tradewind/kubernetes/releases.ts';
+import { warnOfNoBackups } from './cluster/cloudnative-pg.ts';
 import { ensureKindCluster } from './cluster/kind.ts';
 import { prepareCluster } from './cluster/prepare.ts';
 import { packToolkit } from './generate.ts';
@@ -25,6 +27,8 @@ export interface DeploySettings {
   all: boolean;
   /** The platforms to build for. Default: that of the cluster's nodes. */
   platform?: string | undefined;
+  /** Whether to run the Jobs of migration, and wait for the pods. */
+  waits: boolean;
   timeoutMs: number;
   say: Say;
   /** Called before the first build. Its signal ends a build, a push, or the wait for the pods. */
@@ -91,6 +95,7 @@ export async function deploy(project: Project, settings: DeploySettings): Promis
   const upgrade = ['upgrade', '--install', project.release, chart, '--values', '-', ...values];
   await rollOut(cluster, upgrade, { ...settings, signal, input: JSON.stringify({ ...defaults, ...plan.pins }) });
   await sayWhoIsMissing(cluster, say);
+  await checkBackups(project, valueAt, { ...settings, cluster });
   return {
     context: cluster.context,
     namespace: cluster.namespace,
@@ -99,6 +104,19 @@ export async function deploy(project: Project, settings: DeploySettings): Promis
     rolled: plan.rolled,
     ...(!runsServices(valueAt) && { oneDatabase: true }),
   };
+}
+
+/** Warns of a PostgreSQL without backups, and sees to the first one after a bucket was named. */
+async function checkBackups({ system }: Project, valueAt: ValueReader, settings: DeploySettings): Promise<void> {
+  const { cluster, waits, timeoutMs, say, interrupted } = settings;
+  const warning = warnOfNoBackups(valueAt, { isPart: system.partOf !== undefined });
+  if (warning) say(warning);
+  if (!waits || !valueAt('postgres', 'backups', 'bucket')) return;
+  const signal = AbortSignal.any([AbortSignal.timeout(timeoutMs), ...(interrupted ? [interrupted()] : [])]);
+  await startFirstBackups(cluster, { signal, say, show: () => undefined }).catch((error: Error) => {
+    const cause = signal.aborted ? 'its cluster is not ready' : error.message;
+    say(`Warning: PostgreSQL has no backup yet: ${cause}. Run \`tradewind backup\` later.`);
+  });
 }
 
 async function sayWhoIsMissing(cluster: Cluster, say: Say): Promise<void> {
@@ -148,15 +166,17 @@ async function rollOut(
   {
     input,
     signal,
+    waits,
     timeoutMs,
     say,
-  }: Pick<DeploySettings, 'timeoutMs' | 'say'> & { input: string; signal: AbortSignal | undefined },
+  }: Pick<DeploySettings, 'waits' | 'timeoutMs' | 'say'> & { input: string; signal: AbortSignal | undefined },
 ): Promise<void> {
   const progress = setInterval(() => {
     void findUnreadyPods(cluster).then((pods) => pods.length > 0 && say(`  waiting for ${pods.join(', ')}`));
   }, PROGRESS_EVERY_MS);
   try {
-    await helm(cluster, [...upgrade, '--wait', '--wait-for-jobs', '--timeout', `${timeoutMs}ms`], { input, signal });
+    const wait = waits ? ['--wait', '--wait-for-jobs'] : ['--no-hooks'];
+    await helm(cluster, [...upgrade, ...wait, '--timeout', `${timeoutMs}ms`], { input, signal });
   } catch (cause) {
     const pods = await findUnreadyPods(cluster);
     const hint = pods.length > 0 ? `; not ready: ${pods.join(', ')}; \`kubectl logs\` says why` : '';

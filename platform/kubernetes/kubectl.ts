@@ -20,7 +20,7 @@ export function kubectl(cluster: Cluster, args: string[], input?: string): Promi
   return new Promise((resolve, reject) => {
     const child = execFile(
       'kubectl',
-      [...flags(cluster), ...args],
+      [...targetFlags(cluster), ...args],
       { maxBuffer: MAX_OUTPUT_BYTES, env: process.env },
       (error, stdout, stderr) => {
         if (error) reject(new Error(summarizeKubectlError(error, stderr), { cause: error }));
@@ -70,10 +70,10 @@ async function* completeLines(stream: Readable): AsyncGenerator<string> {
 
 /** Starts kubectl; the caller reads its output as it comes. */
 export function kubectlProcess(cluster: Cluster, args: string[]): ChildProcess {
-  return spawn('kubectl', [...flags(cluster), ...args], { stdio: ['ignore', 'pipe', 'pipe'], env: process.env });
+  return spawn('kubectl', [...targetFlags(cluster), ...args], { stdio: ['ignore', 'pipe', 'pipe'], env: process.env });
 }
 
-function flags({ context, namespace }: Cluster): string[] {
+export function targetFlags({ context, namespace }: Cluster): string[] {
   return [...(context === undefined ? [] : ['--context', context]), '--namespace', namespace];
 }
 

@@ -138,6 +138,7 @@ export const NOT_PLAYED: Record<string, string[]> = {
     'cluster forward',
     'cluster prepare',
     'cluster share',
+    'cluster copy-databases',
     'deploy',
     'images',
     'contracts check',

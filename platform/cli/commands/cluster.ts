@@ -7,6 +7,7 @@ import { InvalidArgumentError, Option, type Command } from 'commander';
 import { addCommand, addCommandGroup } from '../command-help.ts';
 import { chooseSystemFile } from '../system-file.ts';
 import { UserError, writeResult, type CommandContext } from '../terminal.ts';
+import { formatDatabases, showWork } from './backup/database-work.ts';
 import { loadOwnProject, refreshFiles } from './generate.ts';
 import { appendFile } from './images.ts';
 import { withOverrides } from './start.ts';
@@ -26,7 +27,7 @@ export function cluster(program: Command, context: CommandContext): void {
     summary: 'make a kind cluster with Strimzi, Prometheus and Grafana',
     examples: ['cluster up', 'cluster forward'],
   });
-  for (const add of [up, forward, prepare, share]) add(parent, context);
+  for (const add of [up, forward, prepare, share, copyDatabases]) add(parent, context);
 }
 
 function up(parent: Command, context: CommandContext): void {
@@ -42,17 +43,23 @@ function up(parent: Command, context: CommandContext): void {
     },
   })
     .addOption(new Option('--only <part>', 'do one part, and generate nothing').choices(['check', 'nodes', 'addons']))
+    .option('--cloudnative-pg', "also install CloudNativePG's operator, its plugin for backups, and cert-manager")
     .option('--force', 'go on although the check expects the cluster to fail')
     .action(async (given: string | undefined, _: object, command: Command) => {
-      const options = command.optsWithGlobals<Options & { only?: 'check' | 'nodes' | 'addons'; force?: true }>();
-      const { only, force, json } = options;
+      const options = command.optsWithGlobals<
+        Options & { only?: 'check' | 'nodes' | 'addons'; force?: true; cloudnativePg?: true }
+      >();
+      const { only, force, json, cloudnativePg: withCloudNativePG = false } = options;
       const target = await targetOf(options, context);
       const { kind } = target;
       if (kind === undefined)
         throw new UserError(`${target.context} is no kind cluster: name a context that begins with kind-`);
       const root = only ? '.' : await generateFiles(given, context);
       const { bringUp } = await import('@tradewind/deploy/cluster/up.ts');
-      await bringUp({ ...target, kind }, { root, only, env: context.env, say: context.err, isStrict: !force });
+      await bringUp(
+        { ...target, kind },
+        { root, only, withCloudNativePG, env: context.env, say: context.err, isStrict: !force },
+      );
       const done = only === 'check' ? 'This machine can make the cluster.' : `${target.context} is ready.`;
       writeResult(context, json, { context: target.context }, () => done);
     });
@@ -136,6 +143,39 @@ function share(parent: Command, context: CommandContext): void {
       const target = await targetOf(options, context);
       const files = await shareSavedFiles(target, { root: '.', release, into: options.into, say: context.err });
       writeResult(context, options.json, { files }, () => `Saved files for new pods: ${files.length}`);
+    });
+}
+
+function copyDatabases(parent: Command, context: CommandContext): void {
+  addCommand(parent, 'copy-databases', {
+    summary: "copy databases from the chart's own PostgreSQL to CloudNativePG, or between its clusters",
+    description:
+      'Closes each database that `global.postgres.next` puts elsewhere, and copies it there. Its service answers 503 until you deploy with the new values. The original is kept. docs/operate/postgresql.md has the steps.',
+    examples: ['cluster copy-databases --topology kubernetes'],
+    exits: { 0: 'the copies are complete', 2: 'it was refused or failed, and the originals are open' },
+  })
+    .option('--undo', 'open the originals again, if you have not yet deployed with the new values')
+    .action(async (_: object, command: Command) => {
+      const options = command.optsWithGlobals<Options & { undo?: true }>();
+      const target = await targetOf(options, context);
+      const move = await import('@tradewind/kubernetes/postgres/move.ts');
+      const { runAlone } = await import('@tradewind/kubernetes/postgres/work.ts');
+      if (options.undo) {
+        const reopened = await showWork(context, (work) => runAlone(target, work, () => move.undoCopies(target)));
+        if (reopened)
+          writeResult(
+            context,
+            options.json,
+            { reopened },
+            () => `These databases are open again: ${reopened.join(', ')}.`,
+          );
+        return;
+      }
+      const databases = await showWork(context, (work) =>
+        runAlone(target, work, () => move.copyDatabases(target, work)),
+      );
+      const next = 'Now move the values of global.postgres.next to global.postgres, and deploy.';
+      if (databases) writeResult(context, options.json, { databases }, () => `${formatDatabases(databases)}\n${next}`);
     });
 }
 

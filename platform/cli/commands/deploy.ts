@@ -18,6 +18,7 @@ interface Options {
   values?: string[];
   all?: true;
   platform?: string;
+  wait: boolean;
   timeout: number;
   json?: true;
 }
@@ -53,6 +54,7 @@ export function deploy(program: Command, context: CommandContext): void {
       "what to build for, such as linux/arm64 (default: the nodes' platform)",
       parsePlatform,
     )
+    .option('--no-wait', 'end once the release is applied, as for services that cannot be ready before a recovery')
     .addOption(
       new Option('--timeout <duration>', 'how long the pods may take to become ready')
         .argParser(parseDuration)
@@ -83,11 +85,12 @@ async function deployToCluster(
       values,
       all,
       platform: options.platform,
+      waits: options.wait,
       timeoutMs,
       say: context.err,
       interrupted: () => context.interrupted(),
     });
-    writeResult(context, json, done, () => describeDeployed(done));
+    writeResult(context, json, done, () => describeDeployed(done, options.wait));
   } catch (error) {
     if (context.interrupted().aborted) {
       context.err('tradewind: interrupted; what Helm has applied stays, and the next `deploy` continues from there');
@@ -99,7 +102,7 @@ async function deployToCluster(
   }
 }
 
-function describeDeployed({ release, context, namespace, oneDatabase }: Deployed): string {
+function describeDeployed({ release, context, namespace, oneDatabase }: Deployed, isReady: boolean): string {
   const place = `--context ${context} --namespace ${namespace}`;
   const next = oneDatabase
     ? [
@@ -110,7 +113,7 @@ function describeDeployed({ release, context, namespace, oneDatabase }: Deployed
         `  kubectl ${place} port-forward service/gateway 8080   # the API, /docs and /console`,
         `  npx tradewind --topology kubernetes ${place} status`,
       ];
-  return [`${release} is ready.`, ...next].join('\n');
+  return [`${release} is ${isReady ? 'ready' : 'starting'}.`, ...next].join('\n');
 }
 
 async function runOnCompose(project: Project, { values = [], data }: Options, context: CommandContext): Promise<void> {

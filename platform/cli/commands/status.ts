@@ -1,6 +1,7 @@
 import { partnersOf, type Partners } from '@tradewind/declaration/system/partners.ts';
 import type { Grace } from '@tradewind/engine/retention/grace.ts';
 import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
+import { readClusters } from '@tradewind/kubernetes/postgres/resources.ts';
 import { readReleases } from '@tradewind/kubernetes/releases.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import { totalLag } from '@tradewind/log/total-lag.ts';
@@ -21,6 +22,7 @@ import {
   type PlatformSummary,
   type SourceSummary,
 } from '../platform-summary.ts';
+import { summarizePostgres } from '../postgres-summary.ts';
 import { readProcessReports } from '../process-reports.ts';
 import { runCommandInCluster } from '../run-command-in-cluster.ts';
 import { fetchRoutes } from '../served-routes.ts';
@@ -35,7 +37,7 @@ export function status(program: Command, context: CommandContext): void {
   addCommand(program, 'status', {
     summary: 'show whether the services are ready, with queue depths and consumer lag',
     description:
-      'Shows whether each service is ready, the counts that the system declares (or else its open sagas), queue depths, consumer lag, and the state of each process. In a cluster it shows all releases of the namespace. If the gateway or a broker does not answer, it shows the rest. The last lines name what needs attention.',
+      'Shows whether each service is ready, the counts that the system declares (or else its open sagas), queue depths, consumer lag, and the state of each process. In a cluster it shows all releases of the namespace, and the age of the last backup. If the gateway or a broker does not answer, it shows the rest. The last lines name what needs attention.',
     examples: ['status', 'status --json | jq .services', 'status && echo all ready'],
     exits: { 0: 'every service is ready', 1: 'a service is not ready' },
   }).action((_: object, command: Command) => {
@@ -51,7 +53,7 @@ async function showStatus(place: PlatformTarget, command: Command, context: Comm
   const [processes, ...parts] = await Promise.allSettled([
     readProcessReports(place, context),
     ...(place.type === 'kubernetes'
-      ? [readSummaryInCluster(place.cluster, context)]
+      ? [readSummaryInCluster(place.cluster, context), readPostgres(place.cluster)]
       : [askGateway(command, context, place), askBrokers(command, context)]),
   ]);
   if (place.type === 'kubernetes' && context.interrupted().aborted) return;
@@ -134,6 +136,12 @@ async function readSummaryInCluster(cluster: Cluster, context: CommandContext): 
   const summary = addReleases(ofJob, await readReleases(cluster).catch(() => []));
   if (code === 0 && findUnready(summary).length > 0) context.exit(1);
   return summary;
+}
+
+/** This part is optional, since not every user may list CloudNativePG's resources. */
+async function readPostgres(cluster: Cluster): Promise<PlatformSummary> {
+  const clusters = await readClusters(cluster).catch(() => []);
+  return clusters.length > 0 ? { postgres: clusters.map(summarizePostgres) } : {};
 }
 
 /** Fetches each service's readiness from the gateway. A gateway that is starting or on standby reports no services. */

@@ -5,6 +5,7 @@ import { checkNamespace, ensureNamespace, type Say, type TargetCluster } from '.
 import { runsServices, usesOperator, type ValueReader } from '../rollout/own-values.ts';
 import { TOOLKIT } from '../toolkit.ts';
 import { findAddons, installAddon, MONITORING, STRIMZI } from './addons.ts';
+import { requireCloudNativePG } from './cloudnative-pg.ts';
 
 /**
  * Prepares a cluster for a project's release.
@@ -16,6 +17,7 @@ export async function prepareCluster(
   { cluster, valueAt, say }: { cluster: TargetCluster; valueAt: ValueReader; say: Say },
 ): Promise<object> {
   await checkNamespace(project, cluster);
+  await requireCloudNativePG(cluster, valueAt);
   const present = await findAddons(cluster);
   if (!present.includes(STRIMZI) && runsServices(valueAt) && valueAt('kafka', 'enabled') !== false)
     await installStrimzi(cluster, say);

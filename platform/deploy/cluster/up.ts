@@ -1,11 +1,13 @@
 import type { TargetCluster } from '../rollout/cluster.ts';
 import { installAddons } from './addons.ts';
+import { installCloudNativePG } from './cloudnative-pg.ts';
 import { checkMachine, ensureKindCluster, favourNetwork, type CheckOptions } from './kind.ts';
 
 interface UpOptions extends CheckOptions {
   /** The folder with kind's configuration. */
   root: string;
   only: 'check' | 'nodes' | 'addons' | undefined;
+  withCloudNativePG: boolean;
   env: NodeJS.ProcessEnv;
 }
 
@@ -17,5 +19,7 @@ export async function bringUp(cluster: TargetCluster & { kind: string }, options
     const isNew = await ensureKindCluster(root, cluster.kind, options);
     if (!isNew) await favourNetwork(cluster.kind);
   }
-  if (only !== 'nodes') await installAddons(cluster, env, say);
+  if (only === 'nodes') return;
+  await installAddons(cluster, env, say);
+  if (options.withCloudNativePG) await installCloudNativePG(cluster, env, say);
 }

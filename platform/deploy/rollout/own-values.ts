@@ -31,3 +31,10 @@ export function runsServices(valueAt: ValueReader): boolean {
 export function usesOperator(valueAt: ValueReader): boolean {
   return valueAt('resilience', 'enabled') === true;
 }
+
+/** Whether the chart renders resources of CloudNativePG. It renders none if the values name a server of the user's. */
+export function usesCloudNativePG(valueAt: ValueReader): boolean {
+  const at = (...path: string[]) => valueAt('global', 'postgres', ...path);
+  const namesServer = (at('host') ?? 'postgres') !== 'postgres' || at('peers', '0') !== undefined;
+  return !namesServer && (at('cloudNativePG') === true || at('next', 'cloudNativePG') === true);
+}

@@ -1,0 +1,19 @@
+import { expect, test } from '@jest/globals';
+import { formatPlatformSummary } from './platform-summary.ts';
+import type { PostgresSummary } from './postgres-summary.ts';
+
+const last = '2030-01-31T02:00:00Z';
+
+test.each<[Partial<PostgresSummary>, RegExp]>([
+  [{ backups: { last } }, /database +3\/3 +12 h ago.*Every service is ready\.$/s],
+  [{}, /database +3\/3 +none.*Every service is ready\.$/s],
+  [{ backups: {} }, /has no base backup of the last day: tradewind backup$/],
+  [{ backups: { last: '2030-01-30T02:00:00Z' } }, /36 h ago.*has no base backup of the last day/s],
+  [{ backups: { last, archiveFailure: 'exit status 4' } }, /cannot archive its WAL: exit status 4$/],
+  [{ ready: 2 }, /database has 2 of 3 instances\.$/],
+])('the status of a cluster with %j', (state, said) => {
+  const postgres = [{ cluster: 'database', ready: 3, wanted: 3, ...state }];
+  expect(formatPlatformSummary({ services: { rooms: 'ready' }, postgres }, Date.parse('2030-01-31T14:00Z'))).toMatch(
+    said,
+  );
+});

@@ -1,0 +1,104 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { kubectl, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
+import type { Say, TargetCluster } from '../rollout/cluster.ts';
+import { usesCloudNativePG, type ValueReader } from '../rollout/own-values.ts';
+
+/** An operator that its makers publish as one file of manifests. */
+interface Operator {
+  title: string;
+  namespace: string;
+  /** The kind by which a cluster shows that it has the operator, in any version. */
+  kind: string;
+  manifest: string;
+  /** The variable that names another file or URL. */
+  variable: string;
+}
+
+const CLOUDNATIVE_PG: Operator = {
+  title: "CloudNativePG's operator",
+  namespace: 'cnpg-system',
+  kind: 'clusters.postgresql.cnpg.io',
+  manifest: 'https://raw.githubusercontent.com/cloudnative-pg/cloudnative-pg/release-1.30/releases/cnpg-1.30.2.yaml',
+  variable: 'CLOUDNATIVE_PG_MANIFEST',
+};
+
+const CERT_MANAGER: Operator = {
+  title: 'cert-manager',
+  namespace: 'cert-manager',
+  kind: 'certificates.cert-manager.io',
+  manifest: 'https://github.com/cert-manager/cert-manager/releases/download/v1.19.1/cert-manager.yaml',
+  variable: 'CERT_MANAGER_MANIFEST',
+};
+
+const BARMAN_CLOUD: Operator = {
+  title: 'the Barman Cloud plugin',
+  namespace: 'cnpg-system',
+  kind: 'objectstores.barmancloud.cnpg.io',
+  manifest: 'https://github.com/cloudnative-pg/plugin-barman-cloud/releases/download/v0.15.0/manifest.yaml',
+  variable: 'BARMAN_CLOUD_MANIFEST',
+};
+
+/** CloudNativePG has this kind from version 1.30 on. */
+const DATABASE_ROLES = 'databaseroles.postgresql.cnpg.io';
+const FIELD_MANAGER = 'tradewind';
+const WEBHOOK_WITHIN_MS = 120_000;
+
+/** Installs or upgrades CloudNativePG and what its backups need, except what was installed in another way. */
+export async function installCloudNativePG(cluster: Cluster, env: NodeJS.ProcessEnv, say: Say): Promise<void> {
+  for (const { title, namespace, kind, manifest, variable } of [CLOUDNATIVE_PG, CERT_MANAGER, BARMAN_CLOUD]) {
+    const query = ['get', 'crd', kind, '--ignore-not-found', '--output=jsonpath={.metadata.managedFields[*].manager}'];
+    const managers = await kubectl(cluster, query);
+    if (managers && !managers.split(' ').includes(FIELD_MANAGER)) {
+      say(`The cluster has its own installation of ${title}`);
+      continue;
+    }
+    say(`Installing ${title}`);
+    await apply(cluster, env[variable] || manifest);
+    await kubectl({ ...cluster, namespace }, ['rollout', 'status', 'deployment', '--timeout=10m']);
+  }
+}
+
+/** Applies manifests that name their own namespaces. cert-manager's webhook refuses calls for a while after its pod is ready. */
+async function apply(cluster: Cluster, file: string): Promise<string> {
+  const args = ['apply', '--server-side', `--field-manager=${FIELD_MANAGER}`, '--force-conflicts', '--filename', file];
+  for (const end = Date.now() + WEBHOOK_WITHIN_MS; ; await sleep(3_000)) {
+    try {
+      return await kubectl({ ...cluster, namespace: '' }, args);
+    } catch (error) {
+      if (!String(error).includes('failed calling webhook') || Date.now() > end) throw error;
+    }
+  }
+}
+
+/** Checks that a cluster has the operator and the plugin that the values need. @throws Error in one line */
+export async function requireCloudNativePG(cluster: TargetCluster, valueAt: ValueReader): Promise<void> {
+  if (!usesCloudNativePG(valueAt)) return;
+  const cure =
+    cluster.kind === undefined
+      ? 'docs/operate/postgresql.md says how to install it'
+      : 'run `tradewind cluster up --cloudnative-pg`';
+  if (!(await hasKind(cluster, DATABASE_ROLES)))
+    throw new Error(
+      `${cluster.context} has no CloudNativePG 1.30 or later, which global.postgres.cloudNativePG needs: ${cure}`,
+    );
+  if (valueAt('postgres', 'backups', 'bucket') && !(await hasKind(cluster, BARMAN_CLOUD.kind)))
+    throw new Error(`${cluster.context} has no Barman Cloud plugin, which postgres.backups needs: ${cure}`);
+}
+
+/** Asks by a list in the namespace, since the user's rights may end there. */
+async function hasKind(cluster: Cluster, kind: string): Promise<boolean> {
+  const answer = await kubectl(cluster, ['get', kind, '--output=name']).catch(String);
+  return !answer.includes("doesn't have a resource type");
+}
+
+/** Returns a warning if a release for production runs a PostgreSQL that is not backed up. */
+export function warnOfNoBackups(valueAt: ValueReader, { isPart }: { isPart: boolean }): string | undefined {
+  if (valueAt('postgres', 'backups', 'bucket') || valueAt('postgres', 'enabled') === false) return undefined;
+  if (isPart && !valueAt('global', 'postgres', 'ownClusters', '0')) return undefined;
+  if (usesCloudNativePG(valueAt))
+    return 'Warning: PostgreSQL has no backups. Set postgres.backups.bucket (docs/operate/backups.md).';
+  // A replicated log marks values for production, whatever their file is called.
+  return Number(valueAt('kafka', 'replication')) > 1
+    ? 'Warning: PostgreSQL is a single pod without backups. docs/operate/postgresql.md says how to move to CloudNativePG.'
+    : undefined;
+}

@@ -1,0 +1,98 @@
+import { execFileSync, spawn } from 'node:child_process';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { describeWithImage } from '../../../test/describe-with.ts';
+import { poll } from '../../../test/wait-until.ts';
+import { readContents } from './contents.ts';
+import { stageCopy, swapInCopy } from './replace.ts';
+import { runSql, type Server } from './server.ts';
+
+const IMAGE = 'postgres:17';
+const work = { signal: new AbortController().signal, say: () => undefined, show: () => undefined };
+const now = new Date('2030-01-31T14:05:00Z');
+
+describeWithImage(IMAGE, () => {
+  let container = '';
+  const as =
+    (user: string): Server =>
+    (program, args) =>
+      spawn('docker', [
+        'exec',
+        '--interactive',
+        '--env=PGPASSWORD=test',
+        container,
+        program,
+        '--host=127.0.0.1',
+        `--username=${user}`,
+        ...args,
+      ]);
+  const [admin, owner] = [as('postgres'), as('user')];
+  const addEvent = (database: string, position: string) =>
+    runSql(owner, `insert into events values (:position, json_build_object('time', 'at ' || :position));`, {
+      database,
+      position,
+    });
+
+  /** Makes a database with one event, copies it, and adds a second event to the original. */
+  async function stage(name: string): Promise<void> {
+    await runSql(admin, 'create database :"name" owner "user";', { name });
+    await runSql(
+      owner,
+      'create table events (position int primary key, envelope json); create table relay_leases ();',
+      { database: name },
+    );
+    await addEvent(name, '1');
+    await stageCopy({ from: admin, to: admin }, { name, owner: 'user' }, work);
+    await addEvent(name, '2');
+  }
+
+  beforeAll(async () => {
+    container = execFileSync(
+      'docker',
+      ['run', '--detach', '--rm', '--network=none', '--env=POSTGRES_PASSWORD=test', IMAGE],
+      { encoding: 'utf8' },
+    ).trim();
+    await poll('PostgreSQL answers', () => runSql(admin, 'select 1;').catch(() => ''), { everyMs: 500 });
+    await runSql(admin, `create role "user" login password 'test';`);
+  }, 120_000);
+  afterAll(() => void execFileSync('docker', ['rm', '--force', '--volumes', container]));
+
+  test.each(['order', 'a'.repeat(63)])(
+    'a copy takes the place of %s while that is in use, and the former data is kept',
+    async (name) => {
+      await stage(name);
+      const session = runSql(owner, 'select pg_sleep(600);', { database: name }).catch(String);
+      await poll('the session runs', () =>
+        runSql(admin, `select pid from pg_stat_activity where wait_event = 'PgSleep';`),
+      );
+      const kept = (await swapInCopy(admin, name, now)) ?? '';
+      expect(await session).toContain('terminating connection');
+      expect(kept).toMatch(/_replaced_20300131140500$/);
+      await addEvent(name, '3');
+      expect(await readContents(admin, name)).toEqual({ tables: 2, events: 2, newestEvent: 'at 3' });
+      expect(await readContents(admin, kept)).toEqual({ tables: 2, events: 2, newestEvent: 'at 2' });
+    },
+    60_000,
+  );
+
+  test('a database that was dropped comes back', async () => {
+    await stage('dropped');
+    await runSql(admin, 'drop database dropped;');
+    expect(await readContents(admin, 'dropped')).toEqual({ tables: 0, events: 0 });
+    expect(await swapInCopy(admin, 'dropped', now)).toBeUndefined();
+    expect(await readContents(admin, 'dropped')).toMatchObject({ events: 1 });
+  }, 60_000);
+
+  test('after a swap that fails, the database is open and has its data', async () => {
+    await stage('kept');
+    await runSql(admin, 'drop database "kept.incoming";');
+    await expect(swapInCopy(admin, 'kept', now)).rejects.toThrow('does not exist');
+    await addEvent('kept', '3');
+    expect(await readContents(admin, 'kept')).toMatchObject({ events: 3 });
+  }, 60_000);
+
+  test('a dump that fails is no copy', async () => {
+    await expect(stageCopy({ from: admin, to: admin }, { name: 'absent', owner: 'user' }, work)).rejects.toThrow(
+      /^pg_(dump|restore): error/,
+    );
+  }, 60_000);
+});

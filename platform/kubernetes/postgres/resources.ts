@@ -1,0 +1,125 @@
+import { kubectlJson, type Cluster } from '../kubectl.ts';
+
+export const API = 'postgresql.cnpg.io/v1';
+export const PLUGIN = 'barman-cloud.cloudnative-pg.io';
+export const CLUSTERS = 'clusters.postgresql.cnpg.io';
+export const DATABASES = 'databases.postgresql.cnpg.io';
+const OBJECT_STORES = 'objectstores.barmancloud.cnpg.io';
+
+/** The fields of CloudNativePG's kinds that this folder reads. */
+export interface ClusterResource {
+  metadata: { name: string };
+  spec: {
+    instances: number;
+    postgresql?: object;
+    plugins?: { name: string; parameters: { barmanObjectName: string; serverName?: string } }[];
+  };
+  status?: {
+    phase?: string;
+    currentPrimary?: string;
+    readyInstances?: number;
+    conditions?: { type: string; status: string; message: string }[];
+  };
+}
+
+interface DatabaseResource {
+  metadata: { name: string; annotations?: Record<string, string> };
+  spec: { name: string; owner: string; cluster: { name: string } };
+  status?: { applied?: boolean };
+}
+
+interface ObjectStoreResource {
+  metadata: { name: string };
+  status?: {
+    serverRecoveryWindow?: Record<string, { firstRecoverabilityPoint?: string; lastSuccessfulBackupTime?: string }>;
+  };
+}
+
+/** A cluster of PostgreSQL servers, as opposed to the Kubernetes `Cluster` in which it runs. */
+export interface PostgresCluster {
+  name: string;
+  spec: ClusterResource['spec'];
+  /** The name of the primary's pod. */
+  primary: string | undefined;
+  ready: number;
+  /** Undefined if the cluster has no bucket. */
+  archive: Archive | undefined;
+}
+
+interface Archive {
+  parameters: { barmanObjectName: string; serverName: string };
+  /** The end of the oldest base backup, rounded down to a second. */
+  firstBackup?: string | undefined;
+  lastBackup?: string | undefined;
+  /** Why the last WAL file could not be archived. */
+  failure?: string | undefined;
+}
+
+export interface Database {
+  name: string;
+  /** The name of its resource in Kubernetes. */
+  resource: string;
+  owner: string;
+  service: string;
+  cluster: string;
+  /** Whether CloudNativePG has created the database. */
+  isApplied: boolean;
+  /** The CronJob that recovers the database. The database of `serve` needs no recovery. */
+  recoveredBy: string | undefined;
+  /** During a move, the pod or the cluster that still serves this database. */
+  movesFrom: string | undefined;
+}
+
+/** Reads the CloudNativePG clusters of all releases in a namespace. @throws Error in one line */
+export async function readClusters(cluster: Cluster): Promise<PostgresCluster[]> {
+  const clusters = await listOurs<ClusterResource>(cluster, CLUSTERS);
+  const stores = clusters.length > 0 ? await listOurs<ObjectStoreResource>(cluster, OBJECT_STORES) : [];
+  return clusters.map((each) => ({
+    name: each.metadata.name,
+    spec: each.spec,
+    primary: each.status?.currentPrimary,
+    ready: each.status?.readyInstances ?? 0,
+    archive: archiveOf(each, stores),
+  }));
+}
+
+function archiveOf({ metadata, spec, status }: ClusterResource, stores: ObjectStoreResource[]): Archive | undefined {
+  const plugin = spec.plugins?.find(({ name }) => name === PLUGIN);
+  if (!plugin) return undefined;
+  const parameters = { serverName: metadata.name, ...plugin.parameters };
+  const store = stores.find((each) => each.metadata.name === parameters.barmanObjectName);
+  const window = { ...store?.status?.serverRecoveryWindow?.[parameters.serverName] };
+  const failed = status?.conditions?.find((each) => each.type === 'ContinuousArchiving' && each.status === 'False');
+  return {
+    parameters,
+    firstBackup: window.firstRecoverabilityPoint,
+    lastBackup: window.lastSuccessfulBackupTime,
+    failure: failed?.message,
+  };
+}
+
+/** Reads the databases that the releases of a namespace have on CloudNativePG. @throws Error in one line */
+export async function readDatabases(cluster: Cluster): Promise<Database[]> {
+  const resources = await listOurs<DatabaseResource>(cluster, DATABASES);
+  return resources.map(({ metadata: { name: resource, annotations = {} }, spec, status }) => ({
+    name: spec.name,
+    resource,
+    owner: spec.owner,
+    service: annotations['tradewind.dev/service'] ?? spec.owner,
+    cluster: spec.cluster.name,
+    isApplied: status?.applied === true,
+    recoveredBy: annotations['tradewind.dev/recovered-by'],
+    movesFrom: annotations['tradewind.dev/moves-from'],
+  }));
+}
+
+/** Lists the resources that Tradewind's charts have made. Where the kind is not installed, there are none. */
+async function listOurs<Resource>(cluster: Cluster, kind: string): Promise<Resource[]> {
+  const query = ['get', kind, '--selector', 'app.kubernetes.io/part-of=tradewind'];
+  try {
+    return (await kubectlJson<{ items: Resource[] }>(cluster, query)).items;
+  } catch (error) {
+    if (String(error).includes("doesn't have a resource type")) return [];
+    throw error;
+  }
+}
