@@ -19,7 +19,7 @@ export CLUSTER CONTEXT NAMESPACE
 export DOCKER_BUILDKIT := 1
 export SYSTEM LOAD READS E2E_KEEP E2E_SHORT E2E_LOGS KAFKA_PORT RABBITMQ_PORT RABBITMQ_MANAGEMENT_PORT POSTGRES_PORT
 
-.PHONY: help help-all site demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak e2e-failover e2e-serve e2e-live e2e-shares e2e-waits e2e-page e2e-tickets e2e-unique e2e-office test-orms e2e-releases e2e-restore e2e-move e2e-own-system e2e-from-git e2e-skaffold e2e-rate simulate explore packages test test-slow test-frameworks test-scenarios release release-check test-registry test-brokers test-packages test-insights compat compat-surface compat-planted compat-add compat-behaviour compat-rolling lint docs schemas bench figures clean
+.PHONY: help help-all site demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak e2e-failover e2e-serve e2e-live e2e-shares e2e-waits e2e-page e2e-tickets e2e-unique e2e-office test-orms e2e-releases e2e-restore e2e-move e2e-own-system e2e-cloudnative-pg e2e-from-git e2e-skaffold e2e-rate simulate explore packages test test-slow test-frameworks test-scenarios release release-check test-registry test-brokers test-packages test-insights compat compat-surface compat-planted compat-add compat-behaviour compat-rolling lint docs schemas bench figures clean
 
 COMMON := demo|start|up|down|up-compose|simulate|test|lint|docs|e2e|bench|help-all
 LIST = awk -F ':.*\#\# ' '/^($(1)):.*\#\# / { printf "  make %-17s %s\n", $$1, $$2 }' Makefile
@@ -204,8 +204,9 @@ e2e-releases: ## roll seven releases of examples/tickets out and back under load
 e2e-restore: ## under load, restore each database and then all from backups, lose the log, and recover each time: docs/operate/backups.md (TOPOLOGY=embedded|compose|kind ONLY=orders,all LOAD=n)
 e2e-move: ## make 20,000 bookings in the hotel from the tarball under `serve`, and move it to compose under load: docs/operate/move.md (needs Docker; BOOKINGS=n LOAD=n)
 e2e-own-system: ## deploy the hotel example from the tarball to a kind cluster with Strimzi, then test faults and changes under load: docs/operate/kubernetes.md (CLUSTER=name ONLY=pod-killed LOAD=n E2E_KEEP=1)
+e2e-cloudnative-pg: ## move the hotel to CloudNativePG on kind, then fail over, drop tables and lose all volumes under load: e2e/kind/cloudnative-pg/README.md (needs an S3 server; ONLY=tables-dropped LOAD=n E2E_KEEP=1)
 e2e-failover: ## fail over from PostgreSQL's primary under load, to a synchronous standby in eight ways, and to a lagging one: docs/operate/backups.md (ONLY=list-silent LOAD=n)
-$(addprefix e2e-,serve live shares waits page tickets unique office releases restore move own-system failover):
+$(addprefix e2e-,serve live shares waits page tickets unique office releases restore move own-system cloudnative-pg failover):
 	@./scripts/install complete
 	@$(NODE) e2e/experiments/$(subst failover,postgres-failover,$(@:e2e-%=%)).ts
 
@@ -235,6 +236,7 @@ docs: ## write the generated files (schemas, AsyncAPI, errors, features, configu
 	@$(NODE) services/shop/cli.ts generate services/shop/system.ts
 	@$(NODE) scripts/library.ts
 	@./scripts/chart-readmes
+	@$(NODE) scripts/cloudnative-pg.ts
 
 site: ## build the manual as a site with search into site/dist, and check its links
 	@./scripts/install production

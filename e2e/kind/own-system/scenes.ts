@@ -16,7 +16,7 @@ import { waitUntil } from '../../../test/wait-until.ts';
 import { podsByUid, podsOf, readyPodOf, replacedSince, untilReady, type Pod } from '../harness/pods.ts';
 import { nodePortOrigin, patchSecret, serialOf, servesItsCertificate } from './servers.ts';
 
-interface Stage {
+export interface Stage {
   system: KindSystem;
   cluster: Cluster;
   hotel: Project;
@@ -168,19 +168,20 @@ async function deployUnderLoad(
 }
 
 /** Runs `act` while `LOAD` guests a second add rooms and book them. */
-async function underLoad<Result>(client: Client, act: () => Promise<Result>) {
+export async function underLoad<Result>(client: Client, act: () => Promise<Result>) {
   const [guests, sent, failed] = [new Guests(client), client.requests, client.failures.length];
   const stopLoad = startLoad({ perSecond: LOAD }, guests.visit);
   const result = await sleep(3_000).then(act).finally(stopLoad);
   const acknowledged = [...guests.bookings.keys()];
-  return { result, acknowledged, requests: client.requests - sent, failures: client.failures.slice(failed) };
+  const accepted = [...guests.bookings.values()];
+  return { result, acknowledged, accepted, requests: client.requests - sent, failures: client.failures.slice(failed) };
 }
 
-function describeLoad({ requests, failures, acknowledged }: LoadResult): string {
+export function describeLoad({ requests, failures, acknowledged }: LoadResult): string {
   return `${failures.length} of ${requests} requests failed, ${acknowledged.length} bookings were accepted`;
 }
 
-async function checkLedger(hotel: Project, { acknowledged } = { acknowledged: ['b1'] }): Promise<string> {
+export async function checkLedger(hotel: Project, { acknowledged } = { acknowledged: ['b1'] }): Promise<string> {
   assert.notEqual(acknowledged.length, 0);
   const { holds, says } = await judgeLedger(hotel, acknowledged);
   assert.ok(holds, says);
