@@ -42,7 +42,7 @@ test.each([
   );
   await readiness.unreadyReasons();
   let waited: number | undefined;
-  void readiness.untilRecovered(begun + 2_000).then(() => (waited = clock.elapsed() - begun));
+  void readiness.untilReady(2_000, AbortSignal.abort()).then(() => (waited = clock.elapsed() - begun));
   await clock.until(() => waited !== undefined);
   expect(waited).toBe(waitedMs);
 });

@@ -34,8 +34,10 @@ export class Readiness {
     return reasons;
   }
 
-  /** Waits while a service that was last found unready stays so, but not beyond `deadline` of the clock's `elapsed`. */
-  async untilRecovered(deadline: number): Promise<void> {
+  /** Waits for the start, and then while a service that was last found unready stays so. Both end after `withinMs`. */
+  async untilReady(withinMs: number, started: AbortSignal): Promise<void> {
+    const deadline = this.#clock.elapsed() + withinMs;
+    await this.#clock.sleep(withinMs, started);
     while (this.#since.size > 0 && this.#clock.elapsed() + ASK_AGAIN_MS <= deadline)
       if ((await this.unreadyReasons()).length > 0) await this.#clock.sleep(ASK_AGAIN_MS);
   }

@@ -131,11 +131,7 @@ function createComponents<M extends RunnableService>({
   );
   const health: Health = {
     unreadyReasons: () => readiness.unreadyReasons(),
-    async untilStarted(withinMs) {
-      const deadline = clock.elapsed() + withinMs;
-      await clock.sleep(withinMs, started.signal);
-      if (state === 'up') await readiness.untilRecovered(deadline);
-    },
+    untilStarted: (withinMs) => readiness.untilReady(withinMs, started.signal),
     readinessDetails: async () =>
       state === 'up' ? { ...(limited && { load: limited.load() }), ...(await service?.readinessDetails?.()) } : {},
   };
