@@ -66,3 +66,15 @@ test("a scratch cluster reads its original's archive and cannot write to it, and
     { name: spec.bootstrap.recovery.source, plugin: { name: PLUGIN, parameters } },
   ]);
 });
+
+test('a time before the first backup of a restored cluster is taken from its former generation', () => {
+  const former = { name: 'former', plugin: { parameters: { ...parameters, serverName: 'database.1' } } };
+  const clusters = [{ ...shared, spec: { ...shared.spec, externalClusters: [former] } }];
+  const folders = [new Date('2030-01-01T00:00Z'), to].flatMap((time) =>
+    planRestore(
+      { clusters, databases },
+      { services: ['rooms'], recoveredBy: 'recover', to: time, isRehearsal: false },
+    ).map(({ source }) => scratchOf(source, time).spec.externalClusters[0]?.plugin.parameters?.serverName),
+  );
+  expect(folders).toEqual(['database.1', 'database.2']);
+});

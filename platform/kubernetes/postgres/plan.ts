@@ -43,8 +43,7 @@ export function planRestore(
     const source = clusters.find((each) => each.name === name);
     if (!source)
       throw new Error(`the cluster ${name} is gone: docs/operate/backups.md says how a deployment restores it`);
-    checkArchive(source, request.to);
-    return { source, databases: own };
+    return { source: { ...source, archive: chooseArchive(source, request.to) }, databases: own };
   });
 }
 
@@ -65,12 +64,15 @@ function choose(all: Database[], { services, recoveredBy, isRehearsal }: Restore
   );
 }
 
-function checkArchive({ name, archive }: PostgresCluster, to: Date | undefined): void {
+/** A cluster that was itself restored from the bucket has its earlier times in the former generation's folder. */
+function chooseArchive({ name, archive, spec }: PostgresCluster, to: Date | undefined): PostgresCluster['archive'] {
   if (!archive) throw new Error(`the cluster ${name} has no backups: set postgres.backups.bucket`);
   if (!archive.firstBackup) throw new Error(`the cluster ${name} has no base backup yet: run \`tradewind backup\``);
   const earliest = new Date(Date.parse(archive.firstBackup) + 1_000);
-  if (to && to < earliest)
-    throw new Error(`the backups of the cluster ${name} go back to ${earliest.toISOString()}: choose a later time`);
+  if (!to || to >= earliest) return archive;
+  const former = spec.externalClusters?.find((each) => each.name === 'former')?.plugin;
+  if (former) return { parameters: former.parameters };
+  throw new Error(`the backups of the cluster ${name} go back to ${earliest.toISOString()}: choose a later time`);
 }
 
 /** Lists the services whose later writes are in the log. The personal keys are not, and `serve` restores its log too. */

@@ -13,6 +13,7 @@ export interface ClusterResource {
     instances: number;
     postgresql?: object;
     plugins?: { name: string; parameters: { barmanObjectName: string; serverName?: string } }[];
+    externalClusters?: { name: string; plugin?: Pick<Archive, 'parameters'> }[];
   };
   status?: {
     phase?: string;

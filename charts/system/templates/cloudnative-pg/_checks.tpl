@@ -23,7 +23,7 @@
 {{- $own := list }}
 {{- range $name, $cluster := last . }}
 {{- if gt (len $name) 42 }}{{ fail (printf "global.postgres.ownClusters: the name %s is too long for a cluster, which may have 42 characters" $name) }}{{ end }}
-{{- if $cluster.isOwn }}{{ $own = append $own $name }}
+{{- if $cluster.isOwn }}{{ $own = append $own $name }}{{ include "platform.checkGeneration" (list $scope $name) }}
 {{- else if and (lookup "v1" "Service" $scope.Release.Namespace "gateway") (not (lookup "postgresql.cnpg.io/v1" "Cluster" $scope.Release.Namespace $name)) }}
 {{- fail (printf "the system in this namespace has no cluster %s: %s" $name (eq $name "database" | ternary "set global.postgres.cloudNativePG as it does" "add personal-keys to its global.postgres.ownClusters")) }}
 {{- end }}
@@ -39,6 +39,19 @@
 {{- end }}
 {{- if and $backups.generations (not $backups.bucket) }}{{ fail "postgres.backups.generations needs postgres.backups.bucket" }}{{ end }}
 {{- range $name, $cluster := last . }}{{ if ne $name "personal-keys" }}{{ include "platform.checkKeepDays" (list $scope $name $cluster) }}{{ end }}{{ end }}
+{{- end }}
+
+{{/* A running cluster must not archive into the folder of the cluster from which it was restored. `(list scope name)` */}}
+{{- define "platform.checkGeneration" }}
+{{- $scope := first . }}
+{{- if and $scope.Values.postgres.backups.bucket ($scope.Capabilities.APIVersions.Has "postgresql.cnpg.io/v1") }}
+{{- range lookup "postgresql.cnpg.io/v1" "Cluster" $scope.Release.Namespace (last .) | default dict | dig "spec" "plugins" list }}
+{{- $running := dig "parameters" "serverName" "" . | splitList "." | last | atoi }}
+{{- if gt $running (include "platform.generation" $ | int) }}
+{{- fail (printf "postgres.backups.generations.%s must stay %d, or the cluster would write into the backups of an earlier one" (last $) $running) }}
+{{- end }}
+{{- end }}
+{{- end }}
 {{- end }}
 
 {{/* A recovery needs the log from the restored moment on. A further release looks up the backups of the cluster that it shares. `(list scope name cluster)` */}}

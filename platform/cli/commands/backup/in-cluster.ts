@@ -116,7 +116,8 @@ async function recover(cluster: Cluster, context: CommandContext): Promise<boole
     code = UNCERTAIN;
   });
   const hasEnded = code <= 1;
-  if (!hasEnded) context.err('The databases are restored, but not yet recovered: run `tradewind recover`.');
+  if (!hasEnded)
+    context.err(`The databases are restored, but not yet recovered: run \`tradewind ${context.args.join(' ')}\`.`);
   context.exit(hasEnded || code === INTERRUPTED ? code : UNCERTAIN);
   return hasEnded;
 }
