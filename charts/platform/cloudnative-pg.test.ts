@@ -76,19 +76,22 @@ describeWith('helm', () => {
   });
 
   describeWith('promtool', () => {
-    test('alerts fire for a lost standby, a failing archive and an old backup', () => {
+    test('alerts fire for a lost standby, an archive that fails or hangs, and an old backup', () => {
       const own = alertsOf(readRules(WITH_BACKUPS)).filter(({ labels }) => labels['cnpg_io_cluster']);
       const of = '{namespace="tradewind", cnpg_io_cluster="database"}';
       const series = {
         [`cnpg_pg_replication_streaming_replicas${of}`]: '2x30 1x15 2x500',
         [`cnpg_pg_stat_archiver_last_archived_time${of}`]: '100x75 300x500',
         [`cnpg_pg_stat_archiver_last_failed_time${of}`]: '-1x60 200x500',
+        [`cnpg_pg_replication_in_recovery${of}`]: '0x500',
+        [`cnpg_collector_pg_wal_archive_status${of.replace('}', ', value="ready"}')}`]: '1x100 9x10 0x500',
         [`barman_cloud_cloudnative_pg_io_last_available_backup_timestamp${of}`]: '1x500',
       };
       const firing = {
         '1h': [],
         '3h': ['TradewindPostgresDegraded warning'],
         '5h': ['TradewindArchiveFailing critical'],
+        '7h': ['TradewindArchiveFailing critical'],
         '25h': [],
         '27h': ['TradewindBackupOld warning'],
       };

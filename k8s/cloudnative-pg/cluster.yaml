@@ -43,8 +43,10 @@ spec:
       cpu: "2"
       memory: 3Gi
   smartShutdownTimeout: 0
+  stopDelay: 60
   storage:
     size: 100Gi
+  switchoverDelay: 60
   topologySpreadConstraints:
     - labelSelector:
         matchLabels:

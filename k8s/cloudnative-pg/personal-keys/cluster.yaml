@@ -129,8 +129,10 @@ spec:
       cpu: 100m
       memory: 256Mi
   smartShutdownTimeout: 0
+  stopDelay: 60
   storage:
     size: 2Gi
+  switchoverDelay: 60
   topologySpreadConstraints:
     - labelSelector:
         matchLabels:

@@ -20,6 +20,6 @@ export async function flushArchive(primary: Server, work: Work): Promise<void> {
     const state = await runSql(primary, STATE, { file, failures });
     if (state === 'failing')
       throw new Error('the primary cannot archive its WAL; the log of its container plugin-barman-cloud says why');
-    return state === 'archived' ? undefined : 'Archiving the last WAL';
+    return state === 'archived' ? undefined : 'Waiting for the bucket to take the last WAL';
   });
 }

@@ -16,8 +16,11 @@
   for: 1h
   labels: { severity: warning, cnpg_io_cluster: {{ $name }} }
   annotations: { summary: "The PostgreSQL cluster {{ $name }} has no base backup of the last 26 hours" }
+# A bucket that hangs causes no failure, so the files that wait on the primary count too.
 - alert: TradewindArchiveFailing
-  expr: max(cnpg_pg_stat_archiver_last_failed_time{{ $of }} - cnpg_pg_stat_archiver_last_archived_time{{ $of }}) > 0
+  expr: >-
+    max(cnpg_pg_stat_archiver_last_failed_time{{ $of }} - cnpg_pg_stat_archiver_last_archived_time{{ $of }}) > 0
+    or max(cnpg_collector_pg_wal_archive_status{{ trimSuffix "}" $of }}, value="ready"} and on (pod) cnpg_pg_replication_in_recovery{{ $of }} == 0) > 3
   for: 5m
   labels: { severity: critical, cnpg_io_cluster: {{ $name }} }
   annotations: { summary: "The PostgreSQL cluster {{ $name }} cannot archive its WAL, so new writes have no backup" }

@@ -31,6 +31,9 @@ imagePullPolicy: {{ $global.image.pullPolicy }}
 primaryUpdateMethod: switchover
 # A smart shutdown would wait for the services' pools, which never close, and refuse new connections meanwhile.
 smartShutdownTimeout: 0
+# A primary that stops waits for its archive, by default for 30 minutes if the bucket hangs. A standby has its commits.
+stopDelay: 60
+switchoverDelay: 60
 # With the default of 10 s, a failed primary is noticed late, and so is a promoted standby.
 probes: { readiness: { periodSeconds: 2, failureThreshold: 5 } }
 storage:
