@@ -50,7 +50,8 @@ export async function withScratch<Result>(
 /** Says what a new cluster waits for, or nothing once it is ready. */
 async function readState(cluster: Cluster, name: string): Promise<string | undefined> {
   const { status = {} } = await kubectlJson<ClusterResource>(cluster, ['get', CLUSTERS, name]);
-  if (status.readyInstances) return undefined;
+  // The operator replaces the first pod once it is ready, to take the plugin out of it.
+  if (status.readyInstances && status.phase === 'Cluster in healthy state') return undefined;
   const { items } = await kubectlJson<{ items: Pod[] }>(cluster, ['get', 'pods', `--selector=cnpg.io/cluster=${name}`]);
   const failed = items.find(
     (pod) => pod.status.phase === 'Failed' || containersOf(pod).some((each) => each.restartCount > 2),
