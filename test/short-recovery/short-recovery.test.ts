@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { changeCheckpoint } from '@tradewind/event-store/continuity/recovery.ts';
+import { TypedLevels } from '@tradewind/event-store/levels/typed.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { readQueue } from '@tradewind/recovery/sagas/waiting-commands.ts';
 import type { SystemReport } from '@tradewind/recovery/system/report.ts';
@@ -62,6 +63,18 @@ test('only the restored service is held, and a trip that is booked meanwhile wai
   expect(await bed.outcomes('before', 'meanwhile')).toEqual([TRAVELLED, TRAVELLED]);
   expect(bed.costs.stops).toBe(0);
   expect(await bed.recover()).toMatchObject({ extent: 'short', needed: false });
+});
+
+test.each([
+  ['before a service was added', 3_600_000, 'short'],
+  ["after a service's backup", 0, 'full'],
+])('a refill %s, %i ms ago, makes its recovery %s', async (_, agoMs, extent) => {
+  const restore = bed.backUp('seats');
+  await bed.book('later');
+  await new TypedLevels('refills', {}).replace(portsOf('trips').store!, { 'tradewind.trips': bed.clock.now() - agoMs });
+  restore();
+  await noticed();
+  expect(await bed.recover()).toMatchObject({ extent, losses: [] });
 });
 
 test('with `restored`, a service that has only failed over is not held, but one that lacks events is', async () => {

@@ -1,4 +1,6 @@
+import type { SetAside } from '@tradewind/event-store/continuity/checkpoint.ts';
 import { TypedLevels } from '@tradewind/event-store/levels/typed.ts';
+import { SKEW_MS } from '../log/by-time.ts';
 import type { Publisher } from '../log/survey.ts';
 import { isAhead, type GroupConsumer } from './consumer.ts';
 
@@ -30,10 +32,17 @@ async function predatesRefill({ positions }: GroupConsumer, refills: Refills): P
   return (await positions.list()).some(({ topic, next }) => next > 0 && builtAt < (refills[topic] ?? 0));
 }
 
-/** Whether a topic was filled again after the backup of this store, which only the other stores can tell. */
-export async function hasMissedRefill(publisher: Publisher, refills: Refills): Promise<boolean> {
+/**
+ * Whether a topic was filled again after the backup of this store, which only the other stores can tell. A service that was
+ * added after a refill has no note of it either, but its bookmark and its first event are younger.
+ */
+export async function hasMissedRefill(publisher: Publisher, refills: Refills, aside?: SetAside): Promise<boolean> {
   const known = await readRefills([publisher]);
-  return Object.entries(refills).some(([topic, at]) => (known[topic] ?? 0) < at);
+  const unknown = Object.entries(refills).filter(([topic, at]) => (known[topic] ?? 0) < at);
+  if (unknown.length === 0) return false;
+  const [first] = await publisher.store.readAll(0, 1);
+  const since = Math.min(aside?.bookmark?.at ?? 0, first ? Date.parse(first.event.time) : Infinity);
+  return unknown.some(([, at]) => since < at + SKEW_MS);
 }
 
 /** Lists the groups whose offsets are beyond the end of a partition, or from before a refill. */

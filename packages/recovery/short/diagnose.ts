@@ -37,7 +37,7 @@ export async function diagnose(members: Members, now: number, restored?: readonl
     const why = await findObstacle(publisher, checkpoint);
     if (why) return { type: 'full', why };
     const store = await diagnoseStore(publisher, checkpoint, now, restored);
-    if (isRestored(store) && (await hasMissedRefill(publisher, refills)))
+    if (isRestored(store) && (await hasMissedRefill(publisher, refills, store.aside)))
       return { type: 'full', why: `the log was filled again after the backup of ${store.service}` };
     stores.push(store);
   }
