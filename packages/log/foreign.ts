@@ -7,7 +7,7 @@ import type { Message } from './port.ts';
 /** A record of a topic that something other than Tradewind writes. */
 export interface ForeignRecord {
   key: Buffer | null;
-  /** Null for a tombstone. */
+  /** Null for a record that deletes its key from a compacted topic. */
   value: Buffer | null;
   headers: [name: string, value: Buffer][];
   /** The record's timestamp, in epoch milliseconds. */

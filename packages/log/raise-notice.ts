@@ -3,8 +3,8 @@ import { asRecord } from '@tradewind/messages/as-record.ts';
 import { partitionForKey } from './partition.ts';
 import type { Log, LogRecord, Message, PartitionEnds } from './port.ts';
 
-// When a topic's partitions are raised, each is emptied, and gets a notice followed by all of its events. The notice tells
-// that deletion from one by retention, also to a reader without the writer's database.
+// When a topic's partitions are raised, each is emptied, and gets a notice followed by all of its events. Retention
+// deletes records too. The notice shows a reader that these were written again, even if it cannot ask the writer's database.
 const NOTICE_TYPE = 'tradewind.log.partitions-raised.v1';
 
 /**

@@ -5,7 +5,7 @@ import { manifestOf } from '@tradewind/engine/manifest.ts';
 import { assembleSystem } from '@tradewind/declaration/system.ts';
 import ts from 'typescript';
 
-// The files are checked against the types that the package ships, with the options that docs/build/declaration.md gives.
+// The files are checked against the types that the package ships, with the options that docs/reference/declaration.md gives.
 const ROOT = path.resolve(import.meta.dirname, '../..');
 const HEAD = `import { createClient } from 'tradewind/client';
 import { aggregate, contract, get, id, invariant, part, post, Refusal, saga, service, system, versions, view, webhook, worker, z } from 'tradewind';\n`;

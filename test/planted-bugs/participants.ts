@@ -17,7 +17,7 @@ export const participantBugs: Mutant[] = [
     ],
   },
   {
-    name: 'stock-tombstone-forgotten',
+    name: 'stock-early-release-forgotten',
     description: 'stock that is released before it was reserved can still be reserved',
     patches: [
       {

@@ -4,7 +4,7 @@ import type { ProblemDetails } from './problem.ts';
 
 const TOO_MANY_REQUESTS = 429;
 
-/** The codes that callers most often tell apart. docs/errors.md has all, and a `Refusal` has one of your own. */
+/** The codes that callers most often tell apart. docs/reference/errors.md has all, and a `Refusal` has one of your own. */
 export type ProblemCode =
   | `${'aggregate' | 'row' | 'route' | 'saga'}-unknown`
   | `saga-${'exists' | 'confirmed'}`

@@ -12,7 +12,7 @@ const utf8 = new TextDecoder('utf-8', { fatal: true });
 
 /**
  * Decodes and validates a source's record.
- * @returns undefined for a tombstone, and for a record that `decode` skips
+ * @returns undefined for a record with a null value, and for a record that `decode` skips
  * @throws CodedError `record-invalid` · `source-unavailable`, or what `decode` throws
  */
 export async function readRecord<Item>(

@@ -3364,7 +3364,7 @@ declare module 'tradewind/internal/chassis/http/keys-kept.ts' {
 
 declare module 'tradewind/internal/chassis/http/request-failed.ts' {
   import type { ProblemDetails } from 'tradewind/chassis/http/problem.ts';
-  /** The codes that callers most often tell apart. docs/errors.md has all, and a `Refusal` has one of your own. */
+  /** The codes that callers most often tell apart. docs/reference/errors.md has all, and a `Refusal` has one of your own. */
   export type ProblemCode = `${'aggregate' | 'row' | 'route' | 'saga'}-unknown` | `saga-${'exists' | 'confirmed'}` | `token-${'missing' | 'invalid'}` | 'forbidden' | 'request-invalid' | 'idempotency-key-reused' | 'rate-limited' | 'view-behind' | 'service-unavailable' | 'deadline-exceeded' | (string & {});
   /** The problem with which a route has answered a call of the typed client, or of an embedded system. */
   export class RequestFailed extends Error {

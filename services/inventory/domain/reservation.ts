@@ -11,7 +11,7 @@ export type ReservationEvent = EventOf<
 type StockRejectionReason = EventOf<'StockRejected'>['data']['reason'];
 
 /**
- * The stock reservation of one order. `barred` is a tombstone: the release arrived first, so the reservation is refused
+ * The stock reservation of one order. `barred` means that the release arrived first, so the reservation is refused
  * when it arrives.
  */
 export type Reservation =

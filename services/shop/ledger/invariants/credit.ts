@@ -30,7 +30,7 @@ export const creditAddsUp = invariant('credit limit = available + reserved + use
   name: 'credit-adds-up',
   of: 'customers',
   from: [customers],
-  // A release of 0 is skipped: it is only a tombstone for a reservation that had not arrived.
+  // A release of 0 is skipped: it only bars a reservation that had not arrived.
   key: (data, { type }) =>
     type === 'CreditReleased' && 'amount' in data && data.amount.amount === 0
       ? []
