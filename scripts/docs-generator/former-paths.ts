@@ -30,3 +30,49 @@ export function runbooksAtFormerPath(): string {
   });
   return ['<!-- Written by `make docs`. Alerts link to this path. -->', '', '# Runbooks', '', ...links, ''].join('\n');
 }
+
+/** Where the text is now, by the place below docs/ that messages, comments and templates up to 0.4.0 name. */
+const movedPages = {
+  'architecture.md': 'docs/start/architecture.md',
+  'backups.md': 'docs/operate/backups.md',
+  'benchmarks.md': 'docs/evidence/benchmarks.md',
+  'cluster.md#listeners': 'docs/operate/cluster.md#listeners',
+  'compatibility.md': 'docs/reference/compatibility.md',
+  'compose.md': 'docs/operate/compose.md',
+  'configuration.md': 'docs/reference/configuration.md',
+  'console.md': 'docs/operate/console.md',
+  'dashboards.md': 'docs/operate/monitoring.md#dashboards',
+  'declaration.md': 'docs/build/declaration.md',
+  'deploy.md': 'docs/operate/kubernetes.md',
+  'deploy.md#listeners': 'docs/operate/cluster.md#listeners',
+  'e2e.md': 'docs/evidence/e2e.md',
+  'errors.md': 'docs/reference/errors.md',
+  'features.md': 'docs/reference/features.md',
+  'invariants.md': 'docs/build/invariants.md',
+  'kubernetes.md': 'docs/operate/kubernetes.md',
+  'listeners.md': 'docs/build/listeners.md',
+  'operator.md': 'docs/operate/operator.md',
+  'partitions.md': 'docs/operate/scaling.md#partitions',
+  'personal-data.md': 'docs/build/personal-data.md',
+  'planted-bugs.md': 'docs/evidence/planted-bugs.md',
+  'recovery.md': 'docs/operate/backups.md#recover',
+  'sagas.md': 'docs/build/sagas.md',
+  'simulation.md': 'docs/build/simulation.md',
+  'testing.md': 'docs/build/testing.md',
+  'tour.md': 'services/shop/docs/tour.md',
+  'tracing.md#on-kubernetes': 'docs/operate/monitoring.md#traces',
+  'tutorial.md': 'docs/start/tutorial.md',
+  'views.md': 'docs/build/views.md',
+};
+
+/** Returns a page with a link for each moved page, by its former path below docs/. */
+export function signpostsAtFormerPaths(): Map<string, string> {
+  const pages = new Map<string, string>();
+  for (const [former, target] of Object.entries(movedPages)) {
+    const [name = '', anchor] = former.split('#');
+    const head = pages.get(name) ?? '<!-- Written by `make docs`. Earlier releases name this path. -->\n';
+    const mark = anchor ? `<a id="${anchor}"></a>` : '';
+    pages.set(name, `${head}\n${mark}See [${target}](/${target}).\n`);
+  }
+  return pages;
+}

@@ -45,10 +45,17 @@ function isDeclared(file: string, code: string): boolean {
   );
 }
 
+const isBroken = ({ target, anchor }: Omit<Link, 'text'>) =>
+  !existsSync(path.join(root, target)) ||
+  (anchor && statSync(path.join(root, target)).isFile() && !anchorsOf(target).includes(anchor));
+
+test('pages and headings that the messages, alerts, comments and templates of a release name still exist', () => {
+  const urls = read('scripts/docs-generator/released-links.txt').trim().split('\n');
+  const links = urls.map((url) => url.split('#')).map(([target = '', anchor = '']) => ({ target, anchor }));
+  expect(links.filter(isBroken)).toEqual([]);
+});
+
 test('links lead to files and headings that exist', () => {
-  const isBroken = ({ target, anchor }: Link) =>
-    !existsSync(path.join(root, target)) ||
-    (anchor && statSync(path.join(root, target)).isFile() && !anchorsOf(target).includes(anchor));
   expect(
     pages.flatMap((page) =>
       linksIn(page)
