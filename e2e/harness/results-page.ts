@@ -12,9 +12,8 @@ order has settled, and the [ledger](/packages/ledger/README.md) holds.
 **But a fault can cancel orders.** A saga gives up when it gets no answer for [too long](/docs/build/sagas.md#how-long-an-outage-a-saga-outlasts). Its order is then
 cancelled and undone: the ledger holds, and the sale is gone. The column *timed out* counts these orders.
 
-- The shop's saga outlasts 30 s, or longer while answers are slow. Its brokers were started again at once, and Kafka was back just within that time. A longer outage of a broker cancels its orders.
-- The hotel's saga outlasts three minutes, and its brokers stayed off for 45 s. A booking that times out fails that test.
-  With a saga that outlasted only the default 30 s, a restart of Kafka that took 47 s cancelled 203 of 836 bookings.
+- The shop's saga outlasts 30 s, or longer while answers are slow. Its tests restart a broker at once, since a longer outage cancels orders.
+- The hotel's saga outlasts three minutes, and its brokers stay off for 45 s. A booking that times out fails that test.
 `;
 
 const METHOD = `## Method
