@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { withRelativeLinks } from './links.ts';
 
 /** Files of k8s/, by the path below platform/kubernetes/ that the documents of 0.1.0 and 0.2.0 name. */
 const moved = {
@@ -65,10 +66,28 @@ const movedPages = {
   'views.md': 'docs/build/views.md',
 };
 
+/** The same for pages that were beside their code, by the place from the root. */
+const movedFromCode = {
+  'operator/docs/canary.md': 'docs/operate/canary.md',
+  'operator/docs/canary.md#rights': 'docs/operate/canary.md#rights',
+  'operator/docs/resilient-service.md': 'docs/operate/operator.md',
+  'packages/gateway/docs/gateway.md': 'docs/operate/gateway.md',
+  'packages/gateway/docs/gateway.md#under-a-path-prefix': 'docs/operate/gateway.md#under-a-path-prefix',
+};
+
 /** Returns a page with a link for each moved page, by its former path below docs/. */
 export function signpostsAtFormerPaths(): Map<string, string> {
+  return signposts(movedPages);
+}
+
+/** Returns a page with a link for each page that was beside its code, by its former path from the root. */
+export function signpostsBesideCode(): Map<string, string> {
+  return new Map([...signposts(movedFromCode)].map(([page, text]) => [page, withRelativeLinks(page, text)]));
+}
+
+function signposts(targets: Record<string, string>): Map<string, string> {
   const pages = new Map<string, string>();
-  for (const [former, target] of Object.entries(movedPages)) {
+  for (const [former, target] of Object.entries(targets)) {
     const [name = '', anchor] = former.split('#');
     const head = pages.get(name) ?? '<!-- Written by `make docs`. Earlier releases name this path. -->\n';
     const mark = anchor ? `<a id="${anchor}"></a>` : '';
