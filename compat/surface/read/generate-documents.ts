@@ -2,7 +2,7 @@ import type { Tree } from '../tree/tree.ts';
 
 /**
  * Writes the tree's generated documents anew, so that they say what its code does even where `make docs` was
- * forgotten. Of that target only the steps in Node.js are run: the others write READMEs, and need helm-docs.
+ * forgotten. Of that target only the steps in Node.js are run: the others write Markdown, and need helm-docs.
  */
 export async function generateDocuments(tree: Tree): Promise<void> {
   const steps = (await tree.run('make', '--dry-run', 'docs')).split('\n');
