@@ -52,7 +52,9 @@ export async function restoreInCluster(
   const recoveredBy = recoveryCronJobOf(await findOwnRelease(context.edition));
   const [clusters, databases] = await Promise.all([readClusters(cluster), readDatabases(cluster)]);
   const steps = planRestore({ clusters, databases }, { services, recoveredBy, to, isRehearsal });
-  await (isRehearsal ? rehearse : restoreAndRecover)(cluster, steps, options, context);
+  const act = () => (isRehearsal ? rehearse : restoreAndRecover)(cluster, steps, options, context);
+  // The Lease covers the recovery too, so that no second restore replaces a database that is being repaired.
+  await showWork(context, (work) => runAlone(cluster, work, act));
 }
 
 function checkOptions(services: string[], { to, all, rehearse, replace }: RestoreOptions): void {
@@ -71,9 +73,7 @@ async function rehearse(
   context: CommandContext,
 ): Promise<void> {
   const begun = performance.now();
-  const found = await showWork(context, (work) =>
-    runAlone(cluster, work, () => rehearseRestore(cluster, { steps, to }, work)),
-  );
+  const found = await showWork(context, (work) => rehearseRestore(cluster, { steps, to }, work));
   if (!found) return;
   const seconds = Math.round((performance.now() - begun) / 1_000);
   const verdict =
@@ -89,7 +89,7 @@ async function restoreAndRecover(
   context: CommandContext,
 ): Promise<void> {
   const databases = await showWork(context, (work) =>
-    runAlone(cluster, work, () => restoreDatabases(cluster, { steps, to }, work)).catch((error: unknown) => {
+    restoreDatabases(cluster, { steps, to }, work).catch((error: unknown) => {
       if (!(error instanceof RestoreUnfinished)) throw error;
       throw new UncertainOutcome(`${error.message}; run it again with --to ${to?.toISOString()}`);
     }),
