@@ -10,6 +10,9 @@ test.each<[Partial<PostgresSummary>, RegExp]>([
   [{ backups: {} }, /has no base backup of the last day: tradewind backup$/],
   [{ backups: { last: '2030-01-30T02:00:00Z' } }, /36 h ago.*has no base backup of the last day/s],
   [{ backups: { last, archiveFailure: 'exit status 4' } }, /cannot archive its WAL: exit status 4$/],
+  [{ backups: { last }, hasPrimary: true, archiveWaitSeconds: 5 }, /Every service is ready\.$/],
+  [{ backups: { last }, archiveWaitSeconds: 300 }, /has waited 5 min for its bucket, so new writes have no backup\.$/],
+  [{ hasPrimary: false }, /database has no primary, and takes no writes\.$/],
   [{ ready: 2 }, /database has 2 of 3 instances\.$/],
 ])('the status of a cluster with %j', (state, said) => {
   const postgres = [{ cluster: 'database', ready: 3, wanted: 3, ...state }];

@@ -1,12 +1,15 @@
+import type { PrimaryHealth } from '@tradewind/kubernetes/postgres/health.ts';
 import type { PostgresCluster } from '@tradewind/kubernetes/postgres/resources.ts';
 import { formatAge } from './process-reports.ts';
 import { formatTable } from './table.ts';
 
 /** A daily backup that is older than this counts as trouble, as it does for the alert. */
 const BACKUP_LATE_MS = 26 * 3_600_000;
+/** A WAL file is closed every minute, so an archive that takes longer for one falls behind. */
+const ARCHIVE_LATE_S = 60;
 
 /** What `tradewind status` says of a cluster of CloudNativePG. */
-export interface PostgresSummary {
+export interface PostgresSummary extends PrimaryHealth {
   cluster: string;
   ready: number;
   wanted: number;
@@ -14,9 +17,12 @@ export interface PostgresSummary {
   backups?: { first?: string | undefined; last?: string | undefined; archiveFailure?: string | undefined } | undefined;
 }
 
-export function summarizePostgres({ name, ready, spec, archive }: PostgresCluster): PostgresSummary {
+export function summarizePostgres(
+  { name, ready, spec, archive }: PostgresCluster,
+  health: PrimaryHealth,
+): PostgresSummary {
   const backups = archive && { first: archive.firstBackup, last: archive.lastBackup, archiveFailure: archive.failure };
-  return { cluster: name, ready, wanted: spec.instances, backups };
+  return { cluster: name, ready, wanted: spec.instances, backups, ...health };
 }
 
 export function formatPostgres(clusters: PostgresSummary[], now: number): string {
@@ -29,11 +35,19 @@ export function formatPostgres(clusters: PostgresSummary[], now: number): string
   return formatTable(['POSTGRESQL', 'READY', 'LAST BACKUP', 'BACKUPS SINCE'], rows);
 }
 
-export function listPostgresTroubles({ cluster, ready, wanted, backups }: PostgresSummary, now: number): string[] {
+export function listPostgresTroubles(summary: PostgresSummary, now: number): string[] {
+  const { cluster, ready, wanted, backups, hasPrimary } = summary;
   const isLate = backups && (!backups.last || now - Date.parse(backups.last) > BACKUP_LATE_MS);
   return [
+    ...(hasPrimary === false ? ['has no primary, and takes no writes.'] : []),
     ...(ready < wanted ? [`has ${ready} of ${wanted} instances.`] : []),
-    ...(backups?.archiveFailure === undefined ? [] : [`cannot archive its WAL: ${backups.archiveFailure}`]),
+    ...listArchiveTroubles(summary),
     ...(isLate ? ['has no base backup of the last day: tradewind backup'] : []),
   ].map((trouble) => `The PostgreSQL cluster ${cluster} ${trouble}`);
+}
+
+function listArchiveTroubles({ backups, archiveWaitSeconds = 0 }: PostgresSummary): string[] {
+  if (backups?.archiveFailure !== undefined) return [`cannot archive its WAL: ${backups.archiveFailure}`];
+  if (archiveWaitSeconds <= ARCHIVE_LATE_S) return [];
+  return [`has waited ${formatAge(archiveWaitSeconds * 1_000)} for its bucket, so new writes have no backup.`];
 }

@@ -1,6 +1,7 @@
 import { partnersOf, type Partners } from '@tradewind/declaration/system/partners.ts';
 import type { Grace } from '@tradewind/engine/retention/grace.ts';
 import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
+import { readPrimaryHealth } from '@tradewind/kubernetes/postgres/health.ts';
 import { readClusters } from '@tradewind/kubernetes/postgres/resources.ts';
 import { readReleases } from '@tradewind/kubernetes/releases.ts';
 import type { Log } from '@tradewind/log/port.ts';
@@ -141,7 +142,10 @@ async function readSummaryInCluster(cluster: Cluster, context: CommandContext): 
 /** This part is optional, since not every user may list CloudNativePG's resources. */
 async function readPostgres(cluster: Cluster): Promise<PlatformSummary> {
   const clusters = await readClusters(cluster).catch(() => []);
-  return clusters.length > 0 ? { postgres: clusters.map(summarizePostgres) } : {};
+  const postgres = await Promise.all(
+    clusters.map(async (each) => summarizePostgres(each, await readPrimaryHealth(cluster, each))),
+  );
+  return postgres.length > 0 ? { postgres } : {};
 }
 
 /** Fetches each service's readiness from the gateway. A gateway that is starting or on standby reports no services. */

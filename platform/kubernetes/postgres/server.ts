@@ -32,6 +32,7 @@ export async function runSql(
   server: Server,
   script: string,
   { database = 'postgres', ...variables }: Record<string, string> = {},
+  signal?: AbortSignal,
 ): Promise<string> {
   const settings = Object.entries({ ...variables, ON_ERROR_STOP: '1' }).map((pair) => `--set=${pair.join('=')}`);
   const psql = server('psql', [
@@ -43,7 +44,7 @@ export async function runSql(
     ...settings,
   ]);
   psql.stdin.end(`${script}\n`);
-  const [rows] = await Promise.all([text(psql.stdout), untilEnded(psql)]);
+  const [rows] = await Promise.all([text(psql.stdout), untilEnded(psql, signal)]);
   return rows.trim();
 }
 
