@@ -4,6 +4,7 @@ import { aggregate } from '@tradewind/declaration/parts/aggregate.ts';
 import { worker } from '@tradewind/declaration/parts/worker.ts';
 import { post } from '@tradewind/declaration/routes/post.ts';
 import type { ServicePorts } from '@tradewind/declaration/runtime/service-ports.ts';
+import { SharedCommits } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
 import { service, type DeclaredService } from '@tradewind/declaration/service.ts';
 import { assembleSystem, system, type System } from '@tradewind/declaration/system.ts';
 import { readCheckpoint, writeCheckpoint } from '@tradewind/event-store/continuity/checkpoint.ts';
@@ -50,7 +51,12 @@ class RestoreTestBed extends ShopTestBed {
   }
 
   override async start(...[declared, options]: Parameters<ShopTestBed['start']>) {
-    const ports = (real: ServicePorts) => ({ ...options?.ports?.(real), log: real.log && this.#withholding(real.log) });
+    const sharedCommits = declared.name === 'orders' ? new SharedCommits(this.clock, {}, 'service') : undefined;
+    const ports = (real: ServicePorts) => ({
+      ...options?.ports?.(real),
+      sharedCommits,
+      log: real.log && this.#withholding(real.log),
+    });
     const replica = await super.start(declared, { settings: this.settings, ports });
     if (this.down.includes(declared.name)) await replica.stop();
     return replica;

@@ -10,6 +10,7 @@ import { get } from '@tradewind/declaration/routes/route.ts';
 import type { ServicePorts } from '@tradewind/declaration/runtime/service-ports.ts';
 import { service } from '@tradewind/declaration/service.ts';
 import { assembleSystem, system } from '@tradewind/declaration/system.ts';
+import { SharedCommits } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
 import { storeErrors, type AppendEffects, type StreamWrite } from '@tradewind/event-store/port.ts';
 import { check } from '@tradewind/ledger/check.ts';
 import { memorySources } from '@tradewind/ledger/memory/sources.ts';
@@ -625,13 +626,15 @@ describe('a saga that an event of its own service starts', () => {
   ]);
   let commits: string[];
   const ends = () => bed.stored('trips').filter(({ type }) => type.includes('saga-ended')).length;
+  const start = (declared: typeof wishing, sharedCommits = new SharedCommits(bed.clock, {}, 'service')) =>
+    bed.start(declared, { ports: (real) => ({ ...noteCommits(commits).ports(real), sharedCommits }) });
   const wish = (tripId: string, more = {}) =>
     bed.request(api, 'POST /wishes', { body: { tripId, wishId: tripId, seat: tripId, guest: 'ada', ...more } });
 
   beforeEach(async () => {
     commits = [];
     await Promise.all([bed.start(seatService), bed.start(bankService)]);
-    api = await bed.start(wishing, noteCommits(commits));
+    api = await start(wishing);
     await wish('t0');
     await bed.clock.until(() => ends() === 1);
     commits.length = 0;
@@ -652,7 +655,7 @@ describe('a saga that an event of its own service starts', () => {
   test('starts once, though another process reads that event', async () => {
     await wish('t1');
     await api.stop();
-    api = await bed.start(wishing, noteCommits(commits));
+    api = await start(wishing);
     const placed = bed.stored('trips').filter(({ subject }) => subject === 'wish-t1');
     await api.ports.log?.publish(
       topicOf('trips'),

@@ -66,6 +66,12 @@ export function takesOwnSteps({ name, needs }: DeclaredService): boolean {
   return needs.awaits.some(({ command }) => command.service === name);
 }
 
+/** Whether a service has steps that could share a commit: a saga sends it a command, or reads one of its events. */
+export function canShareCommits(declared: DeclaredService): boolean {
+  const read = declared.parts.flatMap((part) => (part.kind === 'saga' && part.needs?.(declared.contract).reads) || []);
+  return takesOwnSteps(declared) || read.some(({ service }) => service === declared.name);
+}
+
 export function hasParkingLot({ needs }: Pick<DeclaredService, 'needs'>): boolean {
   return needs.groups.some(({ parks }) => parks);
 }

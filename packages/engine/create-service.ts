@@ -271,6 +271,6 @@ function createPartsOn(
   };
   for (const part of parts) created.set(part, part.create(context));
   for (const each of created.values()) addHooksOf(each);
-  isWrapped = [...created].some(([{ kind }, { aroundAppend }]) => kind !== 'saga' && aroundAppend !== undefined);
+  isWrapped = [...created.values()].some(({ aroundAppend }) => aroundAppend !== undefined);
   return [...created.values(), ...(sealing ? [sealing.part] : [])];
 }

@@ -1,4 +1,5 @@
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
+import { takesOwnSteps } from '@tradewind/declaration/access.ts';
 import type { CreatedPart } from '@tradewind/declaration/part.ts';
 import type { ServicePorts, SettingValues } from '@tradewind/declaration/runtime/service-ports.ts';
 import { hasOwnQueue, type DeclaredService } from '@tradewind/declaration/service.ts';
@@ -31,7 +32,8 @@ export function wrapPorts(
   const { ports: checked, pausable } = makePausable(declared, hiding, runtime, settings['ON_LOG_MISMATCH'] === 'serve');
 
   // A pod's worker gets a kept command here, so that it is attributed and sealed as one from its queue is.
-  const own = given.sharedCommits?.scope === 'service' ? keepOwnCommands(checked, runtime) : checked;
+  const keepsCommands = given.sharedCommits?.scope === 'service' && takesOwnSteps(declared);
+  const own = keepsCommands ? keepOwnCommands(checked, runtime) : checked;
   const keeping = stopDeleted(own, gate);
 
   // 2. Attribution names the principal in each new event and command.
@@ -45,7 +47,7 @@ export function wrapPorts(
   const sealing = messages && createPersonalData({ contract, messages, ports: attributed, runtime, settings });
   const sealed = { ...attributed, ...sealing?.ports };
 
-  // 4. The `aroundAppend` of each part adds writes to the same commit, as a saga does to start early.
+  // 4. The `aroundAppend` of a hand-written part adds writes to the same commit.
   const hooked = sealed.store && withHooks(sealed.store);
 
   return {

@@ -1,4 +1,4 @@
-import { accessOf, databaseVariable, takesOwnSteps } from '@tradewind/declaration/access.ts';
+import { accessOf, databaseVariable, canShareCommits } from '@tradewind/declaration/access.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { z } from 'zod';
 import {
@@ -21,7 +21,7 @@ export function configOf(declared: DeclaredService): z.ZodObject<typeof processC
     ...databasesConfigOf(declared),
     ...(log && { ...logConfig, ...topicsConfig }),
     ...(tasks && tasksConfig),
-    ...(takesOwnSteps(declared) && sharingConfig),
+    ...(canShareCommits(declared) && sharingConfig),
     ...Object.fromEntries(declared.needs.calls.map((call) => [peerVariable(call.service), addressConfigOf(call)])),
     ...declared.settings,
   };

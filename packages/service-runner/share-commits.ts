@@ -1,6 +1,6 @@
 import { readConfig } from '@tradewind/chassis/config.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
-import { takesOwnSteps } from '@tradewind/declaration/access.ts';
+import { canShareCommits } from '@tradewind/declaration/access.ts';
 import { countCommits } from '@tradewind/declaration/runtime/shared-commits/metrics.ts';
 import { SharedCommits } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
@@ -13,6 +13,6 @@ export function shareWithinService(
   { clock, metrics }: ServiceRuntime,
   env: Record<string, string | undefined>,
 ) {
-  const isOn = takesOwnSteps(declared) && readConfig(z.object(sharingConfig), env).SHARED_COMMITS === 'on';
+  const isOn = canShareCommits(declared) && readConfig(z.object(sharingConfig), env).SHARED_COMMITS === 'on';
   return isOn ? new SharedCommits(clock, countCommits(metrics), 'service') : undefined;
 }

@@ -4,7 +4,13 @@ import { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
 import { part } from '@tradewind/declaration/parts/custom.ts';
 import { Aggregates, type VersionedState } from '@tradewind/event-store/aggregates.ts';
-import { storeErrors, type StoredResponse, type EventStore } from '@tradewind/event-store/port.ts';
+import {
+  storeErrors,
+  type AppendEffects,
+  type EventStore,
+  type StoredResponse,
+  type StreamWrite,
+} from '@tradewind/event-store/port.ts';
 import { decodeEvent } from '@tradewind/contracts/codec.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
@@ -21,6 +27,8 @@ export type Cause = Omit<Lineage, 'correlationid'>;
 
 interface Parts {
   store: EventStore;
+  /** Like `store.append`, but the sagas that the events start can join the commit. */
+  commit(writes: StreamWrite[], effects: AppendEffects): Promise<unknown>;
   clock: Clock;
   random: Random;
   /** The largest total of an order, in minor units. */
@@ -65,9 +73,7 @@ export class Orders {
     const response = createResponse(after, true);
     const messages = new MessageFactory(this.#parts, data.orderId, cause);
     try {
-      await this.#parts.store.append([{ stream: before.stream, expected: 0, events: messages.events(events) }], {
-        response,
-      });
+      await this.#parts.commit([{ stream: before.stream, expected: 0, events: messages.events(events) }], { response });
     } catch (error) {
       if (!storeErrors.is(error, 'stream-conflict')) throw error;
       if (await this.#parts.store.findResponse(response.scope, response.key)) throw storeErrors.error('key-used');
@@ -140,13 +146,16 @@ export class Orders {
 /** The part that holds a process's `Orders`, which its routes and its saga share. */
 export const allOrders = part({
   uses: [switches],
-  create: ({ store, runtime, use }) => ({
-    value: new Orders({
+  create(context) {
+    const { store, runtime, use } = context;
+    const value = new Orders({
       store,
+      commit: (writes, effects) =>
+        context.sharedCommits?.commit({ store, writes, effects }) ?? store.append(writes, effects),
       ...runtime,
       largestTotal: largestAmount(use(switches)),
       count: createOrderMetrics(runtime.metrics),
-    }),
-    recovery: { implied: (event) => ({ tasks: notificationsSentWith(event, runtime) }) },
-  }),
+    });
+    return { value, recovery: { implied: (event) => ({ tasks: notificationsSentWith(event, runtime) }) } };
+  },
 });

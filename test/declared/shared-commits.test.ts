@@ -110,3 +110,26 @@ test('an aggregate sees the placeholder of an erased person in a shared commit t
   expect(seen).toEqual(['Ada', '[erased]']);
   expect(bed.stored('desk').filter((event) => 'taken' in event)).toHaveLength(2);
 });
+
+test('an event, the saga that it starts, and the steps of that saga are one commit', async () => {
+  const follow = saga(pads, 'follow', { input: note, id: 'noteId' })
+    .startOn(pads.Jotted, ({ noteId }) => ({ noteId }))
+    .step(pads.Other, { done: pads.Done });
+  const following = service(pads, [pad, other, follow, post('/notes', pads.Jot), get('/follows/{id}', follow)]);
+  const commits: string[][] = [];
+  const sharedCommits = new SharedCommits(bed.clock, {
+    sending: (steps) => commits.push(steps.flatMap(({ writes }) => writes.map(({ stream }) => stream))),
+  });
+  const own = await bed.start(following, { ports: () => ({ sharedCommits }) });
+  for (const noteId of ['a', 'b']) {
+    await bed.request(own, 'POST /notes', { body: { noteId } });
+    await bed.clock.sleep(300);
+  }
+  // The first saga starts from the log, which is not yet known to flow.
+  expect(commits).toEqual([
+    ['follow-a', 'other-a', 'follow-a'],
+    ['pad-b', 'follow-b', 'other-b', 'follow-b'],
+  ]);
+  expect(await ending(bed, own, '/follows/b')).toMatchObject({ outcome: 'confirmed' });
+  await expectLedgerToHold(bed, following);
+});

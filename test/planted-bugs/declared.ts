@@ -25,8 +25,8 @@ export const declaredBugs: Mutant[] = [
   inFile('engine/commands/handle-command.ts')(
     'receipt-after-the-events',
     "a command's receipt is a second commit, after its events",
-    'return context.sharedCommits?.commit(step) ?? commitAlone(step);',
-    'return step.store.append(step.writes).then(() => commitAlone({ ...step, writes: [] }));',
+    'return commitStep(context, step);',
+    'return step.store.append(step.writes).then(() => commitStep({}, { ...step, writes: [] }));',
   ),
   inReceipt(
     'repeated-command-decided-again',

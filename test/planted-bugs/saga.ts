@@ -69,7 +69,13 @@ export const sagaBugs: Mutant[] = [
   {
     name: 'early-start-without-its-commands',
     description: 'a saga that starts in the commit of its order stores neither its first command nor its timer',
-    patches: [{ file: 'packages/sagas/runtime/early-start.ts', find: 'withStart(effects, start)', replace: 'effects' }],
+    patches: [
+      {
+        file: 'packages/declaration/runtime/shared-commits/shared-commits.ts',
+        find: 'if (step) this.#add(draft, step);',
+        replace: 'if (step) this.#add(draft, { ...step, effects: {} });',
+      },
+    ],
   },
   {
     name: 'joined-answer-lost',

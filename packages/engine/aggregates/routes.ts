@@ -20,6 +20,7 @@ import { encodeWrite } from '@tradewind/declaration/routes/write-token.ts';
 import { dependOn, toLiveRoute } from '@tradewind/declaration/runtime/live/live-route.ts';
 import { STREAMS } from '@tradewind/declaration/runtime/live/protocol.ts';
 import { toShownState } from '@tradewind/declaration/state/snapshot.ts';
+import { commitStep } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
 import { refuseExpired } from '@tradewind/event-store/horizon.ts';
 import { IdempotentResponses, type RemakeResponse } from '@tradewind/event-store/idempotent-responses.ts';
 import type { StoredResponse } from '@tradewind/event-store/port.ts';
@@ -147,8 +148,8 @@ async function decideAndAppend(
       version: before.version + events.length,
     });
     const response = { status: 200, body: { id: unscopedId(id), after, events: toShownEvents(route, events) } };
-    await context.store.append([write], { response: keep(response), ...(levels && { levels }) });
-    committed?.();
+    const effects = { response: keep(response), ...(levels && { levels }) };
+    await commitStep(context, { store: context.store, writes: [write], effects, committed });
     return response;
   };
   const response = await executor.inTurn(command, lineage, () => retryOnConflict(context.runtime, attempt));

@@ -1,6 +1,6 @@
 import { currentPrincipal } from '@tradewind/chassis/acting.ts';
 import type { Step } from '@tradewind/declaration/runtime/shared-commits/draft.ts';
-import { commitAlone } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
+import { commitStep } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { AggregateExecutor } from '../aggregates/executor.ts';
@@ -166,10 +166,9 @@ async function execute(
  * 5. Commit the events and the receipt, and a worker's own writes, all or none. The commit conflicts if the stream or the
  * receipt has changed meanwhile, and step 2 then begins again.
  *
- * 6. Answer. The events are the answer: the relay takes them to the log, where the saga reads them. With shared commits, a
- * shared commit also hands them to the saga at once.
+ * 6. Answer. The events are the answer: the relay takes them to the log, where the saga reads them. A shared commit
+ * also hands them to the saga at once.
  */
 function commit({ context }: Service, step: Step): Promise<void> {
-  if (step.effects.transaction) return commitAlone(step);
-  return context.sharedCommits?.commit(step) ?? commitAlone(step);
+  return commitStep(context, step);
 }

@@ -7,6 +7,7 @@ import { checkEvents, checkMadeData, EventWriter, type Decided } from '@tradewin
 import { isStreamId, readStreamId } from '@tradewind/declaration/commands/stream-id.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
 import { toStoredTenant } from '@tradewind/declaration/tenants/tenants.ts';
+import { commitStep } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
 import { withLevels } from '@tradewind/event-store/joint-append.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
@@ -145,8 +146,7 @@ export class Deliveries {
       if (refusal || !write) throw refusal ?? new Error('a message that is not refused has a write');
       const answer = write.events.length > 0 ? this.#receipts.toRecorded(write) : ({ outcome: 'done' } as const);
       const { store, effects } = withLevels(this.#receipts.toAppend(causationid, NO_RECEIPT, { answer }), levels);
-      await store.append([write], effects);
-      committed?.();
+      await commitStep(this.#context, { store, writes: [write], effects, committed });
       return true;
     };
     const isNew = await executor.inTurn(message, lineage, () => retryOnConflict(this.#context.runtime, attempt));

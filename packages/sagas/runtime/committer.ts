@@ -3,13 +3,13 @@ import { BatchingQueue } from '@tradewind/declaration/runtime/shared-commits/bat
 import { Draft, type Step } from '@tradewind/declaration/runtime/shared-commits/draft.ts';
 import { commitAlone } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
 import type { Aggregates, VersionedState } from '@tradewind/event-store/aggregates.ts';
-import { refuseExpired } from '@tradewind/event-store/horizon.ts';
 import type { AppendEffects, StoredResponse } from '@tradewind/event-store/port.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import { needsInbox } from '../domain/duplicates.ts';
 import { pendingSteps, type SagaState } from '../domain/state.ts';
 import type { SagaInput } from '../domain/transition.ts';
 import type { JournalEntry } from '../journal.ts';
+import { admits } from './admits.ts';
 import { guessState } from './cache-guess.ts';
 import { joinChanges, type Cause, type Change, type SagaChanges } from './changes.ts';
 import type { SagaCommands } from './commands.ts';
@@ -54,7 +54,7 @@ interface Parts {
 
 /**
  * Takes a saga through one input: load, decide, commit. The events, commands and timer of the transition are one commit,
- * with its inbox row or response. `cache-guess.ts` and `early-start.ts` only save reads and commits.
+ * with its inbox row or response.
  */
 export class Committer {
   /** Runs the inputs of a saga one after another, so that they do not conflict in the store. */
@@ -84,7 +84,7 @@ export class Committer {
     const attempt = async (fresh: boolean): Promise<void> => {
       const guess = fresh ? undefined : guessState(states, stream, handling);
       const before = await (guess ?? states.loadOne(stream, true));
-      if (!admits(handling, before)) return;
+      if (!admits(before, handling.check)) return;
       const { change, inbox } = await decide(before, fresh);
       const { write, timers, after } = change;
       const response = handling.respond?.({ stream, version: after.version });
@@ -96,12 +96,12 @@ export class Committer {
   }
 
   /**
-   * Decides an answer as a further step of a shared commit.
+   * Decides a start or an answer as a further step of a shared commit.
    * @returns undefined if it changes nothing in the state that is known here, or needs an inbox row
    */
   async prepare(id: string, draft: Draft, handling: Handling): Promise<Step | undefined> {
     const { states, streamOf } = this.#parts;
-    const turn = await draft.take<VersionedState<SagaState>>(this.#queue, id, { waits: true });
+    const turn = await draft.take<VersionedState<SagaState>>(this.#queue, id, { waits: !handling.begins });
     if (!turn) return undefined;
     const before =
       turn.latest ?? (await (guessState(states, streamOf(id), handling) ?? states.loadOne(streamOf(id), true)));
@@ -152,11 +152,4 @@ function inOneCommit(decideFirst: Decide, decideNext: Decide): Decide {
     if (first.inbox || next.inbox) throw new Error('a message with an inbox row needs a commit of its own');
     return { change: joinChanges(first.change, next.change) };
   };
-}
-
-/** A saga that has expired refuses a request, and ignores a late message. @throws what `check` throws */
-function admits({ check }: Handling, { state, hasExpired }: VersionedState<SagaState>): boolean {
-  if (hasExpired && check) refuseExpired();
-  check?.(state);
-  return !hasExpired;
 }

@@ -2,7 +2,6 @@ import type { Stoppable } from '@tradewind/chassis/service.ts';
 import type { TakenAttribute } from '@tradewind/declaration/commands/engine-events.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
 import { createEventConsumer } from '@tradewind/declaration/runtime/event-consumer.ts';
-import type { EventStore } from '@tradewind/event-store/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { eventsReadBy, qualifiedName } from '../needs.ts';
 import { isInUse, startWhenInUse } from './dormancy.ts';
@@ -35,7 +34,6 @@ export function createConsumer(context: PartContext, sagas: Sagas) {
   return {
     routes,
     problems,
-    aroundAppend: (append: EventStore['append']) => sagas.startingWith(append, mustWait),
     async start(): Promise<Stoppable[]> {
       if (events.length === 0) return [];
       return isDormant

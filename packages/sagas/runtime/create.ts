@@ -19,7 +19,6 @@ export function createSaga(definition: SagaDefinition, context: PartContext): Cr
     start: consumer.start,
     routes: [...consumer.routes, ...routes],
     problems,
-    aroundAppend: consumer.aroundAppend,
     recovery: { implied: (event) => impliedBySagaEvent(definition, event) },
   };
 }

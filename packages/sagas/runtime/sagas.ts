@@ -3,7 +3,7 @@ import { readStreamId } from '@tradewind/declaration/commands/stream-id.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
 import type { Sender } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
 import { Aggregates, type VersionedState } from '@tradewind/event-store/aggregates.ts';
-import type { EventStore, Timer } from '@tradewind/event-store/port.ts';
+import type { Timer } from '@tradewind/event-store/port.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { parseData, toWritten } from '@tradewind/messages/codec.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
@@ -21,11 +21,10 @@ import { qualifiedName } from '../needs.ts';
 import { causeOf, SagaChanges, type Cause, type ChangeParts } from './changes.ts';
 import { SagaCommands } from './commands.ts';
 import { Committer, type InputOptions } from './committer.ts';
-import { EarlyStart } from './early-start.ts';
 import { Family, type Kin } from './family.ts';
 import { SagaInputs } from './inputs.ts';
-import { createSender } from './own-answers.ts';
 import { SagaTimers, type TimerSettings } from './saga-timers.ts';
+import { createSender } from './sender.ts';
 import { toFailedSaga, type FailedSaga, type TimerData } from './timer.ts';
 
 interface SagasOptions extends TimerSettings, Pick<ChangeParts, 'subject' | 'count'> {
@@ -56,9 +55,9 @@ export class Sagas implements Kin {
   readonly #inputs: SagaInputs;
   readonly #timers: SagaTimers;
   readonly #changes: SagaChanges;
-  readonly #earlyStart: EarlyStart;
   readonly #family: Family;
   readonly #committer: Committer;
+  #answeredAt = -Infinity;
 
   constructor(definition: SagaDefinition, options: SagasOptions) {
     const { store, runtime } = options.context;
@@ -66,7 +65,7 @@ export class Sagas implements Kin {
     this.#options = options;
     const journal = new Journal(definition);
     const commands = (this.#commands = new SagaCommands(definition));
-    const inputs = (this.#inputs = new SagaInputs(definition));
+    this.#inputs = new SagaInputs(definition);
     const timers = (this.#timers = new SagaTimers(definition, commands, runtime.clock, options));
     const states = (this.#states = new Aggregates({
       store,
@@ -80,8 +79,6 @@ export class Sagas implements Kin {
     const streamOf = (id: string) => this.#streamOf(id);
     this.#committer = new Committer({ context: options.context, states, commands, changes, streamOf });
     this.#family = new Family(this, commands, (saga) => this.kinOf(saga));
-    const toStart = (data: unknown, tenant?: string) => this.#toStart(data, tenant);
-    this.#earlyStart = new EarlyStart({ clock: runtime.clock, inputs, states, changes, streamOf, toStart });
   }
 
   /** The parts that read and prepare changes without committing them, for a recovery. */
@@ -174,37 +171,32 @@ export class Sagas implements Kin {
     return this.#inputs.concerns(envelope);
   }
 
-  /** Makes the appends of the service also start the sagas that their events trigger, unless the event must wait. */
-  startingWith(append: EventStore['append'], mustWait: (event: Envelope) => boolean): EventStore['append'] {
-    return this.#earlyStart.around(append, mustWait);
-  }
-
-  /** Returns the `Sender` by which these sagas take their answers in a shared commit, unless an answer must wait. */
+  /** Returns the `Sender` by which these sagas take events in a shared commit, unless an event must wait. */
   toSender(mustWait: (event: Envelope) => boolean): Sender {
-    const { personal } = this.#options.context;
     return createSender({
       definition: this.definition,
       inputs: this.#inputs,
       committer: this.#committer,
-      personal,
+      context: this.#options.context,
+      toStart: (data, tenant) => this.#toStart(data, tenant),
+      answeredAt: () => this.#answeredAt,
       mustWait,
     });
   }
 
   /** Handles an event from the log. It takes effect once, however often it is delivered. */
   async handleEvent(envelope: Envelope & TakenAttribute): Promise<void> {
-    // This is undefined if another process committed the event. It may have started the saga, so the store is read.
-    const startedEarly = this.#inputs.isOwnStart(envelope) && this.#earlyStart.take(envelope);
-    if (startedEarly) return;
     const cause = causeOf(envelope);
     const consumer = qualifiedName(this.definition);
     for (const [at, addressed] of this.#inputs.read(envelope).entries()) {
       const inbox = { consumer, messageId: at === 0 ? envelope.id : `${envelope.id}#${at}` };
       if ('start' in addressed) {
         const { id, toInput } = this.#toStart(addressed.start, envelope.tenant);
-        await this.#committer.handle(id, { cause, inbox, toInput, begins: startedEarly === false });
+        // An event of the saga's own service may have started it in a shared commit, in this process or another.
+        const begins = !this.#inputs.isOwnStart(envelope);
+        if (begins || this.peek(id).version === 0) await this.#committer.handle(id, { cause, inbox, toInput, begins });
       } else {
-        if ('step' in addressed.input) this.#earlyStart.noteAnswer(envelope);
+        if ('step' in addressed.input) this.#answeredAt = Date.parse(envelope.time);
         const { id, input, rivals } = addressed;
         if (envelope.taken && 'isAnswer' in input) continue;
         const toInput = rivals ? (saga: SagaState) => this.#chooseStep(id, saga, rivals, envelope) : () => input;

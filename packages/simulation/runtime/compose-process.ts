@@ -3,7 +3,7 @@ import { createServiceHandler } from '@tradewind/chassis/http/handler.ts';
 import type { Handler } from '@tradewind/chassis/http/raw.ts';
 import type { Service, ServiceRuntime } from '@tradewind/chassis/service.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
-import { accessOf, hasParkingLot, takesOwnSteps } from '@tradewind/declaration/access.ts';
+import { accessOf, hasParkingLot, canShareCommits } from '@tradewind/declaration/access.ts';
 import type { ServicePorts } from '@tradewind/declaration/runtime/service-ports.ts';
 import { SharedCommits } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
@@ -82,7 +82,7 @@ function sharedCommitsOf({ oneDatabase, stories }: Simulation, process: Simulate
   const create = (scope: SharedCommits['scope']) =>
     new SharedCommits(process.clock, { sending: (steps) => stories?.note(steps) }, scope);
   if (oneDatabase) return oneDatabase.sharedCommitsOf(process, () => create('system'));
-  return takesOwnSteps(declared) ? create('service') : undefined;
+  return canShareCommits(declared) ? create('service') : undefined;
 }
 
 /** Creates a process's adapters for all that a service stores: its database, the log, and its own ports. */

@@ -16,8 +16,10 @@ export interface Receiver {
 /** The sagas of one kind. */
 export interface Sender {
   concerns(event: Envelope): boolean;
-  /** @returns undefined if the answer must come from the log */
-  prepare(answer: Envelope, draft: Draft): Promise<Step | undefined>;
+  /** Whether an event may start one of these sagas in its own commit. */
+  startsOn?(event: NewEvent): boolean;
+  /** @returns undefined if the event must come from the log */
+  prepare(event: Envelope, draft: Draft, as?: 'start'): Promise<Step | undefined>;
 }
 
 /** Is told of each commit that has more than one step. */
@@ -38,8 +40,8 @@ const PAUSE_MS = 5_000;
 const CONTENDED_MS = 1_000;
 
 /**
- * Lets the steps that follow from a commit, and need nothing from outside, take part in it: a saga's command is answered by
- * its aggregate, and the saga goes on. All services of a process use one instance, so their stores must be in one database.
+ * Lets the steps that follow from a commit, and need nothing from outside, take part in it: an event starts a saga, the saga's
+ * command is answered by its aggregate, and the saga goes on. The services that use one instance must be in one database.
  * Sharing only saves time. If anything goes wrong with a further step, the first step is committed alone, and the others go
  * through the queue and the log.
  */
@@ -109,7 +111,18 @@ export class SharedCommits {
     for (const step of draft.steps) {
       mayTake &&= await this.#takeAnswers(step, draft);
       await this.#passCommands(step, draft);
+      await this.#startSagas(step, draft);
     }
+  }
+
+  /** Only the first event of a stream starts a saga here, since a saga must see the events of a stream in their order. */
+  async #startSagas({ writes }: Step, draft: Draft): Promise<void> {
+    for (const { stream, expected, events } of writes)
+      for (const sender of expected === 0 ? this.#senders.values() : []) {
+        if (!events[0] || !sender.startsOn?.(events[0])) continue;
+        const step = await sender.prepare(copy({ ...events[0], subject: stream, streamversion: 1 }), draft, 'start');
+        if (step) this.#add(draft, step);
+      }
   }
 
   /** Lets sagas take the answers among a step's events. @returns false if one is left to the log, and so all later ones are */
@@ -173,6 +186,14 @@ export class SharedCommits {
       abandoned?.();
     }
   }
+}
+
+/** Commits a step the quick way, if its service has one. A step with a transaction of the user's commits alone. */
+export function commitStep(
+  { sharedCommits }: { sharedCommits?: SharedCommits | undefined },
+  step: Step,
+): Promise<void> {
+  return sharedCommits && !step.effects.transaction ? sharedCommits.commit(step) : commitAlone(step);
 }
 
 export async function commitAlone({ store, writes, effects, committed }: Step): Promise<void> {
