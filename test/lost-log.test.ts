@@ -156,6 +156,21 @@ describe('an inn with bookings', () => {
     await expectWhole();
   });
 
+  test('keeps an event in an emptied partition, though its relay had not noted it as published', async () => {
+    const { store } = bed.replica('rooms').ports;
+    await bed.stop();
+    const [last] = bed.stored('rooms').slice(-1) as [Envelope];
+    await store?.append([{ stream: 'notes', expected: 0, events: [{ ...last, id: 'waits', type: 'note.v1' }] }]);
+    const published = bed.stored('rooms').slice(-1);
+    await log.publish(
+      ROOMS,
+      published.map((envelope) => ({ key: envelope.partitionkey, envelope })),
+    );
+    await recover({ partitions: 12, only: ['rooms'] });
+    await expectSpreadOver(12);
+    await expectWhole();
+  });
+
   test('has its streams in order again if the new log was written to, wherever the recovery is interrupted', async () => {
     await bed.stop();
     const ids = await idsOf(ROOMS);

@@ -32,7 +32,7 @@ export interface DatabaseReport {
   knownUntil?: string;
   /**
    * The time up to which no commit can be lost without a trace; absent if there is none. It can lie before `knownUntil`:
-   * a batch may reach only some partitions, and one that a refill has emptied lacks what is still in the outbox.
+   * a batch may reach only some partitions.
    */
   completeUntil?: string;
   /** What this run has recovered from the log into the database. */

@@ -1,16 +1,18 @@
 import { refillLevel, type RefillMark } from '@tradewind/engine/feed/refill-mark.ts';
 import type { EventParts } from '@tradewind/event-store/outbox.ts';
-import type { PartsOf } from '@tradewind/event-store/relay/publish.ts';
+import { isRefused, publishToLog, type PartsOf } from '@tradewind/event-store/relay/publish.ts';
 import { partitionForKey } from '@tradewind/log/partition.ts';
 import { logErrors, type Message } from '@tradewind/log/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
-import { storePages, type StoredEvent, type Watch } from './pages.ts';
+import { outboxPages, storePages, type StoredEvent, type Watch } from './pages.ts';
 import { announceRaise } from './raise.ts';
 import type { Publisher, TopicSurvey } from './survey.ts';
 
 /** How many events after a page are read too, to find derived events that were stored with the page's last commit. */
 const LOOK_AHEAD = 200;
+
+type Filler = Publisher & { partsOf?: PartsOf | undefined };
 
 /** Notes in a store that the offsets of its topic are about to change. It does nothing if a refill has begun already. */
 export async function beginRefill({ store }: Publisher, now: number): Promise<void> {
@@ -31,11 +33,7 @@ export async function endRefill({ store }: Publisher, now: number): Promise<void
  * @returns the number of published records
  * @throws CodedError `topic-differs` if the topic has too few partitions
  */
-export async function fillTopic(
-  publisher: Publisher & { partsOf?: PartsOf | undefined },
-  survey: TopicSurvey,
-  watch: Watch,
-): Promise<number> {
+export async function fillTopic(publisher: Filler, survey: TopicSurvey, watch: Watch): Promise<number> {
   const { service, store, log, partsOf } = publisher;
   const { partitions, newest } = survey;
   const topic = topicOf(service);
@@ -59,7 +57,24 @@ export async function fillTopic(
     before = page;
     await refillLevel.replace(store, { ...mark, position });
   }
+  if (mark.emptied?.length) await publishWaiting(publisher, partitions, watch);
   return published;
+}
+
+/**
+ * An emptied partition may have had events that are still in the outbox, and a restore before the relay's next pass would lose
+ * them. They stay in the outbox, so the relay deals with an event that the log refuses, and with those after it.
+ */
+async function publishWaiting({ store, log, partsOf }: Filler, partitions: number, { signal }: Watch): Promise<void> {
+  const publish = publishToLog({ publish: (topic, messages) => log.publish(topic, messages, { partitions }) }, partsOf);
+  try {
+    for await (const rows of outboxPages(store, 'log')) {
+      signal?.throwIfAborted();
+      await publish(rows);
+    }
+  } catch (error) {
+    if (!isRefused(error)) throw error;
+  }
 }
 
 /**

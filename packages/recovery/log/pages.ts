@@ -16,9 +16,13 @@ export interface Watch {
 
 /** Reads the events or tasks that wait in an outbox. */
 export async function* outboxRows(outbox: Outbox, lane: OutboxLane) {
+  for await (const page of outboxPages(outbox, lane)) yield* page;
+}
+
+export async function* outboxPages(outbox: Outbox, lane: OutboxLane) {
   for (let after: number | undefined = 0; after !== undefined;) {
     const page = await outbox.scan(lane, after, PAGE_SIZE);
-    yield* page;
+    yield page;
     after = page[PAGE_SIZE - 1]?.id;
   }
 }
