@@ -89,6 +89,13 @@ test("a warning of the user's code gets the mark that tells it from the output i
   expect(err).toContain('stderr| one\nstderr| two\n');
 });
 
+test("what the user's code logs stays out of the output of --json", async () => {
+  save('chatty.ts', "console.log('one\\n\\ntwo');\nexport { default } from './system.ts';\n");
+  const { out, err } = await inProject('asyncapi chatty.ts --json', { MARK_ERRORS: '#' });
+  expect(JSON.parse(out)).toHaveProperty('asyncapi');
+  expect(err).toContain('#one\n#\n#two\n');
+});
+
 test('routes are listed, and called with a token and an idempotency key', async () => {
   expect(await printed('routes')).toMatch(/^POST +\/bookings +\[bookingId\] roomId card +Start a booking\.$/m);
   expect(await printed('routes')).not.toContain('/sagas');

@@ -87,7 +87,9 @@ export async function createProgram(
     await meant.manifest().then((manifest) => (system.names = namesOf(manifest)), warn);
   const general = assemble();
   const isGeneral = general.commands.some((each) => each.name() === command);
-  if (isGeneral && !explains && !EXTENSIBLE.includes(command)) return general;
+  const isBuiltIn = isGeneral && !EXTENSIBLE.includes(command);
+  keepJsonClean(given, isBuiltIn);
+  if (isBuiltIn && !explains) return general;
   try {
     return assemble(await meant.extension());
   } catch (error) {
@@ -96,6 +98,11 @@ export async function createProgram(
     warn(fault);
     return general;
   }
+}
+
+/** A user's own command may print its result with `console.log`. Only built-in commands run as Jobs, which mark their errors. */
+function keepJsonClean({ args, env, reserveOutput }: Terminal & { args: string[] }, isBuiltIn: boolean): void {
+  if (args.includes('--json') && (isBuiltIn || env['MARK_ERRORS'])) reserveOutput?.();
 }
 
 /** The list of commands shows none of the system's names, so it does not load the system. */

@@ -1,3 +1,4 @@
+import { Console } from 'node:console';
 import { exitOnUncaught } from '@tradewind/loader/faults/uncaught.ts';
 import { acceptUserModules } from '@tradewind/loader/user-modules.ts';
 import { waitForSignal } from '@tradewind/host/signals.ts';
@@ -18,7 +19,7 @@ function markErrors(mark: string): void {
     write(
       Buffer.from(chunk)
         .toString()
-        .replace(/^(?=.)/gm, mark),
+        .replace(/(?<=^|\n)(?=.)/gs, mark),
       ...(rest as []),
     );
 }
@@ -57,6 +58,7 @@ export async function runCommandLine(edition: Edition): Promise<void> {
       out: (text) => void stdout.write(`${text}\n`),
       err: (text) => void stderr.write(`${text}\n`),
       mustFinish: () => void (mustFinish = true),
+      reserveOutput: () => void Object.assign(console, new Console(stderr)),
       screen: stderr,
       colour: stdout.isTTY && stdout.hasColors(env),
       interrupted() {

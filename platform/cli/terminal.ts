@@ -17,6 +17,8 @@ export interface Terminal {
   written?(): Promise<void>;
   /** Says that the command has failed if a closed pipe ends it early. By default, it has printed all that was wanted. */
   mustFinish?(): void;
+  /** Sends what the user's code logs with `console` to standard error, so that a program can read the output. */
+  reserveOutput?(): void;
   /** The stream on which long-running work shows its progress. */
   screen: Screen;
   /** Whether `out` shows colours. */
