@@ -5,7 +5,7 @@ import { databaseOf, withDatabase } from '@tradewind/chassis/postgres/hosts.ts';
 import { PostgresPool } from '@tradewind/chassis/postgres/pool.ts';
 import type { RunningSystem } from '@tradewind/serve/run-system.ts';
 import pg from 'pg';
-import { sql } from './database.ts';
+import { sql, testServer } from './database.ts';
 import { OneDatabaseBed } from './one-database.ts';
 import { archiveSystem, paperOf, submitPaper, type Ask } from './sample-archive.ts';
 import { SystemOnPostgres } from './system-on-postgres.ts';
@@ -61,7 +61,7 @@ const alter = (url: string, settings: Record<string, string>) =>
   );
 
 async function createDatabase(options: string): Promise<string> {
-  const [server = '', name] = [process.env.TRADEWIND_TEST_POSTGRES, `test_${randomUUID().replaceAll('-', '')}`];
+  const [server, name] = [await testServer(), `test_${randomUUID().replaceAll('-', '')}`];
   await sql(server, `create database ${name} template template0 ${options}`);
   cleanUps.push(() => sql(server, `drop database ${name} with (force)`));
   return withDatabase(server, name);
@@ -200,11 +200,8 @@ describe('a process is not ready while writes fail, and is ready again without a
 
   test('on a database that is read-only', async () => {
     const running = await bed.serve(archiveSystem, ENV);
-    const setReadOnly = (value: string) =>
-      sql(
-        process.env.TRADEWIND_TEST_POSTGRES,
-        `alter database ${databaseOf(bed.url)} set default_transaction_read_only = ${value}`,
-      );
+    const setReadOnly = async (value: string) =>
+      sql(await testServer(), `alter database ${databaseOf(bed.url)} set default_transaction_read_only = ${value}`);
     await file(running, 'before');
     await setReadOnly('on');
     await sql(

@@ -1,13 +1,23 @@
 import { randomUUID } from 'node:crypto';
+import { connect } from 'node:net';
+import { text as readText } from 'node:stream/consumers';
 import { askHost } from '@tradewind/chassis/postgres/client.ts';
 import { splitHosts } from '@tradewind/chassis/postgres/hosts.ts';
 import { findPrimary } from '@tradewind/chassis/postgres/primary.ts';
 import pg from 'pg';
 
+/** Returns the URL of the tests' server, which the first call of a run starts. */
+export async function testServer(): Promise<string> {
+  const socket = process.env.TRADEWIND_TEST_SOCKET;
+  if (!socket) throw new Error('the tests run by `npm test`, which starts a PostgreSQL for them');
+  const answer = await readText(connect(socket));
+  if (!answer.startsWith('postgres')) throw new Error(`the tests' PostgreSQL has not started: ${answer}`);
+  return answer;
+}
+
 /** Creates a new, empty database on the tests' server. `drop` closes open connections. */
 export async function testDatabase(): Promise<{ url: string; drop(): Promise<void> }> {
-  const server = process.env.TRADEWIND_TEST_POSTGRES;
-  if (!server) throw new Error('the tests run by `npm test`, which starts a PostgreSQL for them');
+  const server = await testServer();
   const name = `test_${randomUUID().replaceAll('-', '')}`;
   await sql(server, `create database ${name} strategy ${process.env.TRADEWIND_TEST_STRATEGY}`);
   const url = new URL(server);

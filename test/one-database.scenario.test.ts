@@ -7,7 +7,7 @@ import { assembleSystem } from '@tradewind/declaration/system.ts';
 import type { RunningSystem } from '@tradewind/serve/run-system.ts';
 import { contract, get, id, post, saga, service, system, z } from 'tradewind';
 import { startTcpProxy } from './brokers/tcp-proxy.ts';
-import { sql } from './database.ts';
+import { sql, testServer } from './database.ts';
 import { OneDatabaseBed } from './one-database.ts';
 import clinicDefinition, { patientsService, visitsService } from './sample-clinic.ts';
 import { lender, libraryOf, reporter } from './sample-library.ts';
@@ -130,7 +130,7 @@ test('a process notices that its connections were dropped in silence, and the ot
 test('after the database is put back under a running process, that process skips no event', async () => {
   const running = await bed.serve(small);
   const name = new URL(bed.url).pathname.slice(1);
-  const onServer = (text: string) => sql(process.env.TRADEWIND_TEST_POSTGRES, text);
+  const onServer = async (text: string) => sql(await testServer(), text);
   await lend(running, 'kept');
   await untilEnded(running, '/east/loans/kept');
   await onServer(`alter database ${name} allow_connections false`);

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { Launched } from '@tradewind/host/launch.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
-import { testDatabase, sql } from './database.ts';
+import { testDatabase, sql, testServer } from './database.ts';
 import { runTradewind } from './run-tradewind.ts';
 import { waitUntil } from './wait-until.ts';
 
@@ -99,11 +99,7 @@ test.each([
     /^tradewind: DATABASE_URL: is missing; DATABASE_CONNECTIONS: must be from 2/,
   ],
   [{ TOKENS_JWKS_URL: 'https://login.example/keys' }, 2, /^tradewind: TOKENS_ISSUER: is missing$/],
-  [
-    { DATABASE_DIRECT_URL: process.env.TRADEWIND_TEST_POSTGRES },
-    2,
-    /^tradewind: DATABASE_DIRECT_URL: gets no notifications/,
-  ],
+  [{ DATABASE_DIRECT_URL: await testServer() }, 2, /^tradewind: DATABASE_DIRECT_URL: gets no notifications/],
 ])('serve with %j ends with %i and one line', async (more, code, line) => {
   const result = await runTradewind('', ['serve', 'services/shop'], {
     env: { ...env, ADMIN_PORT: '', LOG_LEVEL: 'silent', ...more },

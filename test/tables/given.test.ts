@@ -3,10 +3,11 @@ import { projection } from 'tradewind';
 import { given } from 'tradewind/testing';
 import { customers, sales, shows } from '../../examples/tickets/contracts.ts';
 import { desk, orderList } from '../../examples/tickets/office.ts';
+import { testServer } from '../database.ts';
 import { bookshop, readers, shelves, type Variant } from './bookshop.ts';
 
 jest.setTimeout(90_000);
-beforeAll(() => void (process.env['TEST_DATABASE_URL'] = process.env['TRADEWIND_TEST_POSTGRES']));
+beforeAll(async () => void (process.env['TEST_DATABASE_URL'] = await testServer()));
 
 const [named, bought] = [readers.Named({ readerId: 'a', name: 'Ada' }), readers.Bought({ readerId: 'a', cents: 5 })];
 const scenarioOf = (variant: Variant = {}) => given(bookshop(variant).accounts, named, bought);

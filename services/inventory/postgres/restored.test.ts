@@ -17,7 +17,7 @@ import type { Tasks } from '@tradewind/tasks/port.ts';
 import pg from 'pg';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import { testDatabase } from '../../../test/database.ts';
+import { testDatabase, testServer } from '../../../test/database.ts';
 import { waitUntil } from '../../../test/wait-until.ts';
 import inventory from '../service.ts';
 import { migrate } from './migrate.ts';
@@ -38,7 +38,7 @@ let orders: number;
 beforeEach(async () => {
   database = await testDatabase();
   name = new URL(database.url).pathname.slice(1);
-  admin = new pg.Client({ connectionString: process.env['TRADEWIND_TEST_POSTGRES'] });
+  admin = new pg.Client({ connectionString: await testServer() });
   await admin.connect();
   runtime.metrics.clear();
   const memory = new SystemMemory().portsOf(inventory, runtime);

@@ -65,15 +65,14 @@ test('a request arrives as it was sent, and the answer goes back as it is', asyn
   });
 });
 
-test.each([
-  ['announced', 200_000],
-  ['far beyond', 20_000_000],
-])('a body too large (%s) is answered 413 without reaching the handler', async (_, size) => {
+test('a body that is too large is answered 413 without reaching the handler', async () => {
   const before = kept.length;
-  await serving(keep, async (url) => {
-    const answer = await fetch(url, { method: 'POST', body: Buffer.alloc(size) }).catch(() => undefined);
-    if (size < 1_000_000) expect(answer?.status).toBe(413);
-    if (answer) expect(await answer.json()).toMatchObject({ status: 413, code: 'body-too-large' });
+  await serving(keep, async (url, port) => {
+    const answer = await fetch(url, { method: 'POST', body: Buffer.alloc(200_000) });
+    expect([answer.status, await answer.json()]).toMatchObject([413, { code: 'body-too-large' }]);
+    // A body far beyond the limit is not read, so only a client that reads while it sends sees the answer.
+    const begun = 'POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 2000000000\r\n\r\nbegun';
+    expect(await raw(port, begun)).toMatch(/^HTTP\/1.1 413 .*body-too-large/s);
   });
   expect(kept.length).toBe(before);
 });
