@@ -14,11 +14,8 @@ import { spread } from './balancing/spread.ts';
 import { storm } from './balancing/storm.ts';
 import { throughput } from './balancing/throughput.ts';
 import { brokers } from './brokers.ts';
-import { compose } from './compose.ts';
-import { embedded } from './embedded.ts';
 import { eventStore } from './event-store.ts';
 import { exporting } from './export/export.ts';
-import { growth } from './growth.ts';
 import { hotelHistory } from './hotel/history.ts';
 import { hotel } from './hotel/hotel.ts';
 import { hotelPartitions } from './hotel/partitions.ts';
@@ -28,13 +25,10 @@ import { importing } from './import/import.ts';
 import { ledger } from './ledger/ledger.ts';
 import { observability } from './observability.ts';
 import { installed } from './package/package.ts';
-import { released } from './released.ts';
-import { replicas } from './replicas.ts';
 import { idle } from './scaling/idle.ts';
 import { many } from './scaling/many.ts';
 import { reaction } from './scaling/reaction.ts';
 import { cycles } from './scaling/whole-cycles.ts';
-import { slowDisk } from './slow-disk.ts';
 import { cost } from './topologies/cost.ts';
 import { errors } from './topologies/errors.ts';
 import { reads } from './topologies/reads.ts';
@@ -61,11 +55,8 @@ export const benchmarks: Record<string, Benchmark> = {
   'balancing/storm': storm,
   'balancing/throughput': throughput,
   brokers,
-  compose,
-  embedded,
   'event-store': eventStore,
   export: exporting,
-  growth,
   hotel,
   'hotel/history': hotelHistory,
   'hotel/partitions': hotelPartitions,
@@ -75,13 +66,10 @@ export const benchmarks: Record<string, Benchmark> = {
   ledger,
   observability,
   package: installed,
-  released,
-  replicas,
   'scaling/cycles': cycles,
   'scaling/idle': idle,
   'scaling/many': many,
   'scaling/reaction': reaction,
-  'slow-disk': slowDisk,
   'topologies/cost': cost,
   'topologies/errors': errors,
   'topologies/reads': reads,
@@ -90,4 +78,14 @@ export const benchmarks: Record<string, Benchmark> = {
   'topologies/read-replicas': readReplicas,
   'topologies/deployment': deployment,
   views: viewQueries,
+};
+
+/** The benchmark that runs in the place of each former one. */
+export const successors: Record<string, string> = {
+  compose: 'hotel/services',
+  embedded: 'hotel',
+  growth: 'hotel/history',
+  released: 'hotel',
+  replicas: 'hotel/services',
+  'slow-disk': 'hotel/slow-flushes',
 };

@@ -44,11 +44,6 @@ export interface BenchmarkResult {
   finding?: string;
   rows: BenchmarkRow[];
   headlines?: Headline[];
-  /**
-   * Sides whose absolute figures another benchmark shows: `'ours'`, or names of peers. The page shows only their
-   * ratios.
-   */
-  ratiosOnly?: string[];
   /** Results that are told in words, as a table with a header row. */
   table?: string[][];
   pictures?: Picture[];

@@ -1,5 +1,5 @@
 import manifest from '../package.json' with { type: 'json' };
-import { benchmarks } from './benchmarks.ts';
+import { benchmarks, successors } from './benchmarks.ts';
 import { writePages } from './pages/files.ts';
 import { headlineTable } from './pages/overview.ts';
 import { section } from './pages/section.ts';
@@ -8,11 +8,12 @@ import { machine, readAll, write } from './result.ts';
 
 /** `make bench`: measures all, or `ONLY=name`. `BENCH_SHORT=1` only checks that they work, and writes nothing. */
 const say = (line: string) => void process.stderr.write(`${line}\n`);
-const { ONLY: only, BENCH_SHORT: short, BENCH_LONG: long } = process.env;
+const { ONLY: asked = '', BENCH_SHORT: short, BENCH_LONG: long } = process.env;
+const only = successors[asked] ?? asked;
 const inFolder = Object.keys(benchmarks).filter((name) => !only || name.startsWith(`${only}/`));
 const names = only && Object.hasOwn(benchmarks, only) ? [only] : inFolder;
 if (names.length === 0) {
-  say(`ONLY=${only ?? ''} is not one of: ${Object.keys(benchmarks).join(', ')}`);
+  say(`ONLY=${only} is not one of: ${Object.keys(benchmarks).join(', ')}`);
   process.exit(2);
 }
 for (const name of names) {

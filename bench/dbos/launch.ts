@@ -1,5 +1,5 @@
 import { DBOS } from '@dbos-inc/dbos-sdk';
-import type { Step } from '../shop/saga.ts';
+import type { Step } from '../hotel/peers/hotel.ts';
 
 export const step: Step = (name, work) => DBOS.runStep(work, { name });
 

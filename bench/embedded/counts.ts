@@ -10,14 +10,11 @@ import type { MeasuredProgram } from './measured-program.ts';
 /** The database work for one order. Unlike times, these counts hardly depend on the machine. */
 export interface OrderCounts {
   commits: number;
-  trips: number;
   statements: number;
   rows: number;
   walKilobytes: number;
   /** The growth of the tables whose rows stay for ever, with their indexes. */
   keptKilobytes: number;
-  /** The growth of all tables, with their indexes. */
-  grownKilobytes: number;
 }
 
 /** Matches the tables whose rows are deleted when their work is done, or by pruning. */
@@ -25,19 +22,17 @@ const TRANSIENT = /\.(outbox_\w+|timers|inbox|answers)$|( |__)tasks\./;
 
 /** Starts to count. @returns a function that ends the count, and divides it by the number of orders */
 export async function startCounting(program: MeasuredProgram): Promise<(orders: number) => Promise<OrderCounts>> {
-  const read = () => Promise.all([readActivity(program.folder), program.countTrips(), countStatements(program.folder)]);
-  const [before, tripsBefore, statementsBefore] = await read();
+  const read = () => Promise.all([readActivity(program.folder), countStatements(program.folder)]);
+  const [before, statementsBefore] = await read();
   return async (orders) => {
-    const [after, tripsAfter, statementsAfter] = await read();
+    const [after, statementsAfter] = await read();
     const { commits, walKilobytes, tables } = activityPerOrder(before, after, orders);
     const sum = (of: (table: TableActivity, name: string) => number) =>
       [...tables].reduce((total, [name, table]) => total + of(table, name), 0);
     return {
       commits,
       walKilobytes,
-      trips: (tripsAfter - tripsBefore) / orders,
       statements: (statementsAfter - statementsBefore) / orders,
-      grownKilobytes: sum(({ kilobytes }) => kilobytes),
       rows: sum(rowsWritten),
       keptKilobytes: sum(({ kilobytes }, name) => (TRANSIENT.test(name) ? 0 : kilobytes)),
     };

@@ -24,11 +24,6 @@ export interface MeasureOptions extends Partial<ShopSize>, StartOptions {
   openLoad?(subject: MeasuredProgram): Promise<Load>;
   /** The program gets these loads one after the other, and settles all orders between them. */
   phases: Phase[];
-  /**
-   * The least number of orders that exist before the warm-up. The program restarts after them, so that they do not warm
-   * it up.
-   */
-  ordersBefore?: number;
   /** Called when the measured part of a phase begins, and when it has ended. */
   begun?(subject: MeasuredProgram): Promise<void>;
   ended?(subject: MeasuredProgram, settled: number): Promise<void>;
@@ -65,7 +60,6 @@ export function measureProgram(options: MeasureOptions): Promise<ProgramMeasurem
     const load = await (options.openLoad?.(subject) ?? loadShop(subject, options));
     bed.defer(() => load.close());
     const running = { subject, load };
-    if (options.ordersBefore) await fill(running, options.ordersBefore);
     const measured: ProgramMeasurement[] = [];
     for (const phase of phases) measured.push(await measure(running, phase, options));
     const breaches = await subject.check();
@@ -73,12 +67,6 @@ export function measureProgram(options: MeasureOptions): Promise<ProgramMeasurem
     bed.isKept = measured.some(({ stall }) => stall);
     return measured;
   });
-}
-
-async function fill({ subject, load }: Running, orders: number): Promise<void> {
-  while (load.settled < orders) await load.runFor(1_000, { window: 80 });
-  await load.drain(60_000);
-  await subject.restart();
 }
 
 async function measure(

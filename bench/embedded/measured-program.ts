@@ -2,7 +2,6 @@ import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 
 export const SEMI_SPACE = '--max-semi-space-size=8';
-const NODE_FLAGS = [SEMI_SPACE, '--import', import.meta.resolve('./count-trips.ts')];
 
 /** The processes of a program that only starts them. They are measured in its place. */
 interface Site {
@@ -22,9 +21,8 @@ interface ProgramReady {
   site?: Site;
 }
 /** Messages from a measured program to the benchmark. */
-export type ProgramMessage =
-  ({ type: 'ready' } & ProgramReady) | { type: 'checked'; breaches: string[] } | { type: 'trips'; trips: number };
-export type ProgramCommand = 'check' | 'count-trips' | 'stop';
+export type ProgramMessage = ({ type: 'ready' } & ProgramReady) | { type: 'checked'; breaches: string[] };
+export type ProgramCommand = 'check' | 'stop';
 
 /** A program that is measured, in a process of its own. */
 export interface MeasuredProgram {
@@ -38,11 +36,7 @@ export interface MeasuredProgram {
   site?: Site | undefined;
   /** Checks the program's data. @returns what is inconsistent */
   check(): Promise<string[]>;
-  /** Counts the statements that the program has sent to PostgreSQL since the first call. */
-  countTrips(): Promise<number>;
   stop(): Promise<void>;
-  /** Restarts the program on its data. Its processes and its origin change. */
-  restart(): Promise<void>;
 }
 
 export interface StartOptions {
@@ -50,8 +44,6 @@ export interface StartOptions {
   flags?: string[];
   /** Further environment variables of the measured program. */
   env?: Record<string, string>;
-  /** A command that runs Node, such as a tracer. */
-  wrapper?: string[];
 }
 
 /** Starts a program; all get the same flags. @param folder for its data */
@@ -60,11 +52,9 @@ export async function startMeasuredProgram(
   folder: string,
   options: StartOptions = {},
 ): Promise<MeasuredProgram> {
-  const { flags = [], env = {}, wrapper = [] } = options;
-  const [execPath, ...execArgv] = [...wrapper, process.execPath, ...NODE_FLAGS, ...flags];
+  const { flags = [], env = {} } = options;
   const child = fork(program, [folder], {
-    execPath,
-    execArgv,
+    execArgv: [SEMI_SPACE, ...flags],
     env: { ...process.env, ...env },
     stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
   });
@@ -80,19 +70,11 @@ export async function startMeasuredProgram(
       child.send('check' satisfies ProgramCommand);
       return (await waitForMessage(child, 'checked')).breaches;
     },
-    async countTrips() {
-      child.send('count-trips' satisfies ProgramCommand);
-      return (await waitForMessage(child, 'trips')).trips;
-    },
     async stop() {
       if (!child.connected) return;
       const exited = once(child, 'exit');
       child.send('stop' satisfies ProgramCommand);
       await exited;
-    },
-    async restart(this: MeasuredProgram) {
-      await this.stop();
-      Object.assign(this, await startMeasuredProgram(program, folder, options));
     },
   };
 }

@@ -21,15 +21,10 @@ const METRICS = {
   p50: cost('placed → settled, p50', 'ms', (each) => each.latency.p50),
   p99: cost('placed → settled, p99', 'ms', (each) => each.latency.p99),
   cpu: cost('CPU per order', 'ms', (each) => each.nodeMs + each.serverMs),
-  nodeCpu: cost('CPU per order in Node', 'ms', (each) => each.nodeMs),
   memory: cost('memory, all processes (PSS)', 'MB', (each) => each.megabytes),
-  commits: cost('commits per order', 'commits', (each) => each.counts?.commits),
-  trips: cost('round trips per order', 'trips', (each) => each.counts?.trips),
   statements: cost('statements per order', 'statements', (each) => each.counts?.statements),
-  rows: cost('rows written per order', 'rows', (each) => each.counts?.rows),
   wal: cost('WAL per order', 'KB', (each) => each.counts?.walKilobytes),
   kept: cost('disk kept per order', 'KB', (each) => each.counts?.keptKilobytes),
-  grown: cost('growth of all tables per order', 'KB', (each) => each.counts?.grownKilobytes),
 } satisfies Record<string, Metric>;
 
 /** The metrics to show. Each maps a peer's name to the goal for that peer's row. */

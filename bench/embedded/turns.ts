@@ -40,9 +40,8 @@ export function describeMeasurement(measured: ProgramMeasurement): string {
     `${perSecond.toFixed(1)}/s, p50 ${latency.p50} ms, p99 ${latency.p99} ms, ${megabytes.toFixed(0)} MB, CPU per order: Node ${nodeMs.toFixed(2)} ms, ` +
     `servers ${serverMs.toFixed(2)} ms, ${cores.toFixed(2)} cores, ${(100 * confirmed).toFixed(0)} % confirmed`;
   if (!counts) return times;
-  const sent = counts.statements ? `${counts.statements.toFixed(1)} statements` : `${counts.trips.toFixed(1)} trips`;
   return (
-    `${times}; ${counts.commits.toFixed(1)} commits, ${sent}, ${counts.rows.toFixed(0)} rows, ` +
+    `${times}; ${counts.commits.toFixed(1)} commits, ${counts.statements.toFixed(1)} statements, ${counts.rows.toFixed(0)} rows, ` +
     `${counts.walKilobytes.toFixed(1)} KB of WAL, ${counts.keptKilobytes.toFixed(1)} KB kept`
   );
 }

@@ -25,21 +25,21 @@ export function provenance({ name, version, at, machine, runs }: BenchmarkResult
 }
 
 /** Renders a result's tables. @param sides the titles of our column and of the peer's */
-export function tables({ rows, table = [], ratiosOnly = [] }: BenchmarkResult, sides: [string, string]): string[] {
+export function tables({ rows, table = [] }: BenchmarkResult, sides: [string, string]): string[] {
   const head = [tableRow(['what', 'unit', ...sides, 'ratio', 'goal', 'verdict']), '|---|---|--:|--:|--:|---|---|'];
   const reasons = new Set(rows.flatMap(({ noRatio }) => noRatio ?? []));
   return [
-    ...(rows.length ? ['', ...head, ...rows.map((row, index) => line(row, rows[index - 1], ratiosOnly))] : []),
+    ...(rows.length ? ['', ...head, ...rows.map((row, index) => line(row, rows[index - 1]))] : []),
     ...(table.length ? ['', ...wordTable(table)] : []),
     ...[...reasons].flatMap((reason) => ['', `**No ratio.** ${reason}`]),
   ];
 }
 
 /** Renders a table row. A further peer of the same figure does not repeat our value. */
-function line(row: BenchmarkRow, previous: BenchmarkRow | undefined, ratiosOnly: string[]): string {
+function line(row: BenchmarkRow, previous: BenchmarkRow | undefined): string {
   const { what, unit, peer } = row;
-  const ours = ratiosOnly.includes('ours') ? '' : ourFigure(row);
-  const theirs = peer && (ratiosOnly.includes(peer.name) ? peer.name : `${peer.name} ${withInterval(peer)}`);
+  const ours = ourFigure(row);
+  const theirs = peer && `${peer.name} ${withInterval(peer)}`;
   return tableRow([
     ...(previous?.what === what ? ['', '', ''] : [what, unit, ours]),
     theirs ?? '',

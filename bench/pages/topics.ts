@@ -12,18 +12,7 @@ export interface Topic {
 const ORDERS: Topic = {
   file: 'orders',
   title: 'What an order costs',
-  benchmarks: [
-    'hotel',
-    'hotel/services',
-    'hotel/slow-flushes',
-    'embedded',
-    'slow-disk',
-    'compose',
-    'replicas',
-    'released',
-    'growth',
-    'observability',
-  ],
+  benchmarks: ['hotel', 'hotel/services', 'hotel/slow-flushes', 'observability'],
 };
 
 const inBalancing = (...names: string[]) => names.map((name) => `balancing/${name}`);

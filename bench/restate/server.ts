@@ -10,8 +10,6 @@ export interface RestateConnection {
   ingress: Pool;
   /** Registers the handlers that are served at `origin`. */
   register(origin: string): Promise<void>;
-  /** Rows of Restate's own tables, such as `state` and `sys_invocation`. */
-  query<Row>(sql: string): Promise<Row[]>;
 }
 
 export interface RestateServer extends RestateConnection {
@@ -75,7 +73,6 @@ export function connectToRestate(folder: string): RestateConnection & { admin: P
     admin,
     ingress: socket('ingress'),
     register: async (origin) => void (await answer(admin, '/deployments', { uri: origin })),
-    query: async <Row>(sql: string) => ((await answer(admin, '/query', { query: sql })) as { rows: Row[] }).rows,
   };
 }
 

@@ -1,6 +1,10 @@
 import express, { type Request } from 'express';
 import pg from 'pg';
-import type { Outcome, Step } from '../../shop/saga.ts';
+
+export type Outcome = 'confirmed' | 'cancelled';
+
+/** A step that the engine checkpoints: once its result is kept, it is not run again. */
+export type Step = <T>(name: string, work: () => Promise<T>) => Promise<T>;
 
 export interface Stay {
   bookingId: string;

@@ -1,8 +1,7 @@
 import { serde, service, workflow, type Context, type WorkflowContext } from '@restatedev/restate-sdk';
 import { deployHandlers } from '../../restate/handlers.ts';
 import { connectToRestate } from '../../restate/server.ts';
-import type { Outcome } from '../../shop/saga.ts';
-import { openHotel, type Stay } from './hotel.ts';
+import { openHotel, type Stay, type Outcome } from './hotel.ts';
 
 /**
  * One process of the hotel on Restate. A deployment of Restate has one address, so two processes need a balancer of

@@ -21,7 +21,7 @@ the end than at the start. A minute of load comes first and does not count, and 
 Kubernetes itself, Kafka, RabbitMQ, PostgreSQL and the load share the same cores. On a shared host, rates vary by a quarter or more from
 hour to hour.
 
-An order costs more here than in [the compose topology](/docs/evidence/benchmarks.md#the-order-saga-in-the-compose-topology):
+An order costs more here than in the compose topology:
 
 - Kubernetes takes a quarter to a third of two cores, so fewer orders come, and fewer share a commit or a request.
 - With replicas, three brokers store each message, and two pods of a service each make batches of half the size. A pod also reads a saga or
