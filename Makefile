@@ -19,7 +19,7 @@ export CLUSTER CONTEXT NAMESPACE
 export DOCKER_BUILDKIT := 1
 export SYSTEM LOAD READS E2E_KEEP E2E_SHORT E2E_LOGS KAFKA_PORT RABBITMQ_PORT RABBITMQ_MANAGEMENT_PORT POSTGRES_PORT
 
-.PHONY: help help-all site demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak e2e-failover e2e-serve e2e-live e2e-shares e2e-waits e2e-page e2e-tickets e2e-unique e2e-office test-orms e2e-releases e2e-restore e2e-move e2e-own-system e2e-cloudnative-pg e2e-from-git e2e-skaffold e2e-rate simulate explore packages test test-slow test-frameworks test-scenarios release release-check test-registry test-brokers test-packages test-insights compat compat-surface compat-planted compat-add compat-behaviour compat-rolling lint docs schemas bench figures clean
+.PHONY: help help-all site demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak e2e-failover e2e-serve e2e-live e2e-shares e2e-waits e2e-page e2e-tickets e2e-unique e2e-office test-orms e2e-releases e2e-restore e2e-move e2e-own-system e2e-cloudnative-pg e2e-from-git e2e-skaffold e2e-rate simulate explore packages test test-slow test-frameworks test-scenarios release release-check soak test-registry test-brokers test-packages test-insights compat compat-surface compat-planted compat-add compat-behaviour compat-rolling lint docs schemas bench figures clean
 
 COMMON := demo|start|up|down|up-compose|simulate|test|lint|docs|e2e|bench|help-all
 LIST = awk -F ':.*\#\# ' '/^($(1)):.*\#\# / { printf "  make %-17s %s\n", $$1, $$2 }' Makefile
@@ -222,8 +222,11 @@ e2e-rate: ## find the highest rate of orders that a topology sustains (TOPOLOGY=
 	@./scripts/install complete
 	@$(NODE) $(if $(filter kind,$(TOPOLOGY)),e2e/kind/rate.ts,e2e/rate.ts)
 
-release-check: ## run the long checks: planted bugs and breaking changes, a rolling upgrade, failures on compose and on kind, each benchmark (CONTRIBUTING.md says what each part needs; PARTS=local,compose,kind)
+release-check: ## check each promise once, in the topology where it can fail (CONTRIBUTING.md says what each part needs; PARTS=local,compose,kind)
 	@PARTS='$(PARTS)' ./scripts/release-check
+
+soak: ## run further seeds, planted bugs, repeats in other topologies and large runs, for hours (needs what release-check needs; PARTS=local,compose,kind)
+	@PARTS='$(PARTS)' ./scripts/release-check soak
 
 lint: ## check types, formatting, eslint's rules, imports between folders, dead code, generated files and event contracts
 	@./scripts/install complete

@@ -14,7 +14,7 @@ const simulated = toSimulated(shop, driver);
 const { createPlan, run: runSimulation } = platformScenario(simulated);
 
 const FIXED = [1, 2, 3, 4, 5, 6, 7, 8];
-/** `make release-check` asks for seeds of the day. Without them, the same code always gets the same result. */
+/** `make soak` asks for seeds of the day. Without them, the same code always gets the same result. */
 const OF_THE_DAY = Number(process.env.DAILY_SEEDS ?? 0);
 /** The first seed, which changes each day. A failure names the seed that replays it. */
 const today = Math.floor(Date.now() / 86_400_000) * 1_000;
