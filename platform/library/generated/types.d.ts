@@ -1207,6 +1207,8 @@ declare module 'tradewind/declaration/access.ts' {
   export function databaseVariable(port: Port): string;
   /** Whether a saga of the service sends a command to that same service. */
   export function takesOwnSteps({ name, needs }: DeclaredService): boolean;
+  /** Whether a service has steps that could share a commit: a saga sends it a command, or reads one of its events. */
+  export function canShareCommits(declared: DeclaredService): boolean;
   export function hasParkingLot({ needs }: Pick<DeclaredService, 'needs'>): boolean;
   /**
    * Returns the topics that a service writes or reads.
@@ -4125,7 +4127,7 @@ declare module 'tradewind/internal/declaration/runtime/shared-commits/draft.ts' 
 declare module 'tradewind/internal/declaration/runtime/shared-commits/shared-commits.ts' {
   import type { Clock } from 'tradewind/chassis/clock.ts';
   import type { Stoppable } from 'tradewind/chassis/service.ts';
-  import type { Envelope } from 'tradewind/messages/envelope.ts';
+  import type { Envelope, NewEvent } from 'tradewind/messages/envelope.ts';
   import { Draft, type Step } from 'tradewind/internal/declaration/runtime/shared-commits/draft.ts';
   /** The aggregate or worker of a queue. */
   export interface Receiver {
@@ -4137,8 +4139,10 @@ declare module 'tradewind/internal/declaration/runtime/shared-commits/shared-com
   /** The sagas of one kind. */
   export interface Sender {
     concerns(event: Envelope): boolean;
-    /** @returns undefined if the answer must come from the log */
-    prepare(answer: Envelope, draft: Draft): Promise<Step | undefined>;
+    /** Whether an event may start one of these sagas in its own commit. */
+    startsOn?(event: NewEvent): boolean;
+    /** @returns undefined if the event must come from the log */
+    prepare(event: Envelope, draft: Draft, as?: 'start'): Promise<Step | undefined>;
   }
   /** Is told of each commit that has more than one step. */
   interface Observer {
@@ -4146,8 +4150,8 @@ declare module 'tradewind/internal/declaration/runtime/shared-commits/shared-com
     ended?(outcome: 'committed' | 'refused'): void;
   }
   /**
-   * Lets the steps that follow from a commit, and need nothing from outside, take part in it: a saga's command is answered by
-   * its aggregate, and the saga goes on. All services of a process use one instance, so their stores must be in one database.
+   * Lets the steps that follow from a commit, and need nothing from outside, take part in it: an event starts a saga, the saga's
+   * command is answered by its aggregate, and the saga goes on. The services that use one instance must be in one database.
    * Sharing only saves time. If anything goes wrong with a further step, the first step is committed alone, and the others go
    * through the queue and the log.
    */
@@ -4166,6 +4170,10 @@ declare module 'tradewind/internal/declaration/runtime/shared-commits/shared-com
      */
     commit(first: Step, draft?: Draft): Promise<void>;
   }
+  /** Commits a step the quick way, if its service has one. A step with a transaction of the user's commits alone. */
+  export function commitStep({ sharedCommits }: {
+    sharedCommits?: SharedCommits | undefined;
+  }, step: Step): Promise<void>;
   export function commitAlone({ store, writes, effects, committed }: Step): Promise<void>;
   export {};
 }
@@ -6884,7 +6892,7 @@ declare module 'tradewind/internal/sagas/runtime/committer.ts' {
   }
   /**
    * Takes a saga through one input: load, decide, commit. The events, commands and timer of the transition are one commit,
-   * with its inbox row or response. `cache-guess.ts` and `early-start.ts` only save reads and commits.
+   * with its inbox row or response.
    */
   export class Committer {
     #private;
@@ -6893,7 +6901,7 @@ declare module 'tradewind/internal/sagas/runtime/committer.ts' {
     /** Like `handle`, but the messages that wait for one saga share a commit. If that fails, each is handled alone. */
     handleMessage(id: string, handling: Handling): Promise<void>;
     /**
-     * Decides an answer as a further step of a shared commit.
+     * Decides a start or an answer as a further step of a shared commit.
      * @returns undefined if it changes nothing in the state that is known here, or needs an inbox row
      */
     prepare(id: string, draft: Draft, handling: Handling): Promise<Step | undefined>;
@@ -10160,6 +10168,8 @@ declare module 'tradewind/platform/cli/terminal.ts' {
     written?(): Promise<void>;
     /** Says that the command has failed if a closed pipe ends it early. By default, it has printed all that was wanted. */
     mustFinish?(): void;
+    /** Sends what the user's code logs with `console` to standard error, so that a program can read the output. */
+    reserveOutput?(): void;
     /** The stream on which long-running work shows its progress. */
     screen: Screen;
     /** Whether `out` shows colours. */
@@ -10619,7 +10629,7 @@ declare module 'tradewind/recovery/report.ts' {
     knownUntil?: string;
     /**
      * The time up to which no commit can be lost without a trace; absent if there is none. It can lie before `knownUntil`:
-     * a batch may reach only some partitions, and one that a refill has emptied lacks what is still in the outbox.
+     * a batch may reach only some partitions.
      */
     completeUntil?: string;
     /** What this run has recovered from the log into the database. */
@@ -11589,7 +11599,7 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
   import type { PartContext } from 'tradewind/declaration/part.ts';
   import type { Sender } from 'tradewind/internal/declaration/runtime/shared-commits/shared-commits.ts';
   import { type VersionedState } from 'tradewind/event-store/aggregates.ts';
-  import type { EventStore, Timer } from 'tradewind/event-store/port.ts';
+  import type { Timer } from 'tradewind/event-store/port.ts';
   import type { Envelope } from 'tradewind/messages/envelope.ts';
   import type { SagaDefinition } from 'tradewind/sagas/definition.ts';
   import type { Plan } from 'tradewind/sagas/domain/events.ts';
@@ -11668,9 +11678,7 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
       complete: boolean;
     }>;
     concerns(envelope: Envelope): boolean;
-    /** Makes the appends of the service also start the sagas that their events trigger, unless the event must wait. */
-    startingWith(append: EventStore['append'], mustWait: (event: Envelope) => boolean): EventStore['append'];
-    /** Returns the `Sender` by which these sagas take their answers in a shared commit, unless an answer must wait. */
+    /** Returns the `Sender` by which these sagas take events in a shared commit, unless an event must wait. */
     toSender(mustWait: (event: Envelope) => boolean): Sender;
     /** Handles an event from the log. It takes effect once, however often it is delivered. */
     handleEvent(envelope: Envelope & TakenAttribute): Promise<void>;
