@@ -61,7 +61,7 @@ async function copySchemas(): Promise<void> {
 
 async function replicate(database: string): Promise<void> {
   const [from, to] = [source.server.url(database), target.server.url(database)];
-  // docs/operate/backups.md names the tables that need a replica identity. The secret needs none, since it is never updated.
+  // docs/operate/failover.md names the tables that need a replica identity. The secret needs none, since it is never updated.
   const keyless = await sql(from, `${TABLES} and not hasindexes and tablename <> 'key_digest_secret'`);
   expect(keyless).toEqual(database === 'brokers' ? [{ name: 'tasks.topology' }] : []);
   await sql(from, 'create publication move for all tables');

@@ -15,14 +15,14 @@ import { openOurs, type ServiceSite } from './service-sites.ts';
 
 const SIZES = [1, 2, 4];
 const GUESTS_A_PROCESS = 4;
-/** The services' flushes are slower, since their brokers would otherwise fill two cores. */
-const FLUSH_MS = { oneDatabase: 15, services: 50 };
+/** With quicker flushes, four processes fill two cores, and the benchmark would measure those. */
+const FLUSH_MS = 50;
 const [SERVE, SERVICES, DBOS] = ['`serve`', 'services', 'DBOS'];
 
 type Site = Omit<ServiceSite, 'count'>;
 type Open = (bed: Bed, size: number) => Promise<Site>;
 
-const slowBy = (ms: number) => ({ commit_delay: String(1_000 * ms), commit_siblings: '0' });
+const SLOW = { commit_delay: String(1_000 * FLUSH_MS), commit_siblings: '0' };
 
 /** Measures whether more processes settle more bookings, where each flush takes long and the processors are not the limit. */
 export const hotelSlowFlushes: Benchmark = ({ short, say }) =>
@@ -36,7 +36,7 @@ export const hotelSlowFlushes: Benchmark = ({ short, say }) =>
         [released.name]: (bed, size) => openOnOneDatabase(new Project(bed, released.project.folder), size),
       }),
       [DBOS]: async (bed, size) => openOnOneDatabase(await install(bed), size, buildDbos()),
-      [SERVICES]: async (bed, size) => openOurs(await install(bed), size, slowBy(FLUSH_MS.services)),
+      [SERVICES]: async (bed, size) => openOurs(await install(bed), size, SLOW),
     };
     const rates = new Map<string, number[]>();
     for (const [name, open] of Object.entries(sides))
@@ -50,7 +50,7 @@ export const hotelSlowFlushes: Benchmark = ({ short, say }) =>
   });
 
 async function openOnOneDatabase(project: Project, size: number, command?: [string, ...string[]]): Promise<Site> {
-  const postgres = await startDatabaseServer(project.bed, { settings: slowBy(FLUSH_MS.oneDatabase) });
+  const postgres = await startDatabaseServer(project.bed, { settings: SLOW });
   await postgres.createDatabases(['hotel']);
   const databaseUrl = postgres.url('hotel');
   const own = project.with({ RATE_PER_SECOND: '100000', RATE_BURST: '100000' });
@@ -105,9 +105,9 @@ function toRows(ratesOf: (side: string, size: number) => number[], peers: string
 }
 
 const method =
-  `PostgreSQL’s \`commit_delay\` holds each flush up, as a standby in another zone would: by ${FLUSH_MS.oneDatabase} ms under \`serve\` and DBOS, and by ${FLUSH_MS.services} ms for the services on Kafka and RabbitMQ. ` +
+  `PostgreSQL’s \`commit_delay\` holds each flush up by ${FLUSH_MS} ms, as a distant standby would. The services run on Kafka and RabbitMQ. ` +
   `The hotel, its guests and DBOS are those of the hotel from the package. Each process has ${GUESTS_A_PROCESS} guests. ` +
   'Each side is started once for each size, is warmed for 20 s, and has its turns of 10 s in a row. The books are checked afterwards.';
 
 const limits =
-  'A commit waits for the flush that is under way, and then for its own. With four processes, the two cores add some waiting.';
+  'A commit waits for the flush that is under way, and then for its own. With four processes, the two cores add some waiting. With flushes of 15 ms, four processes of `serve` fill both cores of a Xeon at 2 GHz, and settle only 1.7 times as many bookings as one.';
