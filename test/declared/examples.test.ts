@@ -39,12 +39,12 @@ test.each([
   120_000,
 );
 
-test('a recovery owns up to the events that a restore loses right after a refill has emptied their partitions', async () => {
+test('a restore loses no event right after a refill has emptied its partition', async () => {
   const ferry = await withWorkload(await loadSystem(path.join(ROOT, 'test/declared/ferry/system.ts')));
   const scenario = restoresScenario(ferry);
   const { breaches, faults, counts } = await scenario.run(scenario.createPlan(72));
   expect({ breaches, faults }).toMatchObject({ breaches: [], faults: { 'log-lost': 1, 'database-restored': 1 } });
-  expect(counts['events lost']).toBeGreaterThan(0);
+  expect(counts['events lost']).toBe(0);
 });
 
 test('a view that has missed a write while the log was lost is whole after the recovery', async () => {

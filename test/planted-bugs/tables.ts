@@ -9,9 +9,9 @@ export const stepBugs: Mutant[] = [
     patches: [
       {
         file: 'packages/engine/commands/handle-command.ts',
-        find: 'transaction) return commitAlone(step)',
+        find: 'return commitStep(context, step)',
         replace:
-          'transaction) return Promise.resolve(step.effects.transaction.commit()).then(() => commitAlone({ ...step, effects: { ...step.effects, transaction: undefined } }))',
+          'return Promise.resolve(step.effects.transaction?.commit()).then(() => commitStep(context, { ...step, effects: { ...step.effects, transaction: undefined } }))',
       },
     ],
   },
