@@ -14,14 +14,19 @@ export interface PostgresSummary extends PrimaryHealth {
   ready: number;
   wanted: number;
   /** Undefined if the cluster has no bucket. */
-  backups?: { first?: string | undefined; last?: string | undefined; archiveFailure?: string | undefined } | undefined;
+  backups?: Partial<Record<'first' | 'last' | 'failure' | 'archiveFailure', string | undefined>> | undefined;
 }
 
 export function summarizePostgres(
   { name, ready, spec, archive }: PostgresCluster,
   health: PrimaryHealth,
 ): PostgresSummary {
-  const backups = archive && { first: archive.firstBackup, last: archive.lastBackup, archiveFailure: archive.failure };
+  const backups = archive && {
+    first: archive.firstBackup,
+    last: archive.lastBackup,
+    failure: archive.backupFailure,
+    archiveFailure: archive.failure,
+  };
   return { cluster: name, ready, wanted: spec.instances, backups, ...health };
 }
 
@@ -36,14 +41,22 @@ export function formatPostgres(clusters: PostgresSummary[], now: number): string
 }
 
 export function listPostgresTroubles(summary: PostgresSummary, now: number): string[] {
-  const { cluster, ready, wanted, backups, hasPrimary } = summary;
-  const isLate = backups && (!backups.last || now - Date.parse(backups.last) > BACKUP_LATE_MS);
+  const { cluster, ready, wanted, hasPrimary } = summary;
   return [
     ...(hasPrimary === false ? ['has no primary, and takes no writes.'] : []),
     ...(ready < wanted ? [`has ${ready} of ${wanted} instances.`] : []),
     ...listArchiveTroubles(summary),
-    ...(isLate ? ['has no base backup of the last day: tradewind backup'] : []),
+    ...listBackupTroubles(summary, now),
   ].map((trouble) => `The PostgreSQL cluster ${cluster} ${trouble}`);
+}
+
+function listBackupTroubles({ backups }: PostgresSummary, now: number): string[] {
+  if (!backups) return [];
+  const isLate = !backups.last || now - Date.parse(backups.last) > BACKUP_LATE_MS;
+  return [
+    ...(backups.failure === undefined ? [] : [`could not take its last base backup: ${backups.failure}`]),
+    ...(isLate ? ['has no base backup of the last day: tradewind backup'] : []),
+  ];
 }
 
 function listArchiveTroubles({ backups, archiveWaitSeconds = 0 }: PostgresSummary): string[] {

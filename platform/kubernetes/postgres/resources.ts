@@ -19,7 +19,7 @@ export interface ClusterResource {
     phase?: string;
     currentPrimary?: string;
     readyInstances?: number;
-    conditions?: { type: string; status: string; message: string }[];
+    conditions?: { type: string; status: string; reason: string; message: string }[];
   };
 }
 
@@ -54,6 +54,8 @@ interface Archive {
   lastBackup?: string | undefined;
   /** Why the last WAL file could not be archived. */
   failure?: string | undefined;
+  /** Why the last base backup has failed. */
+  backupFailure?: string | undefined;
 }
 
 export interface Database {
@@ -90,12 +92,13 @@ function archiveOf({ metadata, spec, status }: ClusterResource, stores: ObjectSt
   const parameters = { serverName: metadata.name, ...plugin.parameters };
   const store = stores.find((each) => each.metadata.name === parameters.barmanObjectName);
   const window = { ...store?.status?.serverRecoveryWindow?.[parameters.serverName] };
-  const failed = status?.conditions?.find((each) => each.type === 'ContinuousArchiving' && each.status === 'False');
+  const conditions = status?.conditions ?? [];
   return {
     parameters,
     firstBackup: window.firstRecoverabilityPoint,
     lastBackup: window.lastSuccessfulBackupTime,
-    failure: failed?.message,
+    failure: conditions.find((each) => each.type === 'ContinuousArchiving' && each.status === 'False')?.message,
+    backupFailure: conditions.find((each) => each.reason === 'LastBackupFailed')?.message,
   };
 }
 
