@@ -67,6 +67,11 @@ test("a scratch cluster reads its original's archive and cannot write to it, and
   ]);
 });
 
+test("a scratch cluster can have higher limits than its original's", () => {
+  const { spec } = scratchOf(shared, to, { max_connections: '800' });
+  expect(spec.postgresql.parameters).toEqual({ max_connections: '800' });
+});
+
 test('a time before the first backup of a restored cluster is taken from its former generation', () => {
   const former = { name: 'former', plugin: { parameters: { ...parameters, serverName: 'database.1' } } };
   const clusters = [{ ...shared, spec: { ...shared.spec, externalClusters: [former] } }];

@@ -84,7 +84,11 @@ export function listToRecover(steps: RestoreStep[]): string[] {
 }
 
 /** Builds a Cluster of one instance that starts from another's backups. The chart's NetworkPolicy knows its name. */
-export function scratchOf({ name, spec, archive }: PostgresCluster, to: Date | undefined) {
+export function scratchOf(
+  { name, spec, archive }: PostgresCluster,
+  to: Date | undefined,
+  limits: Record<string, string> = {},
+) {
   const recovery = {
     source: name,
     database: 'tradewind_unused',
@@ -98,7 +102,11 @@ export function scratchOf({ name, spec, archive }: PostgresCluster, to: Date | u
       ...Object.fromEntries(Object.entries(spec).filter(([field]) => !NOT_FOR_SCRATCH.includes(field))),
       instances: 1,
       enablePDB: false,
-      postgresql: { ...spec.postgresql, synchronous: undefined },
+      postgresql: {
+        ...spec.postgresql,
+        synchronous: undefined,
+        parameters: { ...spec.postgresql?.parameters, ...limits },
+      },
       bootstrap: { recovery },
       externalClusters: [{ name, plugin: { name: PLUGIN, parameters: archive?.parameters } }],
     },

@@ -11,7 +11,7 @@ export interface ClusterResource {
   metadata: { name: string };
   spec: {
     instances: number;
-    postgresql?: object;
+    postgresql?: { parameters?: Record<string, string>; [field: string]: unknown };
     plugins?: { name: string; parameters: { barmanObjectName: string; serverName?: string } }[];
     externalClusters?: { name: string; plugin?: Pick<Archive, 'parameters'> }[];
   };

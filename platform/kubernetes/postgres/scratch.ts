@@ -11,6 +11,11 @@ interface ContainerStatus {
   state: { waiting?: { message?: string } };
 }
 
+interface Limit {
+  name: string;
+  value: string;
+}
+
 interface Pod {
   metadata: { name: string };
   status: {
@@ -24,6 +29,16 @@ interface Pod {
 /** The error for backups from which PostgreSQL does not start. */
 export class Unrestorable extends Error {}
 
+/** PostgreSQL replays no WAL that was written with a higher limit, such as `max_connections`, than its own. */
+class LimitTooLow extends Unrestorable {
+  readonly limit: Limit;
+
+  constructor(limit: Limit) {
+    super(`the backups were written with ${limit.name} = ${limit.value}`);
+    this.limit = limit;
+  }
+}
+
 /** Restores a cluster's backups into a scratch cluster, lends that to `use`, and removes it. @throws Unrestorable */
 export async function withScratch<Result>(
   cluster: Cluster,
@@ -31,16 +46,22 @@ export async function withScratch<Result>(
   work: Work,
   use: (scratch: Server) => Promise<Result>,
 ): Promise<Result> {
-  const manifest = scratchOf(source, to);
-  const { name } = manifest.metadata;
+  const { name } = scratchOf(source, to).metadata;
   const remove = () =>
     kubectl(cluster, ['delete', CLUSTERS, name, '--ignore-not-found', '--cascade=foreground', '--timeout=5m']);
-  // A command that was killed has left its scratch cluster behind.
-  await remove();
+  const start = async (limits: Record<string, string>): Promise<void> => {
+    // A command that was killed has left its scratch cluster behind, and so has an attempt with lower limits.
+    await remove();
+    await kubectl(cluster, ['create', '--filename', '-'], JSON.stringify(scratchOf(source, to, limits)));
+    await showUntilDone(work, () => readState(cluster, name)).catch((error: unknown) => {
+      if (!(error instanceof LimitTooLow) || limits[error.limit.name] === error.limit.value) throw error;
+      work.say(`Starting again, since ${error.message}.`);
+      return start({ ...limits, [error.limit.name]: error.limit.value });
+    });
+  };
   work.say(`Restoring the backups of ${source.name} into the cluster ${name}.`);
   try {
-    await kubectl(cluster, ['create', '--filename', '-'], JSON.stringify(manifest));
-    await showUntilDone(work, () => readState(cluster, name));
+    await start({});
     return await use(serverInPod(cluster, `${name}-1`));
   } finally {
     await remove().catch((error: unknown) => work.say(`Delete the cluster ${name} yourself: ${errorMessage(error)}`));
@@ -53,20 +74,20 @@ async function readState(cluster: Cluster, name: string): Promise<string | undef
   // The operator replaces the first pod once it is ready, to take the plugin out of it.
   if (status.readyInstances && status.phase === 'Cluster in healthy state') return undefined;
   const { items } = await kubectlJson<{ items: Pod[] }>(cluster, ['get', 'pods', `--selector=cnpg.io/cluster=${name}`]);
-  const failed = items.find(
-    (pod) => pod.status.phase === 'Failed' || containersOf(pod).some((each) => each.restartCount > 2),
-  );
-  if (failed) {
-    const log = await kubectl(cluster, [
-      'logs',
-      failed.metadata.name,
-      '--all-containers',
-      '--ignore-errors',
-      '--tail=200',
-    ]);
-    throw new Unrestorable(`${name} does not start from the backups: ${findCause(log)}`);
-  }
+  for (const pod of items) await checkPod(cluster, name, pod);
   return `${name}: ${items.flatMap(obstaclesOf)[0] ?? status.phase ?? "waiting for CloudNativePG's operator"}`;
+}
+
+/** A recovery that meets a higher limit pauses in a pod that keeps running, so only its log tells. @throws Unrestorable */
+async function checkPod(cluster: Cluster, name: string, pod: Pod): Promise<void> {
+  const hasFailed = pod.status.phase === 'Failed' || containersOf(pod).some((each) => each.restartCount > 2);
+  if (!hasFailed && pod.status.phase !== 'Running') return;
+  const logs = ['logs', pod.metadata.name, '--all-containers', '--ignore-errors', '--tail=200'];
+  // The operator may have deleted the pod meanwhile.
+  const log = await kubectl(cluster, logs).catch(() => '');
+  const limit = findLimit(log);
+  if (limit) throw new LimitTooLow(limit);
+  if (hasFailed) throw new Unrestorable(`${name} does not start from the backups: ${findCause(log)}`);
 }
 
 function containersOf({ status: { initContainerStatuses = [], containerStatuses = [] } }: Pod): ContainerStatus[] {
@@ -78,8 +99,14 @@ function obstaclesOf(pod: Pod): string[] {
   return [unschedulable, ...containersOf(pod).map(({ state }) => state.waiting)].flatMap((each) => each?.message ?? []);
 }
 
+export function findLimit(log: string): Limit | undefined {
+  const [, name, value] =
+    /(\w+) = \d+ is a lower setting than on the primary server, where its value was (\d+)/.exec(log) ?? [];
+  return name && value ? { name, value } : undefined;
+}
+
 /** Finds why a restore failed in its pod's log. The complaints of PostgreSQL and of Barman say more than the exit codes that follow. */
-export function findCause(log: string): string {
+function findCause(log: string): string {
   const patterns = [
     // The state 57P03 is the refusal of a connection during the start.
     /"error_severity":"(?:FATAL|PANIC)","sql_state_code":"(?!57P03)\w+","message":"((?:[^"\\]|\\.)*)"/,
