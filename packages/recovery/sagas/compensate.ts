@@ -50,6 +50,12 @@ export async function compensate(
   await store(kind, id, input, [started, engine.SagaCompensating({ ...WHY, steps }), ...answered]);
   kind.repaired(id, 'compensated', steps);
   kind.lost(id, 'saga', LOST_DETAIL);
+  for (const step of plan.passed)
+    kind.lost(
+      id,
+      'effect',
+      `The saga had gone past the step ${step}, but its participant has no event of it. An undo's event may stand alone.`,
+    );
   if (plan.unknown.length > 0)
     kind.lost(
       id,

@@ -18,8 +18,9 @@ export type LostSagaPlan =
    * The steps to compensate. For `sent` steps a command or an answer was found. For `unseen` steps none was, but they
    * may have been sent. Rejected steps are in neither list. Of `unknown` steps it is lost whether the saga chose
    * them, or for which items and rounds. They are reported, since a worker that was asked about them would run.
+   * `passed` are the unseen steps that the saga had gone past, so their answers are lost.
    */
-  | { type: 'compensate'; sent: string[]; unseen: string[]; unknown: string[] };
+  | { type: 'compensate'; sent: string[]; unseen: string[]; passed: string[]; unknown: string[] };
 
 /**
  * Decides whether a lost saga is compensated. If its confirmation may have been published, it is only reported.
@@ -61,6 +62,10 @@ export function planLostSaga({ plan, steps }: SagaDefinition, traces: Trace[], l
     type: 'compensate',
     sent: [...possible.filter((step) => traced.includes(step)), ...sentBeyond],
     unseen: possible.filter((step) => !traced.includes(step)),
+    passed: stages
+      .slice(0, Math.max(0, reached))
+      .flat()
+      .filter((step) => !traced.includes(step)),
     unknown: beyond.filter(isUnknown),
   };
 }
