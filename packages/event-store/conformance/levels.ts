@@ -84,6 +84,15 @@ export function levels(open: OpenStore): void {
       expect(made.sort()).toEqual(['ok', 'stream-conflict']);
     });
 
+    test('data alone is written only at its revision, and not by an append that fails', async () => {
+      await start();
+      const note = (n: number, expected: number) => outcome(write(n, [{ name: 'receipt', expected, data: { n } }]));
+      expect([await note(1, 1), await note(2, 0)]).toEqual(['stream-conflict', 'ok']);
+      expect([await note(3, 0), await note(4, 2), await note(2, 1)]).toEqual(Array(3).fill('stream-conflict'));
+      expect(await note(5, 1)).toBe('ok');
+      expect(await amounts('receipt')).toMatchObject({ revision: 2, free: 0, held: 0, spent: 0, data: { n: 5 } });
+    });
+
     test('an append that relies on too little being there conflicts with enough, and with nothing else', async () => {
       await start();
       const rely = (name: string, below: number) =>

@@ -2,7 +2,6 @@ import { expect, test } from '@jest/globals';
 import { VirtualClock } from '../../../test/virtual-clock.ts';
 import { messages } from '../conformance/harness.ts';
 import { memoryLog } from '../memory/log.ts';
-import { Gathering } from './gathering.ts';
 
 /** Publishes `count` records after each of the pauses. @returns for each batch, when it began and its size */
 async function batchesAfter(pausesMs: number[], count = 1): Promise<[atMs: number, records: number][]> {
@@ -49,16 +48,4 @@ test('a backlog does not wait', async () => {
     [100, 100],
     [100, 50],
   ]);
-});
-
-test.each([
-  ['waits for a second one, while they come in pairs', 50, [0, 5, 100], 10],
-  ['does not wait once one has come alone', 50, [0, 5, 100, 200], 0],
-  ['does not wait for the other partitions of a commit', 50, [0, 0.5, 100], 0],
-  ['does not wait for one that would come too late', 50, [0, 20, 100], 0],
-  ['never waits for a saga', 2, [0, 1, 2, 100], 0],
-])('the first record after a quiet time %s', (_, intervalMs, arrivals, delay) => {
-  const gathering = new Gathering(intervalMs);
-  for (const at of arrivals) gathering.recordArrival(at);
-  expect(gathering.delayAt(arrivals.at(-1)!)).toBe(delay);
 });

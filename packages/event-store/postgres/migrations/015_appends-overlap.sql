@@ -45,17 +45,19 @@ create or replace function place_in_log() returns trigger language plpgsql as $$
 declare
   after_last bigint;
   gap bigint;
+  is_own boolean;
 begin
   if current_setting('tradewind.knows_log', true) is distinct from 'on' then
     raise exception 'this event store holds its log (LOG_LAYOUT=stores), which needs Tradewind 0.4.0 or later';
   end if;
   if current_setting('tradewind.overlaps', true) is distinct from 'true' then perform lock_log(); end if;
   new.log_partition := partition_for_key(new.envelope ->> 'partitionkey', tg_argv[0]::int);
-  select e.log_offset + 1, e.log_gap into after_last, gap from events e
+  select e.log_offset + 1, e.log_gap, e.xmin = pg_current_xact_id()::xid into after_last, gap, is_own from events e
   where e.log_partition = new.log_partition and e.log_offset is not null order by e.log_offset desc limit 1;
   new.log_offset := coalesce(after_last, (tg_argv[1]::bigint[])[new.log_partition + 1]);
 
-  if gap is not null then
+  -- An append looks once whether a gap has been filled. Noting a gap that is gone does no harm.
+  if gap is not null and not is_own then
     select o into gap from log_cuts c, generate_series(greatest(gap, (c.firsts ->> new.log_partition)::bigint), after_last - 2) o
     where (select true from events e where e.log_partition = new.log_partition and e.log_offset = o) is null limit 1;
   end if;
