@@ -88,7 +88,7 @@ async function openAdapters(
       ...(needs.storeMigration && { migrate: needs.storeMigration }),
       ...(embedded && { notify: false }),
       queues: near?.queues,
-      onPlaced: (records) => near?.log.announce(topicOf(name), records),
+      onPlaced: (records, hasClaimed) => near?.log.announce(topicOf(name), records, hasClaimed),
     });
   const openPort = async (port: Port, use: OpenContext['use']) => {
     if (given?.has(port)) return given.get(port);

@@ -53,7 +53,11 @@ export class Watch {
     this.#database = database;
     this.#logger = logger;
     this.#presence = drawPresence(database.schema);
-    database.session.on('awake', () => this.rest.stir());
+    database.session.on('awake', () => {
+      // All processes have heard this notice, so this one need not repeat it.
+      this.#mentionedAt = systemClock.elapsed();
+      this.rest.stir();
+    });
     database.session.on('lost', () => this.rest.stir());
     database.session.on('pause', () => this.#due.raise());
   }

@@ -27,7 +27,7 @@ interface Options {
   /** Called after a commit with new rows for a lane of the relay. */
   committed(lane: OutboxLane): void;
   /** Called instead of that for events, if the store holds its topic. */
-  placed(records: PlacedRecord[]): void;
+  placed(records: PlacedRecord[], hasClaimed?: boolean): void;
   /** Called after a commit that has changed timers. */
   timed(): void;
   /** The work queues, if they are in the same database. Commands then need no outbox. */
@@ -37,7 +37,7 @@ interface Options {
 type AppendResult = PromiseSettledResult<Version[]>;
 
 /** What one statement has done. */
-interface Sent {
+interface Sent extends Pick<GroupRow, 'hasClaimed'> {
   results: AppendResult[];
   places: EventPosition[];
 }
@@ -143,13 +143,13 @@ export class Appender implements JointStore {
     }
   }
 
-  #reportCommitted(group: PreparedAppend[], { results, places }: Sent): void {
+  #reportCommitted(group: PreparedAppend[], { results, places, hasClaimed }: Sent): void {
     const { committed, placed, timed } = this.#options;
     const written = group.flatMap((append, at) => {
       const result = results[at];
       return result?.status === 'fulfilled' ? { append, versions: result.value } : [];
     });
-    if (places.length > 0) placed(toRecords(written, places));
+    if (places.length > 0) placed(toRecords(written, places), hasClaimed);
     else if (written.some(({ append }) => append.writes.some(({ keys }) => keys.length > 0))) committed('log');
     if (written.some(({ append }) => append.tasks.length > 0 && !append.isQueued)) committed('tasks');
     if (written.some(({ append }) => append.timers.length > 0)) timed();
@@ -208,7 +208,7 @@ export class Appender implements JointStore {
 }
 
 function toSent(group: PreparedAppend[], row: GroupRow): Sent {
-  return { results: resultsOf(group, row), places: row.places ?? [] };
+  return { results: resultsOf(group, row), places: row.places ?? [], hasClaimed: row.hasClaimed };
 }
 
 function resultsOf(group: PreparedAppend[], { failures, heads }: GroupRow): AppendResult[] {

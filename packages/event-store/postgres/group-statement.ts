@@ -11,6 +11,8 @@ export interface GroupRow {
   failures: ('stream-conflict' | 'level-short' | 'already-handled' | 'key-used' | null)[] | null;
   heads: Version[] | null;
   places: EventPosition[] | null;
+  /** Whether the commit has claimed a command for a worker of this process. */
+  hasClaimed?: boolean;
 }
 
 /** The most attempts for a group of appends that conflicts with another process's. */
@@ -63,7 +65,7 @@ export class GroupStatement {
     const { stale, stores = [], claims } = rows[0] ?? {};
     if (stale?.length) return this.#refuse(stale);
     entry?.committed(claims ?? [], (append) => Boolean(stores[0]?.failures?.[append]));
-    return { stores };
+    return { stores: stores.map((row) => ({ ...row, hasClaimed: Boolean(claims?.length) })) };
   }
 
   #refuse(places: number[]): Outcome {

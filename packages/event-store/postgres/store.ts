@@ -53,8 +53,11 @@ export interface PostgresEventStoreOptions {
   queues?: QueuesInCommit | undefined;
   /** @deprecated It has no effect. */
   offer?: ((messages: Task[], hurry: () => void) => Offer | undefined) | undefined;
-  /** Called with the new records after each commit, if the store holds its topic. */
-  onPlaced?(records: PlacedRecord[]): void;
+  /**
+   * Called with the new records after each commit, if the store holds its topic.
+   * @param hasClaimed whether the commit has claimed a command for a worker of this process
+   */
+  onPlaced?(records: PlacedRecord[], hasClaimed?: boolean): void;
 }
 
 const CHANNEL = 'tradewind_outbox';
@@ -140,7 +143,7 @@ function createStore(
     width: connections,
     size: groupSize,
     committed,
-    placed: (records) => onPlaced?.(records),
+    placed: (records, hasClaimed) => onPlaced?.(records, hasClaimed),
     timed: () => wakeup?.wake(timersChannel(name)),
     queues,
   });

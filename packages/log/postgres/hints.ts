@@ -15,6 +15,7 @@ export class LogHints {
   readonly #send: Broadcast['send'];
   /** The subscriptions with `isUrgent`, by group. All processes of a system have the same. */
   readonly #choosy = new Map<string, SubscribeOptions>();
+  readonly #held = new Set<string>();
 
   constructor(local: Wakeup, send: Broadcast['send']) {
     this.#local = local;
@@ -31,15 +32,28 @@ export class LogHints {
     };
   }
 
-  /** Tells of records that a store has just committed. */
-  announce(topic: string, records: PlacedRecord[]): void {
+  /**
+   * Tells of records that a store has just committed.
+   * @param holdsQuiet keeps the hints that are not urgent until the next `flush`, or the next call without this option
+   */
+  announce(topic: string, records: PlacedRecord[], holdsQuiet = false): void {
     const choosy = [...this.#choosy.values()].filter(({ topics }) => topics.includes(topic));
     const isUrgent = ({ line }: PlacedRecord) => {
       const { envelope } = decodeMessage(line);
       return choosy.some((subscription) => subscription.isUrgent?.(envelope));
     };
-    for (const [partition, own] of Map.groupBy(records, (each) => each.partition))
-      this.#tell((choosy.length === 0 || own.some(isUrgent) ? '' : QUIET) + partitionChannel({ topic, partition }));
+    for (const [partition, own] of Map.groupBy(records, (each) => each.partition)) {
+      const channel = partitionChannel({ topic, partition });
+      if (choosy.length === 0 || own.some(isUrgent)) this.#tell(channel);
+      else this.#held.add(QUIET + channel);
+    }
+    if (!holdsQuiet) this.flush();
+  }
+
+  /** Gives the hints that `announce` has held back. */
+  flush(): void {
+    for (const hint of this.#held) this.#tell(hint);
+    this.#held.clear();
   }
 
   /** Passes on a hint. @param before is called with its channel first. */

@@ -48,8 +48,11 @@ export interface PostgresLogOptions {
 }
 
 export interface PostgresLog extends Log, Holding {
-  /** Tells the readers of a topic of the records that its store has just committed. */
-  announce(topic: string, records: PlacedRecord[]): void;
+  /**
+   * Tells the readers of a topic of the records that its store has just committed.
+   * @param isFollowed whether a worker's answer may follow at once. One hint, fetch and commit of a view then serve both.
+   */
+  announce(topic: string, records: PlacedRecord[], isFollowed?: boolean): void;
   /** Frees the partitions of a `holder` that has died, without waiting for its leases to expire. */
   evict(holder: string): Promise<void>;
   /** Describes the work of this process's readers. @param stores the URLs of the event stores that may hold a topic */
@@ -59,6 +62,8 @@ export interface PostgresLog extends Log, Holding {
 const CHANNEL = 'tradewind_log';
 /** By this time after a commit, another that it has overtaken has nearly always ended. */
 const OVERTAKEN_MS = 50;
+/** Records that are not urgent wait this long for the commit that follows theirs. */
+const FOLLOWED_MS = 10;
 
 /**
  * Opens a durable log on PostgreSQL, which needs no broker.
@@ -148,12 +153,13 @@ export async function openPostgresLog(options: PostgresLogOptions): Promise<Post
 
 /** A record that has overtaken an open commit is announced twice, since its readers may not find it the first time. */
 function createAnnouncer(recent: RecentRecords, hints: LogHints, clock: Clock): PostgresLog['announce'] {
-  const tell = (topic: string, records: PlacedRecord[]) => {
+  const tell = (topic: string, records: PlacedRecord[], isFollowed = false) => {
     recent.add(records.map((each) => ({ ...each, topic })));
-    hints.announce(topic, records);
+    hints.announce(topic, records, isFollowed);
+    if (isFollowed) clock.after(FOLLOWED_MS, () => hints.flush());
   };
-  return (topic, records) => {
-    tell(topic, records);
+  return (topic, records, isFollowed) => {
+    tell(topic, records, isFollowed);
     const early = records.filter(({ offset }) => offset === UNCERTAIN_OFFSET);
     if (early.length > 0) clock.after(OVERTAKEN_MS, () => tell(topic, early));
   };

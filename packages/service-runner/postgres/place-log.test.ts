@@ -34,13 +34,13 @@ afterEach(async () => {
 });
 
 /** Opens what one process has. Its readers never poll, so they show that each record is announced. */
-async function openProcess(pollMs = NEVER) {
+async function openProcess(pollMs = NEVER, isFollowed = false) {
   const wakeup = localWakeup();
   const log = await openPostgresLog({ url: ofLog, clock, random, wakeup, pollMs });
   await log.ensureTopics([{ name: TOPIC, partitions: PARTITIONS.length }]);
   const store = await openPostgresEventStore({
     ...{ url: ofStore, topic: TOPIC, name: 'rooms', clock, wakeup },
-    onPlaced: (records) => log.announce(TOPIC, records),
+    onPlaced: (records) => log.announce(TOPIC, records, isFollowed),
   });
   closing.push(log.close, store.close);
   const readAll = async () => (await Promise.all(PARTITIONS.map(readPartition))).flat();
@@ -228,6 +228,18 @@ test('a reader is woken only for a record that is urgent to it, and then gets th
   }
   const last = Math.max(...(got.own.flat() as number[]));
   expect([got.own.at(-1), got.other.at(-1)]).toEqual(Array(2).fill([last - 2, last - 1, last]));
+});
+
+test('readers are woken although the commit that was to follow does not come', async () => {
+  const { place, log, subscribe, append } = await openProcess(NEVER, true);
+  await place('stores');
+  await log.subscribe({ group: 'saga', topics: [TOPIC], isUrgent: () => false }, async () => undefined);
+  const { got } = await subscribe('view');
+  for (const count of [1, 2, 3]) {
+    await append('a');
+    await waitUntil('the record has come', () => got.length === count);
+  }
+  expect(got.map(nameOf)).toEqual(['room-a@1', 'room-a@2', 'room-a@3']);
 });
 
 /** Appends in a transaction that stays open, as one does that waits for its flush. */
