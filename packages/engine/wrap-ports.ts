@@ -10,12 +10,11 @@ import { keepOwnCommands } from './commands/own-commands.ts';
 import { keepFailures } from './dead-letters/failures.ts';
 import { makePausable } from './pausable-service.ts';
 import { withHistory } from './retention/history-client.ts';
-import { hideDeleted, openGate, stopDeleted } from './tenants/gated-ports.ts';
-import type { TenantGate } from './tenants/gate.ts';
+import { openGate, stopDeleted } from './tenants/gated-ports.ts';
 
 /**
- * Puts on every wrapper that stands between a part and the adapter of the event store, from the inside out. So a part's
- * `append` passes 4, 3, 2 and 1. The first three also wrap the log and the work queue.
+ * Puts the wrappers between a service's parts and its adapters, from the inside out. A service without tenants,
+ * retention or personal data gets no wrapper for them.
  */
 export function wrapPorts(
   declared: DeclaredService,
@@ -25,52 +24,33 @@ export function wrapPorts(
 ) {
   const { contract, personal: messages } = declared;
 
-  // The gate lies on both sides of the continuity check, which must not miss a deleted tenant's records in the store.
+  // Tenants come before restores, whose check would otherwise miss a deleted tenant's events in the store.
   const { gate, ports: hiding } = openGate(declared.tenants, given, runtime);
-
-  // 1. The continuity check holds a call back, or refuses it, while the database may have been restored from a backup.
   const { ports: checked, pausable } = makePausable(declared, hiding, runtime, settings['ON_LOG_MISMATCH'] === 'serve');
 
-  // A pod's worker gets a kept command here, so that it is attributed and sealed as one from its queue is.
+  // These two are further sources of commands and of records, which must pass all that follows.
   const keepsCommands = given.sharedCommits?.scope === 'service' && takesOwnSteps(declared);
-  const own = keepsCommands ? keepOwnCommands(checked, runtime) : checked;
-  const keeping = stopDeleted(own, gate);
+  const keeping = keepsCommands ? keepOwnCommands(checked, runtime) : checked;
+  const sources = withHistory(declared, keeping, runtime.clock);
 
-  // 2. Attribution names the principal in each new event and command.
-  // Failures are kept beneath the sealing, which takes personal values out of their errors.
   const queues = declared.needs.handles.filter(hasOwnQueue).map(({ queue }) => queue);
-  const attributed = attributePorts(
-    keepFailures(withGatedHistory(declared, keeping, gate, runtime), queues, runtime, gate),
-  );
+  const ports = attributePorts(keepFailures(stopDeleted(sources, gate), queues, runtime, gate));
 
-  // 3. Sealing encrypts personal fields on their way out, and decrypts them on their way in, if the service has any.
-  const sealing = messages && createPersonalData({ contract, messages, ports: attributed, runtime, settings });
-  const sealed = { ...attributed, ...sealing?.ports };
-
-  // 4. The `aroundAppend` of a hand-written part adds writes to the same commit.
+  // Personal data is sealed last, so that no wrapper above stores a personal value or an error that quotes one.
+  const sealing = messages && createPersonalData({ contract, messages, ports, runtime, settings });
+  const sealed = { ...ports, ...sealing?.ports };
   const hooked = sealed.store && withHooks(sealed.store);
 
   return {
     gate,
     pausable,
     sealing,
-    /** The relay, pruning and the feed move what is stored as it is, so their ports have only the first wrapper. */
+    /** The relay, pruning and the feed move what is stored as it is. */
     ofRuntime: checked,
     ofParts: { ...sealed, store: hooked?.store },
-    /** Completes the fourth wrapper. The parts get their store before their hooks exist. */
+    /** Puts on the `aroundAppend` of a hand-written part. The parts get their store before their hooks exist. */
     addHooksOf: (part: CreatedPart) => hooked?.add(part),
   };
-}
-
-/** The events that a rebuild reads from a store, since the log has dropped them, must pass the gate too. */
-function withGatedHistory(
-  declared: DeclaredService,
-  given: ServicePorts,
-  gate: TenantGate | undefined,
-  { clock }: ServiceRuntime,
-) {
-  const ports = withHistory(declared, given, clock);
-  return gate && declared.retention && ports.log ? { ...ports, log: hideDeleted(ports.log, gate) } : ports;
 }
 
 function withHooks(inner: EventStore) {

@@ -3,6 +3,7 @@ import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
+import { HISTORY_PARTITION, toHistoryRecord } from '@tradewind/declaration/retention/history.ts';
 import type { Closures } from '@tradewind/declaration/tenants/closures.ts';
 import { toPlaceholder } from '@tradewind/declaration/tenants/deletion-events.ts';
 import { memoryEventStore } from '@tradewind/event-store/memory/store.ts';
@@ -10,6 +11,7 @@ import { memoryLog } from '@tradewind/log/memory/log.ts';
 import { memoryTasks } from '@tradewind/tasks/memory/tasks.ts';
 import { memoryParkingLot } from '@tradewind/log/parking/memory/lot.ts';
 import { waitsBehind } from '@tradewind/log/parking/port.ts';
+import type { Log } from '@tradewind/log/port.ts';
 import { Registry } from 'prom-client';
 import { keepFailures } from '../dead-letters/failures.ts';
 import { TenantGate } from './gate.ts';
@@ -133,4 +135,11 @@ test('late work leaves no receipt, error, snapshot or parked record of a deleted
   const loaded = await raw.load(both.map(({ subject: stream }) => ({ stream, snapshotSchema: 's' })));
   expect(loaded.map(({ snapshot }) => snapshot?.state)).toEqual([undefined, 'south']);
   expect(await lot.list('desk', { limit: 9 })).toMatchObject([{ key: 'south/1' }]);
+});
+
+test("a rebuild gets placeholders for a deleted tenant's events that the log has dropped", async () => {
+  const history = both.map((event, at) => toHistoryRecord('inn', { position: at + 1, event }));
+  const { log } = stopDeleted({ wakeup, log: { ...memoryLog({ clock }), read: async () => history } as Log }, gate);
+  const read = await log.read('inn', HISTORY_PARTITION, 0, 10);
+  expect(read.map(({ envelope }) => envelope.tenant)).toEqual([undefined, 'south']);
 });

@@ -1,5 +1,6 @@
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
+import { HISTORY_PARTITION } from '@tradewind/declaration/retention/history.ts';
 import type { ServicePorts } from '@tradewind/declaration/runtime/service-ports.ts';
 import type { Closure } from '@tradewind/declaration/tenants/closures.ts';
 import { ownerOf, toPlaceholder } from '@tradewind/declaration/tenants/deletion-events.ts';
@@ -37,11 +38,12 @@ export function hideDeleted(log: Log, gate: Pick<TenantGate, 'hides'> & Partial<
 
 /** Stops the work of deleted tenants: their commands and failed records are dropped, their timers are never due, and their appends fail. */
 export function stopDeleted<Ports extends ServicePorts>(ports: Ports, gate: TenantGate | undefined): Ports {
-  const { store, tasks, lot } = ports;
+  const { store, log, tasks, lot } = ports;
   if (!gate) return ports;
   return {
     ...ports,
     store: store && { ...store, ...gateStore(store, gate) },
+    log: log && gateHistory(log, gate),
     tasks: tasks && gateTasks(tasks, gate),
     lot: lot && gateLot(lot, gate),
   };
@@ -71,6 +73,16 @@ function gateStore(store: EventStore, gate: TenantGate): Pick<EventStore, 'appen
         if (live.length >= limit || due.length < asked) return live.slice(0, limit);
       }
     },
+  };
+}
+
+/** A rebuild reads from a store the events that the log has dropped, so those have not passed `openGate`. */
+function gateHistory(log: Log, gate: TenantGate): Log {
+  const hiding = hideDeleted(log, gate);
+  return {
+    ...log,
+    read: (topic, partition, ...range) =>
+      (partition === HISTORY_PARTITION ? hiding : log).read(topic, partition, ...range),
   };
 }
 
