@@ -9,7 +9,7 @@ test.each<[Partial<PostgresSummary>, RegExp]>([
   [{}, /database +3\/3 +none.*Every service is ready\.$/s],
   [{ backups: {} }, /has no base backup of the last day: tradewind backup$/],
   [{ backups: { last: '2030-01-30T02:00:00Z' } }, /36 h ago.*has no base backup of the last day/s],
-  [{ backups: { last, failure: 'exit status 2' } }, /could not take its last base backup: exit status 2$/],
+  [{ backups: { last, backupFailure: 'exit status 2' } }, /could not take its last base backup: exit status 2$/],
   [{ backups: { last, archiveFailure: 'exit status 4' } }, /cannot archive its WAL: exit status 4$/],
   [{ backups: { last }, hasPrimary: true, archiveWaitSeconds: 5 }, /Every service is ready\.$/],
   [{ backups: { last }, archiveWaitSeconds: 300 }, /has waited 5 min for its bucket, so new writes have no backup\.$/],

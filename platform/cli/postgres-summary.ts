@@ -14,7 +14,7 @@ export interface PostgresSummary extends PrimaryHealth {
   ready: number;
   wanted: number;
   /** Undefined if the cluster has no bucket. */
-  backups?: Partial<Record<'first' | 'last' | 'failure' | 'archiveFailure', string | undefined>> | undefined;
+  backups?: Partial<Record<'first' | 'last' | 'backupFailure' | 'archiveFailure', string | undefined>> | undefined;
 }
 
 export function summarizePostgres(
@@ -24,8 +24,8 @@ export function summarizePostgres(
   const backups = archive && {
     first: archive.firstBackup,
     last: archive.lastBackup,
-    failure: archive.backupFailure,
-    archiveFailure: archive.failure,
+    backupFailure: archive.backupFailure,
+    archiveFailure: archive.archiveFailure,
   };
   return { cluster: name, ready, wanted: spec.instances, backups, ...health };
 }
@@ -54,7 +54,7 @@ function listBackupTroubles({ backups }: PostgresSummary, now: number): string[]
   if (!backups) return [];
   const isLate = !backups.last || now - Date.parse(backups.last) > BACKUP_LATE_MS;
   return [
-    ...(backups.failure === undefined ? [] : [`could not take its last base backup: ${backups.failure}`]),
+    ...(backups.backupFailure === undefined ? [] : [`could not take its last base backup: ${backups.backupFailure}`]),
     ...(isLate ? ['has no base backup of the last day: tradewind backup'] : []),
   ];
 }

@@ -53,7 +53,7 @@ interface Archive {
   firstBackup?: string | undefined;
   lastBackup?: string | undefined;
   /** Why the last WAL file could not be archived. */
-  failure?: string | undefined;
+  archiveFailure?: string | undefined;
   /** Why the last base backup has failed. */
   backupFailure?: string | undefined;
 }
@@ -97,7 +97,7 @@ function archiveOf({ metadata, spec, status }: ClusterResource, stores: ObjectSt
     parameters,
     firstBackup: window.firstRecoverabilityPoint,
     lastBackup: window.lastSuccessfulBackupTime,
-    failure: conditions.find((each) => each.type === 'ContinuousArchiving' && each.status === 'False')?.message,
+    archiveFailure: conditions.find((each) => each.type === 'ContinuousArchiving' && each.status === 'False')?.message,
     backupFailure: conditions.find((each) => each.reason === 'LastBackupFailed')?.message,
   };
 }

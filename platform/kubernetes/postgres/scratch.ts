@@ -83,8 +83,11 @@ async function checkPod(cluster: Cluster, name: string, pod: Pod): Promise<void>
   const hasFailed = pod.status.phase === 'Failed' || containersOf(pod).some((each) => each.restartCount > 2);
   if (!hasFailed && pod.status.phase !== 'Running') return;
   const logs = ['logs', pod.metadata.name, '--all-containers', '--ignore-errors', '--tail=200'];
-  // The operator may have deleted the pod meanwhile.
-  const log = await kubectl(cluster, logs).catch(() => '');
+  const log = await kubectl(cluster, logs).catch((error: unknown) => {
+    // Other errors pass, as when the operator has deleted the pod meanwhile.
+    if (/forbidden/i.test(errorMessage(error))) throw error;
+    return '';
+  });
   const limit = findLimit(log);
   if (limit) throw new LimitTooLow(limit);
   if (hasFailed) throw new Unrestorable(`${name} does not start from the backups: ${findCause(log)}`);
