@@ -1,13 +1,20 @@
 import { expect, test } from '@jest/globals';
-import type { SagaDefinition } from '@tradewind/sagas/definition.ts';
+import { contract } from '@tradewind/messages/contract.ts';
+import { saga } from '@tradewind/sagas/saga.ts';
+import { z } from 'zod';
 import { planLostSaga } from './lost-saga.ts';
 import type { Trace } from './trace.ts';
 
-const NAMES = ['charge', 'route', 'label'];
-const definition = {
-  plan: { steps: NAMES.map((name) => [name]), undo: { charge: 'refund' } },
-  steps: new Map(NAMES.map((name) => [name, { kind: 'command' }])),
-} as Partial<Record<keyof SagaDefinition, unknown>> as SagaDefinition;
+const parcel = z.object({ parcelId: z.string() });
+const post = contract('post', {
+  commands: { Charge: parcel, Refund: parcel, Route: parcel, Label: parcel },
+  events: { Charged: parcel, Refunded: parcel, Routed: parcel, Labelled: parcel },
+});
+const { definition } = saga(post, 'shipment', { input: parcel, id: 'parcelId' })
+  .step(post.Charge, { done: post.Charged })
+  .undo(post.Refund, { done: post.Refunded })
+  .step(post.Route, { done: post.Routed })
+  .step(post.Label, { done: post.Labelled });
 const answerTo = (step: string) =>
   ({ step, type: 'answer', commandId: step, input: { type: 'done' }, envelope: { time: '2030-01-01' } }) as Trace;
 
