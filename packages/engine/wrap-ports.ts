@@ -24,11 +24,11 @@ export function wrapPorts(
 ) {
   const { contract, personal: messages } = declared;
 
-  // Tenants come before restores, whose check would otherwise miss a deleted tenant's events in the store.
+  // A service pauses when its database was restored. That check must not take a deleted tenant's events for lost ones.
   const { gate, ports: hiding } = openGate(declared.tenants, given, runtime);
   const { ports: checked, pausable } = makePausable(declared, hiding, runtime, settings['ON_LOG_MISMATCH'] === 'serve');
 
-  // These two are further sources of commands and of records, which must pass all that follows.
+  // Kept commands, and the history that retention has cut from the log, must pass all further wrappers too.
   const keepsCommands = given.sharedCommits?.scope === 'service' && takesOwnSteps(declared);
   const keeping = keepsCommands ? keepOwnCommands(checked, runtime) : checked;
   const sources = withHistory(declared, keeping, runtime.clock);
@@ -36,7 +36,7 @@ export function wrapPorts(
   const queues = declared.needs.handles.filter(hasOwnQueue).map(({ queue }) => queue);
   const ports = attributePorts(keepFailures(stopDeleted(sources, gate), queues, runtime, gate));
 
-  // Personal data is sealed last, so that no wrapper above stores a personal value or an error that quotes one.
+  // Sealing wraps all of these, so that none of them stores a personal value or an error that quotes one.
   const sealing = messages && createPersonalData({ contract, messages, ports, runtime, settings });
   const sealed = { ...ports, ...sealing?.ports };
   const hooked = sealed.store && withHooks(sealed.store);

@@ -166,7 +166,7 @@ async function execute(
  * 5. Commit the events and the receipt, and a worker's own writes, all or none. The commit conflicts if the stream or the
  * receipt has changed meanwhile, and step 2 then begins again.
  *
- * 6. Answer. The events are the answer: the relay takes them to the log, where the saga reads them. A shared commit
+ * 6. Answer. The events are the answer: the saga reads them from the log. A shared commit
  * also hands them to the saga at once.
  */
 function commit({ context }: Service, step: Step): Promise<void> {

@@ -15,7 +15,7 @@ import { joinChanges, type Cause, type Change, type SagaChanges } from './change
 import type { SagaCommands } from './commands.ts';
 import type { TimerData } from './timer.ts';
 
-/** A timeout up to the default one counts as short. */
+/** A process may keep a command in memory only if the saga would send it again within this time. */
 const SOON_MS = 10_000;
 
 export interface InputOptions {
