@@ -1,5 +1,5 @@
 const { globSync, readFileSync } = process.getBuiltinModule('node:fs');
-const { dirname } = process.getBuiltinModule('node:path');
+const { dirname, join } = process.getBuiltinModule('node:path');
 
 const TESTS = '\\.(test|conformance)\\.ts$|/conformance/';
 /**
@@ -40,6 +40,16 @@ function forbidCirclesOfWorkspaces() {
   });
 }
 
+/** Lists the files elsewhere that packages import by their paths, as patterns. */
+function listBorrowedByPackages() {
+  const imported = globSync('packages/**/*.ts', { exclude: ['packages/*/{dist,node_modules}'] }).flatMap((file) =>
+    [...readFileSync(file, 'utf8').matchAll(/(?:from |import[ (])'(\.\.\/[^']+)'/g)].map(([, to]) =>
+      join(file, '..', to),
+    ),
+  );
+  return [...new Set(imported)].filter((file) => !file.startsWith('packages/')).map((file) => `^${file}$`);
+}
+
 /**
  * The allowed directions of imports: services and examples → platform → packages. test/arrows.test.ts shows that each
  * rule fires.
@@ -60,8 +70,13 @@ module.exports = {
       { path: WORKSPACE, pathNot: '^$1/', dependencyTypes: ['local'] },
     ),
     forbid('packages-know-no-platform', { path: '^packages/' }, { path: '^(platform|operator)/' }),
-    // Tests of packages may use test/ to start servers, but must not reach the shop even through those imports.
-    forbid('packages-know-no-shop', { path: '^packages/' }, { path: '^(services|examples)/', reachable: true }),
+    forbid('packages-know-no-shop', { path: '^packages/' }, { path: '^(services|examples)/' }),
+    // Tests of packages may use test/ to start servers. `reachable` searches each pair of files, so it begins at few.
+    forbid(
+      'test-beds-of-packages-know-no-shop',
+      { path: listBorrowedByPackages() },
+      { path: '^(services|examples)/', reachable: true },
+    ),
     forbid('platform-knows-no-shop', { path: '^platform/' }, { path: '^(services|examples)/' }),
     forbid(
       'services-know-only-contracts',
@@ -105,7 +120,7 @@ module.exports = {
     forbid(
       'operator-uses-packages-only',
       { path: '^operator/', pathNot: TESTS },
-      { path: '^(platform|services)/', reachable: true },
+      { pathNot: '^(operator|packages|node_modules)/', dependencyTypesNot: ['core'] },
     ),
     forbid(
       'domain-is-pure',
@@ -127,6 +142,7 @@ module.exports = {
     ),
   ],
   options: {
+    skipAnalysisNotInRules: true,
     doNotFollow: { path: 'node_modules' },
     exclude: { path: '^platform/library/(generated|entries)/|^bench/node_modules/|^compat/node_modules/' },
     tsConfig: { fileName: 'tsconfig.json' },
