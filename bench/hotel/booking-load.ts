@@ -78,7 +78,7 @@ export class BookingLoad implements Load {
     await sleep(ms);
     clearInterval(timer);
     this.#onSettled = () => undefined;
-    if (!hot) this.#bestRate = Math.max(this.#bestRate, (1_000 * (this.settled - settledBefore)) / ms);
+    if (!hot && ms > 0) this.#bestRate = Math.max(this.#bestRate, (1_000 * (this.settled - settledBefore)) / ms);
   }
 
   async refresh(): Promise<void> {
