@@ -52,7 +52,8 @@ export function migrateService(
   retryWindow: StartupRetryWindow,
 ): Promise<void> {
   const retry = (work: () => Promise<void>) => retryUntilOpen('PostgreSQL', work, retryWindow);
-  return admit({ declared, opener: 'migration', url, logger: retryWindow.logger, retry }, async () => {
+  const { clock, logger } = retryWindow;
+  return admit({ declared, opener: 'migration', url, clock, logger, retry }, async () => {
     for (const { variable, migrate } of migrationsOf(declared, retryWindow)) {
       await retry(() => checkDatabase(url(variable)));
       await migrate(url(variable));

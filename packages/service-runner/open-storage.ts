@@ -51,9 +51,10 @@ export async function openStorage(
 ): Promise<Storage> {
   const { url, isTool, settings, embedded = false } = options;
   const servesAnyway = settings['ON_ORPHANED_DATA'] === 'serve';
-  const { logger } = resources.runtime;
+  const { clock, logger } = resources.runtime;
+  const opener = isTool ? 'tool' : 'service';
   const retry = (work: () => Promise<void>) => resources.retry('PostgreSQL', work);
-  const storage = await admit({ declared, opener: isTool ? 'tool' : 'service', url, logger, retry, servesAnyway }, () =>
+  const storage = await admit({ declared, opener, url, clock, logger, retry, servesAnyway }, () =>
     openAdapters(declared, options, resources),
   );
   const { store } = storage;

@@ -1,3 +1,4 @@
+import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import { schemaOf } from '@tradewind/chassis/postgres/schema.ts';
 import { accessOf } from '@tradewind/declaration/access.ts';
@@ -9,6 +10,8 @@ import { checkOrphans } from './orphans.ts';
 import { checkOwnership, claimOwnership, type ServiceDatabase } from './ownership.ts';
 import { withConnection } from './with-connection.ts';
 
+const SLOW_MS = 10_000;
+
 /** Who opens the database. A `tool`, such as a recovery, is checked as the service is, but leaves no mark. */
 export type Opener = 'service' | 'migration' | 'tool';
 
@@ -17,6 +20,7 @@ interface Admission {
   opener: Opener;
   /** Returns the URL of a database, by the variable that names it. */
   url(variable: string): string;
+  clock: Clock;
   logger: Logger;
   /** Whether stored data that the declaration would miss is only a warning. */
   servesAnyway?: boolean;
@@ -30,7 +34,7 @@ interface Admission {
  * @throws CodedError `database-taken` · `data-orphaned` · `server-refused` · `server-unreachable`, or what `open` throws
  */
 export async function admit<T>(admission: Admission, open: () => Promise<T>): Promise<T> {
-  const { declared, opener, logger, retry, servesAnyway = false } = admission;
+  const { declared, opener, clock, logger, retry, servesAnyway = false } = admission;
   if (!accessOf(declared).databases['DATABASE_URL']) return open();
   const url = admission.url('DATABASE_URL');
   const inDatabase = (work: (database: ServiceDatabase) => Promise<void>) =>
@@ -43,7 +47,12 @@ export async function admit<T>(admission: Admission, open: () => Promise<T>): Pr
       if (others.length > 0) logger.warn({ others }, 'the database has data of other services: check DATABASE_URL');
     }),
   );
-  const opened = await open();
+  const cancel = clock.after(SLOW_MS, () =>
+    logger.warn(
+      `the database of ${declared.name} is not open yet: a migration may be running, or waiting for a long transaction such as a dump`,
+    ),
+  );
+  const opened = await open().finally(cancel);
   await retry(() =>
     inDatabase(async (database) => {
       await checkRetentionStays(database);

@@ -1,0 +1,16 @@
+import { expect, test } from '@jest/globals';
+import { migrateService } from '@tradewind/service-runner/migrate.ts';
+import { pino } from 'pino';
+import { testDatabase } from './database.ts';
+import inn from './sample-inn.ts';
+import { VirtualClock } from './virtual-clock.ts';
+
+test('a migration that takes long says so, and goes on', async () => {
+  const { url, drop } = await testDatabase();
+  const lines: string[] = [];
+  const logger = pino({ level: 'warn' }, { write: (line) => void lines.push(line) });
+  // Virtual time runs ahead while the real database works.
+  const retryWindow = { clock: new VirtualClock(), logger, until: 0, signal: new AbortController().signal };
+  await migrateService(inn.services[0]!, () => url, retryWindow).finally(drop);
+  expect(lines.join()).toContain('the database of rooms is not open yet: a migration may be running');
+});
