@@ -11,6 +11,7 @@ test('a migration that takes long says so, and goes on', async () => {
   const logger = pino({ level: 'warn' }, { write: (line) => void lines.push(line) });
   // Virtual time runs ahead while the real database works.
   const retryWindow = { clock: new VirtualClock(), logger, until: 0, signal: new AbortController().signal };
-  await migrateService(inn.services[0]!, () => url, retryWindow).finally(drop);
+  const rooms = inn.services.find((each) => typeof each !== 'string')!;
+  await migrateService(rooms, () => url, retryWindow).finally(drop);
   expect(lines.join()).toContain('the database of rooms is not open yet: a migration may be running');
 });
