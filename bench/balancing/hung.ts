@@ -77,7 +77,7 @@ async function run(start: Start, { beforeMs, duringMs }: typeof FULL, { folder, 
   const clients = new Clients(proxy.origin, 10_000);
   const headers = { authorization: `Bearer ${await issuer.issue({ customer: 'c-1' })}` };
   const list = (forMs: number) => clients.sendAtRate(PER_SECOND.listing, forMs, () => ({ path: '/orders', headers }));
-  const ask = (forMs: number) => clients.sendAtRate(PER_SECOND.hung, forMs, anonymous);
+  const ask = (forMs: number) => clients.sendAtRate(PER_SECOND.hung, forMs, () => ({ ...anonymous(), headers }));
   const memory = () => processTreeUsage([proxy.pid]).megabytes;
   try {
     await Promise.all([list(beforeMs), ask(beforeMs)]); // This first round warms the gateway up.
@@ -117,4 +117,5 @@ const startGatewayWithoutLimit: Start = (options) =>
 
 const method = ({ duringMs }: typeof FULL) =>
   `${PER_SECOND.hung} requests a second go to a service whose three replicas take them and never answer, for ${duringMs / 1_000} s; ${PER_SECOND.listing} a second list orders, which another service answers within 5 ms. ` +
+  'All come from one caller, since the shares of callers would protect a second one on both sides. ' +
   'No client tries again; the deadline of a request is 10 s. The gateway handles 1,000 requests at a time (`IN_FLIGHT`), of which one service gets nine tenths; the other side has no such limit for a service.';
