@@ -1,4 +1,5 @@
 import type { PrimaryHealth } from '@tradewind/kubernetes/postgres/health.ts';
+import { earliestTarget } from '@tradewind/kubernetes/postgres/plan.ts';
 import type { PostgresCluster } from '@tradewind/kubernetes/postgres/resources.ts';
 import { formatAge } from './process-reports.ts';
 import { formatTable } from './table.ts';
@@ -22,7 +23,7 @@ export function summarizePostgres(
   health: PrimaryHealth,
 ): PostgresSummary {
   const backups = archive && {
-    first: archive.firstBackup,
+    first: archive.firstBackup && earliestTarget(archive.firstBackup).toISOString(),
     last: archive.lastBackup,
     backupFailure: archive.backupFailure,
     archiveFailure: archive.archiveFailure,

@@ -64,11 +64,16 @@ function choose(all: Database[], { services, recoveredBy, isRehearsal }: Restore
   );
 }
 
+/** The earliest time to which a restore can go. The backup's end is rounded down, so only the next second is sure. */
+export function earliestTarget(firstBackup: string): Date {
+  return new Date(Date.parse(firstBackup) + 1_000);
+}
+
 /** A cluster that was itself restored from the bucket has its earlier times in the former generation's folder. */
 function chooseArchive({ name, archive, spec }: PostgresCluster, to: Date | undefined): PostgresCluster['archive'] {
   if (!archive) throw new Error(`the cluster ${name} has no backups: set postgres.backups.bucket`);
   if (!archive.firstBackup) throw new Error(`the cluster ${name} has no base backup yet: run \`tradewind backup\``);
-  const earliest = new Date(Date.parse(archive.firstBackup) + 1_000);
+  const earliest = earliestTarget(archive.firstBackup);
   if (!to || to >= earliest) return archive;
   const former = spec.externalClusters?.find((each) => each.name === 'former')?.plugin;
   if (former) return { parameters: former.parameters };
