@@ -50,9 +50,10 @@ export interface PostgresLogOptions {
 export interface PostgresLog extends Log, Holding {
   /**
    * Tells the readers of a topic of the records that its store has just committed.
-   * @param isFollowed whether a worker's answer may follow at once. One hint, fetch and commit of a view then serve both.
+   * @param hasClaimed whether the commit has claimed a command, so that a worker's answer may follow at once. One hint,
+   * fetch and commit of a view then serve both.
    */
-  announce(topic: string, records: PlacedRecord[], isFollowed?: boolean): void;
+  announce(topic: string, records: PlacedRecord[], hasClaimed?: boolean): void;
   /** Frees the partitions of a `holder` that has died, without waiting for its leases to expire. */
   evict(holder: string): Promise<void>;
   /** Describes the work of this process's readers. @param stores the URLs of the event stores that may hold a topic */
@@ -153,13 +154,13 @@ export async function openPostgresLog(options: PostgresLogOptions): Promise<Post
 
 /** A record that has overtaken an open commit is announced twice, since its readers may not find it the first time. */
 function createAnnouncer(recent: RecentRecords, hints: LogHints, clock: Clock): PostgresLog['announce'] {
-  const tell = (topic: string, records: PlacedRecord[], isFollowed = false) => {
+  const tell = (topic: string, records: PlacedRecord[], hasClaimed = false) => {
     recent.add(records.map((each) => ({ ...each, topic })));
-    hints.announce(topic, records, isFollowed);
-    if (isFollowed) clock.after(FOLLOWED_MS, () => hints.flush());
+    hints.announce(topic, records, hasClaimed);
+    if (hasClaimed) clock.after(FOLLOWED_MS, () => hints.flush());
   };
-  return (topic, records, isFollowed) => {
-    tell(topic, records, isFollowed);
+  return (topic, records, hasClaimed) => {
+    tell(topic, records, hasClaimed);
     const early = records.filter(({ offset }) => offset === UNCERTAIN_OFFSET);
     if (early.length > 0) clock.after(OVERTAKEN_MS, () => tell(topic, early));
   };

@@ -34,13 +34,13 @@ afterEach(async () => {
 });
 
 /** Opens what one process has. Its readers never poll, so they show that each record is announced. */
-async function openProcess(pollMs = NEVER, isFollowed = false) {
+async function openProcess(pollMs = NEVER, hasClaimed = false) {
   const wakeup = localWakeup();
   const log = await openPostgresLog({ url: ofLog, clock, random, wakeup, pollMs });
   await log.ensureTopics([{ name: TOPIC, partitions: PARTITIONS.length }]);
   const store = await openPostgresEventStore({
     ...{ url: ofStore, topic: TOPIC, name: 'rooms', clock, wakeup },
-    onPlaced: (records) => log.announce(TOPIC, records, isFollowed),
+    onPlaced: (records) => log.announce(TOPIC, records, hasClaimed),
   });
   closing.push(log.close, store.close);
   const readAll = async () => (await Promise.all(PARTITIONS.map(readPartition))).flat();
