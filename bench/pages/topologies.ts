@@ -38,10 +38,10 @@ Begin with the monolith, and change when one of the lower rows applies. The decl
 
 | if | choose | since |
 |---|---|---|
-| one team releases everything together, and one process carries the load | the monolith | there is less to run and to pay for |
+| one team releases everything together, and one database carries the load | the monolith, as one or more processes of \`serve\` | there is less to run and to pay for |
 | you develop, test or show a system | the monolith | it needs no Docker and no cluster |
 | clients must go on reading and ordering while one part fails | services | an error ends only the process that it is in |
-| the load outgrows one process, or one part needs far more than the others | services | each part gets its own number of pods, though at more CPU for an order ([capacity.md](/docs/evidence/capacity.md)) |
+| the load outgrows one database, or one part needs far more than the others | services | each part gets its own number of pods, though at more CPU for an order ([capacity.md](/docs/evidence/capacity.md)) |
 | teams release at their own times | services | a release replaces only the pods of its service |
 | a part must not be able to touch another's data | services | each has its own users on the servers |
 

@@ -264,7 +264,7 @@ function report(ours: Turn[], theirs: Turn[], ledger: BenchmarkRow) {
     limits:
       `kind copies a whole image where a registry sends only the changed layers. \`helm upgrade\` would also run the Jobs that migrate the ` +
       `databases. A line of a shared package changes the images of all services. Clients come through a port-forward, which has to be opened ` +
-      `again for the monolith's new pod: that adds about a second to its pause. A monolith with replicas on an external database could be ` +
-      `rolled out without a pause, but the embedded topology has no such form.`,
+      `again for the monolith's new pod: that adds about a second to its pause. Several processes of [\`serve\`](/docs/operate/serve.md) ` +
+      `on an external database are rolled out without that pause.`,
   };
 }
