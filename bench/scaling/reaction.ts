@@ -58,4 +58,5 @@ const method =
   'KEDA asks Kafka each second, and may grow tenfold in one step, at once.';
 
 const limits =
-  'The operator asks Kafka ten times a second. KEDA does not scale by itself: it hands its figures to a HorizontalPodAutoscaler.';
+  'The operator asks Kafka ten times a second. KEDA does not scale by itself: it hands its figures to a HorizontalPodAutoscaler. ' +
+  'There is no warm-up, and the slowest bursts are among the first, when Kafka and the operator have just started. A burst to which the operator has not reacted after 2 s counts as 2 s.';
