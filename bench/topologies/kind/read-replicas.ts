@@ -159,6 +159,7 @@ function report(sizes: Size[], ledger: BenchmarkRow, { limit, timing }: { limit:
       `Writes come at a steady rate, so this shows whether they are still served, not how many could be. Their time is the finer measure: ` +
       `reads and writes share the gateway, the PostgreSQL server and the machine's cores. The pods of ${SERVICE} also share the work of ` +
       `keeping the read model current, so each has more of its limit left for reads when there are more of them. ` +
-      `The larger sizes are measured first, when less of the code is compiled. Consecutive spans differ less than two runs of the experiment do.`,
+      `The larger sizes are measured first, when less of the code is compiled. Consecutive spans differ less than two runs of the experiment do. ` +
+      `More pods need spare CPU: on a machine that the cluster already fills, they take it from the writes.`,
   };
 }
