@@ -2,6 +2,7 @@ import type { RetryingClient } from '@tradewind/client/client.ts';
 import { countSettledOrders } from '@tradewind/shop/demo/count-settled-orders.ts';
 import { Orders, type NewOrder } from '../../e2e/harness/orders.ts';
 import { withBed } from '../../test/bed/bed.ts';
+import { compileCache } from '../../test/compile-cache.ts';
 import { waitUntil } from '../../test/wait-until.ts';
 import type { BenchmarkOptions } from '../benchmark.ts';
 import { openClient, prepareLoad, type ClosedLoopLoad } from '../embedded/closed-loop-load.ts';
@@ -77,6 +78,11 @@ export function runTrial<Started extends Topology, Value>(
   measure: (trial: Trial<Started>) => Promise<Value>,
 ): Promise<Checked<Value>> {
   return withBed('trial', async (bed) => {
+    // Both sides restart with a compile cache, as they do under the command line and in images.
+    if (!process.env.NODE_COMPILE_CACHE) {
+      Object.assign(process.env, compileCache);
+      bed.defer(() => void delete process.env.NODE_COMPILE_CACHE);
+    }
     const trial = await openTrial(await start(bed), options);
     const givingUp = setTimeout(() => trial.orders.client.close(), GIVE_UP_MS);
     bed.defer(() => clearTimeout(givingUp));

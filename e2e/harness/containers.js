@@ -1,4 +1,5 @@
 import { execFileSync } from 'node:child_process';
+import { compileCache } from '../../test/compile-cache.ts';
 
 const docker = (...args) =>
   execFileSync('docker', args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] })
@@ -8,6 +9,8 @@ const docker = (...args) =>
 /** Checks that Docker runs, and removes this run's containers when its process ends, also after Ctrl-C. */
 export default function setUp() {
   docker('version');
+  // Processes restart with a compile cache, as they do under the command line and in images.
+  Object.assign(process.env, compileCache);
   const mine = `name=tradewind-e2e-${process.pid}-`;
   const remove = () => {
     const kinds = { ps: ['rm', '--force', '--volumes'], network: ['network', 'rm'], volume: ['volume', 'rm'] };
