@@ -14,8 +14,8 @@ const INSIDE = 9092;
 export const BROKER = `kafka.${NAMESPACE}:${INSIDE}`;
 
 const KAFKA_IMAGE = 'apache/kafka:4.3.1';
-export const IMAGE_TAG = process.env['TAG'] || 'dev';
-const CONSUMER_IMAGE = `tradewind/platform:${IMAGE_TAG}`;
+/** The image of both the operator and the consumer. */
+export const PLATFORM_IMAGE = `tradewind/platform:${process.env['TAG'] || 'dev'}`;
 
 const meta = (name: string) => ({ name, labels: { app: name } });
 const object = (apiVersion: string, kind: string, name: string, spec: object) => ({
@@ -75,7 +75,7 @@ export function consumer(scaler: ScalerName, node?: string): object {
   const name = `${GROUP_PREFIX}${scaler}`;
   const container = {
     name: 'consumer',
-    image: CONSUMER_IMAGE,
+    image: PLATFORM_IMAGE,
     imagePullPolicy: 'IfNotPresent',
     args: ['consumer.js'],
     env: [

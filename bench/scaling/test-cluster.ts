@@ -5,7 +5,7 @@ import { Kafka, logLevel, type Admin, type Producer } from 'kafkajs';
 import { DeploymentSizes } from '../../e2e/kind/harness/deployment-sizes.ts';
 import { applyCrd, installOperator } from '../../e2e/kind/harness/helm.ts';
 import { loadImages } from '../../e2e/kind/harness/images.ts';
-import { BROKER, GROUP_PREFIX, IMAGE_TAG, kafka, NAMESPACE, program, type ScalerName } from './objects.ts';
+import { BROKER, GROUP_PREFIX, kafka, NAMESPACE, PLATFORM_IMAGE, program, type ScalerName } from './objects.ts';
 
 const PARTITIONS = 32;
 const SCALERS: ScalerName[] = ['operator', 'keda', 'hpa'];
@@ -30,9 +30,8 @@ export class TestCluster {
     const [port = 0] = await findFreePorts(1);
     await apply(cluster, [...kafka(port), program()]);
     await kubectl(cluster, ['rollout', 'status', 'deployment/kafka', '--timeout=120s']);
-    const image = `tradewind/platform:${IMAGE_TAG}`;
-    await loadImages(cluster, [image]);
-    await installOperator(cluster, image, { 'kafka.brokers': BROKER });
+    await loadImages(cluster, [PLATFORM_IMAGE]);
+    await installOperator(cluster, PLATFORM_IMAGE, { 'kafka.brokers': BROKER });
     const opened = new TestCluster(
       cluster,
       new Kafka({ brokers: [`127.0.0.1:${port}`], logLevel: logLevel.NOTHING, retry: { retries: 20 } }),
