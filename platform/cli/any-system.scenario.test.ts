@@ -223,6 +223,7 @@ test('a backup under load has what was accepted before it, and replaces data onl
   expect(await tradewind(`backup ${saved}`)).toMatchObject(refusal('it is not empty'));
   expect(await tradewind(`restore ${saved} --replace`)).toMatchObject(refusal('is running on'));
   expect(await onRestored(`restore ${project}`)).toMatchObject(refusal('is not a finished backup'));
+  expect(await onRestored(`restore ${saved}/backup.json`)).toMatchObject(refusal('is a file, not the folder'));
   expect(existsSync(restored)).toBe(false);
 
   mkdirSync(restored);

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { ACKNOWLEDGEMENTS_FILE } from '@tradewind/running-system/data-folder.ts';
 import { errorReason } from '@tradewind/host/error-text.ts';
@@ -43,6 +43,8 @@ export function summarise({ system, takenAt, files, needsKeys }: Contents): Back
  * @throws Error in one line for a user
  */
 export function readContents(backup: string): Contents {
+  if (statSync(backup, { throwIfNoEntry: false })?.isFile())
+    throw new Error(`${backup} is a file, not the folder of a backup; for a dump, see docs/operate/backups.md`);
   const file = path.join(backup, CONTENTS_FILE);
   let given: unknown;
   try {

@@ -62,7 +62,7 @@ async function withProgress(
   const isMeant = command.name() === 'backup' || (options.topology ?? context.env.TOPOLOGY);
   if (topology === 'database' && isMeant)
     throw new UserError(
-      `${command.name()} is for a data folder; for one database, use your provider's backups or pg_dump: see docs/operate/serve.md`,
+      `${command.name()} is for a data folder; for one database, use your provider's backups or pg_dump: see docs/operate/backups.md`,
     );
   if (topology !== 'embedded' && topology !== 'database')
     throw new UserError(
