@@ -12,6 +12,6 @@ export default {
   testMatch: names.map((name) => `<rootDir>/e2e/kind/${name}*.test.ts`),
   globalSetup: undefined,
   globalTeardown: undefined,
-  testTimeout: 600_000,
+  testTimeout: 1_500_000,
   maxWorkers: 1,
 };

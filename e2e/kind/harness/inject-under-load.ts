@@ -8,7 +8,8 @@ import type { FaultInjection } from '../../harness/experiment.ts';
 import type { KindTestBed } from './kind-test-bed.ts';
 
 const WARM_UP_MS = 8_000;
-const RECOVERY_TIMEOUT_MS = 300_000;
+/** All pods of a killed node start at once, which takes many minutes on two slow cores. */
+const RECOVERY_TIMEOUT_MS = 720_000;
 const KIND_LOAD = '10';
 
 /** The settings of the run. The default load is lower than with compose, since the same cores also run a cluster. */
