@@ -6,6 +6,7 @@ import { settleAll } from '@tradewind/chassis/settle-all.ts';
 import type { Outbox, OutboxLane, OutboxRow } from '../outbox.ts';
 import type { LaneLease } from './lease.ts';
 import type { RelayCounts } from './metrics.ts';
+import { PageSize } from './page-size.ts';
 import { isRefused, type PublishRows } from './publish.ts';
 import { ScanCursor } from './scan-cursor.ts';
 
@@ -18,6 +19,8 @@ const MAX_LOGGED_KEYS = 3;
 export interface PassSettings {
   /** The most rows in one scan and one publish. */
   batch: number;
+  /** How long a lease lasts unless it is renewed. */
+  ttlMs: number;
   /** A scan begins at the highest id that had been seen this long ago: see `ScanCursor`. */
   trailMs: number;
   /** How often the whole outbox is scanned. */
@@ -39,6 +42,7 @@ export interface PassOptions {
 
 interface OutboxPage {
   rows: OutboxRow[];
+  isFull: boolean;
   /** The high-water mark at the time of the scan. Up to this id, the scan saw every row that there will ever be. */
   highWaterMark: number;
 }
@@ -48,6 +52,7 @@ export class OutboxPasses {
   readonly #options: PassOptions;
   readonly #lease: LaneLease;
   readonly #cursor: ScanCursor;
+  readonly #pageSize: PageSize;
   /** The high-water mark as last read, and when to read it again. */
   #highWaterMark = { id: 0, readAt: -Infinity };
   /** The high-water mark when the last pass began. That pass missed no row up to this id. */
@@ -59,6 +64,7 @@ export class OutboxPasses {
     this.#options = options;
     this.#lease = lease;
     this.#cursor = new ScanCursor(options.settings);
+    this.#pageSize = new PageSize(options.settings);
   }
 
   /** The number of rows that were published and are not deleted yet. */
@@ -79,17 +85,14 @@ export class OutboxPasses {
    * @returns whether more rows may wait already.
    */
   async run(): Promise<boolean> {
-    const {
-      clock,
-      settings: { batch },
-    } = this.#options;
+    const { clock } = this.#options;
     const blocked = new Map<string, unknown>();
     let from = await this.#startOfPass();
     let full: boolean;
     const highWaterMark = this.#highWaterMark.id;
     for (let next = this.#scan(from); ;) {
       const page = await next;
-      full = page.rows.length === batch;
+      full = page.isFull;
       from = lastIdOf(page.rows, from);
       const ahead = full && from <= page.highWaterMark;
       if (ahead) next = this.#scan(from);
@@ -137,15 +140,13 @@ export class OutboxPasses {
 
   /** Reads the next page of rows, without those that are being deleted. It is empty if another relay leads by now. */
   async #scan(from: number): Promise<OutboxPage> {
-    const {
-      outbox,
-      lane,
-      settings: { batch },
-    } = this.#options;
+    const { outbox, lane } = this.#options;
+    const batch = this.#pageSize.rows;
     // The high-water mark is taken before the scan, since a later mark may cover rows that the scan missed.
     const highWaterMark = this.#highWaterMark.id;
-    const [, rows] = await Promise.all([this.deletePublished(), outbox.scan(lane, from, batch)]);
-    return { rows: this.#lease.epoch === undefined ? [] : rows, highWaterMark };
+    const [, scanned] = await Promise.all([this.deletePublished(), outbox.scan(lane, from, batch)]);
+    const rows = this.#lease.epoch === undefined ? [] : scanned;
+    return { rows, isFull: rows.length === batch, highWaterMark };
   }
 
   /**
@@ -217,7 +218,13 @@ export class OutboxPasses {
   }
 
   #publish(rows: OutboxRow[]): Promise<void> {
-    return this.#lease.holdDuring(() => this.#options.send(rows));
+    const { clock, send } = this.#options;
+    const beganAt = clock.elapsed();
+    const record = (isTaken: boolean) => () =>
+      this.#pageSize.recordPublish({ rows: rows.length, tookMs: clock.elapsed() - beganAt, isTaken });
+    const publishing = this.#lease.holdDuring(() => send(rows));
+    publishing.then(record(true), record(false));
+    return publishing;
   }
 }
 

@@ -76,6 +76,56 @@ test.each([1, 2])('while the broker is away for all of %i relays, the lead mostl
   expect((await store.backlog('log')).rows).toBe(1);
 });
 
+test.each([
+  [1, 35, 10_000],
+  [2, 70, 10_000],
+  [2, 10, 10_000],
+  [3, 35, 10_000],
+  [2, 35, Infinity],
+])(
+  '%i relays empty their outbox into a broker that takes %i rows a second and times out after %d ms',
+  async (count, perSecond, timeoutMs) => {
+    const ROWS = 3_000;
+    const [clock, wakeup, random] = [new VirtualClock(), localWakeup(), seededRandom(count)];
+    const store = memoryEventStore({ topic: TOPIC, name: 'test', clock, wakeup });
+    const write = () => {
+      const events = Array.from({ length: ROWS }, (_, n) => newEvent(n));
+      return Promise.all(events.map((event) => store.append([{ stream: 's', expected: 'any', events: [event] }])));
+    };
+    const versions = new Set<unknown>();
+    let [publishers, isSlow, largestPage] = [0, true, 0];
+    const log: RelayOptions['log'] = {
+      async publish(_, messages) {
+        if (!isSlow) return void (largestPage = Math.max(largestPage, messages.length));
+        const deadline = clock.now() + timeoutMs;
+        publishers += 1;
+        try {
+          for (const { envelope } of messages) {
+            await clock.sleep((1_000 * publishers) / perSecond);
+            if (clock.now() > deadline) throw logErrors.error('log-unavailable', 'The publish timed out.');
+            versions.add(envelope.streamversion);
+          }
+        } finally {
+          publishers -= 1;
+        }
+      },
+    };
+    await write();
+    const shared = { name: 'test', outbox: store, log, tasks: { publish: async () => undefined }, logger: silent };
+    const relays = Array.from({ length: count }, () =>
+      startRelay({ ...shared, wakeup, clock, random, metrics: new Registry() }),
+    );
+    await clock.sleep(60_000 + (1_500 * ROWS) / perSecond);
+    const left = (await store.backlog('log')).rows;
+    isSlow = false;
+    await write();
+    await clock.sleep(30_000);
+    await Promise.all(relays.map((relay) => relay.stop()));
+    expect({ left, largestPage }).toEqual({ left: 0, largestPage: 500 });
+    expect([...versions]).toEqual(Array.from({ length: ROWS }, (_, n) => n + 1));
+  },
+);
+
 test('a resting relay that keeps its leases renews them, also after a renewal has failed, and scans nothing else', async () => {
   const [real, wakeup, metrics] = [new VirtualClock(), localWakeup(), new Registry()];
   const rest = new Rest(real, { keepsLeases: true });
