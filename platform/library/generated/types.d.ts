@@ -5560,6 +5560,8 @@ declare module 'tradewind/internal/event-store/relay/passes.ts' {
   export interface PassSettings {
     /** The most rows in one scan and one publish. */
     batch: number;
+    /** How long a lease lasts unless it is renewed. */
+    ttlMs: number;
     /** A scan begins at the highest id that had been seen this long ago: see `ScanCursor`. */
     trailMs: number;
     /** How often the whole outbox is scanned. */
@@ -5652,8 +5654,6 @@ declare module 'tradewind/internal/event-store/relay/worker.ts' {
   import { type PaceSettings } from 'tradewind/internal/event-store/relay/pace.ts';
   import { type PassOptions, type PassSettings } from 'tradewind/internal/event-store/relay/passes.ts';
   export interface RelaySettings extends PaceSettings, PassSettings {
-    /** How long a lease lasts unless it is renewed. */
-    ttlMs: number;
     /** How often the outbox is polled if no wakeup comes. */
     pollMs: number;
   }
