@@ -56,8 +56,9 @@ A cluster with two pods a service, three brokers of Kafka, three nodes of Rabbit
   within the platform switch to another pod sooner. If the gateway itself fails, its clients have to retry during that time.
 - While services are rolled, a node is drained, or the release is upgraded, no request may fail. In these tests, clients wait 5 s
   and 20 s, since they know the gateway's deadline.
-- All four nodes share the cores of one machine, and the idle cluster takes about one of the two cores. That is why the load is low.
-- A new pod is ready in 3 to 5 s without load. Under load, a starting pod gets only the 75m of CPU that it requests.`,
+- All four nodes share the cores of one machine, and the idle cluster takes about one of the two cores. That is why the load is low, and Prometheus is off.
+- The load fills the other core, so a pod gets no more than its share by CPU requests. When many pods start at once, they take minutes,
+  and running pods can miss their probes. Requests then fail, so leave your nodes spare CPU for a drain or a rollout.`,
 };
 
 const describeSingleTries = (readsPerSecond: string) => `### Clients that do not try again
@@ -73,6 +74,7 @@ Beside the orders, ${readsPerSecond} reads a second go to the services in turn, 
 | orders | orders that were sent, and how many requests for them failed. An order is sent again until it is answered, so it can fail many times |
 | goal | some faults have this goal: no request fails, and the last request comes within 1 s, or 2 s for a node. A miss fails the test |
 
+Callers use the name of a Service only while no pod that they know can take a request, as when the remaining pod stalls.
 \`make install\` gives kube-proxy a CPU request. Without one it starves on a busy node, and Services lead to pods that are gone.
 `;
 
