@@ -96,7 +96,10 @@ test.each([
     let [publishers, isSlow, largestPage] = [0, true, 0];
     const log: RelayOptions['log'] = {
       async publish(_, messages) {
-        if (!isSlow) return void (largestPage = Math.max(largestPage, messages.length));
+        if (!isSlow) {
+          largestPage = Math.max(largestPage, messages.length);
+          return [];
+        }
         const deadline = clock.now() + timeoutMs;
         publishers += 1;
         try {
@@ -105,6 +108,7 @@ test.each([
             if (clock.now() > deadline) throw logErrors.error('log-unavailable', 'The publish timed out.');
             versions.add(envelope.streamversion);
           }
+          return [];
         } finally {
           publishers -= 1;
         }
