@@ -63,6 +63,10 @@ export class LaneLease {
     return this.#held !== undefined;
   }
 
+  get ttlMs(): number {
+    return this.#options.ttlMs;
+  }
+
   /**
    * Renews the lease while a slow broker accepts a page of rows. Otherwise the lease would pass to another relay during
    * each publish, and relays would send the same page in turns without ever deleting it. A relay whose publish hangs

@@ -19,8 +19,6 @@ const MAX_LOGGED_KEYS = 3;
 export interface PassSettings {
   /** The most rows in one scan and one publish. */
   batch: number;
-  /** How long a lease lasts unless it is renewed. */
-  ttlMs: number;
   /** A scan begins at the highest id that had been seen this long ago: see `ScanCursor`. */
   trailMs: number;
   /** How often the whole outbox is scanned. */
@@ -64,7 +62,7 @@ export class OutboxPasses {
     this.#options = options;
     this.#lease = lease;
     this.#cursor = new ScanCursor(options.settings);
-    this.#pageSize = new PageSize(options.settings);
+    this.#pageSize = new PageSize({ batch: options.settings.batch, ttlMs: lease.ttlMs });
   }
 
   /** The number of rows that were published and are not deleted yet. */

@@ -8,6 +8,8 @@ import { Pace, type PaceSettings } from './pace.ts';
 import { OutboxPasses, type PassOptions, type PassSettings } from './passes.ts';
 
 export interface RelaySettings extends PaceSettings, PassSettings {
+  /** How long a lease lasts unless it is renewed. */
+  ttlMs: number;
   /** How often the outbox is polled if no wakeup comes. */
   pollMs: number;
 }

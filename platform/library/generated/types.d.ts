@@ -5475,6 +5475,7 @@ declare module 'tradewind/internal/event-store/relay/lease.ts' {
     get isValid(): boolean;
     /** Acquires the lease, or renews it after a third of its time. @returns whether this relay leads */
     hold(): Promise<boolean>;
+    get ttlMs(): number;
     /**
      * Renews the lease while a slow broker accepts a page of rows. Otherwise the lease would pass to another relay during
      * each publish, and relays would send the same page in turns without ever deleting it. A relay whose publish hangs
@@ -5560,8 +5561,6 @@ declare module 'tradewind/internal/event-store/relay/passes.ts' {
   export interface PassSettings {
     /** The most rows in one scan and one publish. */
     batch: number;
-    /** How long a lease lasts unless it is renewed. */
-    ttlMs: number;
     /** A scan begins at the highest id that had been seen this long ago: see `ScanCursor`. */
     trailMs: number;
     /** How often the whole outbox is scanned. */
@@ -5654,6 +5653,8 @@ declare module 'tradewind/internal/event-store/relay/worker.ts' {
   import { type PaceSettings } from 'tradewind/internal/event-store/relay/pace.ts';
   import { type PassOptions, type PassSettings } from 'tradewind/internal/event-store/relay/passes.ts';
   export interface RelaySettings extends PaceSettings, PassSettings {
+    /** How long a lease lasts unless it is renewed. */
+    ttlMs: number;
     /** How often the outbox is polled if no wakeup comes. */
     pollMs: number;
   }
