@@ -173,7 +173,7 @@ compat/node_modules/.installed: compat/package.json
 	@cd compat && npm install --include=optional --bin-links=true --dry-run=false --global=false --ignore-scripts --no-package-lock --no-audit --no-fund --loglevel=error >/dev/null
 	@touch $@
 
-compat-behaviour: ## run each release's clients and data folders against the current code (needs the git history; COMPAT_SHORT=1)
+compat-behaviour: ## run each release's clients and data folders against the current code (needs the git history; COMPAT_SHORT=1 COMPAT_LONG=1)
 	@./scripts/install complete
 	@$(NODE) compat/behaviour/main.ts --testPathIgnorePatterns=/behaviour/rolling/
 

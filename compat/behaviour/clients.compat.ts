@@ -7,7 +7,7 @@ import { findClient } from './clients/find-client.ts';
 import { Shop } from './clients/shop.ts';
 import { say } from './harness/progress.ts';
 import { startVersion, type RunningVersion } from './harness/running-version.ts';
-import { isShort } from './harness/scope.ts';
+import { isShort, testedAlone } from './harness/scope.ts';
 
 /** Whether a client makes all checks of another one, with the same settings. */
 function includes({ settings, checks }: Client, other: Client): boolean {
@@ -22,7 +22,8 @@ for (const [at, { release, client }] of clients.entries()) {
   const { settings, checks } = client;
   // A client that a later one includes needs no run of its own on today's code.
   const isIncluded = clients.slice(at + 1).some((later) => includes(later.client, client));
-  const versions = [...(isShort ? [] : [await versionOf(release)]), ...(isIncluded ? [] : [today])];
+  const runsOnRelease = !isShort && testedAlone.includes(release);
+  const versions = [...(runsOnRelease ? [await versionOf(release)] : []), ...(isIncluded ? [] : [today])];
   for (const version of versions)
     describe(`a client of ${release.version} on ${version.name}`, () => {
       let running: RunningVersion | undefined;

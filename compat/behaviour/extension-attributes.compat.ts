@@ -3,11 +3,11 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { today, versionOf } from '../../test/bed/versions.ts';
 import { sql } from '../../test/database.ts';
 import { waitUntil } from '../../test/wait-until.ts';
-import { releases } from '../releases.ts';
 import { Shop } from './clients/shop.ts';
 import { GROUPS, listDeadLetters, publishPoison, waitForParked, type DeadLetter } from './harness/poison.ts';
 import { say } from './harness/progress.ts';
 import { startVersion, type RunningVersion } from './harness/running-version.ts';
+import { testedAlone } from './harness/scope.ts';
 
 const EXTENSION = { region: 'north' };
 
@@ -37,7 +37,7 @@ const isExtended = (envelope: Envelope) => 'region' in envelope;
 const namesOf = (envelopes: Envelope[], part: 'type' | 'source') =>
   [...new Set(envelopes.map((envelope) => envelope[part]))].sort();
 
-const versions = [...(await Promise.all(releases.map(versionOf))), today];
+const versions = [...(await Promise.all(testedAlone.map(versionOf))), today];
 
 describe.each(versions)('messages with an attribute that $name does not know', (version) => {
   let running: RunningVersion;
