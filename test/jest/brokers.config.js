@@ -11,7 +11,7 @@ const SHORT = [
 ];
 const files = process.env.BROKERS_SHORT === '1' ? SHORT : ['*'];
 
-/** Tests against real servers in containers, one file after another. */
+/** Tests against real servers in containers. */
 export default {
   ...base,
   testMatch: files.map((file) => `<rootDir>/**/${file}.brokers.test.ts`),
@@ -19,5 +19,6 @@ export default {
   globalSetup: '<rootDir>/test/brokers/global-setup.js',
   globalTeardown: '<rootDir>/test/brokers/global-teardown.js',
   testTimeout: 120_000,
-  maxWorkers: 1,
+  // A file waits for its servers much of the time. The short run leaves a core to the checks beside it.
+  maxWorkers: files === SHORT ? 1 : 2,
 };
