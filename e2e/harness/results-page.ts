@@ -58,7 +58,7 @@ A cluster with two pods a service, three brokers of Kafka, three nodes of Rabbit
   and 20 s, since they know the gateway's deadline.
 - All four nodes share the cores of one machine, and the idle cluster takes about one of the two cores. That is why the load is low, and Prometheus is off.
 - The load fills the other core, so a pod gets no more than its share by CPU requests. When many pods start at once, they take minutes,
-  and running pods can miss their probes. Requests then fail, so leave your nodes spare CPU for a drain or a rollout.`,
+  and running pods can miss their probes. Requests then fail, and orders can time out, so leave your nodes spare CPU for a drain or a rollout.`,
 };
 
 const describeSingleTries = (readsPerSecond: string) => `### Clients that do not try again
