@@ -165,7 +165,7 @@ compat-planted: compat/node_modules/.installed ## plant each kind of breaking ch
 	@./scripts/install complete
 	@$(NODE) compat/surface/planted/main.ts
 
-compat-add: ## add a release to the compatibility checks, and record its public surface (needs helm and the git history; VERSION=0.7.0 COMMIT=hash)
+compat-add: ## add a release to the compatibility checks, and record its public surface (needs helm and the git history; VERSION=0.8.0 COMMIT=hash)
 	@./scripts/install complete
 	@$(NODE) compat/surface/add.ts
 

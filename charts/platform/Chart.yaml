@@ -3,8 +3,8 @@ apiVersion: v2
 name: platform
 description: "All of Tradewind, on PostgreSQL, RabbitMQ and a Kafka of Strimzi's."
 type: application
-version: 0.7.0
-appVersion: 0.7.0
+version: 0.8.0
+appVersion: 0.8.0
 kubeVersion: ">=1.30.0-0"
 dependencies:
   - { name: service, alias: gateway, condition: runAs.services, version: ">=0.1.0", repository: "file://../service" }

@@ -71,4 +71,4 @@ global:
   topologySpreadConstraints: [{ topologyKey: topology.kubernetes.io/zone, maxSkew: 1, whenUnsatisfiable: ScheduleAnyway }]
   image:
     # registry: registry.example.org/
-    tag: 0.7.0
+    tag: 0.8.0
