@@ -29,6 +29,9 @@ export interface EventStore extends Partial<Removing>, Partial<StoreClock> {
   /** Returns the id of the event at each stream and version, or undefined where there is none. */
   findEventIds(places: { stream: string; version: Version }[]): Promise<(string | undefined)[]>;
 
+  /** Returns those of these messages for which a consumer has an inbox row. */
+  findHandled?(consumer: string, messageIds: string[]): Promise<string[]>;
+
   /**
    * Returns a number that changes when the database is restarted or restored. Caches of the store must then be dropped.
    */

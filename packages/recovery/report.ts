@@ -23,7 +23,7 @@ export interface DatabaseReport {
   service: string;
   /**
    * `current`: the database lacked none of the log's events. `behind`: it lacks some, and this is a dry run. `held`: it
-   * has all that the log has, but other events are lost, and its service takes no write until a person accepts that.
+   * cannot get all events that it has published, and its service takes no write until a person accepts that.
    */
   state: 'current' | 'behind' | 'recovered' | 'held';
   /** The time of the newest event that the database had before the recovery began; absent if it had none. */
@@ -37,6 +37,8 @@ export interface DatabaseReport {
   completeUntil?: string;
   /** What this run has recovered from the log into the database. */
   recovered: { events: number; levels: number; inbox: number; answers: number; tasks: number };
+  /** The number of streams of which only the log has some events, since they follow a gap or their versions are taken. */
+  leftOut?: Partial<Record<'gap' | 'diverged', number>>;
   /** Commands that were taken out of the outbox, since they had been answered. */
   droppedCommands: number;
 }
@@ -64,7 +66,7 @@ export interface Loss {
   /**
    * - `log-begins-later`: retention has dropped records that are newer than the database.
    * - `gap`: a stream's later events are in the log, and those before them are nowhere.
-   * - `diverged`: the stream's versions were used twice. The store's events stay, and the log's others are left out.
+   * - `diverged`: the stream's versions were used twice. If a person accepts that, the store's events stay, and the log's others are left out.
    * - `overdrawn`: the events take more from a level than it had.
    * - `saga`: a saga is lost with its input. Whoever started it may have had an answer.
    * - `not-undone`: a step of a lost saga was done, and cannot be compensated.

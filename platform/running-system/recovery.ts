@@ -36,12 +36,12 @@ export async function recoverPlatform(
   const { dryRun, signal } = request;
   return withOwnerPorts(system, accessAs, { env, isExclusive: !dryRun }, async (ports) => {
     if (!dryRun) await declareQueues(ports);
-    const recover = (hide = (log: Log) => log) => {
+    const recover = (hide = (log: Log) => log, onAdmitted?: () => Promise<void>) => {
       const portsOf = (declared: DeclaredService): ServicePorts => {
         const own = ports.get(declared) ?? { wakeup: localWakeup() };
         return { ...own, log: own.log && hide(own.log) };
       };
-      return recoverSystem({ ...request, system, runtime, portsOf, settingsOf });
+      return recoverSystem({ ...request, system, runtime, portsOf, settingsOf, onAdmitted });
     };
     if (!system.tenants) return recover();
     return withTenantSite({ system, accessAs, signal }, ports, (site) => recoverWithoutDeleted(site, request, recover));

@@ -48,3 +48,8 @@ export function mapTransientErrors<Code extends string>(
 export function toAssertion(condition: string, reason: string): string {
   return `(case when ${condition} then '0' else ${reason} end)::int`;
 }
+
+/** @throws `error` again, unless it says that a table does not exist */
+export function ignoreMissingTable(error: unknown): undefined {
+  if (sqlstate(error) !== '42P01') throw error;
+}

@@ -5,6 +5,7 @@ import { withQueryTimeout, type Connection } from './connection.ts';
 import { sqlstate } from './errors.ts';
 import { Failover, type Follower } from './failover.ts';
 import { parameterOf } from './hosts.ts';
+import type { MigrationWatch } from './migration-watch.ts';
 import { readPrimary } from './primary.ts';
 import { toSettingsStatement } from './session-settings.ts';
 import type { Precondition } from './shared/preface.ts';
@@ -24,6 +25,8 @@ export interface PostgresPoolOptions<Note = unknown> extends PostgresClientOptio
   watch?: WatchConnections | undefined;
   /** Is called on each new connection. What it returns is given to all work on that connection. */
   onConnect?(connection: Connection): Promise<Note>;
+  /** Migrates a database that was restored from before the adapter's migrations, before any work gets a connection to it. */
+  migrations?: MigrationWatch | undefined;
   /** Set if the user's code holds the connections. On a shared pool, all such adapters together leave some to the others. */
   runsUserCode?: boolean;
   /** On a shared pool, the conditions of each transaction. A pooler may change the server behind a connection. */
@@ -33,6 +36,8 @@ export interface PostgresPoolOptions<Note = unknown> extends PostgresClientOptio
 /** The connections behind a `PostgresPool`, which describes these methods. */
 export interface Connections<Note> {
   readonly settingsStatement: string;
+  /** Returns a number that grows with each new connection. */
+  countOpened(): number;
   withConnection<T>(work: (connection: Connection, note: Note | undefined) => Promise<T>): Promise<T>;
   ping(): Promise<void>;
   renew(): void;
@@ -64,6 +69,7 @@ export class OwnConnections<Note> implements Connections<Note> {
   #fresh = new WeakSet<pg.ClientBase>();
   /** The number of connections that broke, or that were dropped after an unexpected error. */
   #lost = 0;
+  #opened = 0;
 
   constructor({
     connections,
@@ -106,11 +112,18 @@ export class OwnConnections<Note> implements Connections<Note> {
       },
     });
     this.#pool.on('error', () => (this.#lost += 1));
-    this.#pool.on('connect', (client) => this.#fresh.add(client));
+    this.#pool.on('connect', (client) => {
+      this.#opened += 1;
+      this.#fresh.add(client);
+    });
     watch?.('postgres', () => {
       const { totalCount, idleCount: idle, waitingCount: waiting } = this.#pool;
       return { busy: totalCount - idle, idle, waiting, lost: this.#lost };
     });
+  }
+
+  countOpened(): number {
+    return this.#opened;
   }
 
   async withConnection<T>(work: (connection: Connection, note: Note | undefined) => Promise<T>): Promise<T> {

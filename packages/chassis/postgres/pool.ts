@@ -1,11 +1,16 @@
 import type pg from 'pg';
 import type { Connection } from './connection.ts';
 import { parameterOf } from './hosts.ts';
+import type { MigrationWatch } from './migration-watch.ts';
 import { OwnConnections, type Connections, type PostgresPoolOptions } from './own-connections.ts';
 import { SharedPool } from './shared/pool.ts';
 import { standardTypes } from './standard.ts';
 
 export { CONFLICTS, type PostgresPoolOptions } from './own-connections.ts';
+
+type Work<T, Note> = (connection: Connection, note: Note | undefined) => Promise<T>;
+
+const OLDER = Symbol('the database lacks migrations');
 
 /**
  * An adapter's connections to its database. Where all services are on one database, they are borrowed from the process's
@@ -13,9 +18,13 @@ export { CONFLICTS, type PostgresPoolOptions } from './own-connections.ts';
  */
 export class PostgresPool<Note = unknown> {
   readonly #connections: Connections<Note>;
+  readonly #migrations: MigrationWatch | undefined;
+  /** How many connections had been opened when the database was last found to have its migrations. */
+  #checkedAt = 0;
 
   constructor(options: PostgresPoolOptions<Note>) {
     this.#connections = SharedPool.of(options.url)?.lane(options) ?? new OwnConnections(options);
+    this.#migrations = options.migrations;
   }
 
   /** The SQL that applies the pool's settings again, within a transaction that has run `reset all`. */
@@ -28,12 +37,12 @@ export class PostgresPool<Note = unknown> {
    * @throws the driver's error
    */
   query<Row extends pg.QueryResultRow>(statement: pg.QueryConfig): Promise<pg.QueryResult<Row>> {
-    return this.#connections.withConnection((connection) => connection.query<Row>(statement));
+    return this.withConnection((connection) => connection.query<Row>(statement));
   }
 
   /** Runs `work` on one connection. If `work` fails inside a transaction, closing the connection rolls it back. */
-  withConnection<T>(work: (connection: Connection, note: Note | undefined) => Promise<T>): Promise<T> {
-    return this.#connections.withConnection(work);
+  withConnection<T>(work: Work<T, Note>): Promise<T> {
+    return this.#migrations ? this.#withMigrated(this.#migrations, work) : this.#connections.withConnection(work);
   }
 
   /**
@@ -51,6 +60,23 @@ export class PostgresPool<Note = unknown> {
 
   close(): Promise<void> {
     return this.#connections.close();
+  }
+
+  /** The connection goes back to the pool during a migration, which may take long and has a session of its own. */
+  async #withMigrated<T>(migrations: MigrationWatch, work: Work<T, Note>): Promise<T> {
+    for (;;) {
+      const result = await this.#connections.withConnection(async (connection, note) => {
+        const opened = this.#connections.countOpened();
+        if (opened !== this.#checkedAt) {
+          const state = await migrations.check(connection);
+          if (state === 'older') return OLDER;
+          if (state === 'current') this.#checkedAt = opened;
+        }
+        return work(connection, note);
+      });
+      if (result !== OLDER) return result;
+      await migrations.migrate();
+    }
   }
 }
 

@@ -9,9 +9,14 @@ const reading = z.object({
 /** What a part's declaration says about the log. The part's position in the log was reached under such a declaration. */
 export type Reading = z.output<typeof reading>;
 
+const sending = z.object({ to: z.string(), digest: z.string() });
+/** The service to which a reaction sends, and a digest of the function that makes the command's data. */
+export type Sending = z.output<typeof sending>;
+
 export const added = z.object({
   part: z.string(),
   reads: reading.optional().meta({ description: 'What the part reads. Each change of that adds such an event.' }),
+  sends: sending.optional().meta({ description: 'What a reaction sends. Each change of that adds such an event too.' }),
   ranBefore: z.boolean().optional().meta({ description: 'Whether the part has run without noting its first start.' }),
 });
 

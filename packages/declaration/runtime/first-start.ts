@@ -5,7 +5,7 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { z } from 'zod';
 import { EventWriter } from '../commands/own-events.ts';
 import type { PartContext } from '../part.ts';
-import { added, PartAdded, type Reading } from '../reactions/part-added.ts';
+import { added, PartAdded, type Reading, type Sending } from '../reactions/part-added.ts';
 
 /** A start with another declaration than the one before. `at` is in epoch milliseconds. */
 export type Start = Omit<z.output<typeof added>, 'part'> & { at: number };
@@ -25,9 +25,14 @@ export interface FirstStart {
  * recovery brings them back.
  * @param part its consumer group.
  */
-export async function findFirstStart(context: PartContext, part: string, reads?: Reading): Promise<FirstStart> {
+export async function findFirstStart(
+  context: PartContext,
+  part: string,
+  reads?: Reading,
+  sends?: Sending,
+): Promise<FirstStart> {
   let found: FirstStart = { at: 0, isNow: false, starts: [] };
-  await retryOnConflict(context.runtime, async () => void (found = await noteStart(context, part, reads)));
+  await retryOnConflict(context.runtime, async () => void (found = await noteStart(context, part, reads, sends)));
   if (context.retention && found.isNow && (await horizonLevel.read(context.store)).revision > 0)
     context.runtime.logger.warn(
       { code: 'declaration-doubtful' },
@@ -36,19 +41,31 @@ export async function findFirstStart(context: PartContext, part: string, reads?:
   return found;
 }
 
-async function noteStart(context: PartContext, part: string, reads: Reading | undefined): Promise<FirstStart> {
+/** Reads the noted starts of a part, oldest first. */
+export async function readStarts({ store }: PartContext, part: string): Promise<Start[]> {
+  return (await store.load([{ stream: streamOf(part) }])).flatMap(({ events }) => events.map(toStart));
+}
+
+function streamOf(part: string): string {
+  return `engine.added:${part}`;
+}
+
+async function noteStart(context: PartContext, part: string, reads?: Reading, sends?: Sending): Promise<FirstStart> {
   const { store, log } = context;
-  const stream = `engine.added:${part}`;
+  const stream = streamOf(part);
   const append = async (expected: number, more: { ranBefore?: true } = {}) => {
     const writer = new EventWriter(context, part, { correlationid: part, causationid: stream });
-    const event = writer.message(PartAdded, { part, ...(reads && { reads }), ...more });
+    const event = writer.message(PartAdded, { part, ...(reads && { reads }), ...(sends && { sends }), ...more });
     await store.append([{ stream, expected, events: [event] }]);
     return toStart(event);
   };
-  const starts = (await store.load([{ stream }])).flatMap(({ events }) => events.map(toStart));
-  const [first, former] = [starts[0], starts.at(-1)?.reads];
-  if (first && (!reads || isDeepStrictEqual(former, reads))) return { at: first.at, isNow: false, starts };
-  if (first) return { at: first.at, isNow: false, starts: [...starts, await append(starts.length)], former };
+  const starts = await readStarts(context, part);
+  const [first, last] = [starts[0], starts.at(-1)];
+  if (first && last) {
+    const readsAnew = reads !== undefined && !isDeepStrictEqual(last.reads, reads);
+    if (readsAnew || !isDeepStrictEqual(last.sends, sends)) starts.push(await append(starts.length));
+    return { at: first.at, isNow: false, starts, former: readsAnew ? last.reads : undefined };
+  }
   // A recovery may have put a group that has never run at the beginning of the log.
   const ranBefore = (await log.lag(part)).some(({ committed }) => committed > 0);
   const start = await append(0, ranBefore ? { ranBefore } : {});

@@ -4,6 +4,7 @@ import { toDetail } from '@tradewind/declaration/commands/engine-events.ts';
 import { TypedLevels } from '@tradewind/event-store/levels/typed.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { DeadLetter, Tasks } from '@tradewind/tasks/port.ts';
 import type { ArchivedLetter } from './schemas.ts';
 
@@ -15,6 +16,7 @@ const ARCHIVES = {
 
 /** The most dead letters of one commit. */
 const BATCH_SIZE = 50;
+const PAGE_SIZE = 500;
 /** A level's name counts down from this time, so that the newest dead letter is listed first. */
 const END_OF_TIME = 10 ** 14 - 1;
 
@@ -38,14 +40,21 @@ export class Archive {
 
   /**
    * Records dead letters, and then takes them out of their queue, so that a crash loses none.
+   * @param onRecorded is called between the two.
    * @returns how many have left the queue
    */
-  async add(kind: keyof typeof ARCHIVES, queue: string, all: Archiving[]): Promise<number> {
+  async add(
+    kind: keyof typeof ARCHIVES,
+    queue: string,
+    all: Archiving[],
+    onRecorded?: () => Promise<void>,
+  ): Promise<number> {
     if (all.length === 0) return 0;
     const at = new Date(this.#runtime.clock.now()).toISOString();
     const records = new Map(all.map((each) => [keyOf(queue, each.letter), toRecord(queue, each, at)]));
     const keys = [...records.keys()];
     while (keys.length > 0) await this.#write(kind, keys.splice(0, BATCH_SIZE), records);
+    await onRecorded?.();
     return this.#tasks.discard(
       queue,
       all.map(({ letter }) => letter.id),
@@ -71,6 +80,17 @@ export class Archive {
       if (levels.length > 0) await this.#store.append([], { levels });
     });
   }
+}
+
+/** Lists the ids of the commands that operators have archived. */
+export async function listArchivedByHand(store: Pick<EventStore, 'listLevels'>): Promise<string[]> {
+  const ids: string[] = [];
+  for (let after: string | undefined = ''; after !== undefined;) {
+    const page = await ARCHIVES.byHand.list(store, after, PAGE_SIZE);
+    ids.push(...page.map(({ data }) => String(asRecord(data.envelope)['id'])));
+    after = page[PAGE_SIZE - 1]?.key;
+  }
+  return ids;
 }
 
 function keyOf(queue: string, { id, at }: DeadLetter): string {

@@ -9,6 +9,7 @@ import { isStorableText } from '@tradewind/messages/storable-text.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
 import { Archive, type Archiving } from './archive.ts';
 import { SUPERSEDED } from './describe.ts';
+import { giveUp } from './give-up.ts';
 import { reportOn } from './reports.ts';
 import { deadLetterProblems, deadLetterRoutes, MAX_READ, type DeadLetterPorts } from './routes.ts';
 
@@ -35,6 +36,7 @@ export function createDeadLetters(
     tasks,
     runtime,
     archive: new Archive(store, tasks as Required<Tasks>, runtime),
+    giveUp: (commands) => giveUp({ contract: declared.contract, runtime, store }, commands),
     reportOn: (command) => reportOn(command, store, sagaDirectory),
   };
   const queues = needs.handles.filter(hasOwnQueue).map(({ queue }) => queue);

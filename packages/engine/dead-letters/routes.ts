@@ -4,6 +4,7 @@ import { Problem, type ProblemKinds } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
 import { traceFields } from '@tradewind/chassis/log-fields.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { pascalCase } from '@tradewind/messages/names.ts';
 import { tasksErrors, type DeadLetter, type Tasks } from '@tradewind/tasks/port.ts';
 import { z } from 'zod';
@@ -20,6 +21,7 @@ export interface DeadLetterPorts {
   tasks: Tasks;
   runtime: ServiceRuntime;
   archive: Archive;
+  giveUp(commands: Envelope[]): Promise<void>;
   reportOn(command: { id: string; undoes?: string }): Promise<CommandReport>;
 }
 
@@ -109,9 +111,12 @@ export function deadLetterRoutes(service: string, ports: DeadLetterPorts): Route
       problems: ['dead-letter-queue-unknown'],
       async handle({ body: { queue, ids, reason }, caller, traceparent }) {
         const by = formatCaller(caller);
-        const letters = await readLetters(ports.tasks, service, queue, ids);
+        const { letters, others } = await readLetters(ports.tasks, service, queue, ids);
         const chosen = letters.slice(0, MAX_ARCHIVED).map((letter) => ({ letter, by, reason }));
-        const count = await ports.archive.add('byHand', queue, chosen);
+        // A command is not given up while the operator keeps another copy of it, perhaps for a redrive.
+        const kept = new Set(others.map(({ envelope }) => envelope.id));
+        const commands = chosen.map(({ letter }) => letter.envelope).filter(({ id }) => !kept.has(id));
+        const count = await ports.archive.add('byHand', queue, chosen, () => ports.giveUp(commands));
         ports.runtime.logger.info(
           { queue, letters: count, by, reason, ...traceFields(traceparent) },
           'dead letters were archived',
@@ -122,13 +127,24 @@ export function deadLetterRoutes(service: string, ports: DeadLetterPorts): Route
   ];
 }
 
-/** @throws Problem `dead-letter-queue-unknown` */
-async function readLetters(tasks: Tasks, service: string, queue: string, ids?: string[]): Promise<DeadLetter[]> {
+/**
+ * Reads the dead letters with these ids, or all, and the others of their queue.
+ * @throws Problem `dead-letter-queue-unknown`
+ */
+async function readLetters(
+  tasks: Tasks,
+  service: string,
+  queue: string,
+  ids?: string[],
+): Promise<Record<'letters' | 'others', DeadLetter[]>> {
   const unknown = new Problem('dead-letter-queue-unknown', `${service} has no queue ${queue}.`);
   if (!queue.startsWith(`${service}.`)) throw unknown;
-  const letters = await tasks.deadLetters(queue, ids ? MAX_READ : MAX_ARCHIVED + 1).catch((error: unknown) => {
+  const all = await tasks.deadLetters(queue, ids ? MAX_READ : MAX_ARCHIVED + 1).catch((error: unknown) => {
     throw tasksErrors.is(error, 'queue-unknown') ? unknown : error;
   });
   const wanted = ids && new Set(ids);
-  return letters.filter(({ id }) => wanted?.has(id) ?? true);
+  const { letters = [], others = [] } = Object.groupBy(all, ({ id }) =>
+    (wanted?.has(id) ?? true) ? 'letters' : 'others',
+  );
+  return { letters, others };
 }

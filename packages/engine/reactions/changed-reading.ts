@@ -5,7 +5,7 @@ import type { Reading } from '@tradewind/declaration/reactions/part-added.ts';
  * Returns the time before which a reaction with `from: 'now'` leaves events out: its first start with the event that it
  * has now. A reaction that ran without noting its first start had `from: 'beginning'`, so it leaves out nothing.
  */
-export function sinceOf({ starts }: FirstStart, { events: [event] }: Reading): number {
+export function sinceOf({ starts }: Pick<FirstStart, 'starts'>, { events: [event] }: Reading): number {
   const noted = starts.filter(({ reads }) => reads !== undefined);
   const withEvent = noted.find(({ reads }) => reads?.events[0] === event);
   const first = withEvent === noted[0] ? starts[0] : withEvent;

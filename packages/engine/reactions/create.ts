@@ -1,11 +1,13 @@
 import { checkMadeData } from '@tradewind/declaration/commands/own-events.ts';
 import type { CreatedPart, PartContext } from '@tradewind/declaration/part.ts';
-import { storedNameOfEvent } from '@tradewind/declaration/reactions/part-added.ts';
+import { storedNameOfEvent, type Reading } from '@tradewind/declaration/reactions/part-added.ts';
 import type { ReactionDefinition } from '@tradewind/declaration/reactions/reaction.ts';
 import { commandTask } from '@tradewind/declaration/runtime/command-task.ts';
 import { createEventConsumer } from '@tradewind/declaration/runtime/event-consumer.ts';
-import { findFirstStart } from '@tradewind/declaration/runtime/first-start.ts';
+import { findFirstStart, readStarts } from '@tradewind/declaration/runtime/first-start.ts';
+import { LeftOutEvents } from '@tradewind/declaration/runtime/left-out.ts';
 import type { OutgoingTask } from '@tradewind/event-store/port.ts';
+import { isOutage } from '@tradewind/log/parking/redelivery.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
 import { Decoder, wireType } from '@tradewind/messages/codec.ts';
 import type { CommandType } from '@tradewind/messages/contract.ts';
@@ -14,53 +16,58 @@ import { topicOf } from '@tradewind/messages/names.ts';
 import { tenantField } from '@tradewind/messages/tenant.ts';
 import { isOld, hasExpired, type CausedAt } from '../retention/late-messages.ts';
 import { findOverruled, sinceOf } from './changed-reading.ts';
+import { listChanges, toSending, type ReactionChange } from './changes.ts';
 import { reportLostCauses } from './lost-causes.ts';
 
 /** How far an event's time may lie before the moment at which the log gets it, for a reaction that is just starting. */
 const LATE_MS = 60_000;
 
+/** A reaction, with what a recovery asks of it. */
 export interface CreatedReaction extends CreatedPart<undefined> {
-  /** For a recovery: puts the commands for these records into the outbox, under their old ids. @returns their number */
-  resend(records: LogRecord[]): Promise<number>;
+  command: CommandType;
+  leftOut: LeftOutEvents;
+  listChanges(): Promise<ReactionChange[]>;
+  /** Returns those of these records that were not left out, and for which today's code has a command. */
+  findDue(records: LogRecord[]): Promise<LogRecord[]>;
+  /** Puts the commands for these events into the outbox, under their old ids. @returns their number */
+  resend(events: Envelope[]): Promise<number>;
 }
 
 export function createReaction(definition: ReactionDefinition, group: string, context: PartContext): CreatedReaction {
-  const { event, commandIn, toData, worker } = definition;
+  const { event, commandIn, from } = definition;
   const command = commandIn(context.contract.service);
   const decoder = new Decoder([event]);
+  const leftOut = new LeftOutEvents(context, group);
+  const toCommand = commandMaker(definition, group, context);
+  const open = async (events: Envelope[]) => (await context.personal?.openAll(events)) ?? events;
   let since = -Infinity;
-  const send = async (envelope: Envelope, publish: (tasks: OutgoingTask[]) => unknown): Promise<void> => {
-    const { id, time, correlationid, traceparent, tenant } = envelope;
-    const made = toData(decoder.check(envelope).data, { time });
-    // A recovery may publish an old event again. Each reaction had read it before the horizon passed it.
-    if (made === undefined || (isOld(context, time) && (await hasExpired(context, time)))) return;
-    const address = {
-      id: `${group}:${id}`,
-      correlationid,
-      causationid: id,
-      ...(traceparent && { traceparent }),
-      ...tenantField(tenant),
-    };
-    // The command of a reaction's own worker carries the event, whose newest version `writeOld` might not be able to.
-    const isNewest = worker !== undefined && envelope.type === wireType(event.definition);
-    const sent = isNewest ? { ...command, definition: { ...command.definition, writeOld: undefined } } : command;
-    const task = commandTask(context, sent as CommandType, checkMadeData(command, made, [event]), address);
-    const age: CausedAt = context.retention ? { causedat: time } : {};
-    await publish([{ ...task, envelope: { ...task.envelope, ...age } }]);
+  const handle = async (envelope: Envelope) => {
+    const made = await toCommand(envelope);
+    if (made === 'left-out') await leftOut.add(envelope);
+    else if (made !== 'expired' && !(leftOut.mayHave(envelope) && (await leftOut.has(envelope))))
+      await context.tasks.publish([made]);
   };
-  const handle = (envelope: Envelope) => send(envelope, (tasks) => context.tasks.publish(tasks));
   const wants = (record: LogRecord) => isSince(record, since);
   const consumer = createEventConsumer(context, { group, events: [event], wants, handle });
   return {
     ...consumer,
-    async resend(records) {
-      since = await findSince(definition, context, group);
-      const events = records
-        .filter((each) => decoder.find(each.envelope) && wants(each))
-        .map(({ envelope }) => envelope);
-      const commands: OutgoingTask[] = [];
-      for (const each of (await context.personal?.openAll(events)) ?? events)
-        await send(each, (made) => commands.push(...made));
+    command,
+    leftOut,
+    listChanges: async () => listChanges(await readStarts(context, group)),
+    async findDue(records) {
+      const starts = await readStarts(context, group);
+      if (starts.length === 0) return [];
+      since = from === 'now' ? sinceOf({ starts }, readingOf(definition)) : -Infinity;
+      const wanted = records.filter((each) => decoder.find(each.envelope) && wants(each));
+      const due = new Set<string>();
+      // An event on which today's code fails has no command to repeat.
+      for (const each of await open(await leftOut.without(wanted.map(({ envelope }) => envelope))))
+        if (typeof (await toCommand(each).catch(ignoreUnlessOutage)) === 'object') due.add(each.id);
+      return wanted.filter(({ envelope }) => due.has(envelope.id));
+    },
+    async resend(events) {
+      const made = await Promise.all((await open(events)).map(toCommand));
+      const commands = made.filter((each) => typeof each === 'object');
       if (commands.length > 0) await context.store.append([], { tasks: commands });
       return commands.length;
     },
@@ -78,11 +85,45 @@ export function createReaction(definition: ReactionDefinition, group: string, co
   };
 }
 
+/** Returns the function that makes the command for an event, or says why there is none. */
+function commandMaker({ event, commandIn, toData, worker }: ReactionDefinition, group: string, context: PartContext) {
+  const command = commandIn(context.contract.service);
+  const decoder = new Decoder([event]);
+  return async (envelope: Envelope): Promise<OutgoingTask | 'left-out' | 'expired'> => {
+    const { id, time, correlationid, traceparent, tenant } = envelope;
+    const made = toData(decoder.check(envelope).data, { time });
+    // A recovery may publish an old event again. Each reaction had read it before the horizon passed it.
+    if (isOld(context, time) && (await hasExpired(context, time))) return 'expired';
+    if (made === undefined) return 'left-out';
+    const address = {
+      id: `${group}:${id}`,
+      correlationid,
+      causationid: id,
+      ...(traceparent && { traceparent }),
+      ...tenantField(tenant),
+    };
+    // The command of a reaction's own worker carries the event, whose newest version `writeOld` might not be able to.
+    const isNewest = worker !== undefined && envelope.type === wireType(event.definition);
+    const sent = isNewest ? { ...command, definition: { ...command.definition, writeOld: undefined } } : command;
+    const task = commandTask(context, sent as CommandType, checkMadeData(command, made, [event]), address);
+    const age: CausedAt = context.retention ? { causedat: time } : {};
+    return { ...task, envelope: { ...task.envelope, ...age } };
+  };
+}
+
+function ignoreUnlessOutage(error: unknown): undefined {
+  if (isOutage(error)) throw error;
+}
+
+function readingOf({ event, from }: ReactionDefinition): Reading {
+  return { events: [storedNameOfEvent(event)], from };
+}
+
 /** @returns the time before which events are left out. */
 async function findSince(definition: ReactionDefinition, context: PartContext, group: string): Promise<number> {
-  const { name, event, from } = definition;
-  const reads = { events: [storedNameOfEvent(event)], from };
-  const found = await findFirstStart(context, group, reads);
+  const { name, event, from, commandIn, toData } = definition;
+  const reads = readingOf(definition);
+  const found = await findFirstStart(context, group, reads, toSending(commandIn(context.contract.service), toData));
   const overruled = findOverruled(name, found, reads);
   if (overruled) context.runtime.logger.warn({ code: 'declaration-doubtful' }, overruled);
   if (from === 'beginning') return -Infinity;

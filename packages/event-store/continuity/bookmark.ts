@@ -1,5 +1,6 @@
 import type { Log } from '@tradewind/log/port.ts';
 import type { Bookmark, Checkpoint, SetAside } from './checkpoint.ts';
+import type { DatabaseIdentity } from './port.ts';
 
 const HOUR_MS = 3_600_000;
 
@@ -12,10 +13,16 @@ export const KEPT_ASIDE_MS: Record<SetAside['state'], number> = {
 };
 
 /** Sets the bookmark aside. An earlier one that still waits for its recovery stays in its place. */
-export function setAside(checkpoint: Checkpoint, state: SetAside['state'], at: number): SetAside {
+export function setAside(checkpoint: Checkpoint, state: SetAside['state'], at: number, isFailover?: true): SetAside {
   const { marks, bookmark, aside } = checkpoint;
-  if (aside && aside.state !== 'suspect') return state === 'suspect' ? aside : { ...aside, state, at };
-  return aside && state === 'suspect' ? { ...aside, at } : { state, marks, bookmark, at };
+  if (aside && aside.state !== 'suspect')
+    return state === 'suspect' ? aside : { ...aside, state, at, isFailover: aside.isFailover && isFailover };
+  return aside && state === 'suspect' ? { ...aside, at } : { state, marks, bookmark, at, isFailover };
+}
+
+/** Tells a failover from a restore. Both give the database another identity. */
+export function isFailoverOf({ identity, isSynchronous }: Checkpoint, { promotedFrom }: DatabaseIdentity) {
+  return promotedFrom !== undefined && promotedFrom === identity ? isSynchronous : undefined;
 }
 
 export function unlessExpired(aside: SetAside | undefined, now: number): SetAside | undefined {

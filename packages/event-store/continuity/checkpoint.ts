@@ -30,6 +30,8 @@ export interface SetAside {
   state: 'suspect' | 'replaced' | 'held' | 'draining';
   marks?: Mark[] | undefined;
   bookmark?: Bookmark | undefined;
+  /** Set if only standbys of synchronous primaries have replaced the database, so that no commit should be lost. */
+  isFailover?: true | undefined;
   /** When the state began, in epoch milliseconds. */
   at: number;
 }
@@ -44,6 +46,7 @@ export interface Checkpoint {
   /** The database that was compared, as `DatabaseIdentity` names it. */
   identity?: string | undefined;
   run?: string | undefined;
+  isSynchronous?: true | undefined;
   /** When a service last found that this database had replaced another one, in epoch milliseconds. */
   replacedAt?: number | undefined;
   /** Set while `tradewind recover` has begun and not ended. */

@@ -3,7 +3,7 @@ import { logErrors } from '@tradewind/log/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 import { storeErrors, type EventStore } from '../port.ts';
-import { setAside, unlessExpired } from './bookmark.ts';
+import { isFailoverOf, setAside, unlessExpired } from './bookmark.ts';
 import {
   NO_CHECKPOINT,
   readCheckpoint,
@@ -90,12 +90,13 @@ async function advance(
   { now, agreed }: Knowledge,
   marks: Mark[],
 ): Promise<Checkpoint> {
-  const { identity, run } = database;
+  const { identity, run, isSynchronous } = database;
   const replacedAt = isReplacement(change) ? now : checkpoint.replacedAt;
-  const next = { marks, identity, run, replacedAt, releasedAt: checkpoint.releasedAt };
+  const next = { marks, identity, run, isSynchronous, replacedAt, releasedAt: checkpoint.releasedAt };
   if (sharesDatabaseWithLog) return { ...next, hasLog: true };
   const state = isReplacement(change) ? 'replaced' : suspicionOf(checkpoint, database);
-  const aside = state ? setAside(checkpoint, state, now) : unlessExpired(checkpoint.aside, now);
+  const isFailover = change === 'replaced' ? isFailoverOf(checkpoint, database) : undefined;
+  const aside = state ? setAside(checkpoint, state, now, isFailover) : unlessExpired(checkpoint.aside, now);
   // Requests wait for the first check of a run, so only the later ones ask for offsets. An old bookmark stays true.
   const read = run === agreed.run ? await readBookmark?.(checkpoint.bookmark).catch(() => undefined) : undefined;
   return { ...next, bookmark: read ?? checkpoint.bookmark, aside };

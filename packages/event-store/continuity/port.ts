@@ -11,6 +11,10 @@ export interface DatabaseIdentity {
   run: string;
   /** Whether the database lacks the tables of an event store. */
   isBlank: boolean;
+  /** Set if the server acknowledges a commit only once a standby has it. */
+  isSynchronous?: true;
+  /** The `identity` of the primary that this server has followed as a running standby, until it was promoted. */
+  promotedFrom?: string;
   /**
    * Set if the next event would get a position that is not beyond those of the stored events, as after a move that
    * copied no sequences. The relay would never publish it.

@@ -48,6 +48,7 @@ export function memoryEventStore(options: MemoryEventStoreOptions): EventStore &
         durable.tombstones.has(each.stream) ? { ...load(durable, each), hasExpired: true } : load(durable, each),
       ),
     findEventIds: async (places) => places.map(({ stream, version }) => durable.streams.get(stream)?.[version - 1]?.id),
+    findHandled: async (consumer, ids) => ids.filter((id) => durable.inbox.has(JSON.stringify([consumer, id]))),
     async saveSnapshot(stream, snapshot) {
       const kept = durable.snapshots.get(stream);
       if (!kept || kept.schema !== snapshot.schema || kept.version < snapshot.version)

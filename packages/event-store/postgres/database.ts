@@ -1,5 +1,6 @@
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
 import type { Connection } from '@tradewind/chassis/postgres/connection.ts';
+import type { MigrationWatch } from '@tradewind/chassis/postgres/migration-watch.ts';
 import { StandardPool } from '@tradewind/chassis/postgres/pool.ts';
 import { schemaOf } from '@tradewind/chassis/postgres/schema.ts';
 import { advanceSequences, findLaggingSequences, type Sequence } from '@tradewind/chassis/postgres/sequences.ts';
@@ -10,7 +11,7 @@ import type { Continuity } from '../continuity/port.ts';
 import { storeErrors } from '../port.ts';
 import { toStoreError, EXPECTED_SQLSTATES } from './errors.ts';
 import { guestStatements, type GuestStatements } from './guest-statements.ts';
-import { identify, pinEventsTable, pinRun } from './identify.ts';
+import { findFormerPrimary, identify, pinEventsTable, pinRun } from './identify.ts';
 
 /** A statement that each connection prepares once. One with an empty name has no parameters, and is sent as a text. */
 export interface Statement {
@@ -78,7 +79,12 @@ export interface Connections extends Database, Required<Pick<Continuity, 'identi
   bind(run: string): Database;
 }
 
-export function connect(url: string, connections: number, watch?: WatchConnections): Connections {
+export function connect(
+  url: string,
+  connections: number,
+  watch?: WatchConnections,
+  migrations?: MigrationWatch,
+): Connections {
   const options = {
     url,
     connections,
@@ -94,7 +100,7 @@ export function connect(url: string, connections: number, watch?: WatchConnectio
   };
   // A connection of its own stays with one run of the database. On a shared pool, each transaction checks the run.
   const schema = SharedPool.of(url) && schemaOf(url);
-  const pool = new StandardPool(schema ? options : { ...options, onConnect });
+  const pool = new StandardPool({ ...options, migrations, ...(!schema && { onConnect }) });
   const withinFor = (run: string | undefined) => (connection: Connection) => {
     const own = schemaOf(url);
     const pin = run === undefined ? undefined : pinRun(run, own);
@@ -115,6 +121,7 @@ export function connect(url: string, connections: number, watch?: WatchConnectio
     };
   };
   let last: { run: string; database: Database } | undefined;
+  let promotion: { run: string; from: string | undefined } | undefined;
   return {
     ...toDatabase(pool, undefined, withinFor(undefined)),
     ...(schema && {
@@ -128,7 +135,14 @@ export function connect(url: string, connections: number, watch?: WatchConnectio
           if (!schema && found?.run !== run) pool.renew();
           if (!found) throw new Error('the server is a standby');
           const lagging = found.isBlank ? [] : await findLaggingSequences(connection, [POSITIONS]);
-          return { ...found, ...(lagging.length > 0 && { reusesPositions: true }) };
+          if (promotion?.run !== found.run)
+            promotion = { run: found.run, from: await findFormerPrimary(connection, found) };
+          const { from: promotedFrom } = promotion;
+          return {
+            ...found,
+            ...(promotedFrom && { promotedFrom }),
+            ...(lagging.length > 0 && { reusesPositions: true }),
+          };
         })
         .catch(rethrowAsStoreError),
     advancePositions: () =>

@@ -9,7 +9,12 @@ export const REPLACED = 'the database was restarted or replaced';
 
 /** A restore into the same database makes the tables anew, so the OID of `events` is part of the identity. */
 const OIDS = `
-  select oid::text as database, to_regclass('events')::oid::text as events from pg_database where datname = current_database()`;
+  select oid::text as database, to_regclass('events')::oid::text as events,
+    current_setting('synchronous_standby_names') <> '' as "isSynchronous"
+  from pg_database where datname = current_database()`;
+
+/** A server that was restored from a backup has replayed only commits from before its start. */
+const WAS_STANDBY = 'select where pg_last_xact_replay_timestamp() > pg_postmaster_start_time()';
 
 /**
  * Asks a connection which database it leads to: by the server's system identifier and timeline, and by OIDs.
@@ -18,14 +23,29 @@ const OIDS = `
 export async function identify(connection: Connection): Promise<DatabaseIdentity | undefined> {
   const primary = await readPrimary(connection);
   if (!primary) return undefined;
-  const [oids] = (await connection.query<{ database: string; events: string | null }>(OIDS)).rows;
+  const [oids] = (await connection.query<{ database: string; events: string | null; isSynchronous: boolean }>(OIDS))
+    .rows;
   const system = await readSystemIdentifier(connection);
   const identity = [system, primary.timeline, oids?.database, oids?.events].join('/');
   return {
     identity: system !== undefined && primary.timeline > 0 ? identity : undefined,
     run: `${identity}@${primary.startedAt}`,
     isBlank: !oids?.events,
+    ...(oids?.isSynchronous && { isSynchronous: true }),
   };
+}
+
+/** Returns `DatabaseIdentity.promotedFrom`, which is the same throughout a run. */
+export async function findFormerPrimary(connection: Connection, { identity = '' }: DatabaseIdentity) {
+  const [system, timeline, ...oids] = identity.split('/');
+  if (!(Number(timeline) > 1)) return undefined;
+  try {
+    const { rowCount } = await connection.query(WAS_STANDBY);
+    return rowCount === 1 ? [system, Number(timeline) - 1, ...oids].join('/') : undefined;
+  } catch (error) {
+    if (!isNotOffered(error)) throw error;
+    return undefined;
+  }
 }
 
 /**

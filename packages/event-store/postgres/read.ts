@@ -29,6 +29,11 @@ const EVENT_IDS = {
     from unnest($1::text[], $2::int[]) with ordinality as w(stream, version, k) order by w.k`,
 };
 
+const HANDLED = {
+  name: 'handled',
+  text: 'select message_id as id from inbox where consumer = $1 and message_id = any($2::text[])',
+};
+
 const SAVE_SNAPSHOT = {
   name: 'save-snapshot',
   text: `
@@ -138,6 +143,10 @@ export async function findEventIds(
 ): Promise<(string | undefined)[]> {
   const values = [places.map(({ stream }) => stream), places.map(({ version }) => version)];
   return (await database.query<{ id: string | null }>(EVENT_IDS, values)).map(({ id }) => id ?? undefined);
+}
+
+export async function findHandled(database: Database, consumer: string, messageIds: string[]): Promise<string[]> {
+  return (await database.query<{ id: string }>(HANDLED, [consumer, messageIds])).map(({ id }) => id);
 }
 
 export async function saveSnapshot(database: Database, stream: string, snapshot: Snapshot): Promise<void> {

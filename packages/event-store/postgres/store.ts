@@ -1,6 +1,7 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
 import { databaseOf } from '@tradewind/chassis/postgres/hosts.ts';
+import { MigrationWatch } from '@tradewind/chassis/postgres/migration-watch.ts';
 import type { PendingWork } from '@tradewind/chassis/postgres/pending-work.ts';
 import type { Broadcast } from '@tradewind/chassis/postgres/shared/pool.ts';
 import { openBroadcast } from '@tradewind/chassis/postgres/wakeup-broadcast.ts';
@@ -23,7 +24,7 @@ import { migrate as migrateStore } from './migrate.ts';
 import { postgresOutbox } from './outbox.ts';
 import { hasPendingWork, pendingWorkOfStore, timersChannel } from './pending-work.ts';
 import { pruneTable } from './prune.ts';
-import { findEventIds, findMentions, listLevels, listStreams, readAll, saveSnapshot } from './read.ts';
+import { findEventIds, findHandled, findMentions, listLevels, listStreams, readAll, saveSnapshot } from './read.ts';
 import { postgresRemoval } from './removal.ts';
 import { PostgresResponses } from './responses.ts';
 import { shareReads } from './shared-reads.ts';
@@ -96,7 +97,8 @@ export async function openPostgresEventStore(options: PostgresEventStoreOptions)
   await migrate(url).catch((error: unknown) => {
     throw toStoreError(error);
   });
-  const database = connect(url, connections + 1, options.watch);
+  const migrations = new MigrationWatch('event_store_migrations', () => migrate(url));
+  const database = connect(url, connections + 1, options.watch, migrations);
   let broadcast: Broadcast | undefined;
   const relay = new RelayNotices(clock, wakeup, (name) => broadcast?.send([name]));
   if (notify)
@@ -155,6 +157,7 @@ function createStore(
     ...shareReads(database),
     findResponse: (scope, key) => responses.find(scope, key),
     findEventIds: (places) => findEventIds(database, places),
+    findHandled: (consumer, messageIds) => findHandled(database, consumer, messageIds),
     takeBack: (batch) => takeBack(database, batch, clock.now()),
     saveSnapshot: (stream, snapshot) => saveSnapshot(database, stream, snapshot),
     listStreams: (prefix, after, limit) => listStreams(database, prefix, after, limit),

@@ -138,6 +138,9 @@ export interface ParkedRecord extends RecordLocation, HandlingFailure {
 /** Code of a record that was not tried, because it waits behind another of its key. */
 export const WAITS_BEHIND = 'waits-behind';
 
+/** Code of a record that a recovery has parked, since only a person can tell whether to handle it. No release retries it. */
+export const AWAITS_PERSON = 'awaits-person';
+
 /** Builds the failure of a record that is parked untried, because it waits behind another. */
 export function waitsBehind(at: number): HandlingFailure {
   const reason = 'it waits behind an earlier record of its key';

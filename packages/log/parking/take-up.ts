@@ -2,7 +2,7 @@ import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { SYSTEM } from '@tradewind/messages/principal.ts';
 import { recordName } from './parking-cache.ts';
 import type { Parking } from './parking.ts';
-import type { FailedRecord, ParkingStatus } from './port.ts';
+import { AWAITS_PERSON, type FailedRecord, type ParkingStatus } from './port.ts';
 
 /** The most keys for which one round asks for a redrive. */
 const MAX_KEYS = 200;
@@ -75,6 +75,7 @@ export class TakeUp {
     record: FailedRecord,
     { isReadable, unreadType }: Judged,
   ): 'redrive' | 'leave' | Unread | { awaitsReaderOf: string } {
+    if (record.code === AWAITS_PERSON) return 'leave';
     if (isReadable) return this.#parking.hasFailedOn(record) ? 'leave' : 'redrive';
     // With any other code, a process that reads the type has failed on the record, which then must not be skipped.
     if (unreadType === undefined || record.code !== 'message-type-unknown') return 'leave';

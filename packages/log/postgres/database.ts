@@ -47,7 +47,7 @@ export function connectLogDatabase(
     durable,
     isStore,
     ...options
-  }: { durable: boolean; isStore?: true } & Pick<PostgresPoolOptions, 'watch' | 'preconditions'>,
+  }: { durable: boolean; isStore?: true } & Pick<PostgresPoolOptions, 'watch' | 'preconditions' | 'migrations'>,
 ): LogDatabase {
   const pool = new StandardPool({
     ...options,

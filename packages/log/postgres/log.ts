@@ -1,3 +1,4 @@
+import { MigrationWatch } from '@tradewind/chassis/postgres/migration-watch.ts';
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
 import type { PendingWork } from '@tradewind/chassis/postgres/pending-work.ts';
@@ -84,8 +85,9 @@ export async function openPostgresLog(options: PostgresLogOptions): Promise<Post
     retentionEveryMs = 60_000,
   } = options;
   await migrate(url);
-  const durable = connectLogDatabase(url, { durable: true, watch, preconditions });
-  const quick = connectLogDatabase(url, { durable: false, watch, preconditions });
+  const migrations = new MigrationWatch('log_migrations', () => migrate(url));
+  const durable = connectLogDatabase(url, { durable: true, watch, preconditions, migrations });
+  const quick = connectLogDatabase(url, { durable: false, watch, preconditions, migrations });
   const recent = new RecentRecords(clock);
   const hints = new LogHints(options.wakeup, (names) => notices.send(names));
   const onWakeup = (hint: string) => hints.receive(hint, (channel) => recent.forget(channel));

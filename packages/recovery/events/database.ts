@@ -1,5 +1,5 @@
 import type { Implied } from '@tradewind/declaration/recovery.ts';
-import { beginRecovery } from '@tradewind/event-store/continuity/recovery.ts';
+import { beginRecovery, findMismatch } from '@tradewind/event-store/continuity/recovery.ts';
 import { horizonLevel } from '@tradewind/event-store/horizon.ts';
 import { recoveredResponse } from '@tradewind/event-store/key-digest.ts';
 import type { RecoveredBatch } from '@tradewind/event-store/port.ts';
@@ -80,7 +80,7 @@ export class DatabaseRecovery {
       this.complete = !this.#run.dryRun || this.recovered.events < DRY_RUN_EVENTS;
     } while (this.complete && partitions.some(({ hasMore, events }) => hasMore || events.length > 0));
     this.#nameLosses();
-    await this.#holdIfCut(partitions);
+    await this.#holdIfLost(partitions);
   }
 
   /** Marks the recovery of this database as finished, unless it has lost events and no person has accepted that. */
@@ -115,6 +115,7 @@ export class DatabaseRecovery {
       ...(this.#since !== undefined && { since: toTime(this.#since) }),
       ...reachOfLog(this.#newest, this.#since),
       recovered: this.recovered,
+      ...(this.#damaged.size > 0 && { leftOut: countByCause([...this.#damaged.values()]) }),
       droppedCommands,
     };
   }
@@ -211,16 +212,24 @@ export class DatabaseRecovery {
   }
 
   /**
-   * Keeps the service from serving (`held`) if events are missing from both the database and the log, unless
-   * `acceptLoss` is set.
+   * Keeps the service from serving (`held`) if events are missing from both the database and the log, or if the two have
+   * different events in one place, unless `acceptLoss` is set.
    */
-  async #holdIfCut(partitions: PartitionReader[]): Promise<void> {
+  async #holdIfLost(partitions: PartitionReader[]): Promise<void> {
     const { acceptedUntil = -Infinity } = this.#stored.data;
-    const hasGap = [...this.#damaged.values()].some(({ why, time }) => why === 'gap' && time > acceptedUntil);
+    const { gap: hasGap, diverged } = countByCause(
+      [...this.#damaged.values()].filter(({ time }) => time > acceptedUntil),
+    );
     const isCut = (hasGap || this.begunAt !== undefined) && (await this.#nameCuts(partitions, acceptedUntil));
-    if (!hasGap && !isCut) return;
+    if (!hasGap && !isCut && !(diverged && (await this.#isRefusingWork()))) return;
     this.#isHeld = !this.#run.options.acceptLoss;
     if (this.begunAt === undefined) await this.#write(this.#underway());
+  }
+
+  /** A service that serves despite two histories was released by a recovery before 0.8.0, and is not held for them again. */
+  async #isRefusingWork(): Promise<boolean> {
+    const { name: service, store, ports } = this.#service;
+    return ports.log !== undefined && (await findMismatch({ service, store, log: ports.log })) !== undefined;
   }
 
   /**
@@ -252,6 +261,10 @@ function reachOfLog(newest: number[], since = 0): Pick<DatabaseReport, 'knownUnt
   const known = Math.max(0, ...newest);
   const complete = Math.min(known, Math.max(since, Math.min(...newest)));
   return { ...(known > 0 && { knownUntil: toTime(known) }), ...(complete > 0 && { completeUntil: toTime(complete) }) };
+}
+
+function countByCause(all: Damage[]): NonNullable<DatabaseReport['leftOut']> {
+  return Object.fromEntries([...Map.groupBy(all, ({ why }) => why)].map(([why, own]) => [why, own.length]));
 }
 
 function describeDamage({ why, from, to }: Damage): string {

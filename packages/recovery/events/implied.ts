@@ -1,4 +1,5 @@
 import type { EventCause, Implied } from '@tradewind/declaration/recovery.ts';
+import { impliedByGivingUp } from '@tradewind/engine/dead-letters/give-up.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { SagaDefinition } from '@tradewind/sagas/definition.ts';
 import { baseOf, suffixOf } from '@tradewind/sagas/domain/instance.ts';
@@ -24,7 +25,7 @@ export function askParts(run: Run, { hooks, name }: OpenService): (event: Envelo
   return (event) => {
     try {
       const cause = causeOf(event);
-      return mergeImplied(hooks.flatMap((hook) => hook.implied?.(event, cause) ?? []));
+      return mergeImplied([...hooks.flatMap((hook) => hook.implied?.(event, cause) ?? []), impliedByGivingUp(event)]);
     } catch (cause) {
       const place = `version ${event.streamversion} of ${event.subject}`;
       throw new Error(`a part of ${name} cannot say what ${place} implies: ${String(cause)}`, { cause });

@@ -32,8 +32,9 @@ export async function hasTail(publisher: Publisher): Promise<boolean> {
 
 /** Reads a partition backwards until it has shown these events, or is older than they are. */
 async function hasAll({ service, log }: Publisher, ends: PartitionEnds, events: Envelope[]): Promise<boolean> {
-  const missing = new Set(events.map(({ id }) => id));
-  const oldest = Math.min(...events.map(({ time }) => Date.parse(time))) - SKEW_MS;
+  const missing = new Map(events.map(({ id, time }) => [id, Date.parse(time)]));
+  const oldest = Math.min(...missing.values()) - SKEW_MS;
+  let beginsAt = Infinity;
   for (
     let [next, length] = [ends.next, events.length];
     next > ends.first;
@@ -45,7 +46,9 @@ async function hasAll({ service, log }: Publisher, ends: PartitionEnds, events: 
     for (const { envelope } of records) missing.delete(envelope.id);
     if (missing.size === 0) return true;
     if (records.length > 0 && records.every(({ at }) => at < oldest)) return false;
+    if (records[0]) beginsAt = Date.parse(records[0].envelope.time) || records[0].at;
   }
-  // What lay before the first record was deleted by retention.
-  return ends.first > 0;
+  // Retention has deleted what lay before the first record. That does not explain the lack of a later event.
+  const precedeFound = missing.size < events.length && events.slice(0, missing.size).every(({ id }) => missing.has(id));
+  return ends.first > 0 && (precedeFound || Math.max(...missing.values()) <= beginsAt + SKEW_MS);
 }

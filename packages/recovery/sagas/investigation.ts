@@ -68,7 +68,8 @@ export class Investigation {
     const types = kind.definition.triggers.flatMap(({ type, event }) =>
       type === 'start' ? event.definition.type : [],
     );
-    const opened = await kind.open(events.filter(({ type }) => types.some((each) => type.startsWith(`${each}.v`))));
+    const triggers = events.filter(({ type }) => types.some((each) => type.startsWith(`${each}.v`)));
+    const opened = await kind.open(await kind.parts.leftOut.without(triggers));
     const starts = opened
       .flatMap((envelope) => kind.startsIn(envelope).map((start) => ({ ...start, envelope })))
       .filter(({ id, envelope }) => Date.parse(envelope.time) >= from || this.cases.get(id)?.traces.some(wasSent));

@@ -1,5 +1,5 @@
 import { refillLevel } from '@tradewind/engine/feed/refill-mark.ts';
-import { KEPT_ASIDE_MS, setAside, unlessExpired } from '@tradewind/event-store/continuity/bookmark.ts';
+import { isFailoverOf, KEPT_ASIDE_MS, setAside, unlessExpired } from '@tradewind/event-store/continuity/bookmark.ts';
 import { readCheckpoint, type Checkpoint, type SetAside } from '@tradewind/event-store/continuity/checkpoint.ts';
 import { compare, findLostMarks } from '@tradewind/event-store/continuity/compare.ts';
 import { suspicionOf } from '@tradewind/event-store/continuity/examine.ts';
@@ -97,9 +97,12 @@ async function diagnoseStore(
   };
 }
 
-/** A database that has only failed over or moved counts as restarted. Its checkpoint stays as it is, for a later recovery. */
+/**
+ * A database that has only failed over or moved counts as restarted: by the operator's word, or else if its primary was
+ * synchronous. Its checkpoint stays as it is, for a later recovery.
+ */
 function spare(aside: SetAside | undefined, service: string, restored?: readonly string[]): Partial<DiagnosedStore> {
-  if (aside?.state !== 'replaced' || !restored || restored.includes(service)) return {};
+  if (aside?.state !== 'replaced' || (restored ? restored.includes(service) : !aside.isFailover)) return {};
   return { aside: { ...aside, state: 'suspect' }, replacedAt: undefined };
 }
 
@@ -117,7 +120,7 @@ function asideOf(
     return { state: 'replaced', marks, at: now };
   // No process may have seen the database yet.
   const state = database && suspicionOf(checkpoint, database);
-  return state ? setAside(checkpoint, state, now) : unlessExpired(aside, now);
+  return state ? setAside(checkpoint, state, now, isFailoverOf(checkpoint, database)) : unlessExpired(aside, now);
 }
 
 async function toStart(

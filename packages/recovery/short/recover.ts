@@ -1,8 +1,10 @@
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import type { Mark } from '@tradewind/event-store/continuity/checkpoint.ts';
 import { isSaga } from '@tradewind/sagas/saga.ts';
+import type { GroupConsumer } from '../consumers/consumer.ts';
 import { restoreInbox, rewindGroup } from '../consumers/rewind.ts';
 import { IN_FLIGHT_MS, recoverDatabases } from '../databases.ts';
+import { replayReactions, withReplayed, type Replay } from '../reactions/replay.ts';
 import type { RecoveryReport } from '../report.ts';
 import { waitUntilDrained } from '../sagas/waiting-commands.ts';
 import type { Members } from '../system/members.ts';
@@ -13,11 +15,11 @@ import {
   listReplaced,
   noteLostReceipts,
   queuesOfSagas,
+  redateReplacement,
 } from '../system/replacements.ts';
 import type { SystemReport } from '../system/report.ts';
 import { isRestored, type DiagnosedStore } from './diagnose.ts';
 import { conclude, hold, release } from './hold.ts';
-import { resendReactions } from './reactions.ts';
 import { toSystemReport, type Outcome } from './report.ts';
 import { MAX_LAG_MS, type Scope } from './scope.ts';
 
@@ -64,12 +66,12 @@ class ShortRecovery {
   async repair(): Promise<Outcome> {
     const passes = this.#restored.length > 0 ? [await this.#repairHeld()] : [];
     if (passes.some(({ databases }) => databases.some(({ state }) => state === 'held'))) return { passes };
-    const resent = await resendReactions(this.#options, this.#members, this.#restored);
+    const resent = await replayReactions(this.#options, this.#members, this.#listResent());
     const backlog = await this.#awaitAnswers();
-    passes.push(await this.#repairRunning());
+    passes.push(withReplayed(await this.#repairRunning(), resent));
     // A later run would not name these losses again, so a failure must not take the report away.
     const failure = await this.#conclude(backlog).catch(errorMessage);
-    return { passes, resent, backlog, failure };
+    return { passes, backlog, failure };
   }
 
   async #conclude(backlog: string[]): Promise<undefined> {
@@ -93,10 +95,30 @@ class ShortRecovery {
     const report = await this.#pass({ held, databases: held, sagas: held, reviews: held, onUnread }, false);
     // The sagas are not repaired while any of the databases has lost events for good, so all of them wait for a person.
     if (report.databases.some(({ state }) => state === 'held')) return report;
+    const rewound = this.#members.consumers.filter(({ service }) => held.includes(service));
+    const replayed = await replayReactions(
+      this.#options,
+      this.#members,
+      rewound.map((each) => this.#toReplay(each)),
+    );
     await noteLostReceipts(this.#restored, this.#options);
+    for (const each of this.#restored) if (each.replacedAt === undefined) await redateReplacement(each, this.#now());
     for (const [each, marks] of ends) await release(each, marks, this.#now());
     this.#say(`The hold of ${held.join(', ')} has ended.`);
-    return report;
+    return withReplayed(report, replayed);
+  }
+
+  /** Lists the consumers whose commands a restored service may have lost. */
+  #listResent(): Replay[] {
+    return this.#members.consumers.flatMap((consumer) => {
+      const receiver = this.#restored.find(({ service }) => consumer.effectsIn?.includes(service));
+      return receiver ? [{ ...this.#toReplay(consumer), resendsSince: receiver.start.at - MAX_LAG_MS }] : [];
+    });
+  }
+
+  #toReplay(consumer: GroupConsumer): Replay {
+    const own = this.#restored.find(({ service }) => service === consumer.service);
+    return { consumer, forgottenSince: own?.start.at ?? Infinity };
   }
 
   async #rewind({ service, start: { at, bookmark, marks } }: DiagnosedStore): Promise<void> {

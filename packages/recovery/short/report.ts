@@ -1,6 +1,6 @@
 import type { GroupConsumer } from '../consumers/consumer.ts';
 import { MAX_LISTED } from '../findings.ts';
-import type { Rebuilt, RecoveryReport } from '../report.ts';
+import type { RecoveryReport } from '../report.ts';
 import { digestOf } from '../reported-losses.ts';
 import { notesOf } from '../system/plan.ts';
 import type { ConsumerReport, SystemReport } from '../system/report.ts';
@@ -10,7 +10,6 @@ import { MAX_LAG_MS } from './scope.ts';
 export interface Outcome {
   /** The reports of one or two passes. */
   passes: RecoveryReport[];
-  resent?: Rebuilt[];
   /** The queues in which commands of lost sagas may still wait. */
   backlog?: string[];
   /** Why the end of the recovery could not be stored. */
@@ -18,7 +17,7 @@ export interface Outcome {
 }
 
 export function toSystemReport(
-  { passes, resent = [], backlog = [], failure }: Outcome,
+  { passes, backlog = [], failure }: Outcome,
   stores: DiagnosedStore[],
   consumers: GroupConsumer[],
 ): Omit<SystemReport, 'replaced'> {
@@ -48,7 +47,6 @@ export function toSystemReport(
     needed: report.needed || held.length + left.length > 0,
     ...(left.length > 0 && { unfinished: true }),
     databases: stores.flatMap(({ service }) => report.databases.filter((each) => each.service === service)),
-    rebuilt: [...report.rebuilt, ...resent],
     topics: [],
     consumers: restored.flatMap((store) => listRewound(store, consumers)),
     held,

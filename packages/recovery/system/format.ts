@@ -57,8 +57,22 @@ function notesOf({ notes, complete, held, replaced, databases, dryRun, extent }:
     ...(released.length > 0
       ? [`These services ${dryRun ? 'would take' : 'take'} writes again: ${released.join(', ')}.`]
       : []),
-    ...stillHeld.map((service) => `${service} takes no write until you run \`tradewind recover --accept-loss\`.`),
+    ...stillHeld.map((service) =>
+      describeHold(
+        service,
+        databases.find((each) => each.service === service),
+        lacking,
+      ),
+    ),
   ];
+}
+
+function describeHold(service: string, database: DatabaseReport | undefined, lacking: string[]): string {
+  const accept = '`tradewind recover --accept-loss`';
+  if (database?.state !== 'held') return `${service} takes no write while ${lacking.join(', ')} is held.`;
+  return database.leftOut?.diverged
+    ? `${service} has two histories, and takes no write until you choose one. Other services have read that of the log: to keep it, restore the database that wrote it, or a backup from before the two parted, and recover again. To keep that of this database, run ${accept}.`
+    : `${service} takes no write until you restore a newer backup and recover again, or run ${accept}.`;
 }
 
 function describeDatabase({ service, since, recovered: { events, answers } }: DatabaseReport): string {

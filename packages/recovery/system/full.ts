@@ -9,11 +9,21 @@ import { beginRefill, endRefill, fillTopic } from '../log/fill.ts';
 import { lastPosition } from '../log/pages.ts';
 import { beginRaise, emptyForRaise, growTopic } from '../log/raise.ts';
 import { needsRefill, surveyTopic, type Publisher, type TopicSurvey } from '../log/survey.ts';
+import { replayReactions, withReplayed } from '../reactions/replay.ts';
 import type { RecoveryReport } from '../report.ts';
 import type { Members } from './members.ts';
 import { watchOf, type SystemRecoveryOptions } from './options.ts';
 import { planRaises } from './plan-raises.ts';
-import { notesOf, planConsumers, toConsumerReport, toTopicReports, type ConsumerPlan, type Findings } from './plan.ts';
+import {
+  effectsLostSince,
+  listOnlyCopies,
+  notesOf,
+  planConsumers,
+  toConsumerReport,
+  toTopicReports,
+  type ConsumerPlan,
+  type Findings,
+} from './plan.ts';
 import {
   advancePositions,
   findNewReplacements,
@@ -22,6 +32,7 @@ import {
   listReplaced,
   noteLostReceipts,
   noteReplacements,
+  redateReplacement,
 } from './replacements.ts';
 import type { SystemReport } from './report.ts';
 import { findShrinkingFolds } from './shrinking.ts';
@@ -36,9 +47,9 @@ export async function recoverFully(options: SystemRecoveryOptions, members: Memb
   const { findings, databases } = await recovery.look();
   const topics = await recovery.planRaises(findings);
   const planned = recovery.report({ ...findings, topics }, databases);
-  const shrinking = await findShrinkingFolds(options, planned);
-  if (options.dryRun) return { ...planned, notes: [...planned.notes, ...shrinking] };
-  if (shrinking[0] && !options.acceptLoss) throw new Error(shrinking[0]);
+  const harms = [...listOnlyCopies(planned), ...(await findShrinkingFolds(options, planned))];
+  if (options.dryRun) return { ...planned, notes: [...planned.notes, ...harms] };
+  if (harms[0] && !options.acceptLoss) throw new Error(harms[0]);
   if (!planned.needed) return noteReplacements(members.publishers, findings.newlyReplaced).then(() => planned);
   await options.stopServices?.();
   await recovery.prepareTopics(topics);
@@ -151,14 +162,21 @@ class FullRecovery {
     await this.#hold(findings);
     const published = await this.#fill(topics);
     for (const plan of planConsumers(consumers, findings)) if (plan.refilled.length > 0) await this.#place(plan);
+    const replays = planConsumers(consumers, findings).map(({ consumer }) => ({
+      consumer,
+      forgottenSince: effectsLostSince(consumer.service, findings),
+    }));
+    const replayed = await replayReactions(this.#options, this.#members, replays);
     await noteRefills(free, [...published.keys()].map(topicOf), stoppedAt);
     const isRestored = ({ service }: Publisher) =>
       found.held.get(service) === 'store-behind-log' || found.newlyReplaced?.has(service);
     await noteLostReceipts(free.filter(isRestored), this.#options);
     await noteReplacements(free, found.newlyReplaced);
+    for (const each of free)
+      if (found.held.get(each.service) === 'store-behind-log') await redateReplacement(each, stoppedAt);
     for (const each of free) await endRefill(each, this.#clock.now());
     for (const each of free) await endRecovery(each);
-    return { ...this.report(findings, databases, published), needed: true };
+    return { ...this.report(findings, withReplayed(databases, replayed), published), needed: true };
   }
 
   async #survey(publishers: Publisher[]): Promise<Map<string, TopicSurvey>> {

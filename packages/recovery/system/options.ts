@@ -8,6 +8,8 @@ export interface SystemRecoveryOptions
   full?: boolean | undefined;
   /** The services that were restored, if that is known. Another is then held only if it lacks events of the log. */
   restored?: readonly string[] | undefined;
+  /** The services whose databases are taken for this installation's, although the log speaks against that. */
+  trustDatabase?: readonly string[] | undefined;
   /** Services whose consumers are rewound, and whose views are rebuilt, even if the recovery finds no need for that. */
   rewind?: readonly string[] | undefined;
   /**
@@ -15,6 +17,8 @@ export interface SystemRecoveryOptions
    * recovery has ended. Without it, none may run from the start.
    */
   stopServices?: (() => Promise<void>) | undefined;
+  /** Called once all databases are known to belong to the log, before anything else is read or changed. */
+  onAdmitted?: (() => Promise<void>) | undefined;
   /** Called before the first change. */
   onRepair?: (() => void) | undefined;
   /** Gets a sentence when the recovery does something that a person may wonder about, such as holding a service. */

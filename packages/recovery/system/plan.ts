@@ -79,7 +79,7 @@ function restoredSince(service: string, { databases, held }: Findings): number {
 }
 
 /** Like `restoredSince`, but also for a replaced database that has all events of the log, and may lack unpublished ones. */
-function effectsLostSince(service: string, findings: Findings): number {
+export function effectsLostSince(service: string, findings: Findings): number {
   return Math.min(restoredSince(service, findings), (findings.newlyReplaced?.get(service) ?? Infinity) - MAX_LAG_MS);
 }
 
@@ -99,6 +99,17 @@ export function toTopicReports({ topics }: Findings, published = new Map<string,
       replaced: damaged.filter((each) => each.mustBeReplaced).map(({ partition }) => partition),
       ...(raise && { raised: { from: raise.from, to: raise.to, events: newest.position } }),
     }));
+}
+
+/** Names the topics that a recovery would empty, although they have events that their databases cannot take back. */
+export function listOnlyCopies({ databases, topics }: Pick<SystemReport, 'databases' | 'topics'>): string[] {
+  const emptied = topics.filter(({ replaced, raised }) => replaced.length > 0 || raised).map(({ topic }) => topic);
+  return databases
+    .filter(({ service, leftOut }) => leftOut && emptied.includes(topicOf(service)))
+    .map(
+      ({ service }) =>
+        `A recovery empties ${topicOf(service)}, which has the only copy of events that the database of ${service} cannot take back: --dry-run --json names them. Save them, and add --accept-loss.`,
+    );
 }
 
 /** Returns the report's notes: on sequences, on queues, and for external readers of a topic whose offsets have changed. */

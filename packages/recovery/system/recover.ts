@@ -2,6 +2,7 @@ import { noteReported } from '../reported-losses.ts';
 import { diagnose } from '../short/diagnose.ts';
 import { recoverShortly } from '../short/recover.ts';
 import { recoverFully } from './full.ts';
+import { requireOneHistory } from './history.ts';
 import { openMembers, type Members } from './members.ts';
 import type { SystemRecoveryOptions } from './options.ts';
 import { requireRaisable } from './plan-raises.ts';
@@ -16,6 +17,8 @@ export type { SystemRecoveryOptions };
 export async function recoverSystem(given: SystemRecoveryOptions): Promise<SystemReport> {
   const members = openMembers(given);
   requireRaisable(members, given);
+  await requireOneHistory(given, members);
+  await given.onAdmitted?.();
   const report = await recover({ ...given, portsOf: members.portsOf }, members);
   const [first] = members.publishers;
   // If the losses cannot be noted, the next run reports them as new.

@@ -1,5 +1,5 @@
 import { lostReceiptsLevel } from '@tradewind/engine/commands/lost-receipts.ts';
-import { findReplacement } from '@tradewind/event-store/continuity/recovery.ts';
+import { changeCheckpoint, findReplacement } from '@tradewind/event-store/continuity/recovery.ts';
 import { TypedLevels } from '@tradewind/event-store/levels/typed.ts';
 import { isSaga } from '@tradewind/sagas/saga.ts';
 import type { Publisher } from '../log/survey.ts';
@@ -27,6 +27,13 @@ export async function findNewReplacements(publishers: Publisher[]): Promise<Map<
 export async function noteReplacements(publishers: Publisher[], replaced = new Map<string, number>()): Promise<void> {
   for (const { service, store } of publishers.filter((each) => replaced.has(each.service)))
     await replacementLevel.replace(store, { at: replaced.get(service) });
+}
+
+/** A backup brings back the time of an earlier replacement, and a service that refuses work does not note the new one. */
+export async function redateReplacement({ store }: Publisher, at: number): Promise<void> {
+  if ((await findReplacement(store)) === undefined) return;
+  await replacementLevel.replace(store, { at });
+  await changeCheckpoint(store, (checkpoint) => ({ ...checkpoint, replacedAt: at }));
 }
 
 /**

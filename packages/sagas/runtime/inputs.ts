@@ -56,6 +56,12 @@ export class SagaInputs {
     return this.#decoder.find(envelope) !== undefined;
   }
 
+  /** Whether the user's code decides if an event starts or cancels a saga. */
+  isTrigger(envelope: Envelope): boolean {
+    const type = this.#decoder.find(envelope)?.definition.type;
+    return this.#definition.triggers.some(({ event }) => event.definition.type === type);
+  }
+
   /** Whether an event of the saga's own service may start it. */
   isOwnStart({ type }: Pick<Envelope, 'type'>): boolean {
     return this.#ownStarts.has(type);

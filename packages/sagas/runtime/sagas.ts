@@ -1,6 +1,7 @@
 import type { TakenAttribute } from '@tradewind/declaration/commands/engine-events.ts';
 import { readStreamId } from '@tradewind/declaration/commands/stream-id.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
+import { LeftOutEvents } from '@tradewind/declaration/runtime/left-out.ts';
 import type { Sender } from '@tradewind/declaration/runtime/shared-commits/shared-commits.ts';
 import { Aggregates, type VersionedState } from '@tradewind/event-store/aggregates.ts';
 import type { Timer } from '@tradewind/event-store/port.ts';
@@ -57,6 +58,7 @@ export class Sagas implements Kin {
   readonly #changes: SagaChanges;
   readonly #family: Family;
   readonly #committer: Committer;
+  readonly #leftOut: LeftOutEvents;
   #answeredAt = -Infinity;
 
   constructor(definition: SagaDefinition, options: SagasOptions) {
@@ -66,6 +68,7 @@ export class Sagas implements Kin {
     const journal = new Journal(definition);
     const commands = (this.#commands = new SagaCommands(definition));
     this.#inputs = new SagaInputs(definition);
+    this.#leftOut = new LeftOutEvents(options.context, qualifiedName(definition));
     const timers = (this.#timers = new SagaTimers(definition, commands, runtime.clock, options));
     const states = (this.#states = new Aggregates({
       store,
@@ -85,7 +88,15 @@ export class Sagas implements Kin {
   get parts() {
     const { context, subject, stepTimeoutMs, reminderMs, needsOperatorMs } = this.#options;
     const settings: TimerSettings = { stepTimeoutMs, reminderMs, needsOperatorMs };
-    return { context, subject, settings, commands: this.#commands, inputs: this.#inputs, changes: this.#changes };
+    return {
+      context,
+      subject,
+      settings,
+      commands: this.#commands,
+      inputs: this.#inputs,
+      changes: this.#changes,
+      leftOut: this.#leftOut,
+    };
   }
 
   /**
@@ -188,7 +199,12 @@ export class Sagas implements Kin {
   async handleEvent(envelope: Envelope & TakenAttribute): Promise<void> {
     const cause = causeOf(envelope);
     const consumer = qualifiedName(this.definition);
-    for (const [at, addressed] of this.#inputs.read(envelope).entries()) {
+    const all = this.#inputs.read(envelope);
+    if (this.#inputs.isTrigger(envelope)) {
+      if (all.length === 0) return this.#leftOut.add(envelope);
+      if (this.#leftOut.mayHave(envelope) && (await this.#leftOut.has(envelope))) return;
+    }
+    for (const [at, addressed] of all.entries()) {
       const inbox = { consumer, messageId: at === 0 ? envelope.id : `${envelope.id}#${at}` };
       if ('start' in addressed) {
         const { id, toInput } = this.#toStart(addressed.start, envelope.tenant);

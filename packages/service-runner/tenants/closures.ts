@@ -1,5 +1,6 @@
 import { mapTransientErrors } from '@tradewind/chassis/postgres/errors.ts';
 import { migrate } from '@tradewind/chassis/postgres/migrate.ts';
+import { MigrationWatch } from '@tradewind/chassis/postgres/migration-watch.ts';
 import { StandardPool } from '@tradewind/chassis/postgres/pool.ts';
 import { accessOf } from '@tradewind/declaration/access.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
@@ -36,7 +37,15 @@ export function migrateClosures(url: string): Promise<void> {
 export async function openClosures(url: string): Promise<Closures> {
   await migrateClosures(url).catch(fail);
   const settings = { synchronous_commit: 'on' };
-  const pool = new StandardPool({ url, connections: 1, settings, queryTimeoutMs: 15_000, idleTimeoutMs: 10_000 });
+  const migrations = new MigrationWatch('closed_tenants_migrations', () => migrateClosures(url));
+  const pool = new StandardPool({
+    url,
+    connections: 1,
+    settings,
+    migrations,
+    queryTimeoutMs: 15_000,
+    idleTimeoutMs: 10_000,
+  });
   let known = { digest: '', closures: [] as Closure[] };
   const query = async (text: string, ...values: unknown[]) =>
     (await pool.query<typeof known>({ text, values }).catch(fail)).rows;

@@ -14,6 +14,7 @@ const operationsOn = (name: string) =>
     reading: [
       'load',
       'findEventIds',
+      'findHandled',
       'findTombstones',
       'lastPositionOf',
       'findStoredTimes',
@@ -60,15 +61,20 @@ export function faultyStore(
     name,
     process,
   );
-  const faulty = faultyMethods(callPort, told as typeof told & Removing & StoreClock, operations, {
-    append: describeAppend,
-    load: (wanted) => wanted.map(({ stream }) => stream).join(' '),
-    findLevels: (names) => names.join(' '),
-    saveSnapshot: (stream) => stream,
-    findResponse: (_scope, key) => key,
-    acquireLease: (lane) => lane,
-    releaseLease: (lane) => lane,
-  });
+  const faulty = faultyMethods(
+    callPort,
+    told as typeof told & Removing & StoreClock & Required<Pick<EventStore, 'findHandled'>>,
+    operations,
+    {
+      append: describeAppend,
+      load: (wanted) => wanted.map(({ stream }) => stream).join(' '),
+      findLevels: (names) => names.join(' '),
+      saveSnapshot: (stream) => stream,
+      findResponse: (_scope, key) => key,
+      acquireLease: (lane) => lane,
+      releaseLease: (lane) => lane,
+    },
+  );
   return {
     ...faulty,
     append: (writes, effects) =>

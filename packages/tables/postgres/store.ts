@@ -1,4 +1,5 @@
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
+import { MigrationWatch } from '@tradewind/chassis/postgres/migration-watch.ts';
 import { StandardPool } from '@tradewind/chassis/postgres/pool.ts';
 import type { OpenContext } from '@tradewind/declaration/part.ts';
 import type pg from 'pg';
@@ -46,7 +47,8 @@ export async function openTables<Db>(
     orms: new Orms(definition, schema),
     protect: place.tenants && ((connection) => protectWritten(connection, keeping)),
   };
-  const shared = { url, watch, queryTimeoutMs: 30_000, idleTimeoutMs: 60_000 };
+  const migrations = new MigrationWatch(`${own}.migrations`, () => prepareTables(definition, place));
+  const shared = { url, watch, migrations, queryTimeoutMs: 30_000, idleTimeoutMs: 60_000 };
   const settings = { ...TABLE_SETTINGS, statement_timeout: '25s', transaction_timeout: '0' };
   const transactions = new StandardPool({ ...shared, connections: 6, settings, types: utcTypes, runsUserCode: true });
   // A read of a projection's progress must not wait for a connection that the user's code holds.

@@ -1,9 +1,11 @@
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
 import type { Connection } from '@tradewind/chassis/postgres/connection.ts';
+import { MigrationWatch } from '@tradewind/chassis/postgres/migration-watch.ts';
 import { CONFLICTS, StandardPool } from '@tradewind/chassis/postgres/pool.ts';
 import { advanceSequences, type Sequence } from '@tradewind/chassis/postgres/sequences.ts';
 import type pg from 'pg';
 import { asTasksError, SESSION_OVER, TOPOLOGY_CHANGED } from './failure.ts';
+import { migrateTasks } from './migrate.ts';
 
 /** A statement that each connection prepares once. */
 export interface Statement {
@@ -68,6 +70,7 @@ export function openTasksDatabase(url: string, connections: number, watch?: Watc
     queryTimeoutMs: 15_000,
     expectedErrors: [...CONFLICTS, SESSION_OVER, TOPOLOGY_CHANGED],
     watch,
+    migrations: new MigrationWatch('tasks_migrations', () => migrateTasks(url)),
     onConnect: (connection) => advanceSequences(connection, SEQUENCES),
   });
   const queryableOn = (client: Connection): Queryable => ({

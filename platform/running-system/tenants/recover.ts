@@ -17,15 +17,18 @@ import { requireFinished } from './unfinished.ts';
 export async function recoverWithoutDeleted(
   site: TenantSite,
   { dryRun, onRepair }: Pick<SystemRecoveryOptions, 'dryRun' | 'onRepair'>,
-  recover: (hide: (log: Log) => Log) => Promise<SystemReport>,
+  recover: (hide: (log: Log) => Log, onAdmitted: () => Promise<void>) => Promise<SystemReport>,
 ): Promise<SystemReport> {
   const standings = await listStandings(site);
   const deleted = standings.filter(isDeletion);
   const before = deleted.filter(({ state }) => state === 'deleting');
-  if (dryRun) requireFinished(deleted);
-  if (before.length > 0) onRepair?.();
-  await purge(site, before);
-  const report = await recover((log) => withoutDeleted(log, deleted, site.system.tenants));
+  // The dump of another installation may name a tenant as deleted that is alive here, so its refusal comes first.
+  const finishDeletions = async () => {
+    if (dryRun) requireFinished(deleted);
+    if (before.length > 0) onRepair?.();
+    await purge(site, before);
+  };
+  const report = await recover((log) => withoutDeleted(log, deleted, site.system.tenants), finishDeletions);
   report.notes.push(...standings.flatMap(describePartialSuspension));
   if (dryRun) return report;
   const after = report.needed ? await findRevived(site) : [];

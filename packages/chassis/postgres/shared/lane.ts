@@ -78,6 +78,10 @@ export class Lane<Note> implements Connections<Note> {
     );
   }
 
+  countOpened(): number {
+    return this.#host.countOpened();
+  }
+
   ping(): Promise<void> {
     return this.#host.ping();
   }

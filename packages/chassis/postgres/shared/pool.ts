@@ -85,6 +85,7 @@ export class SharedPool {
       preconditions,
       settingsStatement: this.#connections.settingsStatement,
       withConnection: (work) => this.#withConnection(work),
+      countOpened: () => this.#connections.countOpened(),
       ping: () => this.#ping(),
       renew: () => this.renew(),
       prepares: () => this.#prepares,

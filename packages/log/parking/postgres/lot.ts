@@ -1,5 +1,7 @@
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
 import type { PendingWork } from '@tradewind/chassis/postgres/pending-work.ts';
+import { MigrationWatch } from '@tradewind/chassis/postgres/migration-watch.ts';
+import { ignoreMissingTable } from '@tradewind/chassis/postgres/errors.ts';
 import { StandardPool } from '@tradewind/chassis/postgres/pool.ts';
 import { schemaNamed } from '@tradewind/chassis/postgres/schema.ts';
 import { advanceSequences } from '@tradewind/chassis/postgres/sequences.ts';
@@ -41,7 +43,10 @@ export async function openPostgresParkingLot({
     queryTimeoutMs: 15_000,
     idleTimeoutMs: 10_000,
     watch,
-    onConnect: (connection) => advanceSequences(connection, [{ table: 'parking.records', column: 'record_id' }]),
+    migrations: new MigrationWatch('parking_migrations', () => migrate(url)),
+    // A restored database may be from before the lot.
+    onConnect: (connection) =>
+      advanceSequences(connection, [{ table: 'parking.records', column: 'record_id' }]).catch(ignoreMissingTable),
   });
   const query = async <Result extends pg.QueryResultRow>(
     statement: sql.ParkingStatement,

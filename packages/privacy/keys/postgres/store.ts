@@ -1,6 +1,7 @@
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
 import { mapTransientErrors } from '@tradewind/chassis/postgres/errors.ts';
 import { migrate } from '@tradewind/chassis/postgres/migrate.ts';
+import { MigrationWatch } from '@tradewind/chassis/postgres/migration-watch.ts';
 import { StandardPool } from '@tradewind/chassis/postgres/pool.ts';
 import { privacyErrors } from '../../errors.ts';
 import { toIds } from '../missing.ts';
@@ -8,6 +9,8 @@ import type { KeyIds, KeyStore } from '../port.ts';
 
 const PAGE_SIZE = 1_000;
 const toKeysError = mapTransientErrors(privacyErrors, 'keys-unavailable');
+
+const MIGRATIONS = 'personal_keys_migrations';
 
 const FIND =
   'select subject, erased_at is not null as erased, secrets as found from personal_keys where subject = any ($1)';
@@ -39,9 +42,7 @@ interface FoundRow {
 
 /** Opens the key store in a database of its own, after migrating it. @throws CodedError `keys-unavailable` */
 export async function openPostgresKeyStore(url: string, watch?: WatchConnections): Promise<KeyStore> {
-  await migrate({ url, folder: new URL('./migrations', import.meta.url), table: 'personal_keys_migrations' }).catch(
-    fail,
-  );
+  await migrateKeys(url).catch(fail);
   const { query, close } = connect(url, watch);
   const find: KeyStore['find'] = async (subjects) => toFound(await query<FoundRow>(FIND, [subjects]));
   return {
@@ -77,6 +78,10 @@ export function postgresKeyIds(url: string): KeyIds {
   };
 }
 
+function migrateKeys(url: string): Promise<void> {
+  return migrate({ url, folder: new URL('./migrations', import.meta.url), table: MIGRATIONS });
+}
+
 function connect(url: string, watch?: WatchConnections) {
   const settings = { synchronous_commit: 'on' };
   const pool = new StandardPool({
@@ -86,6 +91,7 @@ function connect(url: string, watch?: WatchConnections) {
     queryTimeoutMs: 15_000,
     idleTimeoutMs: 10_000,
     watch,
+    migrations: new MigrationWatch(MIGRATIONS, () => migrateKeys(url)),
   });
   return {
     query: async <Row extends object>(text: string, values: unknown[] = []) =>

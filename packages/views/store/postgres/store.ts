@@ -1,6 +1,7 @@
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
 import { sqlstate } from '@tradewind/chassis/postgres/errors.ts';
 import { migrate } from '@tradewind/chassis/postgres/migrate.ts';
+import { MigrationWatch } from '@tradewind/chassis/postgres/migration-watch.ts';
 import { StandardPool } from '@tradewind/chassis/postgres/pool.ts';
 import type pg from 'pg';
 import type { Known } from '../../fold/changes.ts';
@@ -58,6 +59,7 @@ export async function openPostgresViewStore({
     idleTimeoutMs: 60_000,
     expectedErrors: Object.keys(REFUSALS),
     watch,
+    migrations: new MigrationWatch('view_migrations', () => migrateViews(url)),
   });
   const query = async <Row extends pg.QueryResultRow>(statement: sql.Statement, values: unknown[]) =>
     (await pool.query<Row>({ ...statement, values }).catch(rethrow)).rows;

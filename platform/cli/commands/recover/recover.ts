@@ -25,6 +25,7 @@ interface Options {
   full?: true;
   acceptLoss?: true;
   restored?: string[];
+  trustDatabase?: string[];
   rewind?: string[];
   partitions?: number;
   only?: string[];
@@ -63,9 +64,16 @@ export function recover(program: Command, context: CommandContext): void {
     .option('--full', 'compare all that was ever stored, and stop all services if there is something to repair')
     .option(
       '--restored <service...>',
-      'name the restored services, so that no other is held for a recent failover or move',
+      'name the restored services, so that no other is held for a recent move, or a failover that may have lost commits',
     )
-    .option('--accept-loss', 'let a service go on although the log no longer has events that its database lacks')
+    .option(
+      '--accept-loss',
+      'let a service go on without events that it has published: the log has dropped them, or its database has others in their place',
+    )
+    .option(
+      '--trust-database <service...>',
+      "take the databases of these services for this installation's, although they seem to have another history than the log",
+    )
     .option(
       '--rewind <service...>',
       'rewind the consumers of these services and rebuild their views, even if all agrees',
@@ -87,7 +95,8 @@ export function recover(program: Command, context: CommandContext): void {
       if ('cluster' in site) return recoverInCluster(site.cluster, options, context);
       try {
         requireServices(site.system, options.rewind);
-        requireRestored(site.system, options.restored);
+        requireDeclared(site.system, '--restored', options.restored);
+        requireDeclared(site.system, '--trust-database', options.trustDatabase);
         await recoverAt(site, options, context);
       } finally {
         await site.close();
@@ -104,14 +113,14 @@ function requireServices({ services }: System, names: string[] = []): void {
     );
 }
 
-function requireRestored({ services }: System, names: string[] = []): void {
+function requireDeclared({ services }: System, flag: string, names: string[] = []): void {
   const stray = names.find((name) => !services.some((each) => each.name === name));
-  if (stray !== undefined) throw new UserError(`--restored: the system has no service ${stray}`);
+  if (stray !== undefined) throw new UserError(`${flag}: the system has no service ${stray}`);
 }
 
 async function recoverAt(
   site: Site,
-  { json, dryRun, full, acceptLoss, restored, rewind, partitions, only }: Options,
+  { json, dryRun, full, acceptLoss, restored, trustDatabase, rewind, partitions, only }: Options,
   context: CommandContext,
 ): Promise<void> {
   // This module is slow to load, so it is imported lazily to keep `--help` fast.
@@ -131,6 +140,7 @@ async function recoverAt(
       full,
       acceptLoss,
       restored,
+      trustDatabase,
       rewind,
       partitions,
       only,

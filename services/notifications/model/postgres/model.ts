@@ -1,5 +1,6 @@
 import { mapTransientErrors } from '@tradewind/chassis/postgres/errors.ts';
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
+import { MigrationWatch } from '@tradewind/chassis/postgres/migration-watch.ts';
 import { StandardPool } from '@tradewind/chassis/postgres/pool.ts';
 import { Batcher } from '@tradewind/chassis/system/batcher.ts';
 import { storeErrors } from '@tradewind/event-store/port.ts';
@@ -56,6 +57,7 @@ export async function openPostgresNotifications({
     queryTimeoutMs: 30_000,
     idleTimeoutMs: 60_000,
     watch,
+    migrations: new MigrationWatch('notifications_migrations', () => migrate(url)),
   });
   const query: Query = async <Result extends pg.QueryResultRow>(statement: Statement, values: unknown[] = []) => {
     try {

@@ -1,10 +1,12 @@
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
 import { mapTransientErrors } from '@tradewind/chassis/postgres/errors.ts';
+import { MigrationWatch } from '@tradewind/chassis/postgres/migration-watch.ts';
 import { StandardPool } from '@tradewind/chassis/postgres/pool.ts';
 import { sendHeartbeats, StandardClient } from '@tradewind/chassis/postgres/standard-client.ts';
 import { SILENCE_LIMIT_MS, standardTypes } from '@tradewind/chassis/postgres/standard.ts';
 import { storeErrors } from '@tradewind/event-store/port.ts';
 import type pg from 'pg';
+import { migrate } from './migrate.ts';
 
 const toStoreError = mapTransientErrors(storeErrors, 'store-unavailable');
 
@@ -59,6 +61,7 @@ export function connect(url: string, connections: number, watch?: WatchConnectio
     idleTimeoutMs: 60_000,
     types,
     watch,
+    migrations: new MigrationWatch('read_model_migrations', () => migrate(url)),
   });
   return {
     query: queryOn(pool),
