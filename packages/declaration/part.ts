@@ -17,6 +17,7 @@ import type { QuestionType } from '@tradewind/messages/question.ts';
 import type { Personal } from '@tradewind/privacy/personal-data.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
 import type { z } from 'zod';
+import type { Handling } from './commands/handling.ts';
 import type { PartOutline } from './outline-types.ts';
 import type { PartRecovery } from './recovery.ts';
 import type { Folds } from './retention/expires-with.ts';
@@ -106,6 +107,8 @@ export interface Part<Value = unknown, Emits extends string = string> {
   readonly name?: string;
   /** The name in the part's streams, rows or database, if that is not `name`. The option `formerly` sets it. */
   readonly storedAs?: string;
+  /** For an aggregate or a worker: how receipts and records name the part. */
+  readonly handling?: Handling;
   /**
    * Other parts that this part gets from `context.use`. They belong to the service without being listed, and start
    * first.

@@ -9,6 +9,7 @@ import { SubjectErased } from '@tradewind/privacy/erasure-journal.ts';
 import { PersonalMessages } from '@tradewind/privacy/personal-messages.ts';
 import { keyStoreSetting, personalSettings } from '@tradewind/privacy/settings.ts';
 import type { z } from 'zod';
+import type { Handling } from './commands/handling.ts';
 import { findGuessedConversions } from './guessed-conversions.ts';
 import type { Needs, Part, Port } from './part.ts';
 import { isPort } from './parts/port.ts';
@@ -44,6 +45,7 @@ export interface ServiceOptions {
 /** What `remote` adds to a service: its program, and the options that all its workers have. */
 export interface Remote {
   program: Program;
+  handling?: Handling;
   calls: { deadline?: Duration; limits?: Limits<Record<string, string | number>>; retries?: Retries };
 }
 

@@ -5,6 +5,7 @@ import { listenErrors } from '@tradewind/chassis/http/express/listen.ts';
 import { generalProblems, type ProblemKinds } from '@tradewind/chassis/http/problem.ts';
 import { embedErrors } from '@tradewind/embed/errors.ts';
 import { inspect } from '@tradewind/engine/manifest.ts';
+import { moveErrors } from '@tradewind/engine/commands/moved-steps.ts';
 import { programErrors } from '@tradewind/engine/programs/errors.ts';
 import { questionErrors } from '@tradewind/engine/questions/errors.ts';
 import { sourceErrors } from '@tradewind/engine/sources/errors.ts';
@@ -47,6 +48,7 @@ export const catalogues: ErrorCatalogue<string>[] = [
   declarationErrors,
   sagaErrors,
   workerErrors,
+  moveErrors,
   programErrors,
   sourceErrors,
   questionErrors,

@@ -177,7 +177,7 @@ test.each([
     const receipt = () => bed.memory.of('prints').store.levels.get('receipt:prints.printing:render:0:waits')?.data;
     await Promise.all(['hang', 'waits'].map((jobId) => order(replica, jobId)));
     await bed.clock.sleep(ms);
-    expect(Object.keys(receipt() as object)).toEqual(ms < 400 ? ['begun', 'runners'] : []);
+    expect(Object.keys(receipt() as object)).toEqual(ms < 400 ? ['by', 'begun', 'runners'] : []);
     await bed.request(replica, 'POST /jobs/waits/cancel');
     expect(await ending(bed, replica, '/jobs/waits')).toMatchObject({ outcome: 'cancelled' });
     release();

@@ -4,6 +4,7 @@ import { checkName, refuseDeclaration } from '@tradewind/messages/declaration-er
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import { dispatcher } from '../commands/dispatcher.ts';
 import type { RunningAggregate } from '../commands/execution.ts';
+import { toHandling } from '../commands/handling.ts';
 import type { Decided, NamesIn } from '../commands/own-events.ts';
 import type { TextField } from '../commands/stream-id.ts';
 import { engine } from '../engine.ts';
@@ -73,6 +74,11 @@ export interface AggregateDefinition<C extends Contract, State, D, Id extends st
   unique?: Unique<NoInfer<State>>;
   /** Whether the aggregate's life is over. With `retention`, it is deleted once it has been closed and unchanged for that long. */
   closed?(state: NoInfer<State>, world: { now: number }): boolean;
+  /**
+   * Says that a hand-written handler had the aggregate's commands and streams before, and has committed its `inbox`. The aggregate
+   * then repeats none of its commands, and undoes its steps.
+   */
+  replaces?: 'handler';
 }
 
 export interface Aggregate<
@@ -100,6 +106,7 @@ const OPTIONS: KnownOptions<AggregateDefinition<Contract, unknown, unknown>> = {
   unique: 'guard',
   closed: 'guard',
   formerly: 'plain',
+  replaces: 'plain',
 };
 
 /**
@@ -137,6 +144,7 @@ export function aggregate<
     kind: 'aggregate',
     name,
     storedAs,
+    handling: toHandling(`the aggregate ${name}`, `aggregate ${storedAs}`, definition.replaces, ['handler']),
     contract,
     rules,
     commands,

@@ -6,6 +6,7 @@ import { kebabCase } from '@tradewind/messages/names.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
 import type { RetryPolicy } from '@tradewind/tasks/port.ts';
 import { dispatcher } from '../commands/dispatcher.ts';
+import { toHandling } from '../commands/handling.ts';
 import type { Decided, NamesIn } from '../commands/own-events.ts';
 import { engine } from '../engine.ts';
 import type { Part, PartContext } from '../part.ts';
@@ -40,6 +41,11 @@ export interface WorkerDefinition<Command extends CommandType, Result, Db = unkn
   retries?: Retries;
   /** The service's tables. `run` then gets `db`, whose writes commit together with its answer, or not at all. */
   transaction?: Transactional<Db, StandIn>;
+  /**
+   * Says what had the command before, and that the worker's outside system knows its keys. After a handler, a compensation can get a
+   * key in `undoes` that was never used.
+   */
+  replaces?: 'handler' | 'program';
   /** With `transaction`: what a simulation calls in the place of `run`. Its `db` is the stand-in of the tenant's tables. */
   simulate?(
     command: DataOf<Command>,
@@ -69,6 +75,7 @@ const OPTIONS: KnownOptions<WorkerDefinition<CommandType, unknown>> = {
   limits: 'guard',
   retries: 'plain',
   transaction: 'guard',
+  replaces: 'plain',
   simulate: 'plain',
   run: 'plain',
 };
@@ -104,6 +111,7 @@ export function worker<
     kind: 'worker',
     name,
     storedAs,
+    handling: toHandling(`the worker ${name}`, 'worker', definition.replaces, ['handler', 'program']),
     ...withTables(name, definition, [dispatcher, commandSettings, ...uses]),
     needs: () => ({ handles: [command] }),
     warnings: () => doubts,

@@ -2,6 +2,7 @@ import { currentTenant } from '@tradewind/chassis/tenant.ts';
 import { nameOf, type Contract, type Named } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
+import { toHandling } from '../commands/handling.ts';
 import { engine } from '../engine.ts';
 import type { Part } from '../part.ts';
 import { port } from '../parts/port.ts';
@@ -19,6 +20,8 @@ type RemoteOptions = ProgramOptions &
   Pick<ServiceOptions, 'tenants' | 'retention' | 'abandoned'> & {
     /** Lets the program publish events of its own: their field with the id of the thing that they are about. */
     key?: string;
+    /** Says what had the commands before, and that the program knows the keys of their steps. */
+    replaces?: 'handler' | 'worker';
   };
 
 const OPTIONS: KnownOptions<RemoteOptions> = {
@@ -27,6 +30,7 @@ const OPTIONS: KnownOptions<RemoteOptions> = {
   limits: 'guard',
   retries: 'plain',
   key: 'plain',
+  replaces: 'plain',
   tenants: 'guard',
   retention: 'guard',
   abandoned: 'plain',
@@ -46,6 +50,7 @@ export function remote(contract: Contract, options: RemoteOptions = {}): Declare
     refuseDeclaration(`${nameOf(broadcast)} has an exchange of its own, which a remote service cannot read`);
   const { deadline = '30s', limits, retries, key, tenants, abandoned } = options;
   const calls = { deadline, limits, retries };
+  const handling = toHandling(`the remote service ${name}`, 'program', options.replaces, ['handler', 'worker']);
   const program = toProgram(name, name, options);
   const variables = settings(programSettings(program));
   const client = port<RemoteClient>(name, {
@@ -54,14 +59,15 @@ export function remote(contract: Contract, options: RemoteOptions = {}): Declare
     simulate: () => ({ perform: needsStandIn, ask: needsStandIn }),
   });
   const parts: Part[] = [
-    ...Object.values(commands).map((command) =>
-      worker(command, {
+    ...Object.values(commands).map((command) => ({
+      ...worker(command, {
         ...calls,
         uses: [client],
         run: (data: unknown, { use, key, undoes, tenant, signal, lineage }) =>
           use(client).perform({ correlationid: key, ...lineage, command, data, key, undoes, tenant }, signal),
       }),
-    ),
+      handling,
+    })),
     ...Object.values(questions).map((asked) =>
       answer(asked, {
         uses: [client],
@@ -71,7 +77,7 @@ export function remote(contract: Contract, options: RemoteOptions = {}): Declare
     ...(key === undefined ? [] : [ownEvents(contract, program, { key, hasTenants: tenants !== undefined })]),
   ];
   const declared = service<Contract, Part[]>(contract, parts, { tenants, abandoned, retention: options.retention });
-  return { ...declared, remote: { program, calls }, warnings: [...(declared.warnings ?? []), ...doubts] };
+  return { ...declared, remote: { program, calls, handling }, warnings: [...(declared.warnings ?? []), ...doubts] };
 }
 
 function ownEvents(contract: Contract, program: Program, rules: { key: string; hasTenants: boolean }): Part {

@@ -18,6 +18,7 @@ import { storedNameOf } from '@tradewind/declaration/stored-names.ts';
 import { ValueTaken } from '@tradewind/declaration/unique/rule.ts';
 import { Aggregates, type VersionedState } from '@tradewind/event-store/aggregates.ts';
 import { refuseExpired } from '@tradewind/event-store/horizon.ts';
+import type { StreamWrite } from '@tradewind/event-store/port.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
@@ -31,6 +32,9 @@ import type { UniqueValues } from '../unique/unique-values.ts';
 const LONG_STREAM = 10_000;
 /** A version has 32 bits, so a stream is about half full here. */
 const HALF_FULL_STREAM = 1_000_000_000;
+
+/** The events of a step are looked for among this many of the latest first, and then among twenty times as many. */
+const FIRST_LOOK_BACK = 200;
 
 /** The aggregate that a command is for, or the refusal of its id. */
 type Loaded = { id: string; before: VersionedState<unknown> } | Refusal;
@@ -136,6 +140,22 @@ export class AggregateExecutor implements Executor, RunningAggregate {
       if (!(refusal instanceof Refusal)) throw refusal;
       return { refusal, events: [], before, write: { stream: before.stream, expected: before.version, events: [] } };
     }
+  }
+
+  /** Finds what an earlier command has written to the stream that `command` is for. */
+  async findWriteOf(commandId: string, command: Named, lineage: Lineage): Promise<StreamWrite | undefined> {
+    const loaded = await this.loadFor(command, { lineage, fresh: true });
+    if (loaded instanceof Refusal) return undefined;
+    const { stream, version } = loaded.before;
+    for (let count = FIRST_LOOK_BACK, after = version; after > 0; count *= 20) {
+      after = Math.max(0, version - count);
+      const { events: latest = [] } = { ...(await this.#context.store.load([{ stream, after }]))[0] };
+      const first = latest.findIndex(({ causationid }) => causationid === commandId);
+      // The command may have further events before those that were read.
+      if (first < 0 || (first === 0 && after > 0)) continue;
+      return { stream, expected: after + first, events: latest.filter(({ causationid }) => causationid === commandId) };
+    }
+    return undefined;
   }
 
   #toSnapshot(state: unknown): unknown {

@@ -10,7 +10,10 @@ import { withoutEndedCalls } from './outside-calls.ts';
 import type { StoredReceipt } from './receipt-store.ts';
 import { recordAnswer, type Answer, type RecordedAnswer } from './receipt.ts';
 
-type Answered = Pick<Delivered, 'executor' | 'lineage' | 'receiptId' | 'compensation'>;
+type Answered = Pick<
+  Delivered,
+  'executor' | 'lineage' | 'receiptId' | 'compensation' | 'handling' | 'inbox' | 'isInInbox'
+>;
 
 /** Returns the step that gives an answer which follows from the receipt, such as that to a repeated command. */
 export async function toRecordedStep(
@@ -27,9 +30,11 @@ export async function toRecordedStep(
 export function toExecutedStep(
   service: DispatchContext,
   answered: Answered,
-  stored: StoredReceipt,
+  found: StoredReceipt,
   execution: Execution,
 ): Step {
+  const { compensation, handling: by } = answered;
+  const stored = compensation ? found : { ...found, receipt: { ...found.receipt, by } };
   const { write, levels, committed, transaction } = execution;
   const complete = (step: Step): Step => ({
     ...step,
@@ -47,17 +52,18 @@ export function toExecutedStep(
 
 function toStep(
   { calls, receipts }: DispatchContext,
-  { receiptId, compensation }: Answered,
+  { receiptId, compensation, inbox, isInInbox }: Answered,
   stored: StoredReceipt,
   { answer, writes }: { answer: RecordedAnswer; writes: StreamWrite[] },
 ): Step {
   const receipt = withoutEndedCalls(calls, receiptId, recordAnswer(stored.receipt, answer, compensation));
-  return receipts.toAppend(
+  const append = receipts.toAppend(
     receiptId,
     stored,
     receipt,
     compensation ? withAttribute(writes, { undid: receiptId }) : writes,
   );
+  return inbox && !isInInbox ? { ...append, effects: { ...append.effects, inbox } } : append;
 }
 
 function withAttribute(writes: StreamWrite[], attribute: UndidAttribute): StreamWrite[] {

@@ -13,6 +13,7 @@ import type { CommandType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { commandHandler } from '@tradewind/tasks/command-handler.ts';
 import type { Consumer, Delivery } from '@tradewind/tasks/port.ts';
+import { HandlerReceipts } from './handler-receipts.ts';
 import { Withdrawals } from './withdrawals.ts';
 
 const notices = new Decoder([CommandWithdrawn]);
@@ -25,7 +26,7 @@ export function consumeCommands<Command extends CommandType>(
   context: PartContext,
   commands: readonly Command[],
   handle: Handle<Command>,
-  withdrawals: Partial<Pick<Withdrawals, 'record' | 'covers'>> = hasStore(context) ? new Withdrawals(context) : {},
+  withdrawals: Partial<Pick<Withdrawals, 'record'> & Pick<HandlerReceipts, 'covers'>> = receiptsOfHandler(context),
 ): Promise<Consumer[]> {
   const { tasks, runtime } = context;
   const { PREFETCH: prefetch } = context.use(commandSettings);
@@ -50,6 +51,15 @@ export function consumeCommands<Command extends CommandType>(
   const consume = (delivery: Delivery) =>
     (delivery.envelope.type === wireType(CommandWithdrawn.definition) ? takeNotice : takeCommand)(delivery);
   return Promise.all(commands.map(({ queue }) => tasks.consume(queue, { prefetch }, consume)));
+}
+
+function receiptsOfHandler(context: PartContext) {
+  if (!hasStore(context)) return {};
+  const [withdrawals, receipts] = [new Withdrawals(context), new HandlerReceipts(context)];
+  return {
+    record: (withdrawal: Withdrawal) => withdrawals.record(withdrawal),
+    covers: (delivery: Delivery) => receipts.covers(delivery),
+  };
 }
 
 function hasStore({ contract, parts }: PartContext): boolean {

@@ -1,7 +1,8 @@
 import type { UndoAttributes } from '@tradewind/declaration/commands/engine-events.ts';
 import type { Execution } from '@tradewind/declaration/commands/execution.ts';
+import { replacesHandler, type Handling } from '@tradewind/declaration/commands/handling.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
-import { Decoder, type WireMessage } from '@tradewind/messages/codec.ts';
+import { Decoder, parseWireType, type WireMessage } from '@tradewind/messages/codec.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
 import type { Lineage, Envelope } from '@tradewind/messages/envelope.ts';
 import { outcomeOfError, OutcomeError } from '@tradewind/tasks/command-handler.ts';
@@ -11,12 +12,18 @@ import { LimitedCall } from '../workers/limited-call.ts';
 import type { Executor, Executors } from './executor.ts';
 import { toWire, type ReceiptStore, type StoredReceipt } from './receipt-store.ts';
 import type { Compensation } from './receipt.ts';
+import { inboxRowOf, type InboxRow } from './takeover.ts';
 
 /** A command on its way through handle-command.ts. */
 export interface Delivered {
   command: Named;
   wire: WireMessage;
   executor: Executor;
+  /** Names the executor's part, unless that is written by hand. */
+  handling?: Handling | undefined;
+  /** For a part that replaces a handler: the message's inbox row, and whether that was found. */
+  inbox?: InboxRow;
+  isInInbox?: boolean;
   lineage: Lineage;
   /** The id under which the receipt is stored: the command's own id, or that of the command that it undoes. */
   receiptId: string;
@@ -43,6 +50,8 @@ export interface Delivered {
 export interface DispatchContext {
   context: PartContext;
   executors: Executors;
+  /** The parts of the service's commands, by wire type. */
+  handlings: ReadonlyMap<string, Handling>;
   receipts: ReceiptStore;
   calls: WorkerCalls;
 }
@@ -64,7 +73,7 @@ export function toDelivered(
         }
       : { receiptId: id };
   const oldSince = isOld(service.context, causedat) ? causedat : undefined;
-  return withLimit(service, { ...decoded, wire: toWire(envelope), time, oldSince, ...receipt });
+  return complete(service, { ...decoded, wire: toWire(envelope), time, oldSince, ...receipt });
 }
 
 /** Describes the command that a compensation has found begun in its receipt. */
@@ -78,7 +87,7 @@ export function begunCommandOf(
   const found = all.find((each) => each.command.type === command.type);
   if (!found) throw new Error(`${wire.type} was decoded, and has no executor`);
   const ofCommand = { ...lineage, causationid: receiptId };
-  return withLimit(service, {
+  return complete(service, {
     command,
     wire,
     executor: found.executor,
@@ -97,7 +106,16 @@ export function blameBegun({ command }: Delivered, error: unknown): unknown {
   return new OutcomeError({ ...outcome, reason }, { cause: error instanceof OutcomeError ? error.cause : error });
 }
 
-function withLimit({ calls, context }: DispatchContext, delivered: Omit<Delivered, 'limit'>): Delivered {
+/** Adds what follows from the command's part. */
+function complete(service: DispatchContext, delivered: Omit<Delivered, 'limit'>): Delivered {
+  const { calls, context, handlings } = service;
   const { limited } = delivered.executor;
-  return { ...delivered, limit: limited && new LimitedCall(limited, delivered, calls, context.runtime) };
+  const { type } = parseWireType(delivered.wire.type);
+  const handling = handlings.get(type);
+  return {
+    ...delivered,
+    handling,
+    ...(replacesHandler(handling) && { inbox: inboxRowOf(service, type, delivered.lineage.causationid) }),
+    limit: limited && new LimitedCall(limited, delivered, calls, context.runtime),
+  };
 }

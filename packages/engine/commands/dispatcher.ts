@@ -1,4 +1,5 @@
 import { receiptSettings, dispatcher } from '@tradewind/declaration/commands/dispatcher.ts';
+import { handlingsOf, replacesHandler } from '@tradewind/declaration/commands/handling.ts';
 import type { Part, PartContext, CreatedPart } from '@tradewind/declaration/part.ts';
 import { commandSettings } from '@tradewind/declaration/parts/handler.ts';
 import type { DoubtfulCommand, EventCause, Implied } from '@tradewind/declaration/recovery.ts';
@@ -33,7 +34,8 @@ export class CommandDispatcher {
     this.#context = context;
     this.calls = new WorkerCalls(context);
     const receipts = new ReceiptStore(context, context.use(receiptSettings).RECEIPTS);
-    const parts = (this.#parts = { context, executors: this.#executors, receipts, calls: this.calls });
+    const handlings = handlingsOf(context);
+    const parts = (this.#parts = { context, executors: this.#executors, handlings, receipts, calls: this.calls });
     this.#early = new EarlyBegins(parts);
     this.#slots = new Slots(context.use(commandSettings).PREFETCH);
     this.#recovery = new ReceiptRecovery(parts);
@@ -64,7 +66,9 @@ export class CommandDispatcher {
         },
         { record: (withdrawal) => this.#withdrawals.record(withdrawal) },
       );
-      const receivers = commands.flatMap(
+      // A shared commit has room for one inbox row, which is its first step's.
+      const sharing = commands.filter(({ definition }) => !replacesHandler(service.handlings.get(definition.type)));
+      const receivers = sharing.flatMap(
         (each) =>
           this.#context.sharedCommits?.addReceiver(
             each.queue,

@@ -1,4 +1,5 @@
 import type { Envelope } from '@tradewind/messages/envelope.ts';
+import type { Handling } from '@tradewind/declaration/commands/handling.ts';
 import type { Step } from '@tradewind/declaration/runtime/shared-commits/draft.ts';
 import type { Delivered, DispatchContext } from './delivered.ts';
 import { recordEnd } from './outside-calls.ts';
@@ -32,11 +33,15 @@ export class EarlyBegins {
   }
 
   /** @param delayMs see `Tasks.delayOf` */
-  prepare(command: Envelope, delayMs: number, isConfined?: boolean): Step | undefined {
+  prepare(
+    command: Envelope,
+    delayMs: number,
+    worker: { isConfined: boolean | undefined; by: Handling | undefined },
+  ): Step | undefined {
     const { context, receipts, calls } = this.#parts;
     const [{ clock }, { id }] = [context.runtime, command];
     if (delayMs > MAX_DELAY_MS || this.#begins.has(id)) return undefined;
-    const receipt = recordBegun({}, toWire(command), { process: calls.process, at: clock.now(), isConfined });
+    const receipt = recordBegun({}, toWire(command), { process: calls.process, at: clock.now(), ...worker });
     const { promise: stored, resolve } = Promise.withResolvers<StoredReceipt | undefined>();
     const begin: EarlyBegin = { stored, until: clock.elapsed() + VALID_MS };
     this.#begins.set(id, begin);

@@ -12,9 +12,11 @@ import { handleBatch } from './batch.ts';
 import { begunCommandOf, blameBegun, type Delivered, type DispatchContext } from './delivered.ts';
 import type { EarlyBegins } from './early-begins.ts';
 import { findReceipt, mayHaveLostReceipt, watchReceipts } from './find-receipt.ts';
-import { callWorker, hasActedOutside, rollBackUnanswered } from './outside-calls.ts';
+import { checkNotBegunElsewhere, explainUnseenStep, keepAsDone } from './moved-steps.ts';
+import { callWorker, hasActedOutside, recordEnd, rollBackUnanswered } from './outside-calls.ts';
 import { NO_RECEIPT, type StoredReceipt } from './receipt-store.ts';
 import { decideCommand, decideCompensation, type ReceiptDecision } from './receipt.ts';
+import { conflictIfHandled, isTakenByHandler, traceStep } from './takeover.ts';
 
 // This file is the way of a command from its queue to its answer, from top to bottom:
 // 1. receive, 2. look for a receipt, 3. load, 4. decide, 5. commit, 6. answer.
@@ -41,7 +43,7 @@ export async function handleCommand(
 ): Promise<void> {
   const handle = () => handleInTurn(service, delivered, queue);
   const { executor } = delivered;
-  if (executor instanceof AggregateExecutor && isLikelyNew(delivered))
+  if (executor instanceof AggregateExecutor && isLikelyNew(delivered) && !delivered.inbox)
     return handleWithOthers(service, executor, delivered);
   if (!executor.actsOutside) return handle();
   if ((await service.slots.take(envelope, handle)) === 'handled') return;
@@ -94,9 +96,11 @@ async function withReceipt(
   try {
     if (early) delivered.begun = await early.settleFor(delivered);
     const assumed = mayBeNew ? (delivered.begun ?? NO_RECEIPT) : undefined;
-    const result = await retryOnConflict(context.runtime, async (again) =>
-      attempt(service, delivered, assumed && !again ? assumed : await findReceipt(service, delivered), again),
-    );
+    const result = await retryOnConflict(context.runtime, (again) => {
+      const attempted =
+        assumed && !again ? attempt(service, delivered, assumed, false) : readAndAttempt(service, delivered, again);
+      return delivered.inbox ? attempted.catch(conflictIfHandled) : attempted;
+    });
     return result === 'already-handled' ? undefined : result;
   } finally {
     delivered.limit?.release();
@@ -106,9 +110,24 @@ async function withReceipt(
   }
 }
 
-/** A worker with limits reads the receipt first, so that a repeated command does not wait for them. */
+/**
+ * A worker with limits reads the receipt first, so that a repeated command does not wait for them. One that replaces a handler
+ * must read the inbox before its call.
+ */
 function isLikelyNew(delivered: Delivered): boolean {
-  return !delivered.compensation && !delivered.limit && !mayHaveLostReceipt(delivered);
+  const { compensation, limit, inbox, executor } = delivered;
+  return !compensation && !limit && !(inbox && executor.actsOutside) && !mayHaveLostReceipt(delivered);
+}
+
+/** Reads the receipt, and what a hand-written handler has left in its place: see takeover.ts. */
+async function readAndAttempt(
+  service: Service,
+  delivered: Delivered,
+  reloads: boolean,
+): Promise<UnfinishedCommand | undefined> {
+  const stored = await findReceipt(service, delivered);
+  if (await isTakenByHandler(service, delivered, stored)) return void (await recordEnd(service, delivered.receiptId));
+  return attempt(service, delivered, await traceStep(service, delivered, stored), reloads);
 }
 
 /**
@@ -127,11 +146,27 @@ async function attempt(
   // No compensation waits for a confined call, which cannot commit once the receipt has changed.
   if (!stored.receipt.confined && compensation && (await calls.mayBeRunning(receiptId, stored.receipt.runners)))
     return { type: 'running' };
+  const rejection = rejectIfMoved(service, delivered, stored);
+  if (rejection) return void (await commit(service, await rejection));
   if (decision.type === 'finish') return decision;
   // A call that was running when its command was withdrawn may have had its effect. Its result is recorded then.
   if (decision.type === 'answer' && !(decision.answer.withdrawn && hasActedOutside(delivered)))
     return void (await commit(service, await toRecordedStep(service, delivered, stored, decision.answer)));
   return execute(service, delivered, stored, reloads);
+}
+
+/**
+ * Returns the rejection of a compensation whose step another part has done. Its saga then waits for a person.
+ * @throws as `checkNotBegunElsewhere`
+ */
+function rejectIfMoved(service: Service, delivered: Delivered, stored: StoredReceipt): Promise<Step> | undefined {
+  const { compensation, undone, handling } = delivered;
+  if (!compensation) return void checkNotBegunElsewhere(stored.receipt, handling);
+  const parts = { ofStep: service.handlings.get(undone?.type ?? ''), ofUndo: handling };
+  const why = explainUnseenStep(stored.receipt, compensation, parts);
+  if (!why) return undefined;
+  const kept = { ...stored, receipt: keepAsDone(stored.receipt) };
+  return toRecordedStep(service, delivered, kept, { outcome: 'rejected', detail: `command-moved: ${why}` });
 }
 
 /** Runs the user's code for a command that is taken to be new. `decide` is pure, so running it for a repeat does no harm. */
@@ -154,11 +189,11 @@ async function execute(
   if (backoff && !executed) checkWaitIsOver(backoff, service.context.runtime.clock.now());
   // After a wait the receipt is read again, since a compensation may have come, with nothing to undo.
   if (limit && !executed && (await limit.admit(stored.receipt)) === 'waited')
-    return attempt(service, delivered, await findReceipt(service, delivered), reloads);
+    return readAndAttempt(service, delivered, reloads);
   // A call is noted in the receipt before it begins. For a repeated command that note conflicts, so no call is made.
   const isOutdated = watchReceipts(service);
   const called = await callWorker(service, delivered, stored, reloads);
-  if (isOutdated()) return attempt(service, delivered, await findReceipt(service, delivered), true);
+  if (isOutdated()) return readAndAttempt(service, delivered, true);
   return void (await commit(service, toExecutedStep(service, delivered, called.stored, called.execution)));
 }
 

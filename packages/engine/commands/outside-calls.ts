@@ -39,11 +39,11 @@ async function checkRefusalIsFinal(
 /** Records that this process is about to act outside, before it does. */
 function begin(
   service: DispatchContext,
-  { receiptId, wire, executor }: Delivered,
+  { receiptId, wire, executor, handling: by }: Delivered,
   stored: StoredReceipt,
 ): Promise<StoredReceipt> {
   const { calls, context } = service;
-  const runner = { process: calls.process, at: context.runtime.clock.now(), isConfined: executor.isConfined?.() };
+  const runner = { process: calls.process, at: context.runtime.clock.now(), isConfined: executor.isConfined?.(), by };
   return service.receipts.save(receiptId, stored, recordBegun(stored.receipt, wire, runner));
 }
 

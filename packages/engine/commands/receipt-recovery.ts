@@ -1,10 +1,12 @@
 import type { UndidAttribute } from '@tradewind/declaration/commands/engine-events.ts';
+import { replacesHandler, type Handling } from '@tradewind/declaration/commands/handling.ts';
 import type { Part } from '@tradewind/declaration/part.ts';
 import type { DoubtfulCommand, EventCause, Implied } from '@tradewind/declaration/recovery.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { DispatchContext } from './delivered.ts';
 import { toWire, receiptLevels } from './receipt-store.ts';
 import { recordEvent, type Receipt } from './receipt.ts';
+import { inboxRowOf, type InboxRow } from './takeover.ts';
 
 /** Rebuilds the receipts that a restore of the service's database has lost. */
 export class ReceiptRecovery {
@@ -14,13 +16,17 @@ export class ReceiptRecovery {
     this.#parts = parts;
   }
 
-  /** For an event that a recovery copies back from the log, returns the update of its command's receipt. */
+  /** For an event that a recovery copies back from the log, returns the update of its command's receipt, and its inbox rows. */
   impliedBy(event: Envelope & UndidAttribute, { commandId, undoes }: EventCause): Implied {
-    if (commandId === undefined || !this.#hasWritten(event.subject)) return {};
+    if (commandId === undefined) return {};
+    const inbox = this.#inboxRowsOf([commandId, event.undid ?? []].flat());
+    const writer = this.#findWriter(event.subject);
+    if (!writer) return { inbox };
     const undone = undoes && this.#parts.executors.has(undoes.type) ? undoes.id : event.undid;
     const compensation = undone === undefined ? undefined : { id: commandId, unless: [] };
-    const data = (before: unknown) => recordEvent(before ?? {}, toWire(event), compensation);
-    return { levels: [{ name: receiptLevels.nameOf(undone ?? commandId), data }] };
+    const named = !compensation && writer.handling && { by: writer.handling };
+    const data = (before: unknown) => ({ ...named, ...recordEvent(before ?? {}, toWire(event), compensation) });
+    return { inbox, levels: [{ name: receiptLevels.nameOf(undone ?? commandId), data }] };
   }
 
   /**
@@ -39,10 +45,18 @@ export class ReceiptRecovery {
     return true;
   }
 
-  #hasWritten(stream: string): boolean {
+  /** An event does not always show its command's type, so each queue that a handler had gets the rows. */
+  #inboxRowsOf(commandIds: string[]): InboxRow[] {
+    return [...this.#parts.handlings]
+      .filter(([, handling]) => replacesHandler(handling))
+      .flatMap(([type]) => commandIds.map((id) => inboxRowOf(this.#parts, type, id)));
+  }
+
+  /** Returns the part that writes a stream, or an empty object for the runtime's answers. */
+  #findWriter(stream: string): { handling?: Handling } | undefined {
     const owns = ({ kind, storedAs: name }: Part) =>
       (kind === 'aggregate' && stream.startsWith(`${name}-`)) ||
       (['worker', 'webhook', 'source'].includes(kind) && stream.startsWith(`${name}:`));
-    return stream.startsWith('answers:') || this.#parts.context.parts.some(owns);
+    return stream.startsWith('answers:') ? {} : this.#parts.context.parts.find(owns);
   }
 }

@@ -2,6 +2,7 @@ import { parseWireType, type WireMessage } from '@tradewind/messages/codec.ts';
 import type { DataOf } from '@tradewind/messages/contract.ts';
 import type { Backoff } from '../workers/retries.ts';
 import { CommandAnswered } from '@tradewind/declaration/commands/engine-events.ts';
+import type { Handling } from '@tradewind/declaration/commands/handling.ts';
 import type { Withdrawal } from '@tradewind/declaration/commands/withdrawal.ts';
 
 /** The recorded outcome of a command. */
@@ -28,6 +29,8 @@ export interface Receipt {
   /** The wait after a failed call: for the command while it has no answer, and then for its compensation. */
   backoff?: Backoff | undefined;
   answer?: RecordedAnswer;
+  /** The part that has begun or answered the command. A process of a release up to 0.7.0 writes none, and drops it. */
+  by?: Handling | undefined;
   /** The answer to each compensation, by the compensation's id. A compensation that a person resumes gets a new id. */
   undone?: Record<string, RecordedAnswer>;
 }
@@ -48,7 +51,7 @@ export type ReceiptDecision =
    */
   | { type: 'finish'; command: WireMessage };
 
-const OVERTAKEN: Answer = { outcome: 'rejected', detail: 'its compensation came first' };
+export const OVERTAKEN: Answer = { outcome: 'rejected', detail: 'its compensation came first' };
 
 const WITHDRAWN: Answer = { outcome: 'rejected', detail: 'an operator has ended its step by hand' };
 
@@ -68,7 +71,7 @@ export function decideCompensation(
   return answer && hadEffect(answer, unless) ? { type: 'execute' } : { type: 'answer', answer: { outcome: 'done' } };
 }
 
-function hadEffect(answer: Answer, unless: string[]): boolean {
+export function hadEffect(answer: Answer, unless: string[]): boolean {
   if (answer.outcome !== 'events') return answer.outcome === 'accepted';
   return !answer.events.some(({ type }) => unless.includes(parseWireType(type).type));
 }
@@ -77,9 +80,10 @@ function hadEffect(answer: Answer, unless: string[]): boolean {
 export function recordBegun(
   { begun, confined, runners, backoff }: Receipt,
   command: WireMessage,
-  runner: { process: string; at: number; isConfined?: boolean | undefined },
+  runner: { process: string; at: number; isConfined?: boolean | undefined; by?: Handling | undefined },
 ): Receipt {
   return {
+    ...(runner.by && { by: runner.by }),
     begun: begun ?? command,
     runners: { ...runners, [runner.process]: runner.at },
     ...(backoff && { backoff }),
@@ -96,10 +100,17 @@ export function withoutRunner(receipt: Receipt, process: string): Receipt {
 
 /** Returns the receipt with the answer to its command, or to a compensation of that command, added. */
 export function recordAnswer(receipt: Receipt, answer: RecordedAnswer, compensation?: Compensation): Receipt {
-  const { answer: first, undone, runners, backoff } = receipt;
+  const { answer: first, undone, runners, backoff, by } = receipt;
+  const kept = by && { by };
   if (!compensation)
-    return { answer, ...(undone && { undone }), ...(runners && { runners }), ...(first && backoff && { backoff }) };
-  return { ...(first && { answer: first }), undone: { ...undone, [compensation.id]: answer } };
+    return {
+      answer,
+      ...kept,
+      ...(undone && { undone }),
+      ...(runners && { runners }),
+      ...(first && backoff && { backoff }),
+    };
+  return { ...(first && { answer: first }), ...kept, undone: { ...undone, [compensation.id]: answer } };
 }
 
 /**

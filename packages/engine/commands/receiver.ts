@@ -28,6 +28,7 @@ export function createReceiver(
 ): Receiver {
   const { tasks, runtime, personal } = parts.context;
   const [decode, tallies] = [commandDecoder([type]), deliveryTallies(runtime.metrics)];
+  const handling = parts.handlings.get(type.definition.type);
   const operation = { type: 'process', system: tasks.features.adapter, destination: type.queue } as const;
 
   const answer = async (envelope: Envelope, draft: Draft): Promise<Step | undefined> => {
@@ -39,7 +40,7 @@ export function createReceiver(
       lineage,
     );
     if (!execution) return undefined;
-    const step = toExecutedStep(parts, { executor, lineage, receiptId: envelope.id }, NO_RECEIPT, execution);
+    const step = toExecutedStep(parts, { executor, handling, lineage, receiptId: envelope.id }, NO_RECEIPT, execution);
     return { ...step, committed: () => (step.committed?.(), span.end(), void (tallies.done.value += 1)) };
   };
 
@@ -49,7 +50,8 @@ export function createReceiver(
       // A compensation depends on its command's receipt, and so do a worker's limits and its own waits between calls.
       if (envelope.undoes !== undefined || executor.limited || executor.retry) return undefined;
       const delayMs = tasks.delayOf?.(type.queue) ?? Infinity;
-      if (executor.actsOutside) return early.prepare(envelope, delayMs, executor.isConfined?.());
+      if (executor.actsOutside)
+        return early.prepare(envelope, delayMs, { isConfined: executor.isConfined?.(), by: handling });
       if (delayMs > 0) return undefined;
       return actAs(principalOf(envelope), () => inTenant(envelope.tenant, () => answer(envelope, draft)));
     },

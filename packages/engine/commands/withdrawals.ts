@@ -3,13 +3,9 @@ import type { Withdrawal } from '@tradewind/declaration/commands/withdrawal.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
-import type { Delivery } from '@tradewind/tasks/port.ts';
 import type { Executors } from './executor.ts';
 import { ReceiptStore } from './receipt-store.ts';
 import { recordWithdrawal } from './receipt.ts';
-
-/** No person ends a step sooner than this after its command was sent, so a younger first delivery needs no look-up. */
-const WITHDRAWN_AFTER_MS = 10_000;
 
 /** Records in the receipts that an operator has ended a command's step, so that no copy of the command begins any more. */
 export class Withdrawals {
@@ -31,7 +27,9 @@ export class Withdrawals {
     const withdrawn = undone ? { effect: 'unknown' as const, compensationId: commandId } : { effect };
     await retryOnConflict(this.#context.runtime, async () => {
       const stored = await this.#receipts.find(id);
-      const receipt = recordWithdrawal(stored.receipt, { ...withdrawn, actsOutside });
+      // A worker may have begun the command before a release gave it to another part.
+      const wasBegun = stored.receipt.begun !== undefined;
+      const receipt = recordWithdrawal(stored.receipt, { ...withdrawn, actsOutside: actsOutside || wasBegun });
       if (receipt !== stored.receipt) await this.#receipts.save(id, stored, receipt);
     });
   }
@@ -40,12 +38,5 @@ export class Withdrawals {
   async recordCarriedBy({ undoes, undoestype = '', undoeseffect: effect }: Envelope & UndoAttributes): Promise<void> {
     if (undoes !== undefined && effect !== undefined && this.#executors.has(undoestype))
       await this.record({ commandId: undoes, commandType: undoestype, effect });
-  }
-
-  /** Whether a command of a hand-written handler is withdrawn. The dispatcher needs no such look-up, since it reads receipts. */
-  async covers({ envelope, attempt }: Delivery): Promise<boolean> {
-    const ageMs = this.#context.runtime.clock.now() - Date.parse(envelope.time);
-    if (attempt === 1 && ageMs < WITHDRAWN_AFTER_MS) return false;
-    return (await this.#receipts.find(envelope.id)).receipt.answer?.withdrawn === true;
   }
 }

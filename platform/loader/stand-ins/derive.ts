@@ -43,8 +43,8 @@ export function deriveStandIn(
   const behaviour = behaviourOf(contract.service, (command, key) => choicesOf(findStep(steps, command, key)));
   const parts: Part[] = [
     ...webhooks,
-    ...Object.values(commands).map((command) =>
-      worker(command, {
+    ...Object.values(commands).map((command) => ({
+      ...worker(command, {
         ...remote?.calls,
         uses: [behaviour],
         async run(data: unknown, { use, key }) {
@@ -53,7 +53,8 @@ export function deriveStandIn(
           return event?.({ ...fieldsFor(event, data), ...asRecord(await functions[event.type]?.(data)) });
         },
       }),
-    ),
+      ...(remote?.handling && { handling: remote.handling }),
+    })),
     ...Object.values(questions).map((asked) =>
       answer(asked, {
         run: functions[asked.type] ?? askForFunction(asked, 'cannot answer the question', '(question) => …'),
