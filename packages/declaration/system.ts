@@ -99,6 +99,8 @@ export interface System extends Omit<SystemDeclaration, 'services'> {
   services: readonly DeclaredService[];
   /** The names of the services that are stand-ins. Their contracts are not in `external` any more. */
   stoodInFor?: readonly string[];
+  /** The remote services that stand-ins have replaced, as they were declared. */
+  remotes?: readonly DeclaredService[];
 }
 
 const OPTIONS: KnownOptions<SystemDefinition> = {

@@ -3,6 +3,7 @@ import type { MissingUpcaster } from '@tradewind/messages/contract.ts';
 import { judgeChanges } from './changes.ts';
 import { judgeClients, type ClientsReport } from './clients.ts';
 import type { Finding } from './finding.ts';
+import { judgeMoves } from './moves.ts';
 import { planDeployment, precedencesOf, type Precedence } from './order.ts';
 import { labelOf, partiesOf, servicesThat, type Parties } from './parties.ts';
 import { judgeParts } from './parts.ts';
@@ -56,6 +57,7 @@ export function checkContracts(
     ...ofQuestions.findings,
     ...ofServices,
     ...services.flatMap((declared) => judgeParts(declared, recorded, current)),
+    ...judgeMoves(services, { current, recorded }),
     ...judgeUpcasters(services, everything),
     ...breaks,
     ...everything.flatMap(noteCode),

@@ -41,6 +41,7 @@ export type FindingCode =
   | 'id-changed'
   | 'event-moved'
   | 'event-ignored'
+  | 'command-moved'
   | 'view-edited'
   | 'question-edited'
   | 'service-gone'

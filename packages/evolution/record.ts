@@ -1,3 +1,4 @@
+import { handlingsOf } from '@tradewind/declaration/commands/handling.ts';
 import { hasOwnQueue, type DeclaredService } from '@tradewind/declaration/service.ts';
 import { storedNameOf } from '@tradewind/declaration/stored-names.ts';
 import { bodiesOf } from '@tradewind/engine/questions/protocol.ts';
@@ -78,6 +79,8 @@ export const serviceRecord = z.object({
   parts: z.array(partRecord).optional(),
   /** The stored names of the sources. They are not among `parts`, where an earlier release would refuse them. */
   sources: z.array(z.string()).optional(),
+  /** The part of each command of the service's contract, by wire type. A record of 0.7.0 or earlier has none. */
+  handling: z.record(z.string(), z.object({ part: z.string(), replaces: z.string().optional() })).optional(),
   /** The names whose data the release has given up. */
   abandoned: z.array(z.string()).optional(),
   /** Absent in what a start remembers, and in a record of 0.4.0 or earlier. */
@@ -119,12 +122,16 @@ export function recordOf(declared: DeclaredService): ServiceRecord {
     .filter(({ kind }) => kind === 'source')
     .map(storedNameOf)
     .sort();
+  const handling = [...handlingsOf(declared)].filter(([type]) =>
+    Object.values(declared.contract.commands).some((each) => each.definition.type === type),
+  );
   return {
     format: 1,
     service,
     messages: messages.sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1)),
     ...(questions.length > 0 && { questions }),
     parts: partRecordsOf(declared),
+    ...(handling.length > 0 && { handling: Object.fromEntries(handling) }),
     ...(sources.length > 0 && { sources }),
     ...(abandoned.length > 0 && { abandoned: abandoned.toSorted() }),
   };

@@ -16,6 +16,7 @@ import { Absence } from './faults/absence.ts';
 import { injectFault, type FaultContext } from './faults/inject-fault.ts';
 import { lastFaultEndsAt } from './plan/faults.ts';
 import { createPlan, createRestorePlan, type Plan } from './plan/plan.ts';
+import { watchReplacedHandlers } from './releases/moves.ts';
 import { RollOut } from './releases/roll-out.ts';
 import type { OperatorContext } from './restores/operator.ts';
 import { Drain, LIVENESS_TIMEOUT_MS, runUntil, timeLimit } from './runtime/drain.ts';
@@ -56,6 +57,7 @@ export async function runSimulation(
   { traced = false }: { traced?: boolean } = {},
 ): Promise<SeedOutcome> {
   const simulation = new Simulation(plan, system, traced);
+  if (system.versions) watchReplacedHandlers(simulation, system.versions);
   if (simulation.oneDatabase) simulation.trace.tell(() => ({ kind: 'form', text: ON_ONE_DATABASE }));
   try {
     const outcome = await runPlan(simulation, system.driver);

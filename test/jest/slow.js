@@ -29,6 +29,7 @@ export const SLOW = [
   'test/declared/flows',
   'test/declared/limits',
   'test/declared/live',
+  'test/declared/moves',
   'test/declared/types',
   'test/declared/unchanged-parts',
   'test/explore/',

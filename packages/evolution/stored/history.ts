@@ -24,7 +24,15 @@ export function parseHistory(stored: unknown): History | undefined {
   return historySchema.safeParse(stored).data;
 }
 
+/** Whether this declaration has started before. Releases up to 0.7.0 have remembered it without the parts of its commands. */
 export function hasRun(history: History | undefined, record: ServiceRecord): boolean {
+  const earlier = { ...record };
+  delete earlier.handling;
+  return hasRunExactly(history, record) || hasRunExactly(history, earlier);
+}
+
+/** Like `hasRun`, if the history also shows that each command had the same part. */
+export function hasRunExactly(history: History | undefined, record: ServiceRecord): boolean {
   return history?.started.includes(digestOf(record)) === true;
 }
 

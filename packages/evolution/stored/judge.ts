@@ -1,7 +1,9 @@
 import { dispatcher } from '@tradewind/declaration/commands/dispatcher.ts';
+import { BY_HANDLER, replacesHandler } from '@tradewind/declaration/commands/handling.ts';
 import { abandonPart, storedNameOf } from '@tradewind/declaration/stored-names.ts';
 import { parseWireType } from '@tradewind/messages/codec.ts';
 import { kebabCase, pascalCase } from '@tradewind/messages/names.ts';
+import { aggregateOf, findMoves } from '../moves.ts';
 import { findIgnoredEvents, findMovedEvents, findPart, keepEvolving, type PartRecord } from '../part-record.ts';
 import type { ServiceRecord } from '../record.ts';
 import { judgeEvents } from './events.ts';
@@ -10,9 +12,15 @@ import { judgeStreams } from './streams.ts';
 
 /** Finds what a service has stored, and would miss or misread as it is declared now. */
 export function judgeStore(evidence: Evidence): Orphan[] {
-  return [judgeStreams, judgeEvents, judgeMovedEvents, judgeIgnoredEvents, judgeCommands, judgePorts].flatMap((judge) =>
-    judge(evidence),
-  );
+  return [
+    judgeStreams,
+    judgeEvents,
+    judgeMovedEvents,
+    judgeIgnoredEvents,
+    judgeCommands,
+    judgeHandlers,
+    judgePorts,
+  ].flatMap((judge) => judge(evidence));
 }
 
 function judgeMovedEvents({ last, current, events, hasRun }: Evidence): Orphan[] {
@@ -53,6 +61,18 @@ function judgeCommands({ declared, last, current, events }: Evidence): Orphan[] 
       harms: false,
       text: `the command${commandsIn(last).includes(name) ? '' : ' or webhook'} ${name} is gone, and nothing takes messages or dead letters from the queue ${declared.name}.${stored}: if it was renamed, give it { schema, formerly: '${name}' }; if nobody needs them, ${abandonPart(name)}`,
     }));
+}
+
+/** Finds the commands that have gone from a handler to a part which would look only for receipts. */
+function judgeHandlers({ last, current, events, hasRun, hasRunExactly }: Evidence): Orphan[] {
+  return (last ? findMoves(last, current) : []).flatMap(({ command, from, to }) => {
+    // A history of 0.7.0 or earlier names no parts, but only hand-written code can have filled a new aggregate's streams.
+    const wasHandler = from
+      ? from.part === BY_HANDLER.part
+      : !hasRun && events.some((each) => each.stream.startsWith(`${aggregateOf(to)}-`));
+    const text = `the ${to.part} would repeat the command ${command.name} that a handler has done, and would not undo that handler's steps: if the handler commits its inbox, give the ${to.part} replaces: 'handler'`;
+    return wasHandler && !replacesHandler(to) ? [{ harms: !hasRunExactly, text }] : [];
+  });
 }
 
 function judgePorts({ declared, last, current, hasRun }: Evidence): Orphan[] {

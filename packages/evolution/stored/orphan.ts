@@ -26,6 +26,8 @@ export interface Evidence {
   last: ServiceRecord | undefined;
   /** Whether the current declaration has started on this store before, as in a rollback or a rolling update. */
   hasRun: boolean;
+  /** Whether it is known to have started with the same part for each command. */
+  hasRunExactly?: boolean;
   /** A sample of the events, with some of every kind of stream. Those of one stream are in order. */
   events: SampledEvent[];
   /** Whether the sample has all events. */

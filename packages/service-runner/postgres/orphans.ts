@@ -4,7 +4,14 @@ import { readHistory, writeHistory } from '@tradewind/event-store/postgres/histo
 import { sampleEvents, sampleOpenSagas } from '@tradewind/event-store/postgres/sample.ts';
 import { aggregatesOf, sagasOf } from '@tradewind/evolution/part-record.ts';
 import { recordOf } from '@tradewind/evolution/record.ts';
-import { hasRun, isSettled, parseHistory, withStart, type History } from '@tradewind/evolution/stored/history.ts';
+import {
+  hasRun,
+  hasRunExactly,
+  isSettled,
+  parseHistory,
+  withStart,
+  type History,
+} from '@tradewind/evolution/stored/history.ts';
 import { judgeStore } from '@tradewind/evolution/stored/judge.ts';
 import type { Orphan } from '@tradewind/evolution/stored/orphan.ts';
 import { judgeViews } from '@tradewind/evolution/stored/views.ts';
@@ -56,6 +63,7 @@ async function examineStore({
     current,
     last: history?.last,
     hasRun: hasRun(history, current),
+    hasRunExactly: hasRunExactly(history, current),
     ...(await sampleEvents(connection, [...aggregatesOf(declared).map(storedNameOf), ...sagas])),
     openSagas: await sampleOpenSagas(connection, sagas),
   });

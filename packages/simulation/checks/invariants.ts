@@ -16,6 +16,7 @@ const INVARIANTS: Record<string, string> = {
   'comes-to-rest': 'once the faults are over, all work ends',
   'the-release-rolls-out': 'each replica starts with the version that it is given',
   'each-stream-stays-readable': 'the version that stays can read all that the other one has stored',
+  'moved-commands-stay-safe': 'a command that goes to another part takes effect once, and can be undone',
   'ended-sagas-expire': 'an ended saga goes after the retention, with its receipts',
   'expired-is-not-lost': 'a recovery takes nothing that has expired for lost',
   'rows-expire': 'a row goes with the saga or aggregate that its view expires with',

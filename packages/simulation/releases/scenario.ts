@@ -3,6 +3,7 @@ import type { Plan, Version } from '../plan/plan.ts';
 import { platformScenario, runSimulation } from '../run-simulation.ts';
 import type { Scenario } from '../scenario.ts';
 import type { SimulatedSystem } from '../simulated-system.ts';
+import { findUnsafeMoves } from './moves.ts';
 import { createReleasePlan, finalVersionOf, type ReleaseRules } from './plan.ts';
 
 /**
@@ -17,10 +18,14 @@ export function releaseScenario(versions: Record<Version, SimulatedSystem>, rule
   if (new Set(rules.order).size < rules.order.length) refuseDeclaration('the order names a service twice');
   const usual = platformScenario(versions.old);
   const { driver } = versions.old;
+  const unsafe = findUnsafeMoves(versions).filter(({ invariant }) => !driver.ignore?.includes(invariant));
   return {
     ...usual,
     createPlan: (seed) => createReleasePlan(seed, versions, rules),
-    run: (plan, options) => runSimulation(plan, { ...versions[finalVersionOf(plan)], driver, versions }, options),
+    async run(plan, options) {
+      const outcome = await runSimulation(plan, { ...versions[finalVersionOf(plan)], driver, versions }, options);
+      return { ...outcome, breaches: [...unsafe, ...outcome.breaches] };
+    },
     async shrinkRest(plan, trial, breach) {
       const forward = { ...plan, ...(plan.release && { release: { upgrades: plan.release.upgrades } }) };
       const simpler = plan.release?.rollback && (await trial(forward)) ? forward : plan;

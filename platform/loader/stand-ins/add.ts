@@ -47,7 +47,8 @@ export async function addStandIns(
     abandoned: system.abandoned?.filter(stays),
   };
   const services = [...system.services.filter(({ name }) => stays(name)), ...whole, ...derived];
-  return { ...system, ...assembleSystem({ ...system, ...rest, stoodInFor }, services) };
+  const assembled = assembleSystem({ ...system, ...rest, stoodInFor }, services);
+  return { ...system, ...assembled, remotes: system.services.filter(({ name }) => !stays(name)) };
 }
 
 function checkListed(system: string, listed: { name: string }[], replaceable: Contract[]): void {
