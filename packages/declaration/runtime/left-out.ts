@@ -2,7 +2,7 @@ import { storeErrors } from '@tradewind/event-store/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { PartContext } from '../part.ts';
 
-/** A younger event is being read for the first time, so it needs no look-up. */
+/** A younger event is being read for the first time, unless it is older than the process. */
 const READ_AGAIN_AFTER_MS = 10_000;
 
 /**
@@ -12,10 +12,12 @@ const READ_AGAIN_AFTER_MS = 10_000;
 export class LeftOutEvents {
   readonly #context: Pick<PartContext, 'store' | 'runtime'>;
   readonly #consumer: string;
+  readonly #startedAt: number;
 
   constructor(context: Pick<PartContext, 'store' | 'runtime'>, group: string) {
     this.#context = context;
     this.#consumer = `${group}/left-out`;
+    this.#startedAt = context.runtime.clock.now();
   }
 
   async add({ id: messageId }: Envelope): Promise<void> {
@@ -26,7 +28,7 @@ export class LeftOutEvents {
 
   /** Whether an event is old enough to have been read before. */
   mayHave({ time }: Envelope): boolean {
-    return this.#context.runtime.clock.now() - Date.parse(time) >= READ_AGAIN_AFTER_MS;
+    return Date.parse(time) <= Math.max(this.#startedAt, this.#context.runtime.clock.now() - READ_AGAIN_AFTER_MS);
   }
 
   /** Returns those of these events that were not left out. */

@@ -18,11 +18,14 @@ export function toSending({ service }: CommandType, toData: (...args: never[]) =
   return { to: service, digest: hash('sha256', String(toData).replaceAll(/\s/g, ''), 'hex').slice(0, 16) };
 }
 
-/** Lists the changes between the noted starts of a reaction. If the last start has not noted what it sends, all is unknown. */
-export function listChanges(starts: Start[]): ReactionChange[] {
+/**
+ * Lists the changes between the noted starts of a reaction.
+ * @param today what the present code sends. A release that has only met a held service has not noted its start.
+ */
+export function listChanges(starts: Start[], today: Sending): ReactionChange[] {
   const noted = starts[0]?.ranBefore ? [undefined, ...starts] : starts;
   return noted.flatMap((start, index): ReactionChange[] => {
-    const { sends: after, at = Infinity } = noted[index + 1] ?? {};
+    const { sends: after, at } = noted[index + 1] ?? { sends: today, at: Infinity };
     const before = start?.sends;
     if (!before) return [{ of: 'unknown', at }];
     if (after && after.to !== before.to) return [{ of: 'receiver', at }];

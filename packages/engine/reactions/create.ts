@@ -53,7 +53,7 @@ export function createReaction(definition: ReactionDefinition, group: string, co
     ...consumer,
     command,
     leftOut,
-    listChanges: async () => listChanges(await readStarts(context, group)),
+    listChanges: async () => listChanges(await readStarts(context, group), toSending(command, definition.toData)),
     async findDue(records) {
       const starts = await readStarts(context, group);
       if (starts.length === 0) return [];

@@ -13,7 +13,7 @@ import { replayReactions, withReplayed } from '../reactions/replay.ts';
 import type { RecoveryReport } from '../report.ts';
 import type { Members } from './members.ts';
 import { watchOf, type SystemRecoveryOptions } from './options.ts';
-import { planRaises } from './plan-raises.ts';
+import { planRaises, requireNoLongRewind } from './plan-raises.ts';
 import {
   effectsLostSince,
   listOnlyCopies,
@@ -47,6 +47,7 @@ export async function recoverFully(options: SystemRecoveryOptions, members: Memb
   const { findings, databases } = await recovery.look();
   const topics = await recovery.planRaises(findings);
   const planned = recovery.report({ ...findings, topics }, databases);
+  if (options.partitions !== undefined) requireNoLongRewind(planned, findings.now);
   const harms = [...listOnlyCopies(planned), ...(await findShrinkingFolds(options, planned))];
   if (options.dryRun) return { ...planned, notes: [...planned.notes, ...harms] };
   if (harms[0] && !options.acceptLoss) throw new Error(harms[0]);

@@ -1,5 +1,5 @@
 import { readCheckpoint, type Checkpoint } from '@tradewind/event-store/continuity/checkpoint.ts';
-import { findMissing, isEventOf } from '@tradewind/event-store/continuity/compare.ts';
+import { findMissing } from '@tradewind/event-store/continuity/compare.ts';
 import { suspicionOf } from '@tradewind/event-store/continuity/examine.ts';
 import { refillLevel } from '@tradewind/engine/feed/refill-mark.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
@@ -71,14 +71,14 @@ async function findMissedBeforeBackup(publisher: Publisher, { marks, bookmark }:
 
 async function compareTopic(publisher: Publisher, watch: Watch): Promise<NonNullable<HistoryFacts['lackingTopic']>> {
   const { service, log } = publisher;
-  let hasEvents = false;
-  for (const ends of await endsOf(log, topicOf(service)))
+  const all = await endsOf(log, topicOf(service));
+  const isBlank = all.every(({ next }) => next === 0);
+  for (const ends of all)
     for await (const page of partitionPages(log, topicOf(service), ends, watch)) {
-      hasEvents ||= page.some(({ envelope }) => isEventOf(service, envelope));
       const unstored = await findUnstored(publisher, page);
-      if (unstored) return { hasEvents, unstored };
+      if (unstored) return { isBlank, unstored };
     }
-  return { hasEvents };
+  return { isBlank };
 }
 
 /** Names one of these records that the database lacks, unless a person has accepted that. */

@@ -9,8 +9,8 @@ export interface HistoryFacts {
   isBeingRefilled: boolean;
   /** Names an event that the database lacks, although the log had it when the database was backed up. */
   missedBeforeBackup?: string | undefined;
-  /** Set if the topic lacks events that the database has published. `unstored` names one that only the topic has. */
-  lackingTopic?: { hasEvents: boolean; unstored?: string };
+  /** Set if the topic lacks events that the database has published. `unstored` names one that only the topic has. A blank topic has never had a record. */
+  lackingTopic?: { isBlank: boolean; unstored?: string };
 }
 
 /**
@@ -42,7 +42,7 @@ function explain(
   if (!lackingTopic) return undefined;
   if (lackingTopic.unstored) return `the log lacks events that it has published, and ${lackingTopic.unstored}`;
   // A copy that has gone on by itself looks just like the loss of the log's end.
-  const isLossLikely = isBeingRefilled || log === 'damaged' || (log === 'unknown' && !lackingTopic.hasEvents);
+  const isLossLikely = isBeingRefilled || log === 'damaged' || (log === 'unknown' && lackingTopic.isBlank);
   return isUnproven && !isLossLikely
     ? 'it has published events that the log lacks, and no other service has lost any'
     : undefined;

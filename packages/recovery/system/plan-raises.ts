@@ -4,6 +4,7 @@ import { findUnread } from '../consumers/unread.ts';
 import type { Watch } from '../log/pages.ts';
 import { needsRefill, type TopicSurvey } from '../log/survey.ts';
 import type { Members } from './members.ts';
+import type { SystemReport } from './report.ts';
 
 export interface RaiseRequest {
   /** Spreads the keys of the topics over this many partitions, by emptying the topics and filling them again. */
@@ -45,6 +46,16 @@ export async function planRaises(
     planned.set(service, { ...survey, raise: { from: survey.partitions, to, unread } });
   }
   return planned;
+}
+
+/** @throws Error in one line if a repair would send a consumer further back than a raise allows */
+export function requireNoLongRewind({ databases, consumers }: SystemReport, now: number): void {
+  const isRestored = databases.some(({ state }) => state !== 'current');
+  const early = consumers.find(({ since }) => since !== undefined && Date.parse(since) < now - INBOX_COVERS_MS);
+  if (isRestored && early)
+    throw new Error(
+      `${early.group} must read more than six days again: recover without --partitions, and let it catch up before you raise them`,
+    );
 }
 
 function isRaisedBy(wanted: number, topic: string, { raise, partitions }: TopicSurvey): boolean {
