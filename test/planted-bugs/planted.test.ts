@@ -3,6 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import { applyPatch } from '@tradewind/simulator/mutants/apply-patch.ts';
 import { shopFile as file } from '../../services/shop/file.ts';
 import { mutants } from './list.ts';
+import { harmfulRepairs } from './repairs.ts';
 import { allFound, runMutants } from '@tradewind/simulator/mutants/run-mutants.ts';
 
 const root = new URL('../../', import.meta.url);
@@ -13,7 +14,7 @@ describe('the planted bugs', () => {
     expect(mutants.length).toBeGreaterThanOrEqual(20);
   });
 
-  test.each(mutants)('$name fits the source', ({ patches }) => {
+  test.each([...mutants, ...harmfulRepairs])('$name fits the source', ({ patches }) => {
     const sources = new Map<string, string>();
     for (const patch of patches) {
       const source = sources.get(patch.file) ?? readFileSync(new URL(patch.file, root), 'utf8');

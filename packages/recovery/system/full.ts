@@ -177,7 +177,8 @@ class FullRecovery {
       if (found.held.get(each.service) === 'store-behind-log') await redateReplacement(each, stoppedAt);
     for (const each of free) await endRefill(each, this.#clock.now());
     for (const each of free) await endRecovery(each);
-    return { ...this.report(findings, withReplayed(databases, replayed), published), needed: true };
+    const replaced = await listReplaced(publishers);
+    return { ...this.report(findings, withReplayed(databases, replayed), published), needed: true, replaced };
   }
 
   async #survey(publishers: Publisher[]): Promise<Map<string, TopicSurvey>> {
