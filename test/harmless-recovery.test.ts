@@ -21,10 +21,7 @@ const positionsOf = () =>
 
 /** Runs another installation, which has a claim for this policy. */
 async function dumpStaging(origin: 'new' | 'copy', policyId?: string): Promise<Dump> {
-  const staging = new Installation(production);
-  if (origin === 'copy') for (const name of ['claims', 'bank']) await staging.restore(production.dump(name));
-  await staging.deploy();
-  if (origin === 'copy') await staging.recover();
+  const staging = await production.startStaging(origin === 'copy');
   await staging.claim('dummy', 999, policyId);
   await staging.settle().then(() => staging.stop());
   return staging.dump('claims');
@@ -61,7 +58,7 @@ describe('the dump of another installation', () => {
   });
 
   test("is refused if its events are older than the log's retention, and its backup is not", async () => {
-    const staging = await new Installation(production).deploy();
+    const staging = await production.startStaging(false);
     await staging.claim('dummy', 999).then(() => staging.stop());
     for (const claimId of 'abcdefghijkl') await production.claim(claimId, 5);
     await production.rest(24 * HOUR_MS);

@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (f24ee84b). Put your changes into a file of values.
+# Written by `tradewind generate` (8c404727). Put your changes into a file of values.
 apiVersion: v2
 name: platform
 description: "All of Tradewind, on PostgreSQL, RabbitMQ and a Kafka of Strimzi's."

@@ -820,6 +820,8 @@ declare module 'tradewind/chassis/postgres/errors.ts' {
    * @param reason an SQL expression of a text.
    */
   export function toAssertion(condition: string, reason: string): string;
+  /** @throws `error` again, unless it says that a table does not exist */
+  export function ignoreMissingTable(error: unknown): undefined;
 }
 
 declare module 'tradewind/chassis/postgres/migrate.ts' {
@@ -840,11 +842,29 @@ declare module 'tradewind/chassis/postgres/migrate.ts' {
   export function migrate({ url, folder, table, schemas }: Migrations): Promise<void>;
 }
 
+declare module 'tradewind/chassis/postgres/migration-watch.ts' {
+  import type { Connection } from 'tradewind/chassis/postgres/connection.ts';
+  /**
+   * Notices that a restore has taken migrations back under a running process, and runs them again. The pools of one adapter
+   * share it, and ask it whenever they have a new connection.
+   */
+  export class MigrationWatch {
+    #private;
+    /** @param table records the migrations that `migrate` has run. It is written as in SQL. */
+    constructor(table: string, migrate: () => Promise<unknown>);
+    /** `incomplete`: the database is empty, or a restore is still filling it. */
+    check(connection: Connection): Promise<'current' | 'older' | 'incomplete'>;
+    /** Runs the migrations, once for all who ask meanwhile. */
+    migrate(): Promise<void>;
+  }
+}
+
 declare module 'tradewind/chassis/postgres/pool.ts' {
   import type pg from 'pg';
   import type { Connection } from 'tradewind/chassis/postgres/connection.ts';
   import { type PostgresPoolOptions } from 'tradewind/internal/chassis/postgres/own-connections.ts';
   export { CONFLICTS, type PostgresPoolOptions } from 'tradewind/internal/chassis/postgres/own-connections.ts';
+  type Work<T, Note> = (connection: Connection, note: Note | undefined) => Promise<T>;
   /**
    * An adapter's connections to its database. Where all services are on one database, they are borrowed from the process's
    * `SharedPool`: then the settings hold for each transaction, and nothing else may be left in a session.
@@ -860,7 +880,7 @@ declare module 'tradewind/chassis/postgres/pool.ts' {
      */
     query<Row extends pg.QueryResultRow>(statement: pg.QueryConfig): Promise<pg.QueryResult<Row>>;
     /** Runs `work` on one connection. If `work` fails inside a transaction, closing the connection rolls it back. */
-    withConnection<T>(work: (connection: Connection, note: Note | undefined) => Promise<T>): Promise<T>;
+    withConnection<T>(work: Work<T, Note>): Promise<T>;
     /**
      * Checks that the database takes writes.
      * @throws the driver's error, or an Error if the server is read-only: a standby, or a primary that was replaced
@@ -1644,6 +1664,7 @@ declare module 'tradewind/declaration/part.ts' {
   import type { Personal } from 'tradewind/privacy/personal-data.ts';
   import type { Tasks } from 'tradewind/tasks/port.ts';
   import type { z } from 'zod';
+  import type { Handling } from 'tradewind/internal/declaration/commands/handling.ts';
   import type { PartOutline } from 'tradewind/declaration/outline-types.ts';
   import type { PartRecovery } from 'tradewind/declaration/recovery.ts';
   import type { Folds } from 'tradewind/internal/declaration/retention/expires-with.ts';
@@ -1727,6 +1748,8 @@ declare module 'tradewind/declaration/part.ts' {
     readonly name?: string;
     /** The name in the part's streams, rows or database, if that is not `name`. The option `formerly` sets it. */
     readonly storedAs?: string;
+    /** For an aggregate or a worker: how receipts and records name the part. */
+    readonly handling?: Handling;
     /**
      * Other parts that this part gets from `context.use`. They belong to the service without being listed, and start
      * first.
@@ -1966,6 +1989,11 @@ declare module 'tradewind/declaration/parts/aggregate.ts' {
     closed?(state: NoInfer<State>, world: {
       now: number;
     }): boolean;
+    /**
+     * Says that a hand-written handler had the aggregate's commands and streams before, and has committed its `inbox`. The aggregate
+     * then repeats none of its commands, and undoes its steps.
+     */
+    replaces?: 'handler';
   }
   export interface Aggregate<Emits extends string = string, C extends Contract = Contract, State = unknown, Decides = string> extends Part<RunningAggregate, Emits>, Readable<State> {
     readonly kind: 'aggregate';
@@ -2102,6 +2130,11 @@ declare module 'tradewind/declaration/parts/worker.ts' {
     retries?: Retries;
     /** The service's tables. `run` then gets `db`, whose writes commit together with its answer, or not at all. */
     transaction?: Transactional<Db, StandIn>;
+    /**
+     * Says what had the command before, and that the worker's outside system knows its keys. After a handler, a compensation can get a
+     * key in `undoes` that was never used.
+     */
+    replaces?: 'handler' | 'program';
     /** With `transaction`: what a simulation calls in the place of `run`. Its `db` is the stand-in of the tenant's tables. */
     simulate?(command: DataOf<Command>, context: Pick<WorkContext, 'key' | 'tenant' | 'undoes'> & {
       db: NoInfer<StandIn>;
@@ -2428,6 +2461,7 @@ declare module 'tradewind/declaration/service.ts' {
   import type { Duration } from 'tradewind/messages/duration.ts';
   import { PersonalMessages } from 'tradewind/privacy/personal-messages.ts';
   import type { z } from 'zod';
+  import type { Handling } from 'tradewind/internal/declaration/commands/handling.ts';
   import type { Needs, Part, Port } from 'tradewind/declaration/part.ts';
   import type { Program } from 'tradewind/internal/declaration/programs/program.ts';
   import type { Endpoints } from 'tradewind/internal/declaration/routes/endpoint.ts';
@@ -2449,6 +2483,7 @@ declare module 'tradewind/declaration/service.ts' {
   /** What `remote` adds to a service: its program, and the options that all its workers have. */
   export interface Remote {
     program: Program;
+    handling?: Handling;
     calls: {
       deadline?: Duration;
       limits?: Limits<Record<string, string | number>>;
@@ -2589,6 +2624,8 @@ declare module 'tradewind/declaration/system.ts' {
     services: readonly DeclaredService[];
     /** The names of the services that are stand-ins. Their contracts are not in `external` any more. */
     stoodInFor?: readonly string[];
+    /** The remote services that stand-ins have replaced, as they were declared. */
+    remotes?: readonly DeclaredService[];
   }
   /** Declares a system: a list of services. */
   export function system(name: string, definition: SystemDefinition): SystemDeclaration;
@@ -2807,6 +2844,10 @@ declare module 'tradewind/event-store/continuity/port.ts' {
     run: string;
     /** Whether the database lacks the tables of an event store. */
     isBlank: boolean;
+    /** Set if the server acknowledges a commit only once a standby has it. */
+    isSynchronous?: true;
+    /** The `identity` of the primary that this server has followed as a running standby, until it was promoted. */
+    promotedFrom?: string;
     /**
      * Set if the next event would get a position that is not beyond those of the stored events, as after a move that
      * copied no sequences. The relay would never publish it.
@@ -3034,6 +3075,8 @@ declare module 'tradewind/event-store/port.ts' {
       stream: string;
       version: Version;
     }[]): Promise<(string | undefined)[]>;
+    /** Returns those of these messages for which a consumer has an inbox row. */
+    findHandled?(consumer: string, messageIds: string[]): Promise<string[]>;
     /**
      * Returns a number that changes when the database is restarted or restored. Caches of the store must then be dropped.
      */
@@ -3418,6 +3461,7 @@ declare module 'tradewind/internal/chassis/postgres/own-connections.ts' {
   import type { WatchConnections } from 'tradewind/chassis/connections.ts';
   import { PostgresClient, type PostgresClientOptions, type SessionSettings } from 'tradewind/chassis/postgres/client.ts';
   import { type Connection } from 'tradewind/chassis/postgres/connection.ts';
+  import type { MigrationWatch } from 'tradewind/chassis/postgres/migration-watch.ts';
   import type { Precondition } from 'tradewind/internal/chassis/postgres/shared/preface.ts';
   export interface PostgresPoolOptions<Note = unknown> extends PostgresClientOptions {
     /** Maximum number of connections. */
@@ -3433,6 +3477,8 @@ declare module 'tradewind/internal/chassis/postgres/own-connections.ts' {
     watch?: WatchConnections | undefined;
     /** Is called on each new connection. What it returns is given to all work on that connection. */
     onConnect?(connection: Connection): Promise<Note>;
+    /** Migrates a database that was restored from before the adapter's migrations, before any work gets a connection to it. */
+    migrations?: MigrationWatch | undefined;
     /** Set if the user's code holds the connections. On a shared pool, all such adapters together leave some to the others. */
     runsUserCode?: boolean;
     /** On a shared pool, the conditions of each transaction. A pooler may change the server behind a connection. */
@@ -3441,6 +3487,8 @@ declare module 'tradewind/internal/chassis/postgres/own-connections.ts' {
   /** The connections behind a `PostgresPool`, which describes these methods. */
   export interface Connections<Note> {
     readonly settingsStatement: string;
+    /** Returns a number that grows with each new connection. */
+    countOpened(): number;
     withConnection<T>(work: (connection: Connection, note: Note | undefined) => Promise<T>): Promise<T>;
     ping(): Promise<void>;
     renew(): void;
@@ -3459,6 +3507,7 @@ declare module 'tradewind/internal/chassis/postgres/own-connections.ts' {
     #private;
     readonly settingsStatement: string;
     constructor({ connections, settings, isStandard, idleTimeoutMs, expectedErrors, watch, onConnect, ...options }: OwnConnectionsOptions<Note>);
+    countOpened(): number;
     withConnection<T>(work: (connection: Connection, note: Note | undefined) => Promise<T>): Promise<T>;
     ping(): Promise<void>;
     /**
@@ -3549,6 +3598,32 @@ declare module 'tradewind/internal/declaration/commands/execution.ts' {
   }
 }
 
+declare module 'tradewind/internal/declaration/commands/handling.ts' {
+  import type { Contract } from 'tradewind/messages/contract.ts';
+  import type { Part } from 'tradewind/declaration/part.ts';
+  /** Says which part handles a command. Receipts and records store it, so that a move of the command shows. */
+  export interface Handling {
+    /** `aggregate NAME`, `worker`, `program` or `handler`. All workers of a service count as one part, and so do its handlers. */
+    part: string;
+    /** The part that had the command before, and whose steps this one can undo. */
+    replaces?: string | undefined;
+  }
+  export const BY_HANDLER: Handling;
+  /**
+   * Validates the option `replaces` of a part.
+   * @param allowed the parts whose steps a part of this kind can undo.
+   */
+  export function toHandling(subject: string, part: string, replaces: unknown, allowed: string[]): Handling;
+  /** Whether each of two parts can undo a step that the other has done. */
+  export function canUndoFor(one: Handling, other: Handling): boolean;
+  export function replacesHandler(handling: Handling | undefined): boolean;
+  /** Returns the handling of each command of a service by its wire type. A hand-written executor has none. */
+  export function handlingsOf({ contract, parts, }: {
+    contract: Contract;
+    parts: readonly Part[];
+  }): Map<string, Handling>;
+}
+
 declare module 'tradewind/internal/declaration/commands/withdrawal.ts' {
   import { type DataOf } from 'tradewind/messages/contract.ts';
   import { z } from 'zod';
@@ -3636,6 +3711,8 @@ declare module 'tradewind/internal/declaration/programs/remote.ts' {
   type RemoteOptions = ProgramOptions & Remote['calls'] & Pick<ServiceOptions, 'tenants' | 'retention' | 'abandoned'> & {
     /** Lets the program publish events of its own: their field with the id of the thing that they are about. */
     key?: string;
+    /** Says what had the commands before, and that the program knows the keys of their steps. */
+    replaces?: 'handler' | 'worker';
   };
   /**
    * Declares a service whose commands and questions a program in any language answers over HTTP. It is a worker for each
@@ -3943,6 +4020,25 @@ declare module 'tradewind/internal/declaration/routes/spec.ts' {
     /** Whether the route runs for the tenant of each request. */
     tenanted?: boolean;
     roles: NonNullable<RouteOptions['roles']>;
+  }
+}
+
+declare module 'tradewind/internal/declaration/runtime/left-out.ts' {
+  import type { Envelope } from 'tradewind/messages/envelope.ts';
+  import type { PartContext } from 'tradewind/declaration/part.ts';
+  /**
+   * Remembers the events that the user's code has left out, as inbox rows. A recovery makes a consumer read events again,
+   * and the code of a later release must not decide on them anew.
+   */
+  export class LeftOutEvents {
+    #private;
+    constructor(context: Pick<PartContext, 'store' | 'runtime'>, group: string);
+    add({ id: messageId }: Envelope): Promise<void>;
+    /** Whether an event is old enough to have been read before. */
+    mayHave({ time }: Envelope): boolean;
+    /** Returns those of these events that were not left out. */
+    without(events: Envelope[]): Promise<Envelope[]>;
+    has(event: Envelope): Promise<boolean>;
   }
 }
 
@@ -4601,6 +4697,7 @@ declare module 'tradewind/internal/engine/aggregates/executor.ts' {
   import type { Draft } from 'tradewind/internal/declaration/runtime/shared-commits/draft.ts';
   import { type AggregateRules } from 'tradewind/internal/declaration/state/fold.ts';
   import { type VersionedState } from 'tradewind/event-store/aggregates.ts';
+  import type { StreamWrite } from 'tradewind/event-store/port.ts';
   import type { Named } from 'tradewind/messages/contract.ts';
   import { Refusal } from 'tradewind/messages/decider.ts';
   import type { Lineage } from 'tradewind/messages/envelope.ts';
@@ -4627,6 +4724,8 @@ declare module 'tradewind/internal/engine/aggregates/executor.ts' {
     loadFor({ data }: Named, { lineage, fresh }: ExecutionContext, uncommitted?: VersionedState<unknown>): Promise<Loaded>;
     /** Calls the user's `decide`, and returns a write that expects the loaded version. */
     decide({ type, data }: Named, loaded: Loaded, lineage: Lineage): Promise<AggregateExecution>;
+    /** Finds what an earlier command has written to the stream that `command` is for. */
+    findWriteOf(commandId: string, command: Named, lineage: Lineage): Promise<StreamWrite | undefined>;
   }
   export {};
 }
@@ -4634,6 +4733,7 @@ declare module 'tradewind/internal/engine/aggregates/executor.ts' {
 declare module 'tradewind/internal/engine/commands/delivered.ts' {
   import type { UndoAttributes } from 'tradewind/declaration/commands/engine-events.ts';
   import type { Execution } from 'tradewind/internal/declaration/commands/execution.ts';
+  import { type Handling } from 'tradewind/internal/declaration/commands/handling.ts';
   import type { PartContext } from 'tradewind/declaration/part.ts';
   import { type WireMessage } from 'tradewind/messages/codec.ts';
   import type { Named } from 'tradewind/messages/contract.ts';
@@ -4644,11 +4744,17 @@ declare module 'tradewind/internal/engine/commands/delivered.ts' {
   import type { Executor, Executors } from 'tradewind/internal/engine/commands/executor.ts';
   import { type ReceiptStore, type StoredReceipt } from 'tradewind/internal/engine/commands/receipt-store.ts';
   import type { Compensation } from 'tradewind/internal/engine/commands/receipt.ts';
+  import { type InboxRow } from 'tradewind/internal/engine/commands/takeover.ts';
   /** A command on its way through handle-command.ts. */
   export interface Delivered {
     command: Named;
     wire: WireMessage;
     executor: Executor;
+    /** Names the executor's part, unless that is written by hand. */
+    handling?: Handling | undefined;
+    /** For a part that replaces a handler: the message's inbox row, and whether that was found. */
+    inbox?: InboxRow;
+    isInInbox?: boolean;
     lineage: Lineage;
     /** The id under which the receipt is stored: the command's own id, or that of the command that it undoes. */
     receiptId: string;
@@ -4677,6 +4783,8 @@ declare module 'tradewind/internal/engine/commands/delivered.ts' {
   export interface DispatchContext {
     context: PartContext;
     executors: Executors;
+    /** The parts of the service's commands, by wire type. */
+    handlings: ReadonlyMap<string, Handling>;
     receipts: ReceiptStore;
     calls: WorkerCalls;
   }
@@ -4794,6 +4902,7 @@ declare module 'tradewind/internal/engine/commands/receipt.ts' {
   import type { DataOf } from 'tradewind/messages/contract.ts';
   import type { Backoff } from 'tradewind/internal/engine/workers/retries.ts';
   import { CommandAnswered } from 'tradewind/declaration/commands/engine-events.ts';
+  import type { Handling } from 'tradewind/internal/declaration/commands/handling.ts';
   import type { Withdrawal } from 'tradewind/internal/declaration/commands/withdrawal.ts';
   /** The recorded outcome of a command. */
   export type Answer = DataOf<typeof CommandAnswered>;
@@ -4820,6 +4929,8 @@ declare module 'tradewind/internal/engine/commands/receipt.ts' {
     /** The wait after a failed call: for the command while it has no answer, and then for its compensation. */
     backoff?: Backoff | undefined;
     answer?: RecordedAnswer;
+    /** The part that has begun or answered the command. A process of a release up to 0.7.0 writes none, and drops it. */
+    by?: Handling | undefined;
     /** The answer to each compensation, by the compensation's id. A compensation that a person resumes gets a new id. */
     undone?: Record<string, RecordedAnswer>;
   }
@@ -4844,13 +4955,16 @@ declare module 'tradewind/internal/engine/commands/receipt.ts' {
     type: 'finish';
     command: WireMessage;
   };
+  export const OVERTAKEN: Answer;
   export function decideCommand({ answer, undone }: Receipt): ReceiptDecision;
   export function decideCompensation({ begun, confined, answer, undone }: Receipt, { id, unless }: Compensation): ReceiptDecision;
+  export function hadEffect(answer: Answer, unless: string[]): boolean;
   /** Returns the receipt of a command for which a process begins a call. */
   export function recordBegun({ begun, confined, runners, backoff }: Receipt, command: WireMessage, runner: {
     process: string;
     at: number;
     isConfined?: boolean | undefined;
+    by?: Handling | undefined;
   }): Receipt;
   /** Returns the receipt without a process whose calls have ended; the same receipt if it does not name the process. */
   export function withoutRunner(receipt: Receipt, process: string): Receipt;
@@ -4868,6 +4982,28 @@ declare module 'tradewind/internal/engine/commands/receipt.ts' {
   }): Receipt;
   /** Returns the receipt with an event added that answered its command, or a compensation of that command. */
   export function recordEvent(receipt: Receipt, event: WireMessage, compensation?: Compensation): Receipt;
+}
+
+declare module 'tradewind/internal/engine/commands/takeover.ts' {
+  import { type AppendEffects } from 'tradewind/event-store/port.ts';
+  import type { Delivered, DispatchContext } from 'tradewind/internal/engine/commands/delivered.ts';
+  import type { StoredReceipt } from 'tradewind/internal/engine/commands/receipt-store.ts';
+  export type InboxRow = NonNullable<AppendEffects['inbox']>;
+  /** Returns the inbox row that a handler writes for a command, which has this wire type. */
+  export function inboxRowOf({ executors }: DispatchContext, type: string, messageId: string): InboxRow;
+  /**
+   * Whether a handler has taken this message, so that its events were the answer. It also notes if the inbox row exists, since
+   * the commit that answers a repeated message must not write that again.
+   */
+  export function isTakenByHandler(service: DispatchContext, delivered: Delivered, { receipt }: StoredReceipt): Promise<boolean>;
+  /** Turns the error of a commit that has met its inbox row into a conflict, after which receipt and inbox are read. */
+  export function conflictIfHandled(error: unknown): never;
+  /**
+   * Completes the receipt that a compensation has found by what a handler has done for its step. A step without any trace gets
+   * its inbox row, so that no handler does it after its compensation.
+   * @throws CodedError `stream-conflict` · `already-handled` if the step is done meanwhile
+   */
+  export function traceStep(service: DispatchContext, delivered: Delivered, stored: StoredReceipt): Promise<StoredReceipt>;
 }
 
 declare module 'tradewind/internal/engine/create-service.ts' {
@@ -5729,7 +5865,7 @@ declare module 'tradewind/internal/log/parking/read-types.ts' {
 declare module 'tradewind/internal/log/parking/take-up.ts' {
   import type { ServiceRuntime } from 'tradewind/chassis/service.ts';
   import type { Parking } from 'tradewind/log/parking/parking.ts';
-  import type { ParkingStatus } from 'tradewind/log/parking/port.ts';
+  import { type ParkingStatus } from 'tradewind/log/parking/port.ts';
   /**
    * What becomes of a parked event once no process reads its type. With `skip` its handler gets it, and must ignore it. With
    * `drop` it stays on record, so that the ledger names it.
@@ -9095,6 +9231,8 @@ declare module 'tradewind/log/parking/port.ts' {
   }
   /** Code of a record that was not tried, because it waits behind another of its key. */
   export const WAITS_BEHIND = "waits-behind";
+  /** Code of a record that a recovery has parked, since only a person can tell whether to handle it. No release retries it. */
+  export const AWAITS_PERSON = "awaits-person";
   /** Builds the failure of a record that is parked untried, because it waits behind another. */
   export function waitsBehind(at: number): HandlingFailure;
   export const parkingErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"parking-unavailable" | "parking-full" | "parked-unknown">;
@@ -10621,7 +10759,7 @@ declare module 'tradewind/recovery/report.ts' {
     service: string;
     /**
      * `current`: the database lacked none of the log's events. `behind`: it lacks some, and this is a dry run. `held`: it
-     * has all that the log has, but other events are lost, and its service takes no write until a person accepts that.
+     * cannot get all events that it has published, and its service takes no write until a person accepts that.
      */
     state: 'current' | 'behind' | 'recovered' | 'held';
     /** The time of the newest event that the database had before the recovery began; absent if it had none. */
@@ -10641,6 +10779,8 @@ declare module 'tradewind/recovery/report.ts' {
       answers: number;
       tasks: number;
     };
+    /** The number of streams of which only the log has some events, since they follow a gap or their versions are taken. */
+    leftOut?: Partial<Record<'gap' | 'diverged', number>>;
     /** Commands that were taken out of the outbox, since they had been answered. */
     droppedCommands: number;
   }
@@ -10665,7 +10805,7 @@ declare module 'tradewind/recovery/report.ts' {
     /**
      * - `log-begins-later`: retention has dropped records that are newer than the database.
      * - `gap`: a stream's later events are in the log, and those before them are nowhere.
-     * - `diverged`: the stream's versions were used twice. The store's events stay, and the log's others are left out.
+     * - `diverged`: the stream's versions were used twice. If a person accepts that, the store's events stay, and the log's others are left out.
      * - `overdrawn`: the events take more from a level than it had.
      * - `saga`: a saga is lost with its input. Whoever started it may have had an answer.
      * - `not-undone`: a step of a lost saga was done, and cannot be compensated.
@@ -11546,6 +11686,8 @@ declare module 'tradewind/sagas/runtime/inputs.ts' {
      * a transaction.
      */
     concerns(envelope: Envelope): boolean;
+    /** Whether the user's code decides if an event starts or cancels a saga. */
+    isTrigger(envelope: Envelope): boolean;
     /** Whether an event of the saga's own service may start it. */
     isOwnStart({ type }: Pick<Envelope, 'type'>): boolean;
     /**
@@ -11598,6 +11740,7 @@ declare module 'tradewind/sagas/runtime/saga-timers.ts' {
 declare module 'tradewind/sagas/runtime/sagas.ts' {
   import type { TakenAttribute } from 'tradewind/declaration/commands/engine-events.ts';
   import type { PartContext } from 'tradewind/declaration/part.ts';
+  import { LeftOutEvents } from 'tradewind/internal/declaration/runtime/left-out.ts';
   import type { Sender } from 'tradewind/internal/declaration/runtime/shared-commits/shared-commits.ts';
   import { type VersionedState } from 'tradewind/event-store/aggregates.ts';
   import type { Timer } from 'tradewind/event-store/port.ts';
@@ -11641,6 +11784,7 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
       commands: SagaCommands;
       inputs: SagaInputs;
       changes: SagaChanges;
+      leftOut: LeftOutEvents;
     };
     /**
      * Starts a saga, unless one with its id exists.

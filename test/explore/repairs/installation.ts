@@ -4,6 +4,7 @@ import type { System } from '@tradewind/declaration/system.ts';
 import { memoryContinuity, MemoryIdentity } from '@tradewind/event-store/memory/continuity.ts';
 import { check } from '@tradewind/ledger/check.ts';
 import { memorySources } from '@tradewind/ledger/memory/sources.ts';
+import { MemoryTopic } from '@tradewind/log/memory/durable.ts';
 import { decodeMessage } from '@tradewind/log/message.ts';
 import { logErrors, type Log } from '@tradewind/log/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
@@ -95,6 +96,18 @@ export class Installation extends SystemTestBed {
     this.#identities.get(service)!.replace();
     await this.settle();
     this.cutOff.delete(service);
+  }
+
+  /** Starts another installation: a new one, or one that begins as a copy of these databases. */
+  async startStaging(isCopy: boolean): Promise<Installation> {
+    const staging = new Installation(this);
+    if (!isCopy) return staging.deploy(this.release);
+    for (const [name, { partitions }] of this.memory.log.topics)
+      staging.memory.log.topics.set(name, new MemoryTopic({ name, partitions: partitions.length }));
+    for (const name of ['claims', 'bank']) await staging.restore(this.dump(name));
+    await staging.deploy(this.release);
+    await staging.recover();
+    return staging;
   }
 
   async loseLog(): Promise<void> {

@@ -175,10 +175,7 @@ class Play {
   }
 
   async #dumpStaging({ isCopy, claims, sharesPolicies }: Extract<Act, { type: 'staging' }>): Promise<void> {
-    const staging = new Installation(this.production);
-    if (isCopy) for (const name of SERVICES) await staging.restore(this.production.dump(name));
-    await staging.deploy(this.production.release);
-    if (isCopy) await staging.recover();
+    const staging = await this.production.startStaging(isCopy);
     for (let count = 0; count < claims; count += 1)
       await staging.claim(`s${(this.#claims += 1)}`, 50, sharesPolicies ? 'p1' : undefined);
     await staging.settle();
